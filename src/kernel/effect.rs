@@ -17,6 +17,7 @@ use crate::world::{Env, NO_WORDS, World};
 
 /// An effect of a handler. Each event has a few, so they are small, and need no memory of their own.
 #[derive(Clone, Copy, Debug)]
+#[repr(u8)]
 pub enum Effect {
     /// Sends a message of this kind.
     Send(NodeId, u8, Parcel),
@@ -79,8 +80,10 @@ impl World {
     /// Carries out the effects of a node's handler, which was called because of the record `cause`.
     pub(crate) fn carry_out(&mut self, env: &mut Env, id: NodeId, cause: RecordId) {
         let mut reported = 0;
-        for place in 0..self.effects.list.len() {
-            match self.effects.list[place] {
+        let mut place = 0;
+        while let Some(&effect) = self.effects.list.get(place) {
+            place += 1;
+            match effect {
                 Effect::Send(to, kind, parcel) => {
                     env.protocol.hash(parcel, &mut self.digest);
                     self.send(env, cause, (id, to), kind, parcel);
@@ -100,7 +103,9 @@ impl World {
             }
         }
         self.effects.list.clear();
-        self.effects.reports.clear();
+        if reported > 0 {
+            self.effects.reports.clear();
+        }
     }
 
     /// Records the report with this index.

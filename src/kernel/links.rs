@@ -86,13 +86,15 @@ impl Links {
         let State { sent, last, rng, settings, .. } = &mut self.links[place];
         let settings = settings.as_ref().unwrap_or(&self.defaults);
         *sent += 1;
+        let [latency, loss, duplication, second] = rng.four();
         // Each message takes at least a microsecond. Otherwise nodes that answer each other
         // immediately would stop the time.
-        let latency = rng.latency(settings.latency).max(Span(1));
-        let (lost, copy_lost) = rng.chances(settings.loss);
-        let doubled = rng.chance(settings.duplication);
-        let second = rng.bits();
-        let copy = doubled.then(|| (due_again(last, settings, now, second), copy_lost));
+        let latency = Rng::latency_of(latency, settings.latency).max(Span(1));
+        let lost = Rng::chance_of(loss, settings.loss);
+        let copy = Rng::chance_of(duplication, settings.duplication).then(|| {
+            // The other half of the bits decides whether the copy is lost.
+            (due_again(last, settings, now, second), Rng::chance_of(loss << 32, settings.loss))
+        });
         Fate { nth: *sent, due: line_up(last, settings.order, now + latency), lost, copy }
     }
 

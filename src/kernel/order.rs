@@ -39,6 +39,14 @@ pub fn quantile<T: Copy>(sorted: &[T], of_thousand: usize) -> Option<T> {
     sorted.get(rank - 1).copied()
 }
 
+/// Removes an item, and keeps the order of the others. [`Vec::remove`] calls a function that moves memory
+/// even for the last item, and that call is slow in WebAssembly.
+#[inline]
+pub fn remove<T>(list: &mut Vec<T>, place: usize) -> T {
+    let is_last = place + 1 == list.len();
+    list.pop_if(|_| is_last).unwrap_or_else(|| list.remove(place))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -46,6 +46,12 @@ impl Rng {
         self.0.next_u64()
     }
 
+    /// The next four of them. The state of the generator is read and written once.
+    #[inline]
+    pub(crate) fn four(&mut self) -> [u64; 4] {
+        [self.0.next_u64(), self.0.next_u64(), self.0.next_u64(), self.0.next_u64()]
+    }
+
     /// A random number below `n`. All are equally likely to within one part in 2³² for `n` below
     /// 2³²; 0 if `n` is 0. Always draws exactly one value.
     pub fn below(&mut self, n: u64) -> u64 {
@@ -59,15 +65,13 @@ impl Rng {
 
     /// True with the given probability. Always draws exactly one value.
     pub fn chance(&mut self, share: Ppm) -> bool {
-        self.below(1_000_000) < u64::from(share.0)
+        Rng::chance_of(self.bits(), share)
     }
 
-    /// The same twice, each by itself. Draws once for both: [`Rng::chance`] looks at the upper half of
-    /// the bits only, and the first answer is the one it would give.
-    pub fn chances(&mut self, share: Ppm) -> (bool, bool) {
-        let bits = self.bits();
-        let hit = |bits| scale(bits, 1_000_000) < u64::from(share.0);
-        (hit(bits), hit(bits << 32))
+    /// The same for a drawn value, of which only the upper half counts.
+    #[inline]
+    pub fn chance_of(bits: u64, share: Ppm) -> bool {
+        share.0 > 0 && scale(bits, 1_000_000) < u64::from(share.0)
     }
 
     /// A random latency. Always draws exactly one value.

@@ -7,6 +7,7 @@ use std::hint::select_unpredictable;
 
 use crate::host::{Alarm, Armed, Pending};
 use crate::ids::{NodeId, RecordId};
+use crate::order::remove;
 use crate::protocol::Call;
 use crate::queue::{Owner, Ticket};
 use crate::record::What;
@@ -46,7 +47,7 @@ impl World {
         let host = &mut self.hosts[id.index()];
         host.alarm = host.alarm.without(place as u32);
         self.timers -= 1;
-        host.timers.remove(place)
+        remove(&mut host.timers, place)
     }
 
     /// The queue entry of a node's timers has been reached.
@@ -114,7 +115,7 @@ impl World {
     }
 
     /// Creates the queue entry for this timer. All others come at this time, or later.
-    #[inline]
+    #[inline(always)]
     fn set_alarm(&mut self, id: NodeId, place: u32, others: Time) {
         let host = &mut self.hosts[id.index()];
         let Armed { due, rank, .. } = host.timers[place as usize];

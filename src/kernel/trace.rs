@@ -50,13 +50,7 @@ pub struct Scribe<'a> {
 impl Scribe<'_> {
     /// Describes a record as text, with these words for what only its protocol knows.
     #[cold]
-    pub fn write_record(
-        &mut self,
-        id: RecordId,
-        record: &Record,
-        words: &dyn Fn(&Trace) -> String,
-    ) {
-        let words = words(self.trace);
+    pub fn write_record(&mut self, id: RecordId, record: &Record, words: String) {
         if let Some(narrator) = &mut self.trace.narrator {
             narrator.write_record(id, record, self.plan.words(), words);
         }

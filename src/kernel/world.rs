@@ -174,75 +174,105 @@ impl World {
     /// The time of the next event or action.
     pub fn next_at(&self, plan: &Plan) -> Option<Time> {
         let event = self.queue.first().map(|ticket| ticket.at);
-        let action = plan.actions.get(self.acted as usize).map(|timed| timed.at.max(self.now));
-        match (event, action) {
+        match (event, self.next_action(plan)) {
             (Some(event), Some(action)) => Some(event.min(action)),
             (event, action) => event.or(action),
         }
     }
 
+    /// The time of the next action.
+    fn next_action(&self, plan: &Plan) -> Option<Time> {
+        plan.actions.get(self.acted as usize).map(|timed| timed.at.max(self.now))
+    }
+
     /// Moves past the next event or action; false if there is none or a limit is reached.
     pub fn step(&mut self, env: &mut Env) -> bool {
-        let Some(next) = self.next_at(env.scribe.plan) else { return false };
         if self.limit(env.scribe.plan).is_some() {
             return false;
         }
-        self.pass(env, next);
+        let action = self.next_action(env.scribe.plan);
+        match (self.queue.is_due(action.unwrap_or(Time::NEVER)), action) {
+            (true, _) => self.pass_event(env),
+            (false, Some(at)) => self.pass_action(env, at),
+            (false, None) => return false,
+        }
         true
     }
 
     /// Moves past all events and actions up to a time; false if it has stopped before, at this number of
     /// records or at a limit.
     pub fn run(&mut self, env: &mut Env, to: Time, records: u32) -> bool {
-        while let Some(next) = self.next_at(env.scribe.plan).filter(|next| *next <= to) {
-            if self.records >= records || self.limit(env.scribe.plan).is_some() {
-                return false;
+        let plan = env.scribe.plan;
+        let stops = |world: &World| world.records >= records || world.limit(plan).is_some();
+        loop {
+            // Actions come after all events of their time: see the rules of the kernel.
+            let action = self.next_action(plan).filter(|at| *at <= to);
+            let until = action.unwrap_or(to);
+            while self.queue.is_due(until) {
+                if stops(self) {
+                    return false;
+                }
+                self.pass_event(env);
             }
-            self.pass(env, next);
+            match action {
+                Some(_) if stops(self) => return false,
+                Some(at) => self.pass_action(env, at),
+                None => return true,
+            }
         }
-        true
     }
 
-    /// Moves past the next event or action, which is at this time.
-    fn pass(&mut self, env: &mut Env, next: Time) {
-        self.now = next;
+    /// Moves past the next action, which is at this time.
+    #[cold]
+    fn pass_action(&mut self, env: &mut Env, at: Time) {
+        self.now = at;
         self.steps += 1;
-        // Actions come after all events of their time: see the rules of the kernel.
-        match self.queue.first() {
-            Some(ticket) if ticket.at == next => self.take(env),
-            _ => self.act(env),
-        }
+        self.act(env);
         self.settle();
     }
 
-    /// Handles the first entry of the queue. It is valid, because [`World::settle`] has removed
+    /// Moves past the first entry of the queue. It is valid, because [`World::settle`] has removed
     /// outdated ones.
-    fn take(&mut self, env: &mut Env) {
+    #[inline(always)]
+    fn pass_event(&mut self, env: &mut Env) {
         let Some(ticket) = self.queue.pop() else { return };
+        self.now = ticket.at;
+        self.steps += 1;
         match ticket.owner {
             Owner::Flight(slot) => {
-                if self.clogs.any() && self.hold(slot) {
-                    return;
+                if !(self.clogs.any() && self.hold(slot)) {
+                    self.arrive(env, slot);
                 }
-                self.arrive(env, slot);
             }
             Owner::Timer(node) => self.ring(env, node),
             Owner::Work(node) => self.finish_work(env, node),
             Owner::Swizzle => self.swizzle_on(env, ticket.rank),
         }
+        self.settle();
     }
 
     /// The message in a slot arrives.
+    #[inline(always)]
     pub(crate) fn arrive(&mut self, env: &mut Env, slot: u32) {
-        let Some(flight) = self.flights.land(slot) else { return };
-        let to = flight.flight.id.to;
-        let host = &self.hosts[to.index()];
-        match (flight.flight.doom, host.status) {
-            (Some((_, why)), _) => self.lose(env, flight, why),
-            (None, Status::Down) => self.lose(env, flight, Loss::Down),
-            (None, Status::Up | Status::Paused) if host.is_prompt() => self.deliver(env, flight),
+        let Some(&message) = self.flights.get(slot) else { return };
+        let Flight { id, doom, .. } = message.flight;
+        if doom.is_some() || !self.hosts[id.to.index()].is_prompt() {
+            return self.lose_or_delay(env, slot);
+        }
+        self.flights.land(slot);
+        self.deliver(env, message);
+    }
+
+    /// The message in a slot has come to its end, and its receiver does not handle it now.
+    #[cold]
+    fn lose_or_delay(&mut self, env: &mut Env, slot: u32) {
+        let Some(message) = self.flights.land(slot) else { return };
+        let Flight { id, doom, .. } = message.flight;
+        match (doom, self.hosts[id.to.index()].status) {
+            (Some((_, why)), _) => self.lose(env, message, why),
+            (None, Status::Down) => self.lose(env, message, Loss::Down),
             (None, Status::Up | Status::Paused) => {
-                self.wait(to, Pending::Message(Box::new(flight)));
+                self.wait(id.to, Pending::Message(Box::new(message)));
             }
         }
     }
@@ -253,7 +283,7 @@ impl World {
         let InFlight { flight: Flight { id, kind, record, .. }, parcel, .. } = flight;
         let what = What::Delivered { from: id.from, nth: id.nth, kind, copy: id.copy };
         let words = |_: &Trace| env.protocol.label(parcel);
-        let record = self.record_here(&mut env.scribe, record, id.to, what, &words);
+        let record = self.record_here(&mut env.scribe, record, id.to, what, words);
         self.under_way -= 1;
         self.call(env, id.to, record, &Call::Message(id.from, parcel));
     }
@@ -452,7 +482,7 @@ impl World {
         let Launch { id, kind, due, lost, copies, parcel } = launch;
         let what = What::Sent { to: id.to, nth: id.nth, kind, copy: id.copy };
         let words = |_: &Trace| env.protocol.label(parcel);
-        let record = self.record_here(&mut env.scribe, cause, id.from, what, &words);
+        let record = self.record_here(&mut env.scribe, cause, id.from, what, words);
         let mut flight = Flight {
             id,
             kind,
@@ -536,7 +566,7 @@ impl World {
         cause: RecordId,
         node: NodeId,
         what: What,
-        words: &dyn Fn(&Trace) -> String,
+        words: impl Fn(&Trace) -> String,
     ) -> RecordId {
         let id = RecordId(self.records);
         let record = Record { at: self.now, cause, node, what };
@@ -548,7 +578,8 @@ impl World {
             scribe.trace.record(id, record);
         }
         if scribe.trace.wants(id) {
-            scribe.write_record(id, &record, words);
+            let words = words(scribe.trace);
+            scribe.write_record(id, &Record { at: self.now, cause, node, what }, words);
         }
         id
     }

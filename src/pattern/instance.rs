@@ -9,6 +9,7 @@ use std::rc::Rc;
 
 use kernel::digest::Digest;
 use kernel::ids::{Names, NodeId, RecordId};
+use kernel::order::remove;
 use kernel::plan::Plan;
 use kernel::protocol::{Call, Parcel, Protocol};
 use kernel::time::{Span, Time};
@@ -165,7 +166,7 @@ impl<P: Pattern> Protocol for Instance<P> {
                 Some(message) => Event::Message(from, message),
                 None => return host.state,
             },
-            Call::Timer(place) => Event::Timer(member.timers.remove(place)),
+            Call::Timer(place) => Event::Timer(remove(&mut member.timers, place)),
             Call::Input(text) => match self.pattern.parse_input(text) {
                 Ok(read) => {
                     input = read;

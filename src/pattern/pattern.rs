@@ -18,6 +18,7 @@ use kernel::digest::Digest;
 use kernel::effect::{Effect, Effects, Report};
 use kernel::history::{Call, Outcome};
 use kernel::ids::{NodeId, Numbers, OpId, SpanId};
+use kernel::order::remove;
 use kernel::plan::{Heading, Plan};
 use kernel::protocol::Parcel;
 use kernel::rng::Rng;
@@ -265,7 +266,7 @@ impl<'a, P: Pattern> Cx<'a, P> {
     /// Removes a timer, if it is set, and returns its index.
     fn remove_timer(&mut self, timer: P::Timer) -> Option<u32> {
         let place = self.timers.iter().position(|set| *set == timer)?;
-        self.timers.remove(place);
+        remove(self.timers, place);
         Some(place as u32)
     }
 

@@ -1,4 +1,4 @@
-//! Sorts lists by a number, and finds quantiles.
+//! Sorts lists by a number, removes items from them, and finds quantiles.
 //!
 //! The standard library's sort is compiled for each type and comparison, with 5 to 8 kB of
 //! WebAssembly each. A dozen of them were a tenth of the page. Here, one sort of plain numbers is
@@ -8,9 +8,9 @@ use std::collections::BinaryHeap;
 
 /// Sorts by a key. Items with equal keys keep their order.
 pub fn by_key<T>(items: &mut [T], key: impl Fn(&T) -> u64) {
-    let keys = items.iter().map(key).zip(0..).collect();
-    for (place, from) in swaps(keys).into_iter().enumerate() {
-        items.swap(place, from as usize);
+    let swaps = swaps(items.len(), &|place| key(&items[place]));
+    for (place, from) in swaps.iter().enumerate() {
+        items.swap(place, *from as usize);
     }
 }
 
@@ -18,7 +18,8 @@ pub fn by_key<T>(items: &mut [T], key: impl Fn(&T) -> u64) {
 /// not be inlined, because avoiding copies of this code is its purpose. A heap needs a tenth of the code of the
 /// standard library's sort, and lists that are sorted already, which most are, need none.
 #[inline(never)]
-fn swaps(keys: Vec<(u64, u32)>) -> Vec<u32> {
+fn swaps(count: usize, key: &dyn Fn(usize) -> u64) -> Vec<u32> {
+    let keys: Vec<(u64, u32)> = (0..count).map(key).zip(0..).collect();
     let sorted = match keys.is_sorted() {
         true => keys,
         false => BinaryHeap::from(keys).into_sorted_vec(),

@@ -4,7 +4,9 @@
 //! faster to copy. The standard library's tree would add 4 kB of WebAssembly for each pair of
 //! types.
 
+use std::cmp::Ordering;
 use std::hash::{Hash, Hasher};
+use std::hint::select_unpredictable;
 
 /// A map from keys to values, in ascending order of the keys.
 #[derive(Clone, Debug)]
@@ -94,15 +96,33 @@ impl<K: Ord, V> Table<K, V> {
 
     /// The index of a key, or the one at which it would be inserted.
     fn place(&self, key: &K) -> Result<usize, usize> {
-        if self.entries.get(self.recent).is_some_and(|(recent, _)| recent == key) {
-            return Ok(self.recent);
-        }
-        // Keys are often numbers that are given out in order.
-        if self.entries.last().is_none_or(|(last, _)| last < key) {
-            return Err(self.entries.len());
-        }
-        self.entries.binary_search_by(|(it, _)| it.cmp(key))
+        search(self.entries.len(), self.recent, &|place| self.entries[place].0.cmp(key))
     }
+}
+
+/// Finds a key among so many sorted ones, which are compared with it by their indexes. Where code is
+/// compiled for size, all tables share this function.
+#[inline]
+fn search(
+    count: usize,
+    recent: usize,
+    compare: &dyn Fn(usize) -> Ordering,
+) -> Result<usize, usize> {
+    if recent < count && compare(recent).is_eq() {
+        return Ok(recent);
+    }
+    // Keys are often numbers that are given out in order.
+    if count == 0 || compare(count - 1).is_lt() {
+        return Err(count);
+    }
+    // The first key that is not less is one of `size` from `first` on.
+    let (mut first, mut size) = (0, count);
+    while size > 1 {
+        let half = size / 2;
+        first = select_unpredictable(compare(first + half - 1).is_lt(), first + half, first);
+        size -= half;
+    }
+    if compare(first).is_eq() { Ok(first) } else { Err(first) }
 }
 
 impl<K, V> IntoIterator for Table<K, V> {
@@ -117,6 +137,17 @@ impl<K, V> IntoIterator for Table<K, V> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_search_finds_what_that_of_the_standard_library_finds() {
+        for count in 0..20 {
+            let keys: Vec<usize> = (0..count).map(|place| 2 * place + 1).collect();
+            for (key, recent) in (0..42).flat_map(|key| (0..21).map(move |recent| (key, recent))) {
+                let found = search(count, recent, &|place| keys[place].cmp(&key));
+                assert_eq!(found, keys.binary_search(&key), "{key} among {count}");
+            }
+        }
+    }
 
     #[test]
     fn keys_are_in_order_and_have_one_value_each() {

@@ -75,6 +75,8 @@ impl Sub<Span> for Time {
 
 impl Mul<u64> for Span {
     type Output = Span;
+    // It is long in WebAssembly, which has no product of 128 bits.
+    #[inline(never)]
     fn mul(self, times: u64) -> Span {
         Span(self.0.saturating_mul(times))
     }

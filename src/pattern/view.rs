@@ -81,6 +81,11 @@ impl MessageView {
 
     /// The same, and every field by name.
     pub fn new(label: impl Display, fields: &[(&'static str, &dyn Display)]) -> MessageView {
+        MessageView::of(&label, fields)
+    }
+
+    #[inline(never)]
+    fn of(label: &dyn Display, fields: &[(&'static str, &dyn Display)]) -> MessageView {
         let mut view = MessageView::labelled(label);
         fields.iter().for_each(|(name, value)| add(&mut view.fields, name, *value));
         view
@@ -141,11 +146,11 @@ impl Line<'_> {
     }
 
     #[inline(never)]
-    fn end(mut self) -> String {
+    fn end(&mut self) -> String {
         if self.count > NAMED {
             self.append(&format_args!("and {} more", self.count - NAMED));
         }
-        self.text
+        std::mem::take(&mut self.text)
     }
 }
 

@@ -111,6 +111,7 @@ pub fn parse_call(text: &str) -> Option<Call> {
 }
 
 /// The number of something that an input names; the error says which there are.
+#[inline(never)]
 pub fn numbered(
     what: &str,
     word: &str,

@@ -44,7 +44,7 @@ impl<T> Blocks<T> {
 
     /// The last value.
     pub fn last(&self) -> Option<&T> {
-        self.get(self.len().wrapping_sub(1))
+        self.last.last().or_else(|| self.full.last()?.last())
     }
 
     /// All values.

@@ -85,7 +85,9 @@ impl World {
             place += 1;
             match effect {
                 Effect::Send(to, kind, parcel) => {
-                    env.protocol.hash(parcel, &mut self.digest);
+                    if !env.scribe.plan.is_only_judged {
+                        env.protocol.hash(parcel, &mut self.digest);
+                    }
                     self.send(env, cause, (id, to), kind, parcel);
                 }
                 Effect::SetTimer(kind, old, after) => self.arm(id, cause, kind, old, after),

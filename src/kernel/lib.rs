@@ -42,6 +42,7 @@ pub mod host;
 pub mod ids;
 pub mod limits;
 pub mod links;
+mod messages;
 pub mod narrate;
 pub mod order;
 pub mod plan;

@@ -32,6 +32,8 @@ pub struct Plan {
     pub limit: u32,
     /// Whether records are not kept: only what they refer to, and their digest.
     pub forgets: bool,
+    /// Whether only the properties are wanted. Then the digest is not computed.
+    pub is_only_judged: bool,
 }
 
 /// A property without its check.
@@ -73,6 +75,7 @@ impl Plan {
             beyond: None,
             limit: RECORDS_MAX,
             forgets: false,
+            is_only_judged: false,
         }
     }
 

@@ -1,7 +1,7 @@
 //! The event queue, sorted by time and then by rank.
 //!
 //! Most clusters have a few dozen entries, and most new ones come soon. A short sorted list handles
-//! these in half the time of a heap. Only what comes after them is in a heap.
+//! these with fewer instructions than a heap. Only what comes after them is in a heap.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;

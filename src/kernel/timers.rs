@@ -43,6 +43,7 @@ impl World {
     }
 
     /// Removes the timer with this index. The others stay in the order in which they were set.
+    #[inline(always)]
     pub(crate) fn disarm(&mut self, id: NodeId, place: usize) -> Armed {
         let host = &mut self.hosts[id.index()];
         host.alarm = host.alarm.without(place as u32);
@@ -51,6 +52,7 @@ impl World {
     }
 
     /// The queue entry of a node's timers has been reached.
+    #[inline]
     pub(crate) fn ring(&mut self, env: &mut Env, id: NodeId) {
         let alarm = &mut self.hosts[id.index()].alarm;
         let place = alarm.place.take();
@@ -79,6 +81,7 @@ impl World {
     }
 
     /// Lets a node handle an expired timer, by its index.
+    #[inline]
     pub(crate) fn expire(&mut self, env: &mut Env, node: NodeId, place: usize) {
         let Armed { kind, set_by, .. } = self.disarm(node, place);
         let what = What::Expired { kind };

@@ -59,7 +59,7 @@ impl Scribe<'_> {
 
 impl Trace {
     /// Adds the record with this id.
-    #[inline]
+    #[inline(always)]
     pub fn record(&mut self, id: RecordId, record: Record) {
         if id.index() >= self.records.len() {
             self.records.push(record);

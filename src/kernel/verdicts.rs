@@ -97,6 +97,12 @@ impl Verdicts {
         self.open
     }
 
+    /// Those of them that wait for something now, if they are about liveness.
+    #[inline]
+    pub fn awaited(&self) -> u64 {
+        if self.troubled { 0 } else { self.open }
+    }
+
     /// The violation of a property.
     pub fn breach(&self, number: usize) -> Option<&Breach> {
         self.breaches[number].as_ref()
@@ -125,7 +131,7 @@ impl Verdicts {
 
     /// Whether a liveness property still has to be checked.
     pub fn awaits(&self, number: usize) -> bool {
-        !self.troubled && self.open >> number & 1 > 0
+        self.awaited() >> number & 1 > 0
     }
 
     /// A liveness property is satisfied.
@@ -134,7 +140,7 @@ impl Verdicts {
     }
 
     /// What a property awaits has not happened yet, and may take so long from the last action on.
-    pub fn wait(&mut self, number: usize, within: impl FnOnce() -> Span) {
+    pub fn wait(&mut self, number: usize, within: &dyn Fn() -> Span) {
         self.patience[number].get_or_insert_with(within);
     }
 

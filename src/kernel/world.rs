@@ -2,7 +2,8 @@
 //!
 //! [`World::step`] takes the earliest event or action and carries out everything that follows at
 //! the same time: it runs the node's handler, executes the effects, records everything, and checks
-//! the properties. The module `act` has the effects of actions.
+//! the properties. The modules `messages`, `timers` and `act` have what is special to messages,
+//! timers and actions.
 //!
 //! The world knows which messages and timers exist, and their times. Their values and the states of
 //! the nodes are in the [`Protocol`].
@@ -15,19 +16,18 @@ use crate::clogs::Clogs;
 use crate::cuts::Cuts;
 use crate::digest::Digest;
 use crate::effect::Effects;
-use crate::flights::Flight;
-use crate::flights::{Flights, InFlight};
+use crate::flights::Flights;
 use crate::history;
 use crate::history::{HistoryChecker, Operation, Outcome, WorkloadRequest};
+use crate::host::Host;
 use crate::host::Status;
-use crate::host::{Host, Pending};
-use crate::ids::{MessageId, NodeId, Numbers, OpId, RecordId, Seed, SpanId};
+use crate::ids::{NodeId, Numbers, OpId, RecordId, Seed, SpanId};
 use crate::limits;
-use crate::links::{Fate, Links};
+use crate::links::Links;
 use crate::plan::Plan;
-use crate::protocol::{Call, Parcel, Protocol};
+use crate::protocol::{Call, Protocol};
 use crate::queue::{Owner, Queue, Rank};
-use crate::record::{Loss, Record, What};
+use crate::record::{Record, What};
 use crate::rng::{Purpose, Rng};
 use crate::span::{SpanStatus, Work};
 use crate::time::Time;
@@ -89,23 +89,6 @@ pub struct Env<'a> {
     pub protocol: &'a mut dyn Protocol,
     /// The writer of records.
     pub scribe: Scribe<'a>,
-}
-
-/// A message that is being sent.
-#[derive(Clone, Copy)]
-pub(crate) struct Launch {
-    /// Its link, and its number there.
-    pub id: MessageId,
-    /// The index of its kind.
-    pub kind: u8,
-    /// When it will arrive.
-    pub due: Time,
-    /// Whether the link loses it.
-    pub lost: bool,
-    /// The number of its last copy.
-    pub copies: u8,
-    /// The index of its content.
-    pub parcel: Parcel,
 }
 
 /// What is said of a property that was broken after a fault that the protocol does not claim to survive.
@@ -186,6 +169,7 @@ impl World {
     }
 
     /// Moves past the next event or action; false if there is none or a limit is reached.
+    #[inline]
     pub fn step(&mut self, env: &mut Env) -> bool {
         if self.limit(env.scribe.plan).is_some() {
             return false;
@@ -241,7 +225,7 @@ impl World {
         match ticket.owner {
             Owner::Flight(slot) => {
                 if !(self.clogs.any() && self.hold(slot)) {
-                    self.arrive(env, slot);
+                    self.arrive_here(env, slot);
                 }
             }
             Owner::Timer(node) => self.ring(env, node),
@@ -249,54 +233,6 @@ impl World {
             Owner::Swizzle => self.swizzle_on(env, ticket.rank),
         }
         self.settle();
-    }
-
-    /// The message in a slot arrives.
-    #[inline(always)]
-    pub(crate) fn arrive(&mut self, env: &mut Env, slot: u32) {
-        let Some(&message) = self.flights.get(slot) else { return };
-        let Flight { id, doom, .. } = message.flight;
-        if doom.is_some() || !self.hosts[id.to.index()].is_prompt() {
-            return self.lose_or_delay(env, slot);
-        }
-        self.flights.land(slot);
-        self.deliver(env, message);
-    }
-
-    /// The message in a slot has come to its end, and its receiver does not handle it now.
-    #[cold]
-    fn lose_or_delay(&mut self, env: &mut Env, slot: u32) {
-        let Some(message) = self.flights.land(slot) else { return };
-        let Flight { id, doom, .. } = message.flight;
-        match (doom, self.hosts[id.to.index()].status) {
-            (Some((_, why)), _) => self.lose(env, message, why),
-            (None, Status::Down) => self.lose(env, message, Loss::Down),
-            (None, Status::Up | Status::Paused) => {
-                self.wait(id.to, Pending::Message(Box::new(message)));
-            }
-        }
-    }
-
-    /// A node handles a message.
-    #[inline(always)]
-    pub(crate) fn deliver(&mut self, env: &mut Env, flight: InFlight) {
-        let InFlight { flight: Flight { id, kind, record, .. }, parcel, .. } = flight;
-        let what = What::Delivered { from: id.from, nth: id.nth, kind, copy: id.copy };
-        let words = |_: &Trace| env.protocol.label(parcel);
-        let record = self.record_here(&mut env.scribe, record, id.to, what, words);
-        self.under_way -= 1;
-        self.call(env, id.to, record, &Call::Message(id.from, parcel));
-    }
-
-    /// A message is lost.
-    #[cold]
-    pub(crate) fn lose(&mut self, env: &mut Env, flight: InFlight, why: Loss) {
-        let InFlight { flight: Flight { id, kind, record, .. }, parcel, .. } = flight;
-        let what = What::Lost { from: id.from, nth: id.nth, kind, copy: id.copy, why };
-        let words = |_: &Trace| env.protocol.label(parcel);
-        self.record(&mut env.scribe, record, id.to, what, &words);
-        self.under_way -= 1;
-        env.protocol.discard(parcel);
     }
 
     /// A node boots with its disk.
@@ -449,75 +385,11 @@ impl World {
         scribe.trace.close(span, record, how);
     }
 
-    /// Sends a message. Its link decides when it arrives, and whether it is lost or duplicated.
-    pub(crate) fn send(
-        &mut self,
-        env: &mut Env,
-        cause: RecordId,
-        (from, to): (NodeId, NodeId),
-        kind: u8,
-        parcel: Parcel,
-    ) {
-        let Fate { nth, due, lost, copy } = self.links.next(from, to, self.now);
-        let id = MessageId { from, to, nth, copy: 0 };
-        let copies = u8::from(copy.is_some());
-        let original = Launch { id, kind, due, lost, copies, parcel };
-        if let Some((due, lost)) = copy {
-            let id = MessageId { copy: 1, ..id };
-            self.launch_copy(env, cause, Launch { id, due, lost, ..original });
-        }
-        self.launch(env, cause, original);
-    }
-
-    /// A copy of a message begins to travel.
-    #[cold]
-    pub(crate) fn launch_copy(&mut self, env: &mut Env, cause: RecordId, original: Launch) {
-        let parcel = env.protocol.copy(original.parcel);
-        self.launch(env, cause, Launch { parcel, ..original });
-    }
-
-    /// A message begins to travel.
-    #[inline(always)]
-    fn launch(&mut self, env: &mut Env, cause: RecordId, launch: Launch) {
-        let Launch { id, kind, due, lost, copies, parcel } = launch;
-        let what = What::Sent { to: id.to, nth: id.nth, kind, copy: id.copy };
-        let words = |_: &Trace| env.protocol.label(parcel);
-        let record = self.record_here(&mut env.scribe, cause, id.from, what, words);
-        let mut flight = Flight {
-            id,
-            kind,
-            record,
-            sent: self.now,
-            since: self.now,
-            done: Default::default(),
-            due,
-            doom: None,
-            held: false,
-        };
-        if lost || self.cuts.blocks(id.from, id.to) {
-            let why = if lost { Loss::Chance } else { Loss::Cut };
-            flight.doom = Some((flight.half_way(), why));
-        }
-        self.under_way += 1;
-        let ticket = self.draw();
-        let slot = self.flights.launch(InFlight { flight, copies, ticket, parcel });
-        self.queue.push(flight.end(), ticket, Owner::Flight(slot));
-    }
-
     /// Returns the rank for a new queue entry.
     #[inline]
     pub(crate) fn draw(&mut self) -> Rank {
         self.rank += 1;
         self.rank - 1
-    }
-
-    /// Creates a new queue entry for a message whose end has changed.
-    pub(crate) fn reticket(&mut self, slot: u32) {
-        let rank = self.draw();
-        if let Some(it) = self.flights.get_mut(slot) {
-            it.ticket = rank;
-            self.queue.push(it.flight.end(), rank, Owner::Flight(slot));
-        }
     }
 
     /// The event of the record `cause` has violated a property.
@@ -571,11 +443,13 @@ impl World {
         let id = RecordId(self.records);
         let record = Record { at: self.now, cause, node, what };
         self.records += 1;
-        for word in record.words() {
-            self.digest.word(word);
-        }
         if !scribe.plan.forgets {
             scribe.trace.record(id, record);
+        } else if scribe.plan.is_only_judged {
+            return id;
+        }
+        for word in record.words() {
+            self.digest.word(word);
         }
         if scribe.trace.wants(id) {
             let words = words(scribe.trace);

@@ -87,21 +87,25 @@ impl<P: Pattern> Instance<P> {
         bits
     };
 
-    /// A pattern before the boot of its nodes, with the given disks for the first of them, and empty ones for the
-    /// others.
-    pub fn new(pattern: P, plan: &Plan, disks: Vec<P::Disk>) -> Instance<P> {
+    /// A pattern before the boot of its nodes, whose disks are empty.
+    pub fn new(pattern: P, plan: &Plan) -> Instance<P> {
         let member =
             |_| Member { node: None, disk: P::Disk::default(), timers: Vec::new(), checked: None };
-        let mut list = gathered(plan.roles.iter().map(member));
-        for (member, disk) in list.iter_mut().zip(disks) {
-            member.disk = disk;
-        }
+        let list = gathered(plan.roles.iter().map(member));
         Instance {
             pattern,
             members: Members { list, names: shared(&plan.names) },
             messages: Slab::new(),
             audit: P::Audit::default(),
         }
+    }
+
+    /// The same with these disks for the first nodes.
+    pub fn with_disks(mut self, disks: Vec<P::Disk>) -> Instance<P> {
+        for (member, disk) in self.members.list.iter_mut().zip(disks) {
+            member.disk = disk;
+        }
+        self
     }
 
     /// The nodes, for a check outside of an event.
@@ -196,9 +200,9 @@ impl<P: Pattern> Protocol for Instance<P> {
         let member = &mut self.members.list[id.index()];
         let node = member.node.as_ref();
         let now = node.and_then(|node| self.pattern.fingerprint(node, &member.disk));
-        let mut open = world.verdicts.open();
-        if now.is_some() && replace(&mut member.checked, now) == now {
-            open &= Self::LIVENESS;
+        let mut open = world.verdicts.awaited() & Self::LIVENESS;
+        if now.is_none() || replace(&mut member.checked, now) != now {
+            open |= world.verdicts.open() & !Self::LIVENESS;
         }
         if open == 0 {
             return;
@@ -214,15 +218,15 @@ impl<P: Pattern> Protocol for Instance<P> {
                         world.breach(scribe, id, record, number, suspicion);
                     }
                 }
-                Check::Eventually { happened, within, .. } if world.verdicts.awaits(number) => {
+                Check::Eventually { happened, within, .. } => {
                     if happened(&self.pattern, &self.audit, &cluster) {
                         world.verdicts.has_met(number);
                     } else {
-                        world.verdicts.wait(number, || within(&self.pattern, &cluster));
+                        world.verdicts.wait(number, &|| within(&self.pattern, &cluster));
                     }
                 }
                 // Histories are checked with each answer.
-                Check::Eventually { .. } | Check::History(_) => {}
+                Check::History(_) => {}
             }
         }
     }

@@ -4,10 +4,11 @@
 
 use kernel::history::HistoryChecker;
 use kernel::ids::NodeId;
-use kernel::plan::Heading;
+use kernel::plan::{Heading, Plan};
 
 use crate::Pattern;
 use crate::declare::{Check, Info, Param, SafeguardInfo, StatementError};
+use crate::instance::{ErasedPattern, Instance};
 use crate::value::Slot;
 use crate::view::gathered;
 
@@ -22,6 +23,8 @@ pub trait Untyped {
     fn check_input(&self, node: NodeId, text: &str) -> Result<(), String>;
     /// The history checkers, each with the index of its property.
     fn judges(&self) -> Vec<(usize, Box<dyn HistoryChecker>)>;
+    /// Its nodes in a run, before they boot.
+    fn instance(&self, plan: &Plan) -> Box<dyn ErasedPattern>;
 
     fn read(&mut self, statements: &[&str]) -> Result<Vec<String>, StatementError>;
     fn info(&self) -> &'static Info;
@@ -52,6 +55,10 @@ impl<P: Pattern> Untyped for P {
             Check::History(judge) => Some((number, judge())),
             Check::Always(_) | Check::Eventually { .. } => None,
         }))
+    }
+
+    fn instance(&self, plan: &Plan) -> Box<dyn ErasedPattern> {
+        Box::new(Instance::new(self.clone(), plan))
     }
 
     fn read(&mut self, statements: &[&str]) -> Result<Vec<String>, StatementError> {

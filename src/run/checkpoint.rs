@@ -51,6 +51,7 @@ impl Checkpoint {
     }
 
     /// Moves past the next event or action; false if there is none or a limit is reached.
+    #[inline]
     pub(crate) fn step(&mut self, plan: &Plan, trace: &mut Trace) -> bool {
         self.world.step(&mut Env::new(self.protocol.as_mut(), plan, trace))
     }

@@ -94,7 +94,7 @@ impl Entry {
             properties: |setup| properties(&mut P::default(), setup),
             names: |setup| node_names(&mut P::default(), setup),
             check_input: |setup, node, text| check_input(&mut P::default(), setup, node, text),
-            start: |setup| without_type(Run::start(configure::<P>(setup)?, setup)),
+            start: |setup| start(&mut P::default(), setup),
             #[cfg(not(target_arch = "wasm32"))]
             explore: None,
         }
@@ -107,10 +107,13 @@ impl Entry {
     }
 }
 
-/// A run whose code does not depend on the pattern. So this is compiled once.
+/// Starts a run. This is compiled once for all patterns.
 #[inline(never)]
-fn without_type(run: Result<Run, String>) -> Result<Box<dyn Sim>, String> {
-    Ok(Box::new(run?))
+fn start(pattern: &mut dyn Untyped, setup: &Setup) -> Result<Box<dyn Sim>, String> {
+    set_up(pattern, setup)?;
+    let plan = crate::run::plan(pattern);
+    let protocol = pattern.instance(&plan);
+    Ok(Box::new(Run::begin(pattern, plan, protocol, setup)?))
 }
 
 /// Creates a pattern from the parameters and safeguards of a setup.

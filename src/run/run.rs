@@ -5,6 +5,7 @@
 //! everything. When the actions change, all checkpoints before the first difference are kept.
 
 mod future;
+mod properties;
 
 use std::any::Any;
 use std::cell::OnceCell;
@@ -15,13 +16,13 @@ use std::sync::Arc;
 use crate::Sim;
 use crate::checkpoint::Checkpoint;
 use crate::entry::Setup;
-use crate::frame::{DETAILED, Frame, NodeFrame, PropertyFrame, PropertyStatus};
+use crate::frame::{DETAILED, Frame, NodeFrame, PropertyFrame};
 use crate::line_reader::LineReader;
 use kernel::action::Timed;
 use kernel::flights::Flight;
 use kernel::history::{Operation, WorkloadRequest};
 use kernel::ids::{MessageId, Names, NodeId, RecordId, Seed};
-use kernel::limits::{FORGOTTEN_MAX, Limit};
+use kernel::limits::{FORGOTTEN_MAX, Limit, RECORDS_MAX};
 use kernel::narrate::{Line, Narrator};
 use kernel::order::by_key;
 use kernel::plan::Plan;
@@ -105,11 +106,11 @@ impl Run {
         disks: Vec<P::Disk>,
     ) -> Result<Run, String> {
         let plan = plan(&pattern);
-        let protocol = Instance::new(pattern.clone(), &plan, disks);
+        let protocol = Instance::new(pattern.clone(), &plan).with_disks(disks);
         Run::begin(&pattern, plan, Box::new(protocol), setup)
     }
 
-    fn begin(
+    pub(crate) fn begin(
         pattern: &dyn Untyped,
         mut plan: Plan,
         mut protocol: Box<dyn ErasedPattern>,
@@ -154,7 +155,7 @@ impl Run {
         self.spacing = records;
     }
 
-    /// Sets the maximum number of records, instead of [`kernel::limits::RECORDS_MAX`].
+    /// Sets the maximum number of records, instead of [`RECORDS_MAX`].
     pub fn limited_to(mut self, records: u32) -> Run {
         self.plan.limit = records;
         self
@@ -233,6 +234,7 @@ impl Run {
     }
 
     /// Computes lines while `body` moves the world, and adds them to the cache.
+    #[inline(never)]
     fn keep_lines<T>(&mut self, body: impl FnOnce(&mut Self) -> T) -> T {
         self.trace.narrator = Some(Narrator::of(self.cached_until()..u32::MAX));
         let result = body(self);
@@ -298,27 +300,6 @@ impl Run {
             range.clone().map(move |id| self.node_frame(NodeId(id), detailed))
         });
         nodes.collect()
-    }
-
-    /// Whether a fault that the pattern does not claim to survive has struck before a property was
-    /// broken, or by now.
-    fn is_beyond(&self, number: usize) -> bool {
-        let world = &self.here.world;
-        let broken = world.verdicts.breach(number);
-        broken.map_or_else(|| self.plan.is_beyond(world.acted), |breach| breach.beyond)
-    }
-
-    fn status(&self, number: usize) -> PropertyStatus {
-        let Checkpoint { world, protocol } = &self.here;
-        if let Some(breach) = world.verdicts.breach(number) {
-            return PropertyStatus::Violated(breach.clone());
-        }
-        let awaited = protocol.awaited(RecordId(world.records), self.cursor, number);
-        let Some((awaited, within)) = awaited else { return PropertyStatus::Holds };
-        match world.verdicts.stuck(number, within, self.cursor) {
-            Some(since) => PropertyStatus::Stuck { awaited, since },
-            None => PropertyStatus::Pending(awaited),
-        }
     }
 }
 
@@ -435,6 +416,12 @@ impl Sim for Run {
         (self.plan.forgets, self.plan.limit) = (true, FORGOTTEN_MAX);
     }
 
+    fn judge_only(&mut self) {
+        (self.plan.forgets, self.plan.limit) = (true, RECORDS_MAX);
+        self.plan.is_only_judged = true;
+        self.checkpoint_every(u32::MAX);
+    }
+
     fn look_ahead(&mut self, to: Time, records: u32) -> Time {
         let (steps, cursor) = (self.here.world.steps, self.cursor);
         let ahead = self.ahead.take().filter(|ahead| ahead.world.steps >= steps);
@@ -501,22 +488,7 @@ impl Sim for Run {
     }
 
     fn properties(&self) -> Vec<PropertyFrame> {
-        let Checkpoint { world, protocol } = &self.here;
-        let over = |number| protocol.is_over(RecordId(world.records), self.cursor, number);
-        let declared = self.plan.properties.iter().enumerate();
-        let declared = declared.map(|(number, heading)| PropertyFrame {
-            id: heading.id,
-            name: heading.name,
-            source: heading.source,
-            limit: heading.limit,
-            beyond: self.is_beyond(number),
-            over: world.verdicts.breach(number).is_some() && over(number),
-            status: self.status(number),
-        });
-        let verdicts = &world.verdicts;
-        let mut frames: Vec<PropertyFrame> = declared.collect();
-        frames.extend(verdicts.breach(verdicts.diagrams()).map(PropertyFrame::undeclared));
-        frames
+        self.property_frames()
     }
 
     fn node(&self, id: NodeId) -> NodeFrame {

@@ -59,6 +59,9 @@ pub trait Sim {
     /// Keeps no records from now on, so that the run can be ten times as long in the same memory. It can
     /// still be read line by line. To be called at the start.
     fn forget(&mut self);
+    /// From now on computes only what the properties need: no records, no checkpoints, and no valid digest.
+    /// The run may be as long as one that keeps its records.
+    fn judge_only(&mut self);
     /// Computes the run after the cursor, up to a time or by this many records, without moving the
     /// cursor. Returns the time up to which it is known.
     fn look_ahead(&mut self, to: Time, records: u32) -> Time;

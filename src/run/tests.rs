@@ -515,6 +515,19 @@ fn a_run_that_forgets_its_records_can_still_be_told() {
 }
 
 #[test]
+fn a_run_that_is_only_judged_is_the_same_run() {
+    let setup = setup(18, Vec::new());
+    let (mut whole, mut judged) = (run(&setup), run(&setup));
+    judged.judge_only();
+    for run in [&mut whole, &mut judged] {
+        run.seek(Time(2_000_000)).unwrap();
+    }
+    let mut frame = judged.frame();
+    frame.digest = whole.digest();
+    assert_eq!(frame, whole.frame());
+}
+
+#[test]
 fn checkpoints_are_thinned_and_still_lead_everywhere() {
     let setup = setup(19, Vec::new());
     let mut long = run(&setup).limited_to(u32::MAX);

@@ -1,7 +1,6 @@
 //! The properties that a run of a scenario violates, and the part of the scenario that shows it.
 
 use kernel::ids::NodeId;
-use kernel::limits::RECORDS_MAX;
 use kernel::order::by_key;
 use kernel::time::Time;
 use run::Sim;
@@ -42,9 +41,7 @@ pub struct Judgement {
 /// cannot be started violates nothing.
 pub fn judge(scenario: &Scenario, only: Option<&str>) -> Judgement {
     let Ok(mut sim) = scenario.start() else { return Judgement::default() };
-    // Nobody reads its records. It may have as many as a run that keeps them.
-    sim.forget();
-    sim.limit(RECORDS_MAX);
+    sim.judge_only();
     let stopped = sim.seek(scenario.until).is_err();
     let properties = sim.properties();
     let broken = |it: &PropertyFrame| {

@@ -3,10 +3,11 @@
 use crate::action::Order;
 use crate::flights::InFlight;
 use crate::ids::{MessageId, RecordId};
+use crate::messages::Launch;
 use crate::order::by_key;
 use crate::record::Loss;
 use crate::time::{Span, Time};
-use crate::world::{Env, Launch, World};
+use crate::world::{Env, World};
 
 const GONE: &str = "has no such message in flight";
 

@@ -256,7 +256,10 @@ impl Log {
 pub(super) fn in_words<'a>(entries: impl ExactSizeIterator<Item = &'a Entry>) -> String {
     match entries.len() {
         0 => "none".into(),
-        _ => joined(entries.map(|it| format!("{}@{}", it.command.op, it.term)), " "),
+        _ => joined(
+            entries.map(|it| fmt::from_fn(|f| write!(f, "{}@{}", it.command.op, it.term))),
+            " ",
+        ),
     }
 }
 

@@ -78,9 +78,9 @@ impl Config {
     pub fn reached(self, rules: &Raft, ranking: &[NodeId], value: &dyn Fn(NodeId) -> u64) -> u64 {
         let halves = self.halves().map(|half| {
             let having = |least| half.iter().filter(|it| value(*it) >= least).collect();
-            let values = half.iter().map(value);
-            let values = values.filter(|it| half_commits(rules, half, ranking, having(*it)));
-            if half.is_empty() { u64::MAX } else { values.max().unwrap_or_default() }
+            let commits = |it| half_commits(rules, half, ranking, having(it));
+            let higher = |best, it| if it > best && commits(it) { it } else { best };
+            if half.is_empty() { u64::MAX } else { half.iter().map(value).fold(0, higher) }
         });
         halves.min().unwrap_or_default()
     }

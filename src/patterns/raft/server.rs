@@ -125,7 +125,8 @@ impl Server {
     /// A fingerprint of all that the safety properties look at.
     pub(super) fn fingerprint(&self, disk: &Disk) -> Digest {
         let follows = if let Role::Follower(leader) = self.role { leader } else { None };
-        let role = (self.state() as u8, follows, self.hears);
+        let follows = follows.map_or(0, |leader| u32::from(leader.0) + 1);
+        let role = follows << 8 | (self.state() as u32) << 1 | u32::from(self.hears);
         let mut all = Digest::EMPTY;
         (disk.term, disk.log.last_chain(), self.commit, self.applied, role).hash(&mut all);
         all

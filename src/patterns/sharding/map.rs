@@ -1,5 +1,6 @@
 //! The shard map: which shard owns which key in an epoch, and the next map after a change.
 
+use std::cmp::Ordering;
 use std::fmt;
 
 use super::{MAX_SHARDS, Sharding};
@@ -72,20 +73,15 @@ pub struct Line {
 impl Map {
     /// The map with which all nodes start.
     pub fn first(pattern: &Sharding) -> Map {
-        let members: Vec<ShardId> = (0..pattern.shards).collect();
-        let (keys, count) = (pattern.keys as usize, members.len());
-        let line = |key: usize, shard| Line { key: key as KeyId, shard };
-        let lines = match pattern.strategy {
-            Strategy::Ring | Strategy::Modulo | Strategy::Jump => Vec::new(),
-            Strategy::Range => {
-                let firsts = members.iter().map(|it| line(keys * usize::from(*it) / count, *it));
-                firsts.collect()
-            }
-            Strategy::Directory => {
-                (0..keys).map(|key| line(key, members[key * count / keys])).collect()
-            }
-        };
-        Map { epoch: 1, members, lines }
+        let Sharding { keys, shards, .. } = *pattern;
+        let mut lines = Vec::new();
+        let mut add = |key, shard| lines.push(Line { key: key as KeyId, shard });
+        match pattern.strategy {
+            Strategy::Ring | Strategy::Modulo | Strategy::Jump => {}
+            Strategy::Range => (0..shards).for_each(|shard| add(keys * shard / shards, shard)),
+            Strategy::Directory => (0..keys).for_each(|key| add(key, key * shards / keys)),
+        }
+        Map { epoch: 1, members: (0..shards).collect(), lines }
     }
 
     /// The map after a change; the error says why the change is impossible.
@@ -141,8 +137,7 @@ impl Map {
 
     /// The owner that the last line at a key or before it names.
     fn listed(&self, key: KeyId) -> ShardId {
-        let before = self.lines.partition_point(|line| line.key <= key);
-        self.lines[..before].last().map_or_else(ShardId::default, |line| line.shard)
+        self.lines.iter().rfind(|line| line.key <= key).map_or(0, |line| line.shard)
     }
 
     /// A new shard takes the upper half of the widest range, or in a directory a key of the shard
@@ -170,10 +165,7 @@ impl Map {
             Strategy::Directory => {
                 let share = self.lines.len() / self.members.len();
                 while self.count(shard) < share {
-                    let members = self.members.iter().rev();
-                    let Some(fullest) = members.copied().max_by_key(|it| self.count(*it)) else {
-                        return;
-                    };
+                    let fullest = self.member_with(Ordering::Greater);
                     let last = self.lines.iter_mut().rev().find(|line| line.shard == fullest);
                     last.into_iter().for_each(|line| line.shard = shard);
                 }
@@ -194,19 +186,26 @@ impl Map {
             // Computed from the members.
             Strategy::Ring | Strategy::Modulo | Strategy::Jump => {}
             Strategy::Range => {
-                self.lines.retain(|line| line.shard != shard);
+                if let Some(place) = self.lines.iter().position(|line| line.shard == shard) {
+                    self.lines.remove(place);
+                }
                 self.lines.first_mut().into_iter().for_each(|line| line.key = 0);
             }
             Strategy::Directory => {
                 for place in 0..self.lines.len() {
                     if self.lines[place].shard == shard {
-                        let members = self.members.iter().copied();
-                        let least = members.min_by_key(|it| self.count(*it));
-                        self.lines[place].shard = least.unwrap_or_default();
+                        self.lines[place].shard = self.member_with(Ordering::Less);
                     }
                 }
             }
         }
+    }
+
+    /// The first member with the greatest or the least number of lines.
+    fn member_with(&self, most: Ordering) -> ShardId {
+        let better =
+            |best, it| if self.count(it).cmp(&self.count(best)) == most { it } else { best };
+        self.members.iter().copied().reduce(better).unwrap_or_default()
     }
 
     fn count(&self, shard: ShardId) -> usize {

@@ -40,7 +40,9 @@ pub struct Parked(Vec<(NodeId, Request)>);
 impl Parked {
     /// A request has to wait. A client has one at a time.
     pub fn push(&mut self, from: NodeId, request: Request) {
-        self.0.retain(|(_, other)| other.client != request.client);
+        if let Some(place) = self.0.iter().position(|(_, other)| other.client == request.client) {
+            self.0.remove(place);
+        }
         self.0.push((from, request));
     }
 
@@ -131,62 +133,54 @@ impl fmt::Display for Op {
 impl Message {
     /// The message in words.
     pub fn describe(&self, it: &Sharding) -> MessageView {
-        let mut view = MessageView::default();
         match self {
             Message::Request(request) | Message::Gather(request) => {
-                request.show(it, request.epoch, &mut view);
+                request.describe(it, request.epoch)
             }
-            Message::WrongShard(request, epoch) => request.show(it, *epoch, &mut view),
+            Message::WrongShard(request, epoch) => request.describe(it, *epoch),
             Message::Gathered(request, keys) => {
-                request.show(it, request.epoch, &mut view);
-                show_keys(letters(keys), &mut view);
+                let mut view = request.describe(it, request.epoch);
+                view.field("keys", letters(keys));
+                view.label = letters(keys);
+                view
             }
             Message::Response(client, serial, value) => {
-                let value = value.map(|value| value.to_string());
-                view.field("client", it.name(*client));
-                view.field("serial", serial);
-                view.field("value", value.as_deref().unwrap_or("none"));
-                view.label = value.unwrap_or("done".into());
+                let (label, value): (&dyn fmt::Display, &dyn fmt::Display) = match value {
+                    Some(value) => (value, value),
+                    None => (&"done", &"none"),
+                };
+                let client = it.name(*client);
+                MessageView::new(
+                    label,
+                    &[("client", &client), ("serial", serial), ("value", value)],
+                )
             }
             Message::ScanResponse(serial, keys) => {
-                view.field("serial", serial);
-                show_keys(letters(keys), &mut view);
-                view.label = format!("{} keys", keys.len());
+                let label = format_args!("{} keys", keys.len());
+                MessageView::new(label, &[("serial", serial), ("keys", &letters(keys))])
             }
-            Message::MapRequest => view.label = "which map?".into(),
-            Message::NewMap(map) => {
-                view.label = names(&map.members);
-                view.field("members", names(&map.members));
-                view.field("epoch", map.epoch);
-            }
-            Message::Settled(epoch) => {
-                view.label = "has all its keys".into();
-                view.field("epoch", epoch);
-            }
+            Message::MapRequest => MessageView::labelled("which map?"),
+            Message::NewMap(map) => of_epoch("members", names(&map.members), map.epoch),
+            Message::Settled(epoch) => MessageView::new("has all its keys", &[("epoch", epoch)]),
             Message::Transfer(epoch, items) => {
-                show_keys(words(set(items.iter().map(|(key, _)| *key))), &mut view);
-                view.field("epoch", epoch);
+                of_epoch("keys", words(set(items.iter().map(|(key, _)| *key))), *epoch)
             }
-            Message::TransferResponse(epoch, keys) => {
-                show_keys(letters(keys), &mut view);
-                view.field("epoch", epoch);
-            }
+            Message::TransferResponse(epoch, keys) => of_epoch("keys", letters(keys), *epoch),
         }
-        view
     }
 }
 
 impl Request {
-    fn show(&self, it: &Sharding, epoch: Epoch, view: &mut MessageView) {
-        view.label = self.op.to_string();
-        view.field("client", it.name(self.client));
-        view.field("serial", self.serial);
-        view.field("asks", self.op);
-        view.field("epoch", epoch);
+    fn describe(&self, it: &Sharding, epoch: Epoch) -> MessageView {
+        let (client, Request { serial, op, .. }) = (it.name(self.client), self);
+        MessageView::new(
+            op,
+            &[("client", &client), ("serial", serial), ("asks", op), ("epoch", &epoch)],
+        )
     }
 }
 
-fn show_keys(keys: String, view: &mut MessageView) {
-    view.field("keys", &keys);
-    view.label = keys;
+/// A message with one value, which is its label, and an epoch.
+fn of_epoch(name: &'static str, value: String, epoch: Epoch) -> MessageView {
+    MessageView::new(&value, &[(name, &value), ("epoch", &epoch)])
 }

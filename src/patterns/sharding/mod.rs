@@ -43,8 +43,9 @@ use message::{Kind, Message, Op};
 use router::Router;
 use shard::{Item, Shard};
 
-use crate::common::client::{Workload, numbered};
+use crate::common::client::{Workload, numbered, parse_call};
 use crate::common::queue::Queue;
+use kernel::history::Call;
 use kernel::table::Table;
 use pattern::prelude::*;
 
@@ -375,14 +376,11 @@ impl Pattern for Sharding {
         let spelled = |key| letter(key as KeyId).to_string();
         let key = |word: &str| numbered("key", word, self.keys, &spelled).map(|it| it as KeyId);
         let shard = |word: &str| numbered("shard", word, self.all_shards(), &name);
+        if let Some(Call::Write(name, value)) = parse_call(text) {
+            return Ok(Input::Put(key(&name.to_string())?, value));
+        }
         let words: Vec<&str> = text.split(' ').collect();
         Ok(match words[..] {
-            ["put", put] => {
-                let put = put.split_once('=').filter(|(_, it)| !it.starts_with('+'));
-                let put = put.and_then(|(name, value)| Some((name, value.parse().ok()?)));
-                let (name, value) = put.ok_or_else(|| Input::unknown(text))?;
-                Input::Put(key(name)?, value)
-            }
             ["get", name] => Input::Get(key(name)?),
             ["scan"] => Input::Scan,
             ["add", name] => Input::Add(shard(name)?),

@@ -2,9 +2,7 @@
 //! linearizable, and scans are complete; moves and requests end. A known limitation of some
 //! strategies is that keys move between shards that do not change.
 
-use super::map::{
-    Epoch, KeyId, KeySet, Owned, ShardId, each, letter, moved, names, owner, set, words,
-};
+use super::map::{Epoch, KeyId, KeySet, Owned, ShardId, letter, moved, names, set, words};
 use super::message::Op;
 use super::{MAX_SHARDS, Node, Sharding, THE_CONTROLLER, controller};
 use check::online::registers;
@@ -109,12 +107,11 @@ fn whole_scan(it: &Sharding, audit: &mut Audit, cluster: &Cluster, id: NodeId) -
     }
     let missing = all(it) & !set(keys.iter().copied());
     let twice = set(keys.windows(2).filter(|pair| pair[0] == pair[1]).map(|pair| pair[0]));
-    let name = cluster.name(id);
-    match (missing, twice) {
-        (0, 0) => Ok(()),
-        (0, twice) => cluster.suspect(format!("the scan of {name} has {} twice", words(twice))),
-        (missing, _) => cluster.suspect(format!("the scan of {name} misses {}", words(missing))),
-    }
+    let (verb, keys, how) =
+        if missing == 0 { ("has", twice, " twice") } else { ("misses", missing, "") };
+    cluster.refute((keys != 0).then_some(keys), |keys| {
+        format!("the scan of {} {verb} {}{how}", cluster.name(id), words(keys))
+    })
 }
 
 /// After events of the controller: a new map moves no key between two shards that stay.
@@ -127,12 +124,10 @@ fn few_keys_move(it: &Sharding, audit: &mut Audit, cluster: &Cluster, id: NodeId
     let (_, members, before) = std::mem::replace(&mut audit.map, now);
     let (_, later, after) = &audit.map;
     let stays = |shard| members.contains(&shard) && later.contains(&shard);
-    let (mut count, mut astray) = (0, 0);
-    for key in each(moved(&before, after)) {
-        let both = [&before, after].map(|owned| owner(owned, key).is_some_and(stays));
-        count += 1;
-        astray += u32::from(both == [true; 2]);
-    }
+    let moved = moved(&before, after);
+    let others = (0..MAX_SHARDS).filter(|shard| !stays(*shard as ShardId));
+    let astray = others.fold(moved, |keys, shard| keys & !before[shard] & !after[shard]);
+    let (count, astray) = (moved.count_ones(), astray.count_ones());
     // If the members are the same, the move was requested.
     cluster.refute((astray > 0 && members != *later).then_some(astray), |astray| {
         let of = it.keys;

@@ -87,7 +87,9 @@ impl Router {
 
     /// Asks all members for their parts of a scan. A repeated scan starts again.
     fn scatter(&mut self, turn: &mut Turn, request: Request) {
-        self.scans.retain(|scan| scan.request.client != request.client);
+        if let Some(place) = self.scans.iter().position(|it| it.request.client == request.client) {
+            self.scans.remove(place);
+        }
         for shard in &self.map.members {
             turn.cx.send(turn.rules.shard_node(*shard), Message::Gather(request));
         }
@@ -111,7 +113,7 @@ impl Router {
         let Some(missing) = scan.missing.iter().position(|it| *it == shard) else { return };
         scan.missing.remove(missing);
         for key in keys {
-            scan.keys.insert(scan.keys.partition_point(|other| other < key), *key);
+            scan.keys.insert(scan.keys.iter().filter(|other| *other < key).count(), *key);
         }
         if scan.missing.is_empty() {
             let Scan { request, keys, .. } = self.scans.remove(place);
@@ -177,7 +179,7 @@ impl Router {
             name: "hash ring",
             ends: gathered(ends.map(|(at, shard)| point(at, shard))),
             keys: gathered(keys.map(|(key, shard)| point(position(hash(key.into())), shard))),
-            owners: members.iter().map(|shard| name(*shard)).collect(),
+            owners: gathered(members.iter().copied().map(name)),
         }
     }
 

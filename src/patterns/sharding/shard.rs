@@ -172,7 +172,7 @@ impl Shard {
             // The keys belong to a map that has not arrived yet; they will be sent again.
             return;
         }
-        let keys = items.iter().map(|(key, _)| *key).collect();
+        let keys = gathered(items.iter().map(|(key, _)| *key));
         // A copy of an earlier map was taken over then, and may be out of date: it is acknowledged
         // once more and nothing else.
         if !checked || epoch == mine {
@@ -281,9 +281,8 @@ pub struct Item {
 impl Item {
     /// Puts a value, unless it is a retry of a put that was carried out.
     fn put(&mut self, client: NodeId, serial: u32, value: u32) {
-        let last = self.puts.get_or_insert_with(client, || 0);
-        if serial > *last {
-            *last = serial;
+        if self.puts.get(&client).is_none_or(|last| serial > *last) {
+            self.puts.insert(client, serial);
             self.value = Some(value);
         }
     }

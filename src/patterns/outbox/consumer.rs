@@ -24,8 +24,8 @@ states! {
 /// What a consumer has on its disk.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Inbox {
-    /// The events that it knows, by their changes.
-    seen: Table<Change, Event>,
+    /// The events that it knows, by [`Change::id`].
+    seen: Table<u32, Event>,
     /// The effects, in the order in which they took place.
     pub(super) effects: Vec<Change>,
 }
@@ -80,7 +80,7 @@ fn apply(turn: &mut Turn, event: &Event) {
         turn.cx.note(format!("knows {change} already"));
         return;
     }
-    inbox.seen.insert(*change, *event);
+    inbox.seen.insert(change.id(), *event);
     inbox.effects.push(*change);
     let took = turn.cx.now().since(*at).0 / 1_000;
     turn.cx.measure(Metric::Delay, took as u32);
@@ -90,7 +90,7 @@ fn apply(turn: &mut Turn, event: &Event) {
 impl Inbox {
     /// Whether it knows a change.
     pub fn has(&self, change: Change) -> bool {
-        self.seen.get(&change).is_some()
+        self.seen.get(&change.id()).is_some()
     }
 
     pub(super) fn show(&self, view: &mut NodeView) {

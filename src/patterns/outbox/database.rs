@@ -26,8 +26,8 @@ states! {
 /// What the database has on its disk.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Tables {
-    /// The steps that orders have taken, with their events.
-    pub(super) steps: Table<Change, Event>,
+    /// The events of the steps that orders have taken, by [`Change::id`].
+    pub(super) steps: Table<u32, Event>,
     /// What became of every transaction.
     transactions: Table<TransactionId, Outcome>,
     /// The rows of the outbox that are not deleted; for a log, the records that are not confirmed.
@@ -71,7 +71,8 @@ impl Database {
             Message::QueryTransaction(id) => {
                 // A transaction that is still unknown is marked as rolled back, so that this answer
                 // stays true even if it arrives later.
-                let outcome = *tables.transactions.get_or_insert_with(id, || Outcome::Refused);
+                let outcome = tables.transactions.get(&id).copied().unwrap_or(Outcome::Refused);
+                tables.transactions.insert(id, outcome);
                 let committed = outcome != Outcome::Refused;
                 turn.cx.send(from, Message::TransactionStatus { id, committed });
             }
@@ -95,7 +96,7 @@ impl Database {
                     tables.rows.retain(|row, _| *row > number);
                 } else {
                     tables.rows.remove(&number);
-                    self.locks.remove(&number);
+                    self.unlock(&|row, _| row == number);
                     turn.cx.send(from, Message::Deleted(number));
                 }
                 self.count_rows(turn);
@@ -108,7 +109,7 @@ impl Database {
     /// The next rows for a relay, which locks them. It skips what others have locked.
     fn lock_rows(&mut self, turn: &Turn, relay: NodeId) -> Vec<Row> {
         let now = turn.cx.now();
-        self.locks.retain(|_, (.., until)| *until > now);
+        self.unlock(&|_, until| until <= now);
         let is_free = |(number, event): &&Row| {
             let mut others = self.locks.iter().filter(|(_, (_, holder, _))| *holder != relay);
             !others.any(|(locked, (order, ..))| {
@@ -121,6 +122,11 @@ impl Database {
             self.locks.insert(*number, (event.change.order, relay, now + LOCKED));
         }
         rows
+    }
+
+    /// Removes locks, by the numbers of their rows and their ends.
+    fn unlock(&mut self, is_over: &dyn Fn(u32, Time) -> bool) {
+        self.locks.retain(|row, (.., until)| !is_over(*row, *until));
     }
 
     /// Carries out a transaction once. If it is repeated, the first answer is repeated.
@@ -154,7 +160,7 @@ impl Database {
     }
 
     fn commit(&mut self, turn: &mut Turn, event: Event) {
-        turn.disk.tables.steps.insert(event.change, event);
+        turn.disk.tables.steps.insert(event.change.id(), event);
         turn.cx.measure(Metric::Committed, 1);
         turn.cx.note(format!("commits {}", event.change));
     }
@@ -231,7 +237,7 @@ fn draw(turn: &mut Turn) -> u32 {
 impl Tables {
     /// Whether a change is committed.
     pub fn has(&self, change: Change) -> bool {
-        self.steps.get(&change).is_some()
+        self.steps.get(&change.id()).is_some()
     }
 
     /// The next rows for a relay.
@@ -245,12 +251,15 @@ impl Tables {
     }
 
     pub(super) fn show(&self, rules: &Outbox, view: &mut NodeView) {
-        let orders = || self.steps.iter().as_slice().chunk_by(|a, b| a.0.order == b.0.order);
-        let newest = orders().rev().take(3).filter_map(<[_]>::last).map(|(change, _)| {
-            let tone = if change.step == Step::Shipped { Tone::Good } else { Tone::Quiet };
-            widget::Row::new(&[&change.order, &change.step.name()], tone)
-        });
-        let orders = orders().count();
+        // The last step of each order comes first.
+        let (mut orders, mut newest, mut last) = (0, Vec::new(), None);
+        for (_, Event { change: Change { order, step }, .. }) in self.steps.iter().rev() {
+            orders += usize::from(last.replace(order) != Some(order));
+            if newest.len() < orders.min(3) {
+                let tone = if *step == Step::Shipped { Tone::Good } else { Tone::Quiet };
+                newest.push(widget::Row::new(&[order, &step.name()], tone));
+            }
+        }
         let cells = self.rows.iter().take(8).map(|(number, Event { change, .. })| {
             Cell::new(change.short(), format_args!("{number}: {change}"), Tone::Trying)
         });

@@ -41,6 +41,11 @@ pub struct Change {
 }
 
 impl Change {
+    /// A number that sorts changes by order and step. It is their key in tables.
+    pub fn id(self) -> u32 {
+        u32::from(self.order) * 3 + self.step as u32
+    }
+
     /// The step of the order that comes before it.
     pub fn before(self) -> Option<Change> {
         let before = (self.step as usize).checked_sub(1)?;

@@ -156,12 +156,12 @@ impl Message {
 }
 
 /// Events in a row: `7 placed, 7 paid`.
-pub fn listed<'a>(events: impl IntoIterator<Item = &'a Event>) -> String {
-    let words = joined(events.into_iter().map(|event| event.change), ", ");
+pub fn listed(events: &[Event]) -> String {
+    let words = joined(events.iter().map(|event| event.change), ", ");
     if words.is_empty() { "none".into() } else { words }
 }
 
 /// The events of rows, or of half messages.
 pub fn rows_listed(rows: std::slice::Iter<Row>) -> String {
-    listed(rows.map(|(_, event)| event))
+    listed(&gathered(rows.map(|(_, event)| *event)))
 }

@@ -47,7 +47,7 @@ pub struct Audit {
     /// How many effects of each consumer were checked.
     effects: [Checked; MAX_CONSUMERS as usize],
     /// When each change was last seen in the topic of the broker, and as an effect at each consumer.
-    seen: Table<(NodeId, Change), RecordId>,
+    seen: Table<(NodeId, u32), RecordId>,
 }
 
 /// After events of the broker: the appended changes are committed.
@@ -113,7 +113,7 @@ fn effect_once(p: &Outbox, audit: &mut Audit, all: &Cluster, id: NodeId) -> Verd
         return Ok(());
     };
     for change in seen.new_items(&all.disk(id).inbox.effects) {
-        if let Some(first) = audit.seen.insert((id, *change), all.record) {
+        if let Some(first) = audit.seen.insert((id, change.id()), all.record) {
             let why = format!("“{change}” took effect a second time at {}", all.name(id));
             return all.suspect_since(why, Some(first));
         }
@@ -135,11 +135,11 @@ fn in_order(p: &Outbox, audit: &mut Audit, all: &Cluster, id: NodeId) -> Verdict
     for Event { change, .. } in appended(p, &mut audit.ordered, all, id) {
         let steps = Step::ALL.into_iter().take_while(|step| *step < change.step);
         let mut before = steps.map(|step| Change { step, ..*change });
-        if let Some(missed) = before.find(|it| audit.seen.get(&(id, *it)).is_none()) {
+        if let Some(missed) = before.find(|it| audit.seen.get(&(id, it.id())).is_none()) {
             let missed = missed.step.name();
             return all.suspect(format!("“{change}” is in the topic before it is {missed}"));
         }
-        audit.seen.insert((id, *change), all.record);
+        audit.seen.insert((id, change.id()), all.record);
     }
     Ok(())
 }

@@ -70,7 +70,7 @@ impl Relay {
             Message::LogRecords { session, after, until, rows }
                 if *session == turn.disk.serial && *after <= self.received =>
             {
-                let known = rows.partition_point(|row| row.0 <= self.received);
+                let known = rows.iter().take_while(|row| row.0 <= self.received).count();
                 self.received = self.received.max(*until);
                 self.take(turn, &rows[known..]);
             }
@@ -113,7 +113,8 @@ impl Relay {
     /// Adds new rows.
     fn take(&mut self, turn: &mut Turn, rows: &[Row]) {
         for (number, event) in rows.iter().copied() {
-            let at = self.rows.partition_point(|it| it.number < number);
+            let at =
+                self.rows.iter().rposition(|it| it.number < number).map_or(0, |before| before + 1);
             if self.rows.get(at).is_none_or(|it| it.number != number) {
                 let (stage, span) = (Stage::Waiting, Context::default());
                 self.rows.insert(at, Pending { number, event, stage, span });

@@ -4,6 +4,8 @@
 //! It depends on little more than the standard library, so that `cargo xtask` starts within seconds
 //! on a new machine.
 
+#[cfg(test)]
+mod alike;
 mod browser;
 mod deny;
 mod docs;
@@ -21,6 +23,7 @@ mod split;
 mod styles;
 mod suites;
 mod tools;
+mod tree;
 mod weights;
 
 use std::process::ExitCode;

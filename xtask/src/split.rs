@@ -2,8 +2,8 @@
 //!
 //! The macro `wasm_split` marks the functions at which the program is split. A marked function and
 //! everything that only it uses become a part. A tool by the authors of the macro splits the
-//! program after linking and before wasm-bindgen. What several parts use is a part too, [`SHARED`], which is
-//! loaded before them. Trunk has no step between the two, but finds
+//! program after linking and before wasm-bindgen. [`crate::tree`] says where code goes that several parts
+//! use. Trunk has no step between the two, but finds
 //! wasm-bindgen on the search path. So this program is copied there under that name, splits the
 //! program, and then runs the real wasm-bindgen.
 
@@ -15,6 +15,7 @@ use std::path::{Path, PathBuf};
 use crate::hashed::hash;
 use crate::sh::{self, Result};
 use crate::tools;
+use crate::tree::{self, SHARED};
 
 /// The version of the tool. It has to fit the version of the macro in Cargo.toml.
 const SPLITTER: &str = "0.2.4";
@@ -27,11 +28,6 @@ const BINDGEN: &str = "wasm-bindgen";
 const LOADER: &str = "./__wasm_split.js";
 /// The beginning of the names of functions that load a part; the part's name follows.
 const LOAD: &str = "__wasm_split_load_";
-/// The part that is loaded at the first visit. What it shares with others is in the main file, so that only
-/// two files are needed then.
-const FIRST: &str = "raft";
-/// The part with the code that several others use.
-const SHARED: &str = "shared";
 /// The source of the loader.
 const TEMPLATE: &str = include_str!("../templates/parts.js");
 
@@ -74,6 +70,9 @@ pub fn split(args: &[&str]) -> Result<()> {
     let value = |key: &str| args.iter().find_map(|arg| arg.strip_prefix(key));
     let out = Path::new(value("--out-dir=").ok_or("wasm-bindgen is given no folder.")?);
     let name = value("--out-name=").ok_or("wasm-bindgen is given no name.")?;
+    // For profiles of the page, and during development, nothing is made smaller.
+    let keeps_names =
+        out.ends_with("debug") || env::var("CARGO_PROFILE_WEB_STRIP").is_ok_and(|it| it == "none");
     let folder = sh::target().join("parts");
     let _ = fs::remove_dir_all(&folder);
     sh::run(sh::command(variable(SPLIT)?).arg(input).arg(&folder).args(["--out-name", name]))?;
@@ -81,21 +80,21 @@ pub fn split(args: &[&str]) -> Result<()> {
     bindgen.args(args.iter().filter(|arg| *arg != input)).arg(&main);
     // The parts use functions, the table and the memory of the main file.
     bindgen.args(["--keep-lld-exports", "--remove-producers-section"]);
-    if !keeps_names() {
+    if !keeps_names {
         bindgen.arg("--remove-name-section");
     }
     sh::run(&mut bindgen)?;
     let parts = name_parts(&folder, &sh::bytes(&main)?)?;
     let script = out.join(format!("{name}.js"));
     let binary = out.join(format!("{name}_bg.wasm"));
-    if !keeps_names() {
+    if !keeps_names {
         let parts = parts.iter().map(|(_, file)| folder.join(file));
         for file in parts.chain([binary.clone()]) {
             sh::run(sh::command(variable(SPLIT)?).args([&file, &file]))?;
         }
     }
     let mut files = [sh::bytes(&script)?, sh::bytes(&binary)?];
-    if !keeps_names() {
+    if !keeps_names {
         number_functions(&mut files);
     }
     let text = with_loader(&String::from_utf8_lossy(&files[0]), &parts)?;
@@ -145,23 +144,17 @@ fn name_parts(folder: &Path, main: &[u8]) -> Result<Vec<(String, String)>> {
     Ok(parts)
 }
 
-/// Whether functions keep their names, for profiles of the page.
-fn keeps_names() -> bool {
-    env::var("CARGO_PROFILE_WEB_STRIP").is_ok_and(|it| it == "none")
-}
-
 /// wasm-bindgen's module with the loader of the parts, which it would otherwise import.
 fn with_loader(script: &str, parts: &[(String, String)]) -> Result<String> {
     let (imports, others): (Vec<&str>, Vec<&str>) =
         script.lines().partition(|line| line.starts_with("import ") && line.contains(LOADER));
-    let shared = parts.iter().find(|(name, _)| name == SHARED);
-    let shared = shared.map_or("undefined".into(), |(_, file)| format!("\"{file}\""));
+    let file_of = |part: &str| parts.iter().find(|(name, _)| name == part).map(|(_, file)| file);
     let mut loaders = String::new();
-    for (name, file) in parts.iter().filter(|(name, _)| name != SHARED) {
-        let needed = if name == FIRST { "" } else { ", shared" };
-        loaders += &format!("  {LOAD}{name}: part(\"{file}\"{needed}),\n");
+    for (name, _) in parts.iter().filter(|(name, _)| name != SHARED) {
+        let files: Vec<&String> = tree::path(name).into_iter().filter_map(file_of).collect();
+        loaders += &format!("  {LOAD}{name}: part({files:?}),\n");
     }
-    let mut text = format!("{TEMPLATE}const shared = {shared};\nconst parts = {{\n{loaders}}};\n");
+    let mut text = format!("{TEMPLATE}const parts = {{\n{loaders}}};\n");
     for import in &imports {
         let name = import.strip_prefix("import * as ").and_then(|it| it.split(' ').next());
         let name = name.ok_or_else(|| format!("Nobody can load parts for this line: {import}"))?;
@@ -213,7 +206,8 @@ fn find(bytes: &[u8], wanted: &[u8]) -> Option<usize> {
 /// The tool that splits programs, compiled from its source with our changes.
 fn splitter(home: &Path) -> Result<PathBuf> {
     let changes = changes();
-    let texts = changes.iter().map(|(.., new)| new.as_str()).chain([LEAN]).collect::<String>();
+    let texts =
+        changes.iter().map(|(.., new)| *new).chain(MODULES.map(|it| it.1)).collect::<String>();
     let root = home.join(format!("wasm-split-{SPLITTER}-{}", hash(texts.as_bytes())));
     let program = root.join("bin").join(format!("wasm-split-cli{}", env::consts::EXE_SUFFIX));
     if program.is_file() {
@@ -224,7 +218,9 @@ fn splitter(home: &Path) -> Result<PathBuf> {
     let write = |file: &str, text: &str| {
         fs::write(source.join(file), text).map_err(|error| format!("{file}: {error}."))
     };
-    write("lean.rs", LEAN)?;
+    for (file, text) in MODULES {
+        write(file, text)?;
+    }
     for (file, line, new) in &changes {
         let text = sh::read(&source.join(file))?;
         if text.matches(line).count() != 1 {
@@ -238,28 +234,23 @@ fn splitter(home: &Path) -> Result<PathBuf> {
     Ok(program)
 }
 
-/// A module for the tool, which makes files smaller.
-const LEAN: &str = include_str!("../templates/lean.rs");
+/// Our modules for the tool.
+const MODULES: [(&str, &str); 3] = [
+    ("alike.rs", include_str!("alike.rs")),
+    ("lean.rs", include_str!("../templates/lean.rs")),
+    ("tree.rs", include_str!("tree.rs")),
+];
 
 /// The changes of the tool's source: a file, a line of it, and what we add after that line.
 ///
-/// Code that several parts use belongs to one part for all of them, or to the main file if the first part
-/// uses it. The original tool makes a file for each set of parts that share code: more than a hundred small files.
+/// The original tool makes a file for each set of parts that share code: more than a hundred small files.
 /// If its input is its output, the tool only makes that file smaller.
-fn changes() -> [(&'static str, &'static str, String); 3] {
-    let belongs = format!(
-        "
-        if self != other {{
-            let first = SplitModuleIdentifier::Split(\"{FIRST}\".into());
-            let early = |it: &SplitModuleIdentifier| *it == SplitModuleIdentifier::Main || *it == first;
-            *self = if early(self) || early(other) {{
-                SplitModuleIdentifier::Main
-            }} else {{
-                SplitModuleIdentifier::Split(\"{SHARED}\".into())
-            }};
+fn changes() -> [(&'static str, &'static str, &'static str); 3] {
+    let belongs = "
+        if let (Self::Split(one), Self::Split(other)) = (&*self, other) {
+            *self = crate::tree::common(one, other).map_or(Self::Main, |it| Self::Split(it.into()));
             return;
-        }}"
-    );
+        }";
     let smaller = "
     if args.input == args.output {
         let smaller = this::lean::lean(&std::fs::read(&args.input)?)?;
@@ -271,8 +262,8 @@ fn changes() -> [(&'static str, &'static str, String); 3] {
             "pub(crate) fn also_in(&mut self, other: &SplitModuleIdentifier) {",
             belongs,
         ),
-        ("bin/wasm-split-cli.rs", "let args = Cli::parse();", smaller.into()),
-        ("lib.rs", "mod js;", "pub mod lean;".into()),
+        ("bin/wasm-split-cli.rs", "let args = Cli::parse();", smaller),
+        ("lib.rs", "mod js;", "mod alike; pub mod lean; mod tree;"),
     ]
 }
 

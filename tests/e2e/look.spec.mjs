@@ -71,6 +71,18 @@ test("the stage is moved with the middle button, and with the space bar held", a
   await expect.poll(async () => (await moment(page)).state).toBe("playing");
 });
 
+test("the middle button on the stage pastes nothing, as it does elsewhere on Linux", async ({ page }) => {
+  await page.getByLabel("Title").click({ clickCount: 3 });
+  await page.evaluate(() => window.addEventListener("paste", () => (window.pasted = true), true));
+  const at = await middle(page, "n2");
+  await page.mouse.move(at.x, at.y);
+  await page.mouse.down({ button: "middle" });
+  await page.mouse.move(at.x - 80, at.y - 30, { steps: 3 });
+  await page.mouse.up({ button: "middle" });
+  await expect.poll(() => look(page)).toEqual({ scale: 1, x: -80, y: -30 });
+  expect(await page.evaluate(() => window.pasted)).toBeUndefined();
+});
+
 test("a node is dragged and links are cut at any zoom level", async ({ page }) => {
   await zoom(page, await middle(page, "n2"), -150);
   await expect.poll(async () => (await look(page)).scale).toBeGreaterThan(1.4);

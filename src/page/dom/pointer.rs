@@ -30,7 +30,7 @@ impl Listeners {
         Listeners {
             down: read_event(pressed),
             moved: read_event(|event, at| Some(PointerInput::Move(event.pointer_id(), at))),
-            up: read_event(|event, at| Some(PointerInput::Up(event.pointer_id(), at))),
+            up: read_event(released),
             cancel: read_event(|event, _| Some(PointerInput::Cancel(event.pointer_id()))),
             wheel: listen(to, move |event: &WheelEvent| turned(event, point_in(&over, event))),
             menu: listen(to, move |event: &MouseEvent| {
@@ -66,6 +66,14 @@ fn pressed(event: &PointerEvent, at: Point) -> Option<PointerInput> {
         at,
         shift: event.shift_key(),
     }))
+}
+
+fn released(event: &PointerEvent, at: Point) -> Option<PointerInput> {
+    if event.button() == 1 {
+        // On Linux, the middle button would paste the selected text, and the page would open it.
+        event.prevent_default();
+    }
+    Some(PointerInput::Up(event.pointer_id(), at))
 }
 
 /// The wheel scrolls the stage, and zooms with Ctrl or Cmd. Browsers report pinching on a touchpad

@@ -26,7 +26,10 @@
   window.addEventListener("error", (event) => stopped(event.error));
   window.addEventListener("unhandledrejection", (event) => stopped(event.reason));
 
-  // This comes after the start, so that the page never waits for it. The page then works offline.
+  // How long the page has the processor and the network to itself before all of it is stored.
+  const QUIET_MS = 1_000;
+
+  // Stores the page, so that it works offline.
   // Embedded pages cache nothing. If the browser refuses, the next visit tries again.
   const keepForLater = async () => {
     if (!navigator.serviceWorker || window.top !== window || /[&]embed=1/.test(location.hash)) return;
@@ -57,10 +60,11 @@
   // Fetches parts of the program at the same time as its main file: at the first visit the pattern of
   // the opening scenario, later what opens links and saved scenarios, and the pattern that a link
   // names. Without this, they are fetched later.
-  const preload = async () => {
+  const preload = async (loaded) => {
     const load = (isNeeded) => {
       for (const href of parts.split(" ").filter((href) => isNeeded(href.match(/(\w+)-\w+\.wasm$/)[1]))) {
         add({ rel: "preload", as: "fetch", crossOrigin: "anonymous", href });
+        loaded.then((module) => module.compilePart(href.split("/").pop())).catch(() => {});
       }
     };
     if (!isReturning()) return load((name) => name === "raft");
@@ -74,14 +78,19 @@
       say("Faultline needs WebAssembly, which this browser does not have or does not allow.");
       return;
     }
-    preload().catch(() => {});
+    const [script, binary] = [js, wasm].map((file) => new URL(file, document.baseURI));
+    // The program is compiled while it and the module arrive. If a host gives it another type than
+    // browsers compile at once, the module loads it in its own way.
+    const compiled = WebAssembly.compileStreaming(fetch(binary)).catch(() => binary);
+    const loaded = import(script);
+    preload(loaded).catch(() => {});
     try {
-      const module = await import(new URL(js, document.baseURI));
-      await module.default({ module_or_path: new URL(wasm, document.baseURI) });
+      const module = await loaded;
+      await module.default({ module_or_path: await compiled });
       window.faultline = module;
       // The published page has the styles of dialogs in a file of their own.
       if (styles) add({ rel: "stylesheet", href: styles });
-      keepForLater();
+      setTimeout(keepForLater, QUIET_MS);
     } catch (error) {
       stopped(error);
       say(`Faultline could not be loaded: please check the connection and reload. ${kept()}`);

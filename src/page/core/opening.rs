@@ -45,7 +45,7 @@ fn scenario(pattern: &'static Entry) -> Scenario {
 pub fn session() -> Session {
     let pattern = catalogue::loaded().iter().find(|entry| entry.info.id == PATTERN);
     let scenario = scenario(pattern.expect("the pattern is loaded"));
-    Session::open(scenario, BEGINNING).expect("the opening scenario is tested")
+    Session::open_soon(scenario, BEGINNING).expect("the opening scenario is tested")
 }
 
 /// The stories that the page offers for a pattern: the opening scenario, if it belongs to the

@@ -101,6 +101,20 @@ impl Session {
 
     /// Opens a branch of a scenario at a time.
     pub fn open_branch(scenario: Scenario, branch: BranchId, at: Time) -> Result<Session, String> {
+        let mut session = Session::arrive(scenario, branch, at)?;
+        if session.goal.is_none() {
+            session.look_ahead();
+        }
+        Ok(session)
+    }
+
+    /// Opens the trunk of a scenario at a time, as soon as possible: what lies ahead is computed when
+    /// the cursor moves, or by [`Session::look_ahead`].
+    pub fn open_soon(scenario: Scenario, at: Time) -> Result<Session, String> {
+        Session::arrive(scenario, BranchId::Trunk, at)
+    }
+
+    fn arrive(scenario: Scenario, branch: BranchId, at: Time) -> Result<Session, String> {
         let shown = Rc::new(scenario.branch(branch).ok_or("There is no such branch")?.clone());
         let sim = shown.start()?;
         let frame = Rc::new(sim.frame());
@@ -114,10 +128,12 @@ impl Session {
             detailed: Vec::new(),
             edition: 0,
             known_until: Time::ZERO,
-            halfway: Time::ZERO,
+            // Nothing is computed ahead on the way.
+            halfway: LONGEST,
             goal: None,
         };
         session.seek(at)?;
+        session.halfway = Time::ZERO;
         Ok(session)
     }
 
@@ -252,7 +268,7 @@ impl Session {
     }
 
     /// Computes the run ahead of the cursor, unless enough of it is known.
-    fn look_ahead(&mut self) {
+    pub fn look_ahead(&mut self) {
         let now = self.now();
         if now < self.halfway || self.known_until >= self.shown.until {
             return;

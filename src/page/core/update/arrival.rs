@@ -100,6 +100,7 @@ impl Model {
     /// a link.
     pub fn finish_opening(&mut self) {
         let mut opening = std::mem::take(&mut self.opening);
+        self.panes.active_mut().session.look_ahead();
         opening.beside.take().into_iter().for_each(|it| self.place(it));
         if opening.link.is_some() {
             opening.entry = self.look_for_work(&opening);

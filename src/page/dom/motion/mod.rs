@@ -37,6 +37,8 @@ const CROSSES: usize = 48;
 pub struct Motion {
     parts: Option<Parts>,
     slots: Vec<Slot>,
+    /// What new slots are copies of.
+    template: Option<Element>,
     /// The visible messages in the order of the frame: the id, the index of the slot, and the index
     /// in the frame.
     used: Vec<(MessageId, usize, usize)>,
@@ -46,8 +48,8 @@ pub struct Motion {
     crosses: Vec<Cross>,
     /// The number of records and the edition of the frame whose messages the slots show.
     drawn: Option<(u32, u64)>,
-    /// Whether the last animation frame left out what moves slowly.
-    skipped: bool,
+    /// The number of animation frames since the run began to play.
+    played: u32,
     rings: Vec<Ring>,
     captions: Captions,
     /// The layout from which the paths of the slots were computed.
@@ -175,14 +177,14 @@ impl Motion {
         self.draw_label(moment);
         self.draw_crosses(moment);
         // Rings turn slowly, and nobody reads sixty times a second what time it is.
-        self.skipped = moment.playing && !self.skipped;
-        if !self.skipped {
+        self.played = if moment.playing { self.played.wrapping_add(1) } else { 0 };
+        if self.played.is_multiple_of(2) {
             self.draw_rings(moment);
         }
         self.offer_stops(moment);
         if let Some(parts) = &mut self.parts {
             parts.draw_look(moment.zoom);
-            parts.draw_clock(moment, !self.skipped);
+            parts.draw_clock(moment, self.played.is_multiple_of(4));
         }
     }
 
@@ -267,7 +269,8 @@ impl Motion {
     /// Creates one more slot.
     fn grow(&mut self) -> Option<usize> {
         let parts = self.parts.as_ref()?;
-        self.slots.push(Slot::new(parts)?);
+        self.template = self.template.take().or_else(|| Slot::template(parts));
+        self.slots.push(Slot::new(parts, self.template.as_ref()?)?);
         Some(self.slots.len() - 1)
     }
 

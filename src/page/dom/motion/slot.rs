@@ -6,6 +6,7 @@
 
 use crate::dom::motion::parts::{Moment, Parts, own_transform};
 use crate::dom::pointer::carry;
+use js_sys::JsString;
 use kernel::flights::Flight;
 use kernel::ids::{MessageId, Names};
 use page_core::shared::tone_class;
@@ -15,8 +16,34 @@ use view::geometry::Point;
 use view::stage::flight;
 use view::stage::flight::MessagePath;
 use view::{glyphs, text};
-use wasm_bindgen::JsCast;
+use wasm_bindgen::prelude::*;
 use web_sys::{Element, SvgTransform};
+
+#[wasm_bindgen]
+extern "C" {
+    /// An element that is hidden and shown all the time, so the texts for that are converted only once.
+    type Hideable;
+
+    #[wasm_bindgen(method, js_name = setAttribute)]
+    fn set(this: &Hideable, name: &JsString, value: &JsString);
+
+    #[wasm_bindgen(method, js_name = removeAttribute)]
+    fn remove(this: &Hideable, name: &JsString);
+}
+
+thread_local! {
+    static HIDDEN: (JsString, JsString) = ("display".into(), "none".into());
+}
+
+impl Hideable {
+    fn hide(&self) {
+        HIDDEN.with(|(name, value)| self.set(name, value));
+    }
+
+    fn show(&self) {
+        HIDDEN.with(|(name, _)| self.remove(name));
+    }
+}
 
 /// An element for a message in flight.
 pub(super) struct Slot {
@@ -39,8 +66,8 @@ pub(super) struct Slot {
 }
 
 impl Slot {
-    /// Creates a free slot.
-    pub(super) fn new(parts: &Parts) -> Option<Slot> {
+    /// The elements of a slot, which are not on the page. Copying them is faster than making them.
+    pub(super) fn template(parts: &Parts) -> Option<Element> {
         let element = parts.element(&parts.flights, "g", "flight")?;
         element.set_attribute("role", "button").ok()?;
         element.set_attribute("aria-haspopup", "dialog").ok()?;
@@ -49,7 +76,17 @@ impl Slot {
         let aim = parts.element(&element, "circle", "aim")?;
         aim.set_attribute("r", "13").ok()?;
         let glyph = parts.element(&element, "g", "glyph")?;
-        let shape = parts.element(&glyph, "path", "fill")?;
+        parts.element(&glyph, "path", "fill")?;
+        element.remove();
+        Some(element)
+    }
+
+    /// Creates a free slot.
+    pub(super) fn new(parts: &Parts, template: &Element) -> Option<Slot> {
+        let element: Element = template.clone_node_with_deep(true).ok()?.unchecked_into();
+        parts.flights.append_child(&element).ok()?;
+        let glyph = element.last_element_child()?;
+        let shape = glyph.last_element_child()?;
         Some(Slot {
             place: own_transform(&parts.svg, element.dyn_ref()?)?,
             turn: own_transform(&parts.svg, glyph.dyn_ref()?)?,
@@ -73,7 +110,7 @@ impl Slot {
             self.worn = None;
         }
         if std::mem::take(&mut self.hidden) {
-            let _ = self.element.remove_attribute("display");
+            self.element.unchecked_ref::<Hideable>().show();
         }
         self.track = None;
     }
@@ -94,7 +131,7 @@ impl Slot {
 
     pub(super) fn hide(&mut self) {
         if !std::mem::replace(&mut self.hidden, true) {
-            let _ = self.element.set_attribute("display", "none");
+            self.element.unchecked_ref::<Hideable>().hide();
         }
     }
 

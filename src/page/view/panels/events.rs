@@ -27,6 +27,15 @@ fn act(act: EventsCommand) -> Command {
 
 /// The table, with the filter and the search above it.
 pub fn events(info: &'static Info, snapshot: &Same<Snapshot>, run: &Callback<Command>) -> Html {
+    let (snapshot, run) = (snapshot.clone(), run.clone());
+    let listing = snapshot.listing.clone();
+    // Only a search, and the way back to the cursor, show more than the rows.
+    let more = (listing.found.is_some() || listing.strayed).then(|| snapshot.clone());
+    let data = (Declared(info), listing, more, Arc::clone(&snapshot.frame.labels));
+    memo_of(data, move || panel(info, &snapshot, &run))
+}
+
+fn panel(info: &'static Info, snapshot: &Same<Snapshot>, run: &Callback<Command>) -> Html {
     let Listing { filter, of_selected, .. } = snapshot.listing;
     let data = (Declared(info), filter, of_selected, Arc::clone(&snapshot.frame.labels));
     let filters = {

@@ -1,5 +1,6 @@
 //! The frame of a panel: a heading that collapses it, adds it to Watch, and moves it there.
 
+use crate::view::memo::{Part, memo};
 use crate::view::parts::icon;
 use page_core::command::Command;
 use page_core::command::panels::PanelCommand;
@@ -26,28 +27,50 @@ pub fn section(
 ) -> Html {
     let folded = place.layout.is_folded(panel);
     let id = panel.id();
-    let fold = place.run.reform(move |event: MouseEvent| {
-        Command::Panels(PanelCommand::Fold(panel, event.detail() > 0))
-    });
     let label = if matches!(panel, Panel::Chart(_)) { None } else { Some(panel.name()) };
     let title = title.into();
     let body_id = format!("panel-{id}");
+    let (layout, run) = (place.layout.clone(), place.run.clone());
+    let head = Head { layout, tab: place.tab, panel, title: title.clone(), run };
     html! {
         <section class="panel" key={id.clone()} data-panel={id}
             aria-label={label.map_or(title.clone(), AttrValue::from)}>
-            <div class="panel-head">
-                <h2>
-                    <button type="button" class="fold" aria-expanded={(!folded).to_string()}
-                        aria-controls={body_id.clone()} onclick={fold} onpointerdown={press(place, panel)}>
-                        { icon(icons::MORE) }<span>{ title.clone() }</span>
-                    </button>
-                </h2>
-                { tools(place, panel, &title) }
-            </div>
+            { memo(head) }
             <div class="panel-body" id={body_id} hidden={folded}>
                 if !folded { { body() } }
             </div>
         </section>
+    }
+}
+
+/// The heading of a panel.
+#[derive(PartialEq)]
+struct Head {
+    layout: PanelLayout,
+    tab: Tab,
+    panel: Panel,
+    title: AttrValue,
+    run: Callback<Command>,
+}
+
+impl Part for Head {
+    fn view(&self) -> Html {
+        let (place, panel) =
+            (Place { layout: &self.layout, tab: self.tab, run: &self.run }, self.panel);
+        let fold = self.run.reform(move |event: MouseEvent| {
+            Command::Panels(PanelCommand::Fold(panel, event.detail() > 0))
+        });
+        html! {
+            <div class="panel-head">
+                <h2>
+                    <button type="button" class="fold" aria-expanded={(!self.layout.is_folded(panel)).to_string()}
+                        aria-controls={format!("panel-{}", panel.id())} onclick={fold} onpointerdown={press(place, panel)}>
+                        { icon(icons::MORE) }<span>{ self.title.clone() }</span>
+                    </button>
+                </h2>
+                { tools(place, panel, &self.title) }
+            </div>
+        }
     }
 }
 

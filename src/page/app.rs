@@ -1,4 +1,4 @@
-//! The component that ties the page together. An event becomes a command, the core updates the
+//! Ties the page together. An event becomes a command, the core updates the
 //! model, the browser carries out the effects, and the view is rendered.
 //!
 //! The opening run is visible before the rest of the program is loaded. Until then, most commands
@@ -11,8 +11,7 @@ use crate::dom::browser::{self, Frames, Listener};
 use crate::dom::screen::Screen;
 use crate::dom::services::Services;
 use crate::dom::{embed, pointer, storage, theme};
-use crate::view::props::{Page, Places, Senders};
-use catalogue::Card;
+use crate::view::props::{Later, Page, Places, Senders, View};
 use compare::Side;
 use page_core::command::{Command, Measure, Measures};
 use page_core::model::{Browser, Model};
@@ -20,8 +19,8 @@ use page_core::shared::Same;
 use page_core::update::arrival::Found;
 use page_core::update::first;
 
-/// The functions that are loaded once the run is visible: everything that changes a scenario, and all
-/// views except the stage and the timeline.
+/// The functions that are loaded once the run is visible: everything that changes a scenario, and the
+/// views around the stage.
 pub struct Rest {
     /// Starts to listen, and carries out what had to wait.
     pub begin: fn(&mut App),
@@ -29,22 +28,17 @@ pub struct Rest {
     pub run: fn(&mut App, Command) -> bool,
     /// Carries out the effects that have to wait until the page is rendered.
     pub rendered: fn(&mut App),
+    /// Takes in a later part.
+    pub loaded: fn(&mut App, Later),
     /// Renders the page.
-    pub view: for<'a> fn(&Page<'a>) -> Html,
-    /// Carries out the request in a message to a worker, and sends messages with the answers.
-    pub serve: fn(&str, Say<'_>),
+    pub view: View,
     /// The digest of a scenario's run up to its end, as 16 hexadecimal digits.
     pub digest: fn(&str) -> Result<String, String>,
     /// The fragment of a link to a scenario.
     pub link: fn(&str) -> Result<String, String>,
     /// The text of the scenario in the fragment of a link.
     pub unlink: fn(&str) -> Result<String, String>,
-    /// The patterns that a text, or a link in it, names and that are not loaded yet.
-    pub missing: fn(&str) -> Vec<&'static Card>,
 }
-
-/// Sends a message of a worker.
-pub type Say<'a> = &'a dyn Fn(&str);
 
 /// A message to the component.
 pub enum Msg {
@@ -53,6 +47,10 @@ pub enum Msg {
     Resized,
     /// The rest of the program is loaded.
     Whole(&'static Rest),
+    /// A later part of the program is loaded.
+    Loaded(Later),
+    /// An animation frame has changed what is rendered.
+    Changed,
 }
 
 /// Opens the page with one of the things that were found.
@@ -62,6 +60,12 @@ pub type Open = fn(&Found, Browser) -> Model;
 #[derive(Properties, PartialEq)]
 pub struct Start {
     pub opened: Same<(Found, Open)>,
+    /// The size of the empty stage, so that the first picture fits it.
+    pub stage: (f64, f64),
+    /// The width of the empty timeline, on which its height depends.
+    pub timeline: f64,
+    /// Loads the rest of the program, and sends it to the page.
+    pub load_rest: Callback<Callback<Msg>>,
 }
 
 pub struct App {
@@ -71,6 +75,12 @@ pub struct App {
     rest: Option<&'static Rest>,
     /// The commands that wait for it.
     waiting: Vec<Command>,
+    /// The parts of the program that were loaded after it.
+    pub later: Later,
+    /// The command that waits for one of them.
+    pub awaited: Option<Command>,
+    /// Receives messages.
+    pub inbox: Callback<Msg>,
     /// Receives commands.
     pub send: Senders,
     /// The elements that the browser measures.
@@ -87,37 +97,44 @@ pub struct App {
     pub services: Services,
 }
 
-impl Component for App {
-    type Message = Msg;
-    type Properties = Start;
-
-    fn create(ctx: &Context<Self>) -> App {
+impl App {
+    /// Opens the page.
+    pub fn new(start: &Start, inbox: Callback<Msg>, frames: Frames) -> App {
         let browser = Browser {
             embedded: embed::is_on(),
             reduced: theme::reduced_motion(),
             dark: theme::is_dark(),
             singles: storage::single_keys(),
             full_screen: browser::is_full_screen(),
+            stage: start.stage,
             address: browser::address(),
             clock: js_sys::Date::now,
             random: browser::random,
         };
-        let (found, open) = &*ctx.props().opened;
+        let (found, open) = &*start.opened;
+        start.load_rest.emit(inbox.clone());
+        let mut model = open(found, browser);
+        model.panes.active_mut().width = start.timeline;
+        model.panes.active_mut().remember();
         App {
-            model: open(found, browser),
+            model,
             rest: None,
             waiting: Vec::new(),
-            send: Senders::new(ctx.link().callback(Msg::Do)),
+            later: Later::default(),
+            awaited: None,
+            send: Senders::new(inbox.reform(Msg::Do)),
+            inbox,
             places: Places::default(),
             screens: Default::default(),
-            frames: Frames::new(ctx.link().callback(|stamp| Msg::Do(Command::Frame(stamp)))),
+            frames,
             stage: None,
             listeners: Vec::new(),
             services: Services::default(),
         }
     }
 
-    fn update(&mut self, _ctx: &Context<Self>, msg: Msg) -> bool {
+    /// Takes in a message; true if the page has to be rendered.
+    pub fn update(&mut self, msg: Msg) -> bool {
         let render = match msg {
             Msg::Do(command) => self.run(command),
             Msg::Resized => self.run(Command::Measured(self.measure())),
@@ -131,6 +148,11 @@ impl Component for App {
                 }
                 true
             }
+            Msg::Loaded(part) => {
+                self.rest.into_iter().for_each(|rest| (rest.loaded)(self, part));
+                true
+            }
+            Msg::Changed => true,
         };
         if !render {
             self.draw(!self.model.playback.playing);
@@ -138,7 +160,8 @@ impl Component for App {
         render
     }
 
-    fn rendered(&mut self, ctx: &Context<Self>, first: bool) {
+    /// Finds the elements that were rendered, and draws what moves.
+    pub fn rendered(&mut self, first: bool) {
         let stage = self.places.stages[0].cast::<Element>();
         // The whole page has elements of its own. If a run takes long to draw, they are requested before
         // this is called for those of the opening page.
@@ -147,15 +170,15 @@ impl Component for App {
             self.listeners.clear();
             if let Some(stage) = &stage {
                 self.listeners.extend(pointer::keep_fingers(stage));
-                let link = ctx.link().clone();
-                let resized = move || link.send_message(Msg::Resized);
+                let inbox = self.inbox.clone();
+                let resized = move || inbox.emit(Msg::Resized);
                 self.listeners.extend(Listener::size(stage, resized));
             }
             self.stage = stage;
         }
         if first {
             self.fit_panels(self.model.panels.layout.width);
-            ctx.link().send_message(Msg::Resized);
+            self.inbox.emit(Msg::Resized);
             self.frames.request();
         }
         if let Some(rest) = self.rest {
@@ -172,13 +195,18 @@ impl Component for App {
         self.draw(true);
     }
 
-    fn view(&self, _ctx: &Context<Self>) -> Html {
-        let page = Page { model: &self.model, send: &self.send, places: &self.places };
+    /// Renders the page.
+    pub fn view(&self) -> Html {
+        let page = Page {
+            model: &self.model,
+            send: &self.send,
+            places: &self.places,
+            later: self.later,
+            waits: self.awaited.is_some(),
+        };
         self.rest.map_or_else(|| page.first(), |rest| (rest.view)(&page))
     }
-}
 
-impl App {
     /// Carries out a command; true if the page has to be rendered.
     pub fn run(&mut self, command: Command) -> bool {
         if let Some(rest) = self.rest {

@@ -1,12 +1,19 @@
 //! Collects what the page can open: a link, what this tab showed before, and saved scenarios.
 
-use crate::app::Start;
+use crate::app::{Msg, Open, Start};
 use crate::dom::{browser, storage};
 use crate::parts;
 use page_core::opening;
 use page_core::shared::Same;
+use page_core::stage::picture::USUAL_SIZE;
 use page_core::update::arrival::Found;
 use page_core::update::first;
+use wasm_bindgen_futures::spawn_local;
+use web_sys::Element;
+use yew::Callback;
+
+/// The time in which the browser can draw the first picture, with nothing else to do.
+const FIRST_PICTURE_MS: u32 = 50;
 
 /// Finds everything that the page can open, and loads what is needed for it: at the first visit, only
 /// the pattern of the opening scenario.
@@ -15,15 +22,41 @@ pub async fn find() -> Result<Start, String> {
         Found { fragment: browser::fragment(), stored: storage::all(), tab: storage::of_tab() };
     if found.is_first_visit() {
         catalogue::load(opening::missing()).await?;
-        return Ok(Start { opened: Same::new((found, first::open)) });
+        return Ok(start(found, first::open));
     }
     let opener = parts::opener().await.map_err(|_| catalogue::not_loaded("Your scenario"))?;
     loop {
         match (opener.missing)(&found) {
             missing if missing.is_empty() => {
-                return Ok(Start { opened: Same::new((found, opener.open)) });
+                return Ok(start(found, opener.open));
             }
             missing => catalogue::load(missing).await?,
         }
+    }
+}
+
+/// Measures the empty page, before it is replaced.
+fn start(found: Found, open: Open) -> Start {
+    let size = |id| {
+        let element = browser::element::<Element>(id)?;
+        let (width, height) = (element.client_width(), element.client_height());
+        (width.min(height) > 0).then(|| (f64::from(width), f64::from(height)))
+    };
+    Start {
+        opened: Same::new((found, open)),
+        load_rest: Callback::from(|inbox| spawn_local(load_rest(inbox))),
+        stage: size("empty-stage").unwrap_or(USUAL_SIZE),
+        timeline: size("empty-timeline").map_or(0.0, |(width, _)| width),
+    }
+}
+
+/// Loads the rest of the program while the run is visible already.
+async fn load_rest(inbox: Callback<Msg>) {
+    gloo_timers::future::TimeoutFuture::new(FIRST_PICTURE_MS).await;
+    match parts::rest().await {
+        Ok(rest) => inbox.emit(Msg::Whole(rest)),
+        Err(_) => browser::replace_notice(
+            "The run plays, but the rest of the page could not be loaded: please check the connection and reload",
+        ),
     }
 }

@@ -36,8 +36,9 @@ impl App {
         self.services.keeper = Some(FocusKeeper::new());
         self.services.listeners.extend(listen::listeners(run));
         self.services.listeners.extend(transfer::listeners(run));
-        // An embedded page shows no documentation.
+        // An embedded page shows no tools and no documentation.
         if !embed::is_on() {
+            self.load_later_parts();
             docs::fetch(run.reform(Command::Docs));
             docs::load_patterns_later(run.reform(|()| Command::PatternLoaded));
         }
@@ -53,6 +54,7 @@ impl App {
             self.import(text.to_string());
             return false;
         }
+        let Some(command) = self.unless_awaited(command) else { return true };
         let missing = loading::missing(&command);
         if !missing.is_empty() {
             self.load(missing, command);
@@ -86,6 +88,10 @@ impl App {
         if self.services.tab != tab {
             self.services.tab = tab;
             edge::reveal(tab);
+        }
+        let sight = &mut self.services.table;
+        if self.model.panels.table.visible && sight.as_ref().is_none_or(table::Sight::is_outdated) {
+            *sight = table::Sight::observe(self.send.run.clone());
         }
         // Which cards of the gallery are visible is known now, and some may need pictures.
         let pictures = self.model.gallery.is_some() && !self.model.thumbnails.is_busy();

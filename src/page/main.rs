@@ -2,7 +2,8 @@
 //!
 //! [`page_core`] has the state and the effect of each command; it does not use the browser. [`dom`]
 //! carries out its effects and turns browser events into commands. [`view`] renders the state.
-//! [`app`] ties them together. [`effects`] and most of the views belong to a part of the program that
+//! [`app`] ties them together, and [`root`] is its component.
+//! [`effects`] and most of the views belong to a part of the program that
 //! is loaded later ([`parts`]).
 
 mod api;
@@ -10,23 +11,25 @@ mod app;
 mod arrival;
 mod dom;
 mod effects;
+mod later;
 mod parts;
+mod root;
 mod view;
 mod worker;
 
-use app::{App, Msg};
+use root::Root;
 
-/// Loads the rest of the program while the run is visible already.
-async fn load_rest(app: &yew::AppHandle<App>) {
-    match parts::rest().await {
-        Ok(rest) => app.send_message(Msg::Whole(rest)),
-        Err(_) => dom::browser::replace_notice(
-            "The run plays, but the rest of the page could not be loaded: please check the connection and reload",
-        ),
-    }
-}
+/// It is 3 kB lighter than the standard library's allocator, and as fast.
+#[cfg(target_arch = "wasm32")]
+#[global_allocator]
+static ALLOCATOR: talc::wasm::WasmDynamicTalc = talc::wasm::new_wasm_dynamic_allocator();
+
+/// The memory that the page has from the start, in bytes. Most stories need no more.
+const FIRST_MEMORY: usize = 8 << 20;
 
 fn main() {
+    // The memory would grow in steps of 64 kB, and each step takes as long as this one.
+    drop(std::hint::black_box(Vec::<u8>::with_capacity(FIRST_MEMORY)));
     // The same binary runs in workers, which have no window.
     let Some(window) = dom::browser::window() else { return worker::serve() };
     let place = window.document().and_then(|document| document.get_element_by_id("app"));
@@ -35,9 +38,7 @@ fn main() {
     dom::theme::restore();
     wasm_bindgen_futures::spawn_local(async move {
         match arrival::find().await {
-            Ok(start) => {
-                load_rest(&yew::Renderer::<App>::with_root_and_props(place, start).render()).await;
-            }
+            Ok(start) => drop(yew::Renderer::<Root>::with_root_and_props(place, start).render()),
             Err(sentence) => dom::browser::replace_notice(&sentence),
         }
     });

@@ -7,10 +7,11 @@
 #![allow(unsafe_code)]
 
 use crate::app::{App, Open, Rest};
-use crate::dom::workers;
+use crate::view::props::{Share, Tools};
+use crate::view::share::dialog::dialog;
+use crate::view::tools::TOOLS;
 use ::import::Imported;
 use catalogue::Card;
-use page_core::loading;
 use page_core::model::Model;
 use page_core::update::arrival::Found;
 use scenario::Scenario;
@@ -21,8 +22,8 @@ static REST: Rest = Rest {
     begin: App::begin,
     run: App::run_whole,
     rendered: App::rendered_whole,
+    loaded: App::loaded,
     view: |page| page.view(),
-    serve: workers::carry_out,
     digest: |text| {
         let scenario = read(text)?;
         let mut sim = scenario.start()?;
@@ -37,7 +38,6 @@ static REST: Rest = Rest {
         Ok(link) => Ok(link.text),
         Err(error) => Err(error.to_string()),
     },
-    missing: loading::missing_in,
 };
 
 /// Reads a scenario whose pattern is loaded.
@@ -49,6 +49,22 @@ fn read(text: &str) -> Result<Scenario, String> {
 #[wasm_split(rest, fallible)]
 pub fn rest() -> Result<&'static Rest, SplitLoaderError> {
     Ok(&REST)
+}
+
+/// Loads the part with the tools.
+#[wasm_split(tools, fallible)]
+pub fn tools() -> Result<&'static Tools, SplitLoaderError> {
+    Ok(&TOOLS)
+}
+
+/// Loads the part for sharing.
+#[wasm_split(share, fallible)]
+pub fn share() -> Result<&'static Share, SplitLoaderError> {
+    static SHARE: Share = Share {
+        dialog: |page| dialog(&page.model.sharing, &page.pane().session, &page.send.run),
+        formats: export::FORMATS,
+    };
+    Ok(&SHARE)
 }
 
 /// What opens links and saved scenarios. A first visit does not need it.

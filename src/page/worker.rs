@@ -3,8 +3,8 @@
 //! A worker is the same binary as the page, started by `static/worker.js`. It has no window. It
 //! receives nothing while it works, so it can only be stopped by ending it.
 
+use crate::dom::workers::tasks;
 use crate::dom::workers::web_workers::text_of;
-use crate::parts::rest;
 use page_core::search::messages::Answer;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
@@ -30,11 +30,12 @@ pub fn serve() {
 
 /// Loads the code that a request needs, and carries it out.
 async fn answer(message: &str, say: impl Fn(&str)) {
-    let Ok(rest) = rest().await else {
-        return say(&Answer::refuse(&catalogue::not_loaded("The search")));
+    let tasks = match tasks::load().await {
+        Ok(tasks) => tasks,
+        Err(sentence) => return say(&Answer::refuse(&sentence)),
     };
-    match catalogue::load((rest.missing)(message)).await {
-        Ok(()) => (rest.serve)(message, &say),
+    match catalogue::load((tasks.missing)(message)).await {
+        Ok(()) => (tasks.serve)(message, &say),
         Err(sentence) => say(&Answer::refuse(&sentence)),
     }
 }

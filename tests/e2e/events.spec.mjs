@@ -133,3 +133,29 @@ test("the table follows the cursor without making the browser lay out the page o
   expect(scripts.length, "calls of scripts").toBeGreaterThan(10);
   expect(forced.length, "layouts within them").toBeLessThan(3);
 });
+
+test("a table that is scrolled off the screen waits, and follows the run again when it is seen", async ({ page }) => {
+  await page.setViewportSize({ width: 1440, height: 700 });
+  await open(page, written(RAFT));
+  await expect(table(page)).not.toBeInViewport();
+  const reached = () => page.evaluate(() => Number(document.querySelector("tr.reached .at")?.textContent ?? 0));
+  await page.getByLabel("Speed").selectOption("1×");
+  await page.locator(".transport .auto").click();
+  await page.locator("#play").click();
+  await page.waitForFunction(() => document.querySelector(".app").dataset.nowUs > 1_500_000);
+  expect(await reached()).toBeLessThan(1);
+  await page.locator("#events-scroll").scrollIntoViewIfNeeded();
+  await expect.poll(reached).toBeGreaterThan(1.5);
+});
+
+test("the table follows the cursor until the user scrolls it, and then keeps its place in another tab", async ({ page }) => {
+  await open(page, `${written("faultline 1\npattern outbox\nuntil 3s\n")}&t=1s`);
+  await page.locator("#events-scroll").scrollIntoViewIfNeeded();
+  await expect(page.locator("tr.reached")).toBeInViewport();
+  const back = page.getByRole("button", { name: "Back to 1.000 s" });
+  await expect(back).toHaveCount(0);
+  await page.locator("#events-scroll").evaluate((it) => it.scrollTo(0, 3_000));
+  await expect(back).toHaveCount(1);
+  await page.getByRole("tab", { name: "Events" }).click();
+  await expect(page.locator('tr[aria-rowindex="130"]')).toBeInViewport();
+});

@@ -2,7 +2,7 @@
 // be fetched, there is only a message.
 
 import { test, expect, open } from "./fixtures.mjs";
-import { openPattern, written } from "./page.mjs";
+import { openPattern, RAFT, written } from "./page.mjs";
 
 const OUTBOX = "faultline 1\ntitle An outbox\npattern outbox\nuntil 3s\n";
 
@@ -39,9 +39,56 @@ test("for users who save data, the gallery fetches the patterns", async ({ page 
   await open(page);
   await page.getByRole("tab", { name: "About" }).click();
   await expect(page.getByRole("heading", { name: "Sources" })).toBeVisible();
-  expect(asked.filter((name) => !["raft", "rest", "shared"].includes(name))).toEqual([]);
+  expect(asked.filter((name) => !["raft", "rest", "shared", "search", "tools", "share"].includes(name))).toEqual([]);
   await page.locator(".bar .pattern").click();
   await expect.poll(() => new Set(asked).size).toBeGreaterThanOrEqual(17);
+});
+
+test("the page can be used before its tools arrive, and what was asked of them last opens then", async ({ page }) => {
+  let release;
+  const released = new Promise((done) => (release = done));
+  await page.route("**/parts/tools-*", (route) => released.then(() => route.continue()));
+  await page.goto(`./#${written(RAFT)}&t=1s`);
+  await expect(page.getByText("At most one leader per term")).toBeVisible();
+  await page.locator('[data-node="n0"] .body').click({ force: true });
+  await page.getByRole("button", { name: "Crash" }).click();
+  await expect(page.locator('[data-node="n0"]')).toHaveAttribute("data-status", "down");
+  await page.keyboard.press("?");
+  await page.locator(".bar .pattern").click();
+  release();
+  await expect(page.getByRole("heading", { name: "Patterns", exact: true })).toBeVisible();
+  await expect(page.locator("dialog[open]")).toHaveCount(1);
+});
+
+test("exports work after another scenario was opened", async ({ page }) => {
+  await open(page);
+  await page.locator("#share").click();
+  await expect(page.locator("#share-dialog")).toBeVisible();
+  await page.keyboard.press("Escape");
+  await openPattern(page, "outbox");
+  await expect(page.locator(".bar .pattern")).toContainText("Transactional outbox");
+  await page.locator("#share").click();
+  await page.getByRole("tab", { name: "Picture" }).click();
+  await expect(page.getByRole("link", { name: /Save/ }).first()).toBeVisible();
+});
+
+test("the first picture is laid out for the stage that it is on", async ({ page }) => {
+  await page.addInitScript(() => {
+    window.sizes = new Set();
+    const note = () => document.querySelectorAll("#stage").forEach((it) => window.sizes.add(it.getAttribute("viewBox")));
+    new MutationObserver(note).observe(document, { subtree: true, childList: true, attributeFilter: ["viewBox"] });
+  });
+  await open(page);
+  expect(await page.evaluate(() => [...window.sizes])).toHaveLength(1);
+});
+
+test("a host that does not know the type of WebAssembly works too", async ({ page }) => {
+  await page.route("**/*.wasm", async (route) => {
+    await route.fulfill({ response: await route.fetch(), contentType: "application/octet-stream" });
+  });
+  await open(page, written(OUTBOX));
+  await expect(page.locator(".bar .pattern")).toContainText("Transactional outbox");
+  await page.unrouteAll({ behavior: "ignoreErrors" });
 });
 
 test.describe("without its host", () => {
@@ -56,6 +103,22 @@ test.describe("without its host", () => {
     await openPattern(page, "outbox");
     await expect(page.locator(".bar .pattern")).toContainText("Transactional outbox");
   });
+
+  for (const [part, button, name, dialog] of [
+    ["tools", ".bar .pattern", "Some panels and dialogs", "dialog.gallery"],
+    ["share", "#share", "The dialog for sharing", "#share-dialog"],
+  ]) {
+    test(`if the part “${part}” cannot be fetched, there is one message, and it can be tried again`, async ({ page }) => {
+      await page.route(`**/parts/${part}-*`, (route) => route.abort());
+      await page.goto("./");
+      await page.locator(button).click();
+      await expect(page.getByText(`${name} could not be loaded`)).toHaveCount(1);
+      await page.unroute(`**/parts/${part}-*`);
+      await page.locator(button).click();
+      await expect(page.locator(dialog)).toBeVisible();
+      await expect(page.getByText("could not be loaded")).toHaveCount(0);
+    });
+  }
 
   test("a link whose pattern cannot be fetched gives a message", async ({ page }) => {
     await page.route("**/parts/outbox-*", (route) => route.abort());

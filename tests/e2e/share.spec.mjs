@@ -168,10 +168,12 @@ test("an animated picture plays the selected part", { tag: "@chromium" }, async 
   await write(page.getByLabel("From", { exact: true }), "0.85s");
   await write(page.getByLabel("to", { exact: true }), "1.1");
   await page.keyboard.press("Enter");
-  const { name, bytes } = await saved(page, "Save animated SVG");
+  const save = () => saved(page, "Save animated SVG");
+  // The link has the file of the earlier range until the new one is made.
+  await expect.poll(async () => (await save()).bytes.includes("from 0.850 s to 1.100 s")).toBe(true);
+  const { name, bytes } = await save();
   expect(name).toBe("split-b-brain-animated.svg");
   const text = bytes.toString();
-  expect(text).toContain("from 0.850 s to 1.100 s");
   expect(await parsed(page, text)).toMatchObject({ mistake: null, strange: [], scripts: 0 });
 
   // If the selected part is empty, the old preview is removed.

@@ -8,13 +8,13 @@ import { test, expect } from "./fixtures.mjs";
 import { DIST } from "./server.mjs";
 
 /** All files that are fetched before a Raft cluster runs. */
-const FIRST = 337;
+const FIRST = 320;
 
 /**
  * The parts of the program, each fetched when it is needed. A pattern that is not listed has the
  * limit `pattern`.
  */
-const PARTS = { raft: 42, rest: 529, shared: 77.6, design: 75.6, import: 48.2, sharding: 23.6, outbox: 23.2, pattern: 22 };
+const PARTS = { raft: 41, shared: 74, rest: 354, tools: 87, share: 59, search: 31, design: 79, import: 48, pattern: 22 };
 
 const kilobytes = async (file) => gzipSync(await readFile(join(DIST, file)), { level: 9 }).length / 1000;
 

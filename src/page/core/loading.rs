@@ -1,14 +1,50 @@
-//! Finds the patterns that have to be loaded before a scenario can be read.
+//! Finds what has to be loaded before a command can be carried out, or a scenario can be read.
 
 use crate::command::Command;
 use crate::command::comparison::{ComparisonCommand, With};
 use crate::command::keep::SavedWorkCommand;
 use crate::command::tables::TablesCommand;
+use crate::command::timeline::TimelineCommand;
 use crate::keep::entry::PREFIX;
 use crate::keep::{format, import};
 use catalogue::Card;
 use scenario::Scenario;
 use scenario::link::{self, Link};
+
+/// A part of the program that is loaded after the page can be used.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Part {
+    /// Most dialogs and panels, the tour and the space-time diagram.
+    Tools,
+    /// The dialog for sharing, and the exports.
+    Share,
+}
+
+impl Part {
+    /// The message when it cannot be fetched.
+    pub fn not_loaded(self) -> String {
+        catalogue::not_loaded(match self {
+            Part::Tools => "Some panels and dialogs",
+            Part::Share => "The dialog for sharing",
+        })
+    }
+}
+
+/// The part with the view that a command opens.
+pub fn part(command: &Command) -> Option<Part> {
+    match command {
+        Command::Share => Some(Part::Share),
+        Command::Tab(_)
+        | Command::Gallery(true)
+        | Command::Help(true)
+        | Command::Guide(_)
+        | Command::Timeline(TimelineCommand::Show(true) | TimelineCommand::Toggle)
+        | Command::Keep(SavedWorkCommand::Recent(true))
+        | Command::Comparison(ComparisonCommand::Choose(true)) => Some(Part::Tools),
+        Command::On(_, command) => part(command),
+        _ => None,
+    }
+}
 
 /// The patterns that a command needs and that are not loaded yet.
 pub fn missing(command: &Command) -> Vec<&'static Card> {

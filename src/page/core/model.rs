@@ -134,6 +134,8 @@ pub struct Browser {
     pub singles: bool,
     /// Whether the page fills the screen.
     pub full_screen: bool,
+    /// The size of the stage in pixels, as far as it is known before the page is rendered.
+    pub stage: (f64, f64),
     /// The page's address without a fragment.
     pub address: String,
     /// The wall time in milliseconds since 1970. It limits the work within a frame, and dates saved
@@ -161,7 +163,8 @@ impl Model {
         let Arrival { session, selection, playing, linked, notices, stamp, .. } = arrival;
         let setting = |key: &str| entry::find(stored, key);
         let timeline = TimelineState::read(setting(settings::TIMELINE).unwrap_or_default());
-        let mut pane = Pane::new(session, selection, stamp, browser.reduced, timeline);
+        let mut pane =
+            Pane::new(session, selection, stamp, browser.reduced, browser.stage, timeline);
         let auto = setting(settings::PACE) != Some("even");
         Model {
             snapshot: Same::new(crate::panels::snapshot::snapshot(&mut pane)),

@@ -24,12 +24,12 @@ pub struct Frames {
 
 impl Frames {
     /// Calls `to` with the timestamp of each frame, in milliseconds.
-    pub fn new(to: Callback<f64>) -> Frames {
+    pub fn new(to: impl Fn(f64) + 'static) -> Frames {
         let pending = Rc::new(Cell::new(false));
         let taken = Rc::clone(&pending);
         let callback = Closure::new(move |stamp: f64| {
             taken.set(false);
-            to.emit(stamp);
+            to(stamp);
         });
         Frames { window: window(), pending, callback }
     }

@@ -3,6 +3,7 @@
 use crate::dom::browser::Listener;
 use crate::dom::files::Files;
 use crate::dom::focus::FocusKeeper;
+use crate::dom::table::Sight;
 use crate::dom::workers::web_workers::WebWorkers;
 use page_core::command::tab::Tab;
 use page_core::effect::Effect;
@@ -20,6 +21,8 @@ pub struct Services {
     pub listeners: Vec<Listener>,
     /// Makes the browser ask before the page is closed.
     pub asking: Option<Listener>,
+    /// Observes the table of events.
+    pub table: Option<Sight>,
     /// The tab that was open when the page was rendered last.
     pub tab: Tab,
     /// Whether a dialog was open then.

@@ -1,10 +1,47 @@
 //! Scrolls and measures the table of events.
 
-use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement};
+use js_sys::Array;
+use wasm_bindgen::prelude::*;
+use web_sys::{Element, HtmlElement, IntersectionObserver, IntersectionObserverEntry};
+use yew::Callback;
 
 use crate::dom::browser;
+use page_core::command::Command;
+use page_core::command::panels::{EventsCommand, PanelCommand};
 use page_core::panels::events::{SCROLLER, Table};
+
+/// Reports when the table comes onto the screen or leaves it, until this is dropped.
+pub struct Sight {
+    table: Element,
+    observer: IntersectionObserver,
+    _report: Closure<dyn FnMut(Array)>,
+}
+
+impl Sight {
+    /// Observes the table, if it is on the page.
+    pub fn observe(run: Callback<Command>) -> Option<Sight> {
+        let table = browser::element::<Element>(SCROLLER)?;
+        let report = Closure::new(move |entries: Array| {
+            let latest: IntersectionObserverEntry = entries.at(-1).unchecked_into();
+            let command = EventsCommand::InSight(latest.is_intersecting());
+            run.emit(Command::Panels(PanelCommand::Events(command)));
+        });
+        let observer = IntersectionObserver::new(report.as_ref().unchecked_ref()).ok()?;
+        observer.observe(&table);
+        Some(Sight { table, observer, _report: report })
+    }
+
+    /// Whether its table was removed from the page.
+    pub fn is_outdated(&self) -> bool {
+        !self.table.is_connected()
+    }
+}
+
+impl Drop for Sight {
+    fn drop(&mut self) {
+        self.observer.disconnect();
+    }
+}
 
 /// Scrolls to the wanted row before rendering. Afterwards, the browser would have to lay out the page
 /// for it, and again for what is rendered next.

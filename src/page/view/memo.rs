@@ -29,6 +29,25 @@ pub fn memo_of<T: PartialEq + 'static>(data: T, view: impl Fn() -> Html + 'stati
     memo(Of(data, view))
 }
 
+/// Includes what always looks the same while it is closed, such as a dialog.
+pub fn closable(open: bool, html: Html) -> Html {
+    memo(Closable(open, html))
+}
+
+struct Closable(bool, Html);
+
+impl PartialEq for Closable {
+    fn eq(&self, other: &Closable) -> bool {
+        !self.0 && !other.0
+    }
+}
+
+impl Part for Closable {
+    fn view(&self) -> Html {
+        self.1.clone()
+    }
+}
+
 struct Of<T, F>(T, F);
 
 impl<T: PartialEq, F> PartialEq for Of<T, F> {

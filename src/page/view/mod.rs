@@ -24,4 +24,5 @@ pub mod share;
 pub mod stage;
 pub mod tables;
 pub mod timeline;
+pub mod tools;
 pub mod until;

@@ -4,17 +4,15 @@ use crate::view::bar::Bar;
 use crate::view::files::files;
 use crate::view::first::Around;
 use crate::view::guide;
-use crate::view::memo::memo;
+use crate::view::memo::{closable, memo};
 use crate::view::panels::Side as SidePanel;
-use crate::view::props::Page;
-use crate::view::share::dialog::dialog;
+use crate::view::props::{Page, View};
 use crate::view::stage::menu;
 use crate::view::stage::menu::Menu;
 use crate::view::stage::{naming, surroundings};
 use crate::view::timeline::tools;
 use crate::view::timeline::transport::{self, Timing, Transport};
 use crate::view::until::{self, Shown};
-use crate::view::{gallery, recent};
 use compare::Side;
 use page_core::command::tab::Tab;
 use page_core::shared::{Declared, Same};
@@ -40,7 +38,6 @@ impl Page<'_> {
             redo,
             dark: self.model.browser.dark,
             stories: self.pane().stories.clone(),
-            singles: self.model.browser.singles,
             run: self.send.run.clone(),
         };
         let side = SidePanel {
@@ -50,47 +47,48 @@ impl Page<'_> {
             tab: self.model.open_tab(),
             layout: self.model.panels.layout.clone(),
             search: self.model.search.clone(),
+            details: self.later.tools.map(|it| Declared(it.panels)),
             docs: self.model.docs.clone(),
             run: self.send.run.clone(),
         };
         html! {
-            <div class={classes!("app", self.model.panels.layout.hidden.then_some("wide"), self.model.presenting())} ref={self.places.root.clone()}
+            <div class={classes!("app", self.model.panels.layout.hidden.then_some("wide"), self.waits.then_some("waiting"), self.model.presenting())} ref={self.places.root.clone()}
                 ondblclick={naming::pressed_twice(&self.send.run)} onkeydown={naming::key_pressed(&self.send.run)}>
                 { memo(bar) }
                 { self.stages() }
                 { self.deck() }
-                { guide::guide(&self.model.guide, &self.send.run) }
+                { self.tool(|it| it.tour) }
                 { memo(side) }
                 { self.timing(html! {
                     <>
-                        { until::until(&Shown {
+                        { closable(self.model.until.open, until::until(&Shown {
                             until: &self.model.until,
                             scenario: self.pane().session.scenario(),
                             frame: self.pane().session.frame(),
                             selection: self.pane().selection,
                             side: here,
                             run: &self.send.run,
-                        }) }
+                        })) }
                         { tools::before(self.model.comparison.before.as_deref(), &self.send.run) }
                     </>
                 }) }
-                { dialog(&self.model.sharing, &self.pane().session, &self.send.run) }
-                { gallery::gallery(&gallery::Shown {
-                    gallery: self.model.gallery.as_ref(),
-                    current: info.0.id,
-                    thumbnails: &self.model.thumbnails,
-                    tables: &self.model.tables,
-                    run: &self.send.run,
-                }) }
-                { recent::recent(&recent::Shown {
-                    recent: self.model.saved.recent.as_ref(),
-                    current: self.model.saved.of(self.model.documents()).map(|it| it.key.as_str()),
-                    thumbnails: &self.model.thumbnails,
-                    run: &self.send.run,
-                }) }
-                { files(self.model.saved.dragged, &self.send.run) }
+                { self.overlays() }
                 <p class="visually-hidden" aria-live="polite">{ self.model.announcement() }</p>
             </div>
+        }
+    }
+
+    /// What can cover the page: dialogs, and the target for a file that is dragged over it.
+    fn overlays(&self) -> Html {
+        let (model, later) = (self.model, self.later);
+        let open = model.dialogs().iter().any(|(_, open)| *open);
+        let closable_view = |view: View| closable(open, view(self));
+        html! {
+            <>
+                { later.share.map(|it| closable_view(it.dialog)).unwrap_or_default() }
+                { later.tools.map(|it| closable_view(it.dialogs)).unwrap_or_default() }
+                { closable(model.saved.dragged, files(model.saved.dragged, &self.send.run)) }
+            </>
         }
     }
 
@@ -161,6 +159,7 @@ impl Page<'_> {
             },
             charts: self.charts(),
             until,
+            diagram: self.tool(|it| it.spacetime),
             timeline_state: &pane.timeline_state,
             run: &self.send.run,
         })

@@ -3,7 +3,9 @@
 
 use yew::prelude::*;
 
+use crate::view::panels::Details;
 use compare::Side;
+use export::Format;
 use page_core::command::Command;
 use page_core::command::pointer::PointerInput;
 use page_core::model::Model;
@@ -14,11 +16,44 @@ pub struct Page<'a> {
     pub model: &'a Model,
     pub send: &'a Senders,
     pub places: &'a Places,
+    pub later: Later,
+    /// Whether the user has asked for a part that is not there yet.
+    pub waits: bool,
+}
+
+/// A function that renders a part of the page.
+pub type View = for<'a> fn(&Page<'a>) -> Html;
+
+/// The parts of the program that are loaded last, as far as they are there.
+#[derive(Clone, Copy, Default)]
+pub struct Later {
+    pub tools: Option<&'static Tools>,
+    pub share: Option<&'static Share>,
+}
+
+/// The views that open when the user asks for them.
+pub struct Tools {
+    /// The gallery, the help, recent scenarios, and the choice of a comparison.
+    pub dialogs: View,
+    pub tour: View,
+    pub spacetime: View,
+    pub panels: &'static Details,
+}
+
+/// The dialog for sharing, and the formats that it exports.
+pub struct Share {
+    pub dialog: View,
+    pub formats: &'static [Format],
 }
 
 impl Page<'_> {
     pub fn pane(&self) -> &Pane {
         self.model.panes.active()
+    }
+
+    /// Renders one of the tools, if they are loaded.
+    pub fn tool(&self, view: fn(&Tools) -> View) -> Html {
+        self.later.tools.map(|tools| view(tools)(self)).unwrap_or_default()
     }
 }
 

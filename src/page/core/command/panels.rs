@@ -54,6 +54,8 @@ pub enum EventsCommand {
     Find,
     /// The table was scrolled to this offset, and has this height.
     Scrolled(f64, f64),
+    /// The table has come onto the screen, or has left it.
+    InSight(bool),
     /// Moves the focus by so many rows.
     Move(i64),
     /// The pointer is over this row, or over none.

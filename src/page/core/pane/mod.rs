@@ -23,7 +23,7 @@ use crate::session::Session;
 use crate::session::Version;
 use crate::shared::Same;
 use crate::stage::gestures::Gestures;
-use crate::stage::picture::{Picture, USUAL_SIZE};
+use crate::stage::picture::Picture;
 use crate::timeline::TimelineState;
 use crate::timeline::chart::{TimelineView, VisiblePart};
 use kernel::ids::{MessageId, Names};
@@ -118,24 +118,27 @@ pub struct Rendered {
 pub type Charted = (u32, usize, Time, f64, VisiblePart, Option<Time>);
 
 impl Pane {
-    /// A pane for a session. `instant` disables animations. `stamp` is the digest from the link, if
-    /// its time is still being computed.
+    /// A pane for a session. `instant` disables animations, and `size` is that of the stage. `stamp` is the
+    /// digest from the link, if its time is still being computed.
     pub fn new(
         mut session: Session,
         selection: Selection,
         stamp: Option<Stamp>,
         instant: bool,
+        size: (f64, f64),
         timeline_state: TimelineState,
     ) -> Pane {
-        let mut picture = Picture::new(session.info(), session.frame(), USUAL_SIZE);
+        let mut picture = Picture::new(session.info(), session.frame(), size);
         picture.instant = instant;
+        let mut gestures = Gestures::default();
+        gestures.resize(size);
         let pattern = session.scenario().pattern;
         let frame = Rc::clone(session.frame());
         Pane {
             id: PANES.fetch_add(1, Ordering::Relaxed),
             generation: 0,
             picture,
-            gestures: Gestures::default(),
+            gestures,
             long_seek: LongSeek::to(session.goal(), session.edition(), stamp),
             selection,
             hovered: None,

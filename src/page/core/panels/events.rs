@@ -76,6 +76,8 @@ pub struct Table {
     pub busy: bool,
     /// Whether the table is on the page.
     pub visible: bool,
+    /// Whether it is scrolled off the screen. Then it does not follow a playing run.
+    pub off_screen: bool,
     /// Whether the next update is due because the run plays, and not because of the user.
     pub playing: bool,
     /// The number of rows before the cursor when the table was last updated.
@@ -170,8 +172,9 @@ impl Table {
         let passed = ids.partition_point(|id| *id < position);
         let fit = self.fit.max(3);
         let follows = std::mem::take(&mut self.playing) && !self.strayed;
-        if follows && visible == self.visible && self.kept < KEPT && passed > self.passed + fit {
-            self.kept += 1;
+        let too_fast = self.kept < KEPT && passed > self.passed + fit;
+        if follows && visible == self.visible && (too_fast || self.off_screen) {
+            self.kept += u8::from(too_fast);
             return before.clone();
         }
         (self.passed, self.kept) = (passed, 0);
@@ -258,9 +261,13 @@ impl Table {
         self.visible && (!stays || self.focus)
     }
 
-    /// The scroll offset to set, unless the user has scrolled.
+    /// The scroll offset to set, if any. Where the user has scrolled to is only set again if the table may be a
+    /// new element.
     pub fn wanted_scroll(&self) -> Option<i32> {
-        (!self.strayed).then_some((self.top as f64 * ROW) as i32)
+        match self.strayed {
+            true => self.settled.is_none().then_some(self.scrolled as i32),
+            false => Some((self.top as f64 * ROW) as i32),
+        }
     }
 
     /// The browser has scrolled the table. The offset can differ from the requested one if not all

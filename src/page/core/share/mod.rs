@@ -7,7 +7,7 @@ pub mod time_range;
 use crate::command::share::{Page, What};
 use crate::session::Session;
 use crate::share::made::Made;
-use export::FORMATS;
+use export::Format;
 use kernel::time::Time;
 
 /// The id of the dialog.
@@ -25,6 +25,8 @@ pub fn title(session: &Session) -> String {
 /// The dialog's state.
 #[derive(Default)]
 pub struct Sharing {
+    /// The formats of exports. Their code is loaded with the dialog.
+    pub formats: &'static [Format],
     /// What is being shared, while the dialog is open.
     pub shared: Option<Shared>,
     /// The tab that was open last.
@@ -66,6 +68,11 @@ pub const PAGES: [(Page, &str); 4] = [
 ];
 
 impl Sharing {
+    /// Closes the dialog, and forgets what was chosen in it.
+    pub fn reset(&mut self) {
+        *self = Sharing { formats: self.formats, ..Sharing::default() };
+    }
+
     /// Whether the dialog is open.
     pub fn is_open(&self) -> bool {
         self.shared.is_some()
@@ -73,7 +80,7 @@ impl Sharing {
 
     /// The index of the format that the open tab exports; `None` if it exports nothing.
     pub fn format(&self) -> Option<usize> {
-        let find = |id: &str| FORMATS.iter().position(|format| format.id == id);
+        let find = |id: &str| self.formats.iter().position(|format| format.id == id);
         match self.page {
             Page::Link => None,
             Page::Picture => find("svg"),

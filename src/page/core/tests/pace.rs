@@ -10,6 +10,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use faultline_page_core::command::Command;
 use faultline_page_core::model::{Browser, Model};
 use faultline_page_core::opening;
+use faultline_page_core::stage::picture::USUAL_SIZE;
 use faultline_page_core::update::arrival::Found;
 use faultline_page_core::update::update;
 use kernel::time::Time;
@@ -131,6 +132,7 @@ fn page() -> Model {
         dark: false,
         singles: true,
         full_screen: false,
+        stage: USUAL_SIZE,
         address: "https://here/".into(),
         clock: || CLOCK.fetch_add(1, Ordering::Relaxed) as f64 / 1_000.0,
         random: || 1,

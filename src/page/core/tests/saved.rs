@@ -12,6 +12,7 @@ use faultline_page_core::effect::Effect;
 use faultline_page_core::keep::entry::{Entry, PREFIX};
 use faultline_page_core::keep::format;
 use faultline_page_core::model::{Browser, Model};
+use faultline_page_core::stage::picture::USUAL_SIZE;
 use faultline_page_core::update::arrival::Found;
 use faultline_page_core::update::update;
 
@@ -85,6 +86,7 @@ impl Tab {
             dark: false,
             singles: true,
             full_screen: false,
+            stage: USUAL_SIZE,
             address: "https://here/".into(),
             clock: || CLOCK.fetch_add(1, Ordering::Relaxed) as f64,
             random: || CLOCK.fetch_add(1, Ordering::Relaxed) % 1_000,

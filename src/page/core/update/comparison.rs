@@ -153,7 +153,14 @@ impl Model {
         let timeline_state = pane.timeline_state.again();
         let cut_tool = pane.picture.cut_tool;
         let reduced = self.browser.reduced;
-        let mut other = Pane::new(session, Selection::Nothing, stamp, reduced, timeline_state);
+        let mut other = Pane::new(
+            session,
+            Selection::Nothing,
+            stamp,
+            reduced,
+            self.browser.stage,
+            timeline_state,
+        );
         other.timeline_state.diagram = false;
         other.picture.cut_tool = cut_tool;
         self.panes.open_beside(other, Side::A);

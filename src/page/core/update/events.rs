@@ -47,6 +47,10 @@ impl Model {
                 self.ask(Effect::Focus(SEARCH.into()));
             }
             EventsCommand::Scrolled(top, height) => return table.scrolled(top, height),
+            EventsCommand::InSight(in_sight) => {
+                table.off_screen = !in_sight;
+                return in_sight && self.playback.playing;
+            }
             EventsCommand::Move(by) => self.move_focus(by),
             EventsCommand::Point(record) => return self.point_at_event(record),
             EventsCommand::Show(record) => return self.show_event(record),

@@ -42,7 +42,6 @@ use crate::pane::Pane;
 use crate::panels::COMPARED;
 use crate::playback::SPEEDS;
 use crate::session::{LONGEST, Session};
-use crate::share::Sharing;
 use crate::stage::picture::Pointer;
 use crate::until::FIELD;
 use crate::{embed, settings};
@@ -400,7 +399,7 @@ impl Model {
     pub fn changed(&mut self) {
         self.panes.active_mut().follow();
         self.notices.retain(|notice| !notice.alert);
-        self.sharing = Sharing::default();
+        self.sharing.reset();
         self.ask(Effect::WithdrawFile);
         self.save_work();
         if self.linked {
@@ -482,7 +481,7 @@ impl Model {
         }
         self.linked = arrival.linked;
         self.menu.open = None;
-        self.sharing = Sharing::default();
+        self.sharing.reset();
         self.ask(Effect::WithdrawFile);
         self.gallery = None;
         self.set_playing(arrival.playing);

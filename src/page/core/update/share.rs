@@ -14,7 +14,6 @@ use crate::notices::Notice;
 use crate::share::{SHARE_LINK, Shared, link, made, stamp, time_range, title};
 use crate::shared::AttrValue;
 use compare::Side;
-use export::FORMATS;
 use scenario::link::{ComparedScenario, LinkError};
 
 impl Model {
@@ -138,7 +137,7 @@ impl Model {
         // Frees the previous file first, because it can be large.
         shared.made = None;
         self.effects.push(Effect::WithdrawFile);
-        let Some(format) = format.and_then(|place| FORMATS.get(place)) else { return };
+        let Some(format) = format.and_then(|place| self.sharing.formats.get(place)) else { return };
         let made = match self.panes.both_mut() {
             Some(both) if page == Page::Picture => {
                 let sessions = both.map(|pane| (&mut pane.session, pane.edited));

@@ -5,13 +5,13 @@
 //! which worker gets which request, and which has stopped answering.
 
 use crate::dom::browser;
-use crate::dom::browser::{Listener, lasting};
+use crate::dom::browser::Listener;
+use crate::dom::workers::tasks;
 use gloo_timers::callback::{Interval, Timeout};
 use gloo_timers::future::TimeoutFuture;
 use js_sys::{Object, Reflect};
 use page_core::search::messages::{Answer, Request};
 use page_core::search::pool::{PAGE, WorkerNews};
-use page_core::search::task::Task;
 use std::rc::{Rc, Weak};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::spawn_local;
@@ -108,16 +108,14 @@ impl Drop for Place {
 /// Carries out a request in portions whenever the browser has time, until it is done or cancelled.
 async fn work(request: Request, wanted: Weak<()>, report: Callback<WorkerNews>) {
     let say = |answer| report.emit(WorkerNews::Answered(PAGE, answer));
-    let mut task = match Task::begin(request) {
-        Ok(task) => task,
+    let mut answers = match tasks::load().await {
+        Ok(tasks) => (tasks.answers)(request, PORTION_MS),
         Err(sentence) => return say(Answer::Refused(sentence)),
     };
-    while !task.is_done() {
+    loop {
         TimeoutFuture::new(0).await;
-        if wanted.upgrade().is_none() {
-            return;
-        }
-        say(task.work(&lasting(PORTION_MS)));
+        let Some(answer) = wanted.upgrade().and_then(|_| answers.next()) else { return };
+        say(answer);
     }
 }
 

@@ -6,7 +6,6 @@
 pub mod menu;
 pub mod more;
 use crate::view::bar::menu::{Menu, Row, menu};
-use crate::view::help;
 use crate::view::memo::Part;
 use crate::view::parts::{icon, typed, value_of};
 use page_core::command::comparison::ComparisonCommand;
@@ -58,8 +57,6 @@ pub struct Bar {
     pub dark: bool,
     /// The stories of the pattern.
     pub stories: Same<Vec<Rc<Scenario>>>,
-    /// Whether single-key shortcuts are switched on.
-    pub singles: bool,
     pub run: Callback<Command>,
 }
 
@@ -69,7 +66,6 @@ impl Part for Bar {
         let title = run.reform(|event: Event| Command::Edit(Edit::Title(value_of(&event))));
         let do_it = |command: Command| run.reform(move |_: MouseEvent| command.clone());
         html! {
-            <>
             <header class="bar">
                 <svg class="logo" viewBox="0 0 18 24" aria-hidden="true"><path d="M5 2l7 9-5 3 8 8" /></svg>
                 <h1>{ "Faultline" }</h1>
@@ -99,8 +95,6 @@ impl Part for Bar {
                     <span>{ "Share" }<span class="long">{ " this moment" }</span></span>
                 </button>
             </header>
-            { help::help(self.singles, run) }
-            </>
         }
     }
 }

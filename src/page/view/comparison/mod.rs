@@ -3,7 +3,6 @@
 pub mod choose;
 pub mod heads;
 pub mod table;
-use crate::view::comparison::choose::Shown;
 use crate::view::memo::memo;
 use crate::view::notices;
 use crate::view::props::Page;
@@ -34,7 +33,6 @@ impl Page<'_> {
             None => html! {
                 <div class="stages">
                     { half(Side::A, notices) }
-                    <div key="chooser">{ self.chooser() }</div>
                 </div>
             },
             Some(pair) => html! {
@@ -42,18 +40,9 @@ impl Page<'_> {
                     { heads::summary(pair, notices, &self.send.run) }
                     { half(Side::A, notices::notices(&[], &self.send.run)) }
                     { half(Side::B, notices::notices(&[], &self.send.run)) }
-                    <div key="chooser">{ self.chooser() }</div>
                 </div>
             },
         }
-    }
-
-    fn chooser(&self) -> Html {
-        choose::chooser(&Shown {
-            error: self.model.comparison.chooser.as_ref(),
-            session: &self.pane().session,
-            run: &self.send.run,
-        })
     }
 
     /// The timelines of the panes.

@@ -23,8 +23,8 @@ pub mod situation;
 pub mod trace;
 use crate::dom::browser;
 use crate::view::comparison::table;
-use crate::view::memo::{Part, memo};
-use crate::view::notes;
+use crate::view::memo::{Part, keyed, memo};
+use crate::view::notes::list::list as notes;
 use crate::view::panels::about::About;
 use crate::view::panels::diagram::StateMachine;
 use crate::view::panels::section::{Place, section};
@@ -60,21 +60,35 @@ pub struct Side {
     pub layout: PanelLayout,
     pub search: Same<SearchPanel>,
     pub docs: Docs,
+    /// `None` until they are loaded.
+    pub details: Option<Declared<Details>>,
     pub run: Callback<Command>,
 }
+
+/// The content of tabs and panels that is loaded later: all but what Watch shows by itself, so that nothing moves there.
+pub struct Details {
+    tab: fn(&Side, Place) -> Html,
+    panel: fn(&Side, Panel) -> Html,
+    search: fn(&Side, bool) -> Html,
+}
+
+pub static DETAILS: Details = Details {
+    tab: Side::other_tab,
+    panel: Side::other_panel,
+    search: |side, open| search::panel(&side.search, &side.snapshot, open, &side.run),
+};
 
 impl Part for Side {
     fn view(&self) -> Html {
         let Side { snapshot, tabs, tab, layout, run, .. } = self;
         let tab = *tab;
-        let searching = tab == Tab::Break && !layout.hidden;
+        let searching = tab == Tab::Break && !layout.hidden && self.details.is_some();
         html! {
-            <aside class="side" id={panels::SIDE} aria-label="Details">
+            <aside class="side" id={panels::SIDE} aria-label="Details" aria-busy={self.details.is_none().then_some("true")}>
                 if layout.hidden {
                     { edge::rail(run) }
                 } else {
-                    { edge::edge(layout, run) }
-                    { edge::tabs(tabs, tab, run) }
+                    { keyed("top", Top { layout: layout.clone(), tabs: tabs.clone(), tab, run: run.clone() }) }
                     <div class="tab-body" id="tab-body" role="tabpanel" tabindex="0" hidden={searching}
                         aria-labelledby={tab.id()} key={tab.id()} data-tab={tab.id()}
                         onpointermove={dragging(run)} onpointerup={run.reform(|_| Command::Panels(PanelCommand::Drop))}>
@@ -84,7 +98,7 @@ impl Part for Side {
                 if layout.hidden || !layout.shows(self.info.0, tab, Panel::Situation) {
                     { situation::announcements(snapshot) }
                 }
-                { search::panel(&self.search, snapshot, searching, run) }
+                { self.details.map(|it| (it.0.search)(self, searching)).unwrap_or_default() }
             </aside>
         }
     }
@@ -101,6 +115,20 @@ impl Side {
                     { self.foot() }
                 </>
             },
+            _ => self.detail(|it| (it.tab)(self, place)),
+        }
+    }
+
+    /// Renders something of the details, if they are loaded.
+    fn detail(&self, view: impl FnOnce(&Details) -> Html) -> Html {
+        self.details.map_or_else(
+            || html! { <p class="help loading">{ "Not loaded yet" }</p> },
+            |it| view(it.0),
+        )
+    }
+
+    fn other_tab(&self, place: Place<'_>) -> Html {
+        match place.tab {
             Tab::About => {
                 memo(About { info: self.info, docs: self.docs.clone(), run: self.run.clone() })
             }
@@ -137,9 +165,33 @@ impl Side {
             Panel::StateMachine => html! {
                 <StateMachine info={*info} frame={snapshot.frame.clone()} node={snapshot.node} />
             },
-            Panel::Situation => situation::situation(snapshot, self.layout.silent, run),
             Panel::Events => events::events(info.0, snapshot, run),
+            Panel::History => history::history(snapshot, run),
             Panel::Services => services::services(snapshot, run),
+            Panel::Chart(index) => charts::chart(*info, usize::from(index), snapshot, run),
+            Panel::Trace => trace::trace(snapshot, run),
+            Panel::Figures => snapshot.beside.as_deref().map(table::figures).unwrap_or_default(),
+            Panel::Divergence => {
+                snapshot.beside.as_deref().map(|it| table::divergence(it, run)).unwrap_or_default()
+            }
+            _ => self.detail(|it| (it.panel)(self, panel)),
+        })
+    }
+
+    fn other_panel(&self, panel: Panel) -> Html {
+        let Side { info, snapshot, run, .. } = self;
+        match panel {
+            // These do not wait for the details.
+            Panel::Properties
+            | Panel::StateMachine
+            | Panel::Events
+            | Panel::History
+            | Panel::Services
+            | Panel::Chart(_)
+            | Panel::Trace
+            | Panel::Figures
+            | Panel::Divergence => html! {},
+            Panel::Situation => situation::situation(snapshot, self.layout.silent, run),
             Panel::Blocks => design::blocks(snapshot, run),
             Panel::Promises => design::promises(snapshot, run),
             Panel::Statements => design::text(snapshot, run),
@@ -147,22 +199,15 @@ impl Side {
             Panel::Flights => inspector::flights(info.0, snapshot, run),
             Panel::Variables => inspector::variables(info.0, snapshot, run),
             Panel::Timers => inspector::timers(info.0, snapshot),
-            Panel::History => history::history(snapshot, run),
             Panel::NewAction => faults::new_action(snapshot, run),
-            Panel::Notes => notes::list::list(snapshot, run),
+            Panel::Notes => notes(snapshot, run),
             Panel::Branches => branches::branches(snapshot, run),
             Panel::Actions => faults::actions(snapshot, run),
             Panel::Parameters | Panel::Network | Panel::Safeguards => {
                 memo(Setup { of: panel, scenario: snapshot.scenario.clone(), run: run.clone() })
             }
             Panel::ManyRuns => many_runs::panel(self.search.charts.as_ref(), snapshot, run),
-            Panel::Chart(index) => charts::chart(*info, usize::from(index), snapshot, run),
-            Panel::Trace => trace::trace(snapshot, run),
-            Panel::Figures => snapshot.beside.as_deref().map(table::figures).unwrap_or_default(),
-            Panel::Divergence => {
-                snapshot.beside.as_deref().map(|it| table::divergence(it, run)).unwrap_or_default()
-            }
-        })
+        }
     }
 
     /// The heading of a panel: its name, or a summary.
@@ -191,31 +236,60 @@ impl Side {
         title.into()
     }
 
-    /// The end of Watch: the list of panels that can be added, and the button that restores the
-    /// default layout.
+    /// The end of Watch.
     fn foot(&self) -> Html {
         let shown = self.layout.watched(self.info.0);
         let others = Panel::all().filter(|it| !shown.contains(it) && self.is_there(*it));
-        let option = |panel: Panel| {
-            let name = match panel {
-                Panel::Chart(_) => self.title(panel),
-                // Titles change with the run.
-                _ => panel.name().into(),
-            };
-            html! { <option key={panel.id()} value={panel.id()}>{ name }</option> }
+        let named = |panel: Panel| match panel {
+            Panel::Chart(_) => (panel, self.title(panel)),
+            // Titles change with the run.
+            _ => (panel, panel.name().into()),
         };
+        let others = others.map(named).collect();
+        keyed("foot", Foot { others, layout: self.layout.clone(), run: self.run.clone() })
+    }
+}
+
+/// The edge that resizes the side panel, and its tabs.
+#[derive(PartialEq)]
+struct Top {
+    layout: PanelLayout,
+    tabs: Vec<(Tab, &'static str)>,
+    tab: Tab,
+    run: Callback<Command>,
+}
+
+impl Part for Top {
+    fn view(&self) -> Html {
+        html! { <>{ edge::edge(&self.layout, &self.run) }{ edge::tabs(&self.tabs, self.tab, &self.run) }</> }
+    }
+}
+
+/// The list of panels that can be added to Watch, and the button that restores the default layout.
+#[derive(PartialEq)]
+struct Foot {
+    others: Vec<(Panel, AttrValue)>,
+    layout: PanelLayout,
+    run: Callback<Command>,
+}
+
+impl Part for Foot {
+    fn view(&self) -> Html {
+        let options = self.others.iter().map(|(panel, name)| {
+            html! { <option key={panel.id()} value={panel.id()}>{ name.clone() }</option> }
+        });
         let onchange = self.run.reform(|event: Event| {
             let panel = Panel::of(&value_of(&event));
             Command::Panels(panel.map_or(PanelCommand::Drop, |it| PanelCommand::Keep(it, true)))
         });
         let reset = self.run.reform(|_: MouseEvent| Command::Panels(PanelCommand::Reset));
         html! {
-            <p class="watch-foot" key="foot">
+            <p class="watch-foot">
                 <select class="quiet-field" aria-label="Add a panel to Watch" title="Add a panel to Watch" {onchange}
                     onkeydown={Callback::from(open_list)}
                     key={self.layout.watch.len()}>
                     <option key="" value="" selected=true disabled=true>{ "Add a panel" }</option>
-                    { for others.map(option) }
+                    { for options }
                 </select>
                 if self.layout.is_arranged() {
                     <button type="button" class="button plain" onclick={reset}>

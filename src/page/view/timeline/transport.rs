@@ -20,12 +20,14 @@ pub struct Timing<'a> {
     pub charts: Html,
     /// The button “Run until”, with its form.
     pub until: Html,
+    /// The space-time diagram.
+    pub diagram: Html,
     pub timeline_state: &'a TimelineState,
     pub run: &'a Callback<Command>,
 }
 
 pub fn timing(props: Timing) -> Html {
-    let Timing { transport, charts, until, timeline_state, run } = props;
+    let Timing { transport, charts, until, diagram, timeline_state, run } = props;
     let transport = Rc::new(transport);
     html! {
         <footer class="time" aria-label="Time">
@@ -36,7 +38,7 @@ pub fn timing(props: Timing) -> Html {
                 { memo(Choices(transport)) }
             </div>
             { charts }
-            <div class="strip">{ spacetime::spacetime(timeline_state, run) }</div>
+            <div class="strip">{ diagram }</div>
         </footer>
     }
 }
@@ -75,8 +77,6 @@ impl Part for Buttons {
         let props = &self.0;
         let run = &props.run;
         let do_it = |command: Command| run.reform(move |_: MouseEvent| command.clone());
-        let speed =
-            run.reform(|event: Event| Command::Speed(value_of(&event).parse().unwrap_or(0)));
         let auto = props.auto;
         let [before, after] = [&props.moments[0], &props.moments[1]].map(Option::as_ref);
         let pace = match props.pace {
@@ -95,19 +95,34 @@ impl Part for Buttons {
                 { icon_button(icons::STEP, "Next event (.)", do_it(Command::Step)) }
                 { moment(icons::MOMENT_AFTER, "Next moment", "N", after, do_it(Command::NextMoment)) }
                 <output class="readout" id="readout" aria-label="Time" />
-                <select class="quiet-field" aria-label="Speed" title="How fast the run plays" onchange={speed}>
-                    { for SPEEDS.iter().enumerate().map(|(index, (_, name))| html! {
-                        <option key={*name} value={index.to_string()} selected={index == props.speed}>
-                            { *name }
-                        </option>
-                    }) }
-                </select>
+                { memo(Speed(props.speed, run.clone())) }
                 <button type="button" class={classes!("button", "plain", "auto", auto.then_some("chosen"))}
                     aria-pressed={auto.to_string()} title="Slow down around elections, faults and violations, and speed up between them"
                     onclick={do_it(Command::Auto(!auto))}>
                     { icon(icons::PACE) }<span class="pace">{ if auto && !pace.is_empty() { pace } else { "auto" } }</span>
                 </button>
             </>
+        }
+    }
+}
+
+/// The list of speeds, with the index of the chosen one.
+#[derive(PartialEq)]
+struct Speed(usize, Callback<Command>);
+
+impl Part for Speed {
+    fn view(&self) -> Html {
+        let Speed(chosen, run) = self;
+        let speed =
+            run.reform(|event: Event| Command::Speed(value_of(&event).parse().unwrap_or(0)));
+        html! {
+            <select class="quiet-field" aria-label="Speed" title="How fast the run plays" onchange={speed}>
+                { for SPEEDS.iter().enumerate().map(|(index, (_, name))| html! {
+                    <option key={*name} value={index.to_string()} selected={index == *chosen}>
+                        { *name }
+                    </option>
+                }) }
+            </select>
         }
     }
 }

@@ -256,12 +256,12 @@ impl Picture {
                 if self.dragged().is_some() {
                     self.glide = None;
                 }
-                self.show();
+                self.show_drag();
                 None
             }
             (Pointer::Move(at), Gesture::Grip { grip, off, .. }) => {
                 self.hold = Gesture::Grip { grip, at: at + off, off };
-                self.show();
+                self.show_drag();
                 None
             }
             (Pointer::Move(at), Gesture::Stroke { mut points, one_way }) => {
@@ -380,19 +380,21 @@ impl Picture {
 
     /// Updates the drawn layout from the one at rest and the drag.
     fn show(&mut self) {
-        self.shown = match self.hold {
-            Gesture::Grip { grip, at, .. } => {
-                let groups = gesture::preview(&self.rest, grip, at);
-                Rc::new(self.rest.held(&groups, grip, at))
-            }
-            Gesture::Nothing | Gesture::Pressed { .. } | Gesture::Stroke { .. } => {
-                Rc::clone(&self.rest)
-            }
-        };
+        if self.dragged().is_none() {
+            self.shown = Rc::clone(&self.rest);
+        }
         if let Some(glide) = &self.glide
             && glide.from.nodes.len() == self.shown.nodes.len()
         {
             self.shown = Rc::new(self.shown.on_the_way(&glide.from, 0.0));
+        }
+    }
+
+    /// Shows what a drop at the pointer would do. That stays until the pointer moves again.
+    fn show_drag(&mut self) {
+        if let Gesture::Grip { grip, at, .. } = self.hold {
+            let groups = gesture::preview(&self.rest, grip, at);
+            self.shown = Rc::new(self.rest.held(&groups, grip, at));
         }
     }
 }

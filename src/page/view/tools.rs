@@ -1,0 +1,43 @@
+//! The views that nobody needs to watch a run and to break it. They are a part of the program that is loaded
+//! after the others, so nothing but this table may call them.
+
+use crate::view::comparison::choose;
+use crate::view::memo::memo_of;
+use crate::view::props::{Page, Tools};
+use crate::view::timeline::spacetime;
+use crate::view::{gallery, guide, help, panels, recent};
+use yew::prelude::*;
+
+pub static TOOLS: Tools = Tools {
+    dialogs,
+    tour: |page| guide::guide(&page.model.guide, &page.send.run),
+    spacetime: |page| spacetime::spacetime(&page.pane().timeline_state, &page.send.run),
+    panels: &panels::DETAILS,
+};
+
+fn dialogs(page: &Page) -> Html {
+    let (model, session, run) = (page.model, &page.pane().session, &page.send.run);
+    let help = {
+        let (singles, run) = (model.browser.singles, run.clone());
+        memo_of(singles, move || help::help(singles, &run))
+    };
+    html! {
+        <>
+            { help }
+            { choose::chooser(&choose::Shown { error: model.comparison.chooser.as_ref(), session, run }) }
+            { gallery::gallery(&gallery::Shown {
+                gallery: model.gallery.as_ref(),
+                current: session.info().id,
+                thumbnails: &model.thumbnails,
+                tables: &model.tables,
+                run,
+            }) }
+            { recent::recent(&recent::Shown {
+                recent: model.saved.recent.as_ref(),
+                current: model.saved.of(model.documents()).map(|it| it.key.as_str()),
+                thumbnails: &model.thumbnails,
+                run,
+            }) }
+        </>
+    }
+}

@@ -7,6 +7,10 @@
   const { js, wasm, parts, styles } = document.currentScript.dataset;
   const message = document.getElementById("boot-message");
 
+  // An embedded page has another layout, in which the empty stage has to be measured.
+  const embedded = /[&]embed=1/.test(location.hash);
+  document.getElementById("starting").classList.toggle("embed", embedded);
+
   const say = (sentence) => {
     if (!message.hidden) return;
     message.textContent = sentence;
@@ -32,7 +36,7 @@
   // Stores the page, so that it works offline.
   // Embedded pages cache nothing. If the browser refuses, the next visit tries again.
   const keepForLater = async () => {
-    if (!navigator.serviceWorker || window.top !== window || /[&]embed=1/.test(location.hash)) return;
+    if (!navigator.serviceWorker || window.top !== window || embedded) return;
     try {
       await navigator.serviceWorker.register(new URL("sw.js", document.baseURI));
       await navigator.serviceWorker.ready;

@@ -2,7 +2,7 @@
 // changed.
 
 import { test, expect, open, running } from "./fixtures.mjs";
-import { written } from "./page.mjs";
+import { noteStageSizes, written } from "./page.mjs";
 
 const SPLIT = `faultline 1
 title Split brain: the minority leader cannot commit
@@ -25,7 +25,7 @@ async function embed(page, [width, height] = [480, 320], link = FRAGMENT) {
     document.querySelector("iframe").src = new URL(`./#${fragment}`, location.href).href;
   }, link);
   const there = page.frameLocator("iframe");
-  await expect(there.locator(".app")).toHaveAttribute("data-now-us", "1200000");
+  await expect(there.locator(".app:not([aria-busy])")).toHaveAttribute("data-now-us", "1200000");
   return there;
 }
 
@@ -48,7 +48,8 @@ test("shows the run at the link's time, plays it and steps", { tag: "@main" }, a
   expect(Number(nowUs)).toBeGreaterThan(501_000);
 });
 
-test("fits its frame at every size", async ({ page }) => {
+test("fits its frame at every size, from the first picture on", async ({ page }) => {
+  await page.addInitScript(noteStageSizes);
   for (const size of [[480, 320], [320, 240], [720, 480], [1200, 700]]) {
     const frame = await embed(page, size);
     const spill = await frame.locator("html").evaluate((root) => [
@@ -56,6 +57,7 @@ test("fits its frame at every size", async ({ page }) => {
       root.scrollHeight - root.clientHeight,
     ]);
     expect(spill, size.join("x")).toEqual([0, 0]);
+    expect(await frame.locator("html").evaluate(() => [...window.stageSizes]), size.join("x")).toHaveLength(1);
     // Every node is on the stage, and large enough.
     const nodes = await frame.locator("[data-node] .body").evaluateAll((list) => {
       const stage = document.querySelector("#stage").getBoundingClientRect();

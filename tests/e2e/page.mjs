@@ -150,3 +150,10 @@ export async function openRecent(page) {
   await page.keyboard.press("Enter");
   await expect(page.getByRole("dialog", { name: "Recent scenarios" })).toBeVisible();
 }
+
+/** A script for the start of a page. It collects the sizes for which the stage is laid out in `window.stageSizes`. */
+export function noteStageSizes() {
+  window.stageSizes = new Set();
+  const note = () => document.querySelectorAll("#stage").forEach((it) => window.stageSizes.add(it.getAttribute("viewBox")));
+  new MutationObserver(note).observe(document, { subtree: true, childList: true, attributeFilter: ["viewBox"] });
+}

@@ -2,7 +2,7 @@
 // be fetched, there is only a message.
 
 import { test, expect, open } from "./fixtures.mjs";
-import { openPattern, RAFT, written } from "./page.mjs";
+import { noteStageSizes, openPattern, RAFT, written } from "./page.mjs";
 
 const OUTBOX = "faultline 1\ntitle An outbox\npattern outbox\nuntil 3s\n";
 
@@ -72,15 +72,14 @@ test("exports work after another scenario was opened", async ({ page }) => {
   await expect(page.getByRole("link", { name: /Save/ }).first()).toBeVisible();
 });
 
-test("the first picture is laid out for the stage that it is on", async ({ page }) => {
-  await page.addInitScript(() => {
-    window.sizes = new Set();
-    const note = () => document.querySelectorAll("#stage").forEach((it) => window.sizes.add(it.getAttribute("viewBox")));
-    new MutationObserver(note).observe(document, { subtree: true, childList: true, attributeFilter: ["viewBox"] });
+for (const [width, height] of [[1440, 900], [1024, 768], [390, 844]]) {
+  test(`at ${width} by ${height}, the first picture is laid out for the stage that it is on`, async ({ page }) => {
+    await page.setViewportSize({ width, height });
+    await page.addInitScript(noteStageSizes);
+    await open(page);
+    expect(await page.evaluate(() => [...window.stageSizes])).toHaveLength(1);
   });
-  await open(page);
-  expect(await page.evaluate(() => [...window.sizes])).toHaveLength(1);
-});
+}
 
 test("a host that does not know the type of WebAssembly works too", async ({ page }) => {
   await page.route("**/*.wasm", async (route) => {

@@ -44,14 +44,12 @@ impl Page<'_> {
                 </header>
                 // A pane has a row for its name, which is empty here.
                 <div class="stages"><div class="half"><div />{ for stage }</div></div>
-                if !embedded {
-                    <aside class="side" />
-                    // This has the final height, so that the stage does not change its size.
-                    <footer class="time">
-                        <div class="transport" />
-                        <svg class="timeline" height={height.to_string()} ref={self.places.timelines[0].clone()} />
-                    </footer>
-                }
+                <aside class="side" />
+                // This has the final height, so that the stage does not change its size.
+                <footer class="time">
+                    <div class="transport" />
+                    <svg class="timeline" height={height.to_string()} ref={self.places.timelines[0].clone()} />
+                </footer>
             </div>
         }
     }

@@ -4,11 +4,13 @@
 //! So this code is compiled once for all patterns.
 
 use std::borrow::Cow;
+use std::fmt::Display;
 use std::hash::Hash;
 use std::mem::take;
 
 use crate::history::{Call, Outcome};
 use crate::ids::{NodeId, OpId, RecordId, SpanId};
+use crate::plan::Plan;
 use crate::protocol::Parcel;
 use crate::record::What;
 use crate::span::SpanStatus;
@@ -73,6 +75,13 @@ impl Effects {
     pub fn report(&mut self, report: Report) {
         self.list.push(Effect::Report);
         self.reports.push(report);
+    }
+
+    /// Adds a note. If nobody will read it, it has its record, but no text.
+    #[inline(never)]
+    pub fn note(&mut self, plan: &Plan, text: &dyn Display) {
+        let text = if plan.is_only_judged { String::new() } else { text.to_string() };
+        self.report(Report::Note(text));
     }
 }
 

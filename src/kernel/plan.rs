@@ -32,7 +32,7 @@ pub struct Plan {
     pub limit: u32,
     /// Whether records are not kept: only what they refer to, and their digest.
     pub forgets: bool,
-    /// Whether only the properties are wanted. Then the digest is not computed.
+    /// Whether only the properties are wanted. Then the digest is not computed, and notes have no texts.
     pub is_only_judged: bool,
 }
 

@@ -5,7 +5,7 @@
 //! has no access to the network, to other nodes, or to pictures.
 
 use std::borrow::Cow;
-use std::fmt::Debug;
+use std::fmt::{Debug, Display};
 use std::hash::Hash;
 
 use crate::declare::{
@@ -270,9 +270,10 @@ impl<'a, P: Pattern> Cx<'a, P> {
         Some(place as u32)
     }
 
-    /// Logs a short text for the table of events.
-    pub fn note(&mut self, text: impl Into<String>) {
-        self.effects.report(Report::Note(text.into()));
+    /// Logs a short text for the table of events. Use `format_args!` for texts with several parts: the
+    /// trials of a search do not write them.
+    pub fn note(&mut self, text: impl Display) {
+        self.effects.note(self.plan, &text);
     }
 
     /// Marks the beginning of a request that the node makes by itself: see [`Info::workload`].

@@ -230,7 +230,9 @@ impl Pattern for Toy {
                 let next = cx.rng().between(Span::millis(30), Span::millis(50));
                 cx.set_timer(Timer::Greet, next);
             }
-            Timer::Silence => cx.note(format!("hears nothing after {} greetings", node.greeted)),
+            Timer::Silence => {
+                cx.note(format_args!("hears nothing after {} greetings", node.greeted))
+            }
         }
     }
 

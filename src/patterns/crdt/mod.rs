@@ -272,7 +272,9 @@ impl Pattern for Crdt {
             (Type::LwwRegister, Input::Write(letter)) => contents.write(cx.now(), me, letter),
             (Type::Rga, Input::Type(letter)) => contents.type_letter(self, me, letter),
             (Type::Rga, Input::Erase) => contents.erase(),
-            (kind, input) => return cx.note(format!("cannot {input}: it has a {}", kind.word())),
+            (kind, input) => {
+                return cx.note(format_args!("cannot {input}: it has a {}", kind.word()));
+            }
         }
         contents.known.increment(me);
         disk.done.push((*input, before));

@@ -69,7 +69,7 @@ impl Broker {
         let most = turn.rules.dead_letters.then_some(turn.rules.attempts);
         if let Some(dead) = turn.disk.topic.expire(of, most) {
             turn.cx.measure(Metric::Dead, 1);
-            turn.cx.note(format!("gives up {dead}: it is a dead letter"));
+            turn.cx.note(format_args!("gives up {dead}: it is a dead letter"));
             count(turn);
         }
         self.deliver(turn);

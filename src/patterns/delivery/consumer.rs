@@ -82,7 +82,7 @@ impl Consumer {
         };
         match (timer, step) {
             (Timer::Processing, _) if item.poison => {
-                turn.cx.note(format!("cannot process {item}"));
+                turn.cx.note(format_args!("cannot process {item}"));
                 self.end(turn);
             }
             (Timer::Processing, _) => self.enter(turn, Step::Writing),

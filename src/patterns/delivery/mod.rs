@@ -457,14 +457,14 @@ fn write(turn: &mut Turn<Delivery>, from: NodeId, message: Message) -> Option<u3
         let next = turn.disk.offsets.get_or_insert_with(of.partition, || 0);
         if offset < *next {
             turn.cx.measure(Metric::Recognised, 1);
-            turn.cx.note(format!("has {item} already"));
+            turn.cx.note(format_args!("has {item} already"));
             return None;
         }
         *next = offset + 1;
     }
     *turn.disk.effects.get_or_insert_with(item.number, || 0) += 1;
     turn.cx.measure(Metric::Effects, 1);
-    turn.cx.note(format!("{item} takes effect"));
+    turn.cx.note(format_args!("{item} takes effect"));
     Some(item.number)
 }
 

@@ -208,9 +208,9 @@ impl Registry {
                 0 => {}
                 1..=4 => {
                     let names = joined(about.map(|(worker, _)| it.name(*worker)), " ");
-                    cx.note(format!("declares {names} {verdict}"));
+                    cx.note(format_args!("declares {names} {verdict}"));
                 }
-                many => cx.note(format!("declares {many} workers {verdict}")),
+                many => cx.note(format_args!("declares {many} workers {verdict}")),
             }
         }
     }

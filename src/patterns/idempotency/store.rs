@@ -239,7 +239,7 @@ fn claim(turn: &mut Turn, query: Query) -> Reply {
         if !open || holds {
             return Reply::Refused(Some(record));
         }
-        turn.cx.note(format!("gives key {} to another: its claim has run out", query.payment));
+        turn.cx.note(format_args!("gives key {} to another: its claim has run out", query.payment));
     }
     put(turn, query, Progress::InProgress);
     Reply::Claimed
@@ -266,7 +266,7 @@ fn charge(turn: &mut Turn, query: Query, condition: Condition) -> Reply {
         Condition::Claimed => {
             let record = books.keys.get(&payment).copied();
             let Some(record) = record.filter(|record| record.is_of(token)) else {
-                turn.cx.note(format!("refuses a charge: key {payment} is another's"));
+                turn.cx.note(format_args!("refuses a charge: key {payment} is another's"));
                 return Reply::Refused(record);
             };
             if let Progress::Settled(Settled::Paid(number)) = record.progress {

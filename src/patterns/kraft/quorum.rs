@@ -79,7 +79,8 @@ impl Replica {
                 log.truncate(keep as usize);
                 self.high_watermark = self.high_watermark.min(keep);
                 let removed = after.1 - keep;
-                turn.cx.note(format!("removes {removed} records that the leader does not have"));
+                turn.cx
+                    .note(format_args!("removes {removed} records that the leader does not have"));
             }
             Message::NotLeader { leader, .. } => {
                 self.leader = leader.filter(|it| *it != turn.cx.me());
@@ -222,7 +223,7 @@ impl Controller {
     fn lead(&mut self, turn: &mut Turn) {
         (self.state, self.ends) = (State::Leader, Table::default());
         self.replica.leader = Some(turn.cx.me());
-        turn.cx.note(format!("leads epoch {}", turn.disk.epoch));
+        turn.cx.note(format_args!("leads epoch {}", turn.disk.epoch));
         self.wait(turn);
         for broker in turn.cx.nodes(BROKER) {
             turn.cx.set_timer(Timer::Session(broker), turn.rules.session_timeout);

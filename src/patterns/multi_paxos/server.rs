@@ -170,14 +170,14 @@ impl Server {
         if !turn.rules.adopts {
             found.clear();
         }
-        turn.cx.note(format!("leads with ballot {}", turn.disk.promised));
+        turn.cx.note(format_args!("leads with ballot {}", turn.disk.promised));
         turn.disk.log.truncate(turn.disk.decided as usize);
         (self.state, self.accepted, self.old) = (State::Leading, Queue::default(), 0);
         for (slot, proposal) in (turn.disk.decided..).zip(found) {
             match proposal {
                 Some(it) => self.propose(turn, it.command),
                 None if turn.rules.fills_gaps => {
-                    turn.cx.note(format!("fills slot {} with a no-op", slot + 1));
+                    turn.cx.note(format_args!("fills slot {} with a no-op", slot + 1));
                     self.propose(turn, Command::NO_OP);
                 }
                 None => {

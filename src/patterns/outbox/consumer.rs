@@ -77,14 +77,14 @@ fn apply(turn: &mut Turn, event: &Event) {
     let inbox = &mut turn.disk.inbox;
     if turn.rules.consumer_dedup && inbox.has(*change) {
         turn.cx.measure(Metric::Absorbed, 1);
-        turn.cx.note(format!("knows {change} already"));
+        turn.cx.note(format_args!("knows {change} already"));
         return;
     }
     inbox.seen.insert(change.id(), *event);
     inbox.effects.push(*change);
     let took = turn.cx.now().since(*at).0 / 1_000;
     turn.cx.measure(Metric::Delay, took as u32);
-    turn.cx.note(format!("takes note: {change}"));
+    turn.cx.note(format_args!("takes note: {change}"));
 }
 
 impl Inbox {

@@ -162,7 +162,7 @@ impl Database {
     fn commit(&mut self, turn: &mut Turn, event: Event) {
         turn.disk.tables.steps.insert(event.change.id(), event);
         turn.cx.measure(Metric::Committed, 1);
-        turn.cx.note(format!("commits {}", event.change));
+        turn.cx.note(format_args!("commits {}", event.change));
     }
 
     /// An import begins its transaction. A sequence gives its row a number now; a log does that when the

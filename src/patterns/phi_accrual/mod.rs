@@ -323,7 +323,7 @@ impl Monitor {
         }
         (watch.heard, watch.phi, watch.late, watch.unlikely) = (cx.monotonic(), 0, false, false);
         if suspected {
-            cx.note(format!("trusts {} again", cx.name(from)));
+            cx.note(format_args!("trusts {} again", cx.name(from)));
             self.measure(cx);
         }
     }
@@ -338,14 +338,14 @@ impl Monitor {
                 watch.late = true;
                 self.alarms.0[0] += 1;
                 self.changes.push((node, Change::Late));
-                cx.note(format!("suspects {} by the fixed timeout", cx.name(node)));
+                cx.note(format_args!("suspects {} by the fixed timeout", cx.name(node)));
             }
             if !watch.unlikely && watch.phi >= Phi::from(it.threshold) * 1_000 {
                 watch.unlikely = true;
                 self.alarms.0[1] += 1;
                 let late = Span(silence.0.saturating_sub(watch.intervals.mean().0));
                 self.changes.push((node, Change::Unlikely(late)));
-                cx.note(format!("suspects {} by φ", cx.name(node)));
+                cx.note(format_args!("suspects {} by φ", cx.name(node)));
             }
         }
         if !self.changes.is_empty() {

@@ -29,7 +29,7 @@ impl Server {
         self.role = Role::PreCandidate(NodeSet::default());
         self.restart_election_timeout(turn);
         let (term, last) = (turn.disk.term + 1, turn.disk.log.last());
-        turn.cx.note(format!("asks whether it could win term {term}"));
+        turn.cx.note(format_args!("asks whether it could win term {term}"));
         for peer in self.peers(me) {
             turn.cx.send(peer, Message::PreVote { term, last });
         }
@@ -45,7 +45,7 @@ impl Server {
         self.role = Role::Candidate(votes, by_transfer);
         self.restart_election_timeout(turn);
         let (term, last) = (turn.disk.term, turn.disk.log.last());
-        turn.cx.note(format!("stands for term {term}"));
+        turn.cx.note(format_args!("stands for term {term}"));
         for peer in self.peers(me) {
             let by_transfer = Rider(by_transfer.then(|| Box::new(true)));
             turn.cx.send(peer, Message::RequestVote { term, last, by_transfer });

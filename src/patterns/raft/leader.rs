@@ -143,7 +143,7 @@ impl Server {
             others if others.is_empty() => "nobody else".into(),
             others => turn.rules.names(others.iter()),
         };
-        turn.cx.note(format!("wins term {} with the votes of {voters}", turn.disk.term));
+        turn.cx.note(format_args!("wins term {} with the votes of {voters}", turn.disk.term));
         if blank {
             self.set_heartbeat(turn);
             self.replicate(turn, Command::of_server(me, Op::Blank));
@@ -183,7 +183,7 @@ impl Server {
             others if others.is_empty() => "nobody".into(),
             others => turn.rules.names(others.iter()),
         };
-        turn.cx.note(format!("steps down: has heard from {others} for an election timeout"));
+        turn.cx.note(format_args!("steps down: has heard from {others} for an election timeout"));
         self.step_down(turn);
     }
 

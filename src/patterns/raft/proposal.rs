@@ -30,7 +30,7 @@ impl Server {
         let hands_over = self.leading().is_some_and(|leader| leader.successor.is_some());
         let Some(leader) = self.leader(me).filter(|_| !hands_over) else {
             let why = if hands_over { "hands over its leadership" } else { "knows no leader" };
-            turn.cx.note(format!("{why}: {op} refused"));
+            turn.cx.note(format_args!("{why}: {op} refused"));
             return turn.cx.complete(id, Outcome::Failed);
         };
         let logged = leader == me && !turn.rules.is_read_aside(op);
@@ -78,7 +78,7 @@ impl Server {
     pub(super) fn give_up(&mut self, turn: &mut Turn, number: u32) {
         if let Some(proposal) = self.proposals.get(&number) {
             let op = proposal.command.op;
-            turn.cx.note(format!("no answer to {op}: nobody knows whether it took effect"));
+            turn.cx.note(format_args!("no answer to {op}: nobody knows whether it took effect"));
         }
         self.settle(turn, number, Outcome::Unknown);
     }

@@ -51,7 +51,7 @@ impl Server {
         }
         let new = members.without(self.config.members);
         if !new.is_empty() {
-            turn.cx.note(format!("brings {} up to date", turn.rules.names(new.iter())));
+            turn.cx.note(format_args!("brings {} up to date", turn.rules.names(new.iter())));
         }
         if let Role::Leader(leader) = &mut self.role {
             leader.candidates = Some(members);
@@ -104,7 +104,7 @@ impl Server {
     }
 
     fn propose_config(&mut self, turn: &mut Turn, config: Config) {
-        turn.cx.note(format!("puts {config} into the log"));
+        turn.cx.note(format_args!("puts {config} into the log"));
         self.replicate(turn, Command::of_server(turn.cx.me(), Op::Reconfigure(config)));
     }
 

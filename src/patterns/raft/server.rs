@@ -252,7 +252,7 @@ impl Server {
     fn adopt(&mut self, turn: &mut Turn, term: Term) {
         (turn.disk.term, turn.disk.vote) = (term, None);
         if self.leads() {
-            turn.cx.note(format!("steps down: term {term} seen"));
+            turn.cx.note(format_args!("steps down: term {term} seen"));
             self.step_down(turn);
         }
         self.role = Role::Follower(None);
@@ -305,7 +305,8 @@ impl Server {
             return AppendResult::Rejected { prev_index: prev.index, conflict };
         } else if let Some((Position { index, term }, count)) = log.merge(prev.index, entries) {
             let what = if count == 1 { "entry" } else { "entries" };
-            turn.cx.note(format!("overwrites {count} {what} from index {index} (term {term})"));
+            turn.cx
+                .note(format_args!("overwrites {count} {what} from index {index} (term {term})"));
             self.on_overwritten(turn, index);
             self.refresh_config(turn);
         }

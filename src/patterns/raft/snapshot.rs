@@ -33,7 +33,7 @@ impl Server {
         let Some(base) = turn.disk.log.compact(self.applied) else { return };
         let machine = self.machine.clone();
         turn.disk.snapshot = Some(Box::new(Snapshot { base, machine, config }));
-        turn.cx.note(format!("takes a snapshot up to index {}", base.index));
+        turn.cx.note(format_args!("takes a snapshot up to index {}", base.index));
     }
 
     /// The leader sends what its log has led to: this server's own has fallen too far behind.
@@ -54,7 +54,7 @@ impl Server {
     /// well, unless the log has that index as the leader has it.
     fn install(&mut self, turn: &mut Turn, snapshot: Box<Snapshot>) {
         let Snapshot { base, machine, .. } = snapshot.as_ref();
-        turn.cx.note(format!("takes over a snapshot up to index {}", base.index));
+        turn.cx.note(format_args!("takes over a snapshot up to index {}", base.index));
         self.machine.clone_from(machine);
         self.applied = base.index;
         self.commit = base.index;

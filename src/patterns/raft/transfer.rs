@@ -15,9 +15,9 @@ impl Server {
             return turn.cx.note("does not lead: it has nothing to hand over");
         };
         if to == turn.cx.me() || !self.config.voters().contains(to) {
-            return turn.cx.note(format!("cannot hand over to {name}"));
+            return turn.cx.note(format_args!("cannot hand over to {name}"));
         }
-        turn.cx.note(format!("hands over to {name}, and takes no more commands"));
+        turn.cx.note(format_args!("hands over to {name}, and takes no more commands"));
         leader.successor = Some(to);
         // Its followers are free to vote for the successor whatever they have promised.
         leader.has_handed_over = true;
@@ -43,7 +43,7 @@ impl Server {
             && let Some(to) = leader.successor.take()
         {
             let name = turn.rules.name(to);
-            turn.cx.note(format!("leads on: {name} has not taken over"));
+            turn.cx.note(format_args!("leads on: {name} has not taken over"));
             self.retire(turn);
         }
     }

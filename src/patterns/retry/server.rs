@@ -135,7 +135,7 @@ impl Server {
     /// ones until the next process is running.
     fn restart(&mut self, turn: &mut Turn) {
         let lost = self.pool.busy().count() + self.pool.waiting().len();
-        turn.cx.note(format!("restarts; requests lost: {lost}"));
+        turn.cx.note(format_args!("restarts; requests lost: {lost}"));
         for (worker, job) in self.pool.busy() {
             job.context.close(turn.cx, Tone::Bad);
             turn.cx.cancel_timer(Timer::Service(worker));

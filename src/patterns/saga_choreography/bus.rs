@@ -23,7 +23,7 @@ pub fn on_message(turn: &mut Turn<SagaChoreography>, from: NodeId, message: Mess
             turn.cx.send(from, Message::Published(event));
             let mut steps = 0..turn.rules.services;
             if !steps.any(|step| turn.rules.listens(step, event)) {
-                turn.cx.note(format!("nobody listens to {}", turn.rules.event(event)));
+                turn.cx.note(format_args!("nobody listens to {}", turn.rules.event(event)));
             }
         }
         Message::Ack(of, offset) => {

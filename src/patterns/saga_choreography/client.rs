@@ -46,7 +46,7 @@ impl Client {
             }
             Message::Progress(saga, steps) => {
                 let names = turn.rules.steps(steps);
-                turn.cx.note(format!("sees of S{saga}: {names}"));
+                turn.cx.note(format_args!("sees of S{saga}: {names}"));
                 self.seen = Unhashed(Some((saga, steps)));
             }
             // These are for the other roles.

@@ -208,7 +208,7 @@ impl Service {
             return;
         }
         if id.attempt < turn.rules.tries || !turn.rules.limit {
-            turn.cx.note(format!("tries S{} again", id.saga));
+            turn.cx.note(format_args!("tries S{} again", id.saga));
             self.take(turn, Id { attempt: id.attempt.saturating_add(1), ..id });
         } else {
             end(turn, id, false);
@@ -278,7 +278,7 @@ pub fn publish(turn: &mut Turn<SagaChoreography>) {
 /// A service has dealt with the event before.
 fn recognise(turn: &mut Turn<SagaChoreography>, id: Id) {
     turn.cx.measure(Metric::Recognised, 1);
-    turn.cx.note(format!("has dealt with {id} before"));
+    turn.cx.note(format_args!("has dealt with {id} before"));
 }
 
 /// The first service ends a saga, and tells its client.

@@ -79,7 +79,7 @@ impl Client {
 
     /// The client gives up waiting.
     pub(super) fn give_up(&mut self, turn: &mut Turn, saga: Saga) {
-        turn.cx.note(format!("gives up waiting for {saga}, which may be completed or not"));
+        turn.cx.note(format_args!("gives up waiting for {saga}, which may be completed or not"));
         self.end(turn, saga, Outcome::Unknown);
     }
 
@@ -132,7 +132,7 @@ impl Client {
         look.there |= u8::from(there) << step;
         let look = *look;
         if look.answered.count_ones() == u32::from(turn.rules.length()) {
-            turn.cx.note(format!("sees of {saga}: {}", in_words(turn.rules, look.there)));
+            turn.cx.note(format_args!("sees of {saga}: {}", in_words(turn.rules, look.there)));
             turn.steps.push(Step::Looked(saga, look.there));
             self.look = None;
         }

@@ -145,11 +145,11 @@ impl Orchestrator {
             Phase::Forward(step)
                 if turn.rules.recovery == Recovery::Backward && turn.rules.can_abort(step) =>
             {
-                turn.cx.note(format!("recovers: compensates {saga}"));
+                turn.cx.note(format_args!("recovers: compensates {saga}"));
                 self.abort(turn, saga, step + u8::from(turn.rules.in_doubt));
             }
             Phase::Forward(_) | Phase::Backward { .. } => {
-                turn.cx.note(format!("recovers: goes on with {saga}"));
+                turn.cx.note(format_args!("recovers: goes on with {saga}"));
                 self.next(turn, saga);
             }
         }
@@ -174,7 +174,7 @@ impl Orchestrator {
             (Message::CompensationFailed(saga), _) => {
                 // The timer will repeat the request.
                 let name = turn.rules.services()[usize::from(step.unwrap_or_default())].undo;
-                turn.cx.note(format!("{saga}: could not {name} yet"));
+                turn.cx.note(format_args!("{saga}: could not {name} yet"));
             }
             // These messages are for other roles, or not from a service.
             (
@@ -200,7 +200,8 @@ impl Orchestrator {
                 if open.attempts > turn.rules.retries && turn.rules.can_abort(step) =>
             {
                 let name = turn.rules.services()[usize::from(step)].step;
-                turn.cx.note(format!("{saga}: no answer to “{name}”, which may have happened"));
+                turn.cx
+                    .note(format_args!("{saga}: no answer to “{name}”, which may have happened"));
                 let steps = step + u8::from(turn.rules.in_doubt);
                 self.abort(turn, saga, if turn.rules.timeouts { steps } else { 0 });
             }
@@ -248,7 +249,7 @@ impl Orchestrator {
     fn on_refused(&mut self, turn: &mut Turn, saga: Saga, step: u8) {
         if self.open.get(&saga).is_some_and(|open| open.phase == Phase::Forward(step)) {
             let name = turn.rules.services()[usize::from(step)].step;
-            turn.cx.note(format!("{saga}: cannot {name}"));
+            turn.cx.note(format_args!("{saga}: cannot {name}"));
             if !turn.rules.is_retriable(step) {
                 self.abort(turn, saga, step);
             }

@@ -106,7 +106,7 @@ impl Service {
     fn on_execute(&mut self, turn: &mut Turn, saga: Saga, span: Context) {
         let known = turn.disk.effects.get(&saga).copied().unwrap_or_default();
         if known.closed && turn.rules.late_check {
-            turn.cx.note(format!("refuses {saga}, which was compensated before"));
+            turn.cx.note(format_args!("refuses {saga}, which was compensated before"));
             return answer(turn, Message::Refused(saga));
         }
         if turn.rules.idempotence {

@@ -136,12 +136,12 @@ impl Client {
             return;
         };
         if turn.rules.mechanism() == Some(Mechanism::Cache) {
-            turn.cx.note(format!("reaches no server, and reads {key} from its cache"));
+            turn.cx.note(format_args!("reaches no server, and reads {key} from its cache"));
             let posts = turn.disk.memory.cached(key).to_vec();
             return self.finish_read(turn, key, &posts);
         }
         self.turned_away += 1;
-        turn.cx.note(format!("gives up reading {key}"));
+        turn.cx.note(format_args!("gives up reading {key}"));
         turn.cx.measure(Metric::TurnedAway, 1);
         self.finish(turn, Outcome::Failed);
     }

@@ -70,12 +70,14 @@ impl Controller {
     fn start_next(&mut self, turn: &mut Turn) {
         while let Some(change) = turn.disk.changes.pop() {
             match turn.disk.map.changed(turn.rules, change) {
-                Err(why) => turn.cx.note(format!("does not {change}: {why}")),
+                Err(why) => turn.cx.note(format_args!("does not {change}: {why}")),
                 Ok(next) => {
                     let before = turn.disk.map.owned(turn.rules);
                     let moving = moved(&before, &next.owned(turn.rules)).count_ones();
                     let (of, epoch) = (turn.rules.keys, next.epoch);
-                    turn.cx.note(format!("{change}: {moving} of {of} keys move in epoch {epoch}"));
+                    turn.cx.note(format_args!(
+                        "{change}: {moving} of {of} keys move in epoch {epoch}"
+                    ));
                     turn.disk.map = next;
                     self.settled.clear();
                     self.announce(turn);

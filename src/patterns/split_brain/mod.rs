@@ -241,7 +241,7 @@ impl Pattern for SplitBrain {
             Message::Refused(other) => {
                 let beaten = |(pending, _): &mut (Write, _)| pending.version <= other.version;
                 if node.pending.take_if(beaten).is_some() {
-                    cx.note(format!("gives up: somebody has written {other}"));
+                    cx.note(format_args!("gives up: somebody has written {other}"));
                 }
                 disk.stored.version = disk.stored.version.max(other.version);
             }
@@ -366,7 +366,7 @@ impl SplitBrain {
     fn commit(&self, node: &mut Node, disk: &mut Disk, cx: &mut Cx<SplitBrain>) {
         let needed = self.needed(node.reachable);
         if let Some((write, stored)) = node.pending.take_if(|(_, stored)| stored.len() >= needed) {
-            cx.note(format!("commits {write} with {} nodes", stored.len()));
+            cx.note(format_args!("commits {write} with {} nodes", stored.len()));
             disk.committed = write;
             cx.measure(Metric::Committed, write.version);
             broadcast(Message::Beat(disk.committed), cx);

@@ -90,7 +90,7 @@ impl Member {
         if about == cx.me() {
             if status != Status::Alive && incarnation >= self.incarnation {
                 self.incarnation = incarnation.saturating_add(1);
-                cx.note(format!("refutes that it is {}", status.word()));
+                cx.note(format_args!("refutes that it is {}", status.word()));
                 self.pass_on(about);
             }
             return;
@@ -137,7 +137,7 @@ impl Member {
             return;
         }
         if it.suspects {
-            cx.note(format!("suspects {}", cx.name(silent)));
+            cx.note(format_args!("suspects {}", cx.name(silent)));
             self.learn(it, silent, Opinion { incarnation, status: Status::Suspect }, cx);
         } else {
             self.declare_dead(it, silent, Span::ZERO, cx);
@@ -158,7 +158,7 @@ impl Member {
     }
 
     fn declare_dead(&mut self, it: &Swim, about: NodeId, suspected: Span, cx: &mut Cx<Swim>) {
-        cx.note(format!("declares {} dead", cx.name(about)));
+        cx.note(format_args!("declares {} dead", cx.name(about)));
         self.verdict = Some((about, suspected));
         let Opinion { incarnation, .. } = self.opinion(about);
         self.learn(it, about, Opinion { incarnation, status: Status::Dead }, cx);

@@ -77,7 +77,7 @@ impl Coordinator {
         }
         let promised: Vec<Tid> = coordinator.open.iter().map(|(tid, _)| *tid).collect();
         for tid in promised {
-            turn.cx.note(format!("recovers: {tid} is committed, tells everybody again"));
+            turn.cx.note(format_args!("recovers: {tid} is committed, tells everybody again"));
             if let Some(open) = coordinator.open.get_mut(&tid) {
                 open.span = open.root.open(turn.cx, "commit, recovered");
             }
@@ -160,14 +160,14 @@ impl Coordinator {
                 self.commit(turn, tid);
             }
         } else if unanimity {
-            turn.cx.note(format!("{tid}: {} votes No", turn.rules.name(from)));
+            turn.cx.note(format_args!("{tid}: {} votes No", turn.rules.name(from)));
             self.abort(turn, tid, Members::of(place));
         }
     }
 
     /// Votes are missing, and it has waited long enough.
     pub(super) fn give_up(&mut self, turn: &mut Turn, tid: Tid) {
-        turn.cx.note(format!("{tid}: votes are missing"));
+        turn.cx.note(format_args!("{tid}: votes are missing"));
         turn.steps.push(Step::GaveUp(tid));
         self.abort(turn, tid, Members::default());
     }
@@ -181,7 +181,7 @@ impl Coordinator {
         if turn.rules.force_decision {
             turn.force();
         }
-        turn.cx.note(format!("commits {tid}"));
+        turn.cx.note(format_args!("commits {tid}"));
         turn.steps.push(Step::Decided(tid, Decision::Commit));
         turn.cx.measure(Metric::Committed, 1);
         open.span.close(turn.cx, Tone::Good);

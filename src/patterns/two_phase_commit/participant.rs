@@ -116,7 +116,7 @@ impl Participant {
             }
         }
         for (tid, job) in participant.open.clone() {
-            turn.cx.note(format!("recovers: in doubt about {tid}, locks {}", job.work.rows));
+            turn.cx.note(format_args!("recovers: in doubt about {tid}, locks {}", job.work.rows));
             turn.cx.set_timer(Timer::Decision(tid), turn.rules.decision_timeout);
             participant.locks.ask(tid, job.work.rows);
             let span = job.work.root.open(turn.cx, "in doubt, recovered");
@@ -163,7 +163,7 @@ impl Participant {
         }
         let unwilling = turn.cx.rng().chance(turn.rules.no_votes);
         if std::mem::take(&mut self.refuses) || unwilling {
-            turn.cx.note(format!("cannot commit {tid}"));
+            turn.cx.note(format_args!("cannot commit {tid}"));
             return self.vote_no(turn, tid);
         }
         self.open.insert(tid, Job::new(work, Stage::Waiting, turn.cx.now()));
@@ -210,7 +210,7 @@ impl Participant {
 
     /// A transaction does not get its rows in time.
     pub(super) fn give_up(&mut self, turn: &mut Turn, tid: Tid) {
-        turn.cx.note(format!("{tid} has waited too long for its rows"));
+        turn.cx.note(format_args!("{tid} has waited too long for its rows"));
         self.vote_no(turn, tid);
     }
 
@@ -237,7 +237,7 @@ impl Participant {
             (None, _, Decision::Abort) => self.decide(turn, tid, Decision::Abort),
             // It has voted, and a crash has taken its vote and its writes: it cannot commit.
             (None, None, Decision::Commit) => {
-                turn.cx.note(format!("knows nothing of {tid}: its writes are lost"));
+                turn.cx.note(format_args!("knows nothing of {tid}: its writes are lost"));
                 self.decide(turn, tid, Decision::Abort);
                 turn.cx.send(coordinator, Message::Ack(tid));
             }
@@ -274,7 +274,8 @@ impl Participant {
     pub(super) fn inquire(&mut self, turn: &mut Turn, tid: Tid) {
         let Some(job) = self.open.get_mut(&tid) else { return };
         if !turn.rules.patience {
-            turn.cx.note(format!("is tired of waiting and aborts {tid}: a heuristic decision"));
+            turn.cx
+                .note(format_args!("is tired of waiting and aborts {tid}: a heuristic decision"));
             self.decide(turn, tid, Decision::Abort);
             return turn.force();
         }
@@ -302,7 +303,7 @@ impl Participant {
             (Some(decision), _) => Message::Decision(tid, *decision),
             (None, Some(job)) if job.in_doubt() => Message::Undecided(tid),
             (None, _) => {
-                turn.cx.note(format!("has not voted on {tid}, and aborts it"));
+                turn.cx.note(format_args!("has not voted on {tid}, and aborts it"));
                 self.vote_no(turn, tid);
                 Message::Decision(tid, Decision::Abort)
             }

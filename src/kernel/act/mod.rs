@@ -47,7 +47,7 @@ impl World {
                 self.recheck_flights();
             }
             Action::Cut(links) => {
-                self.miss_links(env, links, "is cut already", |it, (from, to)| {
+                self.miss_links(env, links, "is cut already", &|it, (from, to)| {
                     it.cuts.cuts(from, to)
                 });
                 self.cuts.cut(links, self.now);
@@ -65,14 +65,14 @@ impl World {
                 self.flow(env, acted);
             }
             Action::Heal(links) => {
-                self.miss_links(env, links, "is not cut", |it, (from, to)| {
+                self.miss_links(env, links, "is not cut", &|it, (from, to)| {
                     !it.cuts.blocks(from, to)
                 });
                 links.iter().for_each(|link| self.cuts.heal(*link));
                 self.recheck_flights();
             }
             Action::Shape(link, change) => {
-                self.miss_links(env, &[*link], "has these settings already", |it, (from, to)| {
+                self.miss_links(env, &[*link], "has these settings already", &|it, (from, to)| {
                     let now = it.links.settings(from, to);
                     now.with(*change) == now
                 });
@@ -123,7 +123,7 @@ impl World {
         env: &mut Env,
         links: &[Link],
         why: &str,
-        is_so: impl Fn(&World, (NodeId, NodeId)) -> bool,
+        is_so: &dyn Fn(&World, (NodeId, NodeId)) -> bool,
     ) {
         for link in links {
             if link.directions().all(|way| is_so(self, way)) {

@@ -62,8 +62,10 @@ impl Model {
         let mut changed =
             turned || pace != self.playback.auto_pace() || arrived || found || glided || beside;
         changed |= played != self.playback.playing;
+        // The panels wait for the stage, so that the page is rendered once for both.
+        let may_render = due && stamp_ms - self.rendered_ms >= RENDER_MS;
         let old_ms = stamp_ms - self.snapshot_ms;
-        if self.playback.playing && old_ms >= SNAPSHOT_MS {
+        if self.playback.playing && (may_render || changed) && old_ms >= SNAPSHOT_MS {
             let records = self.panes.active().session.frame().records;
             let news = self.panes.are_two() || self.snapshot.frame.records != records;
             if news || old_ms >= QUIET_MS {
@@ -78,7 +80,7 @@ impl Model {
             self.take_snapshot();
             changed = true;
         }
-        if due && stamp_ms - self.rendered_ms >= RENDER_MS {
+        if may_render {
             changed |= self.panes.iter_mut().any(|pane| !pane.is_shown());
             changed |= self.browser.embedded && self.playback.playing;
         }

@@ -33,6 +33,11 @@ pub const fn glyph(glyph: Glyph) -> GlyphPath {
     GlyphPath { path, filled }
 }
 
+/// Whether a shape looks the same in every direction.
+pub const fn is_round(glyph: Glyph) -> bool {
+    matches!(glyph, Glyph::Ring | Glyph::Dot)
+}
+
 /// The cross of a lost message.
 pub const CROSS: &str = "M-5 -5L5 5M5 -5L-5 5";
 

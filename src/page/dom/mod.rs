@@ -18,4 +18,5 @@ pub mod storage;
 pub mod table;
 pub mod theme;
 pub mod transfer;
+pub mod transform;
 pub mod workers;

@@ -4,7 +4,7 @@ use crate::dom::motion::Motion;
 use crate::dom::motion::parts::Moment;
 use crate::dom::slide::Slide;
 use kernel::ids::NodeId;
-use page_core::pane::{Pane, log};
+use page_core::pane::{Pane, lost};
 use page_core::playback::Playback;
 use web_sys::Element;
 
@@ -77,8 +77,8 @@ impl Screen {
             zoom: pane.gestures.zoom(),
             info: pane.session.info(),
             names: &pane.names,
-            lost_messages: &pane.lost_messages,
-            cross_us: log::cross_us(playback.rate()),
+            lost_messages: &pane.lost_messages.list,
+            cross_us: lost::cross_us(playback.rate()),
             scale: &pane.chart.scale,
             playing: playback.playing,
             slow: playback.rate() <= SLOW,

@@ -4,13 +4,14 @@
 //! Only changes transforms, and only if they differ.
 
 use crate::dom::browser;
+use crate::dom::transform::Transform;
 use kernel::time::Time;
 use page_core::shared::px;
 use page_core::timeline::{SPACETIME, TimelineState};
+use view::geometry::point;
 use view::timeline::scale::Scale;
 use view::timeline::window::Window;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, SvgGraphicsElement, SvgTransform, SvgsvgElement};
+use web_sys::{Element, SvgsvgElement};
 
 /// The moving elements.
 #[derive(Default)]
@@ -20,8 +21,8 @@ pub struct Slide {
 }
 
 struct Parts {
-    moving: SvgTransform,
-    cursor: SvgTransform,
+    moving: Transform,
+    cursor: Transform,
     brush: Option<Element>,
 }
 
@@ -30,9 +31,7 @@ impl Slide {
     pub fn forget(&mut self) {
         (self.parts, self.written) = (None, None);
     }
-}
 
-impl Slide {
     /// Draws the position of the diagram and the cursor.
     pub fn draw(&mut self, timeline_state: &TimelineState, now: Time, run: &Scale) {
         let Some(scene) = &timeline_state.scene else { return };
@@ -47,8 +46,8 @@ impl Slide {
         }
         self.written = written;
         let start = scene.left - scale.x(seen.from);
-        let _ = parts.moving.set_translate(start as f32, 0.0);
-        let _ = parts.cursor.set_translate((start + scale.x(now)) as f32, 0.0);
+        parts.moving.move_to(point(start, 0.0));
+        parts.cursor.move_to(point(start + scale.x(now), 0.0));
         if let Some(brush) = &parts.brush {
             let from = run.x(seen.from).min(run.right);
             let to = run.x(seen.to).min(run.right);
@@ -61,10 +60,7 @@ impl Slide {
 impl Parts {
     fn find() -> Option<Parts> {
         let svg: SvgsvgElement = browser::element(SPACETIME)?;
-        let own = |id: &str| {
-            let element: SvgGraphicsElement = browser::element::<Element>(id)?.dyn_into().ok()?;
-            element.transform().base_val().initialize(&svg.create_svg_transform()).ok()
-        };
+        let own = |id: &str| Transform::of(&svg, &browser::element(id)?);
         let brush = browser::element("brush");
         Some(Parts { moving: own("st-moving")?, cursor: own("st-cursor")?, brush })
     }

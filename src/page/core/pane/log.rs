@@ -1,45 +1,11 @@
-//! Finds what to emphasise at a moment: recently lost messages, and the node that the panels
-//! describe by default.
-//!
-//! Uses records and frames, and no browser.
+//! Finds what the panels emphasise at a moment: the node that they describe by default, and the records
+//! that violated properties refer to.
 
-use crate::session::Session;
 use kernel::host::Status;
 use kernel::ids::{NodeId, RecordId};
-use kernel::record::{Loss, What};
-use kernel::time::{Span, Time};
 use pattern::declare::{Info, Tone};
 use run::frame::{Frame, NodeFrame, PropertyStatus};
-use view::geometry::within;
 use view::stage::verdict::verdicts;
-
-/// The maximum number of lost messages.
-const LOST_MAX: usize = 64;
-
-/// The maximum virtual time for which the cross of a lost message is shown.
-const LONGEST_CROSS: Span = Span::millis(400);
-
-/// The messages that were lost so recently that their crosses are shown.
-pub fn lost_messages(session: &mut Session) -> Vec<LostMessage> {
-    let (now, end) = (session.now(), session.sim().position() as usize);
-    let records = session.sim().records();
-    let behind = records.range(0..end).rev();
-    let lately = behind.take_while(|record| now.since(record.at) <= LONGEST_CROSS);
-    lately
-        .filter_map(|record| match record.what {
-            What::Lost { from, why, .. } => {
-                Some(LostMessage { from, to: record.node, at: record.at, why })
-            }
-            _ => None,
-        })
-        .take(LOST_MAX)
-        .collect()
-}
-
-/// How long crosses are shown, in virtual microseconds: about one second of wall time.
-pub fn cross_us(rate: f64) -> f64 {
-    within(1_000_000.0 * rate, 40_000.0, LONGEST_CROSS.0 as f64)
-}
 
 /// The node that the panels describe if none is selected: one that a verdict concerns, the last
 /// leader, or the first node.
@@ -55,19 +21,6 @@ pub fn foremost(frame: &Frame, info: &Info) -> NodeId {
     };
     let moved_at = |node: &&NodeFrame| node.moved.map(|(_, at)| at);
     frame.nodes.iter().filter(leads).max_by_key(moved_at).map_or(NodeId(0), |node| node.id)
-}
-
-/// A recently lost message.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct LostMessage {
-    /// Its sender.
-    pub from: NodeId,
-    /// Its receiver.
-    pub to: NodeId,
-    /// When it was lost.
-    pub at: Time,
-    /// Why it was lost.
-    pub why: Loss,
 }
 
 /// The maximum number of records that are listed for a violated property.

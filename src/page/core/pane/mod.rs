@@ -8,6 +8,7 @@ pub mod lesson;
 pub mod log;
 pub mod long_seek;
 pub mod looks;
+pub mod lost;
 pub mod marks;
 pub mod moments;
 pub mod past;
@@ -18,7 +19,7 @@ use crate::command::Selection;
 use crate::long_seek::LongSeek;
 use crate::notes::NoteShown;
 use crate::opening;
-use crate::pane::log::LostMessage;
+use crate::pane::lost::LostMessages;
 use crate::session::Session;
 use crate::session::Version;
 use crate::shared::Same;
@@ -78,7 +79,7 @@ pub struct Pane {
     /// The edition for which the names were computed.
     named: u32,
     /// Recently lost messages.
-    pub lost_messages: Vec<LostMessage>,
+    pub lost_messages: LostMessages,
     /// The states of all nodes over time, up to the cursor.
     pub timeline: Timeline,
     /// The timeline as it is drawn.
@@ -134,6 +135,8 @@ impl Pane {
         gestures.resize(size);
         let pattern = session.scenario().pattern;
         let frame = Rc::clone(session.frame());
+        let mut lost_messages = LostMessages::default();
+        lost_messages.follow(&mut session);
         Pane {
             id: PANES.fetch_add(1, Ordering::Relaxed),
             generation: 0,
@@ -151,7 +154,7 @@ impl Pane {
             checked: None,
             names: Same::new(session.sim().names().clone()),
             named: session.edition(),
-            lost_messages: log::lost_messages(&mut session),
+            lost_messages,
             timeline: Timeline::new(0),
             chart: Same::new(TimelineView::new(session.info())),
             divergence: None,
@@ -213,7 +216,7 @@ impl Pane {
         let frame = Rc::clone(self.session.frame());
         self.picture.follow(self.session.info(), &frame);
         self.session.detail(self.picture.examples());
-        self.lost_messages = log::lost_messages(&mut self.session);
+        self.lost_messages.follow(&mut self.session);
     }
 
     /// Makes sure that the selected node is drawn, even if it belongs to a node group.

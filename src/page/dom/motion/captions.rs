@@ -3,10 +3,11 @@
 //!
 //! The elements are created once and reused. [`view::stage::captions`] positions them.
 
-use view::geometry::{Point, within};
+use crate::dom::transform::Transform;
+use view::geometry::{Point, point, within};
 use view::layout::Layout;
 use view::stage::captions::place;
-use web_sys::{Element, SvgTransform};
+use web_sys::Element;
 
 /// The labels.
 #[derive(Default)]
@@ -18,7 +19,7 @@ pub struct Captions {
 pub struct Caption {
     pub element: Element,
     /// Its position.
-    pub place: SvgTransform,
+    pub place: Transform,
     /// Its text; empty while it is hidden.
     pub words: &'static str,
 }
@@ -31,7 +32,7 @@ pub struct Label {
     pub room: Element,
     pub text: Element,
     /// Its position.
-    pub place: SvgTransform,
+    pub place: Transform,
     pub words: String,
 }
 
@@ -70,7 +71,7 @@ impl Caption {
             self.words = words;
             self.element.set_text_content(Some(words));
         }
-        let _ = self.place.set_translate(foot.x as f32, foot.y as f32);
+        self.place.move_to(foot);
     }
 
     fn hide(&mut self) {
@@ -98,7 +99,7 @@ impl Label {
         let x = within(at.x - width / 2.0, 4.0, right - width - 4.0);
         let above = at.y - 40.0;
         let y = if above < 4.0 { at.y + 16.0 } else { above };
-        let _ = self.place.set_translate(x as f32, y as f32);
+        self.place.move_to(point(x, y));
     }
 
     /// Hides the label.

@@ -9,8 +9,9 @@ pub mod captions;
 pub mod parts;
 pub mod slot;
 use crate::dom::motion::captions::{Captions, Label};
-use crate::dom::motion::parts::{Cross, Moment, Parts, own_transform, text_of};
+use crate::dom::motion::parts::{Cross, Moment, Parts, text_of};
 use crate::dom::motion::slot::Slot;
+use crate::dom::transform::Transform;
 use kernel::ids::{MessageId, NodeId};
 use pattern::declare::MessageKind;
 use std::rc::Rc;
@@ -21,7 +22,7 @@ use view::stage::flight::MessagePath;
 use view::stage::sampling;
 use view::stage::zoom::Zoom;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, SvgAnimatedNumber, SvgGeometryElement, SvgGraphicsElement, SvgsvgElement};
+use web_sys::{Element, SvgAnimatedNumber, SvgGeometryElement, SvgsvgElement};
 
 /// The number of steps in which the ring of a timer is drawn, each less than a pixel.
 const RING_STEPS: u64 = 200;
@@ -81,10 +82,7 @@ impl Motion {
         else {
             return;
         };
-        let transform = |name: &str| {
-            let element = find(name)?.dyn_into::<SvgGraphicsElement>().ok()?;
-            own_transform(&svg, &element)
-        };
+        let transform = |name: &str| Transform::of(&svg, &find(name)?);
         let playhead = transform("playhead");
         // The attributes with the current time are on the page, or for the right pane on the pane.
         let half = svg.closest(".half").ok().flatten().filter(|_| second);
@@ -234,7 +232,8 @@ impl Motion {
     fn take(&mut self, kind: Option<&'static MessageKind>, enough: bool) -> Option<usize> {
         let alike = |index: &usize| kind.is_some_and(|it| self.slots[*index].looks_like(it));
         match self.free.iter().rposition(alike) {
-            Some(at) => Some(self.free.swap_remove(at)),
+            // The last ones have just been freed, and are not hidden yet.
+            Some(at) => Some(self.free.remove(at)),
             None => self.free.pop_if(|_| enough),
         }
     }

@@ -1,20 +1,20 @@
 //! The elements that the components render once and the motion layer moves.
 
 use crate::dom::motion::captions::{Caption, Label};
+use crate::dom::transform::Transform;
 use kernel::ids::{MessageId, Names};
 use kernel::time::Time;
-use page_core::pane::log::LostMessage;
+use page_core::pane::lost::LostMessage;
 use pattern::declare::Info;
 use run::frame::Frame;
 use std::rc::Rc;
-use view::geometry::Point;
+use view::geometry::{Point, point};
 use view::layout::Layout;
 use view::stage::zoom::Zoom;
 use view::text;
 use view::text::decimal::decimal;
 use view::timeline::scale::Scale;
-use wasm_bindgen::JsCast;
-use web_sys::{Document, Element, Node, SvgGraphicsElement, SvgTransform, SvgsvgElement};
+use web_sys::{Document, Element, Node, SvgsvgElement};
 
 /// The data for drawing a moment.
 pub struct Moment<'a> {
@@ -54,8 +54,8 @@ pub struct Parts {
     pub looked: Zoom,
     /// The text node with the time. Changing it is cheaper than replacing it.
     pub readout: Option<Node>,
-    pub playhead: Option<SvgTransform>,
-    pub passed: Option<SvgTransform>,
+    pub playhead: Option<Transform>,
+    pub passed: Option<Transform>,
     pub timeline: Option<Element>,
     pub label: Option<Label>,
     /// The message that says that only a sample of the messages is drawn.
@@ -70,7 +70,7 @@ pub struct Parts {
 
 pub struct Cross {
     pub element: Element,
-    pub place: SvgTransform,
+    pub place: Transform,
     /// The last written opacity, in twentieths.
     pub strength: u8,
 }
@@ -104,7 +104,7 @@ impl Parts {
         let x = (moment.scale.x(moment.now).min(moment.scale.right) * 4.0).floor() / 4.0;
         if std::mem::replace(&mut self.reached, x) != x {
             for place in [&self.playhead, &self.passed].into_iter().flatten() {
-                let _ = place.set_translate(x as f32, 0.0);
+                place.move_to(point(x, 0.0));
             }
         }
         // Not while the run plays, because screen readers would read it out all the time.
@@ -137,21 +137,21 @@ impl Parts {
     pub fn caption(&self) -> Option<Caption> {
         let element = self.element(&self.words, "text", "caption")?;
         element.set_attribute("display", "none").ok()?;
-        let place = own_transform(&self.svg, element.dyn_ref()?)?;
+        let place = Transform::of(&self.svg, &element)?;
         Some(Caption { element, place, words: "" })
     }
 
     pub fn cross(&self) -> Option<Cross> {
         let element = self.element(&self.crosses, "path", "cross-mark")?;
         element.set_attribute("d", "M-5 -5L5 5M5 -5L-5 5").ok()?;
-        let place = own_transform(&self.svg, element.dyn_ref()?)?;
+        let place = Transform::of(&self.svg, &element)?;
         Some(Cross { element, place, strength: u8::MAX })
     }
 }
 
 impl Cross {
     pub fn show(&mut self, at: Point, opacity: f64) {
-        let _ = self.place.set_translate(at.x as f32, at.y as f32);
+        self.place.move_to(at);
         self.fade((opacity * 20.0) as u8);
     }
 
@@ -166,12 +166,6 @@ impl Cross {
             let _ = self.element.set_attribute("opacity", &opacity);
         }
     }
-}
-
-/// Creates a transform that only this layer changes.
-pub fn own_transform(svg: &SvgsvgElement, element: &SvgGraphicsElement) -> Option<SvgTransform> {
-    let list = element.transform().base_val();
-    list.initialize(&svg.create_svg_transform()).ok()
 }
 
 /// The text node within an element, created if it is missing.

@@ -4,8 +4,9 @@
 //! message, and details that can only be read in a paused run are written only then. Slots do not
 //! know which messages exist.
 
-use crate::dom::motion::parts::{Moment, Parts, own_transform};
+use crate::dom::motion::parts::{Moment, Parts};
 use crate::dom::pointer::carry;
+use crate::dom::transform::Transform;
 use js_sys::JsString;
 use kernel::flights::Flight;
 use kernel::ids::{MessageId, Names};
@@ -17,7 +18,7 @@ use view::stage::flight;
 use view::stage::flight::MessagePath;
 use view::{glyphs, text};
 use wasm_bindgen::prelude::*;
-use web_sys::{Element, SvgTransform};
+use web_sys::Element;
 
 #[wasm_bindgen]
 extern "C" {
@@ -49,8 +50,8 @@ impl Hideable {
 pub(super) struct Slot {
     pub(super) element: Element,
     shape: Element,
-    place: SvgTransform,
-    turn: SvgTransform,
+    place: Transform,
+    turn: Transform,
     angle: f64,
     /// Its position.
     pub(super) at: Point,
@@ -88,8 +89,8 @@ impl Slot {
         let glyph = element.last_element_child()?;
         let shape = glyph.last_element_child()?;
         Some(Slot {
-            place: own_transform(&parts.svg, element.dyn_ref()?)?,
-            turn: own_transform(&parts.svg, glyph.dyn_ref()?)?,
+            place: Transform::of(&parts.svg, &element)?,
+            turn: Transform::of(&parts.svg, &glyph)?,
             angle: f64::NAN,
             at: Point::default(),
             worn: None,
@@ -170,11 +171,12 @@ impl Slot {
             false => track.at(flight::progress(flight, moment.now.0 as f64)),
         };
         if std::mem::replace(&mut self.at, at) != at {
-            let _ = self.place.set_translate(at.x as f32, at.y as f32);
+            self.place.move_to(at);
         }
-        if track.angle != self.angle {
+        let is_round = self.worn.is_some_and(|(kind, _)| glyphs::is_round(kind.glyph));
+        if track.angle != self.angle && !is_round {
             self.angle = track.angle;
-            let _ = self.turn.set_rotate(track.angle as f32, 0.0, 0.0);
+            self.turn.turn_to(track.angle);
         }
     }
 }

@@ -81,8 +81,8 @@ mod tests {
             assert_eq!(followed.list, fresh.list, "at {ms} ms");
             fresh.list.len()
         };
-        let forward = (900..2_600).step_by(7);
-        let most = forward.clone().chain(forward.rev()).map(|ms| count_at(&mut session, ms)).max();
+        let steps = (0..250).chain((0..250).rev());
+        let most = steps.map(|step| count_at(&mut session, 900 + 7 * step)).max();
         assert!(most > Some(10), "{most:?}");
         assert_eq!(count_at(&mut session, 3_000), 0);
         let before = count_at(&mut session, 1_500);

@@ -161,6 +161,27 @@ test("a picture is copied and saved, as PNG and as SVG", { tag: "@chromium" }, a
   expect(dark.bytes.toString()).toContain('fill="#14171A"');
 });
 
+test("nothing that is typed is lost while the page renders slowly", async ({ page }) => {
+  await share(page);
+  await page.getByRole("tab", { name: "Animation" }).click();
+  await expect(dialog(page).locator(".shown img")).toBeVisible();
+  await write(page.getByLabel("From", { exact: true }), "0.85s");
+  // Yew pauses after some milliseconds of work. Here it pauses wherever it can, until the next key.
+  await page.evaluate(() => {
+    let now = Date.now();
+    Date.now = () => (now += 100);
+    window.paused = [];
+    window.setTimeout = (work) => window.paused.push(work);
+  });
+  const to = page.getByLabel("to", { exact: true });
+  await to.selectText();
+  for (const key of "1.1234567890") {
+    await page.keyboard.type(key);
+    await page.evaluate(() => window.paused.splice(0).forEach((work) => work()));
+  }
+  await expect(to).toHaveValue("1.1234567890");
+});
+
 test("an animated picture plays the selected part", { tag: "@chromium" }, async ({ page }) => {
   await share(page);
   await page.getByRole("tab", { name: "Animation" }).click();

@@ -1,5 +1,6 @@
 //! The form “Run until”.
 
+use crate::view::memo::fresh;
 use crate::view::parts::{field_of, icon, typed, value_of};
 use compare::Side;
 use kernel::time::Span;
@@ -42,6 +43,16 @@ pub fn until(shown: &Shown) -> Html {
     }
 }
 
+fn field(text: String, onchange: Callback<Event>) -> Html {
+    fresh(move || {
+        html! {
+            <input id={FIELD} class="field mono" autocomplete="off" spellcheck="false"
+                placeholder="n0 is Leader or 10s" aria-describedby="until-told"
+                value={typed(FIELD, text.clone())} onchange={onchange.clone()} />
+        }
+    })
+}
+
 fn form(shown: &Shown) -> Html {
     let (until, run) = (shown.until, shown.run.clone());
     let looking = until.is_looking();
@@ -61,9 +72,7 @@ fn form(shown: &Shown) -> Html {
             <button type="button" class="button plain close" aria-label="Close" title="Close (Esc)"
                 onclick={shown.run.reform(|_| Command::OpenUntil(false))}>{ icon(icons::CLOSE) }</button>
             <div class="stacked">
-                <input id={FIELD} class="field mono" autocomplete="off" spellcheck="false"
-                    placeholder="n0 is Leader or 10s" aria-describedby="until-told"
-                    value={typed(FIELD, text)} onchange={onchange.clone()} />
+                { field(text, onchange.clone()) }
                 <button type="submit" class="button">{ if looking { "Stop" } else { "Run" } }</button>
             </div>
             if let Some(side) = shown.side {

@@ -1,5 +1,6 @@
 //! The tabs of the dialog that offer files: a picture, an animated picture, an export.
 
+use crate::view::memo::fresh;
 use crate::view::parts::{icon, typed, value_of};
 use export::{FORMATS, Format, Subject};
 use page_core::command::share::{ShareCommand, What};
@@ -109,14 +110,17 @@ fn made(shared: &Shared) -> Option<&Made> {
 fn time_range(shared: &Shared, act: &Callback<ShareCommand>) -> Html {
     let field = |end: usize, name: &'static str| {
         let id = ["stretch-from", "stretch-to"][end];
-        html! {
-            <>
-                <label for={id}>{ name }</label>
-                <input {id} class="field mono" maxlength="16" spellcheck="false" autocomplete="off"
-                    value={typed(id, shared.time_range[end].clone())}
-                    onchange={act.reform(move |event: Event| ShareCommand::TimeRange(end, value_of(&event)))} />
-            </>
-        }
+        let text = shared.time_range[end].clone();
+        let onchange = act.reform(move |it: Event| ShareCommand::TimeRange(end, value_of(&it)));
+        fresh(move || {
+            html! {
+                <>
+                    <label for={id}>{ name }</label>
+                    <input {id} class="field mono" maxlength="16" spellcheck="false" autocomplete="off"
+                        value={typed(id, text.clone())} onchange={onchange.clone()} />
+                </>
+            }
+        })
     };
     let offers = OFFERS.iter().map(|(offer, name)| {
         let offer = *offer;

@@ -10,12 +10,13 @@ use std::path::Path;
 use crate::hashed::hash;
 use crate::sh::{self, Result};
 
-/// The style sheets of views that only open when the user asks for them. No other style sheet changes what
-/// they say, so they can come last.
-const LATER: [&str; 12] = [
+/// The style sheets of views that the first picture does not have. No other style sheet changes what they
+/// say, so they can come last.
+const LATER: [&str; 13] = [
     "design",
     "dialogs",
     "documents",
+    "events",
     "guide",
     "inspect",
     "keep",

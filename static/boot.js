@@ -30,6 +30,17 @@
   window.addEventListener("error", (event) => stopped(event.error));
   window.addEventListener("unhandledrejection", (event) => stopped(event.reason));
 
+  // What the user does before the page listens is repeated for it then.
+  const missed = [];
+  const early = new AbortController();
+  for (const kind of ["keydown", "keyup", "hashchange"]) {
+    window.addEventListener(kind, (event) => missed.push(event), { signal: early.signal });
+  }
+  window.addEventListener("listening", () => {
+    early.abort();
+    for (const event of missed) window.dispatchEvent(event);
+  });
+
   // How long the page has the processor and the network to itself before all of it is stored.
   const QUIET_MS = 1_000;
 
@@ -47,6 +58,20 @@
   };
 
   const add = (link) => document.head.append(Object.assign(document.createElement("link"), link));
+
+  const RETRY_MS = 3_000;
+
+  // The published page has the styles of later views in a file of their own.
+  const addStyles = () => {
+    const sentence = `Some styles could not be loaded: please check the connection, or reload. ${kept()}`;
+    const onload = () => (message.hidden ||= message.textContent.startsWith("Some styles"));
+    const onerror = ({ target }) => {
+      target.remove();
+      say(sentence);
+      setTimeout(addStyles, RETRY_MS);
+    };
+    add({ rel: "stylesheet", href: styles, onload, onerror });
+  };
 
   // The scenario in the address, as far as it can be read here.
   const scenario = async () => {
@@ -92,8 +117,7 @@
       const module = await loaded;
       await module.default({ module_or_path: await compiled });
       window.faultline = module;
-      // The published page has the styles of dialogs in a file of their own.
-      if (styles) add({ rel: "stylesheet", href: styles });
+      if (styles) addStyles();
       setTimeout(keepForLater, QUIET_MS);
     } catch (error) {
       stopped(error);

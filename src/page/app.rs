@@ -19,6 +19,10 @@ use page_core::shared::Same;
 use page_core::update::arrival::Found;
 use page_core::update::first;
 
+/// The size of the stage depends on that of the timeline, so it takes a few layouts to find it. After so many,
+/// the stage is shown in any case.
+const UNSEEN_LAYOUTS: u8 = 4;
+
 /// The functions that are loaded once the run is visible: everything that changes a scenario, and the
 /// views around the stage.
 pub struct Rest {
@@ -29,7 +33,7 @@ pub struct Rest {
     /// Carries out the effects that have to wait until the page is rendered.
     pub rendered: fn(&mut App),
     /// Takes in a later part.
-    pub loaded: fn(&mut App, Later),
+    pub loaded: fn(&mut App, Loaded),
     /// Renders the page.
     pub view: View,
     /// The digest of a scenario's run up to its end, as 16 hexadecimal digits.
@@ -48,9 +52,17 @@ pub enum Msg {
     /// The rest of the program is loaded.
     Whole(&'static Rest),
     /// A later part of the program is loaded.
-    Loaded(Later),
+    Loaded(Loaded),
     /// An animation frame has changed what is rendered.
     Changed,
+}
+
+/// What was loaded after the rest of the program.
+pub enum Loaded {
+    /// A part with views.
+    Part(Later),
+    /// What the first command has waited for. The second one is carried out in its place.
+    For(Box<(Command, Command)>),
 }
 
 /// Opens the page with one of the things that were found.
@@ -77,8 +89,10 @@ pub struct App {
     waiting: Vec<Command>,
     /// The parts of the program that were loaded after it.
     pub later: Later,
-    /// The command that waits for one of them.
-    pub awaited: Option<Command>,
+    /// The commands that wait for one of them, or for a pattern.
+    pub awaited: Vec<Command>,
+    /// Until the stage is visible: how often it may still be laid out unseen.
+    unseen_layouts: Option<u8>,
     /// Receives messages.
     pub inbox: Callback<Msg>,
     /// Receives commands.
@@ -121,7 +135,8 @@ impl App {
             rest: None,
             waiting: Vec::new(),
             later: Later::default(),
-            awaited: None,
+            awaited: Vec::new(),
+            unseen_layouts: Some(UNSEEN_LAYOUTS),
             send: Senders::new(inbox.reform(Msg::Do)),
             inbox,
             places: Places::default(),
@@ -137,7 +152,11 @@ impl App {
     pub fn update(&mut self, msg: Msg) -> bool {
         let render = match msg {
             Msg::Do(command) => self.run(command),
-            Msg::Resized => self.run(Command::Measured(self.measure())),
+            Msg::Resized => {
+                let changed = self.run(Command::Measured(self.measure()));
+                self.show_stage_unless(changed);
+                changed
+            }
             Msg::Whole(rest) => {
                 self.rest = Some(rest);
                 (rest.begin)(self);
@@ -148,8 +167,10 @@ impl App {
                 }
                 true
             }
-            Msg::Loaded(part) => {
-                self.rest.into_iter().for_each(|rest| (rest.loaded)(self, part));
+            Msg::Loaded(loaded) => {
+                if let Some(rest) = self.rest {
+                    (rest.loaded)(self, loaded);
+                }
                 true
             }
             Msg::Changed => true,
@@ -178,8 +199,10 @@ impl App {
         }
         if first {
             self.fit_panels(self.model.panels.layout.width);
-            self.inbox.emit(Msg::Resized);
             self.frames.request();
+        }
+        if self.unseen_layouts.is_some() {
+            self.inbox.emit(Msg::Resized);
         }
         if let Some(rest) = self.rest {
             (rest.rendered)(self);
@@ -202,7 +225,7 @@ impl App {
             send: &self.send,
             places: &self.places,
             later: self.later,
-            waits: self.awaited.is_some(),
+            waits: !self.awaited.is_empty(),
         };
         self.rest.map_or_else(|| page.first(), |rest| (rest.view)(&page))
     }
@@ -220,6 +243,25 @@ impl App {
             self.frames.request();
         }
         changed
+    }
+
+    /// Makes the stage visible once it has its size: all parts around it are there, and a measurement has
+    /// `changed` nothing.
+    fn show_stage_unless(&mut self, changed: bool) {
+        let model = &self.model;
+        let is_complete = match self.rest {
+            None => first::has_usual_layout(model),
+            // The space-time diagram is one of the tools. If they cannot be loaded, a notice says so.
+            Some(_) if model.panes.active().timeline_state.diagram => {
+                self.later.tools.is_some() || !model.notices.is_empty()
+            }
+            Some(_) => true,
+        };
+        let Some(left) = self.unseen_layouts.filter(|_| is_complete) else { return };
+        self.unseen_layouts = left.checked_sub(1).filter(|_| changed);
+        if self.unseen_layouts.is_none() {
+            browser::show_stage();
+        }
     }
 
     /// Sets the width of the side panel in pixels; `None` is the default.

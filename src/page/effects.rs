@@ -10,11 +10,8 @@ use crate::dom::workers::web_workers::WebWorkers;
 use crate::dom::{
     browser, docs, embed, focus, hint, listen, perfetto, storage, table, theme, transfer,
 };
-use crate::parts;
 use crate::view::gallery;
 use crate::view::panels::edge;
-use ::import::Imported;
-use catalogue::Card;
 use page_core::command::Command;
 use page_core::command::charts::ChartsCommand;
 use page_core::command::keep::SavedWorkCommand;
@@ -36,6 +33,7 @@ impl App {
         self.services.keeper = Some(FocusKeeper::new());
         self.services.listeners.extend(listen::listeners(run));
         self.services.listeners.extend(transfer::listeners(run));
+        listen::catch_up();
         // An embedded page shows no tools and no documentation.
         if !embed::is_on() {
             self.load_later_parts();
@@ -50,16 +48,7 @@ impl App {
 
     /// Carries out a command and its effects; true if the page has to be rendered.
     pub fn run_whole(&mut self, command: Command) -> bool {
-        if let Some(text) = loading::to_import(&command) {
-            self.import(text.to_string());
-            return false;
-        }
         let Some(command) = self.unless_awaited(command) else { return true };
-        let missing = loading::missing(&command);
-        if !missing.is_empty() {
-            self.load(missing, command);
-            return false;
-        }
         if !matches!(command, Command::Frame(_)) {
             self.model.browser.dark = theme::is_dark();
         }
@@ -100,26 +89,19 @@ impl App {
         }
     }
 
-    /// Loads patterns, and then carries out the command that needs them.
-    fn load(&self, missing: Vec<&'static Card>, command: Command) {
+    /// Begins the picture of a card in the gallery; true if the page has to be rendered. If its pattern
+    /// cannot be loaded, the card has no picture, and the user learns it when they choose it.
+    fn picture_card(&mut self, id: &'static str) -> bool {
+        let missing = loading::missing_pattern(id);
+        if missing.is_empty() {
+            return self.run(Command::PictureCard(id));
+        }
         let run = self.send.run.clone();
         spawn_local(async move {
-            run.emit(catalogue::load(missing).await.map_or_else(Command::Refuse, |()| command));
+            let _ = catalogue::load(missing).await;
+            run.emit(Command::PictureCard(id));
         });
-    }
-
-    /// Makes a design of another tool's text, and opens it.
-    fn import(&self, text: String) {
-        let run = self.send.run.clone();
-        spawn_local(async move {
-            let import = parts::import().await.map_err(|_| catalogue::not_loaded("The import"));
-            run.emit(match import.and_then(|import| import(&text)) {
-                Ok(Imported { scenario, remarks }) => {
-                    Command::Keep(SavedWorkCommand::Imported(scenario, remarks))
-                }
-                Err(sentence) => Command::Refuse(sentence),
-            });
-        });
+        false
     }
 
     /// Carries out all effects; true if the page has to be rendered.
@@ -224,7 +206,7 @@ impl App {
             Effect::PictureNextCard => {
                 let cards = gallery::in_sight();
                 let next = cards.into_iter().find(|id| self.model.thumbnails.lacks(id));
-                return next.is_some_and(|id| self.run(Command::PictureCard(id)));
+                return next.is_some_and(|id| self.picture_card(id));
             }
             Effect::Theme(dark) => theme::set(dark),
             Effect::FullScreen(on) => browser::full_screen(on),

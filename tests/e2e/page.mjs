@@ -151,9 +151,24 @@ export async function openRecent(page) {
   await expect(page.getByRole("dialog", { name: "Recent scenarios" })).toBeVisible();
 }
 
-/** A script for the start of a page. It collects the sizes for which the stage is laid out in `window.stageSizes`. */
+/** A script for the start of a page. It collects each place and size in which the stage is seen in `window.stageSizes`. */
 export function noteStageSizes() {
   window.stageSizes = new Set();
-  const note = () => document.querySelectorAll("#stage").forEach((it) => window.stageSizes.add(it.getAttribute("viewBox")));
-  new MutationObserver(note).observe(document, { subtree: true, childList: true, attributeFilter: ["viewBox"] });
+  const look = () => {
+    const stage = document.querySelector("#stage");
+    if (stage && getComputedStyle(stage).visibility === "visible") {
+      const { x, y } = stage.getBoundingClientRect();
+      window.stageSizes.add(`${stage.getAttribute("viewBox")} at ${x} ${y}`);
+    }
+    requestAnimationFrame(look);
+  };
+  requestAnimationFrame(look);
+}
+
+/** Delays a part of the program until the returned function is called. */
+export async function hold(page, part) {
+  let release;
+  const released = new Promise((done) => (release = done));
+  await page.route(`**/parts/${part}-*`, (route) => released.then(() => route.continue()));
+  return release;
 }

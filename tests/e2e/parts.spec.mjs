@@ -2,7 +2,7 @@
 // be fetched, there is only a message.
 
 import { test, expect, open } from "./fixtures.mjs";
-import { noteStageSizes, openPattern, RAFT, written } from "./page.mjs";
+import { hold, openPattern, RAFT, written } from "./page.mjs";
 
 const OUTBOX = "faultline 1\ntitle An outbox\npattern outbox\nuntil 3s\n";
 
@@ -45,9 +45,7 @@ test("for users who save data, the gallery fetches the patterns", async ({ page 
 });
 
 test("the page can be used before its tools arrive, and what was asked of them last opens then", async ({ page }) => {
-  let release;
-  const released = new Promise((done) => (release = done));
-  await page.route("**/parts/tools-*", (route) => released.then(() => route.continue()));
+  const release = await hold(page, "tools");
   await page.goto(`./#${written(RAFT)}&t=1s`);
   await expect(page.getByText("At most one leader per term")).toBeVisible();
   await page.locator('[data-node="n0"] .body').click({ force: true });
@@ -58,6 +56,30 @@ test("the page can be used before its tools arrive, and what was asked of them l
   release();
   await expect(page.getByRole("heading", { name: "Patterns", exact: true })).toBeVisible();
   await expect(page.locator("dialog[open]")).toHaveCount(1);
+});
+
+test("a pattern that arrives late does not open if the user has gone on", async ({ page }) => {
+  const [paxos, lease] = [await hold(page, "paxos"), await hold(page, "lease")];
+  const loaded = (id) => page.evaluate((id) => window.faultline.link(`faultline 1\npattern ${id}\n`), id);
+  const choose = (id) => page.locator(`[data-pattern="${id}"]`).click();
+  await open(page);
+  await page.locator(".bar .pattern").click();
+  await choose("paxos");
+  await expect(page.locator(".app.waiting")).toBeAttached();
+  await page.keyboard.press("Escape");
+  await expect(page.locator(".app.waiting")).toHaveCount(0);
+  paxos();
+  await loaded("paxos");
+  await page.locator(".bar .pattern").click();
+  await expect(page.locator(".bar .pattern")).toHaveText("Raft");
+  await choose("lease");
+  await choose("bully");
+  await expect(page.locator(".bar .pattern")).toHaveText("Bully election");
+  lease();
+  await loaded("lease");
+  await page.keyboard.press("?");
+  await expect(page.locator("dialog[open]")).toHaveCount(1);
+  await expect(page.locator(".bar .pattern")).toHaveText("Bully election");
 });
 
 test("exports work after another scenario was opened", async ({ page }) => {
@@ -71,15 +93,6 @@ test("exports work after another scenario was opened", async ({ page }) => {
   await page.getByRole("tab", { name: "Picture" }).click();
   await expect(page.getByRole("link", { name: /Save/ }).first()).toBeVisible();
 });
-
-for (const [width, height] of [[1440, 900], [1024, 768], [390, 844]]) {
-  test(`at ${width} by ${height}, the first picture is laid out for the stage that it is on`, async ({ page }) => {
-    await page.setViewportSize({ width, height });
-    await page.addInitScript(noteStageSizes);
-    await open(page);
-    expect(await page.evaluate(() => [...window.stageSizes])).toHaveLength(1);
-  });
-}
 
 test("a host that does not know the type of WebAssembly works too", async ({ page }) => {
   await page.route("**/*.wasm", async (route) => {
@@ -101,6 +114,28 @@ test.describe("without its host", () => {
     await page.unroute("**/parts/outbox-*");
     await openPattern(page, "outbox");
     await expect(page.locator(".bar .pattern")).toContainText("Transactional outbox");
+  });
+
+  test("the gallery works without a pattern that cannot be fetched", async ({ page }) => {
+    await page.route("**/parts/bully-*", (route) => route.abort());
+    await open(page);
+    await page.locator(".bar .pattern").click();
+    const picture = (id) => page.locator(".card", { has: page.locator(`[data-pattern="${id}"]`) }).locator("img[src]");
+    await expect(picture("lease")).toBeVisible();
+    await expect(picture("bully")).toHaveCount(0);
+    await page.locator('[data-pattern="lease"]').click();
+    await expect(page.locator(".bar .pattern")).toHaveText("Lease");
+    await expect(page.getByText("could not be loaded")).toHaveCount(0);
+  });
+
+  test("styles that cannot be fetched give a message, until another attempt succeeds", async ({ page }) => {
+    await page.route("**/later-*", (route) => route.abort());
+    await page.goto("./");
+    await expect(page.locator("#boot-message")).toContainText("Some styles could not be loaded");
+    await page.unroute("**/later-*");
+    await expect(page.locator("#boot-message")).toBeHidden();
+    await page.locator(".bar .pattern").click();
+    await expect(page.locator(".card").first()).not.toHaveCSS("display", "list-item");
   });
 
   for (const [part, button, name, dialog] of [

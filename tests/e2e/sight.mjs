@@ -45,7 +45,7 @@ const browser = await chromium.launch({ executablePath: process.env.CHROME || un
 const [ours, theirs] = [[], []];
 try {
   for (let turn = 0; turn < VISITS; turn += 1) {
-    ours.push(await visit(browser, host.url, ["[data-node]", "#flights > :not([display])"]));
+    ours.push(await visit(browser, host.url, ["#app:not([aria-busy]) [data-node]", "#flights > :not([display])"]));
     if (other) theirs.push(...(await visit(browser, other, [selector])));
   }
 } finally {

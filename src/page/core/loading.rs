@@ -46,15 +46,57 @@ pub fn part(command: &Command) -> Option<Part> {
     }
 }
 
+/// Whether the user no longer wants a command that waits for its code, because they have given another one.
+pub fn replaces(command: &Command, waiting: &Command) -> bool {
+    let leaves = matches!(
+        command,
+        Command::Escape
+            | Command::Refuse(_)
+            | Command::Gallery(false)
+            | Command::Tables(TablesCommand::Close)
+            | Command::Comparison(ComparisonCommand::Choose(false))
+            | Command::Keep(SavedWorkCommand::Recent(false))
+    );
+    // The address bar has changed already, so the page has to follow.
+    opens(command) || !follows_address(waiting) && (leaves || part(command).is_some())
+}
+
+/// Whether a command opens a scenario.
+fn opens(command: &Command) -> bool {
+    follows_address(command)
+        || matches!(
+            command,
+            Command::OpenPattern(..)
+                | Command::OpenStory(_)
+                | Command::NewDesign
+                | Command::Comparison(ComparisonCommand::Open(_))
+                | Command::Keep(
+                    SavedWorkCommand::Open(_)
+                        | SavedWorkCommand::OpenFile(..)
+                        | SavedWorkCommand::Paste(_)
+                )
+        )
+}
+
+fn follows_address(command: &Command) -> bool {
+    matches!(command, Command::Arrived(_) | Command::Keep(SavedWorkCommand::Return(_)))
+}
+
+/// The pattern with this id, unless it is loaded.
+pub fn missing_pattern(id: &str) -> Vec<&'static Card> {
+    catalogue::CARDS.iter().filter(|card| card.id == id && card.entry().is_none()).collect()
+}
+
 /// The patterns that a command needs and that are not loaded yet.
 pub fn missing(command: &Command) -> Vec<&'static Card> {
-    let of = |id: &str| catalogue::missing(&format!("pattern {id}"));
     match command {
-        Command::OpenPattern(id, _) | Command::PictureCard(id) => of(id),
+        Command::OpenPattern(id, _) => missing_pattern(id),
         // A table has a row for each pattern that fits.
         Command::Tables(TablesCommand::Open(_)) => catalogue::missing(""),
         Command::Arrived(fragment) => missing_in(fragment),
-        Command::Comparison(ComparisonCommand::Open(With::Pattern(id))) if !id.is_empty() => of(id),
+        Command::Comparison(ComparisonCommand::Open(With::Pattern(id))) if !id.is_empty() => {
+            missing_pattern(id)
+        }
         Command::Comparison(ComparisonCommand::Open(With::Text(text)))
         | Command::Keep(SavedWorkCommand::OpenFile(_, Ok(text)) | SavedWorkCommand::Paste(text))
             if import::is_meant(text) =>
@@ -106,4 +148,19 @@ pub fn is_readable(text: &str) -> bool {
         Err(_) => format::decode(text).ok().map(|mut saved| saved.panes.swap_remove(0).scenario),
     };
     scenario.is_some_and(|it| Scenario::parse(&it, catalogue::loaded()).is_ok())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_link_in_the_address_bar_only_gives_way_to_another_scenario() {
+        let (link, card) = (Command::Arrived("#1".into()), Command::OpenPattern("paxos", 0));
+        for command in [Command::Escape, Command::Gallery(false), Command::Share] {
+            assert!(replaces(&command, &card) && !replaces(&command, &link), "{command:?}");
+        }
+        assert!(replaces(&card, &link) && replaces(&link, &card));
+        assert!(!replaces(&Command::Frame(0.0), &card));
+    }
 }

@@ -105,6 +105,13 @@ impl Drop for Listener {
     }
 }
 
+/// Makes the stage visible. It is hidden while the page is busy, so that it does not jump.
+pub fn show_stage() {
+    if let Some(page) = element::<Element>("app") {
+        let _ = page.remove_attribute("aria-busy");
+    }
+}
+
 /// Replaces the text on the empty page, when there is no component yet that could show an error.
 pub fn replace_notice(sentence: &str) {
     if let Some(place) = element::<HtmlElement>("boot-message") {

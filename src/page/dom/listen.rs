@@ -69,3 +69,11 @@ pub fn listeners(run: &Callback<Command>) -> Vec<Listener> {
         }),
     ]
 }
+
+/// Tells `static/boot.js` that the page listens. It then repeats the keys and the changes of the address that
+/// the page has missed while it was loaded.
+pub fn catch_up() {
+    if let (Some(window), Ok(event)) = (browser::window(), web_sys::Event::new("listening")) {
+        let _ = window.dispatch_event(&event);
+    }
+}

@@ -31,13 +31,14 @@ impl Page<'_> {
         let embedded = self.model.browser.embedded;
         let notices = html! { <div class="banners" /> };
         let pane = self.pane();
-        let height = expected_height(pane.session.frame().nodes.len(), pane.width) as u32;
+        let height =
+            expected_height(&pane.session, &pane.picture.grouped_roles(), pane.width) as u32;
         // An embedded page whose link cannot be opened shows no other run.
         let verdicts = verdicts(pane.session.frame());
         let stage = (!embedded || self.model.linked)
             .then(|| self.stage_view(Side::A, Around { notices, verdicts, ..Around::default() }));
         html! {
-            <div class={classes!("app", embedded.then_some("embed"))} aria-busy="true" ref={self.places.root.clone()}>
+            <div class={classes!("app", embedded.then_some("embed"), self.model.panels.layout.hidden.then_some("wide"))} aria-busy="true" ref={self.places.root.clone()}>
                 <header class="bar">
                     <svg class="logo" viewBox="0 0 18 24" aria-hidden="true"><path d="M5 2l7 9-5 3 8 8" /></svg>
                     <h1>{ "Faultline" }</h1>

@@ -49,7 +49,8 @@ impl Pane {
 
     /// Adapts the layout to the size of the stage; true if it has changed.
     pub fn fit_stage(&mut self, size: (f64, f64)) -> bool {
-        if size == self.picture.size() {
+        // A hidden stage has no size.
+        if size == self.picture.size() || size.0 < 1.0 || size.1 < 1.0 {
             return false;
         }
         let frame = Rc::clone(self.session.frame());

@@ -166,7 +166,7 @@ impl TimelineView {
             })
             .collect();
         for tally in timeline.state_counts().iter().filter(|_| !slim) {
-            let height = 2.0 * pitch + 4.0;
+            let height = group_height(pitch);
             let role = info.roles.get(usize::from(tally.role));
             let name = role.map_or(String::new(), |role| format!("{}…", role.prefix));
             let mut lane = lane(&name, tally.role, height, Shown::NodeGroup(Vec::new()));
@@ -247,13 +247,17 @@ impl TimelineView {
 
     /// The total height in pixels.
     pub fn height(&self) -> f64 {
-        self.floor + branches::height(&self.branches) + BOTTOM
+        self.floor + branches::height(self.branches.len()) + BOTTOM
     }
 }
 
-/// An estimate of the total height for a number of nodes.
-pub fn expected_height(nodes: usize, width: f64) -> f64 {
-    TOP + nodes as f64 * pitch(nodes, is_narrow(width)) + BOTTOM
+/// The total height that the timeline of a session will have, with these roles as node groups.
+pub fn expected_height(session: &Session, grouped_roles: &[u8], width: f64) -> f64 {
+    let nodes = session.frame().nodes.iter();
+    let alone = nodes.filter(|node| !grouped_roles.contains(&node.role)).count();
+    let pitch = pitch(alone, is_narrow(width));
+    let lanes = alone as f64 * pitch + grouped_roles.len() as f64 * group_height(pitch);
+    TOP + lanes + branches::height(session.document().branches.len()) + BOTTOM
 }
 
 /// The width of the column with the names of the lanes.
@@ -291,6 +295,11 @@ fn pitch(lanes: usize, narrow: bool) -> f64 {
         0..=7 => 13.0,
         _ => 11.0,
     }
+}
+
+/// The height of the lane of a node group.
+fn group_height(pitch: f64) -> f64 {
+    2.0 * pitch + 4.0
 }
 
 /// The markers of actions, notes and verdicts, with descriptions.

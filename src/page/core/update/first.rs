@@ -1,7 +1,7 @@
 //! Opens the page at the first visit, and plays the run while the rest of the page's program is being
 //! loaded. The timeline appears with the rest.
 
-use crate::arrival::Arrival;
+use crate::arrival::{Arrival, Opening};
 use crate::command::{Command, Measures};
 use crate::model::{Browser, Model};
 use crate::pane::Pane;
@@ -25,6 +25,12 @@ pub fn update(model: &mut Model, command: &Command) -> Option<bool> {
         model.panes.iter_mut().for_each(Pane::remember);
     }
     Some(changed)
+}
+
+/// Whether the stage has the same place and size before and after the rest of the program is loaded.
+pub fn has_usual_layout(model: &Model) -> bool {
+    let Opening { beside, presents, .. } = &model.opening;
+    beside.is_none() && !presents && !model.panes.active().timeline_state.diagram
 }
 
 /// Whether something has to be drawn with each frame.

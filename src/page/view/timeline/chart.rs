@@ -40,7 +40,7 @@ impl Part for Lanes {
         let id = |name: &'static str| side_id(name, self.second);
         let lanes = || html! { <>{ for chart.lanes.iter().enumerate().map(|(at, it)| lane(chart, at, it)) }</> };
         let floor = chart.floor + 3.0;
-        let axis = floor + branches::height(&chart.branches);
+        let axis = floor + branches::height(chart.branches.len());
         html! {
             <svg class="timeline" id={id("timeline")} width="100%" height={px(height)}
                 viewBox={format!("0 0 {}", point(width, height))} preserveAspectRatio="xMinYMin"

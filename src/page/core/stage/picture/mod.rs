@@ -132,9 +132,6 @@ impl Picture {
 
     /// Adapts the layout to another size, without an animation.
     pub fn resize(&mut self, info: &Info, frame: &Frame, size: (f64, f64)) {
-        if size.0 < 1.0 || size.1 < 1.0 {
-            return;
-        }
         self.size = size;
         self.preferred = preferred(info, frame, size, self.selected);
         self.rest = Rc::new(layout(info, frame, size, &self.preferred));

@@ -1,0 +1,76 @@
+// The page before the rest of its program has arrived: the stage does not jump afterwards, and nothing
+// that the user does meanwhile is lost.
+
+import { test, expect, open, running } from "./fixtures.mjs";
+import { hold, moment, noteStageSizes, RAFT, written } from "./page.mjs";
+
+const LINK = `${written(RAFT)}&t=1s`;
+const NOTED = RAFT.replace("until", "at 0.5s note n0 Something happens\nuntil");
+
+/** What is opened: the fragment, and whether its stage is seen before the rest of the program is there. */
+const OPENED = {
+  "the first visit": ["", true],
+  "a link": [written("faultline 1\npattern outbox\nuntil 3s\n"), true],
+  "a link with a thousand nodes": [written("faultline 1\npattern retry clients=1000\nuntil 3s\n"), true],
+  "a link with a branch": [written(`${RAFT}branch Other from 1s\nat 1s crash n0\nuntil 3s\n`), true],
+  "a comparison": [`${LINK}&with=${written(NOTED)}`, false],
+  "a presentation": [`${written(NOTED)}&present=1`, false],
+};
+
+const twoFrames = (page) => page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
+
+/** Lets the page start with `go`, and returns where its stage was seen until the page was whole. */
+async function placesOfStage(page, go, isEarly) {
+  await page.addInitScript(noteStageSizes);
+  const release = await hold(page, "rest");
+  await go();
+  await expect(page.locator("#stage")).toBeAttached();
+  await expect(page.locator("#stage")).toBeVisible({ visible: isEarly });
+  await twoFrames(page);
+  release();
+  await running(page);
+  await twoFrames(page);
+  return page.evaluate(() => [...window.stageSizes]);
+}
+
+for (const [width, height] of [[1440, 900], [1024, 768], [390, 844]]) {
+  for (const [name, [fragment, isEarly]] of Object.entries(OPENED)) {
+    test(`at ${width} by ${height}, the stage of ${name} stays where it is first seen`, async ({ page }) => {
+      await page.setViewportSize({ width, height });
+      expect(await placesOfStage(page, () => page.goto(`./${fragment && `#${fragment}`}`), isEarly)).toHaveLength(1);
+    });
+  }
+}
+
+for (const [name, key, isEarly] of [["hidden panels", "w", true], ["the space-time diagram", "d", false]]) {
+  test(`for a visitor who returns to ${name}, the stage stays where it is first seen`, async ({ page }) => {
+    await open(page, LINK);
+    await page.keyboard.press(key);
+    await expect(page.locator(".app.wide, #spacetime")).toBeVisible();
+    expect(await placesOfStage(page, () => page.reload(), isEarly)).toHaveLength(1);
+  });
+}
+
+test("the page says that it is loading, and keys that are pressed meanwhile act afterwards", async ({ page }) => {
+  const release = await hold(page, "rest");
+  await page.goto(`./#${LINK}`);
+  const sign = () => page.locator(".stage .strip").evaluate((it) => getComputedStyle(it, "::before").content);
+  await expect(page.locator("#stage")).toBeVisible();
+  expect(await sign()).toContain("Loading");
+  await page.keyboard.press("Home");
+  await page.keyboard.press("s");
+  release();
+  await expect(page.locator("#share-dialog")).toBeVisible();
+  expect((await moment(page)).now).toBe(0);
+  expect(await sign()).toBe("none");
+});
+
+test("a link that is entered while the page is loading opens", { tag: "@main" }, async ({ page }) => {
+  const release = await hold(page, "rest");
+  await page.goto("./");
+  await expect(page.locator("#stage")).toBeVisible();
+  await page.evaluate((fragment) => (location.hash = fragment), OPENED["a link"][0]);
+  await twoFrames(page);
+  release();
+  await expect(page.locator(".bar .pattern")).toHaveText("Transactional outbox");
+});

@@ -135,6 +135,11 @@ pub fn missing(text: &str) -> Vec<&'static Card> {
     wanted.filter(|card| card.entry().is_none()).collect()
 }
 
+/// The pattern with this id, unless it is loaded.
+pub fn missing_pattern(id: &str) -> Vec<&'static Card> {
+    CARDS.iter().filter(|card| card.id == id && card.entry().is_none()).collect()
+}
+
 /// A pattern with all operations on it. Exploration needs threads.
 const fn of<P: Pattern>() -> Entry {
     let entry = Entry::of::<P>();

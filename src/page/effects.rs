@@ -21,7 +21,6 @@ use page_core::command::search::SearchCommand;
 use page_core::command::share::{Copied, ShareCommand, What};
 use page_core::command::tables::TablesCommand;
 use page_core::effect::Effect;
-use page_core::loading;
 use page_core::search::pool::{Job, WorkerNews};
 use page_core::update::{settle, update};
 use web_sys::Element;
@@ -92,7 +91,7 @@ impl App {
     /// Begins the picture of a card in the gallery; true if the page has to be rendered. If its pattern
     /// cannot be loaded, the card has no picture, and the user learns it when they choose it.
     fn picture_card(&mut self, id: &'static str) -> bool {
-        let missing = loading::missing_pattern(id);
+        let missing = catalogue::missing_pattern(id);
         if missing.is_empty() {
             return self.run(Command::PictureCard(id));
         }

@@ -82,20 +82,15 @@ fn follows_address(command: &Command) -> bool {
     matches!(command, Command::Arrived(_) | Command::Keep(SavedWorkCommand::Return(_)))
 }
 
-/// The pattern with this id, unless it is loaded.
-pub fn missing_pattern(id: &str) -> Vec<&'static Card> {
-    catalogue::CARDS.iter().filter(|card| card.id == id && card.entry().is_none()).collect()
-}
-
 /// The patterns that a command needs and that are not loaded yet.
 pub fn missing(command: &Command) -> Vec<&'static Card> {
     match command {
-        Command::OpenPattern(id, _) => missing_pattern(id),
+        Command::OpenPattern(id, _) => catalogue::missing_pattern(id),
         // A table has a row for each pattern that fits.
         Command::Tables(TablesCommand::Open(_)) => catalogue::missing(""),
         Command::Arrived(fragment) => missing_in(fragment),
         Command::Comparison(ComparisonCommand::Open(With::Pattern(id))) if !id.is_empty() => {
-            missing_pattern(id)
+            catalogue::missing_pattern(id)
         }
         Command::Comparison(ComparisonCommand::Open(With::Text(text)))
         | Command::Keep(SavedWorkCommand::OpenFile(_, Ok(text)) | SavedWorkCommand::Paste(text))

@@ -1,6 +1,5 @@
 //! The scenario with which the page opens, and the stories that it offers for each pattern.
 
-use crate::loading;
 use crate::session::Session;
 use catalogue::Card;
 use kernel::ids::{NodeId, Seed};
@@ -19,7 +18,7 @@ const BEGINNING: Time = Time(149_000);
 
 /// The pattern that has to be loaded before the page can begin; empty when it is there.
 pub fn missing() -> Vec<&'static Card> {
-    loading::missing_pattern(PATTERN)
+    catalogue::missing_pattern(PATTERN)
 }
 
 /// A small cluster at work. It is no text, so that a first visit needs no code that reads scenarios.

@@ -12,7 +12,6 @@ mod arrival;
 mod dom;
 mod effects;
 mod later;
-mod memory;
 mod parts;
 mod root;
 mod view;
@@ -20,8 +19,17 @@ mod worker;
 
 use root::Root;
 
+/// It is 3 kB lighter than the standard library's allocator, and as fast.
+#[cfg(target_arch = "wasm32")]
+#[global_allocator]
+static ALLOCATOR: talc::wasm::WasmDynamicTalc = talc::wasm::new_wasm_dynamic_allocator();
+
+/// The memory that the page has from the start, in bytes. Most stories need no more.
+const FIRST_MEMORY: usize = 8 << 20;
+
 fn main() {
-    memory::reserve(memory::FIRST);
+    // The memory would grow in steps of 64 kB, and each step takes as long as this one.
+    drop(std::hint::black_box(Vec::<u8>::with_capacity(FIRST_MEMORY)));
     // The same binary runs in workers, which have no window.
     let Some(window) = dom::browser::window() else { return worker::serve() };
     let place = window.document().and_then(|document| document.get_element_by_id("app"));

@@ -10,7 +10,6 @@ use yew::prelude::*;
 
 use crate::app::{App, Msg, Start};
 use crate::dom::browser::Frames;
-use crate::memory;
 use page_core::command::Command;
 
 pub struct Root {
@@ -62,7 +61,6 @@ impl Component for Root {
 
 fn frames(app: Weak<RefCell<App>>, backlog: Rc<Backlog>, inbox: Callback<Msg>) -> Frames {
     Frames::new(move |stamp| {
-        memory::reserve(memory::STEP);
         let frame = Msg::Do(Command::Frame(stamp));
         if backlog.messages.get() > 0 || backlog.rendering.get() {
             inbox.emit(frame);

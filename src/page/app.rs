@@ -130,13 +130,18 @@ impl App {
         let mut model = open(found, browser);
         model.panes.active_mut().width = start.timeline;
         model.panes.active_mut().remember();
+        // The empty page has the layout of the opening scenario with the default settings.
+        let is_measured = found.is_first_visit() && found.stored.is_empty();
+        if is_measured {
+            browser::show_stage();
+        }
         App {
             model,
             rest: None,
             waiting: Vec::new(),
             later: Later::default(),
             awaited: Vec::new(),
-            unseen_layouts: Some(UNSEEN_LAYOUTS),
+            unseen_layouts: (!is_measured).then_some(UNSEEN_LAYOUTS),
             send: Senders::new(inbox.reform(Msg::Do)),
             inbox,
             places: Places::default(),

@@ -59,6 +59,8 @@
 
   const add = (link) => document.head.append(Object.assign(document.createElement("link"), link));
 
+  // The time in which the browser can draw the first picture, with nothing else to do.
+  const FIRST_PICTURE_MS = 50;
   const RETRY_MS = 3_000;
 
   // The published page has the styles of later views in a file of their own.
@@ -117,7 +119,7 @@
       const module = await loaded;
       await module.default({ module_or_path: await compiled });
       window.faultline = module;
-      if (styles) addStyles();
+      if (styles) setTimeout(addStyles, FIRST_PICTURE_MS);
       setTimeout(keepForLater, QUIET_MS);
     } catch (error) {
       stopped(error);

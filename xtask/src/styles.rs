@@ -10,13 +10,13 @@ use std::path::Path;
 use crate::hashed::hash;
 use crate::sh::{self, Result};
 
-/// The style sheets of views that the first picture does not have. No other style sheet changes what they
-/// say, so they can come last.
+/// The style sheets of views that the first picture does not have, and whose sizes the page does not
+/// measure. No other style sheet changes what they say, so they can come last.
 const LATER: [&str; 13] = [
+    "branches",
     "design",
     "dialogs",
     "documents",
-    "events",
     "guide",
     "inspect",
     "keep",

@@ -30,11 +30,13 @@
   window.addEventListener("error", (event) => stopped(event.error));
   window.addEventListener("unhandledrejection", (event) => stopped(event.reason));
 
-  // What the user does before the page listens is repeated for it then.
+  // What the user does before the page listens is repeated for it then. Letters are not, because they may have been
+  // meant for a field that was not there yet.
   const missed = [];
   const early = new AbortController();
+  const note = (event) => /^\S$/.test(event.key) || missed.push(event);
   for (const kind of ["keydown", "keyup", "hashchange"]) {
-    window.addEventListener(kind, (event) => missed.push(event), { signal: early.signal });
+    window.addEventListener(kind, note, { signal: early.signal });
   }
   window.addEventListener("listening", () => {
     early.abort();

@@ -51,17 +51,17 @@ for (const [name, key, isEarly] of [["hidden panels", "w", true], ["the space-ti
   });
 }
 
-test("the page says that it is loading, and keys that are pressed meanwhile act afterwards", async ({ page }) => {
+test("the page says that it is loading, and keys other than letters act afterwards", async ({ page }) => {
   const release = await hold(page, "rest");
   await page.goto(`./#${LINK}`);
   const sign = () => page.locator(".stage .strip").evaluate((it) => getComputedStyle(it, "::before").content);
   await expect(page.locator("#stage")).toBeVisible();
   expect(await sign()).toContain("Loading");
+  await page.keyboard.type("two");
   await page.keyboard.press("Home");
-  await page.keyboard.press("s");
   release();
-  await expect(page.locator("#share-dialog")).toBeVisible();
-  expect((await moment(page)).now).toBe(0);
+  await expect.poll(async () => (await moment(page)).now).toBe(0);
+  await expect(page.locator(".app.wide")).toHaveCount(0);
   expect(await sign()).toBe("none");
 });
 

@@ -126,6 +126,9 @@ test.describe("without its host", () => {
     await page.locator('[data-pattern="lease"]').click();
     await expect(page.locator(".bar .pattern")).toHaveText("Lease");
     await expect(page.getByText("could not be loaded")).toHaveCount(0);
+    await page.unroute("**/parts/bully-*");
+    await page.locator(".bar .pattern").click();
+    await expect(picture("bully")).toBeAttached();
   });
 
   test("styles that cannot be fetched give a message, until another attempt succeeds", async ({ page }) => {

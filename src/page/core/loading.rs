@@ -57,29 +57,29 @@ pub fn replaces(command: &Command, waiting: &Command) -> bool {
             | Command::Comparison(ComparisonCommand::Choose(false))
             | Command::Keep(SavedWorkCommand::Recent(false))
     );
-    // The address bar has changed already, so the page has to follow.
-    opens(command) || !follows_address(waiting) && (leaves || part(command).is_some())
+    opens(command) || !brings_scenario(waiting) && (leaves || part(command).is_some())
 }
 
 /// Whether a command opens a scenario.
 fn opens(command: &Command) -> bool {
-    follows_address(command)
+    brings_scenario(command)
         || matches!(
             command,
             Command::OpenPattern(..)
                 | Command::OpenStory(_)
                 | Command::NewDesign
                 | Command::Comparison(ComparisonCommand::Open(_))
-                | Command::Keep(
-                    SavedWorkCommand::Open(_)
-                        | SavedWorkCommand::OpenFile(..)
-                        | SavedWorkCommand::Paste(_)
-                )
+                | Command::Keep(SavedWorkCommand::Open(_))
         )
 }
 
-fn follows_address(command: &Command) -> bool {
-    matches!(command, Command::Arrived(_) | Command::Keep(SavedWorkCommand::Return(_)))
+/// Whether a command brings a scenario from the address bar, a file or the clipboard. It belongs to no dialog.
+fn brings_scenario(command: &Command) -> bool {
+    use SavedWorkCommand::{Imported, OpenFile, Paste, Return};
+    matches!(
+        command,
+        Command::Arrived(_) | Command::Keep(Return(_) | OpenFile(..) | Paste(_) | Imported(..))
+    )
 }
 
 /// The patterns that a command needs and that are not loaded yet.
@@ -150,12 +150,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_link_in_the_address_bar_only_gives_way_to_another_scenario() {
-        let (link, card) = (Command::Arrived("#1".into()), Command::OpenPattern("paxos", 0));
-        for command in [Command::Escape, Command::Gallery(false), Command::Share] {
-            assert!(replaces(&command, &card) && !replaces(&command, &link), "{command:?}");
+    fn a_link_or_a_pasted_text_only_gives_way_to_another_scenario() {
+        let card = Command::OpenPattern("paxos", 0);
+        let pasted = Command::Keep(SavedWorkCommand::Paste("faultline 1".into()));
+        for brought in [Command::Arrived("#1".into()), pasted] {
+            for command in [Command::Escape, Command::Refuse(String::new()), Command::Share] {
+                assert!(replaces(&command, &card) && !replaces(&command, &brought), "{command:?}");
+            }
+            assert!(replaces(&card, &brought) && replaces(&brought, &card));
         }
-        assert!(replaces(&card, &link) && replaces(&link, &card));
         assert!(!replaces(&Command::Frame(0.0), &card));
     }
 }

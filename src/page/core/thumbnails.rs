@@ -48,6 +48,11 @@ impl Thumbnails {
         }
     }
 
+    /// Forgets the pictures that could not be made, so that they are tried again.
+    pub fn retry(&mut self) {
+        self.made.retain(|(_, address)| !address.is_empty());
+    }
+
     /// Begins the picture for a key. Without a scenario, the picture is empty.
     pub fn begin(&mut self, what: &str, scenario: Option<&Scenario>) {
         match scenario.and_then(|it| Thumbnail::of(it).ok()) {

@@ -17,6 +17,7 @@ impl Model {
             if catalogue::CARDS.iter().any(|card| card.entry().is_none()) {
                 self.ask(Effect::LoadPatterns);
             }
+            self.thumbnails.retry();
             self.gallery.get_or_insert(Gallery { query: String::new(), resume, table: None });
         } else {
             self.stop_measuring();

@@ -128,7 +128,8 @@ test.describe("without its host", () => {
     await expect(page.getByText("could not be loaded")).toHaveCount(0);
     await page.unroute("**/parts/bully-*");
     await page.locator(".bar .pattern").click();
-    await expect(picture("bully")).toBeAttached();
+    await page.locator('[data-pattern="bully"]').scrollIntoViewIfNeeded();
+    await expect(picture("bully")).toBeVisible();
   });
 
   test("styles that cannot be fetched give a message, until another attempt succeeds", async ({ page }) => {

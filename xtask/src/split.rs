@@ -84,7 +84,7 @@ pub fn split(args: &[&str]) -> Result<()> {
         bindgen.arg("--remove-name-section");
     }
     sh::run(&mut bindgen)?;
-    let parts = name_parts(&folder, &sh::bytes(&main)?)?;
+    let parts = name_parts(&folder)?;
     let script = out.join(format!("{name}.js"));
     let binary = out.join(format!("{name}_bg.wasm"));
     if !keeps_names {
@@ -120,13 +120,15 @@ pub fn collect(page: &Path) -> Result<()> {
     fs::write(&index, named).map_err(|error| format!("{}: {error}.", index.display()))
 }
 
-/// Gives each part a name that changes with the main file, because parts only fit one main file,
-/// and removes all other files. Returns the names of the parts and of their files.
-fn name_parts(folder: &Path, main: &[u8]) -> Result<Vec<(String, String)>> {
-    let hash = hash(main);
+/// Gives each part a name that changes with any file of the program, because parts only fit each other and
+/// browsers keep them for ever. Removes all other files. Returns the names of the parts and of their files.
+fn name_parts(folder: &Path) -> Result<Vec<(String, String)>> {
     let unreadable = |error| format!("{}: {error}.", folder.display());
-    let files: Vec<PathBuf> =
+    let mut files: Vec<PathBuf> =
         fs::read_dir(folder).map_err(unreadable)?.flatten().map(|entry| entry.path()).collect();
+    files.sort();
+    let contents: Vec<Vec<u8>> = files.iter().map(|file| sh::bytes(file)).collect::<Result<_>>()?;
+    let hash = hash(&contents.concat());
     let mut parts = Vec::new();
     for file in files {
         let stem = file.file_stem().and_then(|it| it.to_str()).unwrap_or_default();
@@ -270,6 +272,21 @@ fn changes() -> [(&'static str, &'static str, &'static str); 3] {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_part_gets_another_name_if_only_it_has_changed() {
+        let folder = env::temp_dir().join(format!("faultline-parts-{}", std::process::id()));
+        let named = |code: &str| {
+            fs::create_dir_all(&folder).unwrap();
+            fs::write(folder.join("web.wasm"), "main").unwrap();
+            fs::write(folder.join("split_bully.wasm"), code).unwrap();
+            let parts = name_parts(&folder).unwrap();
+            fs::remove_dir_all(&folder).unwrap();
+            parts
+        };
+        assert_eq!(named("old"), named("old"));
+        assert_ne!(named("old"), named("new"));
+    }
 
     #[test]
     fn a_function_has_the_same_number_in_the_module_and_in_the_program() {

@@ -27,15 +27,16 @@ impl App {
         if self.awaited.extract_if(.., |it| loading::replaces(&command, it)).count() > 0 {
             self.inbox.emit(Msg::Changed);
         }
-        let missing = loading::missing(&command);
         if let Some(text) = loading::to_import(&command) {
             self.wait(command.clone(), import(text.to_string()));
-        } else if !missing.is_empty() {
-            self.wait(command.clone(), async { catalogue::load(missing).await.map(|()| command) });
-        } else {
-            return self.unless_part_awaited(command);
+            return None;
         }
-        None
+        let missing = loading::missing(&command);
+        if !missing.is_empty() {
+            self.wait(command.clone(), async { catalogue::load(missing).await.map(|()| command) });
+            return None;
+        }
+        self.unless_part_awaited(command)
     }
 
     /// Lets a command wait for work that says what to carry out in its place.

@@ -60,8 +60,6 @@ pub struct Opening {
     pub entry: Option<Entry>,
     /// The fragment of the link with which the page was opened.
     pub link: Option<String>,
-    /// Whether that link opens a presentation.
-    pub presents: bool,
     /// The saved scenarios of earlier visits.
     pub saved: Vec<Entry>,
     /// What this tab showed before it was reloaded.

@@ -82,12 +82,10 @@ impl Model {
             .or_else(|| latest(&saved, &mut notices))
             .unwrap_or_else(|| Arrival::first(!browser.reduced));
         arrival.notices.append(&mut notices);
-        let link = found.fragment.clone().filter(|_| arrival.linked);
         let opening = Opening {
             beside: arrival.beside.take(),
             entry: arrival.entry.take(),
-            presents: link.as_deref().is_some_and(scenario::link::is_presented),
-            link,
+            link: found.fragment.clone().filter(|_| arrival.linked),
             offered: entry::find(&stored, settings::OFFERED).map(str::to_string),
             saved,
             tab,

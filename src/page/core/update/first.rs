@@ -29,7 +29,8 @@ pub fn update(model: &mut Model, command: &Command) -> Option<bool> {
 
 /// Whether the stage has the same place and size before and after the rest of the program is loaded.
 pub fn has_usual_layout(model: &Model) -> bool {
-    let Opening { beside, presents, .. } = &model.opening;
+    let Opening { beside, link, .. } = &model.opening;
+    let presents = link.as_deref().is_some_and(scenario::link::is_presented);
     beside.is_none() && !presents && !model.panes.active().timeline_state.diagram
 }
 

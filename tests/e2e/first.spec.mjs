@@ -1,5 +1,5 @@
-// The page before the rest of its program has arrived: the stage does not jump afterwards, and nothing
-// that the user does meanwhile is lost.
+// The page before the rest of its program has arrived: the stage does not jump afterwards, and links
+// and keys such as Space act once it is there.
 
 import { test, expect, open, running } from "./fixtures.mjs";
 import { hold, moment, noteStageSizes, RAFT, written } from "./page.mjs";
@@ -42,6 +42,16 @@ for (const [width, height] of [[1440, 900], [1024, 768], [390, 844]]) {
   }
 }
 
+test("the first visit lays out the stage once, also between two animation frames", async ({ page }) => {
+  await page.addInitScript(() => {
+    window.sizes = new Set();
+    const note = () => document.querySelectorAll("#stage").forEach((it) => window.sizes.add(it.getAttribute("viewBox")));
+    new MutationObserver(note).observe(document, { subtree: true, childList: true, attributeFilter: ["viewBox"] });
+  });
+  await open(page);
+  expect(await page.evaluate(() => [...window.sizes])).toHaveLength(1);
+});
+
 for (const [name, key, isEarly] of [["hidden panels", "w", true], ["the space-time diagram", "d", false]]) {
   test(`for a visitor who returns to ${name}, the stage stays where it is first seen`, async ({ page }) => {
     await open(page, LINK);
@@ -51,7 +61,7 @@ for (const [name, key, isEarly] of [["hidden panels", "w", true], ["the space-ti
   });
 }
 
-test("the page says that it is loading, and keys other than letters act afterwards", async ({ page }) => {
+test("the page says that it is loading, and keys that type nothing act afterwards", async ({ page }) => {
   const release = await hold(page, "rest");
   await page.goto(`./#${LINK}`);
   const sign = () => page.locator(".stage .strip").evaluate((it) => getComputedStyle(it, "::before").content);

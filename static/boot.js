@@ -30,8 +30,8 @@
   window.addEventListener("error", (event) => stopped(event.error));
   window.addEventListener("unhandledrejection", (event) => stopped(event.reason));
 
-  // What the user does before the page listens is repeated for it then. Letters are not, because they may have been
-  // meant for a field that was not there yet.
+  // What the user does before the page listens is repeated for it then. Characters other than Space are not, because
+  // they may have been meant for a field that was not there yet.
   const missed = [];
   const early = new AbortController();
   const note = (event) => /^\S$/.test(event.key) || missed.push(event);

@@ -10,8 +10,8 @@ use std::path::Path;
 use crate::hashed::hash;
 use crate::sh::{self, Result};
 
-/// The style sheets of views that the first picture does not have, and whose sizes the page does not
-/// measure. No other style sheet changes what they say, so they can come last.
+/// The style sheets that are loaded after the first picture. The page must not measure the elements that they
+/// style, and no other style sheet may override their rules, because they come last.
 const LATER: [&str; 13] = [
     "branches",
     "design",

@@ -41,6 +41,14 @@ pub fn script(name: &str) -> Result<Command> {
     Ok(script)
 }
 
+/// The command that runs a tool of the npm packages, given by its path in `node_modules`.
+pub fn npm_tool(path: &str) -> Result<Command> {
+    let mut tool = sh::command(ensure_node()?);
+    ensure_packages(&home())?;
+    tool.arg(home().join("node_modules").join(path));
+    Ok(tool)
+}
+
 fn home() -> PathBuf {
     sh::root().join("tests/e2e")
 }
@@ -67,7 +75,7 @@ fn ensure_packages(home: &Path) -> Result<()> {
     if installed.is_some() && installed >= changed("package-lock.json") {
         return Ok(());
     }
-    sh::say("Fetching the packages of the browser tests (first time only, about 10 seconds)");
+    sh::say("Fetching the npm packages of the tests (first time only, about 30 seconds)");
     let npm = if cfg!(windows) { "npm.cmd" } else { "npm" };
     let args = ["ci", "--no-audit", "--no-fund", "--ignore-scripts"];
     sh::run(sh::command(npm).args(args).current_dir(home))

@@ -12,6 +12,7 @@ mod docs;
 mod fuzz;
 mod hashed;
 mod headers;
+mod javascript;
 mod lock;
 mod page;
 mod pattern;
@@ -36,6 +37,7 @@ Usage: cargo xtask <command>
   test [--quick]       run what every change must pass; --quick leaves the browser out
   soak                 run what takes longer: thousands of seeds, fuzzers, all browser tests,
                        benchmarks, sizes
+  javascript           lint the JavaScript files and check their types; part of `test`
   bench [--record]     run the benchmarks, and compare them with benches/ratios.toml, or record
                        them there
   build                build the page for publishing into dist/
@@ -61,6 +63,7 @@ fn main() -> ExitCode {
         ["test"] => return suites::test(suites::Extent::Everything),
         ["test", "--quick"] => return suites::test(suites::Extent::WithoutBrowser),
         ["soak"] => return suites::soak(),
+        ["javascript"] => javascript::lint().and_then(|()| javascript::check_types()),
         ["bench"] => return suites::bench(suites::Ratios::Compare),
         ["bench", "--record"] => return suites::bench(suites::Ratios::Record),
         ["help" | "--help" | "-h"] => {

@@ -14,6 +14,7 @@ use std::time::{Duration, Instant};
 use crate::browser;
 use crate::deny;
 use crate::fuzz;
+use crate::javascript;
 use crate::page;
 use crate::ratios::Measured;
 use crate::sh::{self, Result};
@@ -61,6 +62,8 @@ pub fn test(extent: Extent) -> ExitCode {
     let args = ["test", "--workspace", "--no-fail-fast"];
     report.tests("Tests", sh::cargo().args(args));
     if extent == Extent::Everything {
+        report.check("JavaScript lints", javascript::lint);
+        report.check("JavaScript types", javascript::check_types);
         report.page_and_browser_tests("test");
     }
     report.close()

@@ -18,6 +18,7 @@ mod page;
 mod pattern;
 mod ratios;
 mod release;
+mod semver;
 mod sh;
 mod sizes;
 mod split;
@@ -36,8 +37,9 @@ Usage: cargo xtask <command>
                        --dev rebuilds faster and runs slower; the rest goes to `trunk serve`
   test [--quick]       run what every change must pass; --quick leaves the browser out
   soak                 run what takes longer: thousands of seeds, fuzzers, all browser tests,
-                       benchmarks, sizes
+                       benchmarks, sizes, the compatibility of the library
   javascript           lint the JavaScript files and check their types; part of `test`
+  semver               compare the library's API with its first release; part of `soak`
   bench [--record]     run the benchmarks, and compare them with benches/ratios.toml, or record
                        them there
   build                build the page for publishing into dist/
@@ -64,6 +66,7 @@ fn main() -> ExitCode {
         ["test", "--quick"] => return suites::test(suites::Extent::WithoutBrowser),
         ["soak"] => return suites::soak(),
         ["javascript"] => javascript::lint().and_then(|()| javascript::check_types()),
+        ["semver"] => semver::check(),
         ["bench"] => return suites::bench(suites::Ratios::Compare),
         ["bench", "--record"] => return suites::bench(suites::Ratios::Record),
         ["help" | "--help" | "-h"] => {

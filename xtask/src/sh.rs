@@ -4,7 +4,7 @@ use std::env;
 use std::ffi::OsString;
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::{Command, ExitStatus, Stdio};
 
 /// A result whose error is a message for the user.
 pub type Result<T> = std::result::Result<T, String>;
@@ -43,24 +43,34 @@ pub fn cargo() -> Command {
     command(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()))
 }
 
-/// Runs a program to its end; the error says how it failed.
+/// Runs a program to completion; the error says how it failed.
 pub fn run(command: &mut Command) -> Result<()> {
     let status = command.status().map_err(|error| not_started(command, &error))?;
-    if status.success() { Ok(()) } else { Err(format!("{} failed ({status}).", shown(command))) }
+    require_success(command, status)
 }
 
-/// Runs a program to its end, prints its output, and passes each line to `see`.
-pub fn run_seeing(command: &mut Command, mut see: impl FnMut(&str)) -> Result<()> {
+/// Like [`run`], but also passes each line of the program's output to `on_line`.
+pub fn run_with_lines(command: &mut Command, on_line: impl FnMut(&str)) -> Result<()> {
+    let status = stream(command, on_line)?;
+    require_success(command, status)
+}
+
+/// Runs a program, prints each line of its output and passes it to `on_line`. Returns the exit
+/// status, whatever it is.
+pub fn stream(command: &mut Command, mut on_line: impl FnMut(&str)) -> Result<ExitStatus> {
     let mut child =
         command.stdout(Stdio::piped()).spawn().map_err(|error| not_started(command, &error))?;
     if let Some(stdout) = child.stdout.take() {
         for line in BufReader::new(stdout).split(b'\n').map_while(std::result::Result::ok) {
             let line = String::from_utf8_lossy(&line);
             println!("{line}");
-            see(&line);
+            on_line(&line);
         }
     }
-    let status = child.wait().map_err(|error| not_started(command, &error))?;
+    child.wait().map_err(|error| not_started(command, &error))
+}
+
+fn require_success(command: &Command, status: ExitStatus) -> Result<()> {
     if status.success() { Ok(()) } else { Err(format!("{} failed ({status}).", shown(command))) }
 }
 

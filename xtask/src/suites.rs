@@ -17,6 +17,7 @@ use crate::fuzz;
 use crate::javascript;
 use crate::page;
 use crate::ratios::Measured;
+use crate::semver;
 use crate::sh::{self, Result};
 use crate::sizes;
 use crate::tools;
@@ -82,6 +83,7 @@ pub fn soak() -> ExitCode {
     report.benchmarks(Ratios::Compare);
     report.check("Sizes", sizes::print);
     report.check("Licences, sources, duplicates, with advisories left out", deny::thorough);
+    report.check("Compatibility of the library", semver::check);
     report.close()
 }
 
@@ -159,7 +161,7 @@ impl Report {
     fn tests(&mut self, name: &str, command: &mut Command) {
         let mut tally = Tally::default();
         let outcome =
-            self.step(name, || sh::run_seeing(command, |line| tally += Tally::read(line)));
+            self.step(name, || sh::run_with_lines(command, |line| tally += Tally::read(line)));
         self.tally += tally;
         match outcome {
             Ok(()) if tally.failed == 0 => {}
@@ -205,7 +207,7 @@ impl Report {
         measured: &mut Measured,
         command: impl FnOnce() -> Result<Command>,
     ) {
-        self.check(name, || sh::run_seeing(&mut command()?, |line| measured.see(line)));
+        self.check(name, || sh::run_with_lines(&mut command()?, |line| measured.see(line)));
     }
 
     /// Runs the benchmarks, natively and in the browser, and compares or records their ratios.

@@ -26,6 +26,9 @@ const CARGO_DENY: &str = "0.20.2";
 /// The version of cargo-fuzz.
 const CARGO_FUZZ: &str = "0.13.2";
 
+/// The version of cargo-semver-checks. It must support the rustdoc JSON format of the Rust in use.
+const CARGO_SEMVER_CHECKS: &str = "0.51.0";
+
 const WASM: &str = "wasm32-unknown-unknown";
 
 /// The paths of the tools.
@@ -82,12 +85,17 @@ pub fn cargo_fuzz() -> Result<OsString> {
     tool("cargo-fuzz", CARGO_FUZZ)
 }
 
+/// The path of cargo-semver-checks.
+pub fn cargo_semver_checks() -> Result<OsString> {
+    tool("cargo-semver-checks", CARGO_SEMVER_CHECKS)
+}
+
 /// The path of a tool, which is fetched if it is missing.
 fn tool(name: &str, version: &str) -> Result<OsString> {
     let home = sh::target().join("tools");
     let bin = home.join("bin");
     if !found(&bin, name, version) {
-        sh::say(&format!("Fetching {name} {version} (first time only, about 2 minutes)"));
+        sh::say(&format!("Fetching {name} {version} (first time only, a few minutes)"));
         install(&home, &[name, "--version", version, "--no-default-features"])?;
         drop_build(&home);
     }

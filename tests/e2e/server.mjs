@@ -36,12 +36,15 @@ export async function start(port = 0, folder = DIST) {
       response.writeHead(404, { "Content-Type": "text/plain" }).end("There is no such file.\n");
       return;
     }
+    const brotli = acceptsBrotli(request) && (await readFile(`${file}.br`).catch(() => null));
     response.writeHead(200, {
       "Content-Type": TYPES[extname(file)] ?? "application/octet-stream",
       ...Object.fromEntries(headers),
       "Cache-Control": "no-store",
+      Vary: "Accept-Encoding",
+      ...(brotli && { "Content-Encoding": "br" }),
     });
-    response.end(body);
+    response.end(brotli || body);
   });
   await new Promise((ready, failed) => {
     server.once("error", failed).listen(port, "127.0.0.1", ready);
@@ -53,6 +56,12 @@ export async function start(port = 0, folder = DIST) {
       return new Promise((stopped) => server.close(stopped));
     },
   };
+}
+
+/** Whether a request lists Brotli among its encodings, with a weight other than zero. */
+function acceptsBrotli(request) {
+  const encodings = (request.headers["accept-encoding"] ?? "").replaceAll(" ", "").split(",");
+  return encodings.some((encoding) => /^br(;q=[\d.]*[1-9][\d.]*)?$/i.test(encoding));
 }
 
 /** The file for an address, or nothing if the address is outside the page. */

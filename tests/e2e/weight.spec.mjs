@@ -3,8 +3,8 @@
 
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { gzipSync } from "node:zlib";
-import { test, expect } from "./fixtures.mjs";
+import { brotliDecompressSync, gzipSync } from "node:zlib";
+import { test, expect, open } from "./fixtures.mjs";
 import { DIST } from "./server.mjs";
 
 /** All files that are fetched before a Raft cluster runs. */
@@ -22,9 +22,15 @@ const UNTIL_INTERACTIVE = ["shared", "rest"];
 
 const kilobytes = async (file) => gzipSync(await readFile(join(DIST, file)), { level: 9 }).length / 1000;
 
+/** What a host that serves the Brotli copies sends for these files, as text. */
+async function withBrotli(names) {
+  const sent = names.map((name) => readFile(join(DIST, `${name}.br`)).catch(() => readFile(join(DIST, name))));
+  return `${(Buffer.concat(await Promise.all(sent)).length / 1000).toFixed(0)} kB with Brotli`;
+}
+
 /** The files of the page by purpose. */
 async function files() {
-  const names = await readdir(DIST, { recursive: true });
+  const names = (await readdir(DIST, { recursive: true })).filter((name) => !name.endsWith(".br"));
   const program = names.filter((name) => /^parts\/.*\.wasm$/.test(name));
   const parts = new Map(program.map((name) => [name.match(/parts\/(\w+)-/)[1], name]));
   const main = names.filter((name) => /^(index\.html|web-.*|styles-.*\.css|icon-.*|static\/boot\.js)$/.test(name));
@@ -37,7 +43,8 @@ test("little is fetched before a cluster runs", async () => {
   for (const name of [...main, parts.get("raft")]) weights.push([name.replace(/-[0-9a-f]{8,}/, ""), await kilobytes(name)]);
   const total = weights.reduce((sum, [, weight]) => sum + weight, 0);
   const each = weights.map(([name, weight]) => `${name} ${weight.toFixed(1)}`).join(", ");
-  test.info().annotations.push({ type: "measured", description: `${total.toFixed(0)} kB of ${FIRST}: ${each}` });
+  const brotli = await withBrotli([...main, parts.get("raft")]);
+  test.info().annotations.push({ type: "measured", description: `${total.toFixed(0)} kB of ${FIRST} (${brotli}): ${each}` });
   expect(weights.length).toBe(7);
   expect(total).toBeLessThanOrEqual(FIRST);
 });
@@ -45,8 +52,9 @@ test("little is fetched before a cluster runs", async () => {
 test("little is fetched before the cluster can be dragged", async () => {
   const { main, parts } = await files();
   let total = 0;
-  for (const name of [...main, ...["raft", ...UNTIL_INTERACTIVE].map((part) => parts.get(part))]) total += await kilobytes(name);
-  test.info().annotations.push({ type: "measured", description: `${total.toFixed(0)} kB of ${INTERACTIVE}` });
+  const names = [...main, ...["raft", ...UNTIL_INTERACTIVE].map((part) => parts.get(part))];
+  for (const name of names) total += await kilobytes(name);
+  test.info().annotations.push({ type: "measured", description: `${total.toFixed(0)} kB of ${INTERACTIVE} (${await withBrotli(names)})` });
   expect(total).toBeLessThanOrEqual(INTERACTIVE);
 });
 
@@ -61,6 +69,26 @@ test("each part is within its limit", async () => {
     if (weight > budget) heavy.push(`${name} weighs ${weight.toFixed(1)} kB, more than ${budget}`);
   }
   expect(heavy).toEqual([]);
+});
+
+test("the program, its scripts and its styles have Brotli copies with the same content", async () => {
+  const { main, parts } = await files();
+  for (const name of [...main, ...parts.values()].filter((name) => /\.(wasm|js|css)$/.test(name))) {
+    const copy = brotliDecompressSync(await readFile(join(DIST, `${name}.br`)));
+    expect(copy.equals(await readFile(join(DIST, name))), name).toBe(true);
+  }
+});
+
+test("browsers get the Brotli copies, and clients without Brotli the plain files", async ({ page, request }) => {
+  const fetched = page.waitForResponse(/_bg\.wasm$/);
+  await open(page);
+  const program = await fetched;
+  expect(await program.headerValue("content-encoding")).toBe("br");
+  for (const encodings of ["gzip", "gzip, br;q=0"]) {
+    const plain = await request.get(program.url(), { headers: { "Accept-Encoding": encodings } });
+    expect(plain.headers()["content-encoding"], encodings).toBeUndefined();
+    expect(WebAssembly.validate(await plain.body()), encodings).toBe(true);
+  }
 });
 
 test("the program contains the stories, but no documentation that can be fetched later", async () => {

@@ -9,7 +9,7 @@ use std::process::Command;
 use crate::sh::{self, Result};
 
 /// The oldest version of Node that Playwright supports.
-const NODE: u32 = 20;
+pub const NODE: u32 = 20;
 
 /// Finds or fetches everything, and returns the command that runs the tests.
 pub fn playwright() -> Result<Command> {
@@ -53,7 +53,8 @@ fn home() -> PathBuf {
     sh::root().join("tests/e2e")
 }
 
-fn ensure_node() -> Result<PathBuf> {
+/// The path of Node; the error says how to install it.
+pub fn ensure_node() -> Result<PathBuf> {
     let needed = format!(
         "The browser tests need Node {NODE} or newer, which is not on the search path: install \
          it from https://nodejs.org/ or your system's packages."

@@ -26,7 +26,6 @@ mod styles;
 mod suites;
 mod tools;
 mod tree;
-mod weights;
 
 use std::process::ExitCode;
 

@@ -5,17 +5,17 @@
 
 use std::io::{Read, Write};
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 
+use crate::browser;
 use crate::docs;
 use crate::headers;
 use crate::sh::{self, Result};
 use crate::split;
 use crate::styles;
 use crate::tools::Tools;
-use crate::weights;
 
 /// The content security policy of the published page: it may only run its own code.
 const POLICY: &str = include_str!("../policy.txt");
@@ -30,8 +30,20 @@ pub fn build() -> Result<PathBuf> {
     let html = with_policy(&styles::join(&dist, &sh::read(&index)?)?)?;
     std::fs::write(&index, html).map_err(|error| format!("{}: {error}.", index.display()))?;
     headers::write(&dist, POLICY)?;
-    weights::print(&dist)?;
+    compress(&dist)?;
     Ok(dist)
+}
+
+/// Writes Brotli copies of the page's files, and prints their sizes.
+///
+/// Node has a fast Brotli encoder built in; one in Rust would have to be compiled before every
+/// command of this tool, `serve` included. The page works without the copies, so Node is optional.
+fn compress(dist: &Path) -> Result<()> {
+    if browser::ensure_node().is_err() {
+        println!("The page has no Brotli copies: they need Node {} or newer.", browser::NODE);
+        return Ok(());
+    }
+    sh::run(sh::command("node").arg("xtask/compress.mjs").arg(dist))
 }
 
 /// Adds the files that Trunk cannot make to the folder in which it builds the page.

@@ -1,10 +1,9 @@
-//! Checks the dependencies: their licences, their sources, and which may exist in two versions.
+//! Checks the licences and sources of the dependencies against `deny.toml`.
 //!
-//! The rules are in `deny.toml`, in the format of cargo-deny. [`check`] compares Cargo.lock with
-//! them in a second and needs no tool but Cargo; [`thorough`] runs cargo-deny, which takes minutes
-//! to compile.
+//! [`check`] takes a second and needs only Cargo, so it runs with every change. [`thorough`] runs
+//! cargo-deny, which takes minutes to compile, so only the soak does that.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::iter::Peekable;
 use std::str::SplitWhitespace;
 
@@ -29,7 +28,7 @@ pub fn thorough() -> Result<()> {
     sh::run(sh::command(program).args(["--workspace", "check", "licenses", "sources", "bans"]))
 }
 
-/// What in the lock file violates the rules. A line of `tree` has a package and its licence.
+/// The violations of the rules in the lock file. Each line of `tree` has a package and its licence.
 fn complaints(rules: &str, lock: &str, tree: &str) -> Vec<String> {
     let licences: BTreeMap<(&str, &str), &str> = tree.lines().filter_map(licence).collect();
     let allowed = strings(rules, "licenses", "allow");
@@ -50,18 +49,6 @@ fn complaints(rules: &str, lock: &str, tree: &str) -> Vec<String> {
                 .push(format!("{name} {version} is from {from}, which deny.toml does not allow."));
         }
     }
-    let (twice, skipped) = (twice(&packages), strings(rules, "bans", "skip"));
-    // The other strings of the list are reasons.
-    let skipped = skipped.into_iter().filter(|it| it.contains('@')).map(str::to_string).collect();
-    for package in twice.difference(&skipped) {
-        complaints.push(format!(
-            "{package} is in Cargo.lock beside a later version; `cargo tree --invert {package}` \
-             says why."
-        ));
-    }
-    for package in skipped.difference(&twice) {
-        complaints.push(format!("deny.toml skips {package}, which is not in Cargo.lock twice."));
-    }
     complaints
 }
 
@@ -78,18 +65,6 @@ fn strings<'a>(text: &'a str, section: &str, key: &str) -> Vec<&'a str> {
     let section = section.split("\n[").next().unwrap_or_default();
     let Some((_, list)) = section.split_once(&format!("\n{key} = [")) else { return vec![] };
     list.split(']').next().unwrap_or_default().split('"').skip(1).step_by(2).collect()
-}
-
-/// All but the latest version of each package with several versions, in the form `syn@1`: with as
-/// many numbers as Cargo needs to distinguish incompatible versions.
-fn twice(packages: &[Package]) -> BTreeSet<String> {
-    let earlier = packages.windows(2).filter(|it| it[0].name == it[1].name).map(|it| &it[0]);
-    let incompatible = |version: &str| {
-        let numbers: Vec<&str> = version.split('.').collect();
-        let zeros = numbers.iter().take_while(|it| **it == "0").count();
-        numbers[..numbers.len().min(zeros + 1)].join(".")
-    };
-    earlier.map(|it| format!("{}@{}", it.name, incompatible(it.version))).collect()
 }
 
 /// Whether these licences satisfy an SPDX expression. Older packages write `/` for `OR`.
@@ -135,10 +110,8 @@ fn one(words: &mut Words, allowed: &[&str]) -> bool {
 mod tests {
     use super::*;
 
-    const RULES: &str = "# [bans]\n[graph]\nall-features = true\n\n[licenses]\n\
-        allow = [\"MIT\", \"Zlib\"]\n\n[sources]\nallow-registry = [\"https://one\"]\n\n\
-        [bans]\nmultiple-versions = \"deny\"\nskip = [\n    \
-        { crate = \"b@0.1\", reason = \"through c\" },\n]\n";
+    const RULES: &str = "# [licenses]\n[graph]\nall-features = true\n\n[licenses]\n\
+        allow = [\"MIT\", \"Zlib\"]\n\n[sources]\nallow-registry = [\"https://one\"]\n";
 
     /// Makes a lock file and a tree of packages from name, version, source and licence.
     fn project(packages: &[(&str, &str, &str, &str)]) -> (String, String) {
@@ -168,22 +141,14 @@ mod tests {
     }
 
     #[test]
-    fn a_licence_a_source_and_a_second_version_are_reported() {
-        let skipped = [("b", "0.1.9", ONE, "MIT"), ("b", "0.2.1", ONE, "Zlib")];
-        let complaint = |package| reported(&[&skipped[..], &[package]].concat()).join("; ");
+    fn other_licences_and_sources_are_reported() {
+        let complaint = |package| reported(&[package]).join("; ");
         assert!(
             complaint(("c", "1.0.0", ONE, "GPL-3.0")).starts_with("c 1.0.0 has the licence GPL")
         );
         assert_eq!(complaint(("c", "1.0.0", ONE, "")), "c 1.0.0 names no licence.");
         let git = ("c", "1.0.0", "git+https://one", "MIT");
         assert!(complaint(git).starts_with("c 1.0.0 is from git+https://one, which"));
-        assert!(complaint(("b", "2.0.0", ONE, "MIT")).starts_with("b@0.2 is in Cargo.lock beside"));
-    }
-
-    #[test]
-    fn a_second_version_that_is_gone_need_not_be_skipped() {
-        let complaints = reported(&[("b", "0.2.1", ONE, "MIT")]);
-        assert_eq!(complaints, ["deny.toml skips b@0.1, which is not in Cargo.lock twice."]);
     }
 
     #[test]
@@ -210,6 +175,5 @@ mod tests {
         let rules = sh::read(&sh::root().join("deny.toml")).unwrap();
         assert!(strings(&rules, "licenses", "allow").contains(&"MIT"));
         assert_eq!(strings(&rules, "sources", "allow-registry").len(), 1);
-        assert!(strings(&rules, "bans", "skip").contains(&"syn@1"));
     }
 }

@@ -59,7 +59,7 @@ pub fn test(extent: Extent) -> ExitCode {
         report.check(name, || lint(args));
     }
     report.check("Documentation", document);
-    report.check("Licences, sources and duplicates", deny::check);
+    report.check("Licences and sources", deny::check);
     let args = ["test", "--workspace", "--no-fail-fast"];
     report.tests("Tests", sh::cargo().args(args));
     if extent == Extent::Everything {
@@ -82,7 +82,7 @@ pub fn soak() -> ExitCode {
     report.page_and_browser_tests("soak");
     report.benchmarks(Ratios::Compare);
     report.check("Sizes", sizes::print);
-    report.check("Licences, sources, duplicates, with advisories left out", deny::thorough);
+    report.check("cargo-deny, without advisories", deny::thorough);
     report.check("Compatibility of the library", semver::check);
     report.close()
 }

@@ -3,10 +3,12 @@
 //! Trunk does the work. This module adds what Trunk cannot do: the content security policy, a
 //! single style sheet for the published page, a free port, and a message when the page is ready.
 
-use std::io::{Read, Write};
+use std::env;
+use std::io::{self, Read, Write};
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, Output};
+use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
 use crate::browser;
@@ -46,9 +48,29 @@ fn compress(dist: &Path) -> Result<()> {
     sh::run(sh::command("node").arg("xtask/compress.mjs").arg(dist))
 }
 
+/// `cargo xtask build` in a child process, whose output is held back until [`Self::wait`].
+pub struct BackgroundBuild(JoinHandle<io::Result<Output>>);
+
+impl BackgroundBuild {
+    /// Starts the build.
+    pub fn start() -> Self {
+        Self(thread::spawn(|| sh::command(env::current_exe()?).arg("build").output()))
+    }
+
+    /// Waits until the build has ended, and prints its output.
+    pub fn wait(self) -> Result<()> {
+        let output = self.0.join().expect("waiting for a process does not panic");
+        let output = output.map_err(|error| format!("The build could not be started: {error}."))?;
+        eprint!("{}", String::from_utf8_lossy(&output.stderr));
+        print!("{}", String::from_utf8_lossy(&output.stdout));
+        let status = output.status;
+        if status.success() { Ok(()) } else { Err(format!("The build failed ({status}).")) }
+    }
+}
+
 /// Adds the files that Trunk cannot make to the folder in which it builds the page.
 pub fn add_assets() -> Result<()> {
-    let folder = std::env::var_os("TRUNK_STAGING_DIR").map(PathBuf::from).ok_or(
+    let folder = env::var_os("TRUNK_STAGING_DIR").map(PathBuf::from).ok_or(
         "`cargo xtask assets` is for Trunk to run while it builds the page: use `cargo xtask build`.",
     )?;
     docs::collect(&folder)?;
@@ -71,7 +93,7 @@ pub fn serve(args: &[&str]) -> Result<()> {
         trunk.arg("--release");
     }
     trunk.args(args.iter().filter(|arg| **arg != "--dev"));
-    std::thread::spawn(move || announce(port));
+    thread::spawn(move || announce(port));
     sh::run(&mut trunk)
 }
 
@@ -85,7 +107,7 @@ fn trunk(tools: &Tools) -> Command {
         .env("TRUNK_SKIP_VERSION_CHECK", "true");
     // When a build fails, Trunk's own backtrace is no help.
     trunk.env("RUST_BACKTRACE", "0");
-    if std::env::var_os("NO_COLOR").is_some() {
+    if env::var_os("NO_COLOR").is_some() {
         // Trunk reads this variable too, and refuses its usual value `1`.
         trunk.env("NO_COLOR", "true");
     }
@@ -113,13 +135,13 @@ fn free_port(first: u16) -> Result<u16> {
 /// Waits until the page can be opened, then prints its address.
 fn announce(port: u16) {
     while !answers(port) {
-        std::thread::sleep(Duration::from_millis(100));
+        thread::sleep(Duration::from_millis(100));
     }
     println!("\n    Faultline is running at http://127.0.0.1:{port}/  (Ctrl+C stops it)\n");
 }
 
 fn answers(port: u16) -> bool {
-    let ask = || -> std::io::Result<bool> {
+    let ask = || -> io::Result<bool> {
         let mut stream = TcpStream::connect((Ipv4Addr::LOCALHOST, port))?;
         stream.set_read_timeout(Some(Duration::from_secs(5)))?;
         stream.write_all(b"GET / HTTP/1.0\r\nHost: 127.0.0.1\r\n\r\n")?;

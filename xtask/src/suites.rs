@@ -53,6 +53,8 @@ pub fn test(extent: Extent) -> ExitCode {
         // The checks that need it will fail below, and are counted there.
         println!("{sentence}");
     }
+    // Linking the page takes minutes on a single core, so the other checks run meanwhile.
+    let page = (extent == Extent::Everything).then(page::BackgroundBuild::start);
     let mut report = Report::default();
     report.check("Formatting", || sh::run(sh::cargo().args(["fmt", "--all", "--check"])));
     for (name, args) in LINTS {
@@ -62,10 +64,12 @@ pub fn test(extent: Extent) -> ExitCode {
     report.check("Licences and sources", deny::check);
     let args = ["test", "--workspace", "--no-fail-fast"];
     report.tests("Tests", sh::cargo().args(args));
-    if extent == Extent::Everything {
+    if let Some(page) = page {
         report.check("JavaScript lints", javascript::lint);
         report.check("JavaScript types", javascript::check_types);
-        report.page_and_browser_tests("test");
+        if report.check("The page, built in the background", || page.wait()) {
+            report.browser_tests("test");
+        }
     }
     report.close()
 }
@@ -79,7 +83,9 @@ pub fn soak() -> ExitCode {
     for target in fuzz::TARGETS {
         report.check(&format!("Any {target}"), || fuzz::run(target));
     }
-    report.page_and_browser_tests("soak");
+    if report.page() {
+        report.browser_tests("soak");
+    }
     report.benchmarks(Ratios::Compare);
     report.check("Sizes", sizes::print);
     report.check("cargo-deny, without advisories", deny::thorough);
@@ -241,14 +247,7 @@ impl Report {
         self.check("The page, built for publishing", || page::build().map(drop))
     }
 
-    /// Builds the page and runs the browser tests of a tier.
-    fn page_and_browser_tests(&mut self, tier: &str) {
-        // The results of an older page would be misleading.
-        if self.page() {
-            self.browser_tests(tier);
-        }
-    }
-
+    /// Runs the browser tests of a tier on the page that was just built.
     fn browser_tests(&mut self, tier: &str) {
         let name = "Tests in the browser";
         match browser::playwright() {

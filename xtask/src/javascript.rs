@@ -23,10 +23,10 @@ const ENVIRONMENTS: [(&str, &[&str]); 2] = [
     (".mjs", &["--lib", "es2023", "--module", "nodenext", "--types", "node"]),
 ];
 
-/// Lints the files. Warnings are errors.
+/// Lints the files with Biome's recommended rules. Warnings are errors.
 pub fn lint() -> Result<()> {
     let mut biome = browser::npm_tool("@biomejs/biome/bin/biome")?;
-    biome.args(["lint", "--error-on-warnings", "--config-path", "xtask/biome.json"]);
+    biome.args(["lint", "--error-on-warnings"]);
     sh::run(biome.args(checked_files(&sh::root())?))
 }
 

@@ -98,7 +98,7 @@ struct Browser {
     applications: &'static [&'static str],
 }
 
-/// The build without windows is preferred: in it, tests take two thirds of the time.
+/// The headless shell is preferred: with it, tests take two thirds of the time.
 const CHROMIUM: Browser = Browser {
     name: "Chromium",
     own: "chromium",
@@ -182,7 +182,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn node_tells_its_major_version() {
+    fn the_major_version_of_node_is_parsed() {
         assert_eq!(major("v20.20.2"), Some(20));
         assert_eq!(major(""), None);
     }

@@ -1,8 +1,7 @@
-//! Looks for texts that break what must hold for every text from outside: `fuzz/checks.rs`.
+//! Fuzzes the parsers of untrusted input against the invariants in `fuzz/checks.rs`.
 //!
-//! What it learns stays in `target/fuzz`, so that the next run goes on from there. If an input breaks
-//! something, it is in `fuzz/artifacts`: mend the cause, and move the input to `fuzz/corpus`, which the
-//! tests try too.
+//! The corpus that the fuzzer grows stays in `target/fuzz` for the next run. A failing input is saved
+//! in `fuzz/artifacts`: fix the bug, and move the input to `fuzz/corpus`, which the tests replay.
 
 use std::path::Path;
 use std::{fs, io};
@@ -10,13 +9,13 @@ use std::{fs, io};
 use crate::sh::{self, Result};
 use crate::tools;
 
-/// The kinds of input: each has a function, a program and a folder of inputs to begin with.
+/// The fuzz targets. Each has a check, a binary and a seed corpus.
 pub const TARGETS: [&str; 4] = ["link", "text", "run", "history"];
 
-/// How long it looks at each, in seconds.
+/// How long each target is fuzzed.
 const SECONDS: u32 = 120;
 
-/// Looks for inputs of a kind.
+/// Fuzzes one target.
 pub fn run(target: &str) -> Result<()> {
     let home = sh::target().join("fuzz");
     let (learned, stories) = (home.join("corpus").join(target), home.join("stories"));
@@ -39,8 +38,8 @@ pub fn run(target: &str) -> Result<()> {
     sh::run(fuzz.arg(format!("-max_total_time={SECONDS}")))
 }
 
-/// Writes each story of the patterns to a file. Together they reach three times as much code as what
-/// is found in minutes from a few scenarios.
+/// Writes each story of the patterns to a file. As seeds, they cover three times as much code as
+/// minutes of fuzzing from a few scenarios.
 fn write_stories(folder: &Path) -> io::Result<()> {
     for pattern in fs::read_dir(sh::root().join("src/patterns"))? {
         let pattern = pattern?;

@@ -1,8 +1,7 @@
-//! File names that change with the content, like Trunk's, so that browsers may cache the files for
-//! ever.
+//! Content hashes for file names, like Trunk's, so that browsers may cache the files forever.
 
 /// The hash for such a name, as 16 hexadecimal digits.
-#[expect(clippy::disallowed_types, reason = "a name of a file, which no run depends on")]
+#[expect(clippy::disallowed_types, reason = "no run depends on a file name")]
 pub fn hash(content: &[u8]) -> String {
     use std::hash::{DefaultHasher, Hash, Hasher};
     let mut hasher = DefaultHasher::new();

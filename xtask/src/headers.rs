@@ -48,7 +48,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn both_files_say_who_may_embed_the_page_and_what_is_never_cached() {
+    fn both_files_restrict_embedding_and_caching() {
         let policy = "default-src 'none'; frame-ancestors 'self'";
         for text in [lines("default-src 'none'\n"), apache("default-src 'none'\n")] {
             assert!(text.contains(policy) && text.contains("no-cache"), "{text}");

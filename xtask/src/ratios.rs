@@ -77,7 +77,8 @@ fn read(text: &str) -> Result<BTreeMap<String, Recorded>> {
         let recorded = Recorded { ratio: number("ratio")?, ceiling: number("ceiling")? };
         Some((name.trim_matches('"').to_string(), recorded))
     };
-    let rows = lines.map(|line| row(line).ok_or_else(|| format!("ratios.toml: what is “{line}”?")));
+    let rows =
+        lines.map(|line| row(line).ok_or_else(|| format!("ratios.toml: cannot parse “{line}”.")));
     rows.collect()
 }
 

@@ -179,7 +179,7 @@ impl Report {
         }
     }
 
-    /// Compares the golden runs with those of another kind of processor, in an emulator.
+    /// Compares the golden runs with those of another architecture, in an emulator.
     fn runs_on_arm(&mut self) {
         const ARM: &str = "aarch64-unknown-linux-musl";
         let name = "Golden runs on a 64-bit Arm processor";

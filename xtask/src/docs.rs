@@ -1,7 +1,7 @@
-//! Joins the patterns' documentation to one file, which the page fetches after its start.
+//! Concatenates the patterns' documentation into one file, which the page fetches after its start.
 //!
-//! Trunk runs this with every build; the command is in `Trunk.toml`. `src/page/docs.rs` reads the
-//! file.
+//! Trunk runs this with every build; the command is in `Trunk.toml`. `src/page/core/docs.rs`
+//! reads the file.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -13,13 +13,11 @@ const FILE: &str = "docs.md";
 
 /// Writes the file to the folder in which Trunk builds the page.
 pub fn collect(folder: &Path) -> Result<()> {
-    let whole = together(&sh::root().join("src/patterns"))?;
-    let file = folder.join(FILE);
-    fs::write(&file, whole).map_err(|error| format!("{}: {error}.", file.display()))
+    sh::write(&folder.join(FILE), concatenate(&sh::root().join("src/patterns"))?)
 }
 
 /// The documents in a folder of patterns, each after a line with the pattern's id.
-fn together(patterns: &Path) -> Result<String> {
+fn concatenate(patterns: &Path) -> Result<String> {
     let unreadable = |error| format!("{}: {error}.", patterns.display());
     let entries = fs::read_dir(patterns).map_err(unreadable)?;
     let mut folders: Vec<PathBuf> = entries.filter_map(|it| Some(it.ok()?.path())).collect();
@@ -40,8 +38,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_document_stands_below_the_id_of_its_pattern() {
-        let whole = together(&sh::root().join("src/patterns")).unwrap();
+    fn every_document_follows_the_id_of_its_pattern() {
+        let whole = concatenate(&sh::root().join("src/patterns")).unwrap();
         assert!(whole.starts_with("%% "), "{whole}");
         for id in ["raft", "two-phase-commit"] {
             assert!(whole.contains(&format!("\n%% {id}\n# What it is\n")), "{id}");

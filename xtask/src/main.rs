@@ -1,11 +1,8 @@
 //! Faultline's own tool: fetches missing tools in the right versions, then serves, tests or builds
 //! the project.
 //!
-//! It depends on little more than the standard library, so that `cargo xtask` starts within seconds
-//! on a new machine.
+//! It has few dependencies, because they are compiled before any command starts on a new machine.
 
-#[cfg(test)]
-mod alike;
 mod browser;
 mod deny;
 mod docs;
@@ -17,6 +14,7 @@ mod lock;
 mod page;
 mod pattern;
 mod ratios;
+mod reencode;
 mod release;
 mod semver;
 mod sh;
@@ -43,8 +41,8 @@ Usage: cargo xtask <command>
                        them there
   build                build the page for publishing into dist/
   new-pattern NAME --family FAMILY
-                       write a pattern to begin with into src/patterns/NAME
-  release VERSION      commit and tag a version: its number, the changelog, a link of it
+                       write a starter pattern into src/patterns/NAME
+  release VERSION      commit and tag a version: its number, the changelog, a sample link
 
 What is missing is fetched into target/tools the first time.";
 
@@ -52,7 +50,7 @@ fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();
     let words: Vec<&str> = args.iter().map(String::as_str).collect();
     let outcome = match words.as_slice() {
-        args if split::is_standing_in() => split::split(args),
+        args if split::is_shim() => split::split(args),
         ["serve", rest @ ..] => page::serve(rest),
         ["build"] => page::build().map(|dist| {
             println!("The page is in {}: copy it to any web server.", dist.display());

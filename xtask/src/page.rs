@@ -1,7 +1,7 @@
 //! Builds the page for publishing, or serves it during development.
 //!
-//! Trunk does the work. This module adds what Trunk cannot do: the content security policy, a
-//! single style sheet for the published page, a free port, and a message when the page is ready.
+//! Trunk does the work. This module adds what Trunk cannot do: the content security policy, bundled
+//! style sheets and Brotli copies for the published page; a free port and a ready message for `serve`.
 
 use std::env;
 use std::io::{self, Read, Write};
@@ -29,8 +29,8 @@ pub fn build() -> Result<PathBuf> {
     sh::run(trunk(&tools).args(["build", "--release"]))?;
     let dist = sh::root().join("dist");
     let index = dist.join("index.html");
-    let html = with_policy(&styles::join(&dist, &sh::read(&index)?)?)?;
-    std::fs::write(&index, html).map_err(|error| format!("{}: {error}.", index.display()))?;
+    let html = with_policy(&styles::bundle(&dist, &sh::read(&index)?)?)?;
+    sh::write(&index, html)?;
     headers::write(&dist, POLICY)?;
     compress(&dist)?;
     Ok(dist)
@@ -74,9 +74,6 @@ pub fn add_assets() -> Result<()> {
         "`cargo xtask assets` is for Trunk to run while it builds the page: use `cargo xtask build`.",
     )?;
     docs::collect(&folder)?;
-    let start = folder.join("static/boot.js");
-    let script = split::lean(sh::read(&start)?.lines());
-    std::fs::write(&start, script).map_err(|error| format!("{}: {error}.", start.display()))?;
     split::collect(&folder)
 }
 
@@ -134,14 +131,14 @@ fn free_port(first: u16) -> Result<u16> {
 
 /// Waits until the page can be opened, then prints its address.
 fn announce(port: u16) {
-    while !answers(port) {
+    while !is_ready(port) {
         thread::sleep(Duration::from_millis(100));
     }
     println!("\n    Faultline is running at http://127.0.0.1:{port}/  (Ctrl+C stops it)\n");
 }
 
-fn answers(port: u16) -> bool {
-    let ask = || -> io::Result<bool> {
+fn is_ready(port: u16) -> bool {
+    let request = || -> io::Result<bool> {
         let mut stream = TcpStream::connect((Ipv4Addr::LOCALHOST, port))?;
         stream.set_read_timeout(Some(Duration::from_secs(5)))?;
         stream.write_all(b"GET / HTTP/1.0\r\nHost: 127.0.0.1\r\n\r\n")?;
@@ -149,7 +146,7 @@ fn answers(port: u16) -> bool {
         stream.read_exact(&mut status)?;
         Ok(status.ends_with(b"200"))
     };
-    ask().unwrap_or(false)
+    request().unwrap_or(false)
 }
 
 #[cfg(test)]
@@ -157,14 +154,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_policy_stands_before_anything_it_governs() {
+    fn the_policy_precedes_everything_it_governs() {
         let html = with_policy("<!doctype html><html><head><link href=a></head></html>").unwrap();
         let policy = html.find("Content-Security-Policy").unwrap();
         assert!(policy < html.find("<link").unwrap(), "{html}");
     }
 
     #[test]
-    fn a_taken_port_is_passed_over() {
+    fn a_port_in_use_is_skipped() {
         let taken = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
         let port = taken.local_addr().unwrap().port();
         assert_ne!(free_port(port), Ok(port));

@@ -25,7 +25,7 @@ pub fn target() -> PathBuf {
     }
 }
 
-/// Prints what begins now.
+/// Announces a step.
 pub fn say(sentence: &str) {
     println!("==> {sentence}");
 }
@@ -95,6 +95,11 @@ pub fn bytes(path: &Path) -> Result<Vec<u8>> {
 /// Reads a text file.
 pub fn read(path: &Path) -> Result<String> {
     std::fs::read_to_string(path).map_err(|error| format!("{}: {error}.", path.display()))
+}
+
+/// Writes a file.
+pub fn write(path: &Path, contents: impl AsRef<[u8]>) -> Result<()> {
+    std::fs::write(path, contents).map_err(|error| format!("{}: {error}.", path.display()))
 }
 
 /// Copies a folder with all its files.

@@ -7,6 +7,8 @@
 use std::collections::BTreeMap;
 use std::fs;
 
+use wasmparser::{KnownCustom, Name, Parser, Payload, TypeRef};
+
 use crate::sh::{self, Result};
 
 /// Builds the page with names of functions, and prints the table.
@@ -45,112 +47,35 @@ fn own_crates() -> Result<Vec<String>> {
 
 /// The functions of a binary: name and size in bytes.
 fn functions(binary: &[u8]) -> Option<Vec<(String, usize)>> {
-    let mut rest = Reader(binary.strip_prefix(HEADER)?);
     let (mut imported, mut sizes, mut names) = (0, Vec::new(), BTreeMap::new());
-    while !rest.0.is_empty() {
-        let kind = rest.byte()?;
-        let length = rest.number()?;
-        let mut section = Reader(rest.take(length)?);
-        match kind {
-            0 if section.text()? == "name" => names = section.names()?,
-            2 => imported = section.imported_functions()?,
-            10 => {
-                for _ in 0..section.number()? {
-                    let size = section.number()?;
-                    section.take(size)?;
-                    sizes.push(size);
+    for payload in Parser::new(0).parse_all(binary) {
+        match payload.ok()? {
+            Payload::ImportSection(section) => {
+                for import in section.into_imports() {
+                    imported += u32::from(matches!(import.ok()?.ty, TypeRef::Func(_)));
+                }
+            }
+            Payload::CodeSectionEntry(body) => sizes.push(body.as_bytes().len()),
+            Payload::CustomSection(section) => {
+                let KnownCustom::Name(subsections) = section.as_known() else { continue };
+                for subsection in subsections {
+                    if let Name::Function(map) = subsection.ok()? {
+                        names.extend(map.into_iter().flatten().map(|it| (it.index, it.name)));
+                    }
                 }
             }
             _ => {}
         }
     }
-    let name = |at| names.get(&(imported + at)).map_or("", String::as_str);
-    let named = |(at, size)| (rustc_demangle::demangle(name(at)).to_string(), size);
-    (!names.is_empty()).then(|| sizes.into_iter().enumerate().map(named).collect())
-}
-
-/// What every WebAssembly binary begins with, before its sections.
-pub const HEADER: &[u8] = b"\0asm\x01\0\0\0";
-
-/// The rest of a binary that is being read.
-pub struct Reader<'a>(pub &'a [u8]);
-
-impl<'a> Reader<'a> {
-    pub fn byte(&mut self) -> Option<u8> {
-        self.take(1)?.first().copied()
-    }
-
-    pub fn take(&mut self, length: usize) -> Option<&'a [u8]> {
-        let (taken, rest) = self.0.split_at_checked(length)?;
-        self.0 = rest;
-        Some(taken)
-    }
-
-    /// A number in LEB128.
-    pub fn number(&mut self) -> Option<usize> {
-        let mut number = 0;
-        for shift in (0..64).step_by(7) {
-            let byte = self.byte()?;
-            number |= usize::from(byte & 0x7f) << shift;
-            if byte < 0x80 {
-                return Some(number);
-            }
-        }
-        None
-    }
-
-    fn text(&mut self) -> Option<&'a str> {
-        let length = self.number()?;
-        std::str::from_utf8(self.take(length)?).ok()
-    }
-
-    /// The names of functions by their index, from the section of names.
-    fn names(&mut self) -> Option<BTreeMap<usize, String>> {
-        while !self.0.is_empty() {
-            let kind = self.byte()?;
-            let length = self.number()?;
-            let mut part = Reader(self.take(length)?);
-            if kind == 1 {
-                let count = part.number()?;
-                return (0..count).map(|_| Some((part.number()?, part.text()?.into()))).collect();
-            }
-        }
-        None
-    }
-
-    /// How many functions are imported; they have the first indices.
-    fn imported_functions(&mut self) -> Option<usize> {
-        let mut functions = 0;
-        for _ in 0..self.number()? {
-            self.text()?;
-            self.text()?;
-            let limits = |reader: &mut Reader| {
-                let has_end = reader.byte()? & 1 == 1;
-                reader.number()?;
-                if has_end { reader.number().map(drop) } else { Some(()) }
-            };
-            match self.byte()? {
-                0 => {
-                    self.number()?;
-                    functions += 1;
-                }
-                1 => {
-                    self.byte()?;
-                    limits(self)?;
-                }
-                2 => limits(self)?,
-                3 => drop(self.take(2)?),
-                _ => return None,
-            }
-        }
-        Some(functions)
-    }
+    let name = |index| rustc_demangle::demangle(names.get(&index).unwrap_or(&"")).to_string();
+    // Imported functions have the first indices.
+    (!names.is_empty()).then(|| (imported..).map(name).zip(sizes).collect())
 }
 
 /// The crate of a function, and its pattern. A library's function that was compiled for a type of
 /// the project counts for the type's crate; one that was compiled for a pattern counts for the
 /// pattern.
-fn place(name: &str, own: &[String]) -> (String, Option<String>) {
+fn owner(name: &str, own: &[String]) -> (String, Option<String>) {
     let plain = |c: char| c.is_alphanumeric() || c == '_';
     // A path begins where no name and no `::` precedes it.
     let begins = |at: &usize| !name[..*at].ends_with(|c: char| plain(c) || c == ':');
@@ -186,7 +111,7 @@ fn path(text: &str) -> Vec<&str> {
 fn table(functions: &[(String, usize)], own: &[String]) -> String {
     let (mut crates, mut patterns) = (BTreeMap::new(), BTreeMap::new());
     for (name, size) in functions {
-        let (krate, pattern) = place(name, own);
+        let (krate, pattern) = owner(name, own);
         *crates.entry(krate).or_insert(0) += size;
         if let Some(pattern) = pattern {
             *patterns.entry(pattern).or_insert(0) += size;
@@ -212,37 +137,41 @@ mod tests {
         ["kernel", "patterns", "compact", "faultline_page"].map(String::from).to_vec()
     }
 
-    fn placed(name: &str) -> (String, Option<String>) {
-        place(name, &own())
+    fn owner_of(name: &str) -> (String, Option<String>) {
+        owner(name, &own())
     }
 
     #[test]
     fn a_function_belongs_to_the_project_s_type_that_it_was_compiled_for() {
-        assert_eq!(placed("core::fmt::write"), ("core".into(), None));
-        assert_eq!(placed("<alloc::vec::Vec<kernel::time::Time>>::push"), ("kernel".into(), None));
-        assert_eq!(placed("faultline_page[8a1b]::app::start"), ("page".into(), None));
-        assert_eq!(placed("<u32 as core[2b]::fmt::Debug>::fmt"), ("core".into(), None));
-        assert_eq!(placed("memcpy"), ("(others)".into(), None));
+        assert_eq!(owner_of("core::fmt::write"), ("core".into(), None));
+        assert_eq!(
+            owner_of("<alloc::vec::Vec<kernel::time::Time>>::push"),
+            ("kernel".into(), None)
+        );
+        assert_eq!(owner_of("faultline_page[8a1b]::app::start"), ("page".into(), None));
+        assert_eq!(owner_of("<u32 as core[2b]::fmt::Debug>::fmt"), ("core".into(), None));
+        assert_eq!(owner_of("memcpy"), ("(others)".into(), None));
     }
 
     #[test]
     fn a_function_compiled_for_a_pattern_belongs_to_the_pattern() {
         let raft = ("patterns".to_string(), Some("raft".to_string()));
-        assert_eq!(placed("<patterns[1f]::raft::node::Node>::boot"), raft);
-        assert_eq!(placed("kernel::run::Run::start::<patterns[1f]::raft::Raft>"), raft);
+        assert_eq!(owner_of("<patterns[1f]::raft::node::Node>::boot"), raft);
+        assert_eq!(owner_of("kernel::run::Run::start::<patterns[1f]::raft::Raft>"), raft);
         let outbox = ("compact".to_string(), Some("outbox".to_string()));
-        assert_eq!(placed("compact[1f]::outbox::relay::Relay::publish"), outbox);
+        assert_eq!(owner_of("compact[1f]::outbox::relay::Relay::publish"), outbox);
         let shared = ("patterns".to_string(), None);
-        assert_eq!(placed("patterns[1f]::generic::<patterns[1f]::Client>"), shared);
+        assert_eq!(owner_of("patterns[1f]::generic::<patterns[1f]::Client>"), shared);
     }
 
     #[test]
     fn functions_of_a_binary_have_their_names_and_sizes() {
         // An imported function, then two own functions of 2 and 3 bytes.
         let imports = [2, 7, 1, 1, b'm', 1, b'f', 0, 0];
+        let declarations = [3, 3, 2, 0, 0];
         let code = [10, 8, 2, 2, 0, 11, 3, 0, 1, 11];
         let names = [0, 16, 4, b'n', b'a', b'm', b'e', 1, 9, 2, 1, 2, b'a', b'b', 2, 2, b'c', b'd'];
-        let binary = [&b"\0asm\x01\0\0\0"[..], &imports, &code, &names].concat();
+        let binary = [&b"\0asm\x01\0\0\0"[..], &imports, &declarations, &code, &names].concat();
         assert_eq!(functions(&binary), Some(vec![("ab".into(), 2), ("cd".into(), 3)]));
         assert_eq!(functions(b"something else"), None);
     }

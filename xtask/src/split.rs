@@ -1,48 +1,55 @@
-//! Splits the page's program into a main file, and parts that the page fetches when it needs them.
+//! Splits the page's WebAssembly into a main module and chunks that are loaded on demand.
 //!
-//! The macro `wasm_split` marks the functions at which the program is split. A marked function and
-//! everything that only it uses become a part. A tool by the authors of the macro splits the
-//! program after linking and before wasm-bindgen. [`crate::tree`] says where code goes that several parts
-//! use. Trunk has no step between the two, but finds
-//! wasm-bindgen on the search path. So this program is copied there under that name, splits the
-//! program, and then runs the real wasm-bindgen.
+//! The macro `wasm_split` marks the split points. A marked function and everything that only it
+//! uses become a chunk; [`crate::tree`] decides where common code goes. The splitter must run after
+//! the linker and before wasm-bindgen. Trunk has no hook between the two, but it finds wasm-bindgen
+//! on the search path. So xtask puts a copy of itself there under that name: this shim runs the
+//! splitter, and then the real wasm-bindgen.
 
-use std::collections::BTreeMap;
 use std::env;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::hashed::hash;
+use crate::reencode::reencode;
 use crate::sh::{self, Result};
 use crate::tools;
 use crate::tree::{self, SHARED};
 
-/// The version of the tool. It has to fit the version of the macro in Cargo.toml.
-const SPLITTER: &str = "0.2.4";
-/// The environment variables with the paths of the programs that the replacement runs.
-const REAL: &str = "FAULTLINE_WASM_BINDGEN";
-const SPLIT: &str = "FAULTLINE_WASM_SPLIT";
-/// The name of the program that is replaced.
+/// The version of the splitter. It must be compatible with the macro's version in Cargo.toml.
+const SPLITTER_VERSION: &str = "0.2.4";
+/// The environment variables with the paths of the programs that the shim runs.
+const BINDGEN_VARIABLE: &str = "FAULTLINE_WASM_BINDGEN";
+const SPLITTER_VARIABLE: &str = "FAULTLINE_WASM_SPLIT";
+/// The name of the program that the shim replaces.
 const BINDGEN: &str = "wasm-bindgen";
-/// The name of the module from which the tool imports the functions that load parts.
-const LOADER: &str = "./__wasm_split.js";
-/// The beginning of the names of functions that load a part; the part's name follows.
-const LOAD: &str = "__wasm_split_load_";
-/// The source of the loader.
-const TEMPLATE: &str = include_str!("../templates/parts.js");
+/// The JavaScript module from which the main module imports the functions that load chunks.
+const LOADER_MODULE: &str = "./__wasm_split.js";
+/// The prefix of those functions; the chunk's name follows.
+const LOADER_PREFIX: &str = "__wasm_split_load_";
+/// The source of the loader, which defines `part`.
+const LOADER: &str = include_str!("../templates/parts.js");
 
-/// The folder with this program as a replacement for wasm-bindgen, and the environment variables
-/// that it reads.
-pub struct StandIn {
-    /// The folder, which has to be the first one on the search path.
+/// What Trunk needs to run the shim instead of wasm-bindgen.
+pub struct Shim {
+    /// The shim's folder, which must come first on the search path.
     pub folder: PathBuf,
-    /// The environment variables.
+    /// The environment variables that the shim reads.
     pub variables: [(&'static str, PathBuf); 2],
 }
 
-/// Prepares this program as a replacement for wasm-bindgen; fetches the splitter if it is missing.
-pub fn stand_in(home: &Path, bindgen: PathBuf) -> Result<StandIn> {
-    let folder = home.join("stand-in");
+/// A chunk of the page.
+#[derive(Debug, PartialEq, Eq)]
+struct Chunk {
+    /// The name of its split point.
+    name: String,
+    /// The name of its published file.
+    file: String,
+}
+
+/// Installs this program as the shim, and fetches the splitter if it is missing.
+pub fn install_shim(home: &Path, bindgen: PathBuf) -> Result<Shim> {
+    let folder = home.join("shim");
     let program = folder.join(format!("{BINDGEN}{}", env::consts::EXE_SUFFIX));
     let own = env::current_exe().map_err(|error| format!("This program is not found: {error}."))?;
     // It is copied under another name first, because the existing file may be running.
@@ -51,222 +58,153 @@ pub fn stand_in(home: &Path, bindgen: PathBuf) -> Result<StandIn> {
         .and_then(|()| fs::copy(own, &copy))
         .and_then(|_| fs::rename(&copy, &program))
         .map_err(|error| format!("{}: {error}.", program.display()))?;
-    Ok(StandIn { folder, variables: [(REAL, bindgen), (SPLIT, splitter(home)?)] })
+    let variables = [(BINDGEN_VARIABLE, bindgen), (SPLITTER_VARIABLE, splitter(home)?)];
+    Ok(Shim { folder, variables })
 }
 
 /// Whether this program was started as wasm-bindgen.
-pub fn is_standing_in() -> bool {
+pub fn is_shim() -> bool {
     let own = env::args_os().next().map(PathBuf::from);
     own.is_some_and(|it| it.file_stem().is_some_and(|name| name == BINDGEN))
 }
 
-/// Splits the program, and runs wasm-bindgen on the main file with Trunk's arguments.
+/// Splits the linked module, and runs wasm-bindgen on the main module with Trunk's arguments.
 pub fn split(args: &[&str]) -> Result<()> {
     let variable = |name| env::var_os(name).ok_or(format!("{name} is not set."));
-    let mut bindgen = sh::command(variable(REAL)?);
+    let mut bindgen = sh::command(variable(BINDGEN_VARIABLE)?);
     let Some(input) = args.iter().find(|arg| arg.ends_with(".wasm")) else {
         return sh::run(bindgen.args(args));
     };
     let value = |key: &str| args.iter().find_map(|arg| arg.strip_prefix(key));
-    let out = Path::new(value("--out-dir=").ok_or("wasm-bindgen is given no folder.")?);
-    let name = value("--out-name=").ok_or("wasm-bindgen is given no name.")?;
-    // For profiles of the page, and during development, nothing is made smaller.
+    let out = Path::new(value("--out-dir=").ok_or("wasm-bindgen was called without --out-dir.")?);
+    let name = value("--out-name=").ok_or("wasm-bindgen was called without --out-name.")?;
+    // Debuggers and profilers need the names of functions.
     let keeps_names =
         out.ends_with("debug") || env::var("CARGO_PROFILE_WEB_STRIP").is_ok_and(|it| it == "none");
-    let folder = sh::target().join("parts");
+    let folder = chunks_folder();
     let _ = fs::remove_dir_all(&folder);
-    sh::run(sh::command(variable(SPLIT)?).arg(input).arg(&folder).args(["--out-name", name]))?;
+    let mut splitter = sh::command(variable(SPLITTER_VARIABLE)?);
+    sh::run(splitter.arg(input).arg(&folder).args(["--out-name", name]))?;
     let main = folder.join(format!("{name}.wasm"));
     bindgen.args(args.iter().filter(|arg| *arg != input)).arg(&main);
-    // The parts use functions, the table and the memory of the main file.
+    // The chunks import the table, the memory and the globals of the main module.
     bindgen.args(["--keep-lld-exports", "--remove-producers-section"]);
     if !keeps_names {
         bindgen.arg("--remove-name-section");
     }
     sh::run(&mut bindgen)?;
-    let parts = name_parts(&folder)?;
-    let script = out.join(format!("{name}.js"));
-    let binary = out.join(format!("{name}_bg.wasm"));
+    let chunks = name_chunks(&folder)?;
     if !keeps_names {
-        let parts = parts.iter().map(|(_, file)| folder.join(file));
-        for file in parts.chain([binary.clone()]) {
-            sh::run(sh::command(variable(SPLIT)?).args([&file, &file]))?;
+        for file in chunks.iter().map(|chunk| folder.join(&chunk.file)) {
+            let module = reencode(&sh::bytes(&file)?);
+            sh::write(&file, module.map_err(|error| format!("{}: {error}.", file.display()))?)?;
         }
     }
-    let mut files = [sh::bytes(&script)?, sh::bytes(&binary)?];
-    if !keeps_names {
-        number_functions(&mut files);
-    }
-    let text = with_loader(&String::from_utf8_lossy(&files[0]), &parts)?;
-    fs::write(&script, text).map_err(|error| format!("{}: {error}.", script.display()))?;
-    fs::write(&binary, &files[1]).map_err(|error| format!("{}: {error}.", binary.display()))
+    let script = out.join(format!("{name}.js"));
+    sh::write(&script, with_loader(&sh::read(&script)?, &chunks)?)
 }
 
-/// Copies the parts to the page that Trunk is building, and lists them in the page. The page then
-/// starts to load the first part early, and the service worker caches all parts.
+/// Where the shim leaves the chunks for [`collect`].
+fn chunks_folder() -> PathBuf {
+    sh::target().join("chunks")
+}
+
+/// Copies the chunks into the page that Trunk is building, and lists them in its `index.html`, so
+/// that the page can preload them and the service worker can cache them.
 pub fn collect(page: &Path) -> Result<()> {
-    let (from, to) = (sh::target().join("parts"), page.join("parts"));
-    sh::copy(&from, &to).map_err(|error| format!("{}: {error}.", to.display()))?;
-    let mut names: Vec<String> = fs::read_dir(&to)
+    let to = page.join("parts");
+    sh::copy(&chunks_folder(), &to).map_err(|error| format!("{}: {error}.", to.display()))?;
+    let mut urls: Vec<String> = fs::read_dir(&to)
         .map_err(|error| format!("{}: {error}.", to.display()))?
-        .filter_map(|entry| entry.ok()?.file_name().into_string().ok())
+        .filter_map(|entry| Some(format!("./parts/{}", entry.ok()?.file_name().display())))
         .collect();
-    names.sort();
-    let parts: Vec<String> = names.iter().map(|file| format!("./parts/{file}")).collect();
+    urls.sort();
     let index = page.join("index.html");
-    let html = sh::read(&index)?;
-    let named = format!(" data-parts=\"{}\" data-wasm=", parts.join(" "));
-    let named = html.replacen(" data-wasm=", &named, 1);
-    fs::write(&index, named).map_err(|error| format!("{}: {error}.", index.display()))
+    let attributes = format!(" data-parts=\"{}\" data-wasm=", urls.join(" "));
+    sh::write(&index, sh::read(&index)?.replacen(" data-wasm=", &attributes, 1))
 }
 
-/// Gives each part a name that changes with any file of the program, because parts only fit each other and
-/// browsers keep them for ever. Removes all other files. Returns the names of the parts and of their files.
-fn name_parts(folder: &Path) -> Result<Vec<(String, String)>> {
+/// Adds a hash to the name of each chunk, and removes the splitter's other files. The hash covers
+/// all files, because browsers cache chunks forever and those of different builds cannot be mixed.
+fn name_chunks(folder: &Path) -> Result<Vec<Chunk>> {
     let unreadable = |error| format!("{}: {error}.", folder.display());
     let mut files: Vec<PathBuf> =
         fs::read_dir(folder).map_err(unreadable)?.flatten().map(|entry| entry.path()).collect();
     files.sort();
     let contents: Vec<Vec<u8>> = files.iter().map(|file| sh::bytes(file)).collect::<Result<_>>()?;
     let hash = hash(&contents.concat());
-    let mut parts = Vec::new();
+    let mut chunks = Vec::new();
     for file in files {
         let stem = file.file_stem().and_then(|it| it.to_str()).unwrap_or_default();
         if let Some(name) = stem.strip_prefix("split_") {
-            let renamed = format!("{name}-{hash}.wasm");
-            fs::rename(&file, folder.join(&renamed)).map_err(unreadable)?;
-            parts.push((name.to_string(), renamed));
+            let chunk = Chunk { name: name.into(), file: format!("{name}-{hash}.wasm") };
+            fs::rename(&file, folder.join(&chunk.file)).map_err(unreadable)?;
+            chunks.push(chunk);
         } else if stem.starts_with("chunk_") {
-            return Err(format!("{stem} belongs to several parts."));
+            return Err(format!("The splitter wrote {stem}, which is not in the tree of chunks."));
         } else {
             fs::remove_file(&file).map_err(unreadable)?;
         }
     }
-    parts.sort();
-    Ok(parts)
+    Ok(chunks)
 }
 
-/// wasm-bindgen's module with the loader of the parts, which it would otherwise import.
-fn with_loader(script: &str, parts: &[(String, String)]) -> Result<String> {
-    let (imports, others): (Vec<&str>, Vec<&str>) =
-        script.lines().partition(|line| line.starts_with("import ") && line.contains(LOADER));
-    let file_of = |part: &str| parts.iter().find(|(name, _)| name == part).map(|(_, file)| file);
-    let mut loaders = String::new();
-    for (name, _) in parts.iter().filter(|(name, _)| name != SHARED) {
-        let files: Vec<&String> = tree::path(name).into_iter().filter_map(file_of).collect();
-        loaders += &format!("  {LOAD}{name}: part({files:?}),\n");
-    }
-    let mut text = format!("{TEMPLATE}const parts = {{\n{loaders}}};\n");
-    for import in &imports {
-        let name = import.strip_prefix("import * as ").and_then(|it| it.split(' ').next());
-        let name = name.ok_or_else(|| format!("Nobody can load parts for this line: {import}"))?;
-        text += &format!("const {name} = parts;\n");
-    }
+/// wasm-bindgen's JavaScript module, with the chunk loader inlined instead of imported.
+fn with_loader(script: &str, chunks: &[Chunk]) -> Result<String> {
+    let is_import = |line: &&str| line.starts_with("import ") && line.contains(LOADER_MODULE);
+    let (imports, others): (Vec<&str>, Vec<&str>) = script.lines().partition(is_import);
     if imports.is_empty() {
-        return Err("wasm-bindgen's module loads no parts.".into());
+        return Err("wasm-bindgen's module does not import the chunk loader.".into());
     }
-    Ok(lean(text.lines().chain(others)))
-}
-
-/// A script without comments and indentation, which would be an eighth of the download.
-pub fn lean<'a>(lines: impl Iterator<Item = &'a str>) -> String {
-    let is_code = |line: &&str| !["/**", "*", "*/", "//"].iter().any(|it| line.starts_with(it));
-    let code = lines.map(str::trim_start).filter(is_code);
-    code.collect::<Vec<_>>().join("\n") + "\n"
-}
-
-/// The beginning of the names of functions that the module of wasm-bindgen passes to the program.
-const IMPORTED: &[u8] = b"__wbg_";
-/// The length of the hash at the end of such a name, in hexadecimal digits.
-const HASH: usize = 16;
-
-/// Replaces the names of the functions that the program imports by numbers of the same length, in the
-/// module and in the program. Names with hashes can hardly be compressed, and are 8 kB of the download.
-fn number_functions(files: &mut [Vec<u8>; 2]) {
-    let mut known: BTreeMap<Vec<u8>, usize> = BTreeMap::new();
-    for file in files {
-        let mut at = 0;
-        while let Some(start) = find(&file[at..], IMPORTED).map(|it| at + it + IMPORTED.len()) {
-            let is_name = |byte: &&u8| byte.is_ascii_alphanumeric() || **byte == b'_';
-            at = start + file[start..].iter().take_while(is_name).count();
-            let name = &mut file[start..at];
-            let hash = name.len().checked_sub(HASH).map_or(&[][..], |it| &name[it..]);
-            if !hash.is_empty() && hash.iter().all(u8::is_ascii_hexdigit) {
-                let next = known.len();
-                let number = *known.entry(name.to_vec()).or_insert(next);
-                name.copy_from_slice(format!("{number:00$}", name.len()).as_bytes());
-            }
-        }
+    let file_of = |name: &str| chunks.iter().find(|it| it.name == name).map(|it| &it.file);
+    let mut text = format!("{LOADER}const loaders = {{\n");
+    for Chunk { name, .. } in chunks.iter().filter(|it| it.name != SHARED) {
+        let files: Vec<&String> = tree::path(name).into_iter().filter_map(file_of).collect();
+        text += &format!("  {LOADER_PREFIX}{name}: part({files:?}),\n");
     }
+    text += "};\n";
+    for import in imports {
+        let name = import.strip_prefix("import * as ").and_then(|it| it.split(' ').next());
+        let name = name.ok_or_else(|| format!("Unexpected import of the loader: {import}"))?;
+        text += &format!("const {name} = loaders;\n");
+    }
+    Ok(text + &others.join("\n") + "\n")
 }
 
-/// The place of some bytes in others.
-fn find(bytes: &[u8], wanted: &[u8]) -> Option<usize> {
-    bytes.windows(wanted.len()).position(|it| it == wanted)
-}
+/// The function of the splitter's `split_point.rs` that merges the owners of common code.
+const PATCH_AFTER: &str = "pub(crate) fn also_in(&mut self, other: &SplitModuleIdentifier) {";
 
-/// The tool that splits programs, compiled from its source with our changes.
+/// Makes that function follow [`crate::tree`]. Unpatched, it creates a file for each combination of
+/// chunks with common code, and it has no option to change that.
+const PATCH: &str = r#"
+        #[path = "tree.rs"]
+        mod tree;
+        if let (Self::Split(one), Self::Split(other)) = (&*self, other) {
+            *self = tree::common_ancestor(one, other).map_or(Self::Main, |it| Self::Split(it.into()));
+            return;
+        }"#;
+
+/// The path of the patched splitter, which is compiled if it is missing.
 fn splitter(home: &Path) -> Result<PathBuf> {
-    let changes = changes();
-    let texts =
-        changes.iter().map(|(.., new)| *new).chain(MODULES.map(|it| it.1)).collect::<String>();
-    let root = home.join(format!("wasm-split-{SPLITTER}-{}", hash(texts.as_bytes())));
+    let tree = include_str!("tree.rs");
+    let version = format!("{SPLITTER_VERSION}-{}", hash([PATCH, tree].concat().as_bytes()));
+    let root = home.join(format!("wasm-split-{version}"));
     let program = root.join("bin").join(format!("wasm-split-cli{}", env::consts::EXE_SUFFIX));
     if program.is_file() {
         return Ok(program);
     }
-    sh::say(&format!("Fetching wasm-split {SPLITTER} (first time only, about 1 minute)"));
-    let source = tools::source(&root, "wasm_split_cli_support", SPLITTER)?.join("src");
-    let write = |file: &str, text: &str| {
-        fs::write(source.join(file), text).map_err(|error| format!("{file}: {error}."))
-    };
-    for (file, text) in MODULES {
-        write(file, text)?;
+    sh::say(&format!("Fetching wasm-split {SPLITTER_VERSION} (first time only, about 1 minute)"));
+    let source = tools::source(&root, "wasm_split_cli_support", SPLITTER_VERSION)?;
+    let file = source.join("src/split_point.rs");
+    let original = sh::read(&file)?;
+    if original.matches(PATCH_AFTER).count() != 1 {
+        return Err(format!("The patch does not apply to wasm-split {SPLITTER_VERSION}."));
     }
-    for (file, line, new) in &changes {
-        let text = sh::read(&source.join(file))?;
-        if text.matches(line).count() != 1 {
-            return Err(format!("wasm-split {SPLITTER} is not the source that the project knows."));
-        }
-        write(file, &text.replace(line, &format!("{line}\n{new}")))?;
-    }
-    let path = source.with_file_name("").to_string_lossy().into_owned();
-    tools::install(&root, &["--path", &path, "--features", "build-binary"])?;
+    sh::write(&file, original.replace(PATCH_AFTER, &format!("{PATCH_AFTER}{PATCH}")))?;
+    sh::write(&source.join("src/tree.rs"), tree)?;
+    tools::install(&root, &["--path", &source.to_string_lossy(), "--features", "build-binary"])?;
     tools::drop_build(&root);
     Ok(program)
-}
-
-/// Our modules for the tool.
-const MODULES: [(&str, &str); 3] = [
-    ("alike.rs", include_str!("alike.rs")),
-    ("lean.rs", include_str!("../templates/lean.rs")),
-    ("tree.rs", include_str!("tree.rs")),
-];
-
-/// The changes of the tool's source: a file, a line of it, and what we add after that line.
-///
-/// The original tool makes a file for each set of parts that share code: more than a hundred small files.
-/// If its input is its output, the tool only makes that file smaller.
-fn changes() -> [(&'static str, &'static str, &'static str); 3] {
-    let belongs = "
-        if let (Self::Split(one), Self::Split(other)) = (&*self, other) {
-            *self = crate::tree::common(one, other).map_or(Self::Main, |it| Self::Split(it.into()));
-            return;
-        }";
-    let smaller = "
-    if args.input == args.output {
-        let smaller = this::lean::lean(&std::fs::read(&args.input)?)?;
-        return Ok(std::fs::write(&args.input, smaller)?);
-    }";
-    [
-        (
-            "split_point.rs",
-            "pub(crate) fn also_in(&mut self, other: &SplitModuleIdentifier) {",
-            belongs,
-        ),
-        ("bin/wasm-split-cli.rs", "let args = Cli::parse();", smaller),
-        ("lib.rs", "mod js;", "mod alike; pub mod lean; mod tree;"),
-    ]
 }
 
 #[cfg(test)]
@@ -274,32 +212,27 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_part_gets_another_name_if_only_it_has_changed() {
-        let folder = env::temp_dir().join(format!("faultline-parts-{}", std::process::id()));
-        let named = |code: &str| {
-            fs::create_dir_all(&folder).unwrap();
-            fs::write(folder.join("web.wasm"), "main").unwrap();
-            fs::write(folder.join("split_bully.wasm"), code).unwrap();
-            let parts = name_parts(&folder).unwrap();
-            fs::remove_dir_all(&folder).unwrap();
-            parts
+    fn the_name_of_a_chunk_changes_with_any_file() {
+        let chunks = |main: &str, chunk: &str| {
+            let folder = tempfile::tempdir().unwrap();
+            fs::write(folder.path().join("web.wasm"), main).unwrap();
+            fs::write(folder.path().join("split_bully.wasm"), chunk).unwrap();
+            name_chunks(folder.path()).unwrap()
         };
-        assert_eq!(named("old"), named("old"));
-        assert_ne!(named("old"), named("new"));
+        assert_eq!(chunks("old", "old"), chunks("old", "old"));
+        assert_ne!(chunks("old", "old"), chunks("old", "new"));
+        assert_ne!(chunks("old", "old"), chunks("new", "old"));
     }
 
     #[test]
-    fn a_function_has_the_same_number_in_the_module_and_in_the_program() {
-        let module =
-            "__wbg_now_463ac581d2fc7ea3: f, __wbg_Error_208446807d0d1e30: g, __wbg_get_imports";
-        let program = "\u{1a}__wbg_Error_208446807d0d1e30\0__wbg_now_463ac581d2fc7ea3\0";
-        let mut files = [module.as_bytes().to_vec(), program.as_bytes().to_vec()];
-        number_functions(&mut files);
-        let [module, program] = files.map(|it| String::from_utf8(it).expect("text"));
-        assert_eq!(
-            module,
-            "__wbg_00000000000000000000: f, __wbg_0000000000000000000001: g, __wbg_get_imports"
-        );
-        assert_eq!(program, "\u{1a}__wbg_0000000000000000000001\0__wbg_00000000000000000000\0");
+    fn a_chunk_is_loaded_after_its_ancestors() {
+        let chunk = |name: &str| Chunk { name: name.into(), file: format!("{name}-1.wasm") };
+        let chunks = ["bully", "shared"].map(chunk);
+        let script = with_loader("import * as a from \"./__wasm_split.js\"\nrun(a);", &chunks);
+        let expected = "const loaders = {\n  \
+                        __wasm_split_load_bully: part([\"shared-1.wasm\", \"bully-1.wasm\"]),\n};\n\
+                        const a = loaders;\nrun(a);\n";
+        assert_eq!(script, Ok(format!("{LOADER}{expected}")));
+        assert!(with_loader("run();", &chunks).is_err());
     }
 }

@@ -1,8 +1,5 @@
-//! Joins the styles of the published page to two files: one for what the page shows first, and one that it
-//! loads after its start. The small files are good for development, but each is a request that delays the
-//! program, and they compress badly one by one.
-//!
-//! This module only knows the syntax of comments, strings and spaces in CSS.
+//! Bundles the style sheets of the published page into two files: one for the first picture, and one
+//! that is loaded after it. Separate files would each cost a request, and compress badly.
 
 use std::fs;
 use std::path::Path;
@@ -28,34 +25,31 @@ const LATER: [&str; 13] = [
     "until",
 ];
 
-/// Joins the style sheets that a built page links to, in their order, and returns the page with a
-/// link to the first joined file instead. The name of the second one is for the script that starts the page.
-pub fn join(dist: &Path, html: &str) -> Result<String> {
+/// Concatenates the style sheets that a built page links to, in their order. Returns the page with a
+/// link to the first bundle instead, and with the URL of the second one for `static/boot.js`.
+pub fn bundle(dist: &Path, html: &str) -> Result<String> {
     let (page, names) = without_links(html)?;
     let is_later = |name: &&&str| LATER.iter().any(|it| name.starts_with(&format!("{it}-")));
     let (later, first): (Vec<&str>, Vec<&str>) = names.iter().partition(|name| is_later(name));
-    let [first, later] = [(first, "styles"), (later, "later")].map(|(names, joined)| {
-        let mut whole = String::new();
-        for name in names {
-            whole += &tight(&sh::read(&dist.join(name))?);
-        }
-        let joined = format!("{joined}-{}.css", hash(whole.as_bytes()));
-        let unwritten = |error| format!("{}: {error}.", dist.join(&joined).display());
-        fs::write(dist.join(&joined), &whole).map_err(unwritten)?;
-        Ok::<String, String>(joined)
-    });
-    let (first, later) = (first?, later?);
+    let concatenate = |names: &[&str], stem: &str| -> Result<String> {
+        let css: String =
+            names.iter().map(|name| sh::read(&dist.join(name))).collect::<Result<_>>()?;
+        let file = format!("{stem}-{}.css", hash(css.as_bytes()));
+        sh::write(&dist.join(&file), css)?;
+        Ok(file)
+    };
+    let (first, later) = (concatenate(&first, "styles")?, concatenate(&later, "later")?);
     for name in names.iter().filter(|it| ![&first, &later].contains(&&it.to_string())) {
         let file = dist.join(name);
         fs::remove_file(&file).map_err(|error| format!("{}: {error}.", file.display()))?;
     }
     let link = format!("<link rel=\"stylesheet\" href=\"./{first}\"/>");
     let script = format!(" data-styles=\"./{later}\" data-wasm=");
-    Ok(page.replacen(PLACE, &link, 1).replacen(" data-wasm=", &script, 1))
+    Ok(page.replacen(PLACEHOLDER, &link, 1).replacen(" data-wasm=", &script, 1))
 }
 
-/// A placeholder for the first link.
-const PLACE: &str = "<!-- styles -->";
+/// Marks where the first link was.
+const PLACEHOLDER: &str = "<!-- styles -->";
 
 /// The page without its links to style sheets, and the names of these. Trunk writes the links:
 /// relative to the page, for all media.
@@ -73,9 +67,9 @@ fn without_links(html: &str) -> Result<(String, Vec<&str>)> {
         }
         let href = tag.split("href=\"./").nth(1).and_then(|it| it.split('"').next());
         let name = href.filter(|it| !it.contains('/') && !tag.contains("media="));
-        names.push(name.ok_or_else(|| format!("Nobody can join this style sheet: {tag}"))?);
+        names.push(name.ok_or_else(|| format!("This style sheet cannot be bundled: {tag}"))?);
         match names.len() {
-            1 => page += PLACE,
+            1 => page += PLACEHOLDER,
             // The line only had the link.
             _ => page.truncate(page.trim_end().len()),
         }
@@ -86,76 +80,12 @@ fn without_links(html: &str) -> Result<(String, Vec<&str>)> {
     Ok((page + rest, names))
 }
 
-/// A style sheet without comments and without unnecessary spaces: those next to braces, semicolons
-/// and commas, and after a colon.
-fn tight(css: &str) -> String {
-    let mut tight = String::with_capacity(css.len());
-    let (mut rest, mut spaced) = (css, false);
-    while let Some(c) = rest.chars().next() {
-        if let Some(comment) = rest.strip_prefix("/*") {
-            rest = comment.split_once("*/").map_or("", |(_, after)| after);
-            spaced = true;
-            continue;
-        }
-        let length = match c {
-            '"' | '\'' => string(rest, c),
-            _ => c.len_utf8(),
-        };
-        let (token, after) = rest.split_at(length);
-        rest = after;
-        if c.is_ascii_whitespace() {
-            spaced = true;
-            continue;
-        }
-        let open = tight.ends_with(['{', '}', ';', ',', ':']) || tight.is_empty();
-        if spaced && !open && !['{', '}', ';', ','].contains(&c) {
-            tight.push(' ');
-        }
-        if c == '}' && tight.ends_with(';') {
-            tight.pop();
-        }
-        tight += token;
-        spaced = false;
-    }
-    tight
-}
-
-/// The length of the string at the beginning of a text.
-fn string(text: &str, quote: char) -> usize {
-    let mut escaped = false;
-    for (at, c) in text.char_indices().skip(1) {
-        match c {
-            _ if escaped => escaped = false,
-            '\\' => escaped = true,
-            c if c == quote => return at + c.len_utf8(),
-            _ => {}
-        }
-    }
-    text.len()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn spaces_go_where_they_mean_nothing() {
-        let css = "/* The bar; wide. */\n.bar, .app > h1 :hover {\n  margin: 0 calc(1px + 2px);\n\n  \
-                   content: \"a  { /* b\\\" */\";\n}\n@media (width < 9px) and (hover: none) {\n  a { b: c }\n}\n";
-        assert_eq!(
-            tight(css),
-            ".bar,.app > h1 :hover{margin:0 calc(1px + 2px);content:\"a  { /* b\\\" */\"}\
-             @media (width < 9px) and (hover:none){a{b:c}}"
-        );
-    }
-
-    #[test]
-    fn comments_separate_words() {
-        assert_eq!(tight(".a/* and */.b { c: d/**/e; }"), ".a .b{c:d e}");
-    }
-
-    #[test]
-    fn one_link_stands_where_the_first_stood() {
+    fn a_placeholder_replaces_the_links() {
         let html = "<head>\n  <link rel=\"icon\" href=\"./i.svg\"/>\n  <link rel=\"stylesheet\" href=\"./a-1.css\" \
                     integrity=\"x\"/>\n  <link rel=\"stylesheet\" href=\"./b-2.css\"/>\n</head>";
         let (page, names) = without_links(html).unwrap();
@@ -166,7 +96,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_joined_is_refused() {
+    fn links_that_cannot_be_bundled_are_rejected() {
         let print = "<link rel=\"stylesheet\" media=\"print\" href=\"./a.css\"/>";
         assert!(without_links(print).unwrap_err().contains("media"));
         assert!(without_links("<p>").is_err());

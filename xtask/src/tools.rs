@@ -11,13 +11,13 @@ use std::process::Command;
 
 use crate::lock;
 use crate::sh::{self, Result};
-use crate::split::{self, StandIn};
+use crate::split::{self, Shim};
 
 /// The version of Trunk, the same as in Trunk.toml.
 pub const TRUNK: &str = "0.21.14";
 
-/// The version of a crate that wasm-bindgen's own lock file has in a later one, which mirrors of the
-/// registry may lack. It is part of a tool that is not built.
+/// wasm-bindgen's lock file pins a newer webpki-roots, which registry mirrors may lack. Only its test
+/// runner uses the crate, and that is not built, so this older version does no harm.
 const WEBPKI_ROOTS: &str = "1.0.10";
 
 /// The version of cargo-deny.
@@ -70,7 +70,7 @@ impl Tools {
         }
         let own = bin.join(format!("wasm-bindgen{}", env::consts::EXE_SUFFIX));
         let bindgen = if own.is_file() { own } else { "wasm-bindgen".into() };
-        let StandIn { folder, variables } = split::stand_in(&home, bindgen)?;
+        let Shim { folder, variables } = split::install_shim(&home, bindgen)?;
         Ok(Tools { path: path_with(&[&folder, &bin])?, variables })
     }
 }
@@ -125,7 +125,7 @@ pub fn ensure_for_checks() -> Result<()> {
     ensure_target(WASM)
 }
 
-/// Installs the standard library for a kind of machine, unless it is there.
+/// Installs the standard library for a target, unless it is installed.
 pub fn ensure_target(target: &str) -> Result<()> {
     let mut rustc = sh::command(env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()));
     let libraries = sh::answer(rustc.args(["--print", "target-libdir", "--target", target]));

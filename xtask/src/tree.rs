@@ -1,31 +1,31 @@
-//! Which parts of the page's program need which. They are a tree with the main file at its root, and code that
-//! several parts use belongs to the last part that all of them need.
+//! The dependency tree of the page's chunks, with the main module at its root. Code that several
+//! chunks use goes to their lowest common ancestor.
 //!
-//! This file is also added to the source of the splitter, so that it agrees with the loader.
+//! The splitter is compiled with this file too, so that it agrees with the loader.
 
-/// The part with the code that several others use. It has no function of its own.
+/// The chunk that holds code common to several others. It has no split point of its own.
 pub const SHARED: &str = "shared";
 
-/// The parts that are loaded for a part, in order. The last one is that part.
-pub fn path(part: &str) -> Vec<&str> {
-    let mut path = match part {
-        // Raft opens at the first visit, which should need no third file.
+/// The chunks to load for `chunk`, in order, ending with `chunk` itself.
+pub fn path(chunk: &str) -> Vec<&str> {
+    let mut path = match chunk {
+        // A first visit opens Raft, which should need nothing but the main module.
         "raft" | SHARED => Vec::new(),
         "share" | "search" => path("rest"),
-        // They start workers, which then get their part from the page.
+        // The tools start workers, and pass them the compiled `search` chunk.
         "tools" => path("search"),
         "import" => path("design"),
         _ => path(SHARED),
     };
-    path.push(part);
+    path.push(chunk);
     path
 }
 
-/// The part for code that two parts use; `None` is the main file.
+/// The lowest common ancestor of two chunks; `None` is the main module.
 #[allow(dead_code, reason = "the splitter calls it")]
-pub fn common<'a>(one: &'a str, other: &str) -> Option<&'a str> {
+pub fn common_ancestor<'a>(one: &'a str, other: &str) -> Option<&'a str> {
     let other = path(other);
-    path(one).into_iter().rfind(|part| other.contains(part))
+    path(one).into_iter().rfind(|chunk| other.contains(chunk))
 }
 
 #[cfg(test)]
@@ -33,11 +33,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn code_belongs_to_the_last_part_that_its_users_need() {
-        assert_eq!(common("outbox", "outbox"), Some("outbox"));
-        assert_eq!(common("tools", "share"), Some("rest"));
-        assert_eq!(common("import", "design"), Some("design"));
-        assert_eq!(common("tools", "outbox"), Some(SHARED));
-        assert_eq!(common("outbox", "raft"), None);
+    fn common_code_goes_to_the_lowest_common_ancestor() {
+        assert_eq!(common_ancestor("outbox", "outbox"), Some("outbox"));
+        assert_eq!(common_ancestor("tools", "share"), Some("rest"));
+        assert_eq!(common_ancestor("import", "design"), Some("design"));
+        assert_eq!(common_ancestor("tools", "outbox"), Some(SHARED));
+        assert_eq!(common_ancestor("outbox", "raft"), None);
     }
 }

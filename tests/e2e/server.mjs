@@ -46,6 +46,8 @@ export async function start(port = 0, folder = DIST) {
     });
     response.end(brotli || body);
   });
+  // On a busy machine, an idle connection could time out just as a client reuses it.
+  server.keepAliveTimeout = 0;
   await new Promise((ready, failed) => {
     server.once("error", failed).listen(port, "127.0.0.1", ready);
   });

@@ -24,65 +24,66 @@ pub enum CausalModel {
 }
 
 /// Judges a history.
-pub fn check_history(notion: CausalModel, history: &Differentiated) -> Result<(), Anomaly> {
+pub fn check_history(model: CausalModel, history: &Differentiated) -> Result<(), Anomaly> {
     if let Some(read) = history.from_nowhere.first() {
         let template = "{0} shows what nobody wrote";
         return Err(Anomaly { name: "ThinAirRead", blame: vec![*read], template });
     }
-    let before = Before::of(history)?;
-    for (number, views) in history.shown.iter().enumerate() {
+    let order = CausalOrder::of(history)?;
+    for (index, views) in history.shown.iter().enumerate() {
         for shown in views {
-            before.judge(number, shown)?;
+            order.check_read(index, shown)?;
         }
     }
-    match notion {
+    match model {
         CausalModel::Consistency => Ok(()),
-        CausalModel::Convergence => before.judge_winners(),
+        CausalModel::Convergence => order.check_conflict_order(),
     }
 }
 
 /// The causal order: for each operation how many of each process are in its past, itself included.
-struct Before<'a> {
+struct CausalOrder<'a> {
     history: &'a Differentiated<'a>,
     /// Each operation's session, by number, and how many of the session are up to it.
-    places: Vec<(usize, u32)>,
+    positions: Vec<(usize, u32)>,
     pasts: Vec<Vec<u32>>,
     edges: Vec<(usize, usize)>,
 }
 
-impl<'a> Before<'a> {
+impl<'a> CausalOrder<'a> {
     /// The order, or a cycle in it.
-    fn of(history: &'a Differentiated<'a>) -> Result<Before<'a>, Anomaly> {
-        let (places, sessions) = places(history.operations);
+    fn of(history: &'a Differentiated<'a>) -> Result<CausalOrder<'a>, Anomaly> {
+        let (positions, sessions) = positions(history.operations);
         let edges = edges(history);
-        let order = order(history.operations.len(), &edges).map_err(|cycle| Anomaly {
-            name: "CyclicCO",
-            blame: cycle,
-            template: "{*} come each before the next one, and the last before the first",
-        })?;
-        let mut pasts = vec![vec![0; sessions]; places.len()];
-        let mut into: Vec<Vec<usize>> = vec![Vec::new(); places.len()];
+        let order =
+            topological_order(history.operations.len(), &edges).map_err(|cycle| Anomaly {
+                name: "CyclicCO",
+                blame: cycle,
+                template: "{*} come each before the next one, and the last before the first",
+            })?;
+        let mut pasts = vec![vec![0; sessions]; positions.len()];
+        let mut into: Vec<Vec<usize>> = vec![Vec::new(); positions.len()];
         for (from, to) in &edges {
             into[*to].push(*from);
         }
-        for number in order {
+        for index in order {
             let mut past = vec![0; sessions];
-            for from in &into[number] {
+            for from in &into[index] {
                 for (own, theirs) in past.iter_mut().zip(&pasts[*from]) {
                     *own = (*own).max(*theirs);
                 }
             }
-            let (session, place) = places[number];
-            past[session] = past[session].max(place);
-            pasts[number] = past;
+            let (session, position) = positions[index];
+            past[session] = past[session].max(position);
+            pasts[index] = past;
         }
-        Ok(Before { history, places, pasts, edges })
+        Ok(CausalOrder { history, positions, pasts, edges })
     }
 
     /// Whether an operation is in another's past.
     fn precedes(&self, operation: usize, other: usize) -> bool {
-        let (session, place) = self.places[operation];
-        operation != other && self.pasts[other][session] >= place
+        let (session, position) = self.positions[operation];
+        operation != other && self.pasts[other][session] >= position
     }
 
     /// The writes to a key in an operation's past.
@@ -93,7 +94,7 @@ impl<'a> Before<'a> {
     }
 
     /// Nothing that a read shows has been replaced in its past.
-    fn judge(&self, read: usize, shown: &Observation) -> Result<(), Anomaly> {
+    fn check_read(&self, read: usize, shown: &Observation) -> Result<(), Anomaly> {
         let operation = |write: WriteId| self.history.writes[write].operation;
         let older = |a: WriteId, b: WriteId| self.precedes(operation(a), operation(b));
         let missing =
@@ -114,7 +115,7 @@ impl<'a> Before<'a> {
     }
 
     /// All reads agree on which writes win over which.
-    fn judge_winners(&self) -> Result<(), Anomaly> {
+    fn check_conflict_order(&self) -> Result<(), Anomaly> {
         let mut edges = self.edges.clone();
         for (read, views) in self.history.shown.iter().enumerate() {
             for shown in views.iter().filter(|shown| !shown.whole) {
@@ -124,7 +125,7 @@ impl<'a> Before<'a> {
                 edges.extend(lost.map(|it| (operation(it), operation(*winner))));
             }
         }
-        let order = order(self.history.operations.len(), &edges);
+        let order = topological_order(self.history.operations.len(), &edges);
         order.map(drop).map_err(|cycle| Anomaly {
             name: "CyclicCF",
             blame: cycle,
@@ -135,10 +136,10 @@ impl<'a> Before<'a> {
 
 /// Each operation's session and its place there, and how many sessions there are. What nobody knows
 /// the end of is a session of its own.
-fn places(operations: &[Operation]) -> (Vec<(usize, u32)>, usize) {
+fn positions(operations: &[Operation]) -> (Vec<(usize, u32)>, usize) {
     let mut sessions: BTreeMap<u64, (usize, u32)> = BTreeMap::new();
     let mut count = 0;
-    let places = operations.iter().map(|operation| {
+    let positions = operations.iter().map(|operation| {
         if operation.outcome == Outcome::Unknown {
             count += 1;
             return (count - 1, 1);
@@ -150,30 +151,30 @@ fn places(operations: &[Operation]) -> (Vec<(usize, u32)>, usize) {
         session.1 += 1;
         *session
     });
-    let places = places.collect();
-    (places, count)
+    let positions = positions.collect();
+    (positions, count)
 }
 
 /// Which operation comes at once before which: in a session, and from a write to who shows it.
 fn edges(history: &Differentiated) -> Vec<(usize, usize)> {
     let mut edges = Vec::new();
     let mut last: BTreeMap<u64, usize> = BTreeMap::new();
-    for (number, operation) in history.operations.iter().enumerate() {
+    for (index, operation) in history.operations.iter().enumerate() {
         if let Some(earlier) = last.get(&operation.process) {
-            edges.push((*earlier, number));
+            edges.push((*earlier, index));
         }
         if operation.outcome != Outcome::Unknown {
-            last.insert(operation.process, number);
+            last.insert(operation.process, index);
         }
-        let shown = history.shown[number].iter().flat_map(|shown| &shown.writes);
+        let shown = history.shown[index].iter().flat_map(|shown| &shown.writes);
         let writers = shown.map(|write| history.writes[*write].operation);
-        edges.extend(writers.filter(|it| *it != number).map(|writer| (writer, number)));
+        edges.extend(writers.filter(|it| *it != index).map(|writer| (writer, index)));
     }
     edges
 }
 
 /// All nodes of a graph, each after those that lead to it; else a cycle.
-fn order(nodes: usize, edges: &[(usize, usize)]) -> Result<Vec<usize>, Vec<usize>> {
+fn topological_order(nodes: usize, edges: &[(usize, usize)]) -> Result<Vec<usize>, Vec<usize>> {
     let mut out: Vec<Vec<usize>> = vec![Vec::new(); nodes];
     let mut waiting = vec![0u32; nodes];
     for (from, to) in edges {

@@ -21,16 +21,16 @@ pub fn differing<Id: Clone, S: PartialEq>(
 /// key see the same.
 pub fn check_history(history: &[Operation], quiet: u32) -> Result<(), Anomaly> {
     let mut seen: BTreeMap<&Value, (usize, &Outcome)> = BTreeMap::new();
-    for (number, operation) in history.iter().enumerate() {
+    for (index, operation) in history.iter().enumerate() {
         let reads = operation.call == Call::Read && matches!(operation.outcome, Outcome::Done(_));
         if !reads || operation.invoked < quiet {
             continue;
         }
-        let (first, outcome) = *seen.entry(&operation.key).or_insert((number, &operation.outcome));
+        let (first, outcome) = *seen.entry(&operation.key).or_insert((index, &operation.outcome));
         if *outcome != operation.outcome {
             return Err(Anomaly {
                 name: "divergence",
-                blame: vec![first, number],
+                blame: vec![first, index],
                 template: "{0} and {1} differ, though nobody writes any more",
             });
         }

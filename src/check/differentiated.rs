@@ -59,17 +59,17 @@ impl<'a> Differentiated<'a> {
             written: vec![Vec::new(); operations.len()],
             from_nowhere: Vec::new(),
         };
-        for (number, operation) in operations.iter().enumerate() {
+        for (index, operation) in operations.iter().enumerate() {
             for (key, value) in values_written(operation) {
                 let id = history.writes.len();
                 if ids.insert((key, value), id).is_some() {
                     return Err(format!("{value} is written twice to {key}"));
                 }
-                history.writes.push(Write { operation: number, key });
-                history.written[number].push(id);
+                history.writes.push(Write { operation: index, key });
+                history.written[index].push(id);
             }
         }
-        for (number, operation) in operations.iter().enumerate() {
+        for (index, operation) in operations.iter().enumerate() {
             for (key, seen) in values_read(operation) {
                 let (values, whole) = match seen {
                     Value::Nil => (&[][..], false),
@@ -79,9 +79,9 @@ impl<'a> Differentiated<'a> {
                 let known = values.iter().filter_map(|it| ids.get(&(key, it)).copied());
                 let writes: Vec<WriteId> = known.collect();
                 if writes.len() < values.len() {
-                    history.from_nowhere.push(number);
+                    history.from_nowhere.push(index);
                 }
-                history.shown[number].push(Observation { key, writes, whole });
+                history.shown[index].push(Observation { key, writes, whole });
             }
         }
         Ok(history)
@@ -174,18 +174,18 @@ pub struct Anomaly {
 impl Anomaly {
     /// What happened, in a sentence. Processes are called what they are called.
     pub fn sentence(&self, history: &[Operation], called: impl Fn(u64) -> String) -> String {
-        let in_words = |number: &usize| {
-            let operation = &history[*number];
+        let describe = |index: &usize| {
+            let operation = &history[*index];
             let key = match &operation.key {
                 Value::Nil => String::new(),
                 key => format!(" of {key}"),
             };
             format!("{operation}{key} by {}", called(operation.process))
         };
-        let words: Vec<String> = self.blame.iter().map(in_words).collect();
+        let words: Vec<String> = self.blame.iter().map(describe).collect();
         let mut sentence = self.template.replace("{*}", &words.join(", "));
-        for (place, words) in words.iter().enumerate() {
-            sentence = sentence.replace(&format!("{{{place}}}"), words);
+        for (position, words) in words.iter().enumerate() {
+            sentence = sentence.replace(&format!("{{{position}}}"), words);
         }
         sentence
     }

@@ -14,7 +14,7 @@ use super::collections::shared_queue::SharedQueue;
 use super::collections::{queue, set};
 use super::history::{Operation, Value};
 use super::model::{Collection, Model};
-use super::search::{LinearizationSearch, Progress};
+use super::search::{LinearizationSearch, SearchStatus};
 
 /// What is said of a history.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -81,7 +81,7 @@ pub fn watch_history<M: Model + Clone>(
         return search(model, all, count, steps, watch);
     };
     let mut undecided = Vec::new();
-    for (operations, numbers) in all {
+    for (operations, indexes) in all {
         let result = match collection {
             Collection::Queue => queue::check(&operations),
             Collection::Set => Some(set::check(&operations)),
@@ -89,11 +89,11 @@ pub fn watch_history<M: Model + Clone>(
         match result {
             Some(Ok(())) => {}
             Some(Err(Counterexample { prefix, culprit })) => {
-                let prefix = prefix.into_iter().map(|own| numbers[own]).collect();
-                let culprit = numbers[culprit];
+                let prefix = prefix.into_iter().map(|own| indexes[own]).collect();
+                let culprit = indexes[culprit];
                 return CheckResult::NotLinearizable(Counterexample { prefix, culprit });
             }
-            None => undecided.push((operations, numbers)),
+            None => undecided.push((operations, indexes)),
         }
     }
     search(&SharedQueue, undecided, count, steps, watch)
@@ -108,20 +108,20 @@ fn search<M: Model + Clone>(
     watch: &mut dyn FnMut(&Reached),
 ) -> CheckResult {
     let begin =
-        |(operations, numbers)| (LinearizationSearch::new(model.clone(), operations), numbers);
+        |(operations, indexes)| (LinearizationSearch::new(model.clone(), operations), indexes);
     let mut searches: Vec<(_, Vec<usize>)> = undecided.into_iter().map(begin).collect();
     let (mut left, mut turn) = (steps, FIRST_TURN);
     while !searches.is_empty() {
         let mut open = Vec::new();
-        for (mut search, numbers) in searches {
+        for (mut search, indexes) in searches {
             let mut allowed = turn.min(left);
             left -= allowed;
             match search.advance(&mut allowed) {
-                Progress::Found => {}
-                Progress::Impossible => {
-                    return CheckResult::NotLinearizable(counterexample(&search, &numbers));
+                SearchStatus::Found => {}
+                SearchStatus::Impossible => {
+                    return CheckResult::NotLinearizable(counterexample(&search, &indexes));
                 }
-                Progress::Open => open.push((search, numbers)),
+                SearchStatus::Open => open.push((search, indexes)),
             }
             left += allowed;
         }
@@ -153,23 +153,23 @@ type Object<'a> = (Vec<&'a Operation>, Vec<usize>);
 
 fn objects(history: &[Operation]) -> Vec<Object<'_>> {
     let mut objects: BTreeMap<&Value, Object> = BTreeMap::new();
-    for (number, operation) in history.iter().enumerate() {
-        let (operations, numbers) = objects.entry(&operation.key).or_default();
+    for (index, operation) in history.iter().enumerate() {
+        let (operations, indexes) = objects.entry(&operation.key).or_default();
         operations.push(operation);
-        numbers.push(number);
+        indexes.push(index);
     }
     objects.into_values().collect()
 }
 
-fn counterexample<M: Model>(search: &LinearizationSearch<M>, numbers: &[usize]) -> Counterexample {
-    let number = |own: u32| numbers[own as usize];
-    let prefix = search.order().into_iter().map(number).collect();
-    Counterexample { prefix, culprit: search.culprit().map_or(0, number) }
+fn counterexample<M: Model>(search: &LinearizationSearch<M>, indexes: &[usize]) -> Counterexample {
+    let index = |own: u32| indexes[own as usize];
+    let prefix = search.order().into_iter().map(index).collect();
+    Counterexample { prefix, culprit: search.culprit().map_or(0, index) }
 }
 
 impl Counterexample {
     /// The last operation of the prefix that may have changed the object.
     pub fn last_change(&self, history: &[Operation]) -> Option<usize> {
-        self.prefix.iter().rev().copied().find(|number| !history[*number].observes())
+        self.prefix.iter().rev().copied().find(|index| !history[*index].observes())
     }
 }

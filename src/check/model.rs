@@ -205,8 +205,8 @@ impl Model for Set {
         match (&operation.call, &operation.outcome) {
             (Call::Add(value), Outcome::Done(_) | Outcome::Unknown) => {
                 let mut state = state.clone();
-                if let Err(place) = state.binary_search(value) {
-                    state.insert(place, value.clone());
+                if let Err(index) = state.binary_search(value) {
+                    state.insert(index, value.clone());
                 }
                 Some(state)
             }
@@ -258,15 +258,15 @@ impl Model for Registers {
         for (at, access) in accesses.iter().enumerate() {
             match access {
                 Access::Read(key) => {
-                    let place = state.binary_search_by(|(it, _)| it.cmp(key));
-                    let value = place.map_or(&self.initial, |place| &state[place].1);
+                    let index = state.binary_search_by(|(it, _)| it.cmp(key));
+                    let value = index.map_or(&self.initial, |index| &state[index].1);
                     if seen.is_some_and(|seen| seen.get(at) != Some(value)) {
                         return None;
                     }
                 }
                 Access::Write(key, value) => match state.binary_search_by(|(it, _)| it.cmp(key)) {
-                    Ok(place) => state[place].1 = value.clone(),
-                    Err(place) => state.insert(place, (key.clone(), value.clone())),
+                    Ok(index) => state[index].1 = value.clone(),
+                    Err(index) => state.insert(index, (key.clone(), value.clone())),
                 },
             }
         }

@@ -19,31 +19,31 @@ pub type OfflineCheck = fn(&[Operation]) -> Result<(), Anomaly>;
 /// A judge with all that it has heard.
 #[derive(Clone)]
 pub struct Offline {
-    verdict: OfflineCheck,
-    heard: Vec<simulated::Operation>,
+    check: OfflineCheck,
+    operations: Vec<simulated::Operation>,
 }
 
 impl Offline {
     /// A judge of a new run.
-    pub fn new(verdict: OfflineCheck) -> Offline {
-        Offline { verdict, heard: Vec::new() }
+    pub fn new(check: OfflineCheck) -> Offline {
+        Offline { check, operations: Vec::new() }
     }
 }
 
 impl HistoryChecker for Offline {
     fn invoke(&mut self, _: OpId, operation: &simulated::Operation) {
-        self.heard.push(operation.clone());
+        self.operations.push(operation.clone());
     }
 
     fn complete(&mut self, _: OpId, operation: &simulated::Operation) -> Result<(), Suspicion> {
-        let asked = self.heard.iter_mut().rev().find(|it| it.invoked == operation.invoked);
+        let asked = self.operations.iter_mut().rev().find(|it| it.invoked == operation.invoked);
         if let Some(asked) = asked {
             asked.answer = operation.answer.clone();
         }
-        let history = super::history::of_run(&self.heard);
-        (self.verdict)(&history).map_err(|anomaly| Suspicion {
+        let history = super::history::of_run(&self.operations);
+        (self.check)(&history).map_err(|anomaly| Suspicion {
             why: anomaly.sentence(&history, |process| format!("client {process}")),
-            blame: anomaly.blame.iter().map(|number| RecordId(history[*number].invoked)).collect(),
+            blame: anomaly.blame.iter().map(|index| RecordId(history[*index].invoked)).collect(),
         })
     }
 
@@ -54,7 +54,7 @@ impl HistoryChecker for Offline {
 
 impl fmt::Debug for Offline {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Whole").field("heard", &self.heard).finish_non_exhaustive()
+        f.debug_struct("Whole").field("heard", &self.operations).finish_non_exhaustive()
     }
 }
 
@@ -75,8 +75,8 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_is_judged_when_it_comes_and_the_records_are_blamed() {
-        let mut judge = Offline::new(read_your_writes);
+    fn a_response_is_checked_when_it_arrives_and_the_records_are_blamed() {
+        let mut checker = Offline::new(read_your_writes);
         let ask = |call, invoked| simulated::Operation {
             client: NodeId(5),
             call,
@@ -84,14 +84,15 @@ mod tests {
             answer: None,
         };
         let mut tell = |asked: simulated::Operation, seen| {
-            judge.invoke(OpId(0), &asked);
+            checker.invoke(OpId(0), &asked);
             let answer = Some((RecordId(asked.invoked.0 + 2), Outcome::Done(seen)));
-            judge.complete(OpId(0), &simulated::Operation { answer, ..asked })
+            checker.complete(OpId(0), &simulated::Operation { answer, ..asked })
         };
         assert_eq!(tell(ask(Call::Write(Key(b'x'), 1), 10), None), Ok(()));
         assert_eq!(tell(ask(Call::Read(Key(b'x')), 20), Some(1)), Ok(()));
-        let why = "write 1 of x by client 5 is missing from read nil of x by client 5".to_string();
-        let suspicion = Suspicion { why, blame: vec![RecordId(10), RecordId(30)] };
+        let reason =
+            "write 1 of x by client 5 is missing from read nil of x by client 5".to_string();
+        let suspicion = Suspicion { why: reason, blame: vec![RecordId(10), RecordId(30)] };
         assert_eq!(tell(ask(Call::Read(Key(b'x')), 30), None), Err(suspicion));
     }
 }

@@ -34,37 +34,37 @@ pub struct Online<M: Model> {
 
 /// So many configurations are looked at for one answer. An object that takes more is not followed
 /// any further: nothing wrong is said of it, and nothing right.
-const STEPS: usize = 4_096;
+const MAX_CONFIGURATIONS: usize = 4_096;
 
 /// So many returns wait for an earlier question that has no answer yet. Then they are passed without
 /// it, and its answer is not judged when it comes.
-const PATIENCE: usize = 64;
+const MAX_WAITING_RETURNS: usize = 64;
 
 /// What is known of an object.
 #[derive(Clone, Debug)]
 struct Object<S> {
     /// What it can be after the returns that were passed.
-    possible: Possible<S>,
+    configurations: Configurations<S>,
     /// The operations that have yet to take effect in some possibility, or to return, in the order
     /// of their invocations.
-    open: Vec<Asked>,
+    open: Vec<OpenOperation>,
     /// Those of them that have returned, in the order of their returns.
     returned: Vec<OpId>,
     /// What the object can be after each of these, as far as that is known: an earlier question that is
     /// answered later may rule it out.
-    passed: Vec<Possible<S>>,
+    tentative: Vec<Configurations<S>>,
     /// The writes without an outcome, by value and number. There can be many of them.
-    writes: Table<(Value, OpId), Asked>,
+    writes: Table<(Value, OpId), OpenOperation>,
     /// The writes without an outcome that were seen to take effect.
     seen: Vec<OpId>,
 }
 
 /// Possibilities, each with its past.
-type Possible<S> = Table<Possibility<S>, Past>;
+type Configurations<S> = Table<Configuration<S>, Provenance>;
 
 /// What is remembered of how a possibility came about.
 #[derive(Clone, Copy, Debug, Default)]
-struct Past {
+struct Provenance {
     /// The last operation that changed the object.
     last: Option<RecordId>,
     /// The return before which a write took effect last. Other writes may have done so just before it.
@@ -72,25 +72,25 @@ struct Past {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Possibility<S> {
+struct Configuration<S> {
     /// Which of the open operations have taken effect, in ascending order.
     taken: Vec<OpId>,
     state: S,
     /// The state before the operation that took effect last, if nobody will know that one's
     /// outcome.
-    doubted: Option<S>,
+    before_unknown: Option<S>,
 }
 
 #[derive(Clone, Debug)]
-struct Asked {
+struct OpenOperation {
     id: OpId,
     operation: Operation,
-    told: Told,
+    response: ResponseState,
 }
 
 /// What the client of an operation knows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Told {
+enum ResponseState {
     /// Nothing yet.
     Nothing,
     /// Nothing yet, and later returns were passed without it.
@@ -102,7 +102,7 @@ enum Told {
 }
 
 /// Why a return cannot be passed.
-enum Obstacle {
+enum Failure {
     /// No possibility is left.
     Impossible,
     /// Too many are.
@@ -127,14 +127,19 @@ impl<M: Model> Online<M> {
     }
 
     /// Takes in what a client was told.
-    fn told(&mut self, id: OpId, operation: &simulated::Operation) -> Result<(), Suspicion> {
+    fn check_response(
+        &mut self,
+        id: OpId,
+        operation: &simulated::Operation,
+    ) -> Result<(), Suspicion> {
         let Some(slot) = self.objects.get_mut(&operation.call.key()) else { return Ok(()) };
         let Some(object) = slot else { return Ok(()) };
-        let heard = object.hear(id, operation).and_then(|()| object.settle(&self.model));
-        let Err((culprit, obstacle)) = heard else { return Ok(()) };
-        let verdict = match obstacle {
-            Obstacle::TooMany => Ok(()),
-            Obstacle::Impossible => Err(object.suspicion(&self.model, culprit, operation)),
+        let result =
+            object.record_response(id, operation).and_then(|()| object.settle(&self.model));
+        let Err((culprit, failure)) = result else { return Ok(()) };
+        let verdict = match failure {
+            Failure::TooMany => Ok(()),
+            Failure::Impossible => Err(object.explain(&self.model, culprit, operation)),
         };
         *slot = None;
         verdict
@@ -146,7 +151,8 @@ impl<M: Model + Clone + Debug + 'static> HistoryChecker for Online<M> {
         let first = || Some(Object::new(self.model.initial()));
         let slot = self.objects.get_or_insert_with(operation.call.key(), first);
         if let Some(object) = slot {
-            let asked = Asked { id, operation: operation.into(), told: Told::Nothing };
+            let asked =
+                OpenOperation { id, operation: operation.into(), response: ResponseState::Nothing };
             match &asked.operation.call {
                 Call::Write(value) => drop(object.writes.insert((value.clone(), id), asked)),
                 _ => object.open.push(asked),
@@ -155,7 +161,7 @@ impl<M: Model + Clone + Debug + 'static> HistoryChecker for Online<M> {
     }
 
     fn complete(&mut self, id: OpId, operation: &simulated::Operation) -> Result<(), Suspicion> {
-        self.told(id, operation)
+        self.check_response(id, operation)
     }
 
     fn another(&self) -> Box<dyn HistoryChecker> {
@@ -165,60 +171,67 @@ impl<M: Model + Clone + Debug + 'static> HistoryChecker for Online<M> {
 
 impl<S: Clone + Ord> Object<S> {
     fn new(state: S) -> Object<S> {
-        let beginning = Possibility { taken: Vec::new(), state, doubted: None };
-        let mut possible = Possible::default();
-        possible.insert(beginning, Past::default());
+        let beginning = Configuration { taken: Vec::new(), state, before_unknown: None };
+        let mut configurations = Configurations::default();
+        configurations.insert(beginning, Provenance::default());
         Object {
-            possible,
+            configurations,
             open: Vec::new(),
             returned: Vec::new(),
-            passed: Vec::new(),
+            tentative: Vec::new(),
             writes: Table::default(),
             seen: Vec::new(),
         }
     }
 
     /// Takes in an answer, without drawing conclusions from it.
-    fn hear(&mut self, id: OpId, operation: &simulated::Operation) -> Result<(), (OpId, Obstacle)> {
-        let heard = Operation::from(operation);
-        if let Call::Write(value) = &heard.call {
+    fn record_response(
+        &mut self,
+        id: OpId,
+        operation: &simulated::Operation,
+    ) -> Result<(), (OpId, Failure)> {
+        let completed = Operation::from(operation);
+        if let Call::Write(value) = &completed.call {
             let key = (value.clone(), id);
-            if heard.outcome == Outcome::Unknown {
-                self.writes.get_mut(&key).into_iter().for_each(|it| it.told = Told::Lost);
+            if completed.outcome == Outcome::Unknown {
+                self.writes
+                    .get_mut(&key)
+                    .into_iter()
+                    .for_each(|it| it.response = ResponseState::Lost);
                 return Ok(());
             }
             self.open.extend(self.writes.remove(&key));
         }
-        let Some(place) = self.open.iter().position(|it| it.id == id) else {
-            let contradicts = matches!(heard.outcome, Outcome::Failed | Outcome::Refused);
+        let Some(index) = self.open.iter().position(|it| it.id == id) else {
+            let contradicts = matches!(completed.outcome, Outcome::Failed | Outcome::Refused);
             if contradicts && self.seen.contains(&id) {
-                self.possible = Possible::default();
-                return Err((id, Obstacle::Impossible));
+                self.configurations = Configurations::default();
+                return Err((id, Failure::Impossible));
             }
             return Ok(());
         };
-        if !heard.overwrites() {
-            let before = |it: &OpId| self.returned_at(*it) < heard.invoked;
-            self.passed.truncate(self.returned.partition_point(before));
+        if !completed.overwrites() {
+            let before = |it: &OpId| self.returned_at(*it) < completed.invoked;
+            self.tentative.truncate(self.returned.partition_point(before));
         }
-        let asked = &mut self.open[place];
-        let overdue = asked.told == Told::Overdue;
-        asked.operation = heard;
+        let asked = &mut self.open[index];
+        let overdue = asked.response == ResponseState::Overdue;
+        asked.operation = completed;
         let (outcome, observes) = (&asked.operation.outcome, asked.operation.observes());
         match outcome {
             // Whether it observed or not, it had no effect.
-            Outcome::Failed => return self.undone(id),
-            Outcome::Refused if overdue => return self.undone(id),
+            Outcome::Failed => return self.remove_failed(id),
+            Outcome::Refused if overdue => return self.remove_failed(id),
             Outcome::Refused => {
-                asked.told = Told::Outcome;
+                asked.response = ResponseState::Outcome;
                 self.returned.push(id);
-                return self.not_taken(id);
+                return self.rule_out(id);
             }
             // It says nothing.
-            Outcome::Unknown if observes => drop(self.open.remove(place)),
-            Outcome::Unknown => asked.told = Told::Lost,
+            Outcome::Unknown if observes => drop(self.open.remove(index)),
+            Outcome::Unknown => asked.response = ResponseState::Lost,
             Outcome::Done(_) => {
-                asked.told = Told::Outcome;
+                asked.response = ResponseState::Outcome;
                 self.returned.push(id);
             }
         }
@@ -226,101 +239,107 @@ impl<S: Clone + Ord> Object<S> {
     }
 
     /// An operation never happened.
-    fn undone(&mut self, id: OpId) -> Result<(), (OpId, Obstacle)> {
+    fn remove_failed(&mut self, id: OpId) -> Result<(), (OpId, Failure)> {
         self.open.retain(|it| it.id != id);
-        self.not_taken(id)
+        self.rule_out(id)
     }
 
     /// What was possible because an operation took effect is not possible.
-    fn not_taken(&mut self, id: OpId) -> Result<(), (OpId, Obstacle)> {
-        self.passed.clear();
-        self.possible.retain(|it, _| !it.taken.contains(&id));
-        if self.possible.is_empty() { Err((id, Obstacle::Impossible)) } else { Ok(()) }
+    fn rule_out(&mut self, id: OpId) -> Result<(), (OpId, Failure)> {
+        self.tentative.clear();
+        self.configurations.retain(|it, _| !it.taken.contains(&id));
+        if self.configurations.is_empty() { Err((id, Failure::Impossible)) } else { Ok(()) }
     }
 
     /// Passes the returns, as far as everything is known that was asked before them. Those behind
     /// are passed too, to see that they can be, but not for good.
-    fn settle<M: Model<State = S>>(&mut self, model: &M) -> Result<(), (OpId, Obstacle)> {
+    fn settle<M: Model<State = S>>(&mut self, model: &M) -> Result<(), (OpId, Failure)> {
         while let Some(&id) = self.returned.first() {
-            if self.awaits_news(id) {
+            if self.awaits_response(id) {
                 break;
             }
-            self.passed.clear();
-            self.possible =
-                self.pass(model, &self.possible, id).map_err(|obstacle| (id, obstacle))?;
+            self.tentative.clear();
+            self.configurations = self
+                .process_return(model, &self.configurations, id)
+                .map_err(|failure| (id, failure))?;
             self.forget(id);
         }
-        for id in &self.returned[self.passed.len()..] {
-            let before = self.passed.last().unwrap_or(&self.possible);
-            let after = self.pass(model, before, *id).map_err(|obstacle| (*id, obstacle))?;
-            self.passed.push(after);
+        for id in &self.returned[self.tentative.len()..] {
+            let before = self.tentative.last().unwrap_or(&self.configurations);
+            let after =
+                self.process_return(model, before, *id).map_err(|failure| (*id, failure))?;
+            self.tentative.push(after);
         }
         Ok(())
     }
 
     /// Whether an earlier question could still be answered in a way that decides what is possible at
     /// this return. One that does the same whatever its client is told needs no answer.
-    fn awaits_news(&mut self, id: OpId) -> bool {
+    fn awaits_response(&mut self, id: OpId) -> bool {
         let end = self.returned_at(id);
-        let impatient = self.returned.len() > PATIENCE;
+        let is_overdue = self.returned.len() > MAX_WAITING_RETURNS;
         let before = self.open.iter_mut().filter(|it| it.operation.invoked < end);
-        let mut awaited =
-            before.filter(|it| it.told == Told::Nothing && !it.operation.is_blind()).peekable();
-        if impatient {
-            awaited.for_each(|it| it.told = Told::Overdue);
+        let mut awaited = before
+            .filter(|it| it.response == ResponseState::Nothing && !it.operation.is_blind())
+            .peekable();
+        if is_overdue {
+            awaited.for_each(|it| it.response = ResponseState::Overdue);
             // What such a read saw could be among what is forgotten by then.
-            self.open.retain(|it| it.told != Told::Overdue || !it.operation.observes());
+            self.open
+                .retain(|it| it.response != ResponseState::Overdue || !it.operation.observes());
             return false;
         }
         awaited.peek().is_some()
     }
 
     /// What is possible after an operation's return.
-    fn pass<M: Model<State = S>>(
+    fn process_return<M: Model<State = S>>(
         &self,
         model: &M,
-        before: &Possible<S>,
+        before: &Configurations<S>,
         id: OpId,
-    ) -> Result<Possible<S>, Obstacle> {
+    ) -> Result<Configurations<S>, Failure> {
         let Some(returned) = self.open.iter().find(|it| it.id == id) else {
             return Ok(before.clone());
         };
         let end = returned.operation.returned;
         let candidates = self.candidates(end);
-        let mut after = Possible::default();
-        let mut seen = Possible::default();
+        let mut after = Configurations::default();
+        let mut seen = Configurations::default();
         let mut left: Vec<_> = before.iter().cloned().collect();
-        while let Some((possibility, past)) = left.pop() {
-            if possibility.taken.contains(&id) {
-                add(&mut after, possibility, past);
+        while let Some((configuration, provenance)) = left.pop() {
+            if configuration.taken.contains(&id) {
+                add(&mut after, configuration, provenance);
                 continue;
             }
-            if returned.operation.overwrites() && returned.operation.invoked < past.written {
-                add(&mut after, possibility.with(id), past);
+            if returned.operation.overwrites() && returned.operation.invoked < provenance.written {
+                add(&mut after, configuration.with(id), provenance);
             }
-            for (next, by) in possibility.steps(model, &candidates) {
-                let past = match by {
-                    _ if by.observes() => past,
-                    _ if by.overwrites() => Past { last: Some(RecordId(by.invoked)), written: end },
-                    _ => Past { last: Some(RecordId(by.invoked)), ..past },
+            for (next, by) in configuration.steps(model, &candidates) {
+                let provenance = match by {
+                    _ if by.observes() => provenance,
+                    _ if by.overwrites() => {
+                        Provenance { last: Some(RecordId(by.invoked)), written: end }
+                    }
+                    _ => Provenance { last: Some(RecordId(by.invoked)), ..provenance },
                 };
                 if std::ptr::eq(by, &returned.operation) {
-                    add(&mut after, next, past);
-                } else if add(&mut seen, next.clone(), past) {
-                    left.push((next, past));
+                    add(&mut after, next, provenance);
+                } else if add(&mut seen, next.clone(), provenance) {
+                    left.push((next, provenance));
                 }
             }
-            if seen.len() > STEPS {
-                return Err(Obstacle::TooMany);
+            if seen.len() > MAX_CONFIGURATIONS {
+                return Err(Failure::TooMany);
             }
         }
-        if after.is_empty() { Err(Obstacle::Impossible) } else { Ok(after) }
+        if after.is_empty() { Err(Failure::Impossible) } else { Ok(after) }
     }
 
     /// The operations that may take effect before a return, in the order of their invocations. Writes are
     /// among them only if an answer may rest on them.
-    fn candidates(&self, end: u32) -> Vec<&Asked> {
-        let asked = |it: &&Asked| it.operation.invoked < end && it.operation.matters();
+    fn candidates(&self, end: u32) -> Vec<&OpenOperation> {
+        let asked = |it: &&OpenOperation| it.operation.invoked < end && it.operation.matters();
         let open = || self.open.iter().filter(asked);
         let reads = open().map(|it| (&it.operation.call, &it.operation.outcome));
         let seen = reads.filter_map(|it| match it {
@@ -330,7 +349,7 @@ impl<S: Clone + Ord> Object<S> {
             _ => Some(None),
         });
         let writes = self.writes.iter().as_slice();
-        let mut candidates: Vec<&Asked> = open().collect();
+        let mut candidates: Vec<&OpenOperation> = open().collect();
         match seen.collect::<Option<Vec<&Value>>>() {
             None => candidates.extend(writes.iter().map(|(_, it)| it).filter(asked)),
             Some(seen) => {
@@ -352,9 +371,12 @@ impl<S: Clone + Ord> Object<S> {
     /// without an outcome that have done the same.
     fn forget(&mut self, id: OpId) {
         self.returned.retain(|it| *it != id);
-        let everywhere = |id: &OpId| self.possible.iter().all(|(it, _)| it.taken.contains(id));
-        let taken = self.possible.iter().next().map_or(&[][..], |(it, _)| &it.taken);
-        let answered = |id: &OpId| self.open.iter().any(|it| it.id == *id && it.told != Told::Lost);
+        let everywhere =
+            |id: &OpId| self.configurations.iter().all(|(it, _)| it.taken.contains(id));
+        let taken = self.configurations.iter().next().map_or(&[][..], |(it, _)| &it.taken);
+        let answered = |id: &OpId| {
+            self.open.iter().any(|it| it.id == *id && it.response != ResponseState::Lost)
+        };
         let mut done: Vec<OpId> =
             taken.iter().copied().filter(|it| everywhere(it) && !answered(it)).collect();
         self.seen.extend(&done);
@@ -363,9 +385,9 @@ impl<S: Clone + Ord> Object<S> {
         if done.len() > 1 {
             self.writes.retain(|(_, id), _| !done.contains(id));
         }
-        for (mut possibility, past) in std::mem::take(&mut self.possible) {
-            possibility.taken.retain(|id| !done.contains(id));
-            add(&mut self.possible, possibility, past);
+        for (mut configuration, provenance) in std::mem::take(&mut self.configurations) {
+            configuration.taken.retain(|id| !done.contains(id));
+            add(&mut self.configurations, configuration, provenance);
         }
     }
 
@@ -375,70 +397,80 @@ impl<S: Clone + Ord> Object<S> {
 
     /// Why an answer cannot be; it shows when another is heard.
     #[cold]
-    fn suspicion<M: Model<State = S>>(
+    fn explain<M: Model<State = S>>(
         &self,
         model: &M,
         culprit: OpId,
-        heard: &simulated::Operation,
+        completed: &simulated::Operation,
     ) -> Suspicion {
         let mut states: Vec<String> = Vec::new();
-        for (possibility, _) in self.possible.iter() {
-            let words = model.words(&possibility.state);
+        for (configuration, _) in self.configurations.iter() {
+            let words = model.words(&configuration.state);
             if !states.contains(&words) {
                 states.push(words);
             }
         }
         let asked = self.open.iter().find(|it| it.id == culprit);
-        let told = match asked {
+        let description = match asked {
             Some(asked) => asked.operation.to_string(),
-            None => Operation::from(heard).to_string(),
+            None => Operation::from(completed).to_string(),
         };
-        let key = heard.call.key();
+        let key = completed.call.key();
         let mut blame: Vec<RecordId> =
-            self.possible.iter().filter_map(|(_, past)| past.last).collect();
+            self.configurations.iter().filter_map(|(_, provenance)| provenance.last).collect();
         match asked {
-            Some(Asked { operation: Operation { invoked, returned, .. }, .. }) => {
+            Some(OpenOperation { operation: Operation { invoked, returned, .. }, .. }) => {
                 blame.extend([RecordId(*invoked), RecordId(*returned)]);
             }
             None => blame.extend(
-                [Some(heard.invoked), heard.answer.as_ref().map(|it| it.0)].into_iter().flatten(),
+                [Some(completed.invoked), completed.answer.as_ref().map(|it| it.0)]
+                    .into_iter()
+                    .flatten(),
             ),
         }
         by_key(&mut blame, |it| it.0.into());
         blame.dedup();
-        let why = match states.is_empty() {
-            true => format!("{told} of {key} was seen to take effect"),
-            false => format!("{told} of {key} cannot be right: {key} was {}", states.join(" or ")),
+        let reason = match states.is_empty() {
+            true => format!("{description} of {key} was seen to take effect"),
+            false => {
+                format!("{description} of {key} cannot be right: {key} was {}", states.join(" or "))
+            }
         };
-        Suspicion { why, blame }
+        Suspicion { why: reason, blame }
     }
 }
 
 /// Adds a possibility; false if it is there, with a past that allows as much.
-fn add<S: Clone + Ord>(to: &mut Possible<S>, possibility: Possibility<S>, past: Past) -> bool {
-    let known = to.get(&possibility).is_some_and(|it| it.written >= past.written);
+fn add<S: Clone + Ord>(
+    to: &mut Configurations<S>,
+    configuration: Configuration<S>,
+    provenance: Provenance,
+) -> bool {
+    let known = to.get(&configuration).is_some_and(|it| it.written >= provenance.written);
     if !known {
-        to.insert(possibility, past);
+        to.insert(configuration, provenance);
     }
     !known
 }
 
-impl<S: Clone + Ord> Possibility<S> {
+impl<S: Clone + Ord> Configuration<S> {
     /// What can be next, each with the operation that takes effect.
     fn steps<'a, M: Model<State = S>>(
         &self,
         model: &M,
-        candidates: &[&'a Asked],
-    ) -> Vec<(Possibility<S>, &'a Operation)> {
+        candidates: &[&'a OpenOperation],
+    ) -> Vec<(Configuration<S>, &'a Operation)> {
         let left = || candidates.iter().filter(|it| !self.taken.contains(&it.id));
         // What leaves the object as it is, and fits now, takes effect now: that does no harm.
         let observation = left().filter(|it| it.operation.observes());
         if let Some(step) = observation.filter_map(|it| self.step(model, it)).next() {
             return vec![step];
         }
-        let twin_before = |it: &Asked| {
+        let twin_before = |it: &OpenOperation| {
             let earlier = left().take_while(|other| other.id < it.id);
-            let lost = |other: &&&Asked| other.told == Told::Lost && it.told == Told::Lost;
+            let lost = |other: &&&OpenOperation| {
+                other.response == ResponseState::Lost && it.response == ResponseState::Lost
+            };
             earlier.filter(lost).any(|other| other.operation.does_the_same_as(&it.operation))
         };
         left().filter(|it| !twin_before(it)).filter_map(|it| self.step(model, it)).collect()
@@ -449,23 +481,23 @@ impl<S: Clone + Ord> Possibility<S> {
     fn step<'a, M: Model<State = S>>(
         &self,
         model: &M,
-        asked: &'a Asked,
-    ) -> Option<(Possibility<S>, &'a Operation)> {
+        asked: &'a OpenOperation,
+    ) -> Option<(Configuration<S>, &'a Operation)> {
         let operation = &asked.operation;
         let state = model.step(&self.state, operation)?;
-        let without = self.doubted.as_ref().and_then(|it| model.step(it, operation));
+        let without = self.before_unknown.as_ref().and_then(|it| model.step(it, operation));
         if without.as_ref() == Some(&state) {
             return None;
         }
-        let doubted = (asked.told == Told::Lost).then(|| self.state.clone());
-        Some((Possibility { state, doubted, ..self.with(asked.id) }, operation))
+        let before_unknown = (asked.response == ResponseState::Lost).then(|| self.state.clone());
+        Some((Configuration { state, before_unknown, ..self.with(asked.id) }, operation))
     }
 
     /// The same after an operation that changes nothing.
-    fn with(&self, id: OpId) -> Possibility<S> {
+    fn with(&self, id: OpId) -> Configuration<S> {
         let mut next = self.clone();
-        let place = next.taken.binary_search(&id).unwrap_or_else(|place| place);
-        next.taken.insert(place, id);
+        let index = next.taken.binary_search(&id).unwrap_or_else(|index| index);
+        next.taken.insert(index, id);
         next
     }
 }

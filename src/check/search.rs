@@ -28,7 +28,7 @@ const READS_AHEAD: usize = 256;
 
 /// How far a search has come.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Progress {
+pub enum SearchStatus {
     /// There is a linearization: the path of the search.
     Found,
     /// There is none.
@@ -48,15 +48,15 @@ pub struct LinearizationSearch<'a, M: Model> {
     /// Those taken that had not returned before the frontier, in ascending order.
     ahead: Vec<u32>,
     /// The state before the last operation taken, if nobody knows that one's outcome.
-    doubted: Option<M::State>,
+    before_unknown: Option<M::State>,
     /// Configurations that were entered. None of them leads further, or it is on the path.
     tried: BTreeSet<Configuration<M>>,
     deepest: Deepest,
-    progress: Progress,
+    progress: SearchStatus,
 }
 
 /// What decides how a search can go on: the first return not yet passed, what is taken beyond
-/// it, the object's state, and [`LinearizationSearch::doubted`]. Everything else that was taken has returned.
+/// it, the object's state, and [`LinearizationSearch::before_unknown`]. Everything else that was taken has returned.
 type Configuration<M> = (u32, Vec<u32>, <M as Model>::State, Option<<M as Model>::State>);
 
 /// A step of the path, with what it takes to undo it.
@@ -68,7 +68,7 @@ struct Choice<M: Model> {
     others: Vec<u32>,
     state: M::State,
     ahead: Vec<u32>,
-    doubted: Option<M::State>,
+    before_unknown: Option<M::State>,
 }
 
 /// The path that came furthest among those that led nowhere.
@@ -91,18 +91,18 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
             path: Vec::new(),
             state,
             ahead: Vec::new(),
-            doubted: None,
+            before_unknown: None,
             tried: BTreeSet::new(),
             deepest: Deepest::default(),
-            progress: Progress::Open,
+            progress: SearchStatus::Open,
         }
     }
 
     /// Goes on for at most so many steps, which are counted down.
-    pub fn advance(&mut self, steps: &mut u64) -> Progress {
-        while self.progress == Progress::Open {
+    pub fn advance(&mut self, steps: &mut u64) -> SearchStatus {
+        while self.progress == SearchStatus::Open {
             let Some(frontier) = self.entries.frontier() else {
-                self.progress = Progress::Found;
+                self.progress = SearchStatus::Found;
                 break;
             };
             if *steps == 0 {
@@ -119,8 +119,8 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
     /// if there is one, else the longest beginning of one.
     pub fn order(&self) -> Vec<u32> {
         match self.progress {
-            Progress::Found => self.path.iter().map(|choice| choice.taken).collect(),
-            Progress::Impossible | Progress::Open => self.deepest.path.clone(),
+            SearchStatus::Found => self.path.iter().map(|choice| choice.taken).collect(),
+            SearchStatus::Impossible | SearchStatus::Open => self.deepest.path.clone(),
         }
     }
 
@@ -136,29 +136,29 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
     /// beginning takes everything that had returned before it.
     pub fn culprit(&self) -> Option<u32> {
         let at = self.operations.iter().position(|it| it.returned == self.deepest.frontier);
-        at.filter(|_| self.progress == Progress::Impossible).map(|at| at as u32)
+        at.filter(|_| self.progress == SearchStatus::Impossible).map(|at| at as u32)
     }
 
     /// What can be taken next, the first choice last.
     fn candidates(&self) -> Vec<u32> {
         let mut candidates: Vec<u32> = Vec::new();
-        for number in self.entries.before_frontier() {
-            let operation = self.operation(number);
-            if operation.observes() && self.after(number).is_some() {
-                return vec![number];
+        for id in self.entries.before_frontier() {
+            let operation = self.operation(id);
+            if operation.observes() && self.after(id).is_some() {
+                return vec![id];
             }
             let twin = |it: &u32| self.operation(*it).does_the_same_as(operation);
             match candidates.iter().position(twin) {
                 Some(at) if self.operation(candidates[at]).returned <= operation.returned => {}
-                Some(at) => candidates[at] = number,
-                None => candidates.push(number),
+                Some(at) => candidates[at] = id,
+                None => candidates.push(id),
             }
         }
         // What must be taken before the search can go on often can be, and what nobody knows the end
         // of is seldom needed.
         by_key(&mut candidates, |it| u64::from(NEVER - self.operation(*it).returned));
-        if let Some(place) = self.leading(&candidates) {
-            let first = candidates.remove(place);
+        if let Some(index) = self.leading(&candidates) {
+            let first = candidates.remove(index);
             candidates.push(first);
         }
         candidates
@@ -166,20 +166,20 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
 
     /// The place of the candidate that leads to what one of the next reads has seen, if one does.
     fn leading(&self, candidates: &[u32]) -> Option<usize> {
-        let leads = |place: usize, read: &Operation| {
-            let operation = self.operation(candidates[place]);
+        let leads = |index: usize, read: &Operation| {
+            let operation = self.operation(candidates[index]);
             self.model.leads(&self.state, operation, read, operation.returned < read.invoked)
         };
         let next = self.entries.left().take(READS_AHEAD).filter(|entry| !entry.returns);
         let reads = next.map(|entry| self.operation(entry.operation));
         let mut later = None;
         for read in reads.filter(|it| it.call == Call::Read) {
-            let place = (0..candidates.len()).max_by_key(|place| leads(*place, read))?;
-            match leads(place, read) {
+            let index = (0..candidates.len()).max_by_key(|index| leads(*index, read))?;
+            match leads(index, read) {
                 0 => {}
-                1 => later = later.or(Some(place)),
+                1 => later = later.or(Some(index)),
                 // Other reads say what comes before a write only if they have seen that write.
-                _ if later.is_none_or(|later| leads(later, read) == 1) => return Some(place),
+                _ if later.is_none_or(|later| leads(later, read) == 1) => return Some(index),
                 _ => {}
             }
         }
@@ -191,18 +191,18 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
     fn choose(&mut self, frontier: u32, mut candidates: Vec<u32>) {
         let mut frontier = frontier;
         loop {
-            while let Some(number) = candidates.pop() {
-                if let Some(state) = self.after(number)
-                    && self.take(number, frontier, state, &mut candidates)
+            while let Some(id) = candidates.pop() {
+                if let Some(state) = self.after(id)
+                    && self.take(id, frontier, state, &mut candidates)
                 {
                     return;
                 }
             }
-            self.deepest.note(frontier, &self.path);
+            self.deepest.record(frontier, &self.path);
             match self.undo() {
                 Some(choice) => (frontier, candidates) = (choice.frontier, choice.others),
                 None => {
-                    self.progress = Progress::Impossible;
+                    self.progress = SearchStatus::Impossible;
                     return;
                 }
             }
@@ -211,42 +211,42 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
 
     /// The state after an operation taken now; none if it does not fit, or if the one before it
     /// is of unknown outcome and makes no difference to it.
-    fn after(&self, number: u32) -> Option<M::State> {
-        let operation = self.operation(number);
+    fn after(&self, id: u32) -> Option<M::State> {
+        let operation = self.operation(id);
         let state = self.model.step(&self.state, operation)?;
-        let without = self.doubted.as_ref().and_then(|it| self.model.step(it, operation));
+        let without = self.before_unknown.as_ref().and_then(|it| self.model.step(it, operation));
         (without.as_ref() != Some(&state)).then_some(state)
     }
 
     /// Takes an operation, unless the configuration after it was tried before.
-    fn take(&mut self, number: u32, frontier: u32, state: M::State, others: &mut Vec<u32>) -> bool {
-        let operation = self.operation(number);
+    fn take(&mut self, id: u32, frontier: u32, state: M::State, others: &mut Vec<u32>) -> bool {
+        let operation = self.operation(id);
         let (observes, unknown) = (operation.observes(), operation.returned == NEVER);
-        self.entries.lift(number);
+        self.entries.remove(id);
         let next = self.entries.frontier().unwrap_or(NEVER);
         let mut ahead = self.ahead.clone();
-        if let Err(place) = ahead.binary_search(&number) {
-            ahead.insert(place, number);
+        if let Err(index) = ahead.binary_search(&id) {
+            ahead.insert(index, id);
         }
         ahead.retain(|it| self.operation(*it).returned > next);
-        let doubted = unknown.then(|| self.state.clone());
+        let before_unknown = unknown.then(|| self.state.clone());
         // There is no choice but to take what observes, so nothing is to be remembered for it.
-        let configuration = (next, ahead, state, doubted);
+        let configuration = (next, ahead, state, before_unknown);
         if !observes && self.tried.contains(&configuration) {
-            self.entries.unlift(number);
+            self.entries.restore(id);
             return false;
         }
         if !observes {
             self.tried.insert(configuration.clone());
         }
-        let (_, ahead, state, doubted) = configuration;
+        let (_, ahead, state, before_unknown) = configuration;
         self.path.push(Choice {
-            taken: number,
+            taken: id,
             frontier,
             others: std::mem::take(others),
             state: std::mem::replace(&mut self.state, state),
             ahead: std::mem::replace(&mut self.ahead, ahead),
-            doubted: std::mem::replace(&mut self.doubted, doubted),
+            before_unknown: std::mem::replace(&mut self.before_unknown, before_unknown),
         });
         true
     }
@@ -254,22 +254,22 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
     /// Undoes the last step, and gives it.
     fn undo(&mut self) -> Option<Choice<M>> {
         let mut choice = self.path.pop()?;
-        self.entries.unlift(choice.taken);
+        self.entries.restore(choice.taken);
         std::mem::swap(&mut self.state, &mut choice.state);
         std::mem::swap(&mut self.ahead, &mut choice.ahead);
-        std::mem::swap(&mut self.doubted, &mut choice.doubted);
+        std::mem::swap(&mut self.before_unknown, &mut choice.before_unknown);
         self.deepest.shared = self.deepest.shared.min(self.path.len());
         Some(choice)
     }
 
-    fn operation(&self, number: u32) -> &'a Operation {
-        self.operations[number as usize]
+    fn operation(&self, id: u32) -> &'a Operation {
+        self.operations[id as usize]
     }
 }
 
 impl Deepest {
     /// Keeps a path that leads nowhere, if none before came so far.
-    fn note<M: Model>(&mut self, frontier: u32, path: &[Choice<M>]) {
+    fn record<M: Model>(&mut self, frontier: u32, path: &[Choice<M>]) {
         if frontier <= self.frontier {
             return;
         }
@@ -286,7 +286,7 @@ impl Deepest {
 struct Entries {
     all: Vec<Entry>,
     /// Where an operation's invocation and return stand.
-    places: Vec<(u32, u32)>,
+    indexes: Vec<(u32, u32)>,
 }
 
 struct Entry {
@@ -298,38 +298,38 @@ struct Entry {
 }
 
 /// The place of what is not in the list.
-const NOWHERE: u32 = u32::MAX;
+const NO_ENTRY: u32 = u32::MAX;
 
 impl Entries {
     fn of(operations: &[&Operation]) -> Entries {
         let mut order: Vec<(u32, bool, u32)> = Vec::with_capacity(2 * operations.len());
-        for (operation, number) in operations.iter().zip(0..).filter(|(it, _)| it.matters()) {
-            order.push((operation.invoked, false, number));
+        for (operation, id) in operations.iter().zip(0..).filter(|(it, _)| it.matters()) {
+            order.push((operation.invoked, false, id));
             if operation.returned != NEVER {
-                order.push((operation.returned, true, number));
+                order.push((operation.returned, true, id));
             }
         }
         by_key(&mut order, |(position, returns, _)| {
             u64::from(*position) << 1 | u64::from(*returns)
         });
         // The first entry stands before all others and is never lifted.
-        let head = Entry { operation: 0, position: 0, returns: false, before: 0, after: NOWHERE };
+        let head = Entry { operation: 0, position: 0, returns: false, before: 0, after: NO_ENTRY };
         let mut entries =
-            Entries { all: vec![head], places: vec![(NOWHERE, NOWHERE); operations.len()] };
+            Entries { all: vec![head], indexes: vec![(NO_ENTRY, NO_ENTRY); operations.len()] };
         for (position, returns, operation) in order {
-            let place = entries.all.len() as u32;
-            let places = &mut entries.places[operation as usize];
-            *(if returns { &mut places.1 } else { &mut places.0 }) = place;
-            entries.all[place as usize - 1].after = place;
-            let entry = Entry { operation, position, returns, before: place - 1, after: NOWHERE };
+            let index = entries.all.len() as u32;
+            let indexes = &mut entries.indexes[operation as usize];
+            *(if returns { &mut indexes.1 } else { &mut indexes.0 }) = index;
+            entries.all[index as usize - 1].after = index;
+            let entry = Entry { operation, position, returns, before: index - 1, after: NO_ENTRY };
             entries.all.push(entry);
         }
         entries
     }
 
-    fn from(&self, place: u32) -> impl Iterator<Item = &Entry> {
-        let at = |place: u32| self.all.get(place as usize);
-        std::iter::successors(at(place), move |entry| at(entry.after))
+    fn from(&self, index: u32) -> impl Iterator<Item = &Entry> {
+        let at = |index: u32| self.all.get(index as usize);
+        std::iter::successors(at(index), move |entry| at(entry.after))
     }
 
     fn left(&self) -> impl Iterator<Item = &Entry> {
@@ -346,21 +346,21 @@ impl Entries {
         self.left().take_while(|entry| !entry.returns).map(|entry| entry.operation)
     }
 
-    fn lift(&mut self, operation: u32) {
-        let (invocation, end) = self.places[operation as usize];
+    fn remove(&mut self, operation: u32) {
+        let (invocation, end) = self.indexes[operation as usize];
         self.unlink(invocation);
         self.unlink(end);
     }
 
     /// Puts back the operation that was lifted last of all.
-    fn unlift(&mut self, operation: u32) {
-        let (invocation, end) = self.places[operation as usize];
+    fn restore(&mut self, operation: u32) {
+        let (invocation, end) = self.indexes[operation as usize];
         self.link(end);
         self.link(invocation);
     }
 
-    fn unlink(&mut self, place: u32) {
-        let Some(entry) = self.all.get(place as usize) else { return };
+    fn unlink(&mut self, index: u32) {
+        let Some(entry) = self.all.get(index as usize) else { return };
         let (before, after) = (entry.before, entry.after);
         self.all[before as usize].after = after;
         if let Some(after) = self.all.get_mut(after as usize) {
@@ -368,12 +368,12 @@ impl Entries {
         }
     }
 
-    fn link(&mut self, place: u32) {
-        let Some(entry) = self.all.get(place as usize) else { return };
+    fn link(&mut self, index: u32) {
+        let Some(entry) = self.all.get(index as usize) else { return };
         let (before, after) = (entry.before, entry.after);
-        self.all[before as usize].after = place;
+        self.all[before as usize].after = index;
         if let Some(after) = self.all.get_mut(after as usize) {
-            after.before = place;
+            after.before = index;
         }
     }
 }

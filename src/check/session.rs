@@ -59,12 +59,14 @@ pub fn check_history(
     history: &Differentiated,
     older: impl Fn(WriteId, WriteId) -> bool,
 ) -> Result<(), Anomaly> {
-    for (number, views) in history.shown.iter().enumerate() {
+    for (index, views) in history.shown.iter().enumerate() {
         for shown in views {
-            for (write, mut blame) in due(guarantee, history, number) {
-                if history.lacks(shown, write, &older) || late(history, shown, write, &blame) {
+            for (write, mut blame) in required_writes(guarantee, history, index) {
+                if history.lacks(shown, write, &older)
+                    || is_out_of_order(history, shown, write, &blame)
+                {
                     blame.insert(0, history.writes[write].operation);
-                    blame.push(number);
+                    blame.push(index);
                     return Err(Anomaly {
                         name: guarantee.name(),
                         blame,
@@ -78,18 +80,24 @@ pub fn check_history(
 }
 
 /// The writes that a read must not miss, each with the operations between it and the read.
-fn due(guarantee: Guarantee, history: &Differentiated, read: usize) -> Vec<(WriteId, Vec<usize>)> {
+fn required_writes(
+    guarantee: Guarantee,
+    history: &Differentiated,
+    read: usize,
+) -> Vec<(WriteId, Vec<usize>)> {
     match guarantee {
         Guarantee::ReadYourWrites => {
-            own(history, read).into_iter().map(|write| (write, Vec::new())).collect()
+            own_writes(history, read).into_iter().map(|write| (write, Vec::new())).collect()
         }
-        Guarantee::MonotonicReads => seen(history, read),
-        Guarantee::MonotonicWrites => behind(history, read)
-            .flat_map(|later| own(history, later).into_iter().map(move |it| (it, vec![later])))
-            .collect(),
-        Guarantee::WritesFollowReads => behind(history, read)
+        Guarantee::MonotonicReads => observed_writes(history, read),
+        Guarantee::MonotonicWrites => observed_writers(history, read)
             .flat_map(|later| {
-                seen(history, later)
+                own_writes(history, later).into_iter().map(move |it| (it, vec![later]))
+            })
+            .collect(),
+        Guarantee::WritesFollowReads => observed_writers(history, read)
+            .flat_map(|later| {
+                observed_writes(history, later)
                     .into_iter()
                     .map(move |(write, by)| (write, [by, vec![later]].concat()))
             })
@@ -98,28 +106,36 @@ fn due(guarantee: Guarantee, history: &Differentiated, read: usize) -> Vec<(Writ
 }
 
 /// Whether a list shows a write behind the one that was made after it.
-fn late(history: &Differentiated, shown: &Observation, write: WriteId, blame: &[usize]) -> bool {
-    let place = |id: &WriteId| shown.writes.iter().position(|it| it == id);
+fn is_out_of_order(
+    history: &Differentiated,
+    shown: &Observation,
+    write: WriteId,
+    blame: &[usize],
+) -> bool {
+    let position = |id: &WriteId| shown.writes.iter().position(|it| it == id);
     let later = blame.last().map_or(&[][..], |operation| &history.written[*operation]);
     shown.whole
-        && later.iter().any(|later| place(&write).zip(place(later)).is_some_and(|(a, b)| a > b))
+        && later
+            .iter()
+            .any(|later| position(&write).zip(position(later)).is_some_and(|(a, b)| a > b))
 }
 
 /// The operations whose writes an operation shows.
-fn behind(history: &Differentiated, read: usize) -> impl Iterator<Item = usize> {
+fn observed_writers(history: &Differentiated, read: usize) -> impl Iterator<Item = usize> {
     let writes = history.shown[read].iter().flat_map(|shown| &shown.writes);
     writes.map(|write| history.writes[*write].operation)
 }
 
 /// What a session had written before one of its operations, as far as it was told that it had.
-fn own(history: &Differentiated, operation: usize) -> Vec<WriteId> {
-    let writes = before(history, operation).flat_map(|earlier| &history.written[earlier]);
+fn own_writes(history: &Differentiated, operation: usize) -> Vec<WriteId> {
+    let writes =
+        earlier_operations(history, operation).flat_map(|earlier| &history.written[earlier]);
     writes.copied().filter(|write| history.is_acknowledged(*write)).collect()
 }
 
 /// What a session had read before one of its operations, and by which.
-fn seen(history: &Differentiated, operation: usize) -> Vec<(WriteId, Vec<usize>)> {
-    let reads = before(history, operation);
+fn observed_writes(history: &Differentiated, operation: usize) -> Vec<(WriteId, Vec<usize>)> {
+    let reads = earlier_operations(history, operation);
     reads
         .flat_map(|read| {
             let writes = history.shown[read].iter().flat_map(|shown| &shown.writes);
@@ -129,7 +145,7 @@ fn seen(history: &Differentiated, operation: usize) -> Vec<(WriteId, Vec<usize>)
 }
 
 /// A session's operations before one of them.
-fn before(history: &Differentiated, operation: usize) -> impl Iterator<Item = usize> {
+fn earlier_operations(history: &Differentiated, operation: usize) -> impl Iterator<Item = usize> {
     let process = history.operations[operation].process;
     (0..operation).filter(move |earlier| history.operations[*earlier].process == process)
 }

@@ -15,20 +15,20 @@ use kernel::verdicts::Suspicion;
 #[derive(Clone)]
 pub struct Sessions {
     guarantee: Guarantee,
-    threads: Table<Key, Thread>,
+    keys: Table<Key, KeyState>,
 }
 
 /// What was written to a key, and who knows of it.
 #[derive(Clone, Default)]
-struct Thread {
+struct KeyState {
     /// The writes, by their numbers.
     writes: Vec<Write>,
     /// Their numbers, by their values.
-    numbers: Table<u32, usize>,
+    indexes: Table<u32, usize>,
     /// Sessions, by their clients.
     sessions: Table<NodeId, Session>,
     /// The longest list that was found in order, as the numbers of its writes.
-    sound: Vec<usize>,
+    longest: Vec<usize>,
     /// Whether a value was written twice: then nobody can tell who saw what.
     ambiguous: bool,
 }
@@ -40,14 +40,14 @@ struct Write {
     invoked: RecordId,
     client: NodeId,
     /// The last write of its session before it.
-    behind: Option<usize>,
+    previous: Option<usize>,
     /// How many writes its session had seen.
     seen: usize,
     /// Its place in the longest list that was found in order.
-    place: Option<usize>,
+    position: Option<usize>,
     /// Its place behind what that list and another have in common, and the last read that showed it
     /// there.
-    other_place: (usize, RecordId),
+    other_position: (usize, RecordId),
 }
 
 /// What a session must not miss.
@@ -64,7 +64,7 @@ struct Session {
 impl Sessions {
     /// A judge of a new run.
     pub fn new(guarantee: Guarantee) -> Sessions {
-        Sessions { guarantee, threads: Table::default() }
+        Sessions { guarantee, keys: Table::default() }
     }
 }
 
@@ -72,16 +72,16 @@ impl HistoryChecker for Sessions {
     fn invoke(&mut self, _: OpId, operation: &Operation) {
         // Reads have to be answered before they say anything.
         let Call::Append(key, value) = operation.call else { return };
-        self.threads.get_or_insert_with(key, Thread::default).ask(operation, value);
+        self.keys.get_or_insert_with(key, KeyState::default).invoke_write(operation, value);
     }
 
     fn complete(&mut self, _: OpId, operation: &Operation) -> Result<(), Suspicion> {
         let Some((_, outcome)) = &operation.answer else { return Ok(()) };
-        let thread = self.threads.get_or_insert_with(operation.call.key(), Thread::default);
+        let state = self.keys.get_or_insert_with(operation.call.key(), KeyState::default);
         match (&operation.call, outcome) {
-            (Call::Append(_, value), Outcome::Done(_)) => thread.acknowledge(operation, *value),
-            (Call::Read(_), Outcome::Listed(values)) if !thread.ambiguous => {
-                return thread.show(self.guarantee, operation, values);
+            (Call::Append(_, value), Outcome::Done(_)) => state.acknowledge(operation, *value),
+            (Call::Read(_), Outcome::Listed(values)) if !state.ambiguous => {
+                return state.check_read(self.guarantee, operation, values);
             }
             // What did not happen, or nobody knows whether it did, binds no server.
             _ => {}
@@ -94,25 +94,33 @@ impl HistoryChecker for Sessions {
     }
 }
 
-impl Thread {
+impl KeyState {
     /// A session asks for a write.
-    fn ask(&mut self, operation: &Operation, value: u32) {
-        let (client, invoked, number) = (operation.client, operation.invoked, self.writes.len());
+    fn invoke_write(&mut self, operation: &Operation, value: u32) {
+        let (client, invoked, index) = (operation.client, operation.invoked, self.writes.len());
         let session = self.sessions.get_or_insert_with(client, Session::default);
-        let (behind, seen) = (session.own.last().copied(), session.seen.len());
-        let (place, other_place) = (None, (0, RecordId::NONE));
-        self.writes.push(Write { value, invoked, client, behind, seen, place, other_place });
-        self.ambiguous |= self.numbers.insert(value, number).is_some();
+        let (previous, seen) = (session.own.last().copied(), session.seen.len());
+        let (position, other_position) = (None, (0, RecordId::NONE));
+        self.writes.push(Write {
+            value,
+            invoked,
+            client,
+            previous,
+            seen,
+            position,
+            other_position,
+        });
+        self.ambiguous |= self.indexes.insert(value, index).is_some();
     }
 
     /// A session is told that a write happened.
     fn acknowledge(&mut self, operation: &Operation, value: u32) {
         let session = self.sessions.get_or_insert_with(operation.client, Session::default);
-        session.own.extend(self.numbers.get(&value));
+        session.own.extend(self.indexes.get(&value));
     }
 
     /// A session is shown a list.
-    fn show(
+    fn check_read(
         &mut self,
         guarantee: Guarantee,
         read: &Operation,
@@ -120,19 +128,19 @@ impl Thread {
     ) -> Result<(), Suspicion> {
         // Lists begin as others did: most values need not be looked for.
         let same = |(value, write): &(&u32, &usize)| self.writes[**write].value == **value;
-        let known = values.iter().zip(&self.sound).take_while(same).count();
+        let known = values.iter().zip(&self.longest).take_while(same).count();
         // A value that nobody wrote is not a session's matter.
-        let new = values[known..].iter().filter_map(|value| self.numbers.get(value).copied());
+        let new = values[known..].iter().filter_map(|value| self.indexes.get(value).copied());
         let new: Vec<usize> = new.collect();
-        for (place, write) in (known..).zip(&new) {
-            self.writes[*write].other_place = (place, read.invoked);
+        for (position, write) in (known..).zip(&new) {
+            self.writes[*write].other_position = (position, read.invoked);
         }
         let shown = List { read, values, writes: &self.writes, known, new: &new };
         match guarantee {
-            Guarantee::ReadYourWrites => self.own_writes(&shown),
-            Guarantee::MonotonicReads => self.earlier_reads(&shown),
-            Guarantee::MonotonicWrites => self.in_order_of_sessions(&shown),
-            Guarantee::WritesFollowReads => self.behind_what_was_read(&shown),
+            Guarantee::ReadYourWrites => self.read_your_writes(&shown),
+            Guarantee::MonotonicReads => self.monotonic_reads(&shown),
+            Guarantee::MonotonicWrites => self.monotonic_writes(&shown),
+            Guarantee::WritesFollowReads => self.writes_follow_reads(&shown),
         }?;
         if matches!(guarantee, Guarantee::MonotonicReads | Guarantee::WritesFollowReads) {
             self.note_seen(read, known, &new);
@@ -141,51 +149,51 @@ impl Thread {
         Ok(())
     }
 
-    fn own_writes(&self, shown: &List) -> Result<(), Suspicion> {
+    fn read_your_writes(&self, shown: &List) -> Result<(), Suspicion> {
         let session = self.sessions.get(&shown.read.client);
         let own = session.map_or(&[][..], |session| &session.own);
-        match own.iter().find(|write| shown.place(**write).is_none()) {
+        match own.iter().find(|write| shown.position(**write).is_none()) {
             None => Ok(()),
             Some(missing) => {
                 let Write { value, invoked, .. } = self.writes[*missing];
-                let why = format!("{shown}, although the same session had written {value}");
-                Err(Suspicion { why, blame: vec![invoked, shown.read.invoked] })
+                let reason = format!("{shown}, although the same session had written {value}");
+                Err(Suspicion { why: reason, blame: vec![invoked, shown.read.invoked] })
             }
         }
     }
 
-    fn earlier_reads(&self, shown: &List) -> Result<(), Suspicion> {
+    fn monotonic_reads(&self, shown: &List) -> Result<(), Suspicion> {
         let session = self.sessions.get(&shown.read.client);
         let seen = session.map_or(&[][..], |session| &session.seen);
-        match seen.iter().find(|(write, _)| shown.place(*write).is_none()) {
+        match seen.iter().find(|(write, _)| shown.position(*write).is_none()) {
             None => Ok(()),
             Some((missing, by)) => {
                 let Write { value, invoked, .. } = self.writes[*missing];
-                let why = format!("{shown}, although the same session had seen {value}");
-                Err(Suspicion { why, blame: vec![invoked, *by, shown.read.invoked] })
+                let reason = format!("{shown}, although the same session had seen {value}");
+                Err(Suspicion { why: reason, blame: vec![invoked, *by, shown.read.invoked] })
             }
         }
     }
 
-    fn in_order_of_sessions(&self, shown: &List) -> Result<(), Suspicion> {
+    fn monotonic_writes(&self, shown: &List) -> Result<(), Suspicion> {
         for later in shown.new {
             let write = &self.writes[*later];
             // The one just before is enough: it stands in the list and is looked at in its turn.
-            if let Some(earlier) = write.behind.filter(|it| !shown.has_in_order(*it, *later)) {
+            if let Some(earlier) = write.previous.filter(|it| !shown.has_in_order(*it, *later)) {
                 let (value, Write { value: missing, invoked, .. }) =
                     (write.value, self.writes[earlier]);
-                let why = format!(
+                let reason = format!(
                     "{shown} without {missing} ahead of {value}, though the session that wrote \
                      {value} had written {missing} before"
                 );
                 let blame = vec![invoked, write.invoked, shown.read.invoked];
-                return Err(Suspicion { why, blame });
+                return Err(Suspicion { why: reason, blame });
             }
         }
         Ok(())
     }
 
-    fn behind_what_was_read(&self, shown: &List) -> Result<(), Suspicion> {
+    fn writes_follow_reads(&self, shown: &List) -> Result<(), Suspicion> {
         for later in shown.new {
             let write = &self.writes[*later];
             let session = self.sessions.get(&write.client);
@@ -193,12 +201,12 @@ impl Thread {
             if let Some((earlier, by)) = seen.iter().find(|it| !shown.has_in_order(it.0, *later)) {
                 let (value, Write { value: missing, invoked, .. }) =
                     (write.value, self.writes[*earlier]);
-                let why = format!(
+                let reason = format!(
                     "{shown} without {missing} ahead of {value}, though the session that wrote \
                      {value} had seen {missing} before"
                 );
                 let blame = vec![invoked, *by, write.invoked, shown.read.invoked];
-                return Err(Suspicion { why, blame });
+                return Err(Suspicion { why: reason, blame });
             }
         }
         Ok(())
@@ -208,7 +216,7 @@ impl Thread {
     fn note_seen(&mut self, read: &Operation, known: usize, new: &[usize]) {
         let session = self.sessions.get_or_insert_with(read.client, Session::default);
         session.shown.resize(self.writes.len(), false);
-        for write in self.sound[..known].iter().chain(new) {
+        for write in self.longest[..known].iter().chain(new) {
             if !std::mem::replace(&mut session.shown[*write], true) {
                 session.seen.push((*write, read.invoked));
             }
@@ -217,11 +225,11 @@ impl Thread {
 
     /// A list was in order: the first writes of the longest one, and these.
     fn remember(&mut self, known: usize, new: &[usize]) {
-        if known + new.len() > self.sound.len() {
-            self.sound.drain(known..).for_each(|write| self.writes[write].place = None);
-            self.sound.extend(new);
-            for (place, write) in (known..).zip(new) {
-                self.writes[*write].place.get_or_insert(place);
+        if known + new.len() > self.longest.len() {
+            self.longest.drain(known..).for_each(|write| self.writes[write].position = None);
+            self.longest.extend(new);
+            for (position, write) in (known..).zip(new) {
+                self.writes[*write].position.get_or_insert(position);
             }
         }
     }
@@ -241,14 +249,14 @@ struct List<'a> {
 
 impl List<'_> {
     /// The place of a write in the list.
-    fn place(&self, write: usize) -> Option<usize> {
-        let Write { place, other_place: (other, read), .. } = self.writes[write];
-        if read == self.read.invoked { Some(other) } else { place.filter(|it| *it < self.known) }
+    fn position(&self, write: usize) -> Option<usize> {
+        let Write { position, other_position: (other, read), .. } = self.writes[write];
+        if read == self.read.invoked { Some(other) } else { position.filter(|it| *it < self.known) }
     }
 
     /// Whether one write stands before another that is in the list.
     fn has_in_order(&self, earlier: usize, later: usize) -> bool {
-        self.place(earlier).is_some_and(|place| Some(place) < self.place(later))
+        self.position(earlier).is_some_and(|position| Some(position) < self.position(later))
     }
 }
 
@@ -256,7 +264,7 @@ impl List<'_> {
 impl std::fmt::Display for List<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{} shows", self.read.call)?;
-        let hidden = self.values.len().saturating_sub(WORDS);
+        let hidden = self.values.len().saturating_sub(SHOWN_VALUES);
         if self.values.is_empty() {
             f.write_str(" nothing")?;
         } else if hidden > 0 {
@@ -267,4 +275,4 @@ impl std::fmt::Display for List<'_> {
 }
 
 /// So many values of a list stand in a sentence.
-const WORDS: usize = 8;
+const SHOWN_VALUES: usize = 8;

@@ -47,7 +47,7 @@ pub fn each(
                 return Err(format!("line {line} cannot be read: there is a “{next}” too many"));
             }
             _ => {
-                let (value, length) = one(forms.rest).map_err(|it| it.told(line))?;
+                let (value, length) = one(forms.rest).map_err(|it| it.at_line(line))?;
                 take(line, &value)?;
                 forms.pass(length);
             }
@@ -90,7 +90,7 @@ impl Forms<'_> {
             if self.rest.starts_with(';') {
                 self.pass(self.rest.find('\n').unwrap_or(self.rest.len()));
             } else if let Some(left_out) = self.rest.strip_prefix("#_") {
-                let (_, length) = first_of_edn(left_out).map_err(|it| it.told(self.line))?;
+                let (_, length) = first_of_edn(left_out).map_err(|it| it.at_line(self.line))?;
                 self.pass(2 + length);
             } else {
                 return Ok(self.line);
@@ -100,26 +100,26 @@ impl Forms<'_> {
 }
 
 /// Why a value cannot be read, and how many lines below its beginning.
-struct Mistake {
+struct ParseError {
     below: usize,
-    why: String,
+    reason: String,
 }
 
-impl Mistake {
-    fn told(self, line: usize) -> String {
-        format!("line {} cannot be read: {}", line + self.below, self.why)
+impl ParseError {
+    fn at_line(self, line: usize) -> String {
+        format!("line {} cannot be read: {}", line + self.below, self.reason)
     }
 }
 
 /// The value that a text begins with, and its length in bytes.
-type First<'a> = Result<(Edn<'a>, usize), Mistake>;
+type Parsed<'a> = Result<(Edn<'a>, usize), ParseError>;
 
-fn first_of_edn(text: &str) -> First<'_> {
+fn first_of_edn(text: &str) -> Parsed<'_> {
     match edn::read(text) {
         Ok((value, rest)) => Ok((value, text.len() - rest.len())),
         Err(error) => {
             let below = error.line.unwrap_or(1).saturating_sub(1);
-            Err(Mistake { below, why: mistake(&error) })
+            Err(ParseError { below, reason: mistake(&error) })
         }
     }
 }
@@ -148,18 +148,18 @@ fn is_json(text: &str) -> bool {
     map.is_some_and(|map| map.starts_with('"'))
 }
 
-fn first_of_json(text: &str) -> First<'_> {
+fn first_of_json(text: &str) -> Parsed<'_> {
     let mut values = serde_json::Deserializer::from_str(text).into_iter::<Json>();
     match values.next() {
         Some(Ok(value)) => Ok((of_json(value), values.byte_offset())),
         Some(Err(error)) => {
-            let why = error.to_string();
-            let why = why.split(" at line ").next().unwrap_or(&why);
-            let why = match error.is_eof() {
+            let reason = error.to_string();
+            let reason = reason.split(" at line ").next().unwrap_or(&reason);
+            let reason = match error.is_eof() {
                 true => "the text ends in the middle of a value".into(),
-                false => format!("it is not JSON ({why})"),
+                false => format!("it is not JSON ({reason})"),
             };
-            Err(Mistake { below: error.line().saturating_sub(1), why })
+            Err(ParseError { below: error.line().saturating_sub(1), reason })
         }
         None => Ok((Edn::Nil, text.len())),
     }

@@ -122,7 +122,7 @@ impl Pairing {
         let at = self.events;
         self.events += 1;
         let (line, process) = (event.line, event.process);
-        let awaited = self.open.remove(&process).map(|number| &mut self.recorded[number]);
+        let awaited = self.open.remove(&process).map(|index| &mut self.recorded[index]);
         match (event.kind, awaited) {
             (Kind::Invoke, None) => {
                 self.open.insert(process, self.recorded.len());

@@ -31,21 +31,21 @@ pub fn judge(bank: Bank, recorded: &[Recorded]) -> Result<Report, String> {
         let mut total = 0i64;
         for (account, balance) in accounts {
             let Value::Number(balance) = balance else {
-                report.object("no-balance", &[line], || {
+                report.add_anomaly("no-balance", &[line], || {
                     format!("line {line} read {balance} for the balance of account {account}")
                 });
                 continue;
             };
             total = total.saturating_add(*balance);
             if *balance < 0 && !bank.overdraft {
-                report.object("negative-balance", &[line], || {
+                report.add_anomaly("negative-balance", &[line], || {
                     format!("line {line} read {balance} for the balance of account {account}")
                 });
             }
         }
         let expected = *expected.get_or_insert(total);
         if total != expected {
-            report.object("wrong-total", &[line], || {
+            report.add_anomaly("wrong-total", &[line], || {
                 format!("line {line} read a total of {total}, not {expected}")
             });
         }

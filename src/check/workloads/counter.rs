@@ -14,10 +14,10 @@ pub fn judge(recorded: &[Recorded]) -> Result<Report, String> {
     let mut report = Report::of(recorded);
     // The events in their order: what began, and what ended.
     let mut events: Vec<(u32, usize, bool)> = Vec::new();
-    for (number, it) in recorded.iter().enumerate() {
+    for (index, it) in recorded.iter().enumerate() {
         if !matches!(it.told, Told::Fail(_)) {
-            events.push((it.invoked, number, false));
-            events.extend((it.returned != NEVER).then_some((it.returned, number, true)));
+            events.push((it.invoked, index, false));
+            events.extend((it.returned != NEVER).then_some((it.returned, index, true)));
         }
     }
     events.sort_unstable();
@@ -25,8 +25,8 @@ pub fn judge(recorded: &[Recorded]) -> Result<Report, String> {
     let (mut certain, mut begun) = (Bounds::default(), Bounds::default());
     let mut certain_at_invocation = vec![Bounds::default(); recorded.len()];
     let mut reads = 0;
-    for (_, number, ended) in events {
-        let it = &recorded[number];
+    for (_, index, ended) in events {
+        let it = &recorded[index];
         if it.f == "add" {
             let Value::Number(amount) = it.asked else {
                 return Err(format!("line {}: “{}” cannot be added", it.line, it.asked));
@@ -39,17 +39,17 @@ pub fn judge(recorded: &[Recorded]) -> Result<Report, String> {
             continue;
         }
         if !ended {
-            certain_at_invocation[number] = certain;
+            certain_at_invocation[index] = certain;
             continue;
         }
         let Told::Ok(seen) = &it.told else { continue };
-        let before = certain_at_invocation[number];
+        let before = certain_at_invocation[index];
         let lowest = before.rise.saturating_add(begun.fall);
         let highest = begun.rise.saturating_add(before.fall);
         reads += 1;
         if !matches!(seen, Value::Number(seen) if (lowest..=highest).contains(seen)) {
             let line = it.answered;
-            report.object("wrong-count", &[line], || {
+            report.add_anomaly("wrong-count", &[line], || {
                 format!("line {line} read {seen}, where {lowest} to {highest} is right")
             });
         }

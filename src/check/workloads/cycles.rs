@@ -240,14 +240,14 @@ impl Finder<'_, '_> {
         let involved: Vec<&Transaction> =
             cycle.0.iter().map(|(from, _)| &transactions[*from as usize]).collect();
         let rules_out = ConsistencyModel::of(class.isolation(), cycle.order());
-        let why = || {
+        let reason = || {
             format!(
                 "{}: so each of them would come before itself",
                 cycle.explain(self.dependencies)
             )
         };
         let name = class.name(cycle.order());
-        self.anomalies.add_many(name, rules_out, &involved, components.len(), why);
+        self.anomalies.add_many(name, rules_out, &involved, components.len(), reason);
         self.found.push(class);
     }
 }

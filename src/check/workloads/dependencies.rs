@@ -110,21 +110,21 @@ impl<'a> Dependencies<'a> {
             }
             return;
         }
-        let mut places: BTreeMap<u32, usize> = BTreeMap::new();
+        let mut indexes: BTreeMap<u32, usize> = BTreeMap::new();
         let mut distinct = Vec::new();
         for (to, version) in after {
-            places.entry(*to).or_insert_with(|| {
+            indexes.entry(*to).or_insert_with(|| {
                 distinct.push((*to, *version));
                 distinct.len() - 1
             });
         }
         let count = distinct.len();
-        let joint = |place: usize, first: usize| (first + place) as u32;
+        let joint = |index: usize, first: usize| (first + index) as u32;
         let (onward, back) = (self.graph.0.len(), self.graph.0.len() + count);
         for (first, next) in [(onward, 1), (back, usize::MAX)] {
-            for (place, (to, version)) in distinct.iter().enumerate() {
+            for (index, (to, version)) in distinct.iter().enumerate() {
                 let mut edges = vec![Edge::new(*to, Kind::Joint, *version)];
-                let next = place.wrapping_add(next);
+                let next = index.wrapping_add(next);
                 if next < count {
                     edges.push(Edge::new(joint(next, first), Kind::Joint, 0));
                 }
@@ -133,7 +133,7 @@ impl<'a> Dependencies<'a> {
         }
         for (from, kind) in before {
             let (from, kind) = (*from, *kind);
-            let own = places.get(&from).copied();
+            let own = indexes.get(&from).copied();
             let later = own.map_or(0, |own| own + 1);
             if later < count {
                 self.add(from, joint(later, onward), kind, 0);

@@ -147,10 +147,10 @@ impl Anomalies {
         name: &'static str,
         isolation: Isolation,
         involved: &[&Transaction],
-        why: impl FnOnce() -> String,
+        reason: impl FnOnce() -> String,
     ) {
         let rules_out = ConsistencyModel::of(isolation, ClientOrder::None);
-        self.add_many(name, rules_out, involved, 1, why);
+        self.add_many(name, rules_out, involved, 1, reason);
     }
 
     /// Counts occurrences of an anomaly. The first of those that rule out most is explained.
@@ -160,11 +160,11 @@ impl Anomalies {
         rules_out: ConsistencyModel,
         involved: &[&Transaction],
         count: usize,
-        why: impl FnOnce() -> String,
+        reason: impl FnOnce() -> String,
     ) {
         let evidence = |count| {
             let lines = involved.iter().map(|it| it.line).collect();
-            Evidence { anomaly: Anomaly { name, why: why(), lines, count }, rules_out }
+            Evidence { anomaly: Anomaly { name, why: reason(), lines, count }, rules_out }
         };
         match self.0.iter_mut().find(|it| it.anomaly.name == name) {
             None => self.0.push(evidence(count)),

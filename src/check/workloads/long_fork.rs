@@ -46,7 +46,7 @@ pub fn judge(recorded: &[Recorded]) -> Result<Report, String> {
             let Some(other) = more.iter().find(|key| fewer.binary_search(key).is_err()) else {
                 continue;
             };
-            report.object("long-fork", &[*first, *second], || {
+            report.add_anomaly("long-fork", &[*first, *second], || {
                 format!(
                     "line {first} saw {missing} without {other}, and line {second} saw {other} \
                      without {missing}"

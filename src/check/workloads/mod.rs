@@ -73,12 +73,17 @@ impl Report {
     }
 
     /// Takes in an anomaly; its sentence is asked for if it is the first of its name.
-    fn object(&mut self, name: &'static str, lines: &[usize], why: impl FnOnce() -> String) {
+    fn add_anomaly(
+        &mut self,
+        name: &'static str,
+        lines: &[usize],
+        reason: impl FnOnce() -> String,
+    ) {
         match self.anomalies.iter_mut().find(|it| it.name == name) {
             Some(known) => known.count += 1,
             None => {
                 let lines = lines.to_vec();
-                self.anomalies.push(Anomaly { name, why: why(), lines, count: 1 });
+                self.anomalies.push(Anomaly { name, why: reason(), lines, count: 1 });
             }
         }
     }

@@ -28,13 +28,13 @@ pub fn judge_last(recorded: &[Recorded]) -> Result<Report, String> {
         asked.push(&add.asked);
         let answered = matches!(add.told, Told::Ok(_)) && add.returned < read.invoked;
         if answered && seen.binary_search(&&add.asked).is_err() {
-            report.object("lost", &[add.answered, line], || lost(add, line));
+            report.add_anomaly("lost", &[add.answered, line], || lost(add, line));
         }
     }
     asked.sort_unstable();
     for element in seen {
         if asked.binary_search(&element).is_err() {
-            report.object("unexpected", &[line], || unexpected(line, element));
+            report.add_anomaly("unexpected", &[line], || unexpected(line, element));
         }
     }
     Ok(report)
@@ -61,18 +61,19 @@ pub fn judge_all(recorded: &[Recorded]) -> Result<Report, String> {
     }
     // They stand in the order of their invocations.
     let reads: Vec<(&Recorded, &Value)> = reads(recorded).collect();
-    for (place, (read, seen)) in reads.iter().enumerate() {
+    for (index, (read, seen)) in reads.iter().enumerate() {
         let line = read.answered;
         for element in elements(line, seen)? {
             let known = all.entry(element).or_default();
-            if known.seen.last() == Some(&place) {
-                report
-                    .object("duplicated", &[line], || format!("line {line} read {element} twice"));
+            if known.seen.last() == Some(&index) {
+                report.add_anomaly("duplicated", &[line], || {
+                    format!("line {line} read {element} twice")
+                });
                 continue;
             }
-            known.seen.push(place);
+            known.seen.push(index);
             if known.add.is_none() {
-                report.object("unexpected", &[line], || unexpected(line, element));
+                report.add_anomaly("unexpected", &[line], || unexpected(line, element));
             }
         }
     }
@@ -80,16 +81,18 @@ pub fn judge_all(recorded: &[Recorded]) -> Result<Report, String> {
     for Element { add, seen } in all.values() {
         let Some(add) = add else { continue };
         let added = matches!(add.told, Told::Ok(_)).then_some(add.returned);
-        let first_seen = seen.iter().map(|place| reads[*place].0.returned).min();
+        let first_seen = seen.iter().map(|index| reads[*index].0.returned).min();
         let Some(known) = added.into_iter().chain(first_seen).min() else { continue };
         // The last read that did not see it: the reads that did are passed from the end.
         let passed = seen.iter().rev().zip((0..reads.len()).rev());
-        let passed = passed.take_while(|(seen, place)| **seen == *place).count();
-        let absent = reads.len().checked_sub(passed + 1).map(|place| reads[place].0);
+        let passed = passed.take_while(|(seen, index)| **seen == *index).count();
+        let absent = reads.len().checked_sub(passed + 1).map(|index| reads[index].0);
         let missed = absent.filter(|read| read.invoked > known);
         match missed {
             Some(read) if passed == 0 => {
-                report.object("lost", &[add.answered, read.answered], || lost(add, read.answered));
+                report.add_anomaly("lost", &[add.answered, read.answered], || {
+                    lost(add, read.answered)
+                });
             }
             missed => {
                 stable += usize::from(passed > 0);

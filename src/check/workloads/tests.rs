@@ -6,7 +6,7 @@ use super::{Report, bank, counter, list_append, long_fork, rw_register, set};
 use crate::import::edn;
 use crate::import::pairing::Recorded;
 
-type Judge = fn(&[Recorded]) -> Result<Report, String>;
+type Checker = fn(&[Recorded]) -> Result<Report, String>;
 
 /// Transactions that were asked and answered, one after the other; those of `!` failed, and
 /// those of `?` have an unknown outcome.
@@ -84,10 +84,10 @@ fn anomalies_of_transactions_have_the_names_of_the_literature() {
         (&["?[:w :x 1] [:w :y 1]", "[:r :x 1] [:r :y nil]"], &["G-single"]),
         (&["[:w :x 1] [:w :y 1]", "[:w :x 2] [:w :y 2]", "[:r :x 1] [:r :y 2]"], &["G-single"]),
     ];
-    let cases: [(Judge, _); 2] = [(list_append::judge, lists), (rw_register::judge, registers)];
+    let cases: [(Checker, _); 2] = [(list_append::judge, lists), (rw_register::judge, registers)];
     for (judge, cases) in cases {
         for (history, expected) in cases {
-            let report = judge(&transactions(history)).expect("it can be judged");
+            let report = judge(&transactions(history)).expect("it can be checked");
             assert_eq!(names(&report), *expected, "{history:?}: {report:#?}");
         }
     }
@@ -99,17 +99,20 @@ fn anomalies_of_transactions_have_the_names_of_the_literature() {
 #[test]
 fn a_cycle_is_told_step_by_step() {
     let history = transactions(&["[:append :x 1] [:append :y 1]", "[:r :x [1]] [:r :y []]"]);
-    let report = list_append::judge(&history).expect("it can be judged");
-    let why = "line 4 read y before line 2 appended 1 to it; line 4 read x with the 1 that line 2 \
+    let report = list_append::judge(&history).expect("it can be checked");
+    let reason = "line 4 read y before line 2 appended 1 to it; line 4 read x with the 1 that line 2 \
                appended: so each of them would come before itself";
-    assert_eq!((report.anomalies[0].why.as_str(), &*report.anomalies[0].lines), (why, &[4, 2][..]));
+    assert_eq!(
+        (report.anomalies[0].why.as_str(), &*report.anomalies[0].lines),
+        (reason, &[4, 2][..])
+    );
 }
 
 #[test]
 fn a_proof_by_cases_explains_each_case() {
     let history = ["[:w :x 1] [:w :y 1]", "[:w :x 2] [:w :y 2]", "[:r :x 1] [:r :y 2]"];
-    let report = rw_register::judge(&transactions(&history)).expect("it can be judged");
-    let why = "every order of the writes has a cycle. \
+    let report = rw_register::judge(&transactions(&history)).expect("it can be checked");
+    let reason = "every order of the writes has a cycle. \
                If line 2 wrote to x before line 4 did: line 6 read x before line 4 wrote 2 to it; \
                line 6 read y with the 2 that line 4 wrote. \
                If line 4 wrote to y before line 2 did: line 6 read y before line 2 wrote 1 to it; \
@@ -119,7 +122,7 @@ fn a_proof_by_cases_explains_each_case() {
                line 2 wrote 1 to x after line 4 wrote to it";
     assert_eq!(
         (report.anomalies[0].why.as_str(), &*report.anomalies[0].lines),
-        (why, &[2, 4, 6][..])
+        (reason, &[2, 4, 6][..])
     );
 }
 
@@ -131,7 +134,7 @@ fn snapshots_do_not_overlap_appends_that_nobody_read() {
     for (key, violated) in [("z", &models[..]), ("w", &[])] {
         let second = format!("[:r :y []] [:append :x 1] [:append :{key} 2]");
         let history = transactions(&["[:r :x []] [:append :y 1] [:append :z 1]", &second]);
-        let analysis = list_append::analyze(&history, &models).expect("it can be judged");
+        let analysis = list_append::analyze(&history, &models).expect("it can be checked");
         assert_eq!(analysis.violated, violated);
     }
 }
@@ -148,9 +151,9 @@ fn events(text: &str) -> Vec<Recorded> {
 }
 
 #[test]
-fn what_clients_of_other_workloads_are_told_is_judged_both_ways() {
-    let bank: Judge = |it| bank::judge(Bank::default(), it);
-    let cases: &[(Judge, &str, &[&str])] = &[
+fn other_workloads_accept_valid_histories_and_reject_invalid_ones() {
+    let bank: Checker = |it| bank::judge(Bank::default(), it);
+    let cases: &[(Checker, &str, &[&str])] = &[
         (bank, "0 invoke read\n0 ok read {0 9, 1 1}\n0 invoke read\n0 ok read {0 5, 1 5}", &[]),
         (
             bank,
@@ -205,10 +208,10 @@ fn what_clients_of_other_workloads_are_told_is_judged_both_ways() {
         ),
     ];
     for (judge, history, expected) in cases {
-        let report = judge(&events(history)).expect("it can be judged");
+        let report = judge(&events(history)).expect("it can be checked");
         assert_eq!((names(&report), &report.unknown), (expected.to_vec(), &None), "{history}");
     }
-    let unread = set::judge_last(&events("0 invoke add 1\n0 ok add 1")).expect("it can be judged");
+    let unread = set::judge_last(&events("0 invoke add 1\n0 ok add 1")).expect("it can be checked");
     assert!(unread.unknown.is_some());
 }
 
@@ -219,7 +222,7 @@ fn a_large_component_takes_little_time() {
     let one = |it: usize| format!("[:r {} []] [:append {it} 1]", (it + 1) % count);
     let history: Vec<String> = (0..count).map(one).collect();
     let history: Vec<&str> = history.iter().map(String::as_str).collect();
-    let report = list_append::judge(&transactions(&history)).expect("it can be judged");
+    let report = list_append::judge(&transactions(&history)).expect("it can be checked");
     assert_eq!(names(&report), ["G2-item"]);
     assert_eq!(report.anomalies[0].lines.len(), count);
 }

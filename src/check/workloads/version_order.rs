@@ -257,20 +257,21 @@ impl<'a> Search<'a> {
             let [a, b] = [*option, 1 - option].map(|it| &transactions[writes[it].by as usize]);
             format!("{a} {verb} to {} before {b} did", versions[writes[0].version as usize].0)
         };
-        let mut why = "every order of the writes has a cycle".to_string();
+        let mut reason = "every order of the writes has a cycle".to_string();
         for (cycle, given) in cycles.iter().take(EXPLAINED_CYCLES) {
             let given: Vec<String> = given.iter().map(assumption).collect();
-            why += &format!(". If {}: {}", given.join(" and "), cycle.explain(self.dependencies));
+            reason +=
+                &format!(". If {}: {}", given.join(" and "), cycle.explain(self.dependencies));
         }
         if cycles.len() > EXPLAINED_CYCLES {
-            why += &format!(". And so on, {} cases in all", cycles.len());
+            reason += &format!(". And so on, {} cases in all", cycles.len());
         }
         let involved: BTreeSet<u32> =
             cycles.iter().flat_map(|(cycle, _)| &cycle.0).map(|(from, _)| *from).collect();
         let involved: Vec<&Transaction> =
             involved.into_iter().map(|it| &transactions[it as usize]).collect();
         let rules_out = ConsistencyModel::of(class.isolation(), order);
-        anomalies.add_many(class.name(order), rules_out, &involved, 1, || why);
+        anomalies.add_many(class.name(order), rules_out, &involved, 1, || reason);
     }
 }
 

@@ -46,7 +46,7 @@ impl Futures {
     pub fn new(scenario: &Scenario, property: Option<&str>) -> Result<Option<Futures>, String> {
         let mut sim = scenario.start()?;
         sim.forget();
-        let violation = broken(sim.as_mut(), scenario.until, property);
+        let violation = first_violation(sim.as_mut(), scenario.until, property);
         Ok(violation.map(|violation| {
             // What does not happen is judged at the same time in all futures.
             let delay = if violation.node.is_some() { DELAY } else { Span::ZERO };
@@ -70,8 +70,8 @@ impl Futures {
         sim.forget();
         sim.seek(at)?;
         let breaks = |seed: &u64| {
-            let mut future = sim.future(Seed(*seed));
-            broken(future.as_mut(), self.until, Some(self.violation.property)).is_some()
+            let mut fork = sim.future(Seed(*seed));
+            first_violation(fork.as_mut(), self.until, Some(self.violation.property)).is_some()
         };
         let futures = seeds.end.saturating_sub(seeds.start);
         Ok(Share { at, futures, broken: seeds.filter(breaks).count() as u64 })
@@ -98,7 +98,7 @@ pub fn jump(shares: &[Share]) -> Option<[Share; 2]> {
 /// Runs to the end and returns the first property that is broken: the one with this id, or any that the
 /// pattern guarantees. Work that is pending at the end is broken if it gets stuck later, or if a lasting fault
 /// still blocks it a little later.
-fn broken(sim: &mut dyn Sim, until: Time, only: Option<&str>) -> Option<Violation> {
+fn first_violation(sim: &mut dyn Sim, until: Time, only: Option<&str>) -> Option<Violation> {
     let counts =
         |it: &PropertyFrame| only.map_or_else(|| it.excuse().is_none(), |only| only == it.id);
     let waits = |it: &PropertyFrame| counts(it) && is_pending(it);
@@ -109,14 +109,14 @@ fn broken(sim: &mut dyn Sim, until: Time, only: Option<&str>) -> Option<Violatio
     }
     let decided = sim.assess().into_iter().filter(|it| it.deadline.is_none());
     let violations = decided.map(|it| it.property).filter(counts).filter_map(|it| {
-        let (at, node, why) = match it.status {
+        let (at, node, reason) = match it.status {
             PropertyStatus::Holds => return None,
-            PropertyStatus::Pending(why) | PropertyStatus::Stuck { awaited: why, .. } => {
-                (until, None, why)
+            PropertyStatus::Pending(reason) | PropertyStatus::Stuck { awaited: reason, .. } => {
+                (until, None, reason)
             }
             PropertyStatus::Violated(breach) => (breach.at, Some(breach.node), breach.why),
         };
-        Some(Violation { property: it.id, name: it.name, at, node, why, beyond: it.beyond })
+        Some(Violation { property: it.id, name: it.name, at, node, why: reason, beyond: it.beyond })
     });
     violations.min_by_key(|violation| violation.at)
 }

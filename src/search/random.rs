@@ -127,13 +127,13 @@ impl RandomSearch {
     /// Tries one seed, which need not be in the range.
     pub fn trial(&self, seed: u64) -> Trial {
         let mut scenario = self.scenario(seed);
-        let judged = scenario.start().map(|mut sim| {
+        let report = scenario.start().map(|mut sim| {
             sim.judge_only();
             let stopped = run_until_decided(sim.as_mut(), scenario.until).is_err();
             scenario.until = scenario.until.max(sim.now());
             judgement(sim.as_ref(), self.property, stopped)
         });
-        let Judgement { violations, beyond, stopped } = judged.unwrap_or_default();
+        let Judgement { violations, beyond, stopped } = report.unwrap_or_default();
         let found = violations.into_iter().map(|breach| Finding::new(seed, &scenario, breach));
         Trial { seed, simulated: scenario.until, found: found.collect(), beyond, stopped }
     }

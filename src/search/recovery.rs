@@ -44,7 +44,7 @@ pub enum Stability {
 }
 
 /// How long a run goes on after its end while something is still awaited.
-const PATIENCE: Span = Span::secs(30);
+const RECOVERY_TIMEOUT: Span = Span::secs(30);
 /// How often it is looked at meanwhile.
 const STEP: Span = Span::millis(100);
 
@@ -60,14 +60,14 @@ pub fn recovery(scenario: &Scenario, seed: u64) -> Result<Recovery, String> {
     let missing = |it: &PropertyFrame| {
         pending(it) || counts(it) && !it.over && matches!(it.status, PropertyStatus::Stuck { .. })
     };
-    let properties = settled(sim.as_mut(), scenario.until, PATIENCE, &pending);
+    let properties = settled(sim.as_mut(), scenario.until, RECOVERY_TIMEOUT, &pending);
     if properties.iter().filter(|it| counts(it)).all(|it| it.status == PropertyStatus::Holds) {
         return Ok(Recovery::Unharmed);
     }
     // What is late may still happen.
     let end = sim.now();
     let down = properties.iter().any(pending)
-        || settled(sim.as_mut(), end, PATIENCE, &missing).iter().any(missing);
+        || settled(sim.as_mut(), end, RECOVERY_TIMEOUT, &missing).iter().any(missing);
     Ok(if down { Recovery::Down } else { Recovery::Recovered })
 }
 
@@ -76,14 +76,14 @@ pub fn recovery(scenario: &Scenario, seed: u64) -> Result<Recovery, String> {
 pub(crate) fn settled(
     sim: &mut dyn Sim,
     until: Time,
-    patience: Span,
+    timeout: Span,
     waits: &dyn Fn(&PropertyFrame) -> bool,
 ) -> Vec<PropertyFrame> {
     let mut at = until;
     loop {
         let stopped = sim.seek(at).is_err();
         let properties = sim.properties();
-        if stopped || at >= until + patience || !properties.iter().any(waits) {
+        if stopped || at >= until + timeout || !properties.iter().any(waits) {
             return properties;
         }
         at += STEP;

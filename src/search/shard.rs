@@ -20,11 +20,11 @@ impl Shard {
     /// Undivided: the whole range.
     pub fn of(self, seeds: Range<u64>) -> Range<u64> {
         let length = u128::from(seeds.end.saturating_sub(seeds.start));
-        let place = |number: u64| {
+        let boundary = |number: u64| {
             let before = length * u128::from(number) / u128::from(self.count);
             seeds.start + before as u64
         };
-        place(self.number - 1)..place(self.number)
+        boundary(self.number - 1)..boundary(self.number)
     }
 }
 

@@ -93,17 +93,17 @@ pub fn breach(sim: &dyn Sim, property: &str) -> Option<Violation> {
 /// fault model, count only if they were asked for.
 fn violation(sim: &dyn Sim, property: PropertyFrame, only: Option<&str>) -> Option<Violation> {
     let counts = only.map_or(property.excuse().is_none(), |only| only == property.id);
-    let (at, node, why) = match property.status {
+    let (at, node, reason) = match property.status {
         _ if !counts => return None,
         PropertyStatus::Holds | PropertyStatus::Pending(_) => return None,
         PropertyStatus::Stuck { awaited, since } => {
-            let why = format!("{awaited}; it has been stuck since {since}");
-            (sim.now(), None, why)
+            let reason = format!("{awaited}; it has been stuck since {since}");
+            (sim.now(), None, reason)
         }
         PropertyStatus::Violated(breach) => (breach.at, Some(breach.node), breach.why),
     };
     let PropertyFrame { id, name, beyond, .. } = property;
-    Some(Violation { property: id, name, at, node, why, beyond })
+    Some(Violation { property: id, name, at, node, why: reason, beyond })
 }
 
 /// The scenario up to the violation: later actions have no part in it.

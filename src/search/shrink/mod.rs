@@ -33,7 +33,7 @@ pub struct Shrink {
     size: Size,
     /// The property's number in a run's records; none if violations of it are not recorded, as those
     /// of liveness properties.
-    number: Option<u8>,
+    property_index: Option<u8>,
     /// Later violations are not looked for.
     horizon: Time,
     attempts: u32,
@@ -133,8 +133,9 @@ impl Shrink {
         let found = violation::broken(scenario, Some(property)).into_iter().next();
         let violation = found.ok_or_else(|| format!("The scenario does not violate {property}"))?;
         let known = (scenario.pattern.properties)(&scenario.setup);
-        let number = known.iter().position(|(id, _)| *id == property).unwrap_or(known.len());
-        let recorded = is_recorded(scenario, number as u8);
+        let property_index =
+            known.iter().position(|(id, _)| *id == property).unwrap_or(known.len());
+        let recorded = is_recorded(scenario, property_index as u8);
         let mut shortened = violation::up_to(scenario, violation.at);
         // Notes, branches and the goal describe the run before shrinking.
         shortened.notes.clear();
@@ -146,7 +147,7 @@ impl Shrink {
             size: Size::of(&best),
             horizon: best.violation.at + SLACK,
             best,
-            number: recorded.then_some(number as u8),
+            property_index: recorded.then_some(property_index as u8),
             attempts: 0,
             limit: ATTEMPTS,
             pass: 0,
@@ -209,7 +210,7 @@ impl Shrink {
     /// Runs a scenario up to its violation; none if it does not violate the property.
     fn run(&self, scenario: Scenario) -> Option<Case> {
         let property = self.best.violation.property;
-        let Some(number) = self.number else {
+        let Some(property_index) = self.property_index else {
             let violation = violation::broken(&scenario, Some(property)).into_iter().next()?;
             let requests = requests(&scenario, violation.at);
             return Some(Case {
@@ -226,7 +227,9 @@ impl Shrink {
             sim.seek(to).ok()?;
             let known = sim.records().len();
             let mut new = sim.records().range(std::mem::replace(&mut seen, known)..known);
-            let Some(record) = new.find(|it| it.what == What::Violated(number)) else { continue };
+            let Some(record) = new.find(|it| it.what == What::Violated(property_index)) else {
+                continue;
+            };
             let at = record.at;
             let violation = violation::breach(sim.as_ref(), property)?;
             let requests = workload::requests(sim.as_ref(), at).count();
@@ -269,8 +272,8 @@ impl Iterator for Shrink {
 }
 
 /// The passes in their order.
-fn pass(number: usize) -> Option<&'static Pass> {
-    PASSES.iter().chain(LAST_RESORTS).nth(number)
+fn pass(index: usize) -> Option<&'static Pass> {
+    PASSES.iter().chain(LAST_RESORTS).nth(index)
 }
 
 /// A scenario with its inputs only.
@@ -289,9 +292,9 @@ fn requests(scenario: &Scenario, at: Time) -> usize {
 }
 
 /// Whether a violation of the property is recorded.
-fn is_recorded(scenario: &Scenario, number: u8) -> bool {
+fn is_recorded(scenario: &Scenario, property_index: u8) -> bool {
     let Ok(mut sim) = scenario.start() else { return false };
     // A run that reaches a limit may have recorded it before.
     let _ = sim.seek(scenario.until);
-    sim.records().iter().any(|record| record.what == What::Violated(number))
+    sim.records().iter().any(|record| record.what == What::Violated(property_index))
 }

@@ -24,25 +24,25 @@ pub fn part(best: &Scenario, parts: usize, nth: u32) -> Variation {
 
 /// Without one action, the last first, because what happens before it does not change.
 pub fn single(best: &Scenario, nth: u32) -> Variation {
-    let Some(place) = best.setup.actions.len().checked_sub(nth as usize + 1) else {
+    let Some(index) = best.setup.actions.len().checked_sub(nth as usize + 1) else {
         return Variation::Over;
     };
     let mut fewer = best.clone();
-    fewer.setup.actions.remove(place);
+    fewer.setup.actions.remove(index);
     Variation::Try(fewer.into())
 }
 
 /// Without one action and the time up to the next: the following actions then find the cluster in the
 /// state in which the removed one found it.
 pub fn closing(best: &Scenario, nth: u32) -> Variation {
-    let (actions, place) = (&best.setup.actions, nth as usize);
-    let [Some(gone), Some(next)] = [actions.get(place), actions.get(place + 1)] else {
+    let (actions, index) = (&best.setup.actions, nth as usize);
+    let [Some(gone), Some(next)] = [actions.get(index), actions.get(index + 1)] else {
         return Variation::Over;
     };
     let gap = next.at.since(gone.at);
     let mut fewer = best.clone();
-    fewer.setup.actions.remove(place);
-    fewer.setup.actions[place..].iter_mut().for_each(|timed| timed.at = timed.at - gap);
+    fewer.setup.actions.remove(index);
+    fewer.setup.actions[index..].iter_mut().for_each(|timed| timed.at = timed.at - gap);
     Variation::Try(fewer.into())
 }
 

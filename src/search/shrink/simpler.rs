@@ -35,11 +35,11 @@ pub fn merged(best: &Scenario, nth: u32) -> Variation {
 /// With the `nth` of the simpler forms of all actions.
 pub fn shorter(best: &Scenario, nth: u32) -> Variation {
     let mut nth = nth as usize;
-    for (place, timed) in best.setup.actions.iter().enumerate() {
+    for (index, timed) in best.setup.actions.iter().enumerate() {
         let mut forms = simpler(&timed.action);
         if nth < forms.len() {
             let mut shorter = best.clone();
-            shorter.setup.actions[place].action = forms.swap_remove(nth);
+            shorter.setup.actions[index].action = forms.swap_remove(nth);
             return Variation::Try(shorter.into());
         }
         nth -= forms.len();
@@ -73,7 +73,7 @@ fn simpler(action: &Action) -> Vec<Action> {
         Action::Wipe(nodes) => vec![Action::Crash(nodes.clone())],
         Action::Swizzle(nodes, _) => vec![Action::Clog(nodes.clone())],
         Action::Partition(groups) => partitions(groups),
-        Action::Cut(links) => less_links(links),
+        Action::Cut(links) => fewer_links(links),
         Action::Heal(links) if !links.is_empty() => vec![Action::Heal(Vec::new())],
         Action::Shape(link, change) => shapes(*link, change),
         Action::Clock(node, ClockChange { offset: offset @ Some(_), drift: drift @ Some(_) }) => {
@@ -107,7 +107,7 @@ fn fewer_nodes(action: &Action) -> Vec<Action> {
 }
 
 /// The cut without one of its links, or with one of them in one direction only.
-fn less_links(links: &[Link]) -> Vec<Action> {
+fn fewer_links(links: &[Link]) -> Vec<Action> {
     let mut forms = Vec::new();
     if links.len() > 1 {
         forms.extend((0..links.len()).map(|gone| {
@@ -116,10 +116,10 @@ fn less_links(links: &[Link]) -> Vec<Action> {
             Action::Cut(fewer)
         }));
     }
-    for (place, link) in links.iter().enumerate() {
+    for (index, link) in links.iter().enumerate() {
         for one_way in directions(*link) {
             let mut links = links.to_vec();
-            links[place] = one_way;
+            links[index] = one_way;
             forms.push(Action::Cut(links));
         }
     }
@@ -147,10 +147,10 @@ fn partitions(groups: &[Vec<NodeId>]) -> Vec<Action> {
             forms.push(Action::Partition(fewer));
         }
     }
-    for (place, group) in groups.iter().enumerate() {
+    for (index, group) in groups.iter().enumerate() {
         for gone in 0..group.len() {
             let mut fewer = groups.to_vec();
-            fewer[place].remove(gone);
+            fewer[index].remove(gone);
             fewer.retain(|group| !group.is_empty());
             if fewer.len() > 1 {
                 forms.push(Action::Partition(fewer));

@@ -63,15 +63,15 @@ pub fn requests(sim: &dyn Sim, until: Time) -> impl Iterator<Item = &WorkloadReq
 /// With one input given to another node: the `nth` of all pairs of an input and a node.
 pub fn moved(best: &Scenario, nth: u32) -> Variation {
     let Ok(names) = best.names() else { return Variation::Over };
-    let (place, node) =
+    let (index, node) =
         (nth as usize / names.0.len(), NodeId((nth as usize % names.0.len()) as u16));
-    let Some(timed) = best.setup.actions.get(place) else { return Variation::Over };
+    let Some(timed) = best.setup.actions.get(index) else { return Variation::Over };
     let Action::Input(from, text) = &timed.action else { return Variation::Skip };
     let words = format!("input {} {text}", names.of(node));
     match best.read_action(&words) {
         Ok(action) if *from != node => {
             let mut moved = best.clone();
-            moved.setup.actions[place].action = action;
+            moved.setup.actions[index].action = action;
             Variation::Try(moved.into())
         }
         // The node does not accept this input.

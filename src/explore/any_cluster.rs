@@ -13,7 +13,7 @@ use kernel::action::Action;
 use pattern::Pattern;
 
 /// The model of any pattern's cluster.
-pub struct AnyCluster(Box<dyn Untyped>);
+pub struct AnyCluster(Box<dyn DynCluster>);
 
 /// A configuration of such a cluster.
 pub struct AnyConfiguration {
@@ -24,7 +24,7 @@ pub struct AnyConfiguration {
 }
 
 /// The methods of a [`ClusterModel`] without the types of its pattern.
-trait Untyped: Sync {
+trait DynCluster: Sync {
     fn initial(&self) -> Vec<AnyConfiguration>;
     fn successors(&self, now: &dyn Any, each: &mut dyn FnMut(Step, AnyConfiguration));
     fn action(&self, step: Step) -> Action;
@@ -72,7 +72,7 @@ impl Model for AnyCluster {
     }
 }
 
-impl<P: Pattern> Untyped for ClusterModel<P> {
+impl<P: Pattern> DynCluster for ClusterModel<P> {
     fn initial(&self) -> Vec<AnyConfiguration> {
         Model::initial(self).into_iter().map(AnyConfiguration::of).collect()
     }

@@ -56,10 +56,10 @@ pub fn explore<M: Model>(
     loop {
         watch(search.progress);
         if search.progress.waiting == 0 {
-            return search.end(Found::Nothing(Outcome::Exhausted));
+            return search.end(Stop::Nothing(Outcome::Exhausted));
         }
         if search.progress.depth > bounds.steps {
-            return search.end(Found::Nothing(Outcome::StepLimit));
+            return search.end(Stop::Nothing(Outcome::StepLimit));
         }
         level = match search.expand(level, bounds) {
             Ok(next) => next,
@@ -72,14 +72,14 @@ pub fn explore<M: Model>(
 struct BreadthFirstSearch<'m, M: Model> {
     model: &'m M,
     visited: VisitedStates,
-    trail: Predecessors,
+    predecessors: Predecessors,
     progress: Progress,
     /// Whether the states of the next level will be expanded, and so have to be kept.
     keeps: bool,
 }
 
 /// A reason to end the exploration.
-enum Found<M: Model> {
+enum Stop<M: Model> {
     Nothing(Outcome<M>),
     /// The last state found violates this property.
     Broken(&'static str),
@@ -94,7 +94,7 @@ struct Candidate<S> {
 }
 
 /// The result of one thread for its part of a batch.
-struct Part<S> {
+struct Expansion<S> {
     /// For each expanded state: the number of successors, and the number of candidates among them.
     counts: Vec<(u16, u16)>,
     candidates: Vec<Candidate<S>>,
@@ -107,16 +107,22 @@ const BATCH_WITH_THREADS: usize = 8_192;
 
 impl<'m, M: Model> BreadthFirstSearch<'m, M> {
     fn begin(model: &'m M) -> BreadthFirstSearch<'m, M> {
-        let (visited, trail) = (VisitedStates::empty(), Predecessors::none());
-        BreadthFirstSearch { model, visited, trail, progress: Progress::default(), keeps: true }
+        let (visited, predecessors) = (VisitedStates::empty(), Predecessors::none());
+        BreadthFirstSearch {
+            model,
+            visited,
+            predecessors,
+            progress: Progress::default(),
+            keeps: true,
+        }
     }
 
-    fn initial(&mut self) -> Result<Vec<M::State>, Found<M>> {
+    fn initial(&mut self) -> Result<Vec<M::State>, Stop<M>> {
         let mut level = Vec::new();
         for (choice, state) in (0..).zip(self.model.initial()) {
             self.progress.generated += 1;
             if self.visited.insert(fingerprint(&state)) {
-                self.trail.begin(choice);
+                self.predecessors.begin(choice);
                 self.admit(state, &mut level)?;
             }
         }
@@ -126,19 +132,19 @@ impl<'m, M: Model> BreadthFirstSearch<'m, M> {
     }
 
     /// Computes the next level.
-    fn expand(&mut self, level: Vec<M::State>, bounds: Bounds) -> Result<Vec<M::State>, Found<M>> {
+    fn expand(&mut self, level: Vec<M::State>, bounds: Bounds) -> Result<Vec<M::State>, Stop<M>> {
         let mut next = Vec::new();
-        let (mut number, first) = (self.trail.len() - level.len(), self.progress.distinct);
+        let (mut id, first) = (self.predecessors.len() - level.len(), self.progress.distinct);
         // The states of the last level are checked but not expanded, so they are not kept.
         self.keeps = self.progress.depth < bounds.steps;
         let threads = bounds.threads.max(1);
         let batch = if threads == 1 { BATCH } else { BATCH_WITH_THREADS * threads };
         for states in level.chunks(batch) {
             for part in self.batch(states, threads) {
-                number = self.add_new(part, number, &mut next)?;
+                id = self.add_new(part, id, &mut next)?;
             }
             if self.progress.distinct > bounds.states {
-                return Err(Found::Nothing(Outcome::StateLimit));
+                return Err(Stop::Nothing(Outcome::StateLimit));
             }
         }
         self.progress.waiting = self.progress.distinct - first;
@@ -149,7 +155,7 @@ impl<'m, M: Model> BreadthFirstSearch<'m, M> {
     }
 
     /// The successors of some states, in consecutive parts.
-    fn batch(&self, states: &[M::State], threads: usize) -> Vec<Part<M::State>> {
+    fn batch(&self, states: &[M::State], threads: usize) -> Vec<Expansion<M::State>> {
         if threads == 1 || states.len() <= BATCH {
             return vec![successors(self.model, &self.visited, states)];
         }
@@ -171,16 +177,16 @@ impl<'m, M: Model> BreadthFirstSearch<'m, M> {
     /// returns the number after the last one.
     fn add_new(
         &mut self,
-        part: Part<M::State>,
+        part: Expansion<M::State>,
         first: usize,
         next: &mut Vec<M::State>,
-    ) -> Result<usize, Found<M>> {
+    ) -> Result<usize, Stop<M>> {
         let mut candidates = part.candidates.into_iter();
-        let mut number = first;
+        let mut id = first;
         for (successors, count) in part.counts {
             for Candidate { fingerprint, choice, state } in candidates.by_ref().take(count.into()) {
                 if self.visited.insert(fingerprint) {
-                    self.trail.add(number as u32, choice);
+                    self.predecessors.add(id as u32, choice);
                     if let Err(found) = self.admit(state, next) {
                         self.progress.generated += u64::from(choice) + 1;
                         self.progress.depth += 1;
@@ -189,15 +195,15 @@ impl<'m, M: Model> BreadthFirstSearch<'m, M> {
                 }
             }
             self.progress.generated += u64::from(successors);
-            number += 1;
+            id += 1;
         }
-        Ok(number)
+        Ok(id)
     }
 
     /// Adds a new state to its level, unless it violates a property.
-    fn admit(&mut self, state: M::State, level: &mut Vec<M::State>) -> Result<(), Found<M>> {
+    fn admit(&mut self, state: M::State, level: &mut Vec<M::State>) -> Result<(), Stop<M>> {
         self.progress.distinct += 1;
-        self.progress.bytes = self.visited.bytes() + self.trail.bytes();
+        self.progress.bytes = self.visited.bytes() + self.predecessors.bytes();
         match self.model.broken(&state) {
             None => {
                 if self.keeps {
@@ -205,15 +211,16 @@ impl<'m, M: Model> BreadthFirstSearch<'m, M> {
                 }
                 Ok(())
             }
-            Some(property) => Err(Found::Broken(property)),
+            Some(property) => Err(Stop::Broken(property)),
         }
     }
 
-    fn end(self, found: Found<M>) -> Explored<M> {
+    fn end(self, found: Stop<M>) -> Explored<M> {
         let ending = match found {
-            Found::Nothing(ending) => ending,
-            Found::Broken(property) => {
-                let (steps, state) = self.trail.path_to(self.model, self.trail.len() - 1);
+            Stop::Nothing(ending) => ending,
+            Stop::Broken(property) => {
+                let (steps, state) =
+                    self.predecessors.path_to(self.model, self.predecessors.len() - 1);
                 Outcome::Violated(CounterExample { property, steps, state })
             }
         };
@@ -222,8 +229,12 @@ impl<'m, M: Model> BreadthFirstSearch<'m, M> {
 }
 
 /// The successors of some states, without those that were visited.
-fn successors<M: Model>(model: &M, visited: &VisitedStates, states: &[M::State]) -> Part<M::State> {
-    let mut part = Part { counts: Vec::with_capacity(states.len()), candidates: Vec::new() };
+fn successors<M: Model>(
+    model: &M,
+    visited: &VisitedStates,
+    states: &[M::State],
+) -> Expansion<M::State> {
+    let mut part = Expansion { counts: Vec::with_capacity(states.len()), candidates: Vec::new() };
     for state in states {
         let before = part.candidates.len();
         let mut count: u16 = 0;

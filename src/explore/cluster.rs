@@ -89,8 +89,8 @@ impl<P: Pattern> ClusterModel<P> {
     /// The properties that it checks, and those that it does not.
     pub(crate) fn coverage(&self) -> Coverage {
         let mut coverage = Coverage::default();
-        for (number, heading) in self.plan.properties.iter().enumerate() {
-            match self.unchecked(number) {
+        for (index, heading) in self.plan.properties.iter().enumerate() {
+            match self.unchecked(index) {
                 None => coverage.checked.push(heading.id),
                 Some(reason) => coverage.unchecked.push((heading.id, reason)),
             }
@@ -101,8 +101,8 @@ impl<P: Pattern> ClusterModel<P> {
     /// The action that has the same effect in a run.
     pub fn action(&self, step: Step) -> Action {
         match step {
-            Step::Input(node, number) => {
-                Action::Input(node, self.inputs[node.index()][number as usize].1.clone())
+            Step::Input(node, index) => {
+                Action::Input(node, self.inputs[node.index()][index as usize].1.clone())
             }
             Step::Fire(node, kind) => Action::Fire(node, P::INFO.timers[usize::from(kind)].name),
             Step::Deliver(id) => Action::Deliver(id),
@@ -145,10 +145,10 @@ impl<P: Pattern> ClusterModel<P> {
         let moved = machine.node.as_ref().map(|node| self.pattern.state(node));
         if let (Some(from), Some(to), false) = (state, moved, booting)
             && from != to
-            && let Some(why) = self.plan.undeclared(id, from, to)
+            && let Some(reason) = self.plan.undeclared(id, from, to)
             && self.only.is_none_or(|only| only == DIAGRAMS)
         {
-            next.broken = Some(Arc::new((DIAGRAMS, why)));
+            next.broken = Some(Arc::new((DIAGRAMS, reason)));
         }
         // Millions of configurations are in memory at a time, so none should have unused capacity.
         next.flights.reserve_exact(messages.len());
@@ -199,10 +199,10 @@ impl<P: Pattern> ClusterModel<P> {
         let cluster = Cluster::new(&node_group, id, RecordId::NONE, now);
         self.pattern.observe(&mut audit, &cluster, id);
         let runs = cluster.node(id).is_some();
-        let is_due = |number: usize| runs || Scope::<P>::of(number).is_checked_after_crashes();
-        let numbers =
+        let is_due = |index: usize| runs || Scope::<P>::of(index).is_checked_after_crashes();
+        let indexes =
             (0..P::PROPERTIES.len()).filter(|it| self.unchecked(*it).is_none() && is_due(*it));
-        for property in numbers.map(|number| &P::PROPERTIES[number]) {
+        for property in indexes.map(|index| &P::PROPERTIES[index]) {
             let Check::Always(check) = property.check else { continue };
             if let Err(suspicion) = check(&self.pattern, &mut audit, &cluster, id) {
                 broken.get_or_insert((property.heading.id, suspicion.why));
@@ -212,10 +212,10 @@ impl<P: Pattern> ClusterModel<P> {
     }
 
     /// Why a property is not checked; `None` if it is.
-    fn unchecked(&self, number: usize) -> Option<Unchecked> {
-        let property = &P::PROPERTIES[number];
+    fn unchecked(&self, index: usize) -> Option<Unchecked> {
+        let property = &P::PROPERTIES[index];
         match (&property.check, self.only) {
-            _ if Scope::of(number).inapplicable(&self.pattern).is_some() => {
+            _ if Scope::of(index).inapplicable(&self.pattern).is_some() => {
                 Some(Unchecked::NotApplicable)
             }
             (Check::Eventually { .. }, _) => Some(Unchecked::Liveness),
@@ -228,9 +228,9 @@ impl<P: Pattern> ClusterModel<P> {
     }
 
     /// The configuration without one message.
-    fn without(&self, before: &Configuration<P>, place: usize) -> (Configuration<P>, Flight<P>) {
+    fn without(&self, before: &Configuration<P>, index: usize) -> (Configuration<P>, Flight<P>) {
         let mut next = before.clone();
-        let flight = next.flights.remove(place);
+        let flight = next.flights.remove(index);
         (next, flight)
     }
 
@@ -246,8 +246,8 @@ impl<P: Pattern> ClusterModel<P> {
         next
     }
 
-    fn deliver(&self, before: &Configuration<P>, place: usize) -> Configuration<P> {
-        let (next, flight) = self.without(before, place);
+    fn deliver(&self, before: &Configuration<P>, index: usize) -> Configuration<P> {
+        let (next, flight) = self.without(before, index);
         let MessageId { from, to, .. } = flight.id;
         if next.machines[to.index()].node.is_none() {
             return next;
@@ -256,13 +256,13 @@ impl<P: Pattern> ClusterModel<P> {
     }
 
     /// Sends a copy of a message. All copies in flight know the total number.
-    fn duplicate(&self, before: &Configuration<P>, place: usize) -> Option<Configuration<P>> {
+    fn duplicate(&self, before: &Configuration<P>, index: usize) -> Option<Configuration<P>> {
         let mut next = before.clone();
         next.left.duplicates -= 1;
-        let original = &before.flights[place];
-        let number = |id: MessageId| (id.from, id.to, id.nth);
-        let same = |flight: &&mut Flight<P>| number(flight.id) == number(original.id);
-        let copies = before.flights.iter().filter(|it| number(it.id) == number(original.id));
+        let original = &before.flights[index];
+        let identity = |id: MessageId| (id.from, id.to, id.nth);
+        let same = |flight: &&mut Flight<P>| identity(flight.id) == identity(original.id);
+        let copies = before.flights.iter().filter(|it| identity(it.id) == identity(original.id));
         let copy = copies.map(|it| it.copies).max()?.checked_add(1)?;
         next.flights.iter_mut().filter(same).for_each(|flight| flight.copies = copy);
         let id = MessageId { copy, ..original.id };
@@ -295,15 +295,15 @@ impl<P: Pattern> ClusterModel<P> {
 
     /// The possible steps of messages in flight.
     fn message_steps(&self, now: &Configuration<P>, each: &mut dyn FnMut(Step, Configuration<P>)) {
-        for (place, flight) in now.distinct_flights() {
-            each(Step::Deliver(flight.id), self.deliver(now, place));
+        for (index, flight) in now.distinct_flights() {
+            each(Step::Deliver(flight.id), self.deliver(now, index));
             if now.left.drops > 0 {
-                let (mut next, _) = self.without(now, place);
+                let (mut next, _) = self.without(now, index);
                 next.left.drops -= 1;
                 each(Step::Drop(flight.id), next);
             }
             if now.left.duplicates > 0
-                && let Some(next) = self.duplicate(now, place)
+                && let Some(next) = self.duplicate(now, index)
             {
                 each(Step::Duplicate(flight.id), next);
             }

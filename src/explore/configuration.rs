@@ -98,7 +98,7 @@ impl<P: Pattern> Flight<P> {
 
     /// Its key for sorting. Equal messages on the same link are next to each other, in the order of
     /// their sending.
-    fn place(&self) -> (NodeId, NodeId, u64, u32, u8) {
+    fn sort_key(&self) -> (NodeId, NodeId, u64, u32, u8) {
         (self.id.to, self.id.from, self.print, self.id.nth, self.id.copy)
     }
 
@@ -112,16 +112,16 @@ impl<P: Pattern> Flight<P> {
 impl<P: Pattern> Configuration<P> {
     /// Adds a message.
     pub fn launch(&mut self, flight: Flight<P>) {
-        let before = self.flights.partition_point(|other| other.place() < flight.place());
+        let before = self.flights.partition_point(|other| other.sort_key() < flight.sort_key());
         self.flights.insert(before, flight);
     }
 
     /// The distinct messages, with their indexes: of equal ones on the same link only the first.
     pub fn distinct_flights(&self) -> impl Iterator<Item = (usize, &Flight<P>)> {
-        let mut place = 0;
+        let mut index = 0;
         self.flights.chunk_by(Flight::is_like).map(move |alike| {
-            let first = place;
-            place += alike.len();
+            let first = index;
+            index += alike.len();
             (first, &alike[0])
         })
     }

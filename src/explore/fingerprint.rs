@@ -103,11 +103,11 @@ mod tests {
     #[test]
     fn states_that_differ_in_one_word_differ() {
         let mut visited = std::collections::BTreeSet::new();
-        for place in 0..8 {
+        for index in 0..8 {
             for value in 1..1_000u64 {
                 let mut state = [0u64; 8];
-                state[place] = value;
-                assert!(visited.insert(fingerprint(&state)), "{value} at {place}");
+                state[index] = value;
+                assert!(visited.insert(fingerprint(&state)), "{value} at {index}");
             }
         }
     }

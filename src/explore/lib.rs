@@ -80,9 +80,9 @@ fn explore_cluster(
         Outcome::StepLimit => ExplorationEnd::StepLimit,
         Outcome::StateLimit => ExplorationEnd::StateLimit,
         Outcome::Violated(found) => {
-            let why = found.state.broken.map_or(String::new(), |broken| broken.1.clone());
+            let reason = found.state.broken.map_or(String::new(), |broken| broken.1.clone());
             let actions: Vec<_> = found.steps.iter().map(|step| cluster.action(*step)).collect();
-            let violation = replay::violation(start, setup, &actions, found.property, why)?;
+            let violation = replay::violation(start, setup, &actions, found.property, reason)?;
             ExplorationEnd::Violated(Box::new(violation))
         }
     };

@@ -41,9 +41,9 @@ impl Predecessors {
     }
 
     /// The steps that lead to a state, and the state.
-    pub fn path_to<M: Model>(&self, model: &M, number: usize) -> (Vec<M::Step>, M::State) {
+    pub fn path_to<M: Model>(&self, model: &M, id: usize) -> (Vec<M::Step>, M::State) {
         let mut choices = Vec::new();
-        let mut at = number;
+        let mut at = id;
         loop {
             choices.push(self.choice[at]);
             let before = self.before[at] as usize;
@@ -56,13 +56,13 @@ impl Predecessors {
         let mut state = model.initial().swap_remove(first);
         let mut steps = Vec::new();
         for choice in choices.into_iter().rev() {
-            let mut place = 0;
+            let mut index = 0;
             let mut taken = None;
             model.successors(&state, |step, next| {
-                if place == choice {
+                if index == choice {
                     taken = Some((step, next));
                 }
-                place += 1;
+                index += 1;
             });
             let (step, next) = taken.expect("a model takes the same steps every time");
             steps.push(step);

@@ -29,7 +29,7 @@ pub fn violation(
     asked: &Setup,
     steps: &[Action],
     property: &'static str,
-    why: String,
+    reason: String,
 ) -> Result<Violation, String> {
     let latency = Latency::Fixed(LATENCY);
     let network = LinkSettings { latency, ..LinkSettings::default() };
@@ -46,8 +46,8 @@ pub fn violation(
         }
         let breach = confirmed(start, &setup, last, property)?;
         let confirmed = breach.is_some();
-        let why = breach.map_or(why.clone(), |breach| breach.why);
-        let found = Violation { property, why, setup, until, confirmed };
+        let reason = breach.map_or(reason.clone(), |breach| breach.why);
+        let found = Violation { property, why: reason, setup, until, confirmed };
         if confirmed {
             return Ok(found);
         }

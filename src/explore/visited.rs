@@ -4,31 +4,31 @@
 /// remains of a level, and another word for each state would double its size.
 pub struct VisitedStates {
     /// The slots, whose number is a power of two; 0 marks an empty one.
-    places: Vec<u64>,
+    slots: Vec<u64>,
     count: usize,
 }
 
 impl VisitedStates {
     /// An empty set.
     pub fn empty() -> VisitedStates {
-        VisitedStates { places: vec![0; 1 << 12], count: 0 }
+        VisitedStates { slots: vec![0; 1 << 12], count: 0 }
     }
 
     /// Whether a fingerprint is in the set.
     pub fn contains(&self, fingerprint: u64) -> bool {
-        self.places[self.place(fingerprint)] == fingerprint
+        self.slots[self.slot(fingerprint)] == fingerprint
     }
 
     /// Adds a fingerprint, which must not be 0; false if it was in the set.
     pub fn insert(&mut self, fingerprint: u64) -> bool {
-        let place = self.place(fingerprint);
-        if self.places[place] == fingerprint {
+        let slot = self.slot(fingerprint);
+        if self.slots[slot] == fingerprint {
             return false;
         }
-        self.places[place] = fingerprint;
+        self.slots[slot] = fingerprint;
         self.count += 1;
         // If more than five eighths are full, searching an empty slot takes too long.
-        if self.count * 8 > self.places.len() * 5 {
+        if self.count * 8 > self.slots.len() * 5 {
             self.grow();
         }
         true
@@ -36,25 +36,25 @@ impl VisitedStates {
 
     /// The memory in bytes.
     pub fn bytes(&self) -> u64 {
-        (self.places.len() * size_of::<u64>()) as u64
+        (self.slots.len() * size_of::<u64>()) as u64
     }
 
     /// The index of a fingerprint, or of the slot for it.
-    fn place(&self, fingerprint: u64) -> usize {
-        let mask = self.places.len() - 1;
-        let mut place = fingerprint as usize & mask;
-        while self.places[place] != 0 && self.places[place] != fingerprint {
-            place = (place + 1) & mask;
+    fn slot(&self, fingerprint: u64) -> usize {
+        let mask = self.slots.len() - 1;
+        let mut slot = fingerprint as usize & mask;
+        while self.slots[slot] != 0 && self.slots[slot] != fingerprint {
+            slot = (slot + 1) & mask;
         }
-        place
+        slot
     }
 
     fn grow(&mut self) {
-        let twice = vec![0; self.places.len() * 2];
-        for fingerprint in std::mem::replace(&mut self.places, twice) {
+        let twice = vec![0; self.slots.len() * 2];
+        for fingerprint in std::mem::replace(&mut self.slots, twice) {
             if fingerprint != 0 {
-                let place = self.place(fingerprint);
-                self.places[place] = fingerprint;
+                let slot = self.slot(fingerprint);
+                self.slots[slot] = fingerprint;
             }
         }
     }

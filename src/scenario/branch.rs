@@ -48,7 +48,7 @@ impl Scenario {
     pub fn branch(&self, branch: BranchId) -> Option<&Scenario> {
         match branch {
             BranchId::Trunk => Some(self),
-            BranchId::Branch(number) => self.branches.get(number).map(|branch| &branch.scenario),
+            BranchId::Branch(index) => self.branches.get(index).map(|branch| &branch.scenario),
         }
     }
 
@@ -56,7 +56,7 @@ impl Scenario {
     pub fn branch_name(&self, branch: BranchId) -> &str {
         match branch {
             BranchId::Trunk => TRUNK,
-            BranchId::Branch(number) => self.branches.get(number).map_or("?", |it| &it.name),
+            BranchId::Branch(index) => self.branches.get(index).map_or("?", |it| &it.name),
         }
     }
 
@@ -66,10 +66,10 @@ impl Scenario {
             return Ok(BranchId::Trunk);
         }
         let named = self.branches.iter().position(|branch| branch.name == word);
-        let number = word.parse::<usize>().ok().and_then(|number| number.checked_sub(1));
-        let numbered = number.filter(|number| *number < self.branches.len());
-        if let Some(number) = named.or(numbered) {
-            return Ok(BranchId::Branch(number));
+        let index = word.parse::<usize>().ok().and_then(|index| index.checked_sub(1));
+        let numbered = index.filter(|index| *index < self.branches.len());
+        if let Some(index) = named.or(numbered) {
+            return Ok(BranchId::Branch(index));
         }
         let word = syntax::quoted(word);
         let names: Vec<_> = self.branches.iter().map(|it| syntax::quoted(&it.name)).collect();
@@ -95,7 +95,7 @@ impl Scenario {
         if alike(TRUNK) || syntax::visible(&name).all(|c| c.is_ascii_digit()) {
             return Err(format!("A branch cannot be called {}", syntax::quoted(&name)));
         }
-        if named.is_some_and(|number| Some(number) != except) {
+        if named.is_some_and(|index| Some(index) != except) {
             return Err(format!("There is a branch {} already", syntax::quoted(&name)));
         }
         Ok(name)

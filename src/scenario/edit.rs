@@ -27,8 +27,8 @@ impl Scenario {
     /// Adds an action, after all others of the same time. If the run ended earlier, it is extended.
     pub fn act(&mut self, at: Time, action: Action) -> Result<(), String> {
         within_limits(at, self.listed().0, limits::ACTIONS, "actions")?;
-        let place = self.setup.actions.partition_point(|timed| timed.at <= at);
-        self.setup.actions.insert(place, Timed { at, action });
+        let index = self.setup.actions.partition_point(|timed| timed.at <= at);
+        self.setup.actions.insert(index, Timed { at, action });
         self.until = self.until.max(at);
         Ok(())
     }
@@ -51,8 +51,8 @@ impl Scenario {
         if text.is_empty() {
             return Err("A note needs a text".into());
         }
-        let place = self.notes.partition_point(|note| note.at <= at);
-        self.notes.insert(place, Note { at, node, text });
+        let index = self.notes.partition_point(|note| note.at <= at);
+        self.notes.insert(index, Note { at, node, text });
         self.until = self.until.max(at);
         Ok(())
     }
@@ -76,7 +76,7 @@ impl Scenario {
         if value != param.default {
             params.push((param.key, value));
         }
-        by_key(params, |(key, _)| place(&known, |param| param.key == *key));
+        by_key(params, |(key, _)| declaration_index(&known, |param| param.key == *key));
         self.replace(changed)
     }
 
@@ -135,7 +135,7 @@ impl Scenario {
         if !on {
             setup.without.push(guard.id);
         }
-        by_key(&mut setup.without, |id| place(&known, |guard| guard.id == *id));
+        by_key(&mut setup.without, |id| declaration_index(&known, |guard| guard.id == *id));
         (self.pattern.names)(&setup)?;
         self.setup = setup;
         Ok(())
@@ -248,6 +248,6 @@ pub(super) fn renamed(action: &Action, to: &dyn Fn(NodeId) -> Option<NodeId>) ->
 }
 
 /// The index of a declaration, for sorting.
-fn place<T>(known: &[T], is: impl Fn(&T) -> bool) -> u64 {
+fn declaration_index<T>(known: &[T], is: impl Fn(&T) -> bool) -> u64 {
     known.iter().position(is).unwrap_or(known.len()) as u64
 }

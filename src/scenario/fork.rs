@@ -17,7 +17,7 @@ impl Scenario {
         let from = match of {
             BranchId::Trunk => at,
             // It shares only what the other branch shares with the trunk.
-            BranchId::Branch(number) => at.min(self.branches[number].from),
+            BranchId::Branch(index) => at.min(self.branches[index].from),
         };
         self.push(name, from, copy)
     }
@@ -38,8 +38,8 @@ impl Scenario {
         let mut changed = self.clone();
         let scenario = match branch {
             BranchId::Trunk => &mut changed,
-            BranchId::Branch(number) => {
-                let branch = changed.branches.get_mut(number);
+            BranchId::Branch(index) => {
+                let branch = changed.branches.get_mut(index);
                 &mut branch.ok_or("There is no such branch")?.scenario
             }
         };
@@ -50,27 +50,27 @@ impl Scenario {
     }
 
     /// Renames a branch.
-    pub fn rename_branch(&mut self, number: usize, name: &str) -> Result<(), String> {
-        let name = self.valid_branch_name(name, Some(number))?;
-        let branch = self.branches.get_mut(number).ok_or("There is no such branch")?;
+    pub fn rename_branch(&mut self, index: usize, name: &str) -> Result<(), String> {
+        let name = self.valid_branch_name(name, Some(index))?;
+        let branch = self.branches.get_mut(index).ok_or("There is no such branch")?;
         branch.name = name;
         Ok(())
     }
 
     /// Removes a branch; the indexes of later ones decrease.
-    pub fn remove_branch(&mut self, number: usize) -> Result<(), String> {
-        if number >= self.branches.len() {
+    pub fn remove_branch(&mut self, index: usize) -> Result<(), String> {
+        if index >= self.branches.len() {
             return Err("There is no such branch".into());
         }
-        self.branches.remove(number);
+        self.branches.remove(index);
         Ok(())
     }
 
     /// Swaps a branch with the trunk.
-    pub fn promote(&mut self, number: usize) -> Result<(), String> {
+    pub fn promote(&mut self, index: usize) -> Result<(), String> {
         let mut changed = self.clone();
         let mut branches = std::mem::take(&mut changed.branches);
-        let branch = branches.get_mut(number).ok_or("There is no such branch")?;
+        let branch = branches.get_mut(index).ok_or("There is no such branch")?;
         let before = std::mem::replace(&mut branch.scenario, changed);
         let mut trunk = before;
         if trunk.title.is_empty() {
@@ -78,7 +78,7 @@ impl Scenario {
         }
         branch.name.clear();
         trunk.branches = branches;
-        trunk.branches[number].name = trunk.free_name("Former trunk");
+        trunk.branches[index].name = trunk.free_name("Former trunk");
         // It can have fewer nodes than the former trunk.
         let names = trunk.names()?;
         trunk.given_names.retain(|(node, _)| names.find(node).is_some());

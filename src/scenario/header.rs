@@ -190,12 +190,12 @@ fn read_pattern(
             let quoted = word.quoted();
             return Err(word.mistake(format!("Expected a parameter like key=value, not {quoted}")));
         };
-        let place = known.iter().position(|param| param.key == key.text);
-        let place = place.ok_or_else(|| {
+        let index = known.iter().position(|param| param.key == key.text);
+        let index = index.ok_or_else(|| {
             syntax::unknown(key, "parameter", known.iter().map(|param| param.key))
         })?;
-        let value = known[place].kind.parse(value.text).map_err(|it| value.mistake(it))?;
-        if given[place].replace(value).is_some() {
+        let value = known[index].kind.parse(value.text).map_err(|it| value.mistake(it))?;
+        if given[index].replace(value).is_some() {
             return Err(key.mistake(format!("{} is set twice", key.quoted())));
         }
     }
@@ -220,17 +220,17 @@ fn read_without(words: &mut Tokens, entry: &Entry) -> Result<Vec<&'static str>, 
     }
     while off.is_empty() || !words.is_empty() {
         let word = words.word("a safeguard")?;
-        let place = known.iter().position(|guard| guard.id == word.text);
-        let place = place.ok_or_else(|| {
+        let index = known.iter().position(|guard| guard.id == word.text);
+        let index = index.ok_or_else(|| {
             syntax::unknown(word, "safeguard", known.iter().map(|guard| guard.id))
         })?;
-        if off.contains(&place) {
+        if off.contains(&index) {
             return Err(word.mistake(format!("{} is listed twice", word.quoted())));
         }
-        off.push(place);
+        off.push(index);
     }
-    by_key(&mut off, |place| *place as u64);
-    Ok(off.into_iter().map(|place| known[place].id).collect())
+    by_key(&mut off, |index| *index as u64);
+    Ok(off.into_iter().map(|index| known[index].id).collect())
 }
 
 /// Parses changes of the network settings.

@@ -55,12 +55,12 @@ impl Scenario {
         }
         let branch_ids = self.branches_with(branch, note.at);
         let first = branch_ids.first().and_then(|it| self.branch(*it));
-        let place = first.ok_or("There is no such branch")?;
+        let shared = first.ok_or("There is no such branch")?;
         // Branches that share this time also share the notes up to it.
-        let place = place.notes.partition_point(|other| other.at <= note.at);
+        let index = shared.notes.partition_point(|other| other.at <= note.at);
         for branch in branch_ids {
             if let Some(scenario) = self.branch_mut(branch) {
-                scenario.notes.insert(place, Note { text: text.clone(), ..note.clone() });
+                scenario.notes.insert(index, Note { text: text.clone(), ..note.clone() });
                 scenario.until = scenario.until.max(note.at);
             }
         }
@@ -94,8 +94,8 @@ impl Scenario {
         match branch {
             BranchId::Trunk => true,
             // A branch that starts at zero shares nothing.
-            BranchId::Branch(number) => {
-                self.branches.get(number).is_some_and(|it| at <= it.from && it.from > Time::ZERO)
+            BranchId::Branch(index) => {
+                self.branches.get(index).is_some_and(|it| at <= it.from && it.from > Time::ZERO)
             }
         }
     }
@@ -103,7 +103,7 @@ impl Scenario {
     fn branch_mut(&mut self, branch: BranchId) -> Option<&mut Scenario> {
         match branch {
             BranchId::Trunk => Some(self),
-            BranchId::Branch(number) => self.branches.get_mut(number).map(|it| &mut it.scenario),
+            BranchId::Branch(index) => self.branches.get_mut(index).map(|it| &mut it.scenario),
         }
     }
 }

@@ -85,10 +85,10 @@ fn read_one(
 
 fn read_note(words: &mut Tokens, at: Time, names: &Names) -> Result<Note, SyntaxError> {
     words.word("note")?;
-    let place = words.word("a node, or - for none")?;
-    let node: Option<NodeId> = match place.text {
+    let subject = words.word("a node, or - for none")?;
+    let node: Option<NodeId> = match subject.text {
         "-" => None,
-        _ => Some(syntax::node(place, names)?),
+        _ => Some(syntax::node(subject, names)?),
     };
     let (_, text) = words.text("the text of the note", limits::NOTE_CHARS)?;
     Ok(Note { at, node, text })

@@ -20,7 +20,7 @@ use run::syntax;
 pub struct Counterparts {
     from: Names,
     to: Names,
-    places: Vec<Option<NodeId>>,
+    nodes: Vec<Option<NodeId>>,
 }
 
 /// A transferred action, and the nodes that it leaves out.
@@ -38,19 +38,19 @@ impl Counterparts {
         let (ours, theirs) = (from.names()?, to.names()?);
         let (info, others) = (from.info(), to.info());
         let roles = roles(info, others);
-        let place = |name: &str| {
-            let place = info.roles.iter().position(|role| role.has(name))?;
-            let role: &Role = roles[place]?;
-            let number = &name[info.roles[place].prefix.len()..];
+        let counterpart = |name: &str| {
+            let index = info.roles.iter().position(|role| role.has(name))?;
+            let role: &Role = roles[index]?;
+            let number = &name[info.roles[index].prefix.len()..];
             theirs.find(&format!("{}{number}", role.prefix))
         };
-        let places = ours.0.iter().map(|name| place(name)).collect();
-        Ok(Counterparts { places, from: ours, to: theirs })
+        let nodes = ours.0.iter().map(|name| counterpart(name)).collect();
+        Ok(Counterparts { nodes, from: ours, to: theirs })
     }
 
     /// The counterpart of a node.
     pub fn of(&self, id: NodeId) -> Option<NodeId> {
-        self.places.get(id.index()).copied().flatten()
+        self.nodes.get(id.index()).copied().flatten()
     }
 
     /// Transfers an action. The error says why that is impossible.
@@ -60,8 +60,8 @@ impl Counterparts {
         from: &Scenario,
         to: &Scenario,
     ) -> Result<Transferred, String> {
-        let refuse = |why: &str| {
-            Err(format!("“{}” was not carried over: {why}", syntax::write(action, &self.from)))
+        let refuse = |reason: &str| {
+            Err(format!("“{}” was not carried over: {reason}", syntax::write(action, &self.from)))
         };
         let missing = RefCell::new(Vec::new());
         let find = |id: NodeId| {
@@ -139,8 +139,8 @@ fn roles(from: &'static Info, to: &'static Info) -> Vec<Option<&'static Role>> {
         to.roles.iter().filter(|it| !from.roles.iter().any(|role| alike(role, it))).collect();
     let next = |(role, same): (&Role, Option<&'static Role>)| {
         same.or_else(|| {
-            let place = free.iter().position(|it| it.fails == role.fails)?;
-            Some(free.remove(place))
+            let index = free.iter().position(|it| it.fails == role.fails)?;
+            Some(free.remove(index))
         })
     };
     from.roles.iter().zip(same).map(next).collect()

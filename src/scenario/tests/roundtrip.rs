@@ -90,9 +90,9 @@ fn steps() -> impl Strategy<Value = Step> {
 }
 
 fn take(scenario: &mut Scenario, others: &[Scenario], step: Step) -> Result<(), String> {
-    let branch = |number: usize| match number {
+    let branch = |index: usize| match index {
         0 => BranchId::Trunk,
-        number => BranchId::Branch(number - 1),
+        index => BranchId::Branch(index - 1),
     };
     match step {
         Step::Fork(at, of, name) => scenario.fork(at, branch(of), &name).map(|_| ()),
@@ -120,8 +120,8 @@ fn take(scenario: &mut Scenario, others: &[Scenario], step: Step) -> Result<(), 
             Ok(())
         }),
         Step::Name(of, node, name) => scenario.name_node(branch(of), node, name),
-        Step::Promote(number) => scenario.promote(number),
-        Step::Drop(number) => scenario.remove_branch(number),
+        Step::Promote(index) => scenario.promote(index),
+        Step::Drop(index) => scenario.remove_branch(index),
     }
 }
 
@@ -138,9 +138,9 @@ fn hostile() -> impl Strategy<Value = String> {
     let slip = (any::<Index>(), select("x0 =.|>-#\"“é\u{202e}\t~%9ns".chars().collect::<Vec<_>>()));
     let line = (select(lines), vec(slip, 0..3)).prop_map(|(line, slips)| {
         let mut line: Vec<char> = line.chars().collect();
-        for (place, c) in slips {
-            let place = place.index(line.len());
-            line[place] = c;
+        for (index, c) in slips {
+            let index = index.index(line.len());
+            line[index] = c;
         }
         String::from_iter(line)
     });

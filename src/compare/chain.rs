@@ -27,7 +27,7 @@ struct Pair<'a> {
 }
 
 /// A record of one of the runs.
-type Place = (Side, RecordId);
+type Location = (Side, RecordId);
 
 /// The maximum length of a chain of causes.
 const STEPS_MAX: usize = 32;
@@ -40,17 +40,17 @@ pub fn node_divergences<'a>(
     alone: &'a [Vec<u32>; 2],
 ) -> Vec<NodeDivergence> {
     let numbered = divergences.iter().enumerate();
-    let numbered = numbered.filter_map(|(place, divergence)| Some((place, divergence.clone()?)));
+    let numbered = numbered.filter_map(|(index, divergence)| Some((index, divergence.clone()?)));
     let mut numbered: Vec<(usize, Divergence)> = numbered.collect();
     by_key(&mut numbered, |(_, divergence)| divergence.at.0);
     let chains = vec![None; nodes.len()];
     let mut pair = Pair { sims, nodes, divergences, alone, chains };
     numbered
         .into_iter()
-        .map(|(place, divergence)| {
-            let chain = pair.chain(place);
-            pair.chains[place] = Some(chain.clone());
-            NodeDivergence { node: nodes[place].clone(), divergence, chain }
+        .map(|(index, divergence)| {
+            let chain = pair.chain(index);
+            pair.chains[index] = Some(chain.clone());
+            NodeDivergence { node: nodes[index].clone(), divergence, chain }
         })
         .collect()
 }
@@ -85,9 +85,11 @@ impl Pair<'_> {
                         Some(first)
                     }
                     Some(_) | None => {
-                        let fate = self.fate((side, id)).map(|place| self.step(place));
-                        steps.extend(fate);
-                        let origin = self.interference(record.at).map(|place| self.step(place));
+                        let delivery =
+                            self.other_delivery((side, id)).map(|location| self.step(location));
+                        steps.extend(delivery);
+                        let origin =
+                            self.interference(record.at).map(|location| self.step(location));
                         steps.extend(origin);
                         None
                     }
@@ -98,7 +100,7 @@ impl Pair<'_> {
     }
 
     /// The first record of a node that differs.
-    fn first(&self, node: usize) -> Option<Place> {
+    fn first(&self, node: usize) -> Option<Location> {
         let divergence = self.divergences[node].as_ref()?;
         let on =
             |side: Side| divergence.lines[side.index()].as_ref().map(|line| (side, line.record));
@@ -108,10 +110,10 @@ impl Pair<'_> {
     /// Whether only one run has a record: the other one has none with the same time, node and text.
     /// Nodes with different states still do some things in the same way, such as waiting for a
     /// heartbeat.
-    fn is_alone(&mut self, (side, id): Place) -> bool {
+    fn is_alone(&mut self, (side, id): Location) -> bool {
         let record = *self.record((side, id));
-        if let What::Acted(number) = record.what {
-            return self.alone[side.index()].contains(&number);
+        if let What::Acted(action) = record.what {
+            return self.alone[side.index()].contains(&action);
         }
         let other = side.other();
         let name = self.sims[side.index()].names().of(record.node);
@@ -133,10 +135,10 @@ impl Pair<'_> {
     }
 
     /// If the record is the arrival of a message, what happened to that message in the other run.
-    fn fate(&self, place: Place) -> Option<Place> {
-        let record = self.record(place);
+    fn other_delivery(&self, location: Location) -> Option<Location> {
+        let record = self.record(location);
         let What::Delivered { .. } = record.what else { return None };
-        let (side, other) = (place.0, place.0.other());
+        let (side, other) = (location.0, location.0.other());
         let wanted = self.on_other_side(side, record.message()?)?;
         // It was sent at the same time in both runs, so it cannot have ended before.
         let sent = self.record((side, record.cause)).at;
@@ -158,23 +160,23 @@ impl Pair<'_> {
     }
 
     /// The last action before a time that only one run has.
-    fn interference(&self, until: Time) -> Option<Place> {
+    fn interference(&self, until: Time) -> Option<Location> {
         let last = |side: Side| {
             let records = self.sims[side.index()].records();
             let end = records.partition_point(|record| record.at <= until);
-            let place = records.range(0..end).rposition(|record| match record.what {
-                What::Acted(number) => self.alone[side.index()].contains(&number),
+            let index = records.range(0..end).rposition(|record| match record.what {
+                What::Acted(action) => self.alone[side.index()].contains(&action),
                 // Only actions are searched.
                 _ => false,
             })?;
-            Some((records[place].at, (side, RecordId(place as u32))))
+            Some((records[index].at, (side, RecordId(index as u32))))
         };
         let [a, b] = Side::BOTH.map(last);
         let later = if b.map(|it| it.0) >= a.map(|it| it.0) { b } else { a };
-        later.map(|(_, place)| place)
+        later.map(|(_, location)| location)
     }
 
-    fn record(&self, (side, id): Place) -> &Record {
+    fn record(&self, (side, id): Location) -> &Record {
         &self.sims[side.index()].records()[id.index()]
     }
 
@@ -184,11 +186,11 @@ impl Pair<'_> {
         self.nodes.iter().position(|node| node == name)
     }
 
-    fn step(&mut self, place: Place) -> Cause {
-        Cause { side: place.0, line: self.line(place) }
+    fn step(&mut self, location: Location) -> Cause {
+        Cause { side: location.0, line: self.line(location) }
     }
 
-    fn line(&mut self, (side, id): Place) -> Line {
+    fn line(&mut self, (side, id): Location) -> Line {
         self.sims[side.index()].lines(id.0..id.0 + 1).swap_remove(0)
     }
 }

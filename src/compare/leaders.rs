@@ -23,11 +23,11 @@ impl Leaders {
     }
 
     /// Reads the first of these records, which are all up to the cursor of the run.
-    pub fn read(&mut self, sim: &dyn Sim, place: Range<usize>) {
-        let record = &sim.records()[place.start];
+    pub fn read(&mut self, sim: &dyn Sim, range: Range<usize>) {
+        let record = &sim.records()[range.start];
         let state = match record.what {
             What::Moved { to, .. } => Some(to),
-            What::Booted => booted_into(sim, record, place),
+            What::Booted => booted_into(sim, record, range),
             What::Crashed => None,
             _ => return,
         };
@@ -38,8 +38,8 @@ impl Leaders {
 
     /// The nodes that lead, by id.
     pub fn ids(&self) -> impl Iterator<Item = NodeId> {
-        let places = self.0.iter().enumerate().filter(|(_, leads)| **leads);
-        places.map(|(place, _)| NodeId(place as u16))
+        let leaders = self.0.iter().enumerate().filter(|(_, leads)| **leads);
+        leaders.map(|(index, _)| NodeId(index as u16))
     }
 }
 
@@ -50,8 +50,8 @@ fn leads_in(sim: &dyn Sim, node: NodeId, state: u8) -> bool {
 
 /// The state into which a node boots with the first of these records. Its next transition tells it, or
 /// else the cursor.
-fn booted_into(sim: &dyn Sim, boot: &Record, place: Range<usize>) -> Option<u8> {
-    let later = sim.records().range(place).skip(1).filter(|it| it.node == boot.node);
+fn booted_into(sim: &dyn Sim, boot: &Record, range: Range<usize>) -> Option<u8> {
+    let later = sim.records().range(range).skip(1).filter(|it| it.node == boot.node);
     let mut recorded = later.filter_map(|it| match it.what {
         What::Moved { from, .. } => Some(Some(from)),
         // The node crashed before its state was known.

@@ -206,10 +206,10 @@ fn alone(sims: [&dyn Sim; 2]) -> [Vec<u32>; 2] {
         let mut is_alone = |wanted: &(Time, String)| {
             let from = others.partition_point(|(at, _)| *at < wanted.0);
             let then = from..others.partition_point(|(at, _)| *at <= wanted.0);
-            let same = then.into_iter().find(|place| !taken[*place] && others[*place] == *wanted);
-            same.map(|place| taken[place] = true).is_none()
+            let same = then.into_iter().find(|index| !taken[*index] && others[*index] == *wanted);
+            same.map(|index| taken[index] = true).is_none()
         };
-        (0..).zip(ours).filter(|(_, it)| is_alone(it)).map(|(place, _)| place).collect()
+        (0..).zip(ours).filter(|(_, it)| is_alone(it)).map(|(index, _)| index).collect()
     })
 }
 
@@ -218,8 +218,8 @@ fn own_actions(alone: &[Vec<u32>; 2], sims: [&dyn Sim; 2]) -> Vec<(Side, Time, S
     let mut chains = Vec::new();
     for side in Side::BOTH {
         let sim = sims[side.index()];
-        chains.extend(alone[side.index()].iter().map(|place| {
-            let timed = &sim.actions()[*place as usize];
+        chains.extend(alone[side.index()].iter().map(|index| {
+            let timed = &sim.actions()[*index as usize];
             (side, timed.at, syntax::write(&timed.action, sim.names()))
         }));
     }

@@ -101,13 +101,13 @@ impl RunStatistics {
     pub fn extend(&mut self, sim: &dyn Sim) {
         let (info, nodes) = (sim.info(), sim.roles().len());
         if self.leaders.is_none() {
-            let places = 0..info.metrics.len() as u8;
-            self.measures = places.map(|it| Measure::of(info, it, nodes)).collect();
+            let indexes = 0..info.metrics.len() as u8;
+            self.measures = indexes.map(|it| Measure::of(info, it, nodes)).collect();
         }
         let leaders = self.leaders.get_or_insert_with(|| Leaders::new(sim));
         let (records, known) = (sim.records(), sim.position() as usize);
         let read = self.read as usize;
-        for (record, place) in records.range(read..known).zip(read..) {
+        for (record, index) in records.range(read..known).zip(read..) {
             match record.what {
                 What::Sent { .. } => self.sent += 1,
                 What::Delivered { .. } => self.delivered += 1,
@@ -117,7 +117,7 @@ impl RunStatistics {
                         self.leaderless.0 += record.at.since(self.since).0;
                     }
                     self.since = record.at;
-                    leaders.read(sim, place..known);
+                    leaders.read(sim, index..known);
                 }
                 What::Measured { metric, value } => {
                     if let Some(measure) = self.measures.get_mut(usize::from(metric)) {
@@ -183,15 +183,15 @@ pub fn statistics(sims: [(&dyn Sim, &Frame, &RunStatistics); 2]) -> Vec<Statisti
 pub(crate) fn rows(runs: Vec<Vec<Figure>>) -> Vec<Row> {
     let (count, mut rows) = (runs.len(), Vec::<Row>::new());
     for (run, figures) in runs.into_iter().enumerate() {
-        let mut place = 0;
+        let mut index = 0;
         for Figure { what, unit, value } in figures {
             let known = rows.iter().position(|it| it.what == what && it.unit == unit);
             let at = known.unwrap_or_else(|| {
-                rows.insert(place, Row { what, unit, values: vec![None; count] });
-                place
+                rows.insert(index, Row { what, unit, values: vec![None; count] });
+                index
             });
             rows[at].values[run] = value;
-            place = at + 1;
+            index = at + 1;
         }
     }
     rows.retain(|it| it.values.iter().any(Option::is_some));

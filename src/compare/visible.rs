@@ -54,8 +54,8 @@ pub fn visible_difference(a: &dyn Sim, b: &dyn Sim) -> Option<VisibleDifference>
 fn broken(sim: &dyn Sim, side: Side) -> Option<VisibleDifference> {
     let frame = sim.frame();
     sim.records().range(0..sim.position() as usize).find_map(|record| match record.what {
-        What::Violated(place) => {
-            let it = frame.properties.get(usize::from(place))?;
+        What::Violated(index) => {
+            let it = frame.properties.get(usize::from(index))?;
             Some(VisibleDifference::Violated {
                 at: record.at,
                 side,

@@ -3,7 +3,7 @@
 use super::conclusion::Results;
 use super::contenders::Contender;
 use super::elections::{CANDIDATES, STALE, after_crash, elapsed};
-use super::trial::{PATIENCE, Trial, seek_until};
+use super::trial::{TIMEOUT, Trial, seek_until};
 use super::{Column, Measurement, Table};
 use kernel::action::Action;
 use kernel::dist::Latency;
@@ -193,7 +193,7 @@ fn catch_up(pattern: &'static Entry, seed: Seed) -> Result<Measurement, String> 
     sim.seek(at + OUTAGE)?;
     let (from, wanted) = (sim.position() as usize, committed(&*sim, leader));
     while committed(&*sim, server) < wanted {
-        if sim.now() > at + OUTAGE + PATIENCE || !sim.step() {
+        if sim.now() > at + OUTAGE + TIMEOUT || !sim.step() {
             return Err(format!("A follower of {} does not catch up", pattern.info.name));
         }
     }

@@ -8,7 +8,7 @@ use kernel::time::{Span, Time};
 use run::frame::PropertyStatus;
 
 /// What was measured, when it ended, and where.
-pub struct Found {
+pub struct Measured {
     pub value: u64,
     pub at: Time,
     pub node: Option<NodeId>,
@@ -17,11 +17,11 @@ pub struct Found {
 }
 
 /// Finds something in the run of a transaction.
-pub type Find = fn(&Transaction) -> Option<Found>;
+pub type Probe = fn(&Transaction) -> Option<Measured>;
 
 /// The part of a participant takes effect, or is given up or undone.
 #[derive(Clone, Copy)]
-pub struct Effect {
+pub struct ParticipantEffect {
     pub at: Time,
     node: NodeId,
     is_done: bool,
@@ -38,27 +38,27 @@ fn message(it: &Transaction, record: &Record, or_delivered: bool) -> Option<&'st
 }
 
 /// The effects at all participants, in order. Repeated messages have none.
-pub fn effects(it: &Transaction) -> Vec<Effect> {
-    let (subject, mut effects) = (it.subject, Vec::<Effect>::new());
+pub fn effects(it: &Transaction) -> Vec<ParticipantEffect> {
+    let (subject, mut effects) = (it.subject, Vec::<ParticipantEffect>::new());
     for record in it.sim.records().iter().filter(|record| it.participants.contains(&record.node)) {
         let Some(name) = message(it, record, subject.locks) else { continue };
         let is_done = name == subject.done;
         let last = effects.iter().rfind(|effect| effect.node == record.node);
         let is_new = last.is_none_or(|last| last.is_done && !is_done && !subject.locks);
         if is_new && (is_done || subject.undone.contains(&name)) {
-            effects.push(Effect { at: record.at, node: record.node, is_done });
+            effects.push(ParticipantEffect { at: record.at, node: record.node, is_done });
         }
     }
     effects
 }
 
-fn took(from: Time, at: Time, node: NodeId, what: &str) -> Found {
+fn took(from: Time, at: Time, node: NodeId, what: &str) -> Measured {
     let took = at.since(from);
-    Found { value: took.0, at, node: Some(node), what: format!("{what}, after {took}.") }
+    Measured { value: took.0, at, node: Some(node), what: format!("{what}, after {took}.") }
 }
 
 /// The coordinator decides to commit.
-pub fn decided(it: &Transaction) -> Option<Found> {
+pub fn decided(it: &Transaction) -> Option<Measured> {
     let announces = |record: &&Record| {
         record.node == it.centre && message(it, record, false) == Some(it.subject.decision)
     };
@@ -67,44 +67,44 @@ pub fn decided(it: &Transaction) -> Option<Found> {
 }
 
 /// The client gets its response.
-pub fn responded(it: &Transaction) -> Option<Found> {
+pub fn responded(it: &Transaction) -> Option<Measured> {
     let operation = it.sim.history().first()?;
     let at = it.sim.records()[operation.answer.as_ref()?.0.index()].at;
     Some(took(REQUESTED, at, operation.client, "has its response"))
 }
 
 /// The last effect at a participant that has not crashed, counted from the beginning of the transaction.
-pub fn settled(it: &Transaction) -> Option<Found> {
+pub fn settled(it: &Transaction) -> Option<Measured> {
     let last = effects(it).into_iter().rfind(|effect| Some(effect.node) != it.down)?;
     Some(took(it.begins, last.at, last.node, "is the last to have its final outcome"))
 }
 
 /// The last effect at any participant, counted from the client's request.
-pub fn ended(it: &Transaction) -> Option<Found> {
+pub fn ended(it: &Transaction) -> Option<Measured> {
     let last = effects(it).pop()?;
     let what = if last.is_done { "takes the last step" } else { "undoes the last step" };
     Some(took(REQUESTED, last.at, last.node, what))
 }
 
 /// The messages that are sent until the last effect.
-pub fn messages_to_commit(it: &Transaction) -> Option<Found> {
+pub fn messages_to_commit(it: &Transaction) -> Option<Measured> {
     Some(messages_before(it, effects(it).last()?.at))
 }
 
 /// All messages.
-pub fn messages(it: &Transaction) -> Option<Found> {
+pub fn messages(it: &Transaction) -> Option<Measured> {
     Some(messages_before(it, Time::NEVER))
 }
 
 /// The messages before a time, except those of clients.
-fn messages_before(it: &Transaction, end: Time) -> Found {
+fn messages_before(it: &Transaction, end: Time) -> Measured {
     let works = |id: NodeId| id == it.centre || it.participants.contains(&id);
     let sent = it.sim.records().iter().filter(|record| {
         record.at < end
             && matches!(record.what, What::Sent { to, .. } if works(record.node) && works(to))
     });
     let (value, at) = sent.fold((0, it.begins), |(count, _), record| (count + 1, record.at));
-    Found { value, at, node: None, what: format!("The last of {value} messages is sent.") }
+    Measured { value, at, node: None, what: format!("The last of {value} messages is sent.") }
 }
 
 /// From when to when a participant is not idle, which is the first state of its role.
@@ -122,7 +122,7 @@ fn busy(it: &Transaction, node: NodeId) -> Vec<(Time, Time)> {
 }
 
 /// The longest time for which a participant holds a lock or a reservation.
-pub fn locked(it: &Transaction) -> Option<Found> {
+pub fn locked(it: &Transaction) -> Option<Measured> {
     let of = |node: &NodeId| {
         let node = *node;
         busy(it, node)
@@ -133,7 +133,7 @@ pub fn locked(it: &Transaction) -> Option<Found> {
 }
 
 /// For how long others can read the part of one participant and miss that of another. A locked row cannot be read.
-pub fn half_done(it: &Transaction) -> Option<Found> {
+pub fn half_done(it: &Transaction) -> Option<Measured> {
     let effects = effects(it);
     let is_half_done = |at: Time| {
         let last = |node: &NodeId| effects.iter().rfind(|it| it.node == *node && it.at <= at);
@@ -153,14 +153,14 @@ pub fn half_done(it: &Transaction) -> Option<Found> {
         true => format!("The transaction was half done for {lasted}."),
         false => format!("The transaction is still half done, after {lasted}."),
     };
-    Some(Found { value: lasted.0, at: at?, node: None, what })
+    Some(Measured { value: lasted.0, at: at?, node: None, what })
 }
 
 /// Two nodes have ended the transaction differently.
-pub fn contradiction(it: &Transaction) -> Option<Found> {
+pub fn contradiction(it: &Transaction) -> Option<Measured> {
     let property =
         it.sim.properties().into_iter().find(|found| found.id == it.subject.atomicity)?;
     let PropertyStatus::Violated(breach) = property.status else { return None };
     let what = format!("Atomicity is lost: {}.", breach.why);
-    Some(Found { value: breach.at.since(it.struck).0, at: breach.at, node: None, what })
+    Some(Measured { value: breach.at.since(it.struck).0, at: breach.at, node: None, what })
 }

@@ -1,6 +1,6 @@
 //! A run with a single transaction or saga, which meets a fault.
 
-use super::effects::{Find, Found, effects};
+use super::effects::{Measured, Probe, effects};
 use super::{Measurement, configured, fault_rng};
 use kernel::action::{Action, Link};
 use kernel::dist::Latency;
@@ -159,7 +159,7 @@ pub fn cell(
     subjects: &'static [Subject],
     pattern: &'static Entry,
     seed: Seed,
-    (fault, find): (Fault, Find),
+    (fault, find): (Fault, Probe),
 ) -> Result<Measurement, String> {
     let subject = Subject::of(subjects, pattern).ok_or("The pattern has no row in this table")?;
     let mut scenario = configured(pattern, seed, subject.settings)?;
@@ -177,7 +177,7 @@ pub fn cell(
     let found = find(&transaction);
     let centre = pattern.info.roles[usize::from(subject.centre)].name;
     scenario.retitle(&format!("{}: {}", pattern.info.name, fault.in_words(centre)))?;
-    if let Some(Found { at, node, what, .. }) = &found {
+    if let Some(Measured { at, node, what, .. }) = &found {
         let name = node.map_or(String::new(), |id| format!("{} ", transaction.sim.names().of(id)));
         scenario.note(*at, *node, &format!("{name}{what}"))?;
     }

@@ -14,7 +14,7 @@ use scenario::Scenario;
 const FAULT: [Span; 2] = [Span::secs(6), Span::secs(9)];
 
 /// How long a run waits for something at most.
-pub const PATIENCE: Span = Span::secs(60);
+pub const TIMEOUT: Span = Span::secs(60);
 
 /// The roles that only use what the leaders provide, unless they can lead themselves.
 const OUTSIDERS: [&str; 4] = ["storage", "client", "broker", "consumer"];
@@ -79,7 +79,7 @@ pub fn seek_until<T>(
     sim: &mut dyn Sim,
     find: impl Fn(&dyn Sim) -> Option<T>,
 ) -> Result<Option<T>, String> {
-    let end = sim.now() + PATIENCE;
+    let end = sim.now() + TIMEOUT;
     while sim.now() < end {
         sim.seek(sim.now() + Span::secs(1))?;
         if let Some(found) = find(sim) {
@@ -105,11 +105,11 @@ pub fn periods(sim: &dyn Sim) -> Vec<Period> {
     let (mut leaders, known) = (Leaders::new(sim), sim.position() as usize);
     let mut periods = Vec::new();
     let mut current = Period { from: Time::ZERO, until: Time::ZERO, leaders: Vec::new() };
-    for (record, place) in sim.records().range(0..known).zip(0..) {
+    for (record, index) in sim.records().range(0..known).zip(0..) {
         if !matches!(record.what, What::Moved { .. } | What::Booted | What::Crashed) {
             continue;
         }
-        leaders.read(sim, place..known);
+        leaders.read(sim, index..known);
         if !leaders.ids().eq(current.leaders.iter().copied()) {
             current.until = record.at;
             let next =

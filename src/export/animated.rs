@@ -62,8 +62,8 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     let lines = event_lines(excerpt)?;
     let source = link(excerpt);
     let info = excerpt.sim.info();
-    let mut film = Animation::new(info, excerpt.sim.roles().len(), &palette, from, to);
-    roll(excerpt.sim, &mut film, (from, to)).map_err(io::Error::other)?;
+    let mut animation = Animation::new(info, excerpt.sim.roles().len(), &palette, from, to);
+    roll(excerpt.sim, &mut animation, (from, to)).map_err(io::Error::other)?;
     let (width, whole) = (STAGE.0, STAGE.1 + HEAD + FOOT);
     let (title, time_range) =
         (escape(&excerpt.title()), format!("from {} to {}", clock(from), clock(to)));
@@ -83,14 +83,14 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     writeln!(out, r#"<rect width="{width}" height="{whole}" fill="{paper}"/>"#)?;
     writeln!(out, r#"<text x="24" y="32" font-size="18" font-weight="600">{title}</text>"#)?;
     let mut moving = String::new();
-    ticks(&mut moving, &film.clock, (from, to));
+    ticks(&mut moving, &animation.clock, (from, to));
     let _ = writeln!(
         moving,
         r#"<g transform="translate(0 {HEAD})" text-anchor="middle">{}</g>"#,
-        film.write()
+        animation.write()
     );
-    draw_events(&mut moving, &lines, &film.clock, &palette);
-    bar(&mut moving, &film.clock, &palette);
+    draw_events(&mut moving, &lines, &animation.clock, &palette);
+    bar(&mut moving, &animation.clock, &palette);
     writeln!(out, "<g class=\"faultline-film\">\n{moving}</g>")?;
     writeln!(
         out,
@@ -101,7 +101,11 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
 }
 
 /// Passes all frames of a time range to the animation. The cursor ends at its previous position.
-fn roll(sim: &mut dyn Sim, film: &mut Animation, (from, to): (Time, Time)) -> Result<(), String> {
+fn roll(
+    sim: &mut dyn Sim,
+    animation: &mut Animation,
+    (from, to): (Time, Time),
+) -> Result<(), String> {
     let size = (f64::from(STAGE.0), f64::from(STAGE.1));
     sim.seek(from)?;
     let mut partition = None;
@@ -109,27 +113,27 @@ fn roll(sim: &mut dyn Sim, film: &mut Animation, (from, to): (Time, Time)) -> Re
     loop {
         let mut frame = sim.frame();
         if partition.as_ref() != Some(&frame.partition) {
-            film.lay_out(layout(sim.info(), sim.roles(), &frame, size), frame.now);
+            animation.lay_out(layout(sim.info(), sim.roles(), &frame, size), frame.now);
             partition = Some(frame.partition.clone());
         }
-        if let Some(layout) = film.layout().filter(|it| !it.node_groups.is_empty()) {
+        if let Some(layout) = animation.layout().filter(|it| !it.node_groups.is_empty()) {
             for id in &layout.drawn {
                 frame.nodes[id.index()] = sim.node(*id);
             }
         }
         for record in sim.records().range(known..sim.position() as usize) {
             if let What::Lost { from, why, .. } = record.what {
-                film.mark_lost(from, record.node, why, record.at);
+                animation.mark_lost(from, record.node, why, record.at);
             }
         }
         known = sim.position() as usize;
-        film.show_with(&frame, &verdicts_of(&sim.assess(), &frame.labels));
+        animation.show_with(&frame, &verdicts_of(&sim.assess(), &frame.labels));
         match sim.next_at() {
             Some(at) if at <= to => sim.seek(at)?,
             Some(_) | None => break,
         }
     }
-    film.end(to);
+    animation.end(to);
     sim.seek(to)
 }
 
@@ -216,13 +220,13 @@ fn ticks(out: &mut String, playback: &PlaybackTime, (from, to): (Time, Time)) {
 fn draw_events(out: &mut String, lines: &[EventLine], playback: &PlaybackTime, palette: &Palette) {
     let top = f64::from(HEAD + STAGE.1) + 26.0;
     let _ = writeln!(out, r#"<g font-size="13" transform="translate(0 {top})">"#);
-    for (place, line) in lines.iter().enumerate() {
+    for (index, line) in lines.iter().enumerate() {
         let mut keys = vec![(0.0, AWAY)];
         for higher in 0..LINES.0 {
-            let Some(pusher) = lines.get(place + higher) else { break };
+            let Some(pusher) = lines.get(index + higher) else { break };
             keys.push((playback.before(pusher.at), (LINES.0 - 1 - higher) as f64 * LINES.1));
         }
-        keys.extend(lines.get(place + LINES.0).map(|it| (playback.before(it.at), AWAY)));
+        keys.extend(lines.get(index + LINES.0).map(|it| (playback.before(it.at), AWAY)));
         let _ = write!(out, r#"<g transform="translate(0 {AWAY})">"#);
         moves(out, &keys, playback.end(), false, |out, y| {
             let _ = write!(out, "0 {y}");
@@ -277,8 +281,8 @@ fn last_moment(excerpt: &Excerpt, lines: &[EventLine]) -> String {
     let (x, now) = (STAGE.0 - 24, clock(excerpt.to()));
     let _ = writeln!(out, r#"<text x="{x}" y="32" font-size="15" text-anchor="end">{now}</text>"#);
     let latest = lines.len().saturating_sub(LINES.0);
-    for (place, line) in lines[latest..].iter().enumerate() {
-        let y = f64::from(HEAD + STAGE.1) + 26.0 + place as f64 * LINES.1;
+    for (index, line) in lines[latest..].iter().enumerate() {
+        let y = f64::from(HEAD + STAGE.1) + 26.0 + index as f64 * LINES.1;
         let _ = write!(out, r#"<g font-size="13" transform="translate(0 {y})">"#);
         words(&mut out, line, palette);
         out.push_str("</g>\n");

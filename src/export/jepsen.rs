@@ -29,16 +29,16 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     for id in range.clone() {
         let record = &sim.records()[id as usize];
         match record.what {
-            What::Invoked(number) => {
-                let operation = &sim.history()[number as usize];
-                let process = history.processes.begin(operation.client, OpId(number));
+            What::Invoked(op) => {
+                let operation = &sim.history()[op as usize];
+                let process = history.processes.begin(operation.client, OpId(op));
                 history.event(record.at, process, "invoke", &operation.call, None)?;
             }
-            What::Completed(number) => {
-                let operation = &sim.history()[number as usize];
-                history.complete(RecordId(id), record.at, OpId(number), operation)?;
+            What::Completed(op) => {
+                let operation = &sim.history()[op as usize];
+                history.complete(RecordId(id), record.at, OpId(op), operation)?;
             }
-            What::Acted(number) => history.fault(sim, record, number)?,
+            What::Acted(action) => history.fault(sim, record, action)?,
             // These do not concern clients.
             What::Booted
             | What::Crashed
@@ -121,8 +121,8 @@ impl History<'_> {
     }
 
     /// Writes an action of the scenario as an operation of the nemesis.
-    fn fault(&mut self, sim: &dyn Sim, record: &Record, number: u32) -> io::Result<()> {
-        let Some(timed) = sim.actions().get(number as usize) else { return Ok(()) };
+    fn fault(&mut self, sim: &dyn Sim, record: &Record, action: u32) -> io::Result<()> {
+        let Some(timed) = sim.actions().get(action as usize) else { return Ok(()) };
         let text = syntax::write(&timed.action, sim.names());
         let (verb, rest) = text.split_once(' ').unwrap_or((&text, ""));
         self.open(record.at)?;

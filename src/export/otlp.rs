@@ -61,23 +61,23 @@ pub fn has_traces(excerpt: &Excerpt) -> bool {
 }
 
 /// The spans that nodes created and that overlap the excerpt.
-fn node_spans(excerpt: &Excerpt) -> Vec<Span> {
+fn node_spans(excerpt: &Excerpt) -> Vec<OtlpSpan> {
     let (from, to) = (excerpt.from, excerpt.to());
     let sim = &*excerpt.sim;
     let at = |record: RecordId| sim.records()[record.index()].at;
-    let spans = sim.spans().iter().enumerate().map(|(number, work)| {
+    let spans = sim.spans().iter().enumerate().map(|(index, work)| {
         let closed = work.closed.map(|(record, how)| (at(record), how));
         let failed = closed.is_some_and(|(_, how)| how == SpanStatus::Error);
         // What the node does in the same event, while the span is open.
         let event = sim.records()[work.opened.index()].cause;
         let records = sim.records().range(work.opened.index()..sim.position() as usize);
         let mut records =
-            records.take_while(|it| it.cause == event && it.what != What::Closed(number as u32));
+            records.take_while(|it| it.cause == event && it.what != What::Closed(index as u32));
         let calls = records.any(|it| matches!(it.what, What::Sent { .. }));
-        Span {
+        OtlpSpan {
             kind: if calls { Kind::Client } else { Kind::Internal },
             trace: work.trace.into(),
-            number,
+            index,
             node: work.node,
             name: work.name.clone(),
             parent: work.parent.map(|parent| parent.0 as usize),
@@ -89,7 +89,7 @@ fn node_spans(excerpt: &Excerpt) -> Vec<Span> {
             events: Vec::new(),
         }
     });
-    let mut spans: Vec<Span> = spans.collect();
+    let mut spans: Vec<OtlpSpan> = spans.collect();
     set_kinds(sim, &mut spans);
     spans.retain(|span| span.from <= to && span.to.is_none_or(|end| end >= from));
     spans
@@ -118,10 +118,10 @@ enum Kind {
 /// Sets the kind of each span. A caller waits for a span as long as the first span of its trace is open.
 /// At first, spans that begin with a message are calls, and all others are internal. A span has its index
 /// as number, and its parent before it.
-fn set_kinds(sim: &dyn Sim, spans: &mut [Span]) {
+fn set_kinds(sim: &dyn Sim, spans: &mut [OtlpSpan]) {
     let mut roots = Vec::new();
     for at in 0..spans.len() {
-        let Span { parent, node, from, kind, .. } = spans[at];
+        let OtlpSpan { parent, node, from, kind, .. } = spans[at];
         let root = parent.map_or(at, |parent| roots[parent]);
         roots.push(root);
         let awaited = spans[root].to.is_none_or(|end| end > from);
@@ -151,11 +151,11 @@ fn clocks(sim: &dyn Sim) -> Vec<Vec<(Time, Clock)>> {
 }
 
 /// A span that is being created.
-struct Span {
+struct OtlpSpan {
     kind: Kind,
     /// The trace: the number of the operation, or the one that nodes use.
     trace: u64,
-    number: usize,
+    index: usize,
     /// The client, the sender of the message, or the node that does the work.
     node: NodeId,
     name: String,
@@ -175,17 +175,17 @@ struct Span {
 struct Traces {
     /// The id of the first record.
     first: u32,
-    places: Vec<Option<usize>>,
-    spans: Vec<Span>,
+    span_of_record: Vec<Option<usize>>,
+    spans: Vec<OtlpSpan>,
     /// The spans of open operations.
     open: Vec<usize>,
 }
 
 impl Traces {
     fn take(&mut self, sim: &dyn Sim, record: &Record, line: &Line) {
-        let cause = self.place(record.cause);
-        let place = match record.what {
-            What::Invoked(number) => Some(self.begin(sim, record, OpId(number))),
+        let cause = self.span_index(record.cause);
+        let index = match record.what {
+            What::Invoked(op) => Some(self.begin(sim, record, OpId(op))),
             What::Sent { to, kind, .. } => cause.map(|cause| {
                 let name = sim.info().messages[usize::from(kind)].name;
                 let mut span = self.span(self.spans[cause].trace, record, name, Some(cause));
@@ -199,8 +199,8 @@ impl Traces {
                 self.spans[*at].to = Some(record.at);
                 self.spans[*at].failure = Some(line.text.clone());
             }),
-            What::Completed(number) => {
-                self.complete(sim, record, number);
+            What::Completed(op) => {
+                self.complete(sim, record, op);
                 cause
             }
             What::Expired { .. } => cause.filter(|at| self.is_awaited(sim, *at, record.node)),
@@ -222,29 +222,29 @@ impl Traces {
             | What::Clogged
             | What::Unclogged => None,
         };
-        self.places.push(place);
+        self.span_of_record.push(index);
     }
 
     fn begin(&mut self, sim: &dyn Sim, record: &Record, op: OpId) -> usize {
         let call = sim.history()[op.0 as usize].call.to_string();
         let mut root = self.span(op.0.into(), record, &call, None);
         root.fields.push(("faultline.operation", op.0.to_string()));
-        let place = self.spans.len();
-        self.open.push(place);
+        let index = self.spans.len();
+        self.open.push(index);
         self.spans.push(root);
         // Whatever the client does in the rest of this event belongs to the operation.
         let event = record.cause.0.checked_sub(self.first);
-        if let Some(event) = event.and_then(|at| self.places.get_mut(at as usize)) {
-            *event = Some(place);
+        if let Some(event) = event.and_then(|at| self.span_of_record.get_mut(at as usize)) {
+            *event = Some(index);
         }
-        place
+        index
     }
 
-    fn span(&self, trace: u64, record: &Record, name: &str, parent: Option<usize>) -> Span {
-        Span {
+    fn span(&self, trace: u64, record: &Record, name: &str, parent: Option<usize>) -> OtlpSpan {
+        OtlpSpan {
             kind: Kind::Client,
             trace,
-            number: self.spans.len(),
+            index: self.spans.len(),
             node: record.node,
             name: name.into(),
             parent,
@@ -256,9 +256,9 @@ impl Traces {
         }
     }
 
-    fn complete(&mut self, sim: &dyn Sim, record: &Record, number: u32) {
-        let operation = &sim.history()[number as usize];
-        let Some(root) = self.place(operation.invoked) else { return };
+    fn complete(&mut self, sim: &dyn Sim, record: &Record, op: u32) {
+        let operation = &sim.history()[op as usize];
+        let Some(root) = self.span_index(operation.invoked) else { return };
         let Some((_, outcome)) = &operation.answer else { return };
         self.open.retain(|at| *at != root);
         self.spans[root].to.get_or_insert(record.at);
@@ -272,7 +272,7 @@ impl Traces {
     /// answer. Servers that send requests have timers for other purposes too.
     fn is_awaited(&self, sim: &dyn Sim, at: usize, node: NodeId) -> bool {
         let operation = &sim.history()[self.spans[at].trace as usize];
-        let root = self.place(operation.invoked);
+        let root = self.span_index(operation.invoked);
         operation.client == node
             && !role(sim, node).fails
             && root.is_some_and(|root| self.spans[root].to.is_none())
@@ -290,9 +290,9 @@ impl Traces {
     }
 
     /// The span of a record.
-    fn place(&self, id: RecordId) -> Option<usize> {
+    fn span_index(&self, id: RecordId) -> Option<usize> {
         let at = id.0.checked_sub(self.first)?;
-        self.places.get(at as usize).copied().flatten()
+        self.span_of_record.get(at as usize).copied().flatten()
     }
 }
 
@@ -302,7 +302,7 @@ struct SpanWriter<'a> {
     run: Digest,
     end: Time,
     clocks: Vec<Vec<(Time, Clock)>>,
-    spans: &'a [Span],
+    spans: &'a [OtlpSpan],
 }
 
 impl SpanWriter<'_> {
@@ -327,11 +327,11 @@ impl SpanWriter<'_> {
         })
     }
 
-    fn span(&self, out: &mut dyn Write, span: &Span) -> io::Result<()> {
+    fn span(&self, out: &mut dyn Write, span: &OtlpSpan) -> io::Result<()> {
         json::object(out, |it| {
             let trace = span.trace;
             it.text("traceId", &format!("{:016x}{:016x}", self.id(1, trace), self.id(2, trace)))?;
-            it.text("spanId", &format!("{:016x}", self.id(3, span.number as u64)))?;
+            it.text("spanId", &format!("{:016x}", self.id(3, span.index as u64)))?;
             if let Some(parent) = span.parent {
                 it.text("parentSpanId", &format!("{:016x}", self.id(3, parent as u64)))?;
             }
@@ -363,7 +363,7 @@ impl SpanWriter<'_> {
     /// A time in a span, in the format of the protocol: nanoseconds as a string of digits. A node reads its
     /// clock when the span begins, and then measures how long it takes, so that no span ends before it
     /// begins.
-    fn nanoseconds(&self, span: &Span, at: Time) -> String {
+    fn nanoseconds(&self, span: &OtlpSpan, at: Time) -> String {
         let changes = &self.clocks[span.node.index()];
         let clock = |at| changes[changes.partition_point(|(since, _)| *since < at).max(1) - 1].1;
         let begin = span.from.0 as i64 + clock(span.from).ahead(span.from).0;

@@ -163,8 +163,8 @@ impl Trace<'_> {
         Ok(())
     }
 
-    fn name(&mut self, what: &str, place: (u32, u32), name: &str) -> io::Result<()> {
-        self.event("M", place, Time::ZERO, |event| {
+    fn name(&mut self, what: &str, track: (u32, u32), name: &str) -> io::Result<()> {
+        self.event("M", track, Time::ZERO, |event| {
             event.text("name", what)?;
             event.object("args", |args| args.text("name", name))
         })
@@ -179,31 +179,31 @@ impl Trace<'_> {
     }
 
     fn take(&mut self, sim: &dyn Sim, record: &Record, line: &Line) -> io::Result<()> {
-        let place = (CLUSTER, thread(record.node));
+        let track = (CLUSTER, thread(record.node));
         let id = line.record;
         match record.what {
             What::Sent { kind, .. } => {
-                self.arrow("s", place, record.at, id)?;
+                self.arrow("s", track, record.at, id)?;
                 let name = sim.info().messages[usize::from(kind)].name;
                 self.begin((NETWORK, id.0), name, record.at, line)
             }
             What::Delivered { .. } => {
                 let began = self.end((NETWORK, record.cause.0), record.at)?;
                 self.handle(record, line)?;
-                if began { self.arrow("f", place, record.at, record.cause) } else { Ok(()) }
+                if began { self.arrow("f", track, record.at, record.cause) } else { Ok(()) }
             }
             What::Lost { .. } => {
                 self.end((NETWORK, record.cause.0), record.at)?;
                 self.instant(record, line, "t")
             }
             What::Expired { .. } => self.handle(record, line),
-            What::Invoked(number) => {
-                let name = sim.history()[number as usize].call.to_string();
-                self.begin((CLIENTS, number), &name, record.at, line)
+            What::Invoked(index) => {
+                let name = sim.history()[index as usize].call.to_string();
+                self.begin((CLIENTS, index), &name, record.at, line)
             }
-            What::Completed(number) => self.end((CLIENTS, number), record.at).map(drop),
+            What::Completed(index) => self.end((CLIENTS, index), record.at).map(drop),
             // A node handles an input like a message.
-            What::Acted(number) if is_input(sim, number) => self.handle(record, line),
+            What::Acted(index) if is_input(sim, index) => self.handle(record, line),
             What::Acted(_) | What::Violated(_) => self.instant(record, line, "g"),
             What::Booted
             | What::Crashed
@@ -214,11 +214,11 @@ impl Trace<'_> {
             | What::Clogged
             | What::Unclogged
             | What::Noted(_) => self.instant(record, line, "t"),
-            What::Opened(number) => {
-                let name = &sim.spans()[number as usize].name;
-                self.begin((WORK, number), name, record.at, line)
+            What::Opened(index) => {
+                let name = &sim.spans()[index as usize].name;
+                self.begin((WORK, index), name, record.at, line)
             }
-            What::Closed(number) => self.end((WORK, number), record.at).map(drop),
+            What::Closed(index) => self.end((WORK, index), record.at).map(drop),
             // This was written as a slice.
             What::Moved { .. } => Ok(()),
             // This belongs to charts.
@@ -239,8 +239,8 @@ impl Trace<'_> {
 
     /// Writes an end of an arrow, which is connected to the event that the node handles at this
     /// time.
-    fn arrow(&mut self, phase: &str, place: (u32, u32), at: Time, id: RecordId) -> io::Result<()> {
-        self.event(phase, place, at, |event| {
+    fn arrow(&mut self, phase: &str, track: (u32, u32), at: Time, id: RecordId) -> io::Result<()> {
+        self.event(phase, track, at, |event| {
             event.text("cat", "message")?;
             event.text("name", "message")?;
             event.number("id", id.0)?;
@@ -285,8 +285,8 @@ impl Trace<'_> {
     }
 }
 
-fn is_input(sim: &dyn Sim, number: u32) -> bool {
-    sim.actions().get(number as usize).is_some_and(|it| matches!(it.action, Action::Input(..)))
+fn is_input(sim: &dyn Sim, index: u32) -> bool {
+    sim.actions().get(index as usize).is_some_and(|it| matches!(it.action, Action::Input(..)))
 }
 
 fn thread(node: NodeId) -> u32 {

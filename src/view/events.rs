@@ -182,8 +182,8 @@ pub struct EventText {
 impl EventText {
     /// The text of a record, if it has been computed.
     pub fn of(&self, record: u32) -> Option<&Line> {
-        let place = self.lines.binary_search_by_key(&record, |line| line.record.0).ok()?;
-        self.lines.get(place)
+        let index = self.lines.binary_search_by_key(&record, |line| line.record.0).ok()?;
+        self.lines.get(index)
     }
 
     /// Computes the texts of these records, in order, until `late` returns true. Returns whether

@@ -140,9 +140,10 @@ fn properties(assessments: &[Assessment]) -> Vec<String> {
         };
         let preposition = if it.is_stuck() { "since" } else { "at" };
         let when = it.broken_at().map(|at| format!(" {preposition} {}", text::clock(at)));
-        let why = it.violation.as_ref().map(|it| &it.message).or(it.reason.as_ref());
-        let (when, why) = (when.unwrap_or_default(), sentence(why.map_or("", |why| why)));
-        text.push(format!("{what}{when}: {}. {why}.", it.property.name));
+        let reason = it.violation.as_ref().map(|it| &it.message).or(it.reason.as_ref());
+        let (when, reason) =
+            (when.unwrap_or_default(), sentence(reason.map_or("", |reason| reason)));
+        text.push(format!("{what}{when}: {}. {reason}.", it.property.name));
     }
     let all = assessments.len() - count(assessments, PropertyResult::NotApplicable);
     match count(assessments, PropertyResult::Holds) {
@@ -155,13 +156,13 @@ fn properties(assessments: &[Assessment]) -> Vec<String> {
 }
 
 /// Capitalises a reason, unless it begins with a name or a value.
-fn sentence(why: &str) -> String {
-    let why = why.trim_end_matches('.');
-    let first = why.split_whitespace().next().unwrap_or_default();
+fn sentence(reason: &str) -> String {
+    let reason = reason.trim_end_matches('.');
+    let first = reason.split_whitespace().next().unwrap_or_default();
     let is_word = first.len() > 1 && first.bytes().all(|it| it.is_ascii_lowercase());
-    match why.split_at_checked(1) {
+    match reason.split_at_checked(1) {
         Some((letter, rest)) if is_word => letter.to_ascii_uppercase() + rest,
-        _ => why.into(),
+        _ => reason.into(),
     }
 }
 

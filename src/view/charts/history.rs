@@ -321,11 +321,11 @@ fn outcome(outcome: Option<&Outcome>) -> BarKind {
 fn keys(rows: &[OperationBar]) -> Vec<Keyed> {
     let mut keys: Vec<Keyed> = Vec::new();
     for (index, row) in rows.iter().enumerate() {
-        let place = keys.binary_search_by_key(&row.key, |it| it.key).unwrap_or_else(|place| {
-            keys.insert(place, Keyed { key: row.key, lanes: Vec::new(), hidden: 0 });
-            place
+        let slot = keys.binary_search_by_key(&row.key, |it| it.key).unwrap_or_else(|slot| {
+            keys.insert(slot, Keyed { key: row.key, lanes: Vec::new(), hidden: 0 });
+            slot
         });
-        let lanes = &mut keys[place].lanes;
+        let lanes = &mut keys[slot].lanes;
         let lane = lanes.binary_search_by_key(&row.client, |it| it.client).unwrap_or_else(|lane| {
             lanes.insert(lane, Lane { client: row.client, rows: Vec::new() });
             lane

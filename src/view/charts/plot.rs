@@ -379,10 +379,10 @@ impl Plotter<'_> {
 
     /// Draws the names of the series on the right, as close to their values as possible without
     /// overlaps, with a sample of the line or filling.
-    fn names(&mut self, places: &[f64], ink: impl Fn(usize, Tone) -> Ink) {
+    fn names(&mut self, positions: &[f64], ink: impl Fn(usize, Tone) -> Ink) {
         let Rect { right, top, bottom, .. } = self.plot.area;
         let left = right + 4.0;
-        for (index, y) in apart(places, LETTERS + 2.0, (top, bottom)).into_iter().enumerate() {
+        for (index, y) in apart(positions, LETTERS + 2.0, (top, bottom)).into_iter().enumerate() {
             let series = &self.chart.series[index];
             let sample = match ink(index, series.tone) {
                 ink @ Ink::Line(..) => Shape::Path(format!("M{}h9", point(left, y)), ink),
@@ -420,10 +420,10 @@ fn filling(index: usize, tone: Tone) -> Ink {
 }
 
 /// Moves positions as little as necessary so that they are at least `least` apart, within limits.
-fn apart(places: &[f64], least: f64, (low, high): (f64, f64)) -> Vec<f64> {
-    let mut order: Vec<usize> = (0..places.len()).collect();
-    by_key(&mut order, |index| rank(places[*index]));
-    let mut moved = places.to_vec();
+fn apart(positions: &[f64], least: f64, (low, high): (f64, f64)) -> Vec<f64> {
+    let mut order: Vec<usize> = (0..positions.len()).collect();
+    by_key(&mut order, |index| rank(positions[*index]));
+    let mut moved = positions.to_vec();
     let mut floor = low;
     for index in &order {
         moved[*index] = moved[*index].max(floor);

@@ -99,7 +99,7 @@ impl ChartData {
     pub fn extend(&mut self, records: &Records) {
         if !self.charts.is_empty() {
             for record in records.range(self.checked..records.len()) {
-                self.charts.iter_mut().flatten().for_each(|track| track.look(record));
+                self.charts.iter_mut().flatten().for_each(|track| track.observe(record));
             }
         }
         self.checked = self.checked.max(records.len());
@@ -148,7 +148,7 @@ impl SeriesData {
         }
     }
 
-    fn look(&mut self, record: &Record) {
+    fn observe(&mut self, record: &Record) {
         let value = match (self.source, record.what) {
             // Duplicates are created by the network, not sent.
             (Source::Sent(wanted), What::Sent { kind, copy: 0, .. })
@@ -182,11 +182,11 @@ impl SeriesData {
 }
 
 /// The item at an index. Missing items before it are filled in.
-fn grown<T: Clone>(list: &mut Vec<T>, place: usize, missing: T) -> &mut T {
-    if list.len() <= place {
-        list.resize(place + 1, missing);
+fn grown<T: Clone>(list: &mut Vec<T>, index: usize, missing: T) -> &mut T {
+    if list.len() <= index {
+        list.resize(index + 1, missing);
     }
-    &mut list[place]
+    &mut list[index]
 }
 
 #[cfg(test)]

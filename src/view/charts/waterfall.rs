@@ -156,7 +156,7 @@ fn traces(past: &[Work], at: impl Fn(RecordId) -> Time) -> Vec<Trace> {
         let (name, from) = (work.name.clone(), at(work.opened));
         let trace = Trace { id: work.trace, name, from };
         match traces.iter().position(|it| it.id == work.trace) {
-            Some(place) => traces[place] = trace,
+            Some(index) => traces[index] = trace,
             None if traces.len() < TRACES_MAX => traces.push(trace),
             // The first span is too old.
             None => {}

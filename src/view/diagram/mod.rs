@@ -74,7 +74,7 @@ impl DiagramScene {
     pub fn of(diagram: &Diagram, active: Option<u8>, previous: Option<u8>) -> DiagramScene {
         let more = diagram.edges.len().saturating_sub(FEW) as f64;
         let size = (WIDTH, HEIGHT.0 + HEIGHT.1 * more);
-        let states = places(diagram, size);
+        let states = state_shapes(diagram, size);
         let routes = router::routes(&states, diagram, size);
         let edges = diagram
             .edges
@@ -144,7 +144,7 @@ impl StateShape {
 }
 
 /// The states at their declared positions, moved so that they are completely within the panel.
-fn places(diagram: &Diagram, size: (f64, f64)) -> Vec<StateShape> {
+fn state_shapes(diagram: &Diagram, size: (f64, f64)) -> Vec<StateShape> {
     let high = if diagram.states.len() > 5 { 12.0 } else { 14.0 };
     let place = |state: &pattern::declare::State| {
         let name = capital(&words(state.name));

@@ -57,7 +57,7 @@ struct Router<'a> {
     room: Rect,
     edges: Vec<Edge>,
     /// The candidates of all edges.
-    ways: Vec<Way>,
+    ways: Vec<Candidate>,
     /// The costs of pairs of candidates, once they are computed.
     pairs: Vec<Option<f64>>,
 }
@@ -69,7 +69,7 @@ struct Edge {
 }
 
 /// A candidate for an edge, and its own cost.
-struct Way {
+struct Candidate {
     curve: Curve,
     cost: f64,
 }
@@ -97,7 +97,7 @@ impl<'a> Router<'a> {
             let first = router.ways.len();
             for (curve, odd) in curves {
                 let cost = odd + router.own_cost(&curve, ends);
-                router.ways.push(Way { curve, cost });
+                router.ways.push(Candidate { curve, cost });
             }
             let width = edge.label.chars().count() as f64 * LETTER.1 + 4.0;
             router.edges.push(Edge { ways: first..router.ways.len(), width });
@@ -172,8 +172,8 @@ impl<'a> Router<'a> {
     }
 
     fn pair_cost(&mut self, way: usize, other: usize) -> f64 {
-        let place = way * self.ways.len() + other;
-        *self.pairs[place].get_or_insert_with(|| {
+        let index = way * self.ways.len() + other;
+        *self.pairs[index].get_or_insert_with(|| {
             let (curve, other) = (&self.ways[way].curve, &self.ways[other].curve);
             50.0 * curve.crossings(other) as f64 + 4.0 * curve.points_near(other, 6.0) as f64
         })

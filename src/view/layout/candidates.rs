@@ -70,8 +70,8 @@ mod tests {
             let tried: Vec<_> = in_order((1_000.0, 600.0), widest.into())
                 .map(|(measures, style)| (measures.parts(Point::default(), build), style))
                 .collect();
-            for (number, size) in tried.iter().enumerate() {
-                assert!(!tried[..number].contains(size), "{widest}: {size:?}");
+            for (index, size) in tried.iter().enumerate() {
+                assert!(!tried[..index].contains(size), "{widest}: {size:?}");
             }
         }
     }

@@ -329,13 +329,16 @@ pub fn fit(group: &Group, region: Rect, measures: Measures, style: Style) -> Opt
         for share in asides {
             let aside = point(share * region.width(), 0.0);
             let clients = clients.iter().map(|at| *at + aside);
-            let places: Vec<Point> = servers.iter().copied().chain(clients).collect();
-            let parts: Vec<Vec<Rect>> =
-                places.iter().zip(&built).map(|(at, build)| measures.parts(*at, *build)).collect();
+            let positions: Vec<Point> = servers.iter().copied().chain(clients).collect();
+            let parts: Vec<Vec<Rect>> = positions
+                .iter()
+                .zip(&built)
+                .map(|(at, build)| measures.parts(*at, *build))
+                .collect();
             if clear(&parts, region, air) {
-                let hidden = hidden(&places, &built, measures);
+                let hidden = hidden(&positions, &built, measures);
                 if best.as_ref().is_none_or(|it| hidden < it.0) {
-                    best = Some((hidden, places));
+                    best = Some((hidden, positions));
                 }
             }
             if count == 0 || best.as_ref().is_some_and(|it| it.0 == 0) {
@@ -354,17 +357,17 @@ const ASIDE: [f64; 7] = [0.0, -0.1, 0.1, -0.2, 0.2, -0.32, 0.32];
 
 /// How often a link passes behind another node, if all nodes except clients among themselves are
 /// linked.
-fn hidden(places: &[Point], builds: &[NodeShape], measures: Measures) -> usize {
+fn hidden(positions: &[Point], builds: &[NodeShape], measures: Measures) -> usize {
     let mut count = 0;
-    for (a, from) in places.iter().enumerate() {
-        for (b, to) in places[..a].iter().enumerate() {
+    for (a, from) in positions.iter().enumerate() {
+        for (b, to) in positions[..a].iter().enumerate() {
             if builds[a].is_client() && builds[b].is_client() {
                 continue;
             }
             let behind = |(at, build): &(&Point, &NodeShape)| {
                 passes(*from, *to, **at, measures.radius(**build))
             };
-            count += places.iter().zip(builds).filter(behind).count();
+            count += positions.iter().zip(builds).filter(behind).count();
         }
     }
     count
@@ -379,14 +382,14 @@ pub fn spread(count: usize, foot: Rect, region: Rect, scale: f64) -> Option<Vec<
     }
     let pitch = (region.width() / per_row as f64).min(foot.width().max(150.0 * scale));
     let row_height = region.height() / rows as f64;
-    let place = |i: usize| {
+    let position = |i: usize| {
         let (row, column) = (i / per_row, i % per_row);
         let in_row = per_row.min(count - row * per_row) as f64;
         let x = region.centre().x + (column as f64 - (in_row - 1.0) / 2.0) * pitch;
         let y = region.top + (row as f64 + 0.5) * row_height;
         point(x - foot.centre().x, y - foot.centre().y)
     };
-    Some((0..count).map(place).collect())
+    Some((0..count).map(position).collect())
 }
 
 /// Reserves the rows at the bottom of an area that so many nodes need.
@@ -411,12 +414,12 @@ pub fn grid(count: usize, region: Rect) -> (Vec<Point>, f64, Point) {
     let columns = ((count as f64 * width / height).sqrt().ceil() as usize).clamp(1, count.max(1));
     let rows = count.div_ceil(columns).max(1);
     let (dx, dy) = (width / columns as f64, height / rows as f64);
-    let place = |i: usize| {
+    let position = |i: usize| {
         let (column, row) = ((i % columns) as f64, (i / columns) as f64);
         point(region.left + (column + 0.5) * dx, region.top + (row + 0.5) * dy)
     };
     // At scale 1, a circle with its ring is 84 pixels wide.
-    ((0..count).map(place).collect(), (dx.min(dy) / 90.0).min(0.5), point(dx, dy))
+    ((0..count).map(position).collect(), (dx.min(dy) / 90.0).min(0.5), point(dx, dy))
 }
 
 /// Possible formations of servers in an area, the best first. `None` if not even one server fits.
@@ -459,32 +462,32 @@ fn formations(
 /// Places servers clockwise on an ellipse that is as large as useful. `turn` is the angle of the
 /// first one from the top.
 fn ring(count: usize, free: Rect, scale: f64, turn: f64) -> Vec<Point> {
-    let places: Vec<Point> =
+    let positions: Vec<Point> =
         (0..count).map(|i| polar(turn + TAU * i as f64 / count as f64 - PI / 2.0)).collect();
-    let start = Rect::around(places[0], 0.0, 0.0);
-    let taken = places.iter().fold(start, |all, at| all.union(Rect::around(*at, 0.0, 0.0)));
+    let start = Rect::around(positions[0], 0.0, 0.0);
+    let taken = positions.iter().fold(start, |all, at| all.union(Rect::around(*at, 0.0, 0.0)));
     // The maximum useful distance between neighbours.
     let chord = 125.0 * scale.max(0.6) / polar(PI / count as f64).y;
     let high = (free.height() / taken.height().max(1e-6)).min(chord);
     let wide = (free.width() / taken.width().max(1e-6)).min(1.25 * chord);
     let middle = taken.centre();
-    let place =
+    let position =
         |at: &Point| free.centre() + point((at.x - middle.x) * wide, (at.y - middle.y) * high);
-    places.iter().map(place).collect()
+    positions.iter().map(position).collect()
 }
 
 /// Places servers in staggered columns, row by row.
 fn lattice(count: usize, columns: usize, free: Rect) -> Vec<Point> {
     let rows = count.div_ceil(columns);
     let share = |i: usize, of: usize| if of < 2 { 0.5 } else { i as f64 / (of - 1) as f64 };
-    let place = |i: usize| {
+    let position = |i: usize| {
         let (row, column) = (i / columns, i % columns);
         let in_row = columns.min(count - row * columns);
         // An incomplete last row is centred.
         let x = if in_row == 1 { 0.5 } else { share(column, in_row) };
         point(free.left + x * free.width(), free.top + share(row, rows) * free.height())
     };
-    (0..count).map(place).collect()
+    (0..count).map(position).collect()
 }
 
 /// The rotations of a ring that are symmetric, beginning with the one that moves nodes least.

@@ -164,8 +164,8 @@ impl Layout {
     /// position.
     pub fn on_the_way(&self, before: &Layout, share: f64) -> Layout {
         let mut layout = self.clone();
-        for (place, from) in layout.nodes.iter_mut().zip(&before.nodes) {
-            *place = from.towards(*place, share);
+        for (position, from) in layout.nodes.iter_mut().zip(&before.nodes) {
+            *position = from.towards(*position, share);
         }
         for node_group in &mut layout.node_groups {
             let representative = node_group.members.first();
@@ -209,8 +209,8 @@ impl Layout {
     fn carry(&mut self, grip: DragTarget, at: Point) {
         match grip {
             DragTarget::Node(id) => {
-                if let Some(place) = self.nodes.get_mut(id.index()) {
-                    *place = at;
+                if let Some(position) = self.nodes.get_mut(id.index()) {
+                    *position = at;
                 }
             }
             DragTarget::NodeGroup(index) => {

@@ -141,15 +141,15 @@ impl BoxSize {
         }
         by_key(&mut shown, |id| u64::from(id.0));
         let pitch = area.width() / slots.max(1) as f64;
-        for (number, id) in shown.iter().enumerate() {
-            let x = area.left + (number as f64 + 0.5) * pitch;
+        for (index, id) in shown.iter().enumerate() {
+            let x = area.left + (index as f64 + 0.5) * pitch;
             let y = area.bottom - 4.0 - self.slot.height() / 2.0;
             place(*id, point(x, y) - self.slot.centre());
         }
         let hidden: Vec<NodeId> =
             members.iter().copied().filter(|id| !shown.contains(id)).collect();
         for id in &hidden {
-            place(*id, within(area, *id));
+            place(*id, scattered_position(area, *id));
         }
         NodeGroup {
             role,
@@ -170,7 +170,7 @@ impl NodeGroup {
         mut place: impl FnMut(NodeId, Point),
     ) -> NodeGroup {
         for id in members {
-            place(*id, within(area, *id));
+            place(*id, scattered_position(area, *id));
         }
         let lines = ((area.height() - TITLE - 4.0) / LINE).max(0.0) as usize;
         NodeGroup {
@@ -372,7 +372,7 @@ pub fn examples(frame: &Frame, grouped_roles: &[u8], selected: Option<NodeId>) -
 const PREFERRED_MAX: usize = 32;
 
 /// The position of a hidden member in its box, from which its messages are sent.
-fn within(area: Rect, id: NodeId) -> Point {
+fn scattered_position(area: Rect, id: NodeId) -> Point {
     let number = f64::from(id.0);
     let scatter = |step: f64| 0.1 + 0.8 * (number * step).fract();
     // Multiples of irrational numbers are distributed evenly.

@@ -46,7 +46,7 @@ enum Unit {
 }
 
 /// The computed positions.
-struct Places {
+struct Positions {
     nodes: Vec<Point>,
     node_groups: Vec<NodeGroup>,
 }
@@ -122,31 +122,31 @@ impl Planner<'_> {
         let rooms = self.builds.iter().map(|it| it.room.columns.max(it.room.rows));
         candidates::in_order(self.size, rooms.max().unwrap_or(0).into())
             .find_map(|(measures, style)| {
-                self.place(measures, style).map(|places| self.finish(measures, places))
+                self.place(measures, style).map(|positions| self.finish(measures, positions))
             })
             .unwrap_or_else(|| self.squeezed())
     }
 
     /// The positions for these sizes; `None` if something does not fit.
-    fn place(&self, measures: Measures, style: Style) -> Option<Places> {
-        let mut places = self.nowhere();
+    fn place(&self, measures: Measures, style: Style) -> Option<Positions> {
+        let mut positions = self.nowhere();
         let common_area = self.common_area(measures);
         let foot = self.common_foot(measures);
         let spots = formation::spread(self.common.len(), foot, common_area, measures.scale)?;
         for (unit, spot) in self.common.iter().zip(spots) {
-            self.put(unit, spot, measures, &mut places);
+            self.put(unit, spot, measures, &mut positions);
         }
         let shore = if self.groups.is_empty() { 0.0 } else { (15.0 * measures.scale).max(5.0) };
         for (units, column) in
             self.grouped.iter().zip(self.columns(common_area.top, measures.scale))
         {
-            self.place_group(units, column.grown(-shore), (measures, style), &mut places)?;
+            self.place_group(units, column.grown(-shore), (measures, style), &mut positions)?;
         }
-        Some(places)
+        Some(positions)
     }
 
-    fn nowhere(&self) -> Places {
-        Places { nodes: vec![Point::default(); self.builds.len()], node_groups: Vec::new() }
+    fn nowhere(&self) -> Positions {
+        Positions { nodes: vec![Point::default(); self.builds.len()], node_groups: Vec::new() }
     }
 
     /// The items of a group in order. Nodes of grouped roles are combined, unless they are few.
@@ -177,10 +177,10 @@ impl Planner<'_> {
         units: &[Unit],
         region: Rect,
         (measures, style): (Measures, Style),
-        places: &mut Places,
+        positions: &mut Positions,
     ) -> Option<()> {
         if !self.tiers.is_empty() {
-            return self.place_flow(units, region, (measures, style), places);
+            return self.place_flow(units, region, (measures, style), positions);
         }
         // A ring has no columns, so turning it changes nothing.
         let turned = style == Style::Turned;
@@ -199,7 +199,7 @@ impl Planner<'_> {
             Group { bearings: &bearings, servers: &built(&servers), clients: &built(&clients) };
         let placed = formation::fit(&group, region, measures, style)?;
         for (id, at) in servers.iter().chain(&clients).zip(placed) {
-            places.nodes[id.index()] = at;
+            positions.nodes[id.index()] = at;
         }
         Some(())
     }
@@ -209,7 +209,7 @@ impl Planner<'_> {
         units: &[Unit],
         region: Rect,
         (measures, style): (Measures, Style),
-        places: &mut Places,
+        positions: &mut Positions,
     ) -> Option<()> {
         let representatives: Vec<NodeId> = units.iter().map(Unit::representative).collect();
         let item = |unit: &Unit| {
@@ -230,7 +230,7 @@ impl Planner<'_> {
         let star = || star::fit(&items, &adjacency, region, scale).filter(|_| alone);
         let spots = star().or_else(|| tiers::fit(&items, &adjacency, region, scale, style))?;
         for (unit, at) in units.iter().zip(spots) {
-            self.put(unit, at, measures, places);
+            self.put(unit, at, measures, positions);
         }
         Some(())
     }
@@ -252,8 +252,8 @@ impl Planner<'_> {
         &self.info.roles[usize::from(self.adjacency.role(members[0]))]
     }
 
-    fn put(&self, unit: &Unit, at: Point, measures: Measures, places: &mut Places) {
-        let Places { nodes, node_groups } = places;
+    fn put(&self, unit: &Unit, at: Point, measures: Measures, positions: &mut Positions) {
+        let Positions { nodes, node_groups } = positions;
         match unit {
             Unit::Node(id) => nodes[id.index()] = at,
             Unit::NodeGroup(members) => {
@@ -266,12 +266,12 @@ impl Planner<'_> {
     }
 
     /// Completes the layout around the positions.
-    fn finish(&self, measures: Measures, places: Places) -> Layout {
+    fn finish(&self, measures: Measures, positions: Positions) -> Layout {
         let common_area = self.common_area(measures);
         let mut hidden_in = vec![None; self.builds.len()];
-        for (number, node_group) in places.node_groups.iter().enumerate() {
+        for (index, node_group) in positions.node_groups.iter().enumerate() {
             for id in &node_group.hidden {
-                hidden_in[id.index()] = Some(number as u16);
+                hidden_in[id.index()] = Some(index as u16);
             }
         }
         let shown = |id: &NodeId| hidden_in[id.index()].is_none();
@@ -282,8 +282,8 @@ impl Planner<'_> {
             adjacency: self.adjacency.clone(),
             drawn: self.all_nodes().into_iter().filter(shown).collect(),
             hidden_in,
-            nodes: places.nodes,
-            node_groups: places.node_groups,
+            nodes: positions.nodes,
+            node_groups: positions.node_groups,
             groups: self.groups.clone(),
             sides: sides(&self.groups, self.builds.len()),
             faults: Vec::new(),
@@ -315,21 +315,25 @@ impl Planner<'_> {
     /// The last resort if nothing fits: circles and boxes on grids.
     fn squeezed(&self) -> Layout {
         let rough = Measures { scale: 0.5, cells: 0, badges: false, beside: false };
-        let mut places = self.nowhere();
+        let mut positions = self.nowhere();
         let mut scale = rough.scale;
         let common_area = self.common_area(rough);
         let mut fill = |units: &[Unit], region: Rect| {
             let (spots, fits, cell) = formation::grid(units.len(), region);
             scale = scale.min(fits);
             for (unit, spot) in units.iter().zip(spots) {
-                let place = |id: NodeId, at: Point| places.nodes[id.index()] = at;
+                let place = |id: NodeId, at: Point| positions.nodes[id.index()] = at;
                 match unit {
-                    Unit::Node(id) => places.nodes[id.index()] = spot,
+                    Unit::Node(id) => positions.nodes[id.index()] = spot,
                     Unit::NodeGroup(members) => {
                         let area =
                             Rect::around(spot, (cell.x - 8.0).max(1.0), (cell.y - 8.0).max(1.0));
                         let role = self.adjacency.role(members[0]);
-                        places.node_groups.push(NodeGroup::squeezed((role, members), area, place));
+                        positions.node_groups.push(NodeGroup::squeezed(
+                            (role, members),
+                            area,
+                            place,
+                        ));
                     }
                 }
             }
@@ -339,7 +343,7 @@ impl Planner<'_> {
         for (units, column) in self.grouped.iter().zip(self.columns(common_area.top, rough.scale)) {
             fill(units, column.grown(-shore));
         }
-        self.finish(Measures { scale, ..rough }, places)
+        self.finish(Measures { scale, ..rough }, positions)
     }
 
     /// The area at the bottom for nodes that reach all groups: at most half of the stage.

@@ -51,17 +51,17 @@ pub fn fit(
     // the top.
     let count = items.len() - 1;
     let first = if count.is_multiple_of(2) { 0.5 } else { 0.0 };
-    let mut places = vec![free.centre(); items.len()];
-    for (number, item) in around.enumerate() {
-        let at = polar(TAU * (number as f64 + first) / count as f64 - FRAC_PI_2);
-        places[item] = free.centre() + point(at.x * reach.x, at.y * reach.y);
+    let mut positions = vec![free.centre(); items.len()];
+    for (index, item) in around.enumerate() {
+        let at = polar(TAU * (index as f64 + first) / count as f64 - FRAC_PI_2);
+        positions[item] = free.centre() + point(at.x * reach.x, at.y * reach.y);
     }
-    clear(items, &places, region).then_some(places)
+    clear(items, &positions, region).then_some(positions)
 }
 
 /// Whether nothing overlaps and everything is within the area.
-fn clear(items: &[Item], places: &[Point], region: Rect) -> bool {
-    let foot = |it: usize| items[it].foot.moved(places[it]);
+fn clear(items: &[Item], positions: &[Point], region: Rect) -> bool {
+    let foot = |it: usize| items[it].foot.moved(positions[it]);
     (0..items.len())
         .all(|a| region.covers(foot(a)) && (0..a).all(|b| !foot(a).grown(AIR).overlaps(foot(b))))
 }

@@ -77,8 +77,8 @@ fn column(count: usize, foot: Rect, height: f64, scale: f64, bow: f64) -> Option
     let pitch = pitch(count, foot, height, scale)?;
     let steps = count.saturating_sub(1) as f64;
     let bow = bow * (BOW * scale * steps * steps / 4.0).min(200.0 * scale);
-    let spot = |number: usize| {
-        let off = if steps > 0.0 { 2.0 * number as f64 / steps - 1.0 } else { 0.0 };
+    let spot = |index: usize| {
+        let off = if steps > 0.0 { 2.0 * index as f64 / steps - 1.0 } else { 0.0 };
         point(bow * (1.0 - off * off), off * steps * pitch / 2.0)
     };
     Some(TierShape::of((0..count).map(spot).collect(), foot))
@@ -90,8 +90,8 @@ fn rows(count: usize, foot: Rect, height: f64, scale: f64) -> Option<TierShape> 
     let wide = count.div_ceil(fitting.max(1));
     let rows = count.div_ceil(wide);
     let pitch = pitch(rows, foot, height, scale)?;
-    let spot = |number: usize| {
-        let (row, column) = (number / wide, number % wide);
+    let spot = |index: usize| {
+        let (row, column) = (index / wide, index % wide);
         // An incomplete last row is centred.
         let in_row = wide.min(count - row * wide);
         let inset = (wide - in_row) as f64 / 2.0;
@@ -114,9 +114,9 @@ fn staggered(count: usize, wide: usize, foot: Rect, height: f64) -> Option<TierS
     if step * (wide as f64) < foot.height() || count <= wide {
         return None;
     }
-    let spot = |number: usize| {
-        let off = number as f64 - (count - 1) as f64 / 2.0;
-        point((number % wide) as f64 * foot.width() * 1.15, off * step)
+    let spot = |index: usize| {
+        let off = index as f64 - (count - 1) as f64 / 2.0;
+        point((index % wide) as f64 * foot.width() * 1.15, off * step)
     };
     Some(TierShape::of((0..count).map(spot).collect(), foot))
 }
@@ -126,8 +126,8 @@ fn staggered(count: usize, wide: usize, foot: Rect, height: f64) -> Option<TierS
 fn ring(count: usize, turn: f64, wider: f64, foot: Rect, height: f64) -> Option<TierShape> {
     let most = (height - foot.height()) / 2.0;
     let radius = most.min(foot.height() * count as f64 / 4.0);
-    let angle = |number| TAU * (number as f64 + turn) / count as f64 - FRAC_PI_2;
-    let circle: Vec<Point> = (0..count).map(|number| polar(angle(number)) * radius).collect();
+    let angle = |index| TAU * (index as f64 + turn) / count as f64 - FRAC_PI_2;
+    let circle: Vec<Point> = (0..count).map(|index| polar(angle(index)) * radius).collect();
     [0.6, 0.8, 1.0, 1.25, 1.5].into_iter().find_map(|share| {
         let spot = |at: &Point| point(at.x * share * wider, at.y);
         let form = TierShape::of(circle.iter().map(spot).collect(), foot);

@@ -54,15 +54,15 @@ pub fn fit(
             return columns(items, edges, region, scale, style);
         }
         let turned: Vec<Item> = items.iter().map(transposed_item).collect();
-        let places = columns(&turned, edges, transposed(region), scale, style)?;
-        Some(places.into_iter().map(|at| point(at.y, at.x)).collect())
+        let positions = columns(&turned, edges, transposed(region), scale, style)?;
+        Some(positions.into_iter().map(|at| point(at.y, at.x)).collect())
     };
     if edges.len() > LINKS && scale < SMALL && style != Style::Any {
         return None;
     }
     let narrow = region.width() < region.height();
     let clear = |upright: bool| {
-        across(upright).filter(|places: &Vec<Point>| is_clear(items, edges, places))
+        across(upright).filter(|positions: &Vec<Point>| is_clear(items, edges, positions))
     };
     match style {
         Style::Clear if !narrow => {
@@ -98,21 +98,21 @@ fn folded(
     };
     let spare = region.height() - height(&first) - height(&rest);
     let middle = region.top + height(&first) + spare / 2.0;
-    let mut places = vec![Point::default(); items.len()];
+    let mut positions = vec![Point::default(); items.len()];
     for (half, area, back) in [
         (first, Rect { bottom: middle, ..region }, false),
         (rest, Rect { top: middle, ..region }, true),
     ] {
         let tier = |it: usize| if back { u8::MAX - items[it].tier } else { items[it].tier };
         let own: Vec<Item> = half.iter().map(|it| Item { tier: tier(*it), ..items[*it] }).collect();
-        let place = |it: usize| half.iter().position(|own| *own == it);
+        let position = |it: usize| half.iter().position(|own| *own == it);
         let linked: Vec<(usize, usize)> =
-            edges.iter().filter_map(|(a, b)| place(*a).zip(place(*b))).collect();
+            edges.iter().filter_map(|(a, b)| position(*a).zip(position(*b))).collect();
         for (it, at) in half.iter().zip(columns(&own, &linked, area, scale, style)?) {
-            places[*it] = at;
+            positions[*it] = at;
         }
     }
-    is_clear(items, edges, &places).then_some(places)
+    is_clear(items, edges, &positions).then_some(positions)
 }
 
 /// A tier that is being placed.
@@ -154,11 +154,11 @@ fn columns(
     style: Style,
 ) -> Option<Vec<Point>> {
     let tiers = tiers(items);
-    let (mut columns, mut place) = (Vec::with_capacity(tiers.len()), vec![(0, 0); items.len()]);
+    let (mut columns, mut position) = (Vec::with_capacity(tiers.len()), vec![(0, 0); items.len()]);
     let mut first = 0;
-    for (number, tier) in tiers.iter().enumerate() {
+    for (index, tier) in tiers.iter().enumerate() {
         for (it, own) in tier.iter().zip(first..) {
-            place[*it] = (own, number);
+            position[*it] = (own, index);
         }
         let foot = tier.iter().map(|it| items[*it].foot.grown(AIR)).reduce(Rect::union)?;
         let adjacent = edges.iter().any(|(a, b)| tier.contains(a) && tier.contains(b));
@@ -167,7 +167,7 @@ fn columns(
             return None;
         }
         // The first tier is curved in the other direction.
-        if number == 0 && tiers.len() > 1 {
+        if index == 0 && tiers.len() > 1 {
             forms.iter_mut().for_each(TierShape::mirror);
         }
         let items = first..first + tier.len();
@@ -175,48 +175,48 @@ fn columns(
         columns.push(Column { items, forms });
     }
     let link = |(a, b): &(usize, usize)| {
-        let ((a, from), (b, to)) = (place[*a], place[*b]);
+        let ((a, from), (b, to)) = (position[*a], position[*b]);
         let near = columns[from.min(to)].items.start..columns[from.max(to)].items.end;
         Link { ends: (a, b), near }
     };
     let links = edges.iter().map(link).collect();
     let items = tiers.iter().flatten().map(|it| items[*it]).collect();
-    let places = Flow { items, links, region, scale, columns }.placed()?;
-    Some(place.iter().map(|(own, _)| places[*own]).collect())
+    let positions = Flow { items, links, region, scale, columns }.placed()?;
+    Some(position.iter().map(|(own, _)| positions[*own]).collect())
 }
 
 impl Flow {
     /// The best positions that were found.
     fn placed(&self) -> Option<Vec<Point>> {
         let mut choices = vec![Choice::default(); self.columns.len()];
-        let mut places = self.places(&choices).or_else(|| {
+        let mut positions = self.positions(&choices).or_else(|| {
             // Start with the narrowest shape of each tier.
             for (choice, column) in choices.iter_mut().zip(&self.columns) {
                 let widths = column.forms.iter().map(|form| form.extent.width());
                 let slim = widths.enumerate().min_by(|a, b| a.1.total_cmp(&b.1));
                 choice.form = slim.map_or(0, |it| it.0);
             }
-            self.places(&choices)
+            self.positions(&choices)
         })?;
         if self.items.len() > FOLLOWED {
-            return Some(places);
+            return Some(positions);
         }
-        let mut least = self.cost(&choices, &places, f64::MAX)?;
+        let mut least = self.cost(&choices, &positions, f64::MAX)?;
         // Tiers with links behind their items try other shapes or move, until all have tried since
         // the last change.
         let count = self.columns.len();
         let mut tried = 0;
-        for number in (0..count).chain(0..count) {
+        for index in (0..count).chain(0..count) {
             let before = least;
-            for other in self.others(number, choices[number]) {
+            for other in self.others(index, choices[index]) {
                 if least < 1.0 {
-                    return Some(places);
+                    return Some(positions);
                 }
                 let mut next = choices.clone();
-                next[number] = other;
-                let Some(at) = self.places(&next) else { continue };
+                next[index] = other;
+                let Some(at) = self.positions(&next) else { continue };
                 if let Some(cost) = self.cost(&next, &at, least) {
-                    (least, choices, places) = (cost, next, at);
+                    (least, choices, positions) = (cost, next, at);
                 }
             }
             tried = if least < before { 1 } else { tried + 1 };
@@ -224,12 +224,12 @@ impl Flow {
                 break;
             }
         }
-        Some(places)
+        Some(positions)
     }
 
     /// The alternatives for a tier: another shape, or another distance from the centre line.
-    fn others(&self, number: usize, now: Choice) -> Vec<Choice> {
-        let column = &self.columns[number];
+    fn others(&self, index: usize, now: Choice) -> Vec<Choice> {
+        let column = &self.columns[index];
         let radii = self.items[column.items.clone()].iter().map(|it| it.radius);
         let step = radii.fold(0.0, f64::max) + AIR;
         let shifts = [1.0, -1.0, 1.5, -1.5, 2.5, -2.5].map(|it| it * step);
@@ -243,7 +243,7 @@ impl Flow {
     }
 
     /// The resulting positions; `None` if they do not fit.
-    fn places(&self, choices: &[Choice]) -> Option<Vec<Point>> {
+    fn positions(&self, choices: &[Choice]) -> Option<Vec<Point>> {
         let forms = || self.columns.iter().zip(choices).map(|(it, choice)| &it.forms[choice.form]);
         let gaps = self.columns.len().saturating_sub(1) as f64;
         let least = self.scale * GAP * gaps;
@@ -265,35 +265,35 @@ impl Flow {
             .fold((f64::MIN, f64::MAX), |(low, high), it| (low.max(it.0), high.min(it.1)));
         let line = within((low + high) / 2.0, self.region.top, self.region.bottom);
         let mut left = self.region.centre().x - (width + gaps * gap) / 2.0;
-        let mut places = Vec::with_capacity(self.items.len());
+        let mut positions = Vec::with_capacity(self.items.len());
         for (form, choice) in forms().zip(choices) {
             let (low, high) = middle(form.extent);
             let at = point(left - form.extent.left, within(line + choice.shift, low, high));
-            places.extend(form.spots.iter().map(|spot| at + *spot));
+            positions.extend(form.spots.iter().map(|spot| at + *spot));
             left += form.extent.width() + gap;
         }
-        Some(places)
+        Some(positions)
     }
 
     /// The cost of some positions: links behind items, links behind widgets, and unusual shapes and
     /// distances. `None` if it is not below a limit.
-    fn cost(&self, choices: &[Choice], places: &[Point], bound: f64) -> Option<f64> {
+    fn cost(&self, choices: &[Choice], positions: &[Point], bound: f64) -> Option<f64> {
         let odd: f64 =
             choices.iter().map(|it| it.form as f64 * 0.04 + it.shift.abs() * 0.0005).sum();
         let cost = |flaws: usize| flaws as f64 * 2.0 + odd.min(0.9);
         let mut flaws = 0;
         // Counting stops when it is clear that the cost is too high.
         for Link { ends: (a, b), near } in &self.links {
-            let (items, others) = (&self.items[near.clone()], &places[near.clone()]);
-            flaws += 500 * behind(places[*a], places[*b], items, others);
+            let (items, others) = (&self.items[near.clone()], &positions[near.clone()]);
+            flaws += 500 * behind(positions[*a], positions[*b], items, others);
             if cost(flaws) >= bound {
                 return None;
             }
         }
         for Link { ends: (a, b), near } in &self.links {
             let covered = |it: &usize| {
-                let area = self.items[*it].widgets.map(|area| area.moved(places[*it]));
-                area.is_some_and(|area| area.meets(places[*a], places[*b]))
+                let area = self.items[*it].widgets.map(|area| area.moved(positions[*it]));
+                area.is_some_and(|area| area.meets(positions[*a], positions[*b]))
             };
             flaws += near.clone().filter(|it| it != a && it != b && covered(it)).count();
         }
@@ -310,14 +310,14 @@ fn tiers(items: &[Item]) -> Vec<Vec<usize>> {
 }
 
 /// Whether no link passes behind an item.
-fn is_clear(items: &[Item], edges: &[(usize, usize)], places: &[Point]) -> bool {
-    edges.iter().all(|(a, b)| behind(places[*a], places[*b], items, places) == 0)
+fn is_clear(items: &[Item], edges: &[(usize, usize)], positions: &[Point]) -> bool {
+    edges.iter().all(|(a, b)| behind(positions[*a], positions[*b], items, positions) == 0)
 }
 
 /// The number of items behind which a link passes.
-fn behind(a: Point, b: Point, items: &[Item], places: &[Point]) -> usize {
+fn behind(a: Point, b: Point, items: &[Item], positions: &[Point]) -> usize {
     let passed = |(item, at): &(&Item, &Point)| passes(a, b, **at, item.radius);
-    items.iter().zip(places).filter(passed).count()
+    items.iter().zip(positions).filter(passed).count()
 }
 
 /// The rectangle with its axes swapped.

@@ -41,7 +41,7 @@ pub(super) fn lanes(source: Source, range: Range<usize>, height: f64) -> (Vec<La
     let hidden = count - shown.len();
     let pitch = within(room / (shown.len() + 1) as f64, LOWEST, HIGHEST);
     let nodes = shown.into_iter().map(|index: usize| Some(NodeId(index as u16)));
-    let lane = |(place, node)| Lane { node, y: TOP + (place as f64 + 0.5) * pitch, pitch };
+    let lane = |(row, node)| Lane { node, y: TOP + (row as f64 + 0.5) * pitch, pitch };
     (std::iter::once(None).chain(nodes).enumerate().map(lane).collect(), hidden)
 }
 

@@ -280,8 +280,8 @@ impl Diagram {
             let node = (here < nodes).then_some(record.node);
             let Some(lane) = self.lane_of(node) else { continue };
             let mark = mark(records.clone(), source);
-            let place = ends.partition_point(|end| *end < records.start);
-            let adjacent = ends.get(place).is_some_and(|end| *end < records.end);
+            let index = ends.partition_point(|end| *end < records.start);
+            let adjacent = ends.get(index).is_some_and(|end| *end < records.end);
             if mark == EventMark::Plain && !adjacent {
                 continue;
             }
@@ -357,7 +357,7 @@ fn messages(records: &Records, time_range: Range<usize>) -> Vec<Message> {
         let end = Some((id as u32, record.at, fate));
         let sent = record.cause.0;
         match list.binary_search_by_key(&sent, |message| message.sent) {
-            Ok(place) => list[place].end = end,
+            Ok(index) => list[index].end = end,
             Err(_) if (sent as usize) < time_range.start => {
                 let at = records.get(sent as usize).map_or(record.at, |it| it.at);
                 early.push(Message { sent, from, to: record.node, kind, at, end });

@@ -19,8 +19,8 @@ pub enum Direction {
 impl Diagram {
     /// The index of the event that contains a record.
     pub fn find(&self, record: u32) -> Option<usize> {
-        let place = self.events.partition_point(|event| event.records.end <= record);
-        self.events.get(place).filter(|it| it.records.contains(&record)).map(|_| place)
+        let index = self.events.partition_point(|event| event.records.end <= record);
+        self.events.get(index).filter(|it| it.records.contains(&record)).map(|_| index)
     }
 
     /// The event closest to a point, within a distance. More important events are preferred.
@@ -29,7 +29,7 @@ impl Diagram {
             let bonus = if event.mark == EventMark::Plain { 0.0 } else { 3.0 };
             event.place.distance(at) - bonus
         };
-        let near = self.events.iter().enumerate().map(|(place, event)| (place, away(event)));
+        let near = self.events.iter().enumerate().map(|(index, event)| (index, away(event)));
         let near = near.filter(|(_, away)| *away <= within);
         near.min_by(|a, b| a.1.total_cmp(&b.1)).map(|it| it.0)
     }

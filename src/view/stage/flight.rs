@@ -72,8 +72,8 @@ impl MessagePath {
     }
 
     /// The position at which a message was lost. Messages that the user dropped are shown half-way.
-    pub fn lost_at(&self, why: Loss) -> Point {
-        match why {
+    pub fn lost_at(&self, reason: Loss) -> Point {
+        match reason {
             Loss::Down => self.end,
             Loss::Chance | Loss::Cut | Loss::Dropped => self.at(0.5),
         }

@@ -29,8 +29,8 @@ pub fn drop(layout: &Layout, grip: DragTarget, at: Point) -> Drop {
         Goal::Home => Drop::Stay,
         Goal::Island(island) => join(layout, grip, Some(island)),
         Goal::Alone => {
-            let place = layout.islands.iter().filter(|it| it.centre.x < at.x).count();
-            settle(layout, split_off(layout, moved, place, at))
+            let index = layout.islands.iter().filter(|it| it.centre.x < at.x).count();
+            settle(layout, split_off(layout, moved, index, at))
         }
         Goal::Commons => join(layout, grip, None),
     }
@@ -54,8 +54,8 @@ pub fn move_sideways(layout: &Layout, grip: DragTarget, right: bool) -> Drop {
         Some(island) => join(layout, grip, Some(island)),
         None if alone => Drop::Stay,
         None => {
-            let (place, x) = if right { (layout.groups.len(), f64::MAX) } else { (0, f64::MIN) };
-            settle(layout, split_off(layout, moved, place, Point { x, y: 0.0 }))
+            let (index, x) = if right { (layout.groups.len(), f64::MAX) } else { (0, f64::MIN) };
+            settle(layout, split_off(layout, moved, index, Point { x, y: 0.0 }))
         }
     }
 }
@@ -135,8 +135,8 @@ pub fn split(layout: &Layout, cuts: &[(NodeId, NodeId)]) -> Split {
         |a: NodeId, b: NodeId| was_cut(a, b) || cuts.contains(&(a, b)) || cuts.contains(&(b, a));
     let (clients, servers): (Vec<NodeId>, Vec<NodeId>) =
         layout.representatives().partition(|id| layout.adjacency.is_bystander(*id));
-    let mut groups = held_together(&servers, is_cut);
-    if groups.len() <= held_together(&servers, was_cut).len() {
+    let mut groups = components(&servers, is_cut);
+    if groups.len() <= components(&servers, was_cut).len() {
         return Split { groups: Vec::new(), cuts: cuts.to_vec() };
     }
     groups = sides(layout, groups, cuts);
@@ -152,8 +152,8 @@ pub fn split(layout: &Layout, cuts: &[(NodeId, NodeId)]) -> Split {
         }
     }
     let middle = |group: &Vec<NodeId>| {
-        let places: Vec<Point> = group.iter().map(|id| layout.middle(*id)).collect();
-        mean(&places).x
+        let positions: Vec<Point> = group.iter().map(|id| layout.middle(*id)).collect();
+        mean(&positions).x
     };
     by_key(&mut groups, |group| rank(middle(group)));
     let group_of = |id: &NodeId| groups.iter().position(|group| group.contains(id));
@@ -169,7 +169,7 @@ pub fn split(layout: &Layout, cuts: &[(NodeId, NodeId)]) -> Split {
 }
 
 /// The connected components of some nodes.
-fn held_together(nodes: &[NodeId], is_cut: impl Fn(NodeId, NodeId) -> bool) -> Vec<Vec<NodeId>> {
+fn components(nodes: &[NodeId], is_cut: impl Fn(NodeId, NodeId) -> bool) -> Vec<Vec<NodeId>> {
     let mut groups: Vec<Vec<NodeId>> = Vec::new();
     for id in nodes {
         // A node merges all groups that it is linked to.
@@ -257,8 +257,9 @@ fn goal(layout: &Layout, grip: DragTarget, moved: &[NodeId], at: Point) -> Goal 
         (Some(_), None) => Goal::Alone,
         // Without a partition, the area of all nodes counts as an island.
         (None, _) => {
-            let places: Vec<Point> = layout.representatives().map(|id| layout.middle(id)).collect();
-            let away = nearest_in(&hull(&places), at).map_or(0.0, |near| near.distance(at));
+            let positions: Vec<Point> =
+                layout.representatives().map(|id| layout.middle(id)).collect();
+            let away = nearest_in(&hull(&positions), at).map_or(0.0, |near| near.distance(at));
             let largest = layout.representatives().map(|id| layout.radius(id)).fold(0.0, f64::max);
             if away < 1.3 * largest { Goal::Home } else { Goal::Alone }
         }
@@ -283,9 +284,9 @@ fn regroup(
 }
 
 /// Puts some nodes into a new group at this index.
-fn split_off(layout: &Layout, moved: Vec<NodeId>, place: usize, at: Point) -> Vec<Vec<NodeId>> {
+fn split_off(layout: &Layout, moved: Vec<NodeId>, index: usize, at: Point) -> Vec<Vec<NodeId>> {
     if !layout.groups.is_empty() {
-        return regroup(layout, &moved.clone(), |groups| groups.insert(place, moved));
+        return regroup(layout, &moved.clone(), |groups| groups.insert(index, moved));
     }
     let mut stays = vec![true; layout.nodes.len()];
     moved.iter().for_each(|id| stays[id.index()] = false);
@@ -297,8 +298,8 @@ fn split_off(layout: &Layout, moved: Vec<NodeId>, place: usize, at: Point) -> Ve
     let rest = layout
         .representatives()
         .filter(|id| stays[id.index()] && !layout.adjacency.is_bystander(*id));
-    let places: Vec<Point> = rest.map(|id| layout.middle(id)).collect();
-    if at.x < mean(&places).x { vec![moved, others] } else { vec![others, moved] }
+    let positions: Vec<Point> = rest.map(|id| layout.middle(id)).collect();
+    if at.x < mean(&positions).x { vec![moved, others] } else { vec![others, moved] }
 }
 
 /// The effect that creates these groups.

@@ -114,8 +114,8 @@ impl Verdict {
             PropertyStatus::Violated(breach) => Some(breach.record),
             _ => None,
         };
-        let why = labels.put_into(&violation.message);
-        Some(Verdict { severity, at, property: property.name, why, nodes, record })
+        let reason = labels.put_into(&violation.message);
+        Some(Verdict { severity, at, property: property.name, why: reason, nodes, record })
     }
 
     /// What has happened, with its time.
@@ -189,7 +189,7 @@ mod tests {
     use scenario::Scenario;
 
     /// The verdicts at the end of a scenario, and the names of all nodes.
-    fn judged(text: &str) -> (Vec<Verdict>, Names) {
+    fn final_verdicts(text: &str) -> (Vec<Verdict>, Names) {
         let scenario = Scenario::parse(text, catalogue::ALL).expect("a valid scenario");
         let mut sim = scenario.start().expect("it starts");
         sim.seek(scenario.until).expect("it ends");
@@ -198,7 +198,7 @@ mod tests {
 
     #[test]
     fn a_verdict_concerns_the_nodes_that_its_reason_names() {
-        let (verdicts, names) = judged(
+        let (verdicts, names) = final_verdicts(
             "faultline 1\npattern raft nodes=3 clients=0 election_timeout=5..6s\nwithout durable-vote\n\
              seed 3\nat 0.1s cut n0-n2\nat 0.1s input n0 timeout\nat 0.3s cut n0-n1\nat 0.4s crash n1\n\
              at 0.5s restart n1\nat 0.6s input n2 timeout\nuntil 1s\n",
@@ -212,7 +212,7 @@ mod tests {
 
     #[test]
     fn a_verdict_marks_its_node_and_not_one_whose_name_is_a_part_of_it() {
-        let (verdicts, names) = judged(
+        let (verdicts, names) = final_verdicts(
             "faultline 1\npattern design\nload users open 20/s\n  do api.buy\nservice api\n  \
              on buy: api-pay.charge\nservice api-pay\n  on charge: fact charged; work 300ms\n\
              edge api>api-pay timeout=100ms retry=2\npromise charged at most once\nuntil 2s\n",
@@ -223,7 +223,7 @@ mod tests {
 
     #[test]
     fn a_known_limitation_is_no_violation() {
-        let (verdicts, _) = judged(
+        let (verdicts, _) = final_verdicts(
             "faultline 1\npattern bully\nseed 2\nat 1s partition n0 n1 | n2 n3 n4\nuntil 5s\n",
         );
         assert_eq!(verdicts[0].severity, Severity::Limitation);
@@ -232,7 +232,7 @@ mod tests {
 
     #[test]
     fn a_known_limitation_that_is_over_marks_no_node() {
-        let (verdicts, _) = judged(
+        let (verdicts, _) = final_verdicts(
             "faultline 1\npattern split-brain\nseed 1\nat 1.2s partition n0 n1 | n2 n3 n4\n\
              at 3.5s heal\nuntil 4s\n",
         );
@@ -243,7 +243,7 @@ mod tests {
 
     #[test]
     fn what_is_violated_after_the_loss_of_a_disk_is_not_by_design() {
-        let (verdicts, _) = judged(
+        let (verdicts, _) = final_verdicts(
             "faultline 1\npattern raft\nseed 1\nat 1s wipe n0 n1 n2 n3 n4\n\
              at 1.1s restart n0 n1 n2 n3 n4\nuntil 3s\n",
         );
@@ -254,6 +254,6 @@ mod tests {
 
     #[test]
     fn nothing_is_said_while_all_properties_hold() {
-        assert_eq!(judged("faultline 1\npattern raft\nseed 1\nuntil 3s\n").0, []);
+        assert_eq!(final_verdicts("faultline 1\npattern raft\nseed 1\nuntil 3s\n").0, []);
     }
 }

@@ -35,10 +35,10 @@ pub fn mentions(text: &str, name: &str) -> bool {
 /// A list in one line. If it has more than so many characters, the end says how much is left out.
 pub fn fitting(words: &[String], characters: usize) -> String {
     let mut text = String::new();
-    for (place, word) in words.iter().enumerate() {
+    for (index, word) in words.iter().enumerate() {
         let separator = if text.is_empty() { "" } else { " · " };
-        let more = format!("{separator}and {} more", words.len() - place);
-        let last = place + 1 == words.len();
+        let more = format!("{separator}and {} more", words.len() - index);
+        let last = index + 1 == words.len();
         let reserved = if last { 0 } else { more.chars().count() };
         if text.chars().count() + separator.len() + word.chars().count() + reserved > characters {
             return text + &more;
@@ -88,8 +88,8 @@ pub fn capital(words: &str) -> String {
 }
 
 /// Why a message was lost, or will be.
-pub fn loss(why: Loss) -> &'static str {
-    match why {
+pub fn loss(reason: Loss) -> &'static str {
+    match reason {
         Loss::Chance => "lost by chance",
         Loss::Cut => "lost at the cut",
         Loss::Down => "lost: the receiver is down",
@@ -107,7 +107,7 @@ pub fn flight(flight: &Flight, info: &Info, names: &Names, now: Time) -> String 
     let kind = info.messages.get(usize::from(flight.kind)).map_or("message", |kind| kind.name);
     let (from, to) = (names.of(flight.id.from), names.of(flight.id.to));
     let end = match flight.doom {
-        Some((at, why)) => format!("will be {} in {}", loss(why), span(at.since(now))),
+        Some((at, reason)) => format!("will be {} in {}", loss(reason), span(at.since(now))),
         None => format!("arrives in {}", span(flight.due.since(now))),
     };
     format!("{kind} from {from} to {to}, {end}")

@@ -116,7 +116,8 @@ impl Timeline {
 
     /// The same with node groups. State changes of their members are not interesting moments.
     pub fn of(info: &Info, roles: &[u8], grouped_roles: &[u8]) -> Timeline {
-        let place = |role: &u8| grouped_roles.iter().position(|it| it == role).map(|it| it as u8);
+        let group_index =
+            |role: &u8| grouped_roles.iter().position(|it| it == role).map(|it| it as u8);
         let tally = |role: &u8| {
             let states = info.roles.get(usize::from(*role)).map_or(0, |it| it.diagram.states.len());
             let members = roles.iter().filter(|it| *it == role).count();
@@ -124,7 +125,7 @@ impl Timeline {
         };
         Timeline {
             state_counts: grouped_roles.iter().map(tally).collect(),
-            counted_in: roles.iter().map(place).collect(),
+            counted_in: roles.iter().map(group_index).collect(),
             ..Timeline::new(roles.len())
         }
     }
@@ -142,7 +143,7 @@ impl Timeline {
     /// Takes in the new records. `records` are all records of the run.
     pub fn extend(&mut self, records: &Records) {
         for (record, index) in records.range(self.checked..records.len()).zip(self.checked..) {
-            self.look(index, record);
+            self.observe(index, record);
             self.impairments.look(record);
             self.kinds.look(record);
         }
@@ -202,7 +203,7 @@ impl Timeline {
         stretches
     }
 
-    fn look(&mut self, index: usize, record: &Record) {
+    fn observe(&mut self, index: usize, record: &Record) {
         match record.what {
             What::Booted => self.change(record, Status::Up, None),
             What::Crashed => self.change(record, Status::Down, None),
@@ -236,8 +237,8 @@ impl Timeline {
     }
 
     fn change(&mut self, record: &Record, status: Status, state: Option<u8>) {
-        if let Some(Some(place)) = self.counted_in.get(record.node.index()) {
-            self.state_counts[usize::from(*place)].change(record.at, record.node, status, state);
+        if let Some(Some(group)) = self.counted_in.get(record.node.index()) {
+            self.state_counts[usize::from(*group)].change(record.at, record.node, status, state);
             return;
         }
         if let Some(lane) = self.lanes.get_mut(record.node.index()) {

@@ -52,8 +52,8 @@ impl Scale {
         let first = self.from.0.div_ceil(step);
         let count = (self.to.0 / step + 1).saturating_sub(first).min(1_000);
         (first..first + count)
-            .map(|number| {
-                let at = Time(number * step);
+            .map(|index| {
+                let at = Time(index * step);
                 let label = format!("{} s", short(at.0 as f64 / 1e6, decimals));
                 Tick { at, x: self.x(at), label }
             })

@@ -80,10 +80,10 @@ impl StateCounts {
         self.counts[next] += 1;
         if self.steps.len() >= STEPS_MAX {
             self.grain = Span(self.grain.0 * 2);
-            let mut number = 0;
+            let mut index = 0;
             self.steps.retain(|_| {
-                number += 1;
-                number % 2 == 1
+                index += 1;
+                index % 2 == 1
             });
         }
         match self.steps.last_mut() {
@@ -144,9 +144,9 @@ fn edge(
     height: &dyn Fn(u32) -> f64,
 ) -> Vec<Point> {
     let mut points: Vec<Point> = Vec::with_capacity(2 * steps.len());
-    for (number, ((x, _), count)) in steps.iter().zip(counts).enumerate() {
+    for (index, ((x, _), count)) in steps.iter().zip(counts).enumerate() {
         let y = height(*count);
-        let next = steps.get(number + 1).map_or(end, |(next, _)| *next);
+        let next = steps.get(index + 1).map_or(end, |(next, _)| *next);
         match points.last_mut() {
             Some(last) if last.y == y => last.x = next,
             _ => points.extend([point(*x, y), point(next, y)]),

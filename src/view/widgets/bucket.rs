@@ -1,6 +1,6 @@
 //! Draws a bucket: the level of something that is used up and refilled.
 
-use super::{Piece, head, within};
+use super::{Piece, centred_text, head};
 use crate::geometry::Rect;
 use crate::shape::{Ink, Shape, width};
 use pattern::declare::Tone;
@@ -27,6 +27,6 @@ pub fn draw(bucket: &BucketView, room: Rect, size: f64, out: &mut Vec<Piece>) {
     // The bar shows the share anyway, so the level is enough.
     let fits = width(&bucket.text, size, ink) <= frame.width() - 2.0;
     let level = bucket.text.split(' ').next().unwrap_or_default();
-    shapes.extend(within(if fits { &bucket.text } else { level }, frame, size, ink));
+    shapes.extend(centred_text(if fits { &bucket.text } else { level }, frame, size, ink));
     out.push(Piece { class: "bucket", title: words(bucket), shapes });
 }

@@ -26,10 +26,10 @@ pub fn draw(log: &LogView, room: Rect, (pitch, size): (f64, f64), out: &mut Vec<
     let hidden = log.cells.len().saturating_sub(fit);
     let shown = &log.cells[hidden..];
     let left = room.centre().x - shown.len() as f64 * pitch / 2.0;
-    for (place, it) in shown.iter().enumerate() {
-        let left = left + place as f64 * pitch;
+    for (index, it) in shown.iter().enumerate() {
+        let left = left + index as f64 * pitch;
         let area = Rect { left: left + 1.0, right: left + pitch - 1.0, ..room };
-        out.push(cell(it, log.first + (hidden + place) as u64, area, size));
+        out.push(cell(it, log.first + (hidden + index) as u64, area, size));
     }
 }
 

@@ -41,8 +41,8 @@ pub fn pieces(widgets: &[Widget], room: Rect, measures: Measures) -> Vec<Piece> 
     let mut pieces = Vec::new();
     let mut top = room.top;
     for (widget, height) in widgets.iter().zip(heights(widgets, room.height(), measures)) {
-        let place = Rect { top, bottom: top + height, ..room };
-        draw(widget, place, measures, &mut pieces);
+        let area = Rect { top, bottom: top + height, ..room };
+        draw(widget, area, measures, &mut pieces);
         top += height + GAP;
     }
     pieces
@@ -133,32 +133,32 @@ fn head(
 fn row(cells: &[Cell], hidden: u32, room: Rect, (pitch, size): (f64, f64), out: &mut Vec<Piece>) {
     let longest = cells.iter().map(|it| it.text.chars().count().min(4)).max().unwrap_or(0);
     let least = longest as f64 * size * 0.62 + 4.0;
-    let places = ((room.width() / pitch.max(least) + 1e-6) as usize).max(1);
+    let slots = ((room.width() / pitch.max(least) + 1e-6) as usize).max(1);
     let all = cells.len() as u32 + hidden;
-    let pitch = room.width() / places as f64;
+    let pitch = room.width() / slots as f64;
     let text = |shown: usize| format!("+{}", all - shown as u32);
     // The number of hidden cells may need several places.
     let fits = |shown: &usize| {
         let taken = width(&text(*shown), size, Ink::Value) + 2.0;
         *shown as f64 * pitch + taken <= room.width()
     };
-    let shown = match all as usize <= places {
+    let shown = match all as usize <= slots {
         true => cells.len(),
-        false => (0..places.min(cells.len() + 1)).rev().find(fits).unwrap_or(0),
+        false => (0..slots.min(cells.len() + 1)).rev().find(fits).unwrap_or(0),
     };
-    let place = |at: usize| {
+    let slot = |at: usize| {
         let left = room.left + at as f64 * pitch;
         Rect { left: left + 1.0, right: left + pitch - 1.0, ..room }
     };
     for (at, cell) in cells[..shown].iter().enumerate() {
-        let area = place(at);
+        let area = slot(at);
         let shapes = boxed(&cell.text, area, size, Ink::Settled(cell.tone));
         out.push(Piece { class: "box-cell", title: cell.full.clone(), shapes });
     }
     let rest = all - shown as u32;
     if rest > 0 {
-        let area = Rect { right: room.right - 1.0, ..place(shown) };
-        let text = within(&text(shown), area, size, Ink::Value);
+        let area = Rect { right: room.right - 1.0, ..slot(shown) };
+        let text = centred_text(&text(shown), area, size, Ink::Value);
         out.push(Piece {
             class: "more",
             title: format!("{rest} more"),
@@ -169,14 +169,14 @@ fn row(cells: &[Cell], hidden: u32, room: Rect, (pitch, size): (f64, f64), out: 
 
 /// A box with a text.
 fn boxed(text: &str, area: Rect, size: f64, ink: Ink) -> Vec<Shape> {
-    [Some(Shape::Box(area, 3.0, ink)), within(text, area, size, Ink::Value)]
+    [Some(Shape::Box(area, 3.0, ink)), centred_text(text, area, size, Ink::Value)]
         .into_iter()
         .flatten()
         .collect()
 }
 
 /// A text centred in a box, if the box is high enough.
-fn within(text: &str, area: Rect, size: f64, ink: Ink) -> Option<Shape> {
+fn centred_text(text: &str, area: Rect, size: f64, ink: Ink) -> Option<Shape> {
     if area.height() < size {
         return None;
     }

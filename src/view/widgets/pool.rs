@@ -1,6 +1,6 @@
 //! Draws a pool of workers that are busy or free: individual boxes, or a bar if there are too many.
 
-use super::{Piece, boxed, head, within};
+use super::{Piece, boxed, centred_text, head};
 use crate::geometry::Rect;
 use crate::shape::{Ink, Shape};
 use pattern::declare::Tone;
@@ -25,8 +25,8 @@ pub fn draw(pool: &PoolView, room: Rect, (pitch, size): (f64, f64), out: &mut Ve
     let mut shapes = Vec::new();
     let rest = head(pool.name, (&waiting, Ink::Toned(Tone::Trying)), room, size, &mut shapes);
     out.push(Piece { class: "pool", title: words(pool), shapes });
-    let places = ((room.width() / pitch + 1e-6) as u32).max(1);
-    if pool.size == 0 || pool.size > places {
+    let slots = ((room.width() / pitch + 1e-6) as u32).max(1);
+    if pool.size == 0 || pool.size > slots {
         out.push(bar(pool, rest, size));
         return;
     }
@@ -40,13 +40,13 @@ pub fn draw(pool: &PoolView, room: Rect, (pitch, size): (f64, f64), out: &mut Ve
                 title: cell.full.clone(),
                 shapes: boxed(&cell.text, area, size, Ink::Settled(cell.tone)),
             },
-            (true, None) => place("busy", area, Ink::Settled(Tone::Leading)),
-            (false, _) => place("free", area, Ink::Frame),
+            (true, None) => worker("busy", area, Ink::Settled(Tone::Leading)),
+            (false, _) => worker("free", area, Ink::Frame),
         });
     }
 }
 
-fn place(title: &str, area: Rect, ink: Ink) -> Piece {
+fn worker(title: &str, area: Rect, ink: Ink) -> Piece {
     Piece { class: "box-cell", title: title.into(), shapes: vec![Shape::Box(area, 3.0, ink)] }
 }
 
@@ -60,6 +60,6 @@ fn bar(pool: &PoolView, room: Rect, size: f64) -> Piece {
     if pool.busy > 0 {
         shapes.push(Shape::Box(level, 1.5, Ink::Level(Tone::Leading)));
     }
-    shapes.extend(within(&format!("{}/{}", pool.busy, pool.size), frame, size, Ink::Value));
+    shapes.extend(centred_text(&format!("{}/{}", pool.busy, pool.size), frame, size, Ink::Value));
     Piece { class: "box-cell", title: words(pool), shapes }
 }

@@ -26,19 +26,19 @@ pub fn draw(table: &TableView, room: Rect, size: f64, out: &mut Vec<Piece>) {
     let pitch = (room.height() / lines as f64).min(LINE * size);
     // The names of the columns are omitted first. An empty table has nothing else.
     let headed = lines > 1 || table.length == 0;
-    let mut place = Rect { bottom: room.top + pitch, ..room };
+    let mut area = Rect { bottom: room.top + pitch, ..room };
     let columns = columns(table, room, size);
     let ground = Rect { bottom: room.top + pitch * lines as f64, ..room };
     let mut shapes = vec![Shape::Box(ground, 2.0, Ink::Frame)];
     if headed {
         for (name, edges) in table.columns.iter().zip(&columns) {
-            let foot = place.bottom - 0.3 * pitch;
+            let foot = area.bottom - 0.3 * pitch;
             shapes.extend(line(name, *edges, foot, Anchor::Start, size, Ink::Label));
         }
-        let (left, right, y) = (room.left, room.right, place.bottom);
+        let (left, right, y) = (room.left, room.right, area.bottom);
         let rule = format!("M{}H{}", point(left, y), tenths(right));
         shapes.push(Shape::Path(rule, Ink::Rule));
-        place = below(place, pitch);
+        area = below(area, pitch);
     }
     out.push(Piece { class: "table", title: words(table), shapes });
     let room_for = lines - usize::from(headed);
@@ -46,12 +46,12 @@ pub fn draw(table: &TableView, room: Rect, size: f64, out: &mut Vec<Piece>) {
     let shown = if hides { room_for.saturating_sub(1) } else { room_for };
     let shown = table.rows.len().min(shown.max(usize::from(room_for == 1)));
     for row in &table.rows[..shown] {
-        out.push(piece(row, table, place, &columns, size));
-        place = below(place, pitch);
+        out.push(piece(row, table, area, &columns, size));
+        area = below(area, pitch);
     }
     let hidden = table.length.saturating_sub(shown as u32);
     if hidden > 0 && shown < room_for {
-        let foot = place.bottom - 0.3 * pitch;
+        let foot = area.bottom - 0.3 * pitch;
         let edges = (room.left + 2.0, room.right - 2.0);
         let text = format!("+{hidden}");
         out.push(Piece {
@@ -62,15 +62,15 @@ pub fn draw(table: &TableView, room: Rect, size: f64, out: &mut Vec<Piece>) {
     }
 }
 
-fn below(place: Rect, pitch: f64) -> Rect {
-    Rect { top: place.bottom, bottom: place.bottom + pitch, ..place }
+fn below(area: Rect, pitch: f64) -> Rect {
+    Rect { top: area.bottom, bottom: area.bottom + pitch, ..area }
 }
 
-fn piece(row: &Row, table: &TableView, place: Rect, columns: &[(f64, f64)], size: f64) -> Piece {
-    let foot = place.centre().y + 0.36 * size;
+fn piece(row: &Row, table: &TableView, area: Rect, columns: &[(f64, f64)], size: f64) -> Piece {
+    let foot = area.centre().y + 0.36 * size;
     let mut shapes = Vec::new();
     if row.lock.is_some() || row.tone != Tone::Quiet {
-        let ground = Rect { top: place.top + 0.5, bottom: place.bottom - 0.5, ..place };
+        let ground = Rect { top: area.top + 0.5, bottom: area.bottom - 0.5, ..area };
         shapes.push(Shape::Box(ground, 2.0, Ink::Settled(row.tone)));
     }
     for (value, edges) in row.values.iter().zip(columns) {
@@ -79,7 +79,7 @@ fn piece(row: &Row, table: &TableView, place: Rect, columns: &[(f64, f64)], size
     if let (Some(holder), Some(edges)) = (&row.lock, columns.get(table.columns.len()))
         && edges.1 - edges.0 > size
     {
-        shapes.push(padlock(edges.0, place.centre().y, size));
+        shapes.push(padlock(edges.0, area.centre().y, size));
         let beside = (edges.0 + size, edges.1);
         shapes.extend(line(holder, beside, foot, Anchor::Start, size, Ink::Toned(row.tone)));
     }

@@ -200,8 +200,8 @@ fn list<T>(
     let all = || led.into_iter().chain(keys.iter().map(|(at, it)| (*at, it))).chain(ended);
     for (name, times) in [("values", false), ("keyTimes", true)] {
         let _ = write!(out, " {name}=\"");
-        for (place, (at, it)) in all().enumerate() {
-            if place > 0 {
+        for (index, (at, it)) in all().enumerate() {
+            if index > 0 {
                 out.push(';');
             }
             match times {

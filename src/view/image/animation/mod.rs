@@ -57,7 +57,7 @@ type Looks = Keyframes<String>;
 #[derive(Default)]
 struct AnimatedNode {
     looks: Looks,
-    places: Keyframes<Point>,
+    positions: Keyframes<Point>,
     ring: Keyframes<f64>,
     /// The line and colour of its timer's ring.
     rings: Keyframes<(String, &'static str)>,
@@ -69,7 +69,7 @@ struct AnimatedNode {
 struct AnimatedMessage {
     flight: Flight,
     track: MessagePath,
-    places: Keyframes<Point>,
+    positions: Keyframes<Point>,
     /// The time of its last change of speed or direction.
     since: Time,
 }
@@ -111,27 +111,27 @@ impl<'a> Animation<'a> {
             let before = self.clock.before(now);
             for actor in &mut self.nodes {
                 actor
-                    .places
+                    .positions
                     .keys
-                    .extend(actor.places.keys.last().copied().map(|it| (before, it.1)));
+                    .extend(actor.positions.keys.last().copied().map(|it| (before, it.1)));
             }
             self.turn_rings(now);
         }
         let at = self.clock.at(now);
         for id in &layout.drawn {
             if let Some(actor) = self.nodes.get_mut(id.index()) {
-                actor.places.reach(at, layout.at(*id));
+                actor.positions.reach(at, layout.at(*id));
             }
         }
         // Messages continue on new paths, as new elements, because the direction may differ.
         for flying in &mut self.flying {
             let track = MessagePath::of(&layout, flying.flight.id.from, flying.flight.id.to);
-            let place = track.at(progress(&flying.flight, now.0 as f64));
-            let mut places = Keyframes::default();
-            places.reach(at, place);
-            let next = AnimatedMessage { flight: flying.flight, track, places, since: now };
+            let position = track.at(progress(&flying.flight, now.0 as f64));
+            let mut positions = Keyframes::default();
+            positions.reach(at, position);
+            let next = AnimatedMessage { flight: flying.flight, track, positions, since: now };
             let mut over = std::mem::replace(flying, next);
-            over.places.reach(at, place);
+            over.positions.reach(at, position);
             self.landed.push(over);
         }
         self.layout = Some(layout);
@@ -166,10 +166,10 @@ impl<'a> Animation<'a> {
     }
 
     /// Marks where a message was lost.
-    pub fn mark_lost(&mut self, from: NodeId, to: NodeId, why: Loss, at: Time) {
+    pub fn mark_lost(&mut self, from: NodeId, to: NodeId, reason: Loss, at: Time) {
         let Some(layout) = &self.layout else { return };
         if is_visible(layout, from, to) {
-            self.lost.push((self.clock.at(at), MessagePath::of(layout, from, to).lost_at(why)));
+            self.lost.push((self.clock.at(at), MessagePath::of(layout, from, to).lost_at(reason)));
         }
     }
 
@@ -226,9 +226,9 @@ impl<'a> Animation<'a> {
                 continue;
             }
             let track = MessagePath::of(layout, flight.id.from, flight.id.to);
-            let mut places = Keyframes::default();
-            places.reach(self.clock.at(now), track.at(progress(flight, now.0 as f64)));
-            staying.push(AnimatedMessage { flight: *flight, track, places, since: now });
+            let mut positions = Keyframes::default();
+            positions.reach(self.clock.at(now), track.at(progress(flight, now.0 as f64)));
+            staying.push(AnimatedMessage { flight: *flight, track, positions, since: now });
         }
         self.flying = staying;
     }
@@ -276,8 +276,8 @@ impl AnimatedMessage {
         stops.retain(|at| *at > self.since && *at < now);
         kernel::order::by_key(&mut stops, |at| at.0);
         for at in stops.into_iter().chain((now > self.since).then_some(now)) {
-            let place = self.track.at(progress(flight, at.0 as f64));
-            self.places.reach(clock.before(at), place);
+            let position = self.track.at(progress(flight, at.0 as f64));
+            self.positions.reach(clock.before(at), position);
         }
         self.since = now;
     }
@@ -306,12 +306,12 @@ impl Animation<'_> {
     /// before the new one appears.
     fn blending(&self, out: &mut String, looks: &Looks) {
         let end = self.clock.end();
-        for (place, (from, look)) in looks.keys.iter().enumerate() {
-            let until = looks.keys.get(place + 1).map(|it| it.0);
+        for (index, (from, look)) in looks.keys.iter().enumerate() {
+            let until = looks.keys.get(index + 1).map(|it| it.0);
             if look.is_empty() {
                 continue;
             }
-            out.push_str(if place == 0 { "<g>" } else { r#"<g opacity="0">"# });
+            out.push_str(if index == 0 { "<g>" } else { r#"<g opacity="0">"# });
             let mut keys = Vec::new();
             if *from > 0.0 {
                 let begins = self.clock.pause_until(*from).map_or(*from, |it| from - it * BLEND);
@@ -335,17 +335,17 @@ impl Animation<'_> {
     /// Writes all looks, each visible at its time.
     fn looks(&self, out: &mut String, looks: &Looks) {
         let end = self.clock.end();
-        for (place, (from, look)) in looks.keys.iter().enumerate() {
+        for (index, (from, look)) in looks.keys.iter().enumerate() {
             if look.is_empty() {
                 continue;
             }
-            let until = looks.keys.get(place + 1).map(|it| it.0);
+            let until = looks.keys.get(index + 1).map(|it| it.0);
             if *from <= 0.0 && until.is_none() {
                 out.push_str(look);
                 continue;
             }
             // Viewers without animation show the first look.
-            let first = if place == 0 { "" } else { r#" visibility="hidden""# };
+            let first = if index == 0 { "" } else { r#" visibility="hidden""# };
             out.push_str("<g");
             out.push_str(first);
             out.push('>');
@@ -364,10 +364,10 @@ impl Animation<'_> {
     }
 
     fn actor(&self, out: &mut String, actor: &AnimatedNode, end: f64) {
-        let Some((_, first)) = actor.places.keys.first() else { return };
+        let Some((_, first)) = actor.positions.keys.first() else { return };
         let _ = write!(out, "<g transform=\"translate({first})\">");
-        if actor.places.keys.len() > 1 {
-            moves(out, &actor.places.keys, end, true, place);
+        if actor.positions.keys.len() > 1 {
+            moves(out, &actor.positions.keys, end, true, write_position);
         }
         self.looks(out, &actor.looks);
         if actor.ring.keys.iter().any(|it| it.1 > 0.0) {
@@ -395,18 +395,18 @@ impl Animation<'_> {
 
     fn message(&self, out: &mut String, flying: &AnimatedMessage, end: f64) {
         let kind = self.info.messages.get(usize::from(flying.flight.kind));
-        let (Some(kind), Some(first)) = (kind, flying.places.keys.first()) else { return };
+        let (Some(kind), Some(first)) = (kind, flying.positions.keys.first()) else { return };
         let shape = glyph(kind.glyph);
         let colour = self.palette.tone(kind.tone);
         let _ = write!(out, "<g transform=\"translate({AWAY})\">");
         // Invisible before it is sent and after its end.
-        let last = flying.places.keys.last().map_or(first.0, |it| it.0);
+        let last = flying.positions.keys.last().map_or(first.0, |it| it.0);
         let mut keys = vec![(0.0, AWAY), (first.0, AWAY)];
-        keys.extend(&flying.places.keys);
+        keys.extend(&flying.positions.keys);
         if last < self.clock.last() {
             keys.push((last, AWAY));
         }
-        moves(out, &keys, end, true, place);
+        moves(out, &keys, end, true, write_position);
         let paint = if shape.filled {
             format!("fill=\"{colour}\"")
         } else {
@@ -429,7 +429,7 @@ impl Animation<'_> {
     }
 }
 
-fn place(out: &mut String, at: &Point) {
+fn write_position(out: &mut String, at: &Point) {
     // Writing to a string cannot fail.
     let _ = write!(out, "{at}");
 }

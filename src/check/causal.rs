@@ -11,8 +11,8 @@
 
 use std::collections::BTreeMap;
 
-use super::differentiated::{Anomaly, Differentiated, Observation, WriteId};
 use super::history::{Operation, Outcome};
+use super::unique_writes::{Anomaly, Observation, UniqueWrites, WriteId};
 
 /// A notion of causal consistency.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -24,7 +24,7 @@ pub enum CausalModel {
 }
 
 /// Judges a history.
-pub fn check_history(model: CausalModel, history: &Differentiated) -> Result<(), Anomaly> {
+pub fn check_history(model: CausalModel, history: &UniqueWrites) -> Result<(), Anomaly> {
     if let Some(read) = history.from_nowhere.first() {
         let template = "{0} shows what nobody wrote";
         return Err(Anomaly { name: "ThinAirRead", blame: vec![*read], template });
@@ -43,7 +43,7 @@ pub fn check_history(model: CausalModel, history: &Differentiated) -> Result<(),
 
 /// The causal order: for each operation how many of each process are in its past, itself included.
 struct CausalOrder<'a> {
-    history: &'a Differentiated<'a>,
+    history: &'a UniqueWrites<'a>,
     /// Each operation's session, by number, and how many of the session are up to it.
     positions: Vec<(usize, u32)>,
     pasts: Vec<Vec<u32>>,
@@ -52,7 +52,7 @@ struct CausalOrder<'a> {
 
 impl<'a> CausalOrder<'a> {
     /// The order, or a cycle in it.
-    fn of(history: &'a Differentiated<'a>) -> Result<CausalOrder<'a>, Anomaly> {
+    fn of(history: &'a UniqueWrites<'a>) -> Result<CausalOrder<'a>, Anomaly> {
         let (positions, sessions) = positions(history.operations);
         let edges = edges(history);
         let order =
@@ -156,7 +156,7 @@ fn positions(operations: &[Operation]) -> (Vec<(usize, u32)>, usize) {
 }
 
 /// Which operation comes at once before which: in a session, and from a write to who shows it.
-fn edges(history: &Differentiated) -> Vec<(usize, usize)> {
+fn edges(history: &UniqueWrites) -> Vec<(usize, usize)> {
     let mut edges = Vec::new();
     let mut last: BTreeMap<u64, usize> = BTreeMap::new();
     for (index, operation) in history.operations.iter().enumerate() {

@@ -5,8 +5,8 @@
 
 use std::collections::BTreeMap;
 
-use super::differentiated::Anomaly;
 use super::history::{Call, Operation, Outcome, Value};
+use super::unique_writes::Anomaly;
 
 /// Two replicas that differ, of all, or none.
 pub fn differing<Id: Clone, S: PartialEq>(

@@ -101,12 +101,12 @@ impl Operation {
         match self.outcome {
             Outcome::Done(_) | Outcome::Refused => true,
             Outcome::Failed => false,
-            Outcome::Unknown => !self.observes(),
+            Outcome::Unknown => !self.is_read_only(),
         }
     }
 
     /// Whether it leaves every object as it was, whenever it takes effect.
-    pub fn observes(&self) -> bool {
+    pub fn is_read_only(&self) -> bool {
         match (&self.call, &self.outcome) {
             (Call::Read, _) | (_, Outcome::Refused) => true,
             (Call::Transaction(accesses), _) => {
@@ -127,7 +127,7 @@ impl Operation {
     }
 
     /// Whether it does to every object what the other does: then only their times differ.
-    pub fn does_the_same_as(&self, other: &Operation) -> bool {
+    pub fn is_equivalent_to(&self, other: &Operation) -> bool {
         self.call == other.call && (self.outcome == other.outcome || self.is_blind())
     }
 
@@ -161,7 +161,7 @@ impl From<&simulated::Operation> for Operation {
     fn from(operation: &simulated::Operation) -> Operation {
         let (returned, outcome) = match &operation.answer {
             None | Some((_, simulated::Outcome::Unknown)) => (NEVER, Outcome::Unknown),
-            Some((record, outcome)) => (record.0, told(&operation.call, outcome)),
+            Some((record, outcome)) => (record.0, outcome_of(&operation.call, outcome)),
         };
         Operation {
             process: u64::from(operation.client.0),
@@ -175,31 +175,31 @@ impl From<&simulated::Operation> for Operation {
 }
 
 fn call(call: &simulated::Call) -> Call {
-    use simulated::Call as Asked;
+    use simulated::Call as RunCall;
     match *call {
-        Asked::Read(_) => Call::Read,
-        Asked::Write(_, value) => Call::Write(value.into()),
-        Asked::CompareAndSet(_, old, new) => Call::CompareAndSet(old.into(), new.into()),
-        Asked::Append(_, value) => Call::Append(value.into()),
-        Asked::Acquire(_) => Call::Acquire,
-        Asked::Release(_) => Call::Release,
-        Asked::Enqueue(_, value) => Call::Enqueue(value.into()),
-        Asked::Dequeue(_) => Call::Dequeue,
-        Asked::Add(_, value) => Call::Add(value.into()),
+        RunCall::Read(_) => Call::Read,
+        RunCall::Write(_, value) => Call::Write(value.into()),
+        RunCall::CompareAndSet(_, old, new) => Call::CompareAndSet(old.into(), new.into()),
+        RunCall::Append(_, value) => Call::Append(value.into()),
+        RunCall::Acquire(_) => Call::Acquire,
+        RunCall::Release(_) => Call::Release,
+        RunCall::Enqueue(_, value) => Call::Enqueue(value.into()),
+        RunCall::Dequeue(_) => Call::Dequeue,
+        RunCall::Add(_, value) => Call::Add(value.into()),
     }
 }
 
-fn told(call: &simulated::Call, outcome: &simulated::Outcome) -> Outcome {
-    use simulated::{Call as Asked, Outcome as Told};
+fn outcome_of(call: &simulated::Call, outcome: &simulated::Outcome) -> Outcome {
+    use simulated::{Call as RunCall, Outcome as RunOutcome};
     match (outcome, call) {
-        (Told::Done(Some(value)), _) => Outcome::Done((*value).into()),
+        (RunOutcome::Done(Some(value)), _) => Outcome::Done((*value).into()),
         // An empty queue gives no value.
-        (Told::Done(None), Asked::Dequeue(_)) => Outcome::Refused,
-        (Told::Done(None), _) => Outcome::Done(Value::Nil),
-        (Told::Listed(values), _) => Outcome::Done(Value::list(values.iter().copied())),
-        (Told::Refused, _) => Outcome::Refused,
-        (Told::Failed, _) => Outcome::Failed,
-        (Told::Unknown, _) => Outcome::Unknown,
+        (RunOutcome::Done(None), RunCall::Dequeue(_)) => Outcome::Refused,
+        (RunOutcome::Done(None), _) => Outcome::Done(Value::Nil),
+        (RunOutcome::Listed(values), _) => Outcome::Done(Value::list(values.iter().copied())),
+        (RunOutcome::Refused, _) => Outcome::Refused,
+        (RunOutcome::Failed, _) => Outcome::Failed,
+        (RunOutcome::Unknown, _) => Outcome::Unknown,
     }
 }
 

@@ -4,11 +4,11 @@
 //! * [`history`] is what they judge: operations, each with its process, its call, what came of it,
 //!   and when it began and ended.
 //! * [`model`] says what the objects do that clients use: registers, locks, queues, sets.
-//! * [`linear`] judges linearizability: one order of all operations, in which each stands between
+//! * [`linearizability`] judges linearizability: one order of all operations, in which each stands between
 //!   its invocation and its return. [`online`] judges the same of a run while it is made.
 //! * [`session`], [`causal`] and [`convergence`] judge what weaker stores promise, of histories in
-//!   which every value tells who wrote it ([`differentiated`]). [`offline`] judges runs by them, and
-//!   [`sessions`] judges a run's sessions while it is made.
+//!   which every value tells who wrote it ([`unique_writes`]). [`offline`] judges runs by them, and
+//!   [`session::SessionChecker`] judges a run's sessions while it is made.
 //! * [`workloads`] judges transactions, and what else Jepsen tests databases with.
 //!
 //! Knows runs only as far as their histories ([`kernel::history`]); histories of other
@@ -17,17 +17,19 @@
 
 pub mod causal;
 mod collections;
+mod compat;
 pub mod convergence;
-pub mod differentiated;
 pub mod history;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod import;
-pub mod linear;
+pub mod linearizability;
 pub mod model;
 pub mod offline;
 pub mod online;
 mod search;
 pub mod session;
-pub mod sessions;
+pub mod unique_writes;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod workloads;
+
+pub use compat::root::*;

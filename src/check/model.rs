@@ -30,7 +30,7 @@ pub trait Model {
     /// A state in words, for sentences.
     fn words(&self, state: &Self::State) -> String;
 
-    /// The collection that this model behaves exactly like, if any. [`crate::linear`] checks their
+    /// The collection that this model behaves exactly like, if any. [`crate::linearizability`] checks their
     /// histories with algorithms of their own, which do not call the model.
     fn collection(&self) -> Option<Collection> {
         None

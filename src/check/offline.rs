@@ -6,31 +6,33 @@
 
 use std::fmt;
 
-use super::differentiated::Anomaly;
 use super::history::Operation;
+use super::unique_writes::Anomaly;
 use kernel::history as simulated;
 use kernel::history::HistoryChecker;
 use kernel::ids::{OpId, RecordId};
 use kernel::verdicts::Suspicion;
+
+pub use crate::compat::offline::*;
 
 /// What judges a history from its beginning.
 pub type OfflineCheck = fn(&[Operation]) -> Result<(), Anomaly>;
 
 /// A judge with all that it has heard.
 #[derive(Clone)]
-pub struct Offline {
+pub struct OfflineChecker {
     check: OfflineCheck,
     operations: Vec<simulated::Operation>,
 }
 
-impl Offline {
+impl OfflineChecker {
     /// A judge of a new run.
-    pub fn new(check: OfflineCheck) -> Offline {
-        Offline { check, operations: Vec::new() }
+    pub fn new(check: OfflineCheck) -> OfflineChecker {
+        OfflineChecker { check, operations: Vec::new() }
     }
 }
 
-impl HistoryChecker for Offline {
+impl HistoryChecker for OfflineChecker {
     fn invoke(&mut self, _: OpId, operation: &simulated::Operation) {
         self.operations.push(operation.clone());
     }
@@ -52,7 +54,7 @@ impl HistoryChecker for Offline {
     }
 }
 
-impl fmt::Debug for Offline {
+impl fmt::Debug for OfflineChecker {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Whole").field("heard", &self.operations).finish_non_exhaustive()
     }
@@ -61,22 +63,22 @@ impl fmt::Debug for Offline {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::differentiated::Differentiated;
     use crate::session;
     use crate::session::Guarantee;
+    use crate::unique_writes::UniqueWrites;
     use kernel::history::{Call, Key, Outcome};
     use kernel::ids::NodeId;
 
     fn read_your_writes(history: &[Operation]) -> Result<(), Anomaly> {
         // What cannot be judged is not objected to.
-        let Ok(history) = Differentiated::of(history) else { return Ok(()) };
+        let Ok(history) = UniqueWrites::of(history) else { return Ok(()) };
         let older = |a, b| history.answered_before(a, b);
         session::check_history(Guarantee::ReadYourWrites, &history, older)
     }
 
     #[test]
     fn a_response_is_checked_when_it_arrives_and_the_records_are_blamed() {
-        let mut checker = Offline::new(read_your_writes);
+        let mut checker = OfflineChecker::new(read_your_writes);
         let ask = |call, invoked| simulated::Operation {
             client: NodeId(5),
             call,

@@ -24,9 +24,11 @@ use kernel::order::by_key;
 use kernel::table::Table;
 use kernel::verdicts::Suspicion;
 
+pub use crate::compat::online::*;
+
 /// A judge of all objects of a run, which behave like one model.
 #[derive(Clone, Debug)]
-pub struct Online<M: Model> {
+pub struct OnlineChecker<M: Model> {
     model: M,
     /// By key; none for an object that has become too much to follow.
     objects: Table<simulated::Key, Option<Object<M::State>>>,
@@ -112,13 +114,13 @@ enum Failure {
 /// A judge of a new run whose objects are registers, empty at first. Asked for in this way it is
 /// compiled here, and not with each pattern that has one.
 pub fn registers() -> Box<dyn HistoryChecker> {
-    Box::new(Online::new(Register::default()))
+    Box::new(OnlineChecker::new(Register::default()))
 }
 
-impl<M: Model> Online<M> {
+impl<M: Model> OnlineChecker<M> {
     /// A judge for objects that behave like this.
-    pub fn new(model: M) -> Online<M> {
-        Online { model, objects: Table::default() }
+    pub fn new(model: M) -> OnlineChecker<M> {
+        OnlineChecker { model, objects: Table::default() }
     }
 
     /// Whether there is an object that it does not follow any further.
@@ -146,7 +148,7 @@ impl<M: Model> Online<M> {
     }
 }
 
-impl<M: Model + Clone + Debug + 'static> HistoryChecker for Online<M> {
+impl<M: Model + Clone + Debug + 'static> HistoryChecker for OnlineChecker<M> {
     fn invoke(&mut self, id: OpId, operation: &simulated::Operation) {
         let first = || Some(Object::new(self.model.initial()));
         let slot = self.objects.get_or_insert_with(operation.call.key(), first);
@@ -217,7 +219,7 @@ impl<S: Clone + Ord> Object<S> {
         let asked = &mut self.open[index];
         let overdue = asked.response == ResponseState::Overdue;
         asked.operation = completed;
-        let (outcome, observes) = (&asked.operation.outcome, asked.operation.observes());
+        let (outcome, read_only) = (&asked.operation.outcome, asked.operation.is_read_only());
         match outcome {
             // Whether it observed or not, it had no effect.
             Outcome::Failed => return self.remove_failed(id),
@@ -228,7 +230,7 @@ impl<S: Clone + Ord> Object<S> {
                 return self.rule_out(id);
             }
             // It says nothing.
-            Outcome::Unknown if observes => drop(self.open.remove(index)),
+            Outcome::Unknown if read_only => drop(self.open.remove(index)),
             Outcome::Unknown => asked.response = ResponseState::Lost,
             Outcome::Done(_) => {
                 asked.response = ResponseState::Outcome;
@@ -286,7 +288,7 @@ impl<S: Clone + Ord> Object<S> {
             awaited.for_each(|it| it.response = ResponseState::Overdue);
             // What such a read saw could be among what is forgotten by then.
             self.open
-                .retain(|it| it.response != ResponseState::Overdue || !it.operation.observes());
+                .retain(|it| it.response != ResponseState::Overdue || !it.operation.is_read_only());
             return false;
         }
         awaited.peek().is_some()
@@ -317,7 +319,7 @@ impl<S: Clone + Ord> Object<S> {
             }
             for (next, by) in configuration.steps(model, &candidates) {
                 let provenance = match by {
-                    _ if by.observes() => provenance,
+                    _ if by.is_read_only() => provenance,
                     _ if by.overwrites() => {
                         Provenance { last: Some(RecordId(by.invoked)), written: end }
                     }
@@ -462,7 +464,7 @@ impl<S: Clone + Ord> Configuration<S> {
     ) -> Vec<(Configuration<S>, &'a Operation)> {
         let left = || candidates.iter().filter(|it| !self.taken.contains(&it.id));
         // What leaves the object as it is, and fits now, takes effect now: that does no harm.
-        let observation = left().filter(|it| it.operation.observes());
+        let observation = left().filter(|it| it.operation.is_read_only());
         if let Some(step) = observation.filter_map(|it| self.step(model, it)).next() {
             return vec![step];
         }
@@ -471,7 +473,7 @@ impl<S: Clone + Ord> Configuration<S> {
             let lost = |other: &&&OpenOperation| {
                 other.response == ResponseState::Lost && it.response == ResponseState::Lost
             };
-            earlier.filter(lost).any(|other| other.operation.does_the_same_as(&it.operation))
+            earlier.filter(lost).any(|other| other.operation.is_equivalent_to(&it.operation))
         };
         left().filter(|it| !twin_before(it)).filter_map(|it| self.step(model, it)).collect()
     }

@@ -15,7 +15,7 @@
 //! A search can be stopped after any number of steps and gone on with.
 //!
 //! Knows one object. How histories are cut into objects, and what people are told, is in
-//! [`super::linear`].
+//! [`super::linearizability`].
 
 use std::collections::BTreeSet;
 
@@ -144,10 +144,10 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
         let mut candidates: Vec<u32> = Vec::new();
         for id in self.entries.before_frontier() {
             let operation = self.operation(id);
-            if operation.observes() && self.after(id).is_some() {
+            if operation.is_read_only() && self.after(id).is_some() {
                 return vec![id];
             }
-            let twin = |it: &u32| self.operation(*it).does_the_same_as(operation);
+            let twin = |it: &u32| self.operation(*it).is_equivalent_to(operation);
             match candidates.iter().position(twin) {
                 Some(at) if self.operation(candidates[at]).returned <= operation.returned => {}
                 Some(at) => candidates[at] = id,
@@ -221,7 +221,7 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
     /// Takes an operation, unless the configuration after it was tried before.
     fn take(&mut self, id: u32, frontier: u32, state: M::State, others: &mut Vec<u32>) -> bool {
         let operation = self.operation(id);
-        let (observes, unknown) = (operation.observes(), operation.returned == NEVER);
+        let (observes, unknown) = (operation.is_read_only(), operation.returned == NEVER);
         self.entries.remove(id);
         let next = self.entries.frontier().unwrap_or(NEVER);
         let mut ahead = self.ahead.clone();

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BinaryHeap, VecDeque};
 
 use super::{Event, Prefix, events};
 use crate::history::{Call, NEVER, Operation, Outcome, Value};
-use crate::linear::Counterexample;
+use crate::linearizability::Counterexample;
 
 /// The operations on one value.
 struct Element {

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use super::{Event, Prefix, events};
 use crate::history::{Call, Operation, Outcome, Value};
-use crate::linear::Counterexample;
+use crate::linearizability::Counterexample;
 
 /// An operation, with numbers for its elements.
 enum Step {

@@ -9,7 +9,9 @@ use std::collections::BTreeMap;
 
 use clojure_reader::edn::Edn;
 
-use super::pairing::{Event, History, Kind, Pairing, Recorded, Told, UNNUMBERED, invocation_lines};
+use super::pairing::{
+    Completion, Event, History, Kind, Pairing, Recorded, UNNUMBERED, invocation_lines,
+};
 use super::{forms, keys, words};
 use crate::history::{Access, Call, NEVER, Operation, Outcome, Value};
 
@@ -151,7 +153,7 @@ pub(super) fn read_as(recorded: Vec<Recorded>, dialect: &Dialect) -> Result<Hist
     let enqueues_nil = recorded.iter().any(|it| {
         it.f == "enqueue"
             && it.asked == Value::Nil
-            && matches!(it.told, Told::Ok(Value::Nil) | Told::Unknown)
+            && matches!(it.told, Completion::Ok(Value::Nil) | Completion::Unknown)
     });
     let nil_means_empty = of_sets || (!enqueues_nil && recorded.iter().any(|it| it.f == "dequeue"));
     let operation = |it: Recorded| {
@@ -170,9 +172,9 @@ fn meaning(
     let Recorded { process, f, key, asked, told, invoked, returned, .. } = recorded;
     let mut call = words::call(&f, &asked)?;
     let outcome = match told {
-        Told::Fail(_) => Outcome::Failed,
-        Told::Unknown => Outcome::Unknown,
-        Told::Ok(told) => match &call {
+        Completion::Fail(_) => Outcome::Failed,
+        Completion::Unknown => Outcome::Unknown,
+        Completion::Ok(told) => match &call {
             Call::Read | Call::Dequeue => match told {
                 Value::Nil if nil_means_empty && call == Call::Dequeue => Outcome::Refused,
                 Value::Nil if nil_means_empty => Outcome::Done(Value::List(Vec::new())),

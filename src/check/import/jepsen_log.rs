@@ -5,7 +5,7 @@
 //! A read of nil saw that there was no value, which is how registers are in the beginning. What
 //! timed out may have happened, whether the log calls it failed or not.
 
-use super::pairing::{Event, History, Kind, Pairing, Recorded, Told, invocation_lines};
+use super::pairing::{Completion, Event, History, Kind, Pairing, Recorded, invocation_lines};
 use super::{forms, words};
 use crate::history::{Call, NEVER, Operation, Outcome, Value};
 
@@ -63,13 +63,13 @@ fn meaning(recorded: Recorded) -> Result<Operation, String> {
     let Recorded { process, f, key, asked, told, invoked, returned, .. } = recorded;
     let call = words::call(&f, &asked)?;
     let outcome = match told {
-        Told::Ok(Value::Nil) if call == Call::Dequeue => Outcome::Refused,
-        Told::Ok(seen) if matches!(call, Call::Read | Call::Dequeue) => Outcome::Done(seen),
-        Told::Ok(_) => Outcome::Done(Value::Nil),
+        Completion::Ok(Value::Nil) if call == Call::Dequeue => Outcome::Refused,
+        Completion::Ok(seen) if matches!(call, Call::Read | Call::Dequeue) => Outcome::Done(seen),
+        Completion::Ok(_) => Outcome::Done(Value::Nil),
         // A reason, as `:timed-out`.
-        Told::Fail(Value::Text(_)) | Told::Unknown => Outcome::Unknown,
-        Told::Fail(_) if f == "cas" => Outcome::Refused,
-        Told::Fail(_) => Outcome::Failed,
+        Completion::Fail(Value::Text(_)) | Completion::Unknown => Outcome::Unknown,
+        Completion::Fail(_) if f == "cas" => Outcome::Refused,
+        Completion::Fail(_) => Outcome::Failed,
     };
     let returned = if outcome == Outcome::Unknown { NEVER } else { returned };
     Ok(Operation { process, key, call, outcome, invoked, returned })

@@ -4,14 +4,14 @@
 //! A single object's history whose values are pairs looks alike. What tells them apart is a read:
 //! asked of a key it is `[key nil]`, else it is nil.
 
-use super::pairing::{Recorded, Told, is_transaction};
+use super::pairing::{Completion, Recorded, is_transaction};
 use crate::history::Value;
 
 /// Moves the keys out of the values if the history can mean nothing else: all values are pairs, and
 /// one of them makes no sense for a single object.
 pub fn out_of_values_if_certain(recorded: &mut [Recorded]) -> Result<(), String> {
     let keyed = |it: &Recorded| {
-        let completion = if let Told::Ok(told) = &it.told { told } else { &it.asked };
+        let completion = if let Completion::Ok(told) = &it.told { told } else { &it.asked };
         it.key == Value::Nil && pair(&it.asked).is_some() && pair(completion).is_some()
     };
     let proves = |it: &Recorded| match (it.f.as_str(), pair(&it.asked)) {
@@ -48,7 +48,7 @@ fn split_values(recorded: &mut [Recorded]) -> Result<(), String> {
             )),
         };
         (it.key, it.asked) = taken(&it.asked)?;
-        if let Told::Ok(told) = &mut it.told {
+        if let Completion::Ok(told) = &mut it.told {
             *told = taken(told)?.1;
         }
     }

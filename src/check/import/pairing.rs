@@ -10,6 +10,8 @@ use std::collections::BTreeMap;
 
 use crate::history::{NEVER, Operation, Value};
 
+pub use crate::compat::pairing::*;
+
 /// What was read.
 #[derive(Clone, Debug, PartialEq)]
 pub struct History {
@@ -84,7 +86,7 @@ pub struct Recorded {
     /// With which value.
     pub asked: Value,
     /// What came of it.
-    pub told: Told,
+    pub told: Completion,
     /// The number of the event that began it; [`NEVER`] for a transaction without an invocation.
     pub invoked: u32,
     /// The number of the event that ended it; [`NEVER`] if nobody knows what came of it.
@@ -93,7 +95,7 @@ pub struct Recorded {
 
 /// What a client was told.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Told {
+pub enum Completion {
     /// That it took effect, with this value.
     Ok(Value),
     /// That it did not, and this value.
@@ -143,9 +145,9 @@ impl Pairing {
             (kind, None) if is_transaction(&event.value) => {
                 let mut recorded = Recorded::begun(event, NEVER);
                 (recorded.told, recorded.returned) = match kind {
-                    Kind::Ok => (Told::Ok(recorded.asked.clone()), at),
-                    Kind::Fail => (Told::Fail(Value::Nil), at),
-                    Kind::Info | Kind::Invoke => (Told::Unknown, NEVER),
+                    Kind::Ok => (Completion::Ok(recorded.asked.clone()), at),
+                    Kind::Fail => (Completion::Fail(Value::Nil), at),
+                    Kind::Info | Kind::Invoke => (Completion::Unknown, NEVER),
                 };
                 self.recorded.push(recorded);
             }
@@ -194,7 +196,7 @@ fn access(value: &Value) -> Option<(&str, &Value)> {
 impl Recorded {
     fn begun(event: Event, invoked: u32) -> Recorded {
         let Event { line, process, f, key, value: asked, .. } = event;
-        let (told, returned) = (Told::Unknown, NEVER);
+        let (told, returned) = (Completion::Unknown, NEVER);
         Recorded { process, line, answered: line, f, key, asked, told, invoked, returned }
     }
 
@@ -221,9 +223,9 @@ impl Recorded {
                         "line {line} answers “{f} {value}”, but line {asked} asked for “{f} {own}”"
                     ));
                 }
-                Told::Ok(value)
+                Completion::Ok(value)
             }
-            Kind::Fail => Told::Fail(value),
+            Kind::Fail => Completion::Fail(value),
             Kind::Info | Kind::Invoke => return Ok(()),
         };
         (self.returned, self.answered) = (at, line);

@@ -7,6 +7,8 @@ use super::{Report, only, reads};
 use crate::history::Value;
 use crate::import::pairing::Recorded;
 
+pub use crate::compat::bank::*;
+
 /// What a bank promises.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Bank {
@@ -17,7 +19,7 @@ pub struct Bank {
 }
 
 /// Judges a history of reads and transfers.
-pub fn judge(bank: Bank, recorded: &[Recorded]) -> Result<Report, String> {
+pub fn check(bank: Bank, recorded: &[Recorded]) -> Result<Report, String> {
     only(recorded, &["read", "transfer"])?;
     let mut report = Report::of(recorded);
     let mut expected = bank.total;

@@ -6,16 +6,18 @@
 
 use super::{Report, only};
 use crate::history::{NEVER, Value};
-use crate::import::pairing::{Recorded, Told};
+use crate::import::pairing::{Completion, Recorded};
+
+pub use crate::compat::counter::*;
 
 /// Judges a history of reads and additions.
-pub fn judge(recorded: &[Recorded]) -> Result<Report, String> {
+pub fn check(recorded: &[Recorded]) -> Result<Report, String> {
     only(recorded, &["add", "read"])?;
     let mut report = Report::of(recorded);
     // The events in their order: what began, and what ended.
     let mut events: Vec<(u32, usize, bool)> = Vec::new();
     for (index, it) in recorded.iter().enumerate() {
-        if !matches!(it.told, Told::Fail(_)) {
+        if !matches!(it.told, Completion::Fail(_)) {
             events.push((it.invoked, index, false));
             events.extend((it.returned != NEVER).then_some((it.returned, index, true)));
         }
@@ -42,7 +44,7 @@ pub fn judge(recorded: &[Recorded]) -> Result<Report, String> {
             certain_at_invocation[index] = certain;
             continue;
         }
-        let Told::Ok(seen) = &it.told else { continue };
+        let Completion::Ok(seen) = &it.told else { continue };
         let before = certain_at_invocation[index];
         let lowest = before.rise.saturating_add(begun.fall);
         let highest = begun.rise.saturating_add(before.fall);

@@ -12,8 +12,10 @@ use super::{Report, only};
 use crate::history::Value;
 use crate::import::pairing::Recorded;
 
+pub use crate::compat::long_fork::*;
+
 /// Judges a history of transactions that write one key or read several.
-pub fn judge(recorded: &[Recorded]) -> Result<Report, String> {
+pub fn check(recorded: &[Recorded]) -> Result<Report, String> {
     only(recorded, &["read", "write", "txn"])?;
     let mut report = Report::of(recorded);
     let mut written: BTreeMap<&Value, usize> = BTreeMap::new();

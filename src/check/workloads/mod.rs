@@ -26,7 +26,7 @@ mod transactions;
 mod version_order;
 
 use crate::history::Value;
-use crate::import::pairing::{Recorded, Told};
+use crate::import::pairing::{Completion, Recorded};
 
 /// What a judge says.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -92,8 +92,8 @@ impl Report {
 /// The reads that were answered, with what they saw.
 fn reads(recorded: &[Recorded]) -> impl Iterator<Item = (&Recorded, &Value)> {
     recorded.iter().filter(|it| it.f == "read").filter_map(|it| match &it.told {
-        Told::Ok(seen) => Some((it, seen)),
-        Told::Fail(_) | Told::Unknown => None,
+        Completion::Ok(seen) => Some((it, seen)),
+        Completion::Fail(_) | Completion::Unknown => None,
     })
 }
 

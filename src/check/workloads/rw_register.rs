@@ -16,8 +16,10 @@ use super::transactions::{End, Transaction, supersedes};
 use crate::history::Value;
 use crate::import::pairing::Recorded;
 
+pub use crate::compat::rw_register::*;
+
 /// Checks that a history is serializable.
-pub fn judge(recorded: &[Recorded]) -> Result<Report, String> {
+pub fn check(recorded: &[Recorded]) -> Result<Report, String> {
     analyze(recorded, &[ConsistencyModel::default()]).map(Report::from)
 }
 

@@ -1,7 +1,7 @@
 //! A set that clients add different elements to and read.
 //!
-//! Two judges, as in Jepsen: [`judge_last`] wants every element added in the last read, and
-//! [`judge_all`] follows each element through all reads. An element is known from the moment that
+//! Two judges, as in Jepsen: [`check_final_read`] wants every element added in the last read, and
+//! [`check_all_reads`] follows each element through all reads. An element is known from the moment that
 //! its addition was answered or a read has seen it; it is lost if the last reads begun after that do
 //! not see it.
 
@@ -9,10 +9,12 @@ use std::collections::BTreeMap;
 
 use super::{Report, only, reads};
 use crate::history::Value;
-use crate::import::pairing::{Recorded, Told};
+use crate::import::pairing::{Completion, Recorded};
+
+pub use crate::compat::set::*;
 
 /// Judges the last read alone.
-pub fn judge_last(recorded: &[Recorded]) -> Result<Report, String> {
+pub fn check_final_read(recorded: &[Recorded]) -> Result<Report, String> {
     only(recorded, &["add", "read"])?;
     let mut report = Report::of(recorded);
     let Some((read, seen)) = reads(recorded).max_by_key(|(read, _)| read.invoked) else {
@@ -26,7 +28,7 @@ pub fn judge_last(recorded: &[Recorded]) -> Result<Report, String> {
     let mut asked = Vec::new();
     for add in recorded.iter().filter(|it| it.f == "add") {
         asked.push(&add.asked);
-        let answered = matches!(add.told, Told::Ok(_)) && add.returned < read.invoked;
+        let answered = matches!(add.told, Completion::Ok(_)) && add.returned < read.invoked;
         if answered && seen.binary_search(&&add.asked).is_err() {
             report.add_anomaly("lost", &[add.answered, line], || lost(add, line));
         }
@@ -49,7 +51,7 @@ struct Element<'a> {
 }
 
 /// Judges every read.
-pub fn judge_all(recorded: &[Recorded]) -> Result<Report, String> {
+pub fn check_all_reads(recorded: &[Recorded]) -> Result<Report, String> {
     only(recorded, &["add", "read"])?;
     let mut report = Report::of(recorded);
     let mut all: BTreeMap<&Value, Element> = BTreeMap::new();
@@ -80,7 +82,7 @@ pub fn judge_all(recorded: &[Recorded]) -> Result<Report, String> {
     let (mut stable, mut stale) = (0, 0);
     for Element { add, seen } in all.values() {
         let Some(add) = add else { continue };
-        let added = matches!(add.told, Told::Ok(_)).then_some(add.returned);
+        let added = matches!(add.told, Completion::Ok(_)).then_some(add.returned);
         let first_seen = seen.iter().map(|index| reads[*index].0.returned).min();
         let Some(known) = added.into_iter().chain(first_seen).min() else { continue };
         // The last read that did not see it: the reads that did are passed from the end.

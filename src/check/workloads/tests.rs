@@ -84,22 +84,22 @@ fn anomalies_of_transactions_have_the_names_of_the_literature() {
         (&["?[:w :x 1] [:w :y 1]", "[:r :x 1] [:r :y nil]"], &["G-single"]),
         (&["[:w :x 1] [:w :y 1]", "[:w :x 2] [:w :y 2]", "[:r :x 1] [:r :y 2]"], &["G-single"]),
     ];
-    let cases: [(Checker, _); 2] = [(list_append::judge, lists), (rw_register::judge, registers)];
-    for (judge, cases) in cases {
+    let cases: [(Checker, _); 2] = [(list_append::check, lists), (rw_register::check, registers)];
+    for (check, cases) in cases {
         for (history, expected) in cases {
-            let report = judge(&transactions(history)).expect("it can be checked");
+            let report = check(&transactions(history)).expect("it can be checked");
             assert_eq!(names(&report), *expected, "{history:?}: {report:#?}");
         }
     }
     let twice = transactions(&["[:append :x 1]", "[:append :x 1]"]);
     let sentence = "line 4 appends 1 to x, as line 2 has".to_string();
-    assert_eq!(list_append::judge(&twice), Err(sentence));
+    assert_eq!(list_append::check(&twice), Err(sentence));
 }
 
 #[test]
 fn a_cycle_is_told_step_by_step() {
     let history = transactions(&["[:append :x 1] [:append :y 1]", "[:r :x [1]] [:r :y []]"]);
-    let report = list_append::judge(&history).expect("it can be checked");
+    let report = list_append::check(&history).expect("it can be checked");
     let reason = "line 4 read y before line 2 appended 1 to it; line 4 read x with the 1 that line 2 \
                appended: so each of them would come before itself";
     assert_eq!(
@@ -111,7 +111,7 @@ fn a_cycle_is_told_step_by_step() {
 #[test]
 fn a_proof_by_cases_explains_each_case() {
     let history = ["[:w :x 1] [:w :y 1]", "[:w :x 2] [:w :y 2]", "[:r :x 1] [:r :y 2]"];
-    let report = rw_register::judge(&transactions(&history)).expect("it can be checked");
+    let report = rw_register::check(&transactions(&history)).expect("it can be checked");
     let reason = "every order of the writes has a cycle. \
                If line 2 wrote to x before line 4 did: line 6 read x before line 4 wrote 2 to it; \
                line 6 read y with the 2 that line 4 wrote. \
@@ -152,7 +152,7 @@ fn events(text: &str) -> Vec<Recorded> {
 
 #[test]
 fn other_workloads_accept_valid_histories_and_reject_invalid_ones() {
-    let bank: Checker = |it| bank::judge(Bank::default(), it);
+    let bank: Checker = |it| bank::check(Bank::default(), it);
     let cases: &[(Checker, &str, &[&str])] = &[
         (bank, "0 invoke read\n0 ok read {0 9, 1 1}\n0 invoke read\n0 ok read {0 5, 1 5}", &[]),
         (
@@ -160,58 +160,59 @@ fn other_workloads_accept_valid_histories_and_reject_invalid_ones() {
             "0 invoke read\n0 ok read {0 9, 1 1}\n0 invoke read\n0 ok read {0 12, 1 -1}",
             &["negative-balance", "wrong-total"],
         ),
-        (counter::judge, "0 invoke add 1\n1 invoke read\n1 ok read 0\n0 ok add 1", &[]),
-        (counter::judge, "0 invoke add 1\n1 invoke read\n1 ok read 1\n0 info add 1", &[]),
+        (counter::check, "0 invoke add 1\n1 invoke read\n1 ok read 0\n0 ok add 1", &[]),
+        (counter::check, "0 invoke add 1\n1 invoke read\n1 ok read 1\n0 info add 1", &[]),
         (
-            counter::judge,
+            counter::check,
             "0 invoke add 1\n0 ok add 1\n1 invoke read\n1 ok read 0",
             &["wrong-count"],
         ),
         (
-            counter::judge,
+            counter::check,
             "0 invoke add 1\n0 fail add 1\n1 invoke read\n1 ok read 1",
             &["wrong-count"],
         ),
-        (counter::judge, "0 invoke add -1\n1 invoke read\n1 ok read -1\n0 ok add -1", &[]),
-        (set::judge_last, "0 invoke add 1\n0 ok add 1\n0 invoke read\n0 ok read [1]", &[]),
+        (counter::check, "0 invoke add -1\n1 invoke read\n1 ok read -1\n0 ok add -1", &[]),
+        (set::check_final_read, "0 invoke add 1\n0 ok add 1\n0 invoke read\n0 ok read [1]", &[]),
         (
-            set::judge_last,
+            set::check_final_read,
             "0 invoke add 1\n0 ok add 1\n0 invoke read\n0 ok read [2]",
             &["lost", "unexpected"],
         ),
         (
-            set::judge_all,
+            set::check_all_reads,
             "0 invoke add 1\n1 invoke read\n1 ok read []\n0 ok add 1\n1 invoke read\n1 ok read [1]",
             &[],
         ),
         (
-            set::judge_all,
+            set::check_all_reads,
             "0 invoke add 1\n1 invoke read\n1 ok read [1]\n1 invoke read\n1 ok read []\n0 info add 1",
             &["lost"],
         ),
         (
-            set::judge_all,
+            set::check_all_reads,
             "0 invoke add 1\n0 ok add 1\n1 invoke read\n1 ok read [1 1 2]",
             &["duplicated", "unexpected"],
         ),
         (
-            long_fork::judge,
+            long_fork::check,
             "0 invoke read [[:r 1 nil] [:r 2 nil]]\n0 ok read [[:r 1 1] [:r 2 nil]]
              1 invoke read [[:r 2 nil] [:r 1 nil]]\n1 ok read [[:r 2 1] [:r 1 1]]",
             &[],
         ),
         (
-            long_fork::judge,
+            long_fork::check,
             "0 invoke read [[:r 1 nil] [:r 2 nil]]\n0 ok read [[:r 1 1] [:r 2 nil]]
              1 invoke read [[:r 2 nil] [:r 1 nil]]\n1 ok read [[:r 2 1] [:r 1 nil]]",
             &["long-fork"],
         ),
     ];
-    for (judge, history, expected) in cases {
-        let report = judge(&events(history)).expect("it can be checked");
+    for (check, history, expected) in cases {
+        let report = check(&events(history)).expect("it can be checked");
         assert_eq!((names(&report), &report.unknown), (expected.to_vec(), &None), "{history}");
     }
-    let unread = set::judge_last(&events("0 invoke add 1\n0 ok add 1")).expect("it can be checked");
+    let unread =
+        set::check_final_read(&events("0 invoke add 1\n0 ok add 1")).expect("it can be checked");
     assert!(unread.unknown.is_some());
 }
 
@@ -222,7 +223,7 @@ fn a_large_component_takes_little_time() {
     let one = |it: usize| format!("[:r {} []] [:append {it} 1]", (it + 1) % count);
     let history: Vec<String> = (0..count).map(one).collect();
     let history: Vec<&str> = history.iter().map(String::as_str).collect();
-    let report = list_append::judge(&transactions(&history)).expect("it can be checked");
+    let report = list_append::check(&transactions(&history)).expect("it can be checked");
     assert_eq!(names(&report), ["G2-item"]);
     assert_eq!(report.anomalies[0].lines.len(), count);
 }

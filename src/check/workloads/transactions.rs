@@ -2,7 +2,7 @@
 //! not read yet.
 
 use crate::history::{NEVER, Value};
-use crate::import::pairing::{Recorded, Told};
+use crate::import::pairing::{Completion, Recorded};
 use std::fmt::{self, Arguments};
 
 /// A transaction.
@@ -83,9 +83,9 @@ fn transaction<'a>(
     shares_line: bool,
 ) -> Result<Transaction<'a>, String> {
     let (end, value) = match &recorded.told {
-        Told::Ok(value) => (End::Committed, value),
-        Told::Fail(_) => (End::Aborted, &recorded.asked),
-        Told::Unknown => (End::Unknown, &recorded.asked),
+        Completion::Ok(value) => (End::Committed, value),
+        Completion::Fail(_) => (End::Aborted, &recorded.asked),
+        Completion::Unknown => (End::Unknown, &recorded.asked),
     };
     let line = recorded.answered;
     let expected = || format!("line {line}: “{value}” is no transaction of r and {}", writes[0]);

@@ -12,7 +12,7 @@ use super::history::{Access, Call, Operation, Outcome, Value};
 
 /// A history with all that it says of who saw whose writes.
 #[derive(Debug)]
-pub struct Differentiated<'a> {
+pub struct UniqueWrites<'a> {
     /// The operations, in the order of their invocations.
     pub operations: &'a [Operation],
     /// The writes that happened or may have.
@@ -48,11 +48,11 @@ pub struct Observation<'a> {
     pub whole: bool,
 }
 
-impl<'a> Differentiated<'a> {
+impl<'a> UniqueWrites<'a> {
     /// The sentence says why it is no such history.
-    pub fn of(operations: &'a [Operation]) -> Result<Differentiated<'a>, String> {
+    pub fn of(operations: &'a [Operation]) -> Result<UniqueWrites<'a>, String> {
         let mut ids: BTreeMap<(&Value, &Value), WriteId> = BTreeMap::new();
-        let mut history = Differentiated {
+        let mut history = UniqueWrites {
             operations,
             writes: Vec::new(),
             shown: vec![Vec::new(); operations.len()],

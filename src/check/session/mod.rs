@@ -8,7 +8,11 @@
 //!
 //! Which of two values of a register is the older one is for the store to say.
 
-use super::differentiated::{Anomaly, Differentiated, Observation, WriteId};
+mod incremental;
+
+use super::unique_writes::{Anomaly, Observation, UniqueWrites, WriteId};
+
+pub use incremental::SessionChecker;
 
 /// A guarantee.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -56,7 +60,7 @@ impl Guarantee {
 /// The first anomaly is the one whose read was asked for first.
 pub fn check_history(
     guarantee: Guarantee,
-    history: &Differentiated,
+    history: &UniqueWrites,
     older: impl Fn(WriteId, WriteId) -> bool,
 ) -> Result<(), Anomaly> {
     for (index, views) in history.shown.iter().enumerate() {
@@ -82,7 +86,7 @@ pub fn check_history(
 /// The writes that a read must not miss, each with the operations between it and the read.
 fn required_writes(
     guarantee: Guarantee,
-    history: &Differentiated,
+    history: &UniqueWrites,
     read: usize,
 ) -> Vec<(WriteId, Vec<usize>)> {
     match guarantee {
@@ -107,7 +111,7 @@ fn required_writes(
 
 /// Whether a list shows a write behind the one that was made after it.
 fn is_out_of_order(
-    history: &Differentiated,
+    history: &UniqueWrites,
     shown: &Observation,
     write: WriteId,
     blame: &[usize],
@@ -121,20 +125,20 @@ fn is_out_of_order(
 }
 
 /// The operations whose writes an operation shows.
-fn observed_writers(history: &Differentiated, read: usize) -> impl Iterator<Item = usize> {
+fn observed_writers(history: &UniqueWrites, read: usize) -> impl Iterator<Item = usize> {
     let writes = history.shown[read].iter().flat_map(|shown| &shown.writes);
     writes.map(|write| history.writes[*write].operation)
 }
 
 /// What a session had written before one of its operations, as far as it was told that it had.
-fn own_writes(history: &Differentiated, operation: usize) -> Vec<WriteId> {
+fn own_writes(history: &UniqueWrites, operation: usize) -> Vec<WriteId> {
     let writes =
         earlier_operations(history, operation).flat_map(|earlier| &history.written[earlier]);
     writes.copied().filter(|write| history.is_acknowledged(*write)).collect()
 }
 
 /// What a session had read before one of its operations, and by which.
-fn observed_writes(history: &Differentiated, operation: usize) -> Vec<(WriteId, Vec<usize>)> {
+fn observed_writes(history: &UniqueWrites, operation: usize) -> Vec<(WriteId, Vec<usize>)> {
     let reads = earlier_operations(history, operation);
     reads
         .flat_map(|read| {
@@ -145,7 +149,7 @@ fn observed_writes(history: &Differentiated, operation: usize) -> Vec<(WriteId, 
 }
 
 /// A session's operations before one of them.
-fn earlier_operations(history: &Differentiated, operation: usize) -> impl Iterator<Item = usize> {
+fn earlier_operations(history: &UniqueWrites, operation: usize) -> impl Iterator<Item = usize> {
     let process = history.operations[operation].process;
     (0..operation).filter(move |earlier| history.operations[*earlier].process == process)
 }

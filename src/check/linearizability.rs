@@ -24,12 +24,12 @@ pub enum CheckResult {
     /// It is not, and this shows it.
     NotLinearizable(Counterexample),
     /// The steps allowed were not enough to tell.
-    GaveUp(Reached),
+    GaveUp(SearchProgress),
 }
 
 /// How far the searches have come.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Reached {
+pub struct SearchProgress {
     /// Steps taken.
     pub steps: u64,
     /// Objects that there are.
@@ -73,7 +73,7 @@ pub fn watch_history<M: Model + Clone>(
     model: &M,
     history: &[Operation],
     steps: u64,
-    watch: &mut dyn FnMut(&Reached),
+    watch: &mut dyn FnMut(&SearchProgress),
 ) -> CheckResult {
     let all = objects(history);
     let count = all.len();
@@ -105,7 +105,7 @@ fn search<M: Model + Clone>(
     undecided: Vec<Object>,
     objects: usize,
     steps: u64,
-    watch: &mut dyn FnMut(&Reached),
+    watch: &mut dyn FnMut(&SearchProgress),
 ) -> CheckResult {
     let begin =
         |(operations, indexes)| (LinearizationSearch::new(model.clone(), operations), indexes);
@@ -126,21 +126,21 @@ fn search<M: Model + Clone>(
             left += allowed;
         }
         if !open.is_empty() {
-            let mut reached = Reached {
+            let mut progress = SearchProgress {
                 steps: steps - left,
                 objects,
                 decided: objects - open.len(),
-                ..Reached::default()
+                ..SearchProgress::default()
             };
             for (search, _) in &open {
                 let (ordered, returned) = search.reached();
-                reached.ordered += ordered;
-                reached.returned += returned;
+                progress.ordered += ordered;
+                progress.returned += returned;
             }
             if left == 0 {
-                return CheckResult::GaveUp(reached);
+                return CheckResult::GaveUp(progress);
             }
-            watch(&reached);
+            watch(&progress);
         }
         searches = open;
         turn = turn.saturating_mul(2).min(LONGEST_TURN);
@@ -170,6 +170,6 @@ fn counterexample<M: Model>(search: &LinearizationSearch<M>, indexes: &[usize]) 
 impl Counterexample {
     /// The last operation of the prefix that may have changed the object.
     pub fn last_change(&self, history: &[Operation]) -> Option<usize> {
-        self.prefix.iter().rev().copied().find(|index| !history[*index].observes())
+        self.prefix.iter().rev().copied().find(|index| !history[*index].is_read_only())
     }
 }

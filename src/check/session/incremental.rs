@@ -2,10 +2,10 @@
 //! hold lists: every read shows all writes of its key that have reached its server, in order.
 //!
 //! What a write depends on is noted when it is asked for, and of a list only what is new is looked
-//! through: as long as lists grow, an answer costs as much as what was added. [`super::session`]
+//! through: as long as lists grow, an answer costs as much as what was added. [`super::check_history`]
 //! judges the same of complete histories, and those of registers too; knows no pattern.
 
-use super::session::Guarantee;
+use super::Guarantee;
 use kernel::history::{Call, HistoryChecker, Key, Operation, Outcome};
 use kernel::ids::{NodeId, OpId, RecordId};
 use kernel::table::Table;
@@ -13,7 +13,7 @@ use kernel::verdicts::Suspicion;
 
 /// A judge of one guarantee. A client is a session.
 #[derive(Clone)]
-pub struct Sessions {
+pub struct SessionChecker {
     guarantee: Guarantee,
     keys: Table<Key, KeyState>,
 }
@@ -61,14 +61,14 @@ struct Session {
     shown: Vec<bool>,
 }
 
-impl Sessions {
+impl SessionChecker {
     /// A judge of a new run.
-    pub fn new(guarantee: Guarantee) -> Sessions {
-        Sessions { guarantee, keys: Table::default() }
+    pub fn new(guarantee: Guarantee) -> SessionChecker {
+        SessionChecker { guarantee, keys: Table::default() }
     }
 }
 
-impl HistoryChecker for Sessions {
+impl HistoryChecker for SessionChecker {
     fn invoke(&mut self, _: OpId, operation: &Operation) {
         // Reads have to be answered before they say anything.
         let Call::Append(key, value) = operation.call else { return };

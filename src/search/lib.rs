@@ -3,16 +3,17 @@
 //!
 //! [`random`] finds a violation and [`shrink`] makes its scenario smaller. Both are iterators, so that
 //! the caller, on a page or on many threads, can report progress and stop between two runs.
-//! [`futures`] finds the moment that decided a violation, and [`recovery`] whether a scenario recovers from
+//! [`reruns`] finds the moment that decided a violation, and [`recovery`] whether a scenario recovers from
 //! its faults. They see a pattern only through [`run::Sim`]. All randomness comes from seeds: the same
 //! search finds the same again.
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
-pub mod futures;
+mod compat;
 mod lasting;
 pub mod random;
 pub mod recovery;
 pub mod repair;
+pub mod reruns;
 pub mod schedule;
 pub mod shard;
 pub mod shrink;
@@ -23,6 +24,8 @@ use pattern::declare::Info;
 use run::entry::Entry;
 use scenario::{Scenario, ScriptError};
 use violation::{Violation, up_to};
+
+pub use compat::root::*;
 
 /// A violation that a trial found.
 #[derive(Clone, Debug, PartialEq)]

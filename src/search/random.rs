@@ -15,7 +15,7 @@ use super::Finding;
 use super::lasting::lasting_faults;
 use super::repair::ActiveFaults;
 use super::schedule::{Targets, schedule};
-use super::violation::{Judgement, judgement, run_until_decided};
+use super::violation::{CheckReport, check_run, run_until_decided};
 use kernel::action::{Action, Timed};
 use kernel::clock::{ClockChange, Drift, Offset};
 use kernel::ids::{NodeId, Seed};
@@ -61,7 +61,7 @@ pub struct Trial {
     pub simulated: Time,
     /// The violations, earliest first.
     pub found: Vec<Finding>,
-    /// Whether something was broken that does not count: see [`Judgement::beyond`].
+    /// Whether something was broken that does not count: see [`CheckReport::beyond`].
     pub beyond: bool,
     /// Whether the run was stopped at the maximum number of records, and judged up to there.
     pub stopped: bool,
@@ -131,9 +131,9 @@ impl RandomSearch {
             sim.judge_only();
             let stopped = run_until_decided(sim.as_mut(), scenario.until).is_err();
             scenario.until = scenario.until.max(sim.now());
-            judgement(sim.as_ref(), self.property, stopped)
+            check_run(sim.as_ref(), self.property, stopped)
         });
-        let Judgement { violations, beyond, stopped } = report.unwrap_or_default();
+        let CheckReport { violations, beyond, stopped } = report.unwrap_or_default();
         let found = violations.into_iter().map(|breach| Finding::new(seed, &scenario, breach));
         Trial { seed, simulated: scenario.until, found: found.collect(), beyond, stopped }
     }

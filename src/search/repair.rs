@@ -6,8 +6,10 @@ use kernel::clock::{ClockChange, Drift, Offset};
 use kernel::ids::NodeId;
 use kernel::time::Span;
 
+pub use crate::compat::repair::*;
+
 /// The change that corrects a clock.
-pub const RIGHT: ClockChange = ClockChange { offset: Some(Offset(0)), drift: Some(Drift(0)) };
+pub const CLOCK_RESET: ClockChange = ClockChange { offset: Some(Offset(0)), drift: Some(Drift(0)) };
 
 /// The faults that are active after some actions.
 #[derive(Clone, Debug)]
@@ -96,7 +98,7 @@ impl ActiveFaults {
                     nodes.iter().copied().filter(|node| !self.down.contains(node)).collect();
                 add(&mut self.slow, &up);
             }
-            Action::Clock(node, RIGHT) => self.clocks.retain(|other| other != node),
+            Action::Clock(node, CLOCK_RESET) => self.clocks.retain(|other| other != node),
             Action::Clock(node, _) => add(&mut self.clocks, &[*node]),
             Action::Clog(nodes) | Action::Swizzle(nodes, _) => add(&mut self.clogged, nodes),
             // A swizzle in progress may clog the node again.
@@ -134,7 +136,7 @@ impl ActiveFaults {
         if !self.slow.is_empty() {
             repairs.push(Action::Slow(self.slow, Span::ZERO));
         }
-        repairs.extend(self.clocks.into_iter().map(|node| Action::Clock(node, RIGHT)));
+        repairs.extend(self.clocks.into_iter().map(|node| Action::Clock(node, CLOCK_RESET)));
         repairs
     }
 }

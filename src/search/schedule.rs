@@ -7,7 +7,7 @@
 
 use std::ops::Range;
 
-use super::repair::{ActiveFaults, RIGHT};
+use super::repair::{ActiveFaults, CLOCK_RESET};
 use kernel::action::{Action, Link, LinkChange, LinkSettings, Ppm, Timed};
 use kernel::clock::{ClockChange, Drift, Offset};
 use kernel::dist::Latency;
@@ -157,7 +157,7 @@ impl FaultGenerator<'_> {
     fn clock(&mut self, repair: bool) -> Option<Action> {
         if repair {
             let node = *pick(&mut self.rng, &self.active.clocks)?;
-            return Some(Action::Clock(node, RIGHT));
+            return Some(Action::Clock(node, CLOCK_RESET));
         }
         let node = *pick(&mut self.rng, &self.targets.failing)?;
         let offset = Offset((self.rng.below(2_001) as i64 - 1_000) * 1_000);

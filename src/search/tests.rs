@@ -3,7 +3,7 @@
 
 use super::random::{Options, RandomSearch};
 use super::shrink::Shrink;
-use super::violation::broken;
+use super::violation::find_violations;
 use super::*;
 use pattern::fault::Fault;
 use run::toy::Toy;
@@ -16,7 +16,7 @@ fn scenario(lines: &str) -> Scenario {
 }
 
 fn ids(scenario: &Scenario, only: Option<&str>) -> Vec<&'static str> {
-    broken(scenario, only).into_iter().map(|violation| violation.property).collect()
+    find_violations(scenario, only).into_iter().map(|violation| violation.property).collect()
 }
 
 /// Asked, told a count, crashed, asked again, and told a smaller one.

@@ -7,6 +7,8 @@ use run::Sim;
 use run::frame::{PropertyFrame, PropertyStatus};
 use scenario::{Scenario, limits};
 
+pub use crate::compat::violation::*;
+
 /// A property that a run violated.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
@@ -26,7 +28,7 @@ pub struct Violation {
 
 /// What a run has shown of its properties.
 #[derive(Clone, Debug, Default)]
-pub struct Judgement {
+pub struct CheckReport {
     /// The violations that count, earliest first.
     pub violations: Vec<Violation>,
     /// Whether a property that the pattern guarantees was broken outside the fault model.
@@ -38,11 +40,11 @@ pub struct Judgement {
 /// Runs a scenario to its end and judges all properties that the pattern guarantees, inside its fault
 /// model; or only the one named, whatever the pattern says of it. A scenario that
 /// cannot be started violates nothing.
-pub fn judge(scenario: &Scenario, only: Option<&str>) -> Judgement {
-    let Ok(mut sim) = scenario.start() else { return Judgement::default() };
+pub fn check_scenario(scenario: &Scenario, only: Option<&str>) -> CheckReport {
+    let Ok(mut sim) = scenario.start() else { return CheckReport::default() };
     sim.judge_only();
     let stopped = sim.seek(scenario.until).is_err();
-    judgement(sim.as_ref(), only, stopped)
+    check_run(sim.as_ref(), only, stopped)
 }
 
 /// Runs to a time, and on until what is pending then has happened or is stuck, unless a fault excuses it.
@@ -66,7 +68,7 @@ pub fn run_until_decided(sim: &mut dyn Sim, until: Time) -> Result<(), String> {
 const STEP: Span = Span::millis(100);
 
 /// What a run has shown up to its cursor.
-pub(crate) fn judgement(sim: &dyn Sim, only: Option<&str>, stopped: bool) -> Judgement {
+pub(crate) fn check_run(sim: &dyn Sim, only: Option<&str>, stopped: bool) -> CheckReport {
     let properties = sim.properties();
     let broken = |it: &PropertyFrame| {
         matches!(it.status, PropertyStatus::Violated(_) | PropertyStatus::Stuck { .. })
@@ -75,16 +77,16 @@ pub(crate) fn judgement(sim: &dyn Sim, only: Option<&str>, stopped: bool) -> Jud
     let violations = properties.into_iter().filter_map(|it| violation(sim, it, only));
     let mut violations: Vec<Violation> = violations.collect();
     by_key(&mut violations, |it| it.at.0);
-    Judgement { violations, beyond, stopped }
+    CheckReport { violations, beyond, stopped }
 }
 
-/// The violations of [`judge`].
-pub fn broken(scenario: &Scenario, only: Option<&str>) -> Vec<Violation> {
-    judge(scenario, only).violations
+/// The violations of [`check_scenario`].
+pub fn find_violations(scenario: &Scenario, only: Option<&str>) -> Vec<Violation> {
+    check_scenario(scenario, only).violations
 }
 
 /// How a run has violated a property before its cursor, guaranteed or not.
-pub fn breach(sim: &dyn Sim, property: &str) -> Option<Violation> {
+pub fn violation_of(sim: &dyn Sim, property: &str) -> Option<Violation> {
     let found = sim.properties().into_iter().find(|it| it.id == property)?;
     violation(sim, found, Some(property))
 }

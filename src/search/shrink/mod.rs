@@ -231,7 +231,7 @@ impl Shrink {
                 continue;
             };
             let at = record.at;
-            let violation = violation::breach(sim.as_ref(), property)?;
+            let violation = violation::violation_of(sim.as_ref(), property)?;
             let requests = workload::requests(sim.as_ref(), at).count();
             return Some(Case { scenario: violation::up_to(&scenario, at), violation, requests });
         }

@@ -18,7 +18,7 @@ use run::frame::{PropertyFrame, PropertyStatus};
 use scenario::{Scenario, limits};
 
 /// A run that breaks a property, and its other futures.
-pub struct Futures {
+pub struct RerunAnalysis {
     scenario: Scenario,
     /// What is broken. If something does not happen any more, the time is the end of the scenario.
     pub violation: Violation,
@@ -28,7 +28,7 @@ pub struct Futures {
 
 /// The futures of one moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Share {
+pub struct ViolationRate {
     /// The moment.
     pub at: Time,
     /// The number of futures.
@@ -40,10 +40,13 @@ pub struct Share {
 /// How much later than in the run itself something may happen in a future.
 const DELAY: Span = Span::secs(5);
 
-impl Futures {
+impl RerunAnalysis {
     /// The futures of a scenario that breaks a property: the one with this id, or else the first that is
     /// broken. `None` if none is. The error says why the scenario cannot start.
-    pub fn new(scenario: &Scenario, property: Option<&str>) -> Result<Option<Futures>, String> {
+    pub fn new(
+        scenario: &Scenario,
+        property: Option<&str>,
+    ) -> Result<Option<RerunAnalysis>, String> {
         let mut sim = scenario.start()?;
         sim.forget();
         let violation = first_violation(sim.as_mut(), scenario.until, property);
@@ -51,7 +54,7 @@ impl Futures {
             // What does not happen is judged at the same time in all futures.
             let delay = if violation.node.is_some() { DELAY } else { Span::ZERO };
             let until = scenario.until.max(violation.at + delay).min(limits::UNTIL);
-            Futures { scenario: scenario.clone(), violation, until }
+            RerunAnalysis { scenario: scenario.clone(), violation, until }
         }))
     }
 
@@ -65,7 +68,7 @@ impl Futures {
     }
 
     /// Draws a future for each of these seeds at a moment. The error says why the run does not get there.
-    pub fn share(&self, at: Time, seeds: Range<u64>) -> Result<Share, String> {
+    pub fn rate_at(&self, at: Time, seeds: Range<u64>) -> Result<ViolationRate, String> {
         let mut sim = self.scenario.start()?;
         sim.forget();
         sim.seek(at)?;
@@ -74,20 +77,20 @@ impl Futures {
             first_violation(fork.as_mut(), self.until, Some(self.violation.property)).is_some()
         };
         let futures = seeds.end.saturating_sub(seeds.start);
-        Ok(Share { at, futures, broken: seeds.filter(breaks).count() as u64 })
+        Ok(ViolationRate { at, futures, broken: seeds.filter(breaks).count() as u64 })
     }
 
     /// The share at the violation itself, which no other future avoids.
-    pub fn end(&self, futures: u64) -> Share {
-        Share { at: self.violation.at, futures, broken: futures }
+    pub fn end(&self, futures: u64) -> ViolationRate {
+        ViolationRate { at: self.violation.at, futures, broken: futures }
     }
 }
 
 /// The two successive moments between which the share rises most. `None` if it never rises.
-pub fn jump(shares: &[Share]) -> Option<[Share; 2]> {
-    let rise = |[before, after]: [Share; 2]| after.broken.saturating_sub(before.broken);
-    let mut jump: Option<[Share; 2]> = None;
-    for (before, after) in shares.iter().zip(shares.iter().skip(1)) {
+pub fn steepest_rise(rates: &[ViolationRate]) -> Option<[ViolationRate; 2]> {
+    let rise = |[before, after]: [ViolationRate; 2]| after.broken.saturating_sub(before.broken);
+    let mut jump: Option<[ViolationRate; 2]> = None;
+    for (before, after) in rates.iter().zip(rates.iter().skip(1)) {
         if rise([*before, *after]) > jump.map_or(0, rise) {
             jump = Some([*before, *after]);
         }

@@ -12,16 +12,18 @@ use super::predecessors::Predecessors;
 use super::visited::VisitedStates;
 use run::exploration::{Bounds, Progress};
 
+pub use crate::compat::breadth_first::*;
+
 /// The result of an exploration.
 pub struct Explored<M: Model> {
     /// Its progress at the end.
     pub progress: Progress,
     /// Why it ended.
-    pub ending: Outcome<M>,
+    pub ending: StopReason<M>,
 }
 
 /// Why an exploration ended.
-pub enum Outcome<M: Model> {
+pub enum StopReason<M: Model> {
     /// All states were explored.
     Exhausted,
     /// The limit of steps was reached without a violation; there are more states.
@@ -29,11 +31,11 @@ pub enum Outcome<M: Model> {
     /// The limit of states was reached.
     StateLimit,
     /// A property is violated.
-    Violated(CounterExample<M>),
+    Violated(ErrorTrace<M>),
 }
 
 /// A shortest path to a state that violates a property.
-pub struct CounterExample<M: Model> {
+pub struct ErrorTrace<M: Model> {
     /// The property.
     pub property: &'static str,
     /// The steps, in order.
@@ -56,10 +58,10 @@ pub fn explore<M: Model>(
     loop {
         watch(search.progress);
         if search.progress.waiting == 0 {
-            return search.end(Stop::Nothing(Outcome::Exhausted));
+            return search.end(Stop::Nothing(StopReason::Exhausted));
         }
         if search.progress.depth > bounds.steps {
-            return search.end(Stop::Nothing(Outcome::StepLimit));
+            return search.end(Stop::Nothing(StopReason::StepLimit));
         }
         level = match search.expand(level, bounds) {
             Ok(next) => next,
@@ -80,7 +82,7 @@ struct BreadthFirstSearch<'m, M: Model> {
 
 /// A reason to end the exploration.
 enum Stop<M: Model> {
-    Nothing(Outcome<M>),
+    Nothing(StopReason<M>),
     /// The last state found violates this property.
     Broken(&'static str),
 }
@@ -144,7 +146,7 @@ impl<'m, M: Model> BreadthFirstSearch<'m, M> {
                 id = self.add_new(part, id, &mut next)?;
             }
             if self.progress.distinct > bounds.states {
-                return Err(Stop::Nothing(Outcome::StateLimit));
+                return Err(Stop::Nothing(StopReason::StateLimit));
             }
         }
         self.progress.waiting = self.progress.distinct - first;
@@ -221,7 +223,7 @@ impl<'m, M: Model> BreadthFirstSearch<'m, M> {
             Stop::Broken(property) => {
                 let (steps, state) =
                     self.predecessors.path_to(self.model, self.predecessors.len() - 1);
-                Outcome::Violated(CounterExample { property, steps, state })
+                StopReason::Violated(ErrorTrace { property, steps, state })
             }
         };
         Explored { progress: self.progress, ending }
@@ -288,7 +290,7 @@ mod tests {
     #[test]
     fn the_found_path_is_a_shortest_one() {
         let explored = explore(&Jugs, Bounds::default(), |_| {});
-        let Outcome::Violated(found) = explored.ending else {
+        let StopReason::Violated(found) = explored.ending else {
             panic!("four litres can be measured")
         };
         assert_eq!(found.property, "never four litres");
@@ -309,8 +311,8 @@ mod tests {
     #[test]
     fn bounds_end_it_and_say_so() {
         let steps = explore(&Jugs, Bounds { steps: 5, ..Bounds::default() }, |_| {});
-        assert!(matches!(steps.ending, Outcome::StepLimit), "{:?}", steps.progress);
+        assert!(matches!(steps.ending, StopReason::StepLimit), "{:?}", steps.progress);
         let states = explore(&Jugs, Bounds { states: 3, ..Bounds::default() }, |_| {});
-        assert!(matches!(states.ending, Outcome::StateLimit), "{:?}", states.progress);
+        assert!(matches!(states.ending, StopReason::StateLimit), "{:?}", states.progress);
     }
 }

@@ -162,7 +162,7 @@ impl<P: Pattern> ClusterModel<P> {
                 next.launch(Flight::new(id, messages.remove(parcel as usize)));
             }
         }
-        machine.sign();
+        machine.update_fingerprint();
         next.machines[id.index()] = Arc::new(machine);
         self.check(&mut next, id, &cause);
         next
@@ -240,7 +240,7 @@ impl<P: Pattern> ClusterModel<P> {
         let mut machine = Machine::clone(&next.machines[id.index()]);
         machine.node = None;
         machine.timers.clear();
-        machine.sign();
+        machine.update_fingerprint();
         next.machines[id.index()] = Arc::new(machine);
         self.check(&mut next, id, &Cause::NONE);
         next
@@ -328,7 +328,7 @@ impl<P: Pattern> Model for ClusterModel<P> {
                 sent: vec![0; nodes],
                 print: 0,
             };
-            machine.sign();
+            machine.update_fingerprint();
             Arc::new(machine)
         };
         let audit = P::Audit::default();

@@ -83,7 +83,7 @@ impl<P: Pattern> Machine<P> {
     }
 
     /// Updates its fingerprint after a change.
-    pub fn sign(&mut self) {
+    pub fn update_fingerprint(&mut self) {
         self.timers.sort_by_key(HasKind::kind);
         self.print = fingerprint(&(&self.node, &self.disk, &self.timers, self.given));
     }

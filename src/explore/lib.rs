@@ -17,6 +17,7 @@
 pub mod any_cluster;
 pub mod breadth_first;
 pub mod cluster;
+mod compat;
 pub mod configuration;
 pub mod coverage;
 pub mod fingerprint;
@@ -29,7 +30,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 
 use any_cluster::AnyCluster;
-use breadth_first::Outcome;
+use breadth_first::StopReason;
 use cluster::ClusterModel;
 use coverage::Coverage;
 use pattern::Pattern;
@@ -76,10 +77,10 @@ fn explore_cluster(
 ) -> Result<Exploration, String> {
     let explored = breadth_first::explore(cluster, bounds, watch);
     let verdict = match explored.ending {
-        Outcome::Exhausted => ExplorationEnd::Exhausted,
-        Outcome::StepLimit => ExplorationEnd::StepLimit,
-        Outcome::StateLimit => ExplorationEnd::StateLimit,
-        Outcome::Violated(found) => {
+        StopReason::Exhausted => ExplorationEnd::Exhausted,
+        StopReason::StepLimit => ExplorationEnd::StepLimit,
+        StopReason::StateLimit => ExplorationEnd::StateLimit,
+        StopReason::Violated(found) => {
             let reason = found.state.broken.map_or(String::new(), |broken| broken.1.clone());
             let actions: Vec<_> = found.steps.iter().map(|step| cluster.action(*step)).collect();
             let violation = replay::violation(start, setup, &actions, found.property, reason)?;

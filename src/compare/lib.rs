@@ -7,6 +7,7 @@
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
 mod chain;
+mod compat;
 mod leaders;
 pub mod measured;
 mod reader;

@@ -4,13 +4,15 @@
 //! What a run shows depends on the scenario and its seed only, so seeds can be divided among threads,
 //! workers and machines.
 
-use crate::statistics::{Figure, Row, RunStatistics, Unit, figures, rows};
+use crate::statistics::{Row, RunMetric, RunStatistics, Unit, rows, run_metrics};
 use kernel::ids::Seed;
 use kernel::order::{by_key, quantile};
 use kernel::time::Time;
 use run::assessment::PropertyResult;
 use run::frame::PropertyStatus;
 use scenario::{Ending, Scenario};
+
+pub use crate::compat::spread::*;
 
 /// What the run of one seed shows at its end.
 #[derive(Clone, Debug, PartialEq)]
@@ -24,7 +26,7 @@ pub struct SeedRun {
     /// The properties.
     pub properties: Vec<SeedProperty>,
     /// The statistics.
-    pub figures: Vec<Figure>,
+    pub figures: Vec<RunMetric>,
 }
 
 /// A property at the end of a run.
@@ -37,12 +39,12 @@ pub struct SeedProperty {
     /// Whether it is a known limitation, which the pattern does not guarantee.
     pub limited: bool,
     /// Whether it holds.
-    pub standing: Standing,
+    pub standing: FinalStatus,
 }
 
 /// Whether a property holds at the end of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
+pub enum FinalStatus {
     /// Nothing is wrong with it.
     Holds,
     /// What it awaits has not happened, but still has time.
@@ -53,18 +55,18 @@ pub enum Standing {
     Violated,
 }
 
-impl Standing {
+impl FinalStatus {
     /// All of them, in the order in which [`Tally`] counts them.
-    pub const ALL: [Standing; 4] =
-        [Standing::Holds, Standing::Pending, Standing::Stuck, Standing::Violated];
+    pub const ALL: [FinalStatus; 4] =
+        [FinalStatus::Holds, FinalStatus::Pending, FinalStatus::Stuck, FinalStatus::Violated];
 
     /// Its name.
     pub fn word(self) -> &'static str {
         match self {
-            Standing::Holds => "holds",
-            Standing::Pending => "pending",
-            Standing::Stuck => "stuck",
-            Standing::Violated => "violated",
+            FinalStatus::Holds => "holds",
+            FinalStatus::Pending => "pending",
+            FinalStatus::Stuck => "stuck",
+            FinalStatus::Violated => "violated",
         }
     }
 }
@@ -91,7 +93,7 @@ pub struct Spread {
 pub struct Tally {
     /// The property, as the first run has it.
     pub property: SeedProperty,
-    /// The number of runs for each of [`Standing::ALL`].
+    /// The number of runs for each of [`FinalStatus::ALL`].
     pub counts: [u64; 4],
     /// The first seed with which it is stuck or violated.
     pub first: Option<u64>,
@@ -118,18 +120,18 @@ pub fn run_with_results(
     let ending = end.reach(sim.as_mut())?;
     let (frame, mut statistics) = (sim.frame(), RunStatistics::default());
     statistics.extend(sim.as_ref());
-    let mut figures = figures(sim.as_ref(), &frame, &statistics);
+    let mut figures = run_metrics(sim.as_ref(), &frame, &statistics);
     if let Some(goal) = end.goal {
         let what = format!("Time until {}", scenario.condition_in_words(&goal));
         let value = matches!(ending, Ending::Reached(_)).then_some(frame.now.0);
-        figures.insert(0, Figure { what, unit: Unit::Time, value });
+        figures.insert(0, RunMetric { what, unit: Unit::Time, value });
     }
     let properties = frame.properties.iter().map(|it| {
         let standing = match it.status {
-            PropertyStatus::Holds => Standing::Holds,
-            PropertyStatus::Pending(_) => Standing::Pending,
-            PropertyStatus::Stuck { .. } => Standing::Stuck,
-            PropertyStatus::Violated(_) => Standing::Violated,
+            PropertyStatus::Holds => FinalStatus::Holds,
+            PropertyStatus::Pending(_) => FinalStatus::Pending,
+            PropertyStatus::Stuck { .. } => FinalStatus::Stuck,
+            PropertyStatus::Violated(_) => FinalStatus::Violated,
         };
         SeedProperty { id: it.id, name: it.name, limited: it.limit.is_some(), standing }
     });
@@ -171,7 +173,7 @@ pub fn tallies(runs: &[SeedRun]) -> Vec<Tally> {
                 tallies.len() - 1
             });
             tallies[at].counts[property.standing as usize] += 1;
-            if matches!(property.standing, Standing::Stuck | Standing::Violated) {
+            if matches!(property.standing, FinalStatus::Stuck | FinalStatus::Violated) {
                 tallies[at].first.get_or_insert(run.seed);
             }
         }

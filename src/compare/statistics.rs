@@ -14,6 +14,8 @@ use pattern::declare::{Info, Source};
 use run::Sim;
 use run::frame::{Frame, PropertyStatus};
 
+pub use crate::compat::statistics::*;
+
 /// The statistics of a run so far.
 #[derive(Clone, Debug, Default)]
 pub struct RunStatistics {
@@ -45,7 +47,7 @@ enum Measure {
 
 /// A statistic of one run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Figure {
+pub struct RunMetric {
     /// Its name.
     pub what: String,
     /// The unit of its value.
@@ -173,18 +175,18 @@ impl Measure {
 
 /// The statistics of two runs at their cursors.
 pub fn statistics(sims: [(&dyn Sim, &Frame, &RunStatistics); 2]) -> Vec<Statistic> {
-    let runs = sims.map(|(sim, frame, statistics)| figures(sim, frame, statistics));
+    let runs = sims.map(|(sim, frame, statistics)| run_metrics(sim, frame, statistics));
     let rows = rows(runs.into()).into_iter();
     rows.map(|Row { what, unit, values }| Statistic { what, unit, sides: [values[0], values[1]] })
         .collect()
 }
 
 /// The statistics of several runs side by side. What only some of them have stands where they list it.
-pub(crate) fn rows(runs: Vec<Vec<Figure>>) -> Vec<Row> {
+pub(crate) fn rows(runs: Vec<Vec<RunMetric>>) -> Vec<Row> {
     let (count, mut rows) = (runs.len(), Vec::<Row>::new());
     for (run, figures) in runs.into_iter().enumerate() {
         let mut index = 0;
-        for Figure { what, unit, value } in figures {
+        for RunMetric { what, unit, value } in figures {
             let known = rows.iter().position(|it| it.what == what && it.unit == unit);
             let at = known.unwrap_or_else(|| {
                 rows.insert(index, Row { what, unit, values: vec![None; count] });
@@ -199,9 +201,9 @@ pub(crate) fn rows(runs: Vec<Vec<Figure>>) -> Vec<Row> {
 }
 
 /// The statistics of a run at its cursor.
-pub fn figures(sim: &dyn Sim, frame: &Frame, statistics: &RunStatistics) -> Vec<Figure> {
+pub fn run_metrics(sim: &dyn Sim, frame: &Frame, statistics: &RunStatistics) -> Vec<RunMetric> {
     let info = sim.info();
-    let figure = |what: &str, unit, value| Figure { what: what.into(), unit, value };
+    let figure = |what: &str, unit, value| RunMetric { what: what.into(), unit, value };
     let count = |what: &str, value: u64| figure(what, Unit::Count, Some(value));
     let time = |what: &str, value: Option<u64>| figure(what, Unit::Time, value);
     let broken =

@@ -4,7 +4,7 @@ use super::conclusion::Results;
 use super::contenders::Contender;
 use super::elections::{CANDIDATES, STALE, after_crash, elapsed};
 use super::trial::{TIMEOUT, Trial, seek_until};
-use super::{Column, Measurement, Table};
+use super::{Column, ComparisonTable, Measurement};
 use kernel::action::Action;
 use kernel::dist::Latency;
 use kernel::history::Outcome;
@@ -30,7 +30,7 @@ const OUTAGE: Span = Span::secs(20);
 const NO_CLIENTS: &str = "no clients";
 
 /// The table.
-pub const TABLE: Table = Table {
+pub const TABLE: ComparisonTable = ComparisonTable {
     id: "consensus",
     name: "Consensus compared",
     summary: "One client sends a command every 400 ms to three servers. The election timeout is 2.5 to 3.5 s, heartbeats come every \

@@ -4,7 +4,7 @@ use super::conclusion::Results;
 use super::contenders::Contender;
 use super::stale::{Outage, stale_write};
 use super::trial::{Trial, can_lead, elects, periods, seek_until};
-use super::{Column, Measurement, Table};
+use super::{Column, ComparisonTable, Measurement};
 use kernel::record::What;
 use kernel::time::{Span, Time};
 use run::Sim;
@@ -14,7 +14,7 @@ use scenario::Scenario;
 const AFTERWARDS: Span = Span::secs(2);
 
 /// The table.
-pub const TABLE: Table = Table {
+pub const TABLE: ComparisonTable = ComparisonTable {
     id: "elections",
     name: "Elections compared",
     summary: "The leader, or the holder of the lock, fails at a random time. In every pattern three nodes can lead, the \

@@ -23,11 +23,13 @@ use kernel::time::Span;
 use run::entry::Entry;
 use scenario::Scenario;
 
+pub use crate::compat::measured::*;
+
 /// How many runs are measured for each cell.
 pub const RUNS: u32 = 200;
 
 /// A table with a row for each pattern.
-pub struct Table {
+pub struct ComparisonTable {
     /// Its id in commands and addresses.
     pub id: &'static str,
     /// Its title.
@@ -90,14 +92,14 @@ pub struct Summary {
 }
 
 /// All tables.
-pub const TABLES: &[Table] =
+pub const TABLES: &[ComparisonTable] =
     &[elections::TABLE, consensus::TABLE, transactions::TABLE, sagas::TABLE];
 
 /// What draws the conclusion of each of them.
 const CONCLUSIONS: [fn(&Results) -> String; TABLES.len()] =
     [elections::conclude, consensus::conclude, transactions::conclude, sagas::conclude];
 
-impl Table {
+impl ComparisonTable {
     /// What these cells show, in one sentence. They come row by row; `None` if some are missing.
     pub fn conclusion(&self, rows: &[&Entry], cells: &[Summary]) -> Option<String> {
         let (_, conclude) = TABLES.iter().zip(CONCLUSIONS).find(|(it, _)| it.id == self.id)?;

@@ -4,10 +4,10 @@ use super::conclusion::Results;
 use super::effects::{contradiction, ended, half_done, messages, responded};
 use super::transaction::{Fault, Subject, cell};
 use super::transactions::ORCHESTRATION;
-use super::{Column, Table};
+use super::{Column, ComparisonTable};
 
 /// The table.
-pub const TABLE: Table = Table {
+pub const TABLE: ComparisonTable = ComparisonTable {
     id: "sagas",
     name: "Sagas compared",
     summary: "A client requests one saga of three steps, which take no time themselves. Each message takes 10 ms, and \

@@ -14,7 +14,7 @@ fn pattern(id: &str) -> &'static Entry {
     ALL.iter().find(|it| it.info.id == id).expect("a pattern")
 }
 
-fn rows(table: &Table) -> Vec<&'static Entry> {
+fn rows(table: &ComparisonTable) -> Vec<&'static Entry> {
     ALL.iter().copied().filter(|it| (table.has)(it)).collect()
 }
 

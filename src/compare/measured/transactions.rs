@@ -3,10 +3,10 @@
 use super::conclusion::Results;
 use super::effects::{contradiction, decided, half_done, locked, messages_to_commit, settled};
 use super::transaction::{Fault, Subject, cell};
-use super::{Column, Table};
+use super::{Column, ComparisonTable};
 
 /// The table.
-pub const TABLE: Table = Table {
+pub const TABLE: ComparisonTable = ComparisonTable {
     id: "transactions",
     name: "Transactions compared",
     summary: "One coordinator runs one transaction with three participants. Each message takes 10 ms, every timeout is \

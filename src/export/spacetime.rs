@@ -11,10 +11,10 @@ use kernel::host::Status;
 use kernel::ids::NodeId;
 use kernel::time::{Span, Time};
 use pattern::declare::Tone;
-use view::geometry::{point, within};
+use view::geometry::{clamp, point};
 use view::image::svg::{LIGHT, escape};
 use view::layout::node_group::grouped_roles;
-use view::spacetime::{Arrow, Diagram, Event, EventMark, Extent, Fate, Source};
+use view::spacetime::{Arrow, Diagram, Event, EventMark, Extent, MessageEnd, Source};
 use view::text::clock;
 use view::text::decimal::tenths;
 use view::timeline::window::Window;
@@ -41,7 +41,7 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
         time_range,
         visible: time_range.span().0,
         width: WIDTH.0 - WIDTH.1 - 24.0,
-        height: within(lanes, HEIGHT.1, HEIGHT.2),
+        height: clamp(lanes, HEIGHT.1, HEIGHT.2),
     };
     let diagram = Diagram::of(source, room, None);
     let (title, whole) = (escape(&excerpt.title()), room.height + HEAD + 24.0);
@@ -118,9 +118,9 @@ impl Drawing<'_, '_> {
     fn ground(&self, out: &mut dyn Write) -> io::Result<()> {
         let Diagram { scale, floor, ticks, .. } = self.diagram;
         for shade in link_faults(self.excerpt.sim.actions()) {
-            let left = within(scale.x(shade.from), scale.left, scale.right);
+            let left = clamp(scale.x(shade.from), scale.left, scale.right);
             let right = shade.to.map_or(scale.right, |to| scale.x(to));
-            let right = within(right, scale.left, scale.right);
+            let right = clamp(right, scale.left, scale.right);
             if right > left {
                 writeln!(
                     out,
@@ -191,10 +191,11 @@ impl Drawing<'_, '_> {
 
     fn arrow(&self, arrow: &Arrow, out: &mut dyn Write) -> io::Result<()> {
         let color = match arrow.fate {
-            Fate::Lost(_) => LIGHT.fault,
-            Fate::Arrived | Fate::Unknown => LIGHT.tone(arrow.tone),
+            MessageEnd::Lost(_) => LIGHT.fault,
+            MessageEnd::Arrived | MessageEnd::Unknown => LIGHT.tone(arrow.tone),
         };
-        let dashes = if arrow.fate == Fate::Unknown { r#" stroke-dasharray="2 3""# } else { "" };
+        let dashes =
+            if arrow.fate == MessageEnd::Unknown { r#" stroke-dasharray="2 3""# } else { "" };
         let faint = if arrow.quiet { r#" stroke-opacity="0.5""# } else { "" };
         writeln!(
             out,

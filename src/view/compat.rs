@@ -1,15 +1,26 @@
-//! Superseded functions, for programs written against earlier releases. They take only a frame, which does
-//! not say whether a property was exercised, nor which nodes a violation concerns besides that of its event.
+//! Superseded items, for programs written against earlier releases. Each module here is re-exported by
+//! the module of the same name.
+//!
+//! The functions at the top level take only a frame, which does not say whether a property was
+//! exercised, nor which nodes a violation concerns besides that of its event.
+#![allow(deprecated)]
 
+use crate::charts::bands::{ChartBands, ChartedRun, ChartedSeed};
+use crate::events::TextSearch;
 use crate::geometry::Point;
 use crate::image::animation::Animation;
 use crate::image::svg::{Palette, picture};
+use crate::image::thumbnail::Thumbnail;
 use crate::layout::Layout;
 use crate::stage::verdict::{Verdict, verdicts_of};
 use crate::summary::describe;
+use crate::timeline::impaired::ImpairedPeriods;
+use crate::timeline::message_kinds::MessageKinds;
 use kernel::ids::Names;
+use kernel::record::Record;
 use kernel::time::Time;
 use pattern::declare::Info;
+use run::Sim;
 use run::assessment::Assessment;
 use run::frame::Frame;
 
@@ -59,4 +70,108 @@ impl Animation<'_> {
     pub fn show(&mut self, frame: &Frame) {
         self.show_with(frame, &verdicts_of(&assessments(frame), &frame.labels));
     }
+}
+
+impl ChartedRun {
+    /// Renamed to `resume`.
+    #[deprecated(note = "use `resume`")]
+    pub fn go_on(&mut self, records: u32) -> Result<Option<ChartedSeed>, String> {
+        self.resume(records)
+    }
+}
+
+impl ChartBands {
+    /// Renamed to `intervals_per_column`.
+    #[deprecated(note = "use `intervals_per_column`")]
+    pub fn joined(&self) -> usize {
+        self.intervals_per_column()
+    }
+}
+
+impl TextSearch {
+    /// Renamed to `resume`.
+    #[deprecated(note = "use `resume`")]
+    pub fn go_on(&mut self, sim: &dyn Sim, late: &dyn Fn() -> bool) -> bool {
+        self.resume(sim, late)
+    }
+}
+
+impl Thumbnail {
+    /// Renamed to `resume`.
+    #[deprecated(note = "use `resume`")]
+    pub fn go_on(&mut self, records: u32) -> Result<bool, String> {
+        self.resume(records)
+    }
+}
+
+impl ImpairedPeriods {
+    /// Renamed to `observe`.
+    #[deprecated(note = "use `observe`")]
+    pub fn look(&mut self, record: &Record) {
+        self.observe(record);
+    }
+}
+
+impl MessageKinds {
+    /// Renamed to `observe`.
+    #[deprecated(note = "use `observe`")]
+    pub fn look(&mut self, record: &Record) {
+        self.observe(record);
+    }
+}
+
+pub mod geometry {
+    /// Renamed to `clamp`.
+    #[deprecated(note = "use `clamp`")]
+    pub fn within(number: f64, low: f64, high: f64) -> f64 {
+        crate::geometry::clamp(number, low, high)
+    }
+}
+
+pub mod history {
+    /// Renamed to `Blame`.
+    #[deprecated(note = "use `Blame`")]
+    pub use crate::charts::history::Blame as Part;
+
+    /// Renamed to `HistoryViolation`.
+    #[deprecated(note = "use `HistoryViolation`")]
+    pub type Fault = crate::charts::history::HistoryViolation;
+
+    /// Renamed to `KeyLanes`.
+    #[deprecated(note = "use `KeyLanes`")]
+    pub type Keyed = crate::charts::history::KeyLanes;
+}
+
+pub mod events {
+    /// Renamed to `EventCategory`.
+    #[deprecated(note = "use `EventCategory`")]
+    pub use crate::events::EventCategory as EventKind;
+
+    /// Renamed to `class`.
+    #[deprecated(note = "use `class`")]
+    pub fn look(record: &super::Record) -> &'static str {
+        crate::events::class(record)
+    }
+}
+
+pub mod markdown {
+    /// Renamed to `Inline`.
+    #[deprecated(note = "use `Inline`")]
+    pub type Span = crate::text::markdown::Inline;
+
+    /// Renamed to `InlineStyle`.
+    #[deprecated(note = "use `InlineStyle`")]
+    pub use crate::text::markdown::InlineStyle as Look;
+}
+
+pub mod spacetime {
+    /// Renamed to `MessageEnd`.
+    #[deprecated(note = "use `MessageEnd`")]
+    pub use crate::spacetime::MessageEnd as Fate;
+}
+
+pub mod gesture {
+    /// Renamed to `DropEffect`.
+    #[deprecated(note = "use `DropEffect`")]
+    pub use crate::stage::gesture::DropEffect as Drop;
 }

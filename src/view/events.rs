@@ -5,11 +5,13 @@
 
 use kernel::ids::{MessageId, NodeId, RecordId};
 use kernel::narrate::Line;
-use kernel::record::{Record, Records, What};
+use kernel::record::{Record, Records, What as RecordKind};
 use pattern::declare::{Glyph, Info};
 use pattern::labels::Labels;
 use run::Sim;
 use run::line_reader::LineReader;
+
+pub use crate::compat::events::*;
 
 /// The filter of the table.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -17,14 +19,14 @@ pub struct Filter {
     /// Only records that concern this node.
     pub node: Option<NodeId>,
     /// Only records of this kind.
-    pub kind: EventKind,
+    pub kind: EventCategory,
     /// Whether heartbeats are included, which would otherwise hide everything else.
     pub all: bool,
 }
 
 /// The kinds of records that can be chosen.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum EventKind {
+pub enum EventCategory {
     /// All records that have a row.
     #[default]
     Any,
@@ -47,16 +49,16 @@ impl Filter {
     pub fn passes(&self, record: &Record, info: &Info) -> bool {
         self.node.is_none_or(|node| nodes_of(record).contains(&node))
             && match self.kind {
-                EventKind::Any => has_row(record, info, self.all),
-                EventKind::Moves => matches!(record.what, What::Moved { .. }),
-                EventKind::Faults => is_fault(record),
-                EventKind::Operations => {
-                    matches!(record.what, What::Invoked(_) | What::Completed(_))
+                EventCategory::Any => has_row(record, info, self.all),
+                EventCategory::Moves => matches!(record.what, RecordKind::Moved { .. }),
+                EventCategory::Faults => is_fault(record),
+                EventCategory::Operations => {
+                    matches!(record.what, RecordKind::Invoked(_) | RecordKind::Completed(_))
                 }
-                EventKind::Notes => matches!(record.what, What::Noted(_)),
-                EventKind::Timers => matches!(record.what, What::Expired { .. }),
-                EventKind::Message(wanted) => matches!(record.what,
-                    What::Sent { kind, .. } | What::Delivered { kind, .. } | What::Lost { kind, .. }
+                EventCategory::Notes => matches!(record.what, RecordKind::Noted(_)),
+                EventCategory::Timers => matches!(record.what, RecordKind::Expired { .. }),
+                EventCategory::Message(wanted) => matches!(record.what,
+                    RecordKind::Sent { kind, .. } | RecordKind::Delivered { kind, .. } | RecordKind::Lost { kind, .. }
                         if kind == wanted),
             }
     }
@@ -76,12 +78,15 @@ pub fn heartbeats(info: &Info) -> impl Iterator<Item = &'static str> + '_ {
 }
 
 /// The style of a record in the table: `moved`, `fault`, `noted`, or empty.
-pub fn look(record: &Record) -> &'static str {
+pub fn class(record: &Record) -> &'static str {
     match record.what {
-        What::Moved { .. } => "moved",
-        What::Noted(_) | What::Completed(_) => "noted",
-        What::Violated(_) => "violated",
-        _ if is_fault(record) && record.what != What::Booted && record.what != What::Resumed => {
+        RecordKind::Moved { .. } => "moved",
+        RecordKind::Noted(_) | RecordKind::Completed(_) => "noted",
+        RecordKind::Violated(_) => "violated",
+        _ if is_fault(record)
+            && record.what != RecordKind::Booted
+            && record.what != RecordKind::Resumed =>
+        {
             "fault"
         }
         _ => "plain",
@@ -91,12 +96,12 @@ pub fn look(record: &Record) -> &'static str {
 /// A message has one row, at its end; a timer has none if its node reacts.
 fn has_row(record: &Record, info: &Info, all: bool) -> bool {
     match record.what {
-        What::Sent { .. }
-        | What::Expired { .. }
-        | What::Measured { .. }
-        | What::Opened(_)
-        | What::Closed(_) => false,
-        What::Delivered { kind, .. } => {
+        RecordKind::Sent { .. }
+        | RecordKind::Expired { .. }
+        | RecordKind::Measured { .. }
+        | RecordKind::Opened(_)
+        | RecordKind::Closed(_) => false,
+        RecordKind::Delivered { kind, .. } => {
             all || info.messages.get(usize::from(kind)).is_none_or(|it| it.glyph != Glyph::Dot)
         }
         _ => true,
@@ -105,27 +110,27 @@ fn has_row(record: &Record, info: &Info, all: bool) -> bool {
 
 fn is_fault(record: &Record) -> bool {
     match record.what {
-        What::Booted
-        | What::Crashed
-        | What::Paused
-        | What::Resumed
-        | What::Lost { .. }
-        | What::Acted(_)
-        | What::Violated(_)
-        | What::Slowed(_)
-        | What::Wiped
-        | What::Clogged
-        | What::Unclogged => true,
-        What::Sent { .. }
-        | What::Delivered { .. }
-        | What::Expired { .. }
-        | What::Moved { .. }
-        | What::Noted(_)
-        | What::Invoked(_)
-        | What::Completed(_)
-        | What::Measured { .. }
-        | What::Opened(_)
-        | What::Closed(_) => false,
+        RecordKind::Booted
+        | RecordKind::Crashed
+        | RecordKind::Paused
+        | RecordKind::Resumed
+        | RecordKind::Lost { .. }
+        | RecordKind::Acted(_)
+        | RecordKind::Violated(_)
+        | RecordKind::Slowed(_)
+        | RecordKind::Wiped
+        | RecordKind::Clogged
+        | RecordKind::Unclogged => true,
+        RecordKind::Sent { .. }
+        | RecordKind::Delivered { .. }
+        | RecordKind::Expired { .. }
+        | RecordKind::Moved { .. }
+        | RecordKind::Noted(_)
+        | RecordKind::Invoked(_)
+        | RecordKind::Completed(_)
+        | RecordKind::Measured { .. }
+        | RecordKind::Opened(_)
+        | RecordKind::Closed(_) => false,
     }
 }
 
@@ -245,7 +250,7 @@ impl TextSearch {
 
     /// Continues until all records have been searched or `late` returns true. Returns whether the
     /// search is finished.
-    pub fn go_on(&mut self, sim: &dyn Sim, late: &dyn Fn() -> bool) -> bool {
+    pub fn resume(&mut self, sim: &dyn Sim, late: &dyn Fn() -> bool) -> bool {
         let (records, info) = (sim.records(), sim.info());
         let count = records.len() as u32;
         while self.checked < count {
@@ -337,10 +342,10 @@ mod tests {
         let any = rows(&*sim, Filter::default());
         let life = rows(&*sim, Filter { all: true, ..Filter::default() });
         assert!(life.len() > 2 * any.len(), "heartbeats are passed over");
-        assert!(count(EventKind::Moves) >= 2, "somebody stood and won");
-        assert!(count(EventKind::Timers) > 0 && count(EventKind::Notes) > 0);
-        let faults = rows(&*sim, Filter { kind: EventKind::Faults, ..Filter::default() });
-        let acted = |id: &&u32| matches!(sim.records()[**id as usize].what, What::Acted(_));
+        assert!(count(EventCategory::Moves) >= 2, "somebody stood and won");
+        assert!(count(EventCategory::Timers) > 0 && count(EventCategory::Notes) > 0);
+        let faults = rows(&*sim, Filter { kind: EventCategory::Faults, ..Filter::default() });
+        let acted = |id: &&u32| matches!(sim.records()[**id as usize].what, RecordKind::Acted(_));
         assert_eq!(faults.iter().filter(acted).count(), 2);
         let own = rows(&*sim, Filter { node: Some(NodeId(2)), all: true, ..Filter::default() });
         let concerns = |id: &u32| nodes_of(&sim.records()[*id as usize]).contains(&NodeId(2));
@@ -369,7 +374,7 @@ mod tests {
         let all = sim.lines(0..u32::MAX);
         let mut search = TextSearch::of("STANDS for", Filter::default());
         let late = std::cell::Cell::new(false);
-        while !search.go_on(&*sim, &|| late.replace(!late.get())) {}
+        while !search.resume(&*sim, &|| late.replace(!late.get())) {}
         let expected = all.iter().filter(|line| line.text.contains("stands for"));
         let expected: Vec<u32> = expected.map(|line| line.record.0).collect();
         assert_eq!(search.found(), expected);
@@ -386,9 +391,9 @@ mod tests {
         let mut sim = scenario.start().expect("a run");
         let mut search = TextSearch::of("crashes", Filter::default());
         sim.seek(Time(500_000)).expect("half a second");
-        assert!(search.go_on(&*sim, &|| false) && search.found().is_empty());
+        assert!(search.resume(&*sim, &|| false) && search.found().is_empty());
         sim.seek(Time(2_000_000)).expect("two seconds");
-        assert!(search.go_on(&*sim, &|| false));
+        assert!(search.resume(&*sim, &|| false));
         assert_eq!(search.found().len(), 1);
     }
 }

@@ -8,6 +8,8 @@ use std::ops::{Add, Mul, Sub};
 
 use kernel::order::by_key;
 
+pub use crate::compat::geometry::*;
+
 /// A point of the stage, or a vector. The y axis points down, as in SVG.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Point {
@@ -211,7 +213,7 @@ impl Rect {
         };
         let x = share(from.x, to.x, self.left, self.right);
         let y = share(from.y, to.y, self.top, self.bottom);
-        from.towards(to, within(x.min(y), 0.0, 1.0))
+        from.towards(to, clamp(x.min(y), 0.0, 1.0))
     }
 
     /// The closest point of the rectangle.
@@ -225,7 +227,7 @@ impl Rect {
 
 /// Limits a number to a range. If the limits are in the wrong order, the lower one counts. Unlike
 /// [`f64::clamp`] it cannot panic, which would add the formatting of floats to the page.
-pub fn within(number: f64, low: f64, high: f64) -> f64 {
+pub fn clamp(number: f64, low: f64, high: f64) -> f64 {
     number.min(high).max(low)
 }
 
@@ -378,7 +380,7 @@ pub fn crossing(a: Point, b: Point, c: Point, d: Point) -> Option<f64> {
 pub fn nearest_on(a: Point, b: Point, at: Point) -> Point {
     let ab = b - a;
     let share = (at - a).dot(ab) / ab.dot(ab).max(1e-9);
-    a.towards(b, within(share, 0.0, 1.0))
+    a.towards(b, clamp(share, 0.0, 1.0))
 }
 
 /// Whether the line from `a` to `b` passes a point at less than `radius`. It does not pass its own

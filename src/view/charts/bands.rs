@@ -6,7 +6,7 @@
 //! seeds can be divided among threads and workers.
 
 use super::columns::{Extremes, Values, columns, sum};
-use super::plot::{frame, joined, text_of_range};
+use super::plot::{frame, intervals_per_column, text_of_range};
 use super::series::{ChartData, SeriesData};
 use kernel::ids::Seed;
 use kernel::order::{by_key, quantile};
@@ -52,7 +52,7 @@ pub struct ChartBands {
     /// When the runs end.
     until: Time,
     /// How many intervals a column joins.
-    joined: usize,
+    intervals_per_column: usize,
     /// The columns of each curve: one run in ten falls to the first value or below it, half stay below the second,
     /// and one in ten rises above the third. `None` if less than half of the runs have a value.
     pub curves: Vec<Vec<Option<[u64; 3]>>>,
@@ -75,7 +75,7 @@ impl ChartedRun {
     /// Runs to the end. The error says why it was stopped earlier.
     pub fn finish(mut self) -> Result<ChartedSeed, String> {
         loop {
-            if let Some(values) = self.go_on(u32::MAX)? {
+            if let Some(values) = self.resume(u32::MAX)? {
                 return Ok(values);
             }
         }
@@ -83,7 +83,7 @@ impl ChartedRun {
 
     /// Runs on by about so many records, and returns the values if it has reached its end. The error says why it
     /// was stopped earlier.
-    pub fn go_on(&mut self, records: u32) -> Result<Option<ChartedSeed>, String> {
+    pub fn resume(&mut self, records: u32) -> Result<Option<ChartedSeed>, String> {
         if !self.sim.seek_some(self.until, records)? {
             return Ok(None);
         }
@@ -105,8 +105,8 @@ impl Bands {
         runs: impl Iterator<Item = &'a ChartedSeed> + Clone,
     ) -> Bands {
         let size = |chart: &Chart| {
-            let (intervals, joined) = grid(chart, until);
-            intervals.div_ceil(joined) * curves_of(chart)
+            let (intervals, intervals_per_column) = grid(chart, until);
+            intervals.div_ceil(intervals_per_column) * curves_of(chart)
         };
         let (mut from, all) = (0, info.charts.iter().map(size).sum::<usize>());
         let charts = info.charts.iter().map(|chart| {
@@ -140,11 +140,11 @@ impl ChartBands {
             let band = [quantile(&lows, low)?, quantile(&highs, median)?, quantile(&highs, high)?];
             (highs.len() * 2 >= runs.clone().count()).then_some(band)
         };
-        let (intervals, joined) = grid(chart, until);
-        let count = intervals.div_ceil(joined);
+        let (intervals, intervals_per_column) = grid(chart, until);
+        let count = intervals.div_ceil(intervals_per_column);
         let curve = |nth: usize| (nth * count..(nth + 1) * count).map(column).collect();
         let curves = (0..curves_of(chart)).map(curve).collect();
-        let mut bands = ChartBands { until, joined, curves, distances: Vec::new() };
+        let mut bands = ChartBands { until, intervals_per_column, curves, distances: Vec::new() };
         let distance = |(seed, [_, high]): (u64, [_; 2])| (bands.distance(chart, high), seed);
         let mut distances: Vec<(u64, u64)> = runs.map(distance).collect();
         by_key(&mut distances, |it| it.1);
@@ -170,8 +170,8 @@ impl ChartBands {
     }
 
     /// How many intervals a column joins.
-    pub fn joined(&self) -> usize {
-        self.joined
+    pub fn intervals_per_column(&self) -> usize {
+        self.intervals_per_column
     }
 
     /// The name of a curve, by its index.
@@ -184,7 +184,7 @@ impl ChartBands {
 
     /// When a column begins.
     pub fn begins(&self, chart: &Chart, column: usize) -> Time {
-        Time((column * self.joined) as u64 * chart.bucket.0)
+        Time((column * self.intervals_per_column) as u64 * chart.bucket.0)
     }
 
     /// How many of the runs are closer to the median than a run with this data.
@@ -200,7 +200,7 @@ impl ChartBands {
 
     /// Says where most runs are at a time: `first attempts 8 to 12, retries 0 to 3`.
     pub fn describe(&self, chart: &Chart, at: Time) -> String {
-        let column = (at.0 / chart.bucket.0.max(1)) as usize / self.joined();
+        let column = (at.0 / chart.bucket.0.max(1)) as usize / self.intervals_per_column();
         let words = self.curves.iter().enumerate().map(|(nth, curve)| {
             let name = self.name(chart, nth);
             match curve.get(column).copied().flatten() {
@@ -225,7 +225,7 @@ fn curves_of(chart: &Chart) -> usize {
 /// The number of intervals of a chart that ends at a time, and how many of them a column joins.
 fn grid(chart: &Chart, until: Time) -> (usize, usize) {
     let intervals = until.0.div_ceil(chart.bucket.0.max(1)).max(1) as usize;
-    (intervals, joined(chart, &frame(chart, until).1))
+    (intervals, intervals_per_column(chart, &frame(chart, until).1))
 }
 
 /// The values of a run in a chart, curve after curve.
@@ -268,7 +268,7 @@ mod tests {
         let mut seeds: Vec<_> = (0..20).map(whole).collect();
         let all = bands(&seeds);
         let mut run = ChartedRun::start(&scenario(), 7, None).expect("it starts");
-        let portions = std::iter::from_fn(|| Some(run.go_on(100).expect("it goes on")));
+        let portions = std::iter::from_fn(|| Some(run.resume(100).expect("it goes on")));
         assert_eq!(portions.flatten().next().as_ref(), Some(&seeds[7]));
         seeds.reverse();
         seeds.swap(3, 11);
@@ -282,7 +282,7 @@ mod tests {
         // The second chart has a line for each series, and no two intervals share a column.
         let (chart, own) = (&scenario.info().charts[1], &all.charts[1]);
         assert_eq!(
-            (chart.form, own.joined(), own.curves.len()),
+            (chart.form, own.intervals_per_column(), own.curves.len()),
             (Form::Lines, 1, chart.series.len())
         );
         let data = (0..20).map(|seed| {

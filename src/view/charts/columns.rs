@@ -29,12 +29,12 @@ pub struct Extremes {
 pub fn columns(
     chart: &Chart,
     tracks: &[SeriesData],
-    (count, joined): (usize, usize),
+    (count, intervals_per_column): (usize, usize),
     end: Time,
 ) -> Vec<Extremes> {
     let complete = (end.0 / chart.bucket.0.max(1)) as usize;
     let column = |start: usize| {
-        let intervals = start..(start + joined).min(count);
+        let intervals = start..(start + intervals_per_column).min(count);
         // An interval that has only begun has counted little, which is no dip.
         let whole = start..intervals.end.min(complete).max(start + 1);
         match chart.form {
@@ -45,7 +45,7 @@ pub fn columns(
             },
         }
     };
-    (0..count).step_by(joined).map(column).collect()
+    (0..count).step_by(intervals_per_column).map(column).collect()
 }
 
 fn highest(track: &SeriesData, intervals: Range<usize>) -> Option<u64> {

@@ -3,7 +3,7 @@
 //!
 //! Shows the state at a moment: an operation that is answered later is still open.
 
-use crate::geometry::{Rect, point, within};
+use crate::geometry::{Rect, clamp, point};
 use crate::shape::{Anchor, Ink, Shape, line};
 use crate::text;
 use kernel::history::{Key, Operation, Outcome};
@@ -13,13 +13,15 @@ use kernel::time::Time;
 use pattern::declare::Tone;
 use run::frame::{PropertyFrame, PropertyStatus};
 
+pub use crate::compat::history::*;
+
 /// The latest operations before a moment.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct HistoryChart {
     /// The operations, in the order of their calls.
     pub rows: Vec<OperationBar>,
     /// The keys with their lanes, in alphabetical order.
-    pub keys: Vec<Keyed>,
+    pub keys: Vec<KeyLanes>,
     /// The number of earlier operations that are not in `rows`.
     pub earlier: usize,
     /// When the first of them began.
@@ -27,7 +29,7 @@ pub struct HistoryChart {
     /// The end of the chart: the moment, or the last answer if no operation is open.
     pub to: Time,
     /// The violated properties that the answers to clients contradict.
-    pub faults: Vec<Fault>,
+    pub faults: Vec<HistoryViolation>,
 }
 
 /// An operation.
@@ -52,7 +54,7 @@ pub struct OperationBar {
     /// The record of the answer.
     pub answered: Option<RecordId>,
     /// Its part in a violated property.
-    pub part: Option<Part>,
+    pub part: Option<Blame>,
 }
 
 /// The outcome of an operation.
@@ -72,7 +74,7 @@ pub enum BarKind {
 
 /// The part of an operation in a violated property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Part {
+pub enum Blame {
     /// It contradicts the others: no order of all operations allows it.
     Misplaced,
     /// It is one of the operations that another one contradicts.
@@ -81,7 +83,7 @@ pub enum Part {
 
 /// Why the answers to clients violate a property.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Fault {
+pub struct HistoryViolation {
     /// The property.
     pub property: &'static str,
     /// The reason, as a sentence.
@@ -96,7 +98,7 @@ pub struct Fault {
 
 /// A key with its operations.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Keyed {
+pub struct KeyLanes {
     /// The key.
     pub key: Key,
     /// The lanes, one per client.
@@ -143,11 +145,11 @@ impl HistoryChart {
         let part = |it: &Operation| {
             let answered = it.answer.as_ref().map(|answer| answer.0);
             if faults.iter().any(|fault| fault.invoked == it.invoked) {
-                return Some(Part::Misplaced);
+                return Some(Blame::Misplaced);
             }
             let blamed = involved.contains(&it.invoked)
                 || answered.is_some_and(|record| involved.contains(&record));
-            blamed.then_some(Part::Involved)
+            blamed.then_some(Blame::Involved)
         };
         let earlier = past.len().saturating_sub(ROWS_MAX);
         let row = |it: &Operation| {
@@ -207,7 +209,7 @@ impl HistoryChart {
         for index in &lane.rows {
             let row = &self.rows[*index];
             let left = x(row.from).min(width - 7.0);
-            let right = within(x(row.to.unwrap_or(self.to)), left + 3.0, width - 3.0);
+            let right = clamp(x(row.to.unwrap_or(self.to)), left + 3.0, width - 3.0);
             let (top, bottom) = (middle - BAR / 2.0, middle + BAR / 2.0);
             let area = Rect { left, top, right, bottom };
             drawing.shapes.extend(bar(row, area));
@@ -284,8 +286,8 @@ fn bar(row: &OperationBar, area: Rect) -> Vec<Shape> {
         words => shapes.extend(words),
     }
     match row.part {
-        Some(Part::Misplaced) => shapes.push(frame(area, 2.5, Ink::Line(Tone::Bad, 0))),
-        Some(Part::Involved) => shapes.push(frame(area, 2.5, Ink::Line(Tone::Bad, 2))),
+        Some(Blame::Misplaced) => shapes.push(frame(area, 2.5, Ink::Line(Tone::Bad, 0))),
+        Some(Blame::Involved) => shapes.push(frame(area, 2.5, Ink::Line(Tone::Bad, 2))),
         None => {}
     }
     shapes
@@ -318,11 +320,11 @@ fn outcome(outcome: Option<&Outcome>) -> BarKind {
 }
 
 /// Groups rows by key and client, sorted by the clients' ids.
-fn keys(rows: &[OperationBar]) -> Vec<Keyed> {
-    let mut keys: Vec<Keyed> = Vec::new();
+fn keys(rows: &[OperationBar]) -> Vec<KeyLanes> {
+    let mut keys: Vec<KeyLanes> = Vec::new();
     for (index, row) in rows.iter().enumerate() {
         let slot = keys.binary_search_by_key(&row.key, |it| it.key).unwrap_or_else(|slot| {
-            keys.insert(slot, Keyed { key: row.key, lanes: Vec::new(), hidden: 0 });
+            keys.insert(slot, KeyLanes { key: row.key, lanes: Vec::new(), hidden: 0 });
             slot
         });
         let lanes = &mut keys[slot].lanes;
@@ -349,7 +351,7 @@ fn keys(rows: &[OperationBar]) -> Vec<Keyed> {
 }
 
 /// The violated properties that refer to operations of clients, among the operations so far.
-pub fn faults(past: &[Operation], properties: &[PropertyFrame]) -> Vec<Fault> {
+pub fn faults(past: &[Operation], properties: &[PropertyFrame]) -> Vec<HistoryViolation> {
     let fault = |property: &PropertyFrame| {
         let PropertyStatus::Violated(breach) = &property.status else { return None };
         let answered = |it: &&Operation| {
@@ -359,7 +361,7 @@ pub fn faults(past: &[Operation], properties: &[PropertyFrame]) -> Vec<Fault> {
         // The blamed operation that was answered last, or else the one that was called last.
         let culprit =
             past.iter().rev().find(answered).or_else(|| past.iter().rev().find(request))?;
-        Some(Fault {
+        Some(HistoryViolation {
             property: property.name,
             why: breach.why.clone(),
             invoked: culprit.invoked,
@@ -409,9 +411,10 @@ mod tests {
         assert!(before.faults.is_empty() && before.rows.iter().all(|it| it.part.is_none()));
         let (_, after) = at(FORGETFUL, 1_000);
         assert_eq!(after.faults.len(), 1, "{:?}", after.faults);
-        let parts: Vec<(&str, Option<Part>)> =
+        let parts: Vec<(&str, Option<Blame>)> =
             after.rows.iter().map(|it| (it.request.as_str(), it.part)).collect();
-        let expected = [("append 1 to p", Some(Part::Involved)), ("get p", Some(Part::Misplaced))];
+        let expected =
+            [("append 1 to p", Some(Blame::Involved)), ("get p", Some(Blame::Misplaced))];
         assert_eq!(parts, expected);
         assert!(after.faults[0].why.contains("session had written 1"), "{}", after.faults[0].why);
     }

@@ -115,7 +115,7 @@ pub(super) fn frame(chart: &Chart, until: Time) -> (Rect, Scale) {
 }
 
 /// How many intervals of a chart are drawn as one, so that none is too narrow.
-pub(super) fn joined(chart: &Chart, scale: &Scale) -> usize {
+pub(super) fn intervals_per_column(chart: &Chart, scale: &Scale) -> usize {
     let pixels = scale.x(Time(chart.bucket.0.max(1))) - scale.x(Time::ZERO);
     (NARROWEST / pixels.max(1e-6)).ceil().max(1.0) as usize
 }
@@ -208,12 +208,16 @@ impl Plotter<'_> {
     /// The known intervals. Those that share a pixel are combined, and as in the bands, if there are any.
     fn steps(&self) -> Vec<Column> {
         let Some(first) = self.tracks.first() else { return Vec::new() };
-        let joined = self.joined();
-        let columns =
-            columns(self.chart, self.tracks, (first.interval(self.known) + 1, joined), self.known);
+        let intervals_per_column = self.intervals_per_column();
+        let columns = columns(
+            self.chart,
+            self.tracks,
+            (first.interval(self.known) + 1, intervals_per_column),
+            self.known,
+        );
         let mut steps = Vec::new();
         for (index, column) in columns.iter().enumerate() {
-            let [from, to] = [index, index + 1].map(|it| self.edge(it * joined));
+            let [from, to] = [index, index + 1].map(|it| self.edge(it * intervals_per_column));
             let (high, middle) = (column.high.clone(), (from + to) / 2.0);
             let Some(low) = dip(self.chart, &columns, index) else {
                 steps.push(Column { from, to, values: high });
@@ -227,8 +231,11 @@ impl Plotter<'_> {
         steps
     }
 
-    fn joined(&self) -> usize {
-        self.bands.map_or_else(|| joined(self.chart, &self.plot.scale), ChartBands::joined)
+    fn intervals_per_column(&self) -> usize {
+        self.bands.map_or_else(
+            || intervals_per_column(self.chart, &self.plot.scale),
+            ChartBands::intervals_per_column,
+        )
     }
 
     /// The x coordinate at which an interval begins.
@@ -245,7 +252,7 @@ impl Plotter<'_> {
     /// Draws a band and its median.
     fn band(&mut self, curve: usize, tone: Tone, y: impl Fn(u64) -> f64) {
         let Some(columns) = self.bands.and_then(|it| it.curves.get(curve)) else { return };
-        let joined = self.joined();
+        let intervals_per_column = self.intervals_per_column();
         let (mut area, mut median, mut drawn) = (String::new(), String::new(), false);
         for (nth, column) in columns.iter().enumerate() {
             // Bars and lanes show nothing where there is nothing.
@@ -254,7 +261,7 @@ impl Plotter<'_> {
                 drawn = false;
                 continue;
             };
-            let [from, to] = [nth, nth + 1].map(|it| self.edge(it * joined));
+            let [from, to] = [nth, nth + 1].map(|it| self.edge(it * intervals_per_column));
             let [low, middle, high] = values.map(&y);
             // Writing to a string cannot fail.
             let _ = write!(

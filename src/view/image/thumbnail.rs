@@ -31,7 +31,7 @@ impl Thumbnail {
     }
 
     /// Computes about `records` further records; true when the moment has been reached.
-    pub fn go_on(&mut self, records: u32) -> Result<bool, String> {
+    pub fn resume(&mut self, records: u32) -> Result<bool, String> {
         self.sim.seek_some(self.at, records)
     }
 
@@ -77,7 +77,7 @@ mod tests {
         for entry in catalogue::ALL {
             let story = stories(entry.info.doc, catalogue::ALL).flatten().next().expect("a story");
             let mut thumbnail = Thumbnail::of(&story).expect("the story starts");
-            while !thumbnail.go_on(1_000).expect("the story runs") {}
+            while !thumbnail.resume(1_000).expect("the story runs") {}
             assert_eq!(thumbnail.sim.now(), representative_moment(&story));
             let drawn = thumbnail.draw(&svg::LIGHT);
             assert!(drawn.matches("<text").count() >= 3, "{}: {drawn}", entry.info.id);

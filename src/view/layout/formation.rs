@@ -5,7 +5,7 @@
 
 use std::f64::consts::{PI, TAU};
 
-use crate::geometry::{Point, Rect, passes, point, polar, rank, within};
+use crate::geometry::{Point, Rect, clamp, passes, point, polar, rank};
 use crate::shape::{Ink, LETTERS, cut};
 use crate::text::words;
 use kernel::order::by_key;
@@ -206,7 +206,7 @@ impl Measures {
         if self.fits(build, name.chars().count()) {
             let least = LETTERS.min(self.letters());
             let size = self.inner(build) / (name.chars().count().max(1) as f64 * 0.56);
-            return (inside, within(size, least, self.letters()), name.into());
+            return (inside, clamp(size, least, self.letters()), name.into());
         }
         match self.caption(Point::default(), build) {
             Some(room) => {

@@ -10,7 +10,7 @@ use super::node_group::{BoxSize, FEW, NodeGroup};
 use super::star;
 use super::tiers::{self, Item};
 use super::{Island, Layout, candidates, formation, island, node_group, partition_lines, sides};
-use crate::geometry::{Point, Rect, within};
+use crate::geometry::{Point, Rect, clamp};
 use kernel::ids::NodeId;
 use kernel::order::by_key;
 use pattern::adjacency::Adjacency;
@@ -83,10 +83,10 @@ impl Planner<'_> {
         let (width, height) = size;
         // Leaves space for the label of the partition above.
         let bounds = Rect {
-            left: within(width * 0.02, 6.0, 24.0),
-            top: within(height * 0.06, 30.0, 36.0),
-            right: width - within(width * 0.02, 6.0, 24.0),
-            bottom: height - within(height * 0.02, 8.0, 12.0),
+            left: clamp(width * 0.02, 6.0, 24.0),
+            top: clamp(height * 0.06, 30.0, 36.0),
+            right: width - clamp(width * 0.02, 6.0, 24.0),
+            bottom: height - clamp(height * 0.02, 8.0, 12.0),
         };
         let known = |id: &NodeId| id.index() < builds.len();
         let groups = groups.iter().map(|group| group.iter().copied().filter(known).collect());

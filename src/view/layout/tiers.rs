@@ -6,7 +6,7 @@
 use super::formation::Style;
 use super::tier_shapes;
 use super::tier_shapes::TierShape;
-use crate::geometry::{Point, Rect, passes, point, within};
+use crate::geometry::{Point, Rect, clamp, passes, point};
 use kernel::order::by_key;
 use std::ops::Range;
 
@@ -263,12 +263,12 @@ impl Flow {
         let (low, high) = forms()
             .map(|it| middle(it.extent))
             .fold((f64::MIN, f64::MAX), |(low, high), it| (low.max(it.0), high.min(it.1)));
-        let line = within((low + high) / 2.0, self.region.top, self.region.bottom);
+        let line = clamp((low + high) / 2.0, self.region.top, self.region.bottom);
         let mut left = self.region.centre().x - (width + gaps * gap) / 2.0;
         let mut positions = Vec::with_capacity(self.items.len());
         for (form, choice) in forms().zip(choices) {
             let (low, high) = middle(form.extent);
-            let at = point(left - form.extent.left, within(line + choice.shift, low, high));
+            let at = point(left - form.extent.left, clamp(line + choice.shift, low, high));
             positions.extend(form.spots.iter().map(|spot| at + *spot));
             left += form.extent.width() + gap;
         }

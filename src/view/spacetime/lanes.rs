@@ -6,7 +6,7 @@
 use std::ops::Range;
 
 use super::{BOTTOM, Source, TOP};
-use crate::geometry::within;
+use crate::geometry::clamp;
 use kernel::ids::NodeId;
 use kernel::order::by_key;
 use kernel::record::{Record, What};
@@ -39,7 +39,7 @@ pub(super) fn lanes(source: Source, range: Range<usize>, height: f64) -> (Vec<La
     let most = ((room / LOWEST) as usize).saturating_sub(1).max(1);
     let shown = if count <= most { (0..count).collect() } else { busiest(source, range, most) };
     let hidden = count - shown.len();
-    let pitch = within(room / (shown.len() + 1) as f64, LOWEST, HIGHEST);
+    let pitch = clamp(room / (shown.len() + 1) as f64, LOWEST, HIGHEST);
     let nodes = shown.into_iter().map(|index: usize| Some(NodeId(index as u16)));
     let lane = |(row, node)| Lane { node, y: TOP + (row as f64 + 0.5) * pitch, pitch };
     (std::iter::once(None).chain(nodes).enumerate().map(lane).collect(), hidden)

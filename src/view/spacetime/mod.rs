@@ -15,7 +15,7 @@ use cone::{Cone, Relation, process};
 pub use lanes::Lane;
 pub use navigation::Direction;
 
-use super::geometry::{Point, point, within};
+use super::geometry::{Point, clamp, point};
 use super::timeline::scale::{Scale, Tick};
 use super::timeline::window::Window;
 use kernel::ids::NodeId;
@@ -23,6 +23,8 @@ use kernel::order::by_key;
 use kernel::record::{Loss, Record, Records, What};
 use kernel::time::Time;
 use pattern::declare::{Glyph, Info, Tone};
+
+pub use crate::compat::spacetime::*;
 
 /// The height above the lanes.
 pub const TOP: f64 = 6.0;
@@ -130,7 +132,7 @@ pub struct Arrow {
     /// The position of its end, or where it leaves the diagram.
     pub to: Point,
     /// How it ended.
-    pub fate: Fate,
+    pub fate: MessageEnd,
     /// The lanes of its sender and its receiver.
     pub lanes: (usize, usize),
     /// Its kind.
@@ -143,7 +145,7 @@ pub struct Arrow {
 
 /// The end of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fate {
+pub enum MessageEnd {
     /// It arrived.
     Arrived,
     /// It was lost.
@@ -160,7 +162,7 @@ struct Message {
     to: NodeId,
     kind: u8,
     at: Time,
-    end: Option<(u32, Time, Fate)>,
+    end: Option<(u32, Time, MessageEnd)>,
 }
 
 impl Diagram {
@@ -207,7 +209,7 @@ impl Diagram {
         let arrow = |arrow: &Arrow| match (relation(arrow.sent), arrow.end.map(relation)) {
             (Relation::Cause, Some(Relation::Cause | Relation::Itself)) => Relation::Cause,
             (_, Some(Relation::Itself)) => Relation::Cause,
-            (_, Some(Relation::Past | Relation::Cause)) if arrow.fate == Fate::Arrived => {
+            (_, Some(Relation::Past | Relation::Cause)) if arrow.fate == MessageEnd::Arrived => {
                 Relation::Past
             }
             (Relation::Itself | Relation::Future, _) => Relation::Future,
@@ -220,7 +222,7 @@ impl Diagram {
     pub fn reaches(&self, records: &Records, cone: &Cone, nodes: usize) -> Vec<(f64, f64)> {
         let x = |id: u32| {
             let at = records.get(id as usize).map_or(self.scale.from, |record| record.at);
-            within(self.scale.x(at), self.scale.left, self.scale.right)
+            clamp(self.scale.x(at), self.scale.left, self.scale.right)
         };
         let reach = |lane: &Lane| {
             let (past, future) = cone.reach(lane.node.map_or(nodes, NodeId::index));
@@ -243,12 +245,12 @@ impl Diagram {
             Some((_, at, fate)) => {
                 let share = match fate {
                     // The stage shows their loss half-way too.
-                    Fate::Lost(Loss::Chance | Loss::Cut | Loss::Dropped) => 0.5,
-                    Fate::Lost(Loss::Down) | Fate::Arrived | Fate::Unknown => 1.0,
+                    MessageEnd::Lost(Loss::Chance | Loss::Cut | Loss::Dropped) => 0.5,
+                    MessageEnd::Lost(Loss::Down) | MessageEnd::Arrived | MessageEnd::Unknown => 1.0,
                 };
                 (point(self.scale.x(at), top + (bottom - top) * share), fate)
             }
-            None => (point(from.x + 14.0, top + (bottom - top) * 0.2), Fate::Unknown),
+            None => (point(from.x + 14.0, top + (bottom - top) * 0.2), MessageEnd::Unknown),
         };
         Some(Arrow {
             sent: message.sent,
@@ -319,14 +321,14 @@ impl Arrow {
         let side =
             |back: f64, aside: f64| point(to.x - x * back - y * aside, to.y - y * back + x * aside);
         match self.fate {
-            Fate::Arrived => format!("{line}M{}L{to}L{}", side(6.5, 2.6), side(6.5, -2.6)),
-            Fate::Lost(_) => {
+            MessageEnd::Arrived => format!("{line}M{}L{to}L{}", side(6.5, 2.6), side(6.5, -2.6)),
+            MessageEnd::Lost(_) => {
                 let corner = |right: f64, down: f64| point(to.x + right, to.y + down);
                 let (a, b) = (corner(-4.0, -4.0), corner(4.0, 4.0));
                 let (c, d) = (corner(-4.0, 4.0), corner(4.0, -4.0));
                 format!("{line}M{a}L{b}M{c}L{d}")
             }
-            Fate::Unknown => line,
+            MessageEnd::Unknown => line,
         }
     }
 }
@@ -350,8 +352,8 @@ fn messages(records: &Records, time_range: Range<usize>) -> Vec<Message> {
                 list.push(Message { sent, from, to, kind, at, end: None });
                 continue;
             }
-            What::Delivered { from, kind, .. } => (from, kind, Fate::Arrived),
-            What::Lost { from, kind, why, .. } => (from, kind, Fate::Lost(why)),
+            What::Delivered { from, kind, .. } => (from, kind, MessageEnd::Arrived),
+            What::Lost { from, kind, why, .. } => (from, kind, MessageEnd::Lost(why)),
             _ => continue,
         };
         let end = Some((id as u32, record.at, fate));

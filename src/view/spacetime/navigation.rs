@@ -1,6 +1,6 @@
 //! Navigation in a space-time diagram by pointer and keyboard.
 
-use super::{Arrow, Diagram, Event, EventMark, Fate};
+use super::{Arrow, Diagram, Event, EventMark, MessageEnd};
 use crate::geometry::Point;
 
 /// A direction to another event.
@@ -58,7 +58,7 @@ impl Diagram {
     fn along(&self, here: &Event, above: bool) -> Option<usize> {
         let other_end = |arrow: &Arrow| {
             let there = if here.records.contains(&arrow.sent) {
-                (arrow.end.filter(|_| arrow.fate == Fate::Arrived)?, arrow.lanes.1)
+                (arrow.end.filter(|_| arrow.fate == MessageEnd::Arrived)?, arrow.lanes.1)
             } else if arrow.end.is_some_and(|end| here.records.contains(&end)) {
                 (arrow.sent, arrow.lanes.0)
             } else {

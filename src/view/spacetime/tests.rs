@@ -38,15 +38,15 @@ fn messages_lead_from_their_senders_lane_to_their_receivers_and_later() {
         assert!(arrow.from.x < arrow.to.x);
         let target = shown.lanes[arrow.lanes.1].y;
         match arrow.fate {
-            Fate::Arrived => assert_eq!(arrow.to.y, target),
-            Fate::Lost(Loss::Cut) => assert_eq!(arrow.to.y, (arrow.from.y + target) / 2.0),
-            Fate::Lost(_) => assert!(arrow.end.is_some()),
-            Fate::Unknown => assert!(arrow.end.is_none()),
+            MessageEnd::Arrived => assert_eq!(arrow.to.y, target),
+            MessageEnd::Lost(Loss::Cut) => assert_eq!(arrow.to.y, (arrow.from.y + target) / 2.0),
+            MessageEnd::Lost(_) => assert!(arrow.end.is_some()),
+            MessageEnd::Unknown => assert!(arrow.end.is_none()),
         }
         fates[match arrow.fate {
-            Fate::Arrived => 0,
-            Fate::Lost(_) => 1,
-            Fate::Unknown => 2,
+            MessageEnd::Arrived => 0,
+            MessageEnd::Lost(_) => 1,
+            MessageEnd::Unknown => 2,
         }] += 1;
     }
     assert!(fates[0] > 20 && fates[1] > 5, "{fates:?}");
@@ -59,7 +59,7 @@ fn messages_lead_from_their_senders_lane_to_their_receivers_and_later() {
 fn a_message_under_way_at_an_edge_is_drawn_whole() {
     let sim = run(SPLIT);
     let all = diagram(&*sim, 0, 1_000);
-    let arrow = all.arrows.iter().find(|it| it.fate == Fate::Arrived && it.sent > 100);
+    let arrow = all.arrows.iter().find(|it| it.fate == MessageEnd::Arrived && it.sent > 100);
     let arrow = arrow.expect("one that arrived");
     let records = sim.records();
     let (sent, end) =

@@ -3,7 +3,7 @@
 //! A bubble covers no node if there is space elsewhere, its line crosses no other node, and bubbles
 //! never overlap.
 
-use crate::geometry::{Point, Rect, crossing, nearest_on, point, within};
+use crate::geometry::{Point, Rect, clamp, crossing, nearest_on, point};
 use crate::layout::Layout;
 use crate::layout::partition_line::LABEL;
 use crate::stage::impairments::ImpairmentKind;
@@ -281,8 +281,8 @@ fn everywhere(stage: Rect) -> impl Iterator<Item = Point> {
 /// A bubble centred at a point, or as close to it as the stage allows.
 fn fitted(at: Point, size: (f64, f64), stage: Rect) -> Rect {
     let (half, tall) = (size.0 / 2.0, size.1 / 2.0);
-    let x = within(at.x, stage.left + half, (stage.right - half).max(stage.left + half));
-    let y = within(at.y, stage.top + tall, (stage.bottom - tall).max(stage.top + tall));
+    let x = clamp(at.x, stage.left + half, (stage.right - half).max(stage.left + half));
+    let y = clamp(at.y, stage.top + tall, (stage.bottom - tall).max(stage.top + tall));
     Rect::around(point(x, y), size.0, size.1)
 }
 

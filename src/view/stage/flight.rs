@@ -4,7 +4,7 @@
 //! half-way. So its speed before that is adapted. The motion layer of the page keeps a
 //! [`MessagePath`] for each message.
 
-use crate::geometry::{Point, crossing, rank, within};
+use crate::geometry::{Point, clamp, crossing, rank};
 use crate::layout::Layout;
 use kernel::action::Ppm;
 use kernel::flights::Flight;
@@ -55,7 +55,7 @@ impl MessagePath {
 
     /// The position after this share of the message's time.
     pub fn at(&self, progress: f64) -> Point {
-        let progress = within(progress, 0.0, 1.0);
+        let progress = clamp(progress, 0.0, 1.0);
         let way = if progress < 0.5 {
             progress * 2.0 * self.half
         } else {
@@ -88,7 +88,7 @@ pub fn progress(flight: &Flight, now: f64) -> f64 {
     let now = flight.doom.map_or(now, |(death, _)| now.min(death.0 as f64));
     let leg = flight.due.since(flight.since).0.max(1) as f64;
     let gone = (now - flight.since.0 as f64) / leg;
-    within(done + (1.0 - done) * gone, 0.0, 1.0)
+    clamp(done + (1.0 - done) * gone, 0.0, 1.0)
 }
 
 /// Whether a message between two nodes is visible: not if both are hidden in the same node group.

@@ -8,9 +8,11 @@ use crate::layout::{DragTarget, Layout};
 use kernel::ids::NodeId;
 use kernel::order::by_key;
 
+pub use crate::compat::gesture::*;
+
 /// The effect of dropping a node at a point.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Drop {
+pub enum DropEffect {
     /// Nothing changes: the node returns to its position.
     Stay,
     /// The partition is healed.
@@ -20,13 +22,13 @@ pub enum Drop {
 }
 
 /// The effect of dropping a node or a node group at a point. `layout` is the one before the drag.
-pub fn drop(layout: &Layout, grip: DragTarget, at: Point) -> Drop {
+pub fn drop(layout: &Layout, grip: DragTarget, at: Point) -> DropEffect {
     let moved = layout.moved(grip);
     if moved.last().is_none_or(|id| id.index() >= layout.nodes.len()) {
-        return Drop::Stay;
+        return DropEffect::Stay;
     }
     match goal(layout, grip, &moved, at) {
-        Goal::Home => Drop::Stay,
+        Goal::Home => DropEffect::Stay,
         Goal::Island(island) => join(layout, grip, Some(island)),
         Goal::Alone => {
             let index = layout.islands.iter().filter(|it| it.centre.x < at.x).count();
@@ -38,9 +40,9 @@ pub fn drop(layout: &Layout, grip: DragTarget, at: Point) -> Drop {
 
 /// The effect of moving a node or a node group to the next island on the right or left. Beyond the
 /// last one, a new island is created.
-pub fn move_sideways(layout: &Layout, grip: DragTarget, right: bool) -> Drop {
+pub fn move_sideways(layout: &Layout, grip: DragTarget, right: bool) -> DropEffect {
     let moved = layout.moved(grip);
-    let Some(own) = moved.first().map(|id| layout.group_of(*id)) else { return Drop::Stay };
+    let Some(own) = moved.first().map(|id| layout.group_of(*id)) else { return DropEffect::Stay };
     let last = layout.groups.len().saturating_sub(1);
     let next = match own {
         // A node that reaches all groups moves to the outermost island.
@@ -52,7 +54,7 @@ pub fn move_sideways(layout: &Layout, grip: DragTarget, right: bool) -> Drop {
     let alone = own.is_some_and(|own| layout.groups[own].len() == moved.len());
     match next {
         Some(island) => join(layout, grip, Some(island)),
-        None if alone => Drop::Stay,
+        None if alone => DropEffect::Stay,
         None => {
             let (index, x) = if right { (layout.groups.len(), f64::MAX) } else { (0, f64::MIN) };
             settle(layout, split_off(layout, moved, index, Point { x, y: 0.0 }))
@@ -62,7 +64,7 @@ pub fn move_sideways(layout: &Layout, grip: DragTarget, right: bool) -> Drop {
 
 /// The effect of moving a node or a node group to an island, by its index; `None` reconnects it to
 /// all groups.
-pub fn join(layout: &Layout, grip: DragTarget, island: Option<usize>) -> Drop {
+pub fn join(layout: &Layout, grip: DragTarget, island: Option<usize>) -> DropEffect {
     let moved = layout.moved(grip);
     let groups = regroup(layout, &moved, |groups| {
         if let Some(group) = island.and_then(|island| groups.get_mut(island)) {
@@ -76,9 +78,9 @@ pub fn join(layout: &Layout, grip: DragTarget, island: Option<usize>) -> Drop {
 /// The groups that dropping something at a point would create, for the preview.
 pub fn preview(layout: &Layout, grip: DragTarget, at: Point) -> Vec<Vec<NodeId>> {
     match drop(layout, grip, at) {
-        Drop::Stay => layout.groups.clone(),
-        Drop::Heal => Vec::new(),
-        Drop::Partition(groups) => groups,
+        DropEffect::Stay => layout.groups.clone(),
+        DropEffect::Heal => Vec::new(),
+        DropEffect::Partition(groups) => groups,
     }
 }
 
@@ -303,14 +305,14 @@ fn split_off(layout: &Layout, moved: Vec<NodeId>, index: usize, at: Point) -> Ve
 }
 
 /// The effect that creates these groups.
-fn settle(layout: &Layout, groups: Vec<Vec<NodeId>>) -> Drop {
+fn settle(layout: &Layout, groups: Vec<Vec<NodeId>>) -> DropEffect {
     let groups: Vec<Vec<NodeId>> = groups.into_iter().filter(|group| !group.is_empty()).collect();
     if groups == layout.groups {
-        Drop::Stay
+        DropEffect::Stay
     } else if groups.len() < 2 {
-        Drop::Heal
+        DropEffect::Heal
     } else {
-        Drop::Partition(groups)
+        DropEffect::Partition(groups)
     }
 }
 

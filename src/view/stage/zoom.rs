@@ -3,7 +3,7 @@
 //! The layout does not depend on it. Window coordinates are in pixels from the corner of the
 //! stage's element.
 
-use crate::geometry::{Point, Rect, within};
+use crate::geometry::{Point, Rect, clamp};
 
 /// The zoom of the stage. It converts points of the stage to points of the window.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -52,7 +52,7 @@ impl Zoom {
 
     /// The same for pinching, but the points under the fingers always stay in place.
     pub fn pinched(self, factor: f64, about: Point, size: (f64, f64)) -> Zoom {
-        let scale = within(self.scale * factor, FARTHEST, NEAREST);
+        let scale = clamp(self.scale * factor, FARTHEST, NEAREST);
         Zoom { scale, shift: about - self.back(about) * scale }.kept(size)
     }
 
@@ -79,7 +79,7 @@ impl Zoom {
     pub fn kept(self, size: (f64, f64)) -> Zoom {
         let side = |shift: f64, size: f64| {
             let (a, b) = (0.0_f64, size - size * self.scale);
-            within(shift, a.min(b) - OUT * size, a.max(b) + OUT * size)
+            clamp(shift, a.min(b) - OUT * size, a.max(b) + OUT * size)
         };
         Zoom {
             shift: Point { x: side(self.shift.x, size.0), y: side(self.shift.y, size.1) },

@@ -5,17 +5,19 @@
 
 use scenario::stories::{Piece, pieces};
 
+pub use crate::compat::markdown::*;
+
 /// A block of a document.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Block {
     /// A heading: its level from 1, and its text.
-    Heading(usize, Vec<Span>),
+    Heading(usize, Vec<Inline>),
     /// A paragraph.
-    Paragraph(Vec<Span>),
+    Paragraph(Vec<Inline>),
     /// A list of items.
-    List(Vec<Vec<Span>>),
+    List(Vec<Vec<Inline>>),
     /// A quotation: the lesson of the story above it.
-    Lesson(Vec<Span>),
+    Lesson(Vec<Inline>),
     /// The text of a scenario.
     Story(String),
     /// Another fenced block.
@@ -24,16 +26,16 @@ pub enum Block {
 
 /// A text with one style.
 #[derive(Debug, PartialEq, Eq)]
-pub struct Span {
+pub struct Inline {
     /// Its style.
-    pub look: Look,
+    pub look: InlineStyle,
     /// The text.
     pub text: String,
 }
 
 /// The style of a text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Look {
+pub enum InlineStyle {
     /// Plain text.
     Plain,
     /// `**Strong**`.
@@ -45,8 +47,8 @@ pub enum Look {
 }
 
 /// The markers around text of another style, the longer ones first.
-const MARKS: [(&str, Look); 3] =
-    [("**", Look::Strong), ("*", Look::Emphasized), ("`", Look::Literal)];
+const MARKS: [(&str, InlineStyle); 3] =
+    [("**", InlineStyle::Strong), ("*", InlineStyle::Emphasized), ("`", InlineStyle::Literal)];
 
 /// An escaped star.
 const STAR: &str = "\\*";
@@ -111,19 +113,19 @@ fn item(line: &str) -> Option<&str> {
 }
 
 /// The styled parts of a line.
-fn spans(text: &str) -> Vec<Span> {
-    let mut spans: Vec<Span> = Vec::new();
+fn spans(text: &str) -> Vec<Inline> {
+    let mut spans: Vec<Inline> = Vec::new();
     let mut rest = text;
     while let Some(first) = rest.chars().next() {
         if let Some(after) = rest.strip_prefix(STAR) {
-            push(&mut spans, Look::Plain, "*");
+            push(&mut spans, InlineStyle::Plain, "*");
             rest = after;
             continue;
         }
         let marked = MARKS.iter().find_map(|(mark, look)| Some((enclosed(rest, mark)?, *look)));
         let (text, look, after) = match marked {
             Some(((inside, after), look)) => (inside, look, after),
-            None => (&rest[..first.len_utf8()], Look::Plain, &rest[first.len_utf8()..]),
+            None => (&rest[..first.len_utf8()], InlineStyle::Plain, &rest[first.len_utf8()..]),
         };
         push(&mut spans, look, text);
         rest = after;
@@ -131,11 +133,11 @@ fn spans(text: &str) -> Vec<Span> {
     spans
 }
 
-fn push(spans: &mut Vec<Span>, look: Look, text: &str) {
+fn push(spans: &mut Vec<Inline>, look: InlineStyle, text: &str) {
     match spans.last_mut() {
-        Some(last) if look == Look::Plain && last.look == look => last.text += text,
-        _ if look == Look::Literal => spans.push(Span { look, text: text.into() }),
-        _ => spans.push(Span { look, text: text.replace(STAR, "*") }),
+        Some(last) if look == InlineStyle::Plain && last.look == look => last.text += text,
+        _ if look == InlineStyle::Literal => spans.push(Inline { look, text: text.into() }),
+        _ => spans.push(Inline { look, text: text.replace(STAR, "*") }),
     }
 }
 
@@ -154,8 +156,8 @@ fn enclosed<'a>(text: &'a str, mark: &str) -> Option<(&'a str, &'a str)> {
 mod tests {
     use super::*;
 
-    fn plain(text: &str) -> Span {
-        Span { look: Look::Plain, text: text.into() }
+    fn plain(text: &str) -> Inline {
+        Inline { look: InlineStyle::Plain, text: text.into() }
     }
 
     #[test]
@@ -178,16 +180,16 @@ mod tests {
     #[test]
     fn styles_are_distinguished() {
         let looked = spans("a **b c** *d* `*e*` 2 * 3 * 4");
-        let of = |look, text: &str| Span { look, text: text.into() };
+        let of = |look, text: &str| Inline { look, text: text.into() };
         assert_eq!(
             looked,
             [
                 plain("a "),
-                of(Look::Strong, "b c"),
+                of(InlineStyle::Strong, "b c"),
                 plain(" "),
-                of(Look::Emphasized, "d"),
+                of(InlineStyle::Emphasized, "d"),
                 plain(" "),
-                of(Look::Literal, "*e*"),
+                of(InlineStyle::Literal, "*e*"),
                 plain(" 2 * 3 * 4"),
             ]
         );
@@ -195,7 +197,7 @@ mod tests {
 
     #[test]
     fn a_star_can_be_meant() {
-        let title = Span { look: Look::Emphasized, text: "The R* System".into() };
+        let title = Inline { look: InlineStyle::Emphasized, text: "The R* System".into() };
         assert_eq!(spans(r"*The R\* System*, 5 \*"), [title, plain(", 5 *")]);
     }
 
@@ -210,7 +212,7 @@ mod tests {
     }
 
     /// The complete text of a document.
-    fn shown(blocks: &[Block]) -> (String, Vec<&Span>) {
+    fn shown(blocks: &[Block]) -> (String, Vec<&Inline>) {
         let mut spans = Vec::new();
         let mut literal = String::new();
         for block in blocks {
@@ -232,7 +234,7 @@ mod tests {
             let blocks = read(doc);
             let (literal, spans) = shown(&blocks);
             let mut stars = 0;
-            for span in spans.iter().filter(|it| it.look != Look::Literal) {
+            for span in spans.iter().filter(|it| it.look != InlineStyle::Literal) {
                 let marks = span.text.contains(['`', '#', '|', '<', '[']);
                 stars += span.text.matches('*').count();
                 assert!(!marks, "{id}: a mark is shown as text: {:?}", span.text);

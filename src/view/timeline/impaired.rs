@@ -49,7 +49,7 @@ impl ImpairedPeriods {
     }
 
     /// Takes in the next record of the run.
-    pub fn look(&mut self, record: &Record) {
+    pub fn observe(&mut self, record: &Record) {
         let (kind, wrong) = match record.what {
             What::Slowed(by) => (ImpairmentKind::Slow, by > 0),
             // A process that boots again has its normal speed.
@@ -105,7 +105,7 @@ mod tests {
             (70, What::Slowed(1)),
         ];
         for (at, what) in life {
-            impairments.look(&Record { at: Time(at), cause: RecordId::NONE, node: N0, what });
+            impairments.observe(&Record { at: Time(at), cause: RecordId::NONE, node: N0, what });
         }
         let expected = [
             (ImpairmentKind::Slow, 10, Some(50)),

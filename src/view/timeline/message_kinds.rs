@@ -14,7 +14,7 @@ pub struct MessageKinds {
 
 impl MessageKinds {
     /// Takes in the next record.
-    pub fn look(&mut self, record: &Record) {
+    pub fn observe(&mut self, record: &Record) {
         match record.what {
             What::Sent { kind, .. } => self.sent[usize::from(kind / 64)] |= 1 << (kind % 64),
             What::Lost { .. } => self.lost = true,
@@ -48,14 +48,14 @@ mod tests {
     fn what_was_sent_or_lost_is_in_it_and_nothing_else() {
         let mut kinds = MessageKinds::default();
         for kind in [2, 63, 64, 255] {
-            kinds.look(&record(What::Sent { to: NodeId(1), nth: 0, kind, copy: 0 }));
+            kinds.observe(&record(What::Sent { to: NodeId(1), nth: 0, kind, copy: 0 }));
         }
-        kinds.look(&record(What::Expired { kind: 5 }));
+        kinds.observe(&record(What::Expired { kind: 5 }));
         let listed: Vec<usize> = (0..300).filter(|kind| kinds.has(*kind)).collect();
         assert_eq!(listed, [2, 63, 64, 255]);
         assert!(!kinds.any_lost());
         let (from, why) = (NodeId(1), Loss::Cut);
-        kinds.look(&record(What::Lost { from, nth: 0, kind: 2, copy: 0, why }));
+        kinds.observe(&record(What::Lost { from, nth: 0, kind: 2, copy: 0, why }));
         assert!(kinds.any_lost());
     }
 }

@@ -144,8 +144,8 @@ impl Timeline {
     pub fn extend(&mut self, records: &Records) {
         for (record, index) in records.range(self.checked..records.len()).zip(self.checked..) {
             self.observe(index, record);
-            self.impairments.look(record);
-            self.kinds.look(record);
+            self.impairments.observe(record);
+            self.kinds.observe(record);
         }
         self.checked = self.checked.max(records.len());
     }

@@ -1,6 +1,6 @@
 //! The visible time range: zooming around a time, scrolling, and following the cursor.
 
-use crate::geometry::within;
+use crate::geometry::clamp;
 use kernel::time::{Span, Time};
 
 /// A time range.
@@ -49,7 +49,7 @@ impl Window {
     /// the range.
     pub fn zoomed(&self, about: Time, times: f64, longest: Span) -> Window {
         let old = self.span().0.max(1) as f64;
-        let new = within(old * times, SHORTEST.0 as f64, longest.0 as f64);
+        let new = clamp(old * times, SHORTEST.0 as f64, longest.0 as f64);
         let about = about.max(self.from).min(self.to);
         let share = about.since(self.from).0 as f64 / old;
         Window::starting(about - Span((new * share) as u64), Span(new as u64))

@@ -137,7 +137,7 @@ fn a_band_reaches_down_to_a_short_false_suspicion() {
     });
     let mut short = 0;
     for (at, value) in suspicions {
-        let column = (at.0 / chart.bucket.0) as usize / own.joined();
+        let column = (at.0 / chart.bucket.0) as usize / own.intervals_per_column();
         let [low, _, high] = own.curves[0][column].expect("a value");
         assert!(low <= value.into(), "at {at}");
         short += u32::from(high == 2);

@@ -6,7 +6,7 @@
 
 use std::fmt::Write;
 
-use crate::geometry::within;
+use crate::geometry::clamp;
 use crate::text::decimal::decimal;
 use kernel::time::{Span, Time};
 
@@ -51,7 +51,7 @@ impl PlaybackTime {
     /// The clock for a range of virtual time.
     pub fn of(from: Time, to: Time) -> PlaybackTime {
         let us = to.since(from).0.max(1) as f64;
-        let ms = within(us / 1_000.0 * SLOWEST, SHORTEST_MS, LONGEST_MS);
+        let ms = clamp(us / 1_000.0 * SLOWEST, SHORTEST_MS, LONGEST_MS);
         PlaybackTime { from, to, rate: ms / us, pauses: Vec::new() }
     }
 
@@ -217,7 +217,7 @@ fn list<T>(
 
 /// Formats a share as briefly as possible: `0`, `.0125`, `1`.
 fn share(share: f64) -> String {
-    let text = decimal(within(share, 0.0, 1.0), 5).to_string();
+    let text = decimal(clamp(share, 0.0, 1.0), 5).to_string();
     let text = text.trim_end_matches('0').trim_end_matches('.');
     match text.strip_prefix('0') {
         Some("") | None => text.into(),

@@ -13,8 +13,8 @@ fn ids(groups: &[&[u16]]) -> Vec<Vec<NodeId>> {
     groups.iter().map(|group| group.iter().map(|id| NodeId(*id)).collect()).collect()
 }
 
-fn split_into(groups: &[&[u16]]) -> Drop {
-    Drop::Partition(ids(groups))
+fn split_into(groups: &[&[u16]]) -> DropEffect {
+    DropEffect::Partition(ids(groups))
 }
 
 const FAR_LEFT: Point = point(40.0, 300.0);
@@ -40,9 +40,9 @@ fn a_server_pulled_away_stands_alone_on_the_side_where_it_was_dropped() {
 #[test]
 fn a_server_moved_within_the_ring_stays() {
     let whole = stage(&[]);
-    assert_eq!(drop(&whole, DragTarget::Node(NodeId(0)), whole.at(NodeId(0))), Drop::Stay);
-    assert_eq!(drop(&whole, DragTarget::Node(NodeId(0)), point(548.0, 300.0)), Drop::Stay);
-    assert_eq!(drop(&whole, DragTarget::Node(NodeId(0)), whole.at(NodeId(2))), Drop::Stay);
+    assert_eq!(drop(&whole, DragTarget::Node(NodeId(0)), whole.at(NodeId(0))), DropEffect::Stay);
+    assert_eq!(drop(&whole, DragTarget::Node(NodeId(0)), point(548.0, 300.0)), DropEffect::Stay);
+    assert_eq!(drop(&whole, DragTarget::Node(NodeId(0)), whole.at(NodeId(2))), DropEffect::Stay);
 }
 
 #[test]
@@ -76,7 +76,7 @@ fn returning_the_last_server_heals() {
     let separated = stage(&[&[0], &[1, 2, 3, 4]]);
     assert_eq!(
         drop(&separated, DragTarget::Node(NodeId(0)), separated.islands[1].centre),
-        Drop::Heal
+        DropEffect::Heal
     );
     let separated = stage(&[&[0, 1], &[2, 3, 4]]);
     let at = separated.islands[1].centre;
@@ -104,10 +104,10 @@ fn a_server_pulled_out_of_an_island_makes_a_third() {
 #[test]
 fn a_server_alone_stays_alone_wherever_it_is_put_down() {
     let separated = stage(&[&[0], &[1, 2, 3, 4]]);
-    assert_eq!(drop(&separated, DragTarget::Node(NodeId(0)), point(10.0, 10.0)), Drop::Stay);
+    assert_eq!(drop(&separated, DragTarget::Node(NodeId(0)), point(10.0, 10.0)), DropEffect::Stay);
     assert_eq!(
         drop(&separated, DragTarget::Node(NodeId(0)), separated.faults[0].points[0]),
-        Drop::Stay
+        DropEffect::Stay
     );
 }
 
@@ -138,7 +138,7 @@ fn a_client_put_down_among_those_that_reach_all_is_in_no_group() {
     let separated = Layout::of(&INFO, &[0, 0, 0, 1, 1], &ids(&[&[0, 3], &[1, 2]]), DESKTOP);
     let beside = separated.at(NodeId(4)) + point(60.0, 0.0);
     assert_eq!(drop(&separated, DragTarget::Node(NodeId(3)), beside), split_into(&[&[0], &[1, 2]]));
-    assert_eq!(drop(&separated, DragTarget::Node(NodeId(4)), beside), Drop::Stay);
+    assert_eq!(drop(&separated, DragTarget::Node(NodeId(4)), beside), DropEffect::Stay);
 }
 
 #[test]
@@ -226,7 +226,7 @@ fn clients_in_a_flow_can_be_cut_off() {
     });
     assert_eq!(
         drop(&separated, DragTarget::Node(NodeId(0)), separated.islands[1].centre),
-        Drop::Heal
+        DropEffect::Heal
     );
 }
 
@@ -266,12 +266,18 @@ fn a_node_group_is_partitioned_with_all_its_members() {
     let groups = vec![range(0..100), range(100..103)];
     assert_eq!(
         drop(&whole, DragTarget::NodeGroup(0), point(30.0, 30.0)),
-        Drop::Partition(groups.clone())
+        DropEffect::Partition(groups.clone())
     );
     let separated = rush(&groups);
     assert_eq!(separated.node_groups.len(), 1);
-    assert_eq!(drop(&separated, DragTarget::NodeGroup(0), separated.islands[1].centre), Drop::Heal);
-    assert_eq!(drop(&separated, DragTarget::NodeGroup(0), separated.islands[0].centre), Drop::Stay);
+    assert_eq!(
+        drop(&separated, DragTarget::NodeGroup(0), separated.islands[1].centre),
+        DropEffect::Heal
+    );
+    assert_eq!(
+        drop(&separated, DragTarget::NodeGroup(0), separated.islands[0].centre),
+        DropEffect::Stay
+    );
 }
 
 #[test]
@@ -280,7 +286,7 @@ fn dragging_one_member_away_keeps_the_others_together() {
     let groups = vec![range(0..1), range(1..103)];
     assert_eq!(
         drop(&whole, DragTarget::Node(NodeId(0)), point(30.0, 20.0)),
-        Drop::Partition(groups.clone())
+        DropEffect::Partition(groups.clone())
     );
     let separated = rush(&groups);
     assert!(
@@ -314,17 +320,20 @@ fn a_node_moves_sideways_between_islands_and_back() {
     let four = ids(&[&[0, 1, 2, 3], &[4]]);
     let at = five;
     let n = |id| DragTarget::Node(NodeId(id));
-    assert_eq!(move_sideways(&whole, n(4), true), Drop::Partition(four.clone()));
-    assert_eq!(move_sideways(&whole, n(4), false), Drop::Partition(ids(&[&[4], &[0, 1, 2, 3]])));
+    assert_eq!(move_sideways(&whole, n(4), true), DropEffect::Partition(four.clone()));
+    assert_eq!(
+        move_sideways(&whole, n(4), false),
+        DropEffect::Partition(ids(&[&[4], &[0, 1, 2, 3]]))
+    );
     // A new island can be created beyond the right one, but not by a node that is already alone.
     let two = ids(&[&[0, 1, 2], &[3, 4]]);
-    assert_eq!(move_sideways(&at(&four), n(3), true), Drop::Partition(two.clone()));
+    assert_eq!(move_sideways(&at(&four), n(3), true), DropEffect::Partition(two.clone()));
     assert_eq!(
         move_sideways(&at(&two), n(3), true),
-        Drop::Partition(ids(&[&[0, 1, 2], &[4], &[3]]))
+        DropEffect::Partition(ids(&[&[0, 1, 2], &[4], &[3]]))
     );
-    assert_eq!(move_sideways(&at(&four), n(4), true), Drop::Stay);
-    assert_eq!(move_sideways(&at(&four), n(4), false), Drop::Heal);
+    assert_eq!(move_sideways(&at(&four), n(4), true), DropEffect::Stay);
+    assert_eq!(move_sideways(&at(&four), n(4), false), DropEffect::Heal);
 }
 
 #[test]
@@ -334,9 +343,9 @@ fn a_client_joins_an_island_and_comes_back_to_reach_all() {
     let separated = six(&groups);
     let client = DragTarget::Node(NodeId(5));
     let joined = ids(&[&[0, 1, 2], &[3, 4, 5]]);
-    assert_eq!(move_sideways(&separated, client, true), Drop::Partition(joined.clone()));
-    assert_eq!(join(&separated, client, Some(1)), Drop::Partition(joined.clone()));
+    assert_eq!(move_sideways(&separated, client, true), DropEffect::Partition(joined.clone()));
+    assert_eq!(join(&separated, client, Some(1)), DropEffect::Partition(joined.clone()));
     let joined = six(&joined);
-    assert_eq!(join(&joined, client, None), Drop::Partition(groups));
+    assert_eq!(join(&joined, client, None), DropEffect::Partition(groups));
     assert_eq!(join(&joined, client, Some(9)), join(&joined, client, None));
 }

@@ -1,29 +1,34 @@
-//! Causal consistency, after Bouajjani, Enea, Guerraoui and Hamza (POPL 2017): what a process did,
-//! and what it saw others do, comes before what it does next, and nobody sees it otherwise.
+//! Checks causal consistency, after Bouajjani, Enea, Guerraoui and Hamza (POPL 2017). The causal
+//! order is the transitive closure of session order and the reads-from relation, and every read has
+//! to respect it.
 //!
-//! Of their three notions, causal consistency (CC) and causal convergence (CCv) are judged. A
-//! differentiated history has one of them exactly if it shows none of a few patterns: for CC no
-//! read of what nobody wrote (ThinAirRead), no cycle in the causal order (CyclicCO), no read of the initial value (WriteCOInitRead) or of a
-//! value (WriteCORead) that a write in the read's past had replaced; for CCv also no cycle
-//! when writes are put before those that won over them (CyclicCF).
+//! Two of their three models are checked: causal consistency (CC) and causal convergence (CCv). A
+//! history with unique writes satisfies a model exactly if it contains none of its bad patterns:
 //!
-//! A write that nobody knows the end of comes before nothing but what shows it.
+//! * ThinAirRead: a read returns a value that was never written.
+//! * CyclicCO: the causal order has a cycle.
+//! * WriteCOInitRead and WriteCORead: a read returns the initial value, or a written one, although
+//!   a write in its causal past has overwritten it.
+//! * CyclicCF, for CCv only: the causal order has a cycle once each write is also ordered before
+//!   the conflicting writes that won over it.
+//!
+//! A write with an unknown outcome precedes only the reads that observe it.
 
 use std::collections::BTreeMap;
 
 use super::history::{Operation, Outcome};
 use super::unique_writes::{Anomaly, Observation, UniqueWrites, WriteId};
 
-/// A notion of causal consistency.
+/// A model of causal consistency.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CausalModel {
-    /// CC: nobody misses what is in his past.
+    /// CC: no read misses a write in its causal past.
     Consistency,
-    /// CCv: and all agree on which of two concurrent writes wins.
+    /// CCv: in addition, all clients agree on which of two concurrent writes wins.
     Convergence,
 }
 
-/// Judges a history.
+/// Checks a history against a model, and returns the first anomaly.
 pub fn check_history(model: CausalModel, history: &UniqueWrites) -> Result<(), Anomaly> {
     if let Some(read) = history.from_nowhere.first() {
         let template = "{0} shows what nobody wrote";
@@ -41,17 +46,17 @@ pub fn check_history(model: CausalModel, history: &UniqueWrites) -> Result<(), A
     }
 }
 
-/// The causal order: for each operation how many of each process are in its past, itself included.
+/// The causal order, as a vector clock for each operation.
 struct CausalOrder<'a> {
     history: &'a UniqueWrites<'a>,
-    /// Each operation's session, by number, and how many of the session are up to it.
+    /// For each operation, the index of its session and its position in that session, from 1.
     positions: Vec<(usize, u32)>,
     pasts: Vec<Vec<u32>>,
     edges: Vec<(usize, usize)>,
 }
 
 impl<'a> CausalOrder<'a> {
-    /// The order, or a cycle in it.
+    /// Computes the order. Fails if it has a cycle.
     fn of(history: &'a UniqueWrites<'a>) -> Result<CausalOrder<'a>, Anomaly> {
         let (positions, sessions) = positions(history.operations);
         let edges = edges(history);
@@ -80,20 +85,20 @@ impl<'a> CausalOrder<'a> {
         Ok(CausalOrder { history, positions, pasts, edges })
     }
 
-    /// Whether an operation is in another's past.
+    /// Whether an operation is in the causal past of another.
     fn precedes(&self, operation: usize, other: usize) -> bool {
         let (session, position) = self.positions[operation];
         operation != other && self.pasts[other][session] >= position
     }
 
-    /// The writes to a key in an operation's past.
+    /// The writes to the observed key in an operation's causal past.
     fn past_writes(&self, operation: usize, shown: &Observation) -> impl Iterator<Item = WriteId> {
         let same = |id: &WriteId| self.history.writes[*id].key == shown.key;
         let past = move |id: &WriteId| self.precedes(self.history.writes[*id].operation, operation);
         (0..self.history.writes.len()).filter(same).filter(past)
     }
 
-    /// Nothing that a read shows has been replaced in its past.
+    /// Checks that no write in the causal past of a read has overwritten what the read returns.
     fn check_read(&self, read: usize, shown: &Observation) -> Result<(), Anomaly> {
         let operation = |write: WriteId| self.history.writes[write].operation;
         let older = |a: WriteId, b: WriteId| self.precedes(operation(a), operation(b));
@@ -114,7 +119,7 @@ impl<'a> CausalOrder<'a> {
         }
     }
 
-    /// All reads agree on which writes win over which.
+    /// Checks that all reads agree on the order of conflicting writes.
     fn check_conflict_order(&self) -> Result<(), Anomaly> {
         let mut edges = self.edges.clone();
         for (read, views) in self.history.shown.iter().enumerate() {
@@ -134,8 +139,8 @@ impl<'a> CausalOrder<'a> {
     }
 }
 
-/// Each operation's session and its place there, and how many sessions there are. What nobody knows
-/// the end of is a session of its own.
+/// The session of each operation with its position there, and the number of sessions. An operation
+/// with an unknown outcome is a session of its own.
 fn positions(operations: &[Operation]) -> (Vec<(usize, u32)>, usize) {
     let mut sessions: BTreeMap<u64, (usize, u32)> = BTreeMap::new();
     let mut count = 0;
@@ -155,7 +160,7 @@ fn positions(operations: &[Operation]) -> (Vec<(usize, u32)>, usize) {
     (positions, count)
 }
 
-/// Which operation comes at once before which: in a session, and from a write to who shows it.
+/// The direct causal dependencies: session order, and from each write to the reads that observe it.
 fn edges(history: &UniqueWrites) -> Vec<(usize, usize)> {
     let mut edges = Vec::new();
     let mut last: BTreeMap<u64, usize> = BTreeMap::new();
@@ -173,7 +178,7 @@ fn edges(history: &UniqueWrites) -> Vec<(usize, usize)> {
     edges
 }
 
-/// All nodes of a graph, each after those that lead to it; else a cycle.
+/// Sorts the nodes of a graph topologically. The error is a cycle.
 fn topological_order(nodes: usize, edges: &[(usize, usize)]) -> Result<Vec<usize>, Vec<usize>> {
     let mut out: Vec<Vec<usize>> = vec![Vec::new(); nodes];
     let mut waiting = vec![0u32; nodes];
@@ -195,8 +200,8 @@ fn topological_order(nodes: usize, edges: &[(usize, usize)]) -> Result<Vec<usize
     if order.len() == nodes { Ok(order) } else { Err(cycle(edges, &waiting)) }
 }
 
-/// A cycle among the nodes that still wait for others: each has one of them before it, so going back
-/// long enough goes round.
+/// Finds a cycle among the nodes that the topological sort has left over. Each has a predecessor
+/// among them, so following predecessors must end in a cycle.
 fn cycle(edges: &[(usize, usize)], waiting: &[u32]) -> Vec<usize> {
     let before: BTreeMap<usize, usize> = edges
         .iter()

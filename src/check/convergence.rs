@@ -1,14 +1,15 @@
-//! Convergence: once nobody writes any more and everything has been delivered, all replicas are
-//! equal (strong eventual consistency asks no more of a quiet system; Shapiro et al. 2011).
+//! Checks convergence: once writes have stopped and all messages are delivered, all replicas are
+//! equal. That is what strong eventual consistency requires of a quiescent system (Shapiro et al.
+//! 2011).
 //!
-//! Knows neither replicas nor when a system is quiet; both are for the caller to say.
+//! The caller supplies the replicas, and decides when the system is quiescent.
 
 use std::collections::BTreeMap;
 
 use super::history::{Call, Operation, Outcome, Value};
 use super::unique_writes::Anomaly;
 
-/// Two replicas that differ, of all, or none.
+/// Finds two replicas with different states; `None` if all are equal.
 pub fn differing<Id: Clone, S: PartialEq>(
     replicas: impl IntoIterator<Item = (Id, S)>,
 ) -> Option<(Id, Id)> {
@@ -17,8 +18,8 @@ pub fn differing<Id: Clone, S: PartialEq>(
     replicas.find(|(_, other)| *other != state).map(|(other, _)| (first, other))
 }
 
-/// Judges what clients read from a position on, after which the system is quiet: all reads of a
-/// key see the same.
+/// Checks that all reads of a key return the same value from the position `quiet` on, at which the
+/// system is quiescent.
 pub fn check_history(history: &[Operation], quiet: u32) -> Result<(), Anomaly> {
     let mut seen: BTreeMap<&Value, (usize, &Outcome)> = BTreeMap::new();
     for (index, operation) in history.iter().enumerate() {

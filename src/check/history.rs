@@ -1,8 +1,8 @@
-//! A client history: what processes asked of an object, what came of it, and in which order that
-//! began and ended.
+//! Client histories: the operations that processes invoked on objects, with their outcomes and the
+//! order of their invocations and returns.
 //!
-//! Knows neither where a history comes from nor what the object is to do. Positions are numbers
-//! that grow with time: those of events in a file, or of records in a run.
+//! A history is independent of its source and of the object's model. Positions increase with time:
+//! they are the indexes of events in a file, or of records in a run.
 
 use std::fmt;
 use std::rc::Rc;
@@ -12,91 +12,91 @@ use kernel::history as simulated;
 /// A value that clients write and read.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Value {
-    /// No value: of what was never written.
+    /// No value: what a key that was never written contains.
     #[default]
     Nil,
     /// A number.
     Number(i64),
-    /// A text, a keyword, or anything else that is only compared.
+    /// A string, a keyword, or any other value that is only compared.
     Text(Rc<str>),
-    /// Values in an order; of sets, the ascending one.
+    /// A list, or a set in ascending order.
     List(Vec<Value>),
-    /// Values by keys, which ascend.
+    /// A map, sorted by key.
     Map(Vec<(Value, Value)>),
 }
 
-/// What a process asks of an object.
+/// The request of an operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Call {
-    /// Its value: of a register, a list, a set.
+    /// Reads a register, a list or a set.
     Read,
-    /// Another value.
+    /// Overwrites the value.
     Write(Value),
-    /// The second value in place of the first, if it has the first.
+    /// Writes the second value if the current one equals the first.
     CompareAndSet(Value, Value),
-    /// A value at the end of its own: text to text, or an element to a list.
+    /// Appends a string to a string, or an element to a list.
     Append(Value),
-    /// The lock for oneself.
+    /// Acquires the lock.
     Acquire,
-    /// The lock for others.
+    /// Releases the lock.
     Release,
-    /// A value at the end of the queue.
+    /// Adds a value at the tail of the queue.
     Enqueue(Value),
-    /// The value at the head of the queue, and out of it.
+    /// Removes and returns the head of the queue.
     Dequeue,
-    /// A value into the set.
+    /// Adds a value to the set.
     Add(Value),
-    /// Several registers at once, one access after the other.
+    /// Accesses several registers atomically, in this order.
     Transaction(Vec<Access>),
 }
 
-/// An access to one register of several.
+/// A step of a transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Access {
-    /// Sees a register's value.
+    /// Reads the register with this key.
     Read(Value),
-    /// Gives a register, the first, a value, the second.
+    /// Writes a register: the key, then the value.
     Write(Value, Value),
 }
 
-/// What came of an operation.
+/// The outcome of an operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// It took effect and saw this: nil where there is nothing to see, for a transaction the list
-    /// of what each access saw.
+    /// It took effect and returned this value: nil if it has no result, and for a transaction a
+    /// list with the result of each access.
     Done(Value),
-    /// It was told no because of what the object was: the value was another, the lock was held,
-    /// the queue was empty.
+    /// It was rejected because of the object's state: the value did not match, the lock was held,
+    /// or the queue was empty.
     Refused,
-    /// It did not happen, and says nothing about the object.
+    /// It did not take effect, and says nothing about the object.
     Failed,
-    /// Nobody knows: it took effect at any time after its invocation, or never.
+    /// It may have taken effect at any time after its invocation, or never.
     Unknown,
 }
 
-/// The return of what never returned.
+/// The return position of an operation that never returned.
 pub const NEVER: u32 = u32::MAX;
 
 /// An operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Operation {
-    /// Who asked.
+    /// The process that invoked it.
     pub process: u64,
-    /// Which of many independent objects; nil if there is only one.
+    /// The object that it accesses; nil if there is only one.
     pub key: Value,
-    /// What for.
+    /// The request.
     pub call: Call,
-    /// What came of it.
+    /// The outcome.
     pub outcome: Outcome,
-    /// Where it began.
+    /// The position of its invocation.
     pub invoked: u32,
-    /// Where it ended; [`NEVER`] if its outcome is unknown.
+    /// The position of its return; [`NEVER`] if its outcome is unknown.
     pub returned: u32,
 }
 
 impl Operation {
-    /// Whether it can tell a right history from a wrong one. What did not happen cannot, nor can
-    /// a question that nobody knows the answer to.
+    /// Whether it constrains the result of a check. Failed operations and reads with an unknown
+    /// outcome do not.
     pub fn matters(&self) -> bool {
         match self.outcome {
             Outcome::Done(_) | Outcome::Refused => true,
@@ -105,7 +105,7 @@ impl Operation {
         }
     }
 
-    /// Whether it leaves every object as it was, whenever it takes effect.
+    /// Whether it leaves the object unchanged, whenever it takes effect.
     pub fn is_read_only(&self) -> bool {
         match (&self.call, &self.outcome) {
             (Call::Read, _) | (_, Outcome::Refused) => true,
@@ -126,17 +126,17 @@ impl Operation {
         }
     }
 
-    /// Whether it does to every object what the other does: then only their times differ.
+    /// Whether both have the same effect on any object, so that only their times differ.
     pub fn is_equivalent_to(&self, other: &Operation) -> bool {
         self.call == other.call && (self.outcome == other.outcome || self.is_blind())
     }
 
-    /// Whether it leaves nothing of what was there before.
+    /// Whether it replaces the object's whole state.
     pub(super) fn overwrites(&self) -> bool {
         matches!(self.call, Call::Write(_)) && self.outcome != Outcome::Refused
     }
 
-    /// Whether it does the same whatever came of it, provided that it took effect.
+    /// Whether its effect, if it has one, does not depend on its response.
     pub(super) fn is_blind(&self) -> bool {
         match self.call {
             Call::Write(_) | Call::Append(_) | Call::Enqueue(_) | Call::Add(_) => true,
@@ -150,13 +150,13 @@ impl Operation {
     }
 }
 
-/// The history of a run, with its records as positions. An operation keeps its number.
+/// Converts the history of a run. Positions are record ids, and operations keep their indexes.
 pub fn of_run(history: &[simulated::Operation]) -> Vec<Operation> {
     let key = |it: &simulated::Operation| Value::Text(it.call.key().to_string().into());
     history.iter().map(|it| Operation { key: key(it), ..it.into() }).collect()
 }
 
-/// Without its key.
+/// Converts an operation of a run, without its key.
 impl From<&simulated::Operation> for Operation {
     fn from(operation: &simulated::Operation) -> Operation {
         let (returned, outcome) = match &operation.answer {
@@ -193,7 +193,7 @@ fn outcome_of(call: &simulated::Call, outcome: &simulated::Outcome) -> Outcome {
     use simulated::{Call as RunCall, Outcome as RunOutcome};
     match (outcome, call) {
         (RunOutcome::Done(Some(value)), _) => Outcome::Done((*value).into()),
-        // An empty queue gives no value.
+        // A dequeue without a value found the queue empty.
         (RunOutcome::Done(None), RunCall::Dequeue(_)) => Outcome::Refused,
         (RunOutcome::Done(None), _) => Outcome::Done(Value::Nil),
         (RunOutcome::Listed(values), _) => Outcome::Done(Value::list(values.iter().copied())),
@@ -234,7 +234,7 @@ impl fmt::Display for Value {
             Value::Nil => f.write_str("nil"),
             Value::Number(number) => write!(f, "{number}"),
             Value::Text(text) => {
-                // In quotation marks where it could be taken for more than one word, and in one line.
+                // Printed on one line, and quoted if it could be read as several words.
                 let text = text.replace(char::is_control, " ");
                 let quoted = text.is_empty() || text.contains(char::is_whitespace);
                 if quoted { write!(f, "“{text}”") } else { f.write_str(&text) }
@@ -257,7 +257,7 @@ impl fmt::Display for Value {
     }
 }
 
-/// What was asked: `write 2`.
+/// Formats the request: `write 2`.
 impl fmt::Display for Call {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -275,7 +275,7 @@ impl fmt::Display for Call {
     }
 }
 
-/// What was asked, and what was seen where there was something to see: `read 0`, `write 2`.
+/// Formats the request, with its result if it has one: `read 0`, `write 2`.
 impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.call {

@@ -1,18 +1,18 @@
-//! Judges of what clients were told: whether one store, taking one operation after the other,
-//! could have given these answers.
+//! Consistency checkers for client histories: they decide whether a correct store could have given
+//! the responses that its clients received.
 //!
-//! * [`history`] is what they judge: operations, each with its process, its call, what came of it,
-//!   and when it began and ended.
-//! * [`model`] says what the objects do that clients use: registers, locks, queues, sets.
-//! * [`linearizability`] judges linearizability: one order of all operations, in which each stands between
-//!   its invocation and its return. [`online`] judges the same of a run while it is made.
-//! * [`session`], [`causal`] and [`convergence`] judge what weaker stores promise, of histories in
-//!   which every value tells who wrote it ([`unique_writes`]). [`offline`] judges runs by them, and
-//!   [`session::SessionChecker`] judges a run's sessions while it is made.
-//! * [`workloads`] judges transactions, and what else Jepsen tests databases with.
+//! * [`history`] defines their input: operations, each with its process, call, outcome, invocation
+//!   and return.
+//! * [`model`] has the sequential specifications of registers, locks, queues and sets.
+//! * [`linearizability`] checks that a complete history is linearizable. [`online`] checks a run
+//!   incrementally.
+//! * [`session`], [`causal`] and [`convergence`] check weaker guarantees, in histories in which
+//!   each value identifies its write ([`unique_writes`]). [`offline`] applies such a check to a
+//!   run.
+//! * [`workloads`] checks transactions and the other workloads of Jepsen.
 //!
-//! Knows runs only as far as their histories ([`kernel::history`]); histories of other
-//! systems come in by [`import`]. The page contains neither that nor [`workloads`].
+//! The checkers see a run only through its history ([`kernel::history`]). [`import`] reads the
+//! histories of other systems. The page contains neither [`import`] nor [`workloads`].
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
 pub mod causal;

@@ -1,12 +1,10 @@
-//! Linearizability: all operations have an order that one object explains, and each stands in it
-//! between its invocation and its return (Herlihy and Wing 1990).
+//! Checks linearizability: the operations have a total order that the model allows, in which each
+//! takes effect between its invocation and its return (Herlihy and Wing 1990).
 //!
-//! A history of many objects is linearizable if the history of each is, so they are judged one by
-//! one (Horn and Kroening 2015), and the first that is not decides. The searches take turns with
-//! more and more steps, because the one object that is hard may stand before one that is easy.
-//! Sets, and queues of different values, need no search and take no steps.
-//!
-//! Knows neither where a history comes from nor what a process is called.
+//! A history of several objects is linearizable if the history of each object is, so they are
+//! checked separately (Horn and Kroening 2015), until one fails. Their searches take turns with a
+//! growing budget of steps, so that a hard object does not hide an easy counterexample in another.
+//! Sets, and queues of distinct values, need no search and use no steps.
 
 use std::collections::BTreeMap;
 
@@ -16,50 +14,50 @@ use super::history::{Operation, Value};
 use super::model::{Collection, Model};
 use super::search::{LinearizationSearch, SearchStatus};
 
-/// What is said of a history.
+/// The result of a linearizability check.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CheckResult {
     /// It is linearizable.
     Linearizable,
-    /// It is not, and this shows it.
+    /// It is not linearizable.
     NotLinearizable(Counterexample),
-    /// The steps allowed were not enough to tell.
+    /// The step limit was reached before the check was decided.
     GaveUp(SearchProgress),
 }
 
-/// How far the searches have come.
+/// The progress of the searches.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct SearchProgress {
-    /// Steps taken.
+    /// The number of steps taken.
     pub steps: u64,
-    /// Objects that there are.
+    /// The number of objects.
     pub objects: usize,
-    /// Those whose history was found linearizable.
+    /// The number of objects whose history was found to be linearizable.
     pub decided: usize,
-    /// In the histories of the others: operations that have returned.
+    /// The number of completed operations on the other objects.
     pub returned: usize,
-    /// Those of them that some order was found for, from the beginning on.
+    /// How many of these are in the longest linearizable prefixes found so far.
     pub ordered: usize,
 }
 
-/// The history of one object that has no linearization, in numbers of its operations.
+/// Shows that the history of one object is not linearizable. Operations are given by their indexes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Counterexample {
-    /// The longest beginning of a linearization: it takes everything that had returned before the
+    /// The longest linearizable prefix. It contains every operation that returned before the
     /// culprit did.
     pub prefix: Vec<usize>,
-    /// The first operation that cannot be placed.
+    /// The first operation that cannot be linearized.
     pub culprit: usize,
 }
 
-/// The first turn's steps of each search.
+/// The number of steps in the first turn of each search.
 const FIRST_TURN: u64 = 4_096;
 
-/// No turn is longer, so that progress can be told about every second.
+/// The maximum number of steps in a turn, so that progress is reported about once a second.
 const LONGEST_TURN: u64 = 1 << 18;
 
-/// Judges a history, whose operations stand in the order of their invocations, in at most so many
-/// steps.
+/// Checks a history in at most `steps` steps. Its operations must be in the order of their
+/// invocations.
 pub fn check_history<M: Model + Clone>(
     model: &M,
     history: &[Operation],
@@ -68,7 +66,7 @@ pub fn check_history<M: Model + Clone>(
     watch_history(model, history, steps, &mut |_| {})
 }
 
-/// The same, telling from time to time how far it has come.
+/// Like [`check_history`], and periodically reports its progress to `watch`.
 pub fn watch_history<M: Model + Clone>(
     model: &M,
     history: &[Operation],
@@ -99,7 +97,7 @@ pub fn watch_history<M: Model + Clone>(
     search(&SharedQueue, undecided, count, steps, watch)
 }
 
-/// Searches for a linearization of each undecided object, of so many `objects` in all.
+/// Searches for a linearization of each undecided object. `objects` is the total number of objects.
 fn search<M: Model + Clone>(
     model: &M,
     undecided: Vec<Object>,
@@ -148,7 +146,7 @@ fn search<M: Model + Clone>(
     CheckResult::Linearizable
 }
 
-/// The operations of one object, and their numbers in the whole history.
+/// The operations on one object, and their indexes in the whole history.
 type Object<'a> = (Vec<&'a Operation>, Vec<usize>);
 
 fn objects(history: &[Operation]) -> Vec<Object<'_>> {

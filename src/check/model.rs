@@ -1,33 +1,34 @@
-//! What the objects do that clients use, one operation after the other.
+//! Models: the sequential specifications of the objects that clients use.
 //!
-//! A model is asked whether an operation can take effect now with the outcome that its client was
-//! told, and what the object is then. Knows nothing of processes and of time.
+//! A model decides whether an operation can take effect in a state with the outcome that its client
+//! saw, and computes the next state. It does not depend on processes or time.
 
 use std::fmt::Debug;
 
 use super::history::{Access, Call, Operation, Outcome, Value};
 
-/// An object's behaviour.
+/// The sequential specification of an object.
 pub trait Model {
-    /// What the object is at one moment.
+    /// The state of the object.
     type State: Clone + Ord + Debug;
 
-    /// What it is in the beginning.
+    /// The initial state.
     fn initial(&self) -> Self::State;
 
-    /// What it is after an operation that takes effect; none if it cannot have that outcome now.
-    /// Where the outcome is unknown, the operation does what it was meant to do, or nothing is
-    /// said for it: that it had no effect is not asked here.
+    /// The state after an operation takes effect; `None` if the operation cannot have its outcome
+    /// in this state. An operation with an unknown outcome is assumed to succeed: the checker
+    /// itself covers the case that it had no effect.
     fn step(&self, state: &Self::State, operation: &Operation) -> Option<Self::State>;
 
-    /// Whether an operation is the next step from a state to what a read has seen: 2 if it is, 1 if it
-    /// is after others that the read lacks, else 0. `due` says that it had returned when the read began.
-    /// Searches try such operations first, which changes no answer.
+    /// A hint for searches, which affects their speed but not their result. Returns 2 if an
+    /// operation is the next step from a state to the value that a read saw, 1 if it is that step
+    /// after other operations that the read lacks, and 0 otherwise. `due` says whether the
+    /// operation returned before the read was invoked.
     fn leads(&self, _: &Self::State, _operation: &Operation, _read: &Operation, _due: bool) -> u8 {
         0
     }
 
-    /// A state in words, for sentences.
+    /// Formats a state for messages.
     fn words(&self, state: &Self::State) -> String;
 
     /// The collection that this model behaves exactly like, if any. [`crate::linearizability`] checks their
@@ -50,7 +51,7 @@ pub enum Collection {
 /// A register: read, write, compare-and-set, and append for texts and lists.
 #[derive(Clone, Debug, Default)]
 pub struct Register {
-    /// Its first value.
+    /// Its initial value.
     pub initial: Value,
 }
 
@@ -74,13 +75,13 @@ impl Model for Register {
             (Call::Append(value), Outcome::Done(_) | Outcome::Unknown) => {
                 Some(appended(state, value))
             }
-            // No register does this.
+            // Not an operation of a register.
             _ => None,
         }
     }
 
-    /// What was appended to tells in which order. A read that does not go on from here came after a
-    /// write, and what it lacks came before that write.
+    /// A value that was built by appends shows their order. If a read does not extend the current
+    /// state, it came after a write, and the appends that it lacks came before that write.
     fn leads(&self, state: &Value, operation: &Operation, read: &Operation, due: bool) -> u8 {
         let Outcome::Done(seen) = &read.outcome else { return 0 };
         let (before, seen) = match (state, seen) {
@@ -111,7 +112,7 @@ impl Model for Register {
     }
 }
 
-/// A value with another at its end. What nothing can be appended to becomes a list.
+/// Appends a value to another. A value that is neither a string nor a list becomes a list.
 fn appended(state: &Value, value: &Value) -> Value {
     match (state, value) {
         (Value::Nil, Value::Text(_)) => value.clone(),
@@ -122,8 +123,8 @@ fn appended(state: &Value, value: &Value) -> Value {
     }
 }
 
-/// A lock that one holds at a time. Whoever asks may release it: a lock whose owner counts is
-/// released by that owner alone, which its client sees to.
+/// A mutual exclusion lock. It does not track its owner, so any process can release it; clients
+/// have to ensure that only the owner does.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Mutex;
 
@@ -141,7 +142,7 @@ impl Model for Mutex {
             (Call::Release, Outcome::Done(_) | Outcome::Unknown) => held.then_some(false),
             (Call::Acquire, Outcome::Refused) => held.then_some(true),
             (Call::Release, Outcome::Refused) => (!held).then_some(false),
-            // No lock does this.
+            // Not an operation of a lock.
             _ => None,
         }
     }
@@ -156,7 +157,7 @@ impl Model for Mutex {
 pub struct Queue;
 
 impl Model for Queue {
-    /// From the head on.
+    /// The elements, beginning with the head.
     type State = Vec<Value>;
 
     fn initial(&self) -> Vec<Value> {
@@ -175,7 +176,7 @@ impl Model for Queue {
             (Call::Dequeue, Outcome::Done(seen)) => (head == Some(seen)).then(|| rest.to_vec()),
             (Call::Dequeue, Outcome::Unknown) => head.map(|_| rest.to_vec()),
             (Call::Dequeue, Outcome::Refused) => head.is_none().then(Vec::new),
-            // No queue does this.
+            // Not an operation of a queue.
             _ => None,
         }
     }
@@ -216,9 +217,9 @@ impl Model for Set {
                 seen.dedup();
                 (*state == seen).then_some(seen)
             }
-            // Nothing was seen of a set that nothing was added to.
+            // A read of nil saw the empty set.
             (Call::Read, Outcome::Done(Value::Nil)) => state.is_empty().then(Vec::new),
-            // No set does this.
+            // Not an operation of a set.
             _ => None,
         }
     }
@@ -232,15 +233,15 @@ impl Model for Set {
     }
 }
 
-/// Several registers that transactions read and write at once.
+/// Several registers that transactions read and write atomically.
 #[derive(Clone, Debug, Default)]
 pub struct Registers {
-    /// The first value of each.
+    /// The initial value of each register.
     pub initial: Value,
 }
 
 impl Model for Registers {
-    /// Those that were written, with their values, by key.
+    /// The registers that were written, with their values, sorted by key.
     type State = Vec<(Value, Value)>;
 
     fn initial(&self) -> Self::State {

@@ -1,8 +1,8 @@
-//! A judge of a run that looks at the whole history at every answer, with a function that knows
-//! nothing of runs: for guarantees whose judges keep no memory of their own.
+//! Applies a check of complete histories to a run, by repeating it after every response. This is
+//! for guarantees that have no incremental checker.
 //!
-//! That takes time in proportion to the square of the history, which a picture's history can
-//! afford. [`super::online`] is for histories that are long.
+//! The total time is at least quadratic in the length of the history, which is acceptable for short
+//! runs. [`super::online`] is for long histories.
 
 use std::fmt;
 
@@ -15,10 +15,10 @@ use kernel::verdicts::Suspicion;
 
 pub use crate::compat::offline::*;
 
-/// What judges a history from its beginning.
+/// A check of a complete history.
 pub type OfflineCheck = fn(&[Operation]) -> Result<(), Anomaly>;
 
-/// A judge with all that it has heard.
+/// A checker that stores the history of a run, and checks all of it after every response.
 #[derive(Clone)]
 pub struct OfflineChecker {
     check: OfflineCheck,
@@ -26,7 +26,7 @@ pub struct OfflineChecker {
 }
 
 impl OfflineChecker {
-    /// A judge of a new run.
+    /// Creates a checker for a new run.
     pub fn new(check: OfflineCheck) -> OfflineChecker {
         OfflineChecker { check, operations: Vec::new() }
     }
@@ -70,7 +70,7 @@ mod tests {
     use kernel::ids::NodeId;
 
     fn read_your_writes(history: &[Operation]) -> Result<(), Anomaly> {
-        // What cannot be judged is not objected to.
+        // A history without unique writes cannot be checked, and passes.
         let Ok(history) = UniqueWrites::of(history) else { return Ok(()) };
         let older = |a, b| history.answered_before(a, b);
         session::check_history(Guarantee::ReadYourWrites, &history, older)

@@ -1,17 +1,17 @@
-//! Linearizability of a run's history while it is made.
+//! Checks the linearizability of a run incrementally, as its operations complete.
 //!
-//! Of each object it is remembered what it can be now: every state that some order of the
-//! operations leads to, with those operations that may already have taken effect though their
-//! clients have yet to hear of it. A return is passed by moving on each possibility until the
-//! operation has taken effect; where none is left, what the client was told cannot be. That is
-//! Lowe's (2017) linearization just in time. It forgets what has returned, so its memory does not
-//! grow with the run, and going back to an earlier moment is cheap.
+//! This is Lowe's (2017) just-in-time linearization. For each object, the checker keeps a set of
+//! configurations: every state that some order of the operations leads to, together with the
+//! pending operations that have already taken effect in that order. When an operation returns, each
+//! configuration is advanced until that operation has taken effect. If none is left, the history is
+//! not linearizable. Operations are forgotten once they have returned, so memory does not grow with
+//! the run, and seeking back to an earlier time is cheap.
 //!
-//! A write may take effect just before another one, and nobody can tell. So a write is only tried if
-//! somebody may have seen it, and writes without an answer do not multiply the possibilities.
+//! A write that takes effect just before another write cannot be observed. So a write is only tried
+//! if a read may have seen it, and writes without a response do not multiply the configurations.
 //!
-//! Knows no pattern. `check::search` answers the same question for a history that is complete,
-//! and shows a whole order; it is faster where orders are many.
+//! [`super::linearizability`] checks a complete history instead. It finds a whole linearization, and is
+//! faster if there are many possible orders.
 
 use std::fmt::Debug;
 
@@ -26,50 +26,51 @@ use kernel::verdicts::Suspicion;
 
 pub use crate::compat::online::*;
 
-/// A judge of all objects of a run, which behave like one model.
+/// A linearizability checker for all objects of a run, which share one model.
 #[derive(Clone, Debug)]
 pub struct OnlineChecker<M: Model> {
     model: M,
-    /// By key; none for an object that has become too much to follow.
+    /// The objects by key; `None` for one that is no longer checked.
     objects: Table<simulated::Key, Option<Object<M::State>>>,
 }
 
-/// So many configurations are looked at for one answer. An object that takes more is not followed
-/// any further: nothing wrong is said of it, and nothing right.
+/// The maximum number of configurations that are visited for one response. An object that needs
+/// more is no longer checked, and has no verdict.
 const MAX_CONFIGURATIONS: usize = 4_096;
 
-/// So many returns wait for an earlier question that has no answer yet. Then they are passed without
-/// it, and its answer is not judged when it comes.
+/// The maximum number of returns that wait for the response to an earlier operation. Beyond it they
+/// are processed without that response, which is not checked when it arrives.
 const MAX_WAITING_RETURNS: usize = 64;
 
-/// What is known of an object.
+/// The checker's state for one object.
 #[derive(Clone, Debug)]
 struct Object<S> {
-    /// What it can be after the returns that were passed.
+    /// The configurations after the returns that were processed for good.
     configurations: Configurations<S>,
-    /// The operations that have yet to take effect in some possibility, or to return, in the order
-    /// of their invocations.
+    /// The operations that have not returned, or not taken effect in every configuration, in the
+    /// order of their invocations.
     open: Vec<OpenOperation>,
     /// Those of them that have returned, in the order of their returns.
     returned: Vec<OpId>,
-    /// What the object can be after each of these, as far as that is known: an earlier question that is
-    /// answered later may rule it out.
+    /// The tentative configurations after each of these returns. A late response to an earlier
+    /// operation may rule them out.
     tentative: Vec<Configurations<S>>,
-    /// The writes without an outcome, by value and number. There can be many of them.
+    /// The writes without an outcome, by value and id. There can be many of them.
     writes: Table<(Value, OpId), OpenOperation>,
     /// The writes without an outcome that were seen to take effect.
     seen: Vec<OpId>,
 }
 
-/// Possibilities, each with its past.
+/// A set of configurations, each with its provenance.
 type Configurations<S> = Table<Configuration<S>, Provenance>;
 
-/// What is remembered of how a possibility came about.
+/// How a configuration was reached.
 #[derive(Clone, Copy, Debug, Default)]
 struct Provenance {
     /// The last operation that changed the object.
     last: Option<RecordId>,
-    /// The return before which a write took effect last. Other writes may have done so just before it.
+    /// The position of the return before which the last write took effect. Other writes may have
+    /// taken effect just before that write.
     written: u32,
 }
 
@@ -78,8 +79,8 @@ struct Configuration<S> {
     /// Which of the open operations have taken effect, in ascending order.
     taken: Vec<OpId>,
     state: S,
-    /// The state before the operation that took effect last, if nobody will know that one's
-    /// outcome.
+    /// The state before the last operation that took effect, if that operation's outcome is
+    /// unknown.
     before_unknown: Option<S>,
 }
 
@@ -90,45 +91,45 @@ struct OpenOperation {
     response: ResponseState,
 }
 
-/// What the client of an operation knows.
+/// Whether an operation has a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum ResponseState {
-    /// Nothing yet.
+    /// Not yet.
     Nothing,
-    /// Nothing yet, and later returns were passed without it.
+    /// Not yet, and later returns were processed without it.
     Overdue,
-    /// That nobody will ever know.
+    /// It never will: its outcome is unknown.
     Lost,
-    /// The outcome.
+    /// It has one.
     Outcome,
 }
 
-/// Why a return cannot be passed.
+/// Why a return cannot be processed.
 enum Failure {
-    /// No possibility is left.
+    /// No configuration is left.
     Impossible,
-    /// Too many are.
+    /// There are too many configurations.
     TooMany,
 }
 
-/// A judge of a new run whose objects are registers, empty at first. Asked for in this way it is
-/// compiled here, and not with each pattern that has one.
+/// Creates a checker for initially empty registers. This function is not generic, so the checker is
+/// compiled once, and not for each pattern that uses it.
 pub fn registers() -> Box<dyn HistoryChecker> {
     Box::new(OnlineChecker::new(Register::default()))
 }
 
 impl<M: Model> OnlineChecker<M> {
-    /// A judge for objects that behave like this.
+    /// Creates a checker for objects with this model.
     pub fn new(model: M) -> OnlineChecker<M> {
         OnlineChecker { model, objects: Table::default() }
     }
 
-    /// Whether there is an object that it does not follow any further.
+    /// Whether it has stopped checking an object.
     pub fn gave_up(&self) -> bool {
         self.objects.iter().any(|(_, object)| object.is_none())
     }
 
-    /// Takes in what a client was told.
+    /// Checks the response to an operation.
     fn check_response(
         &mut self,
         id: OpId,
@@ -186,7 +187,7 @@ impl<S: Clone + Ord> Object<S> {
         }
     }
 
-    /// Takes in an answer, without drawing conclusions from it.
+    /// Stores a response, without processing its return.
     fn record_response(
         &mut self,
         id: OpId,
@@ -221,7 +222,7 @@ impl<S: Clone + Ord> Object<S> {
         asked.operation = completed;
         let (outcome, read_only) = (&asked.operation.outcome, asked.operation.is_read_only());
         match outcome {
-            // Whether it observed or not, it had no effect.
+            // It had no effect, whether or not it is read-only.
             Outcome::Failed => return self.remove_failed(id),
             Outcome::Refused if overdue => return self.remove_failed(id),
             Outcome::Refused => {
@@ -229,7 +230,7 @@ impl<S: Clone + Ord> Object<S> {
                 self.returned.push(id);
                 return self.rule_out(id);
             }
-            // It says nothing.
+            // A read without a result constrains nothing.
             Outcome::Unknown if read_only => drop(self.open.remove(index)),
             Outcome::Unknown => asked.response = ResponseState::Lost,
             Outcome::Done(_) => {
@@ -240,21 +241,21 @@ impl<S: Clone + Ord> Object<S> {
         Ok(())
     }
 
-    /// An operation never happened.
+    /// Removes an operation that did not take effect.
     fn remove_failed(&mut self, id: OpId) -> Result<(), (OpId, Failure)> {
         self.open.retain(|it| it.id != id);
         self.rule_out(id)
     }
 
-    /// What was possible because an operation took effect is not possible.
+    /// Removes the configurations in which an operation has taken effect.
     fn rule_out(&mut self, id: OpId) -> Result<(), (OpId, Failure)> {
         self.tentative.clear();
         self.configurations.retain(|it, _| !it.taken.contains(&id));
         if self.configurations.is_empty() { Err((id, Failure::Impossible)) } else { Ok(()) }
     }
 
-    /// Passes the returns, as far as everything is known that was asked before them. Those behind
-    /// are passed too, to see that they can be, but not for good.
+    /// Processes each return for good once all earlier invocations have the responses that it
+    /// depends on. The remaining returns are processed tentatively, to detect violations early.
     fn settle<M: Model<State = S>>(&mut self, model: &M) -> Result<(), (OpId, Failure)> {
         while let Some(&id) = self.returned.first() {
             if self.awaits_response(id) {
@@ -275,8 +276,8 @@ impl<S: Clone + Ord> Object<S> {
         Ok(())
     }
 
-    /// Whether an earlier question could still be answered in a way that decides what is possible at
-    /// this return. One that does the same whatever its client is told needs no answer.
+    /// Whether a return has to wait for the response to an operation that was invoked before it. It
+    /// need not wait for operations whose effect does not depend on their response.
     fn awaits_response(&mut self, id: OpId) -> bool {
         let end = self.returned_at(id);
         let is_overdue = self.returned.len() > MAX_WAITING_RETURNS;
@@ -286,7 +287,7 @@ impl<S: Clone + Ord> Object<S> {
             .peekable();
         if is_overdue {
             awaited.for_each(|it| it.response = ResponseState::Overdue);
-            // What such a read saw could be among what is forgotten by then.
+            // The state that an overdue read saw may be forgotten by the time it returns.
             self.open
                 .retain(|it| it.response != ResponseState::Overdue || !it.operation.is_read_only());
             return false;
@@ -294,7 +295,7 @@ impl<S: Clone + Ord> Object<S> {
         awaited.peek().is_some()
     }
 
-    /// What is possible after an operation's return.
+    /// The configurations after the return of an operation.
     fn process_return<M: Model<State = S>>(
         &self,
         model: &M,
@@ -338,8 +339,8 @@ impl<S: Clone + Ord> Object<S> {
         if after.is_empty() { Err(Failure::Impossible) } else { Ok(after) }
     }
 
-    /// The operations that may take effect before a return, in the order of their invocations. Writes are
-    /// among them only if an answer may rest on them.
+    /// The operations that may take effect before a return, in the order of their invocations.
+    /// Writes without an outcome are included only if a response may depend on them.
     fn candidates(&self, end: u32) -> Vec<&OpenOperation> {
         let asked = |it: &&OpenOperation| it.operation.invoked < end && it.operation.matters();
         let open = || self.open.iter().filter(asked);
@@ -369,8 +370,8 @@ impl<S: Clone + Ord> Object<S> {
         candidates
     }
 
-    /// An operation has taken effect in every possibility, and is not needed any more; so are those
-    /// without an outcome that have done the same.
+    /// Forgets an operation that has taken effect in every configuration, and all operations
+    /// without an outcome that have too.
     fn forget(&mut self, id: OpId) {
         self.returned.retain(|it| *it != id);
         let everywhere =
@@ -397,7 +398,8 @@ impl<S: Clone + Ord> Object<S> {
         self.open.iter().find(|it| it.id == id).map_or(0, |it| it.operation.returned)
     }
 
-    /// Why an answer cannot be; it shows when another is heard.
+    /// Explains why `culprit` cannot be linearized. `heard` is the operation whose response
+    /// revealed it.
     #[cold]
     fn explain<M: Model<State = S>>(
         &self,
@@ -442,7 +444,8 @@ impl<S: Clone + Ord> Object<S> {
     }
 }
 
-/// Adds a possibility; false if it is there, with a past that allows as much.
+/// Adds a configuration. Returns false if it is already there, with a provenance that allows at
+/// least as much.
 fn add<S: Clone + Ord>(
     to: &mut Configurations<S>,
     configuration: Configuration<S>,
@@ -456,14 +459,15 @@ fn add<S: Clone + Ord>(
 }
 
 impl<S: Clone + Ord> Configuration<S> {
-    /// What can be next, each with the operation that takes effect.
+    /// The successors of this configuration, each with the operation that takes effect.
     fn steps<'a, M: Model<State = S>>(
         &self,
         model: &M,
         candidates: &[&'a OpenOperation],
     ) -> Vec<(Configuration<S>, &'a Operation)> {
         let left = || candidates.iter().filter(|it| !self.taken.contains(&it.id));
-        // What leaves the object as it is, and fits now, takes effect now: that does no harm.
+        // A read-only operation that fits the current state is taken immediately, which excludes no
+        // linearization.
         let observation = left().filter(|it| it.operation.is_read_only());
         if let Some(step) = observation.filter_map(|it| self.step(model, it)).next() {
             return vec![step];
@@ -478,8 +482,8 @@ impl<S: Clone + Ord> Configuration<S> {
         left().filter(|it| !twin_before(it)).filter_map(|it| self.step(model, it)).collect()
     }
 
-    /// What is next if this operation takes effect now; none if it cannot, or if it makes no
-    /// difference to it that one of unknown outcome has before it.
+    /// The successor if this operation takes effect now. `None` if it cannot, or if it would lead
+    /// to the same state without the preceding operation of unknown outcome.
     fn step<'a, M: Model<State = S>>(
         &self,
         model: &M,
@@ -495,7 +499,7 @@ impl<S: Clone + Ord> Configuration<S> {
         Some((Configuration { state, before_unknown, ..self.with(asked.id) }, operation))
     }
 
-    /// The same after an operation that changes nothing.
+    /// The same configuration after an operation that leaves the state unchanged.
     fn with(&self, id: OpId) -> Configuration<S> {
         let mut next = self.clone();
         let index = next.taken.binary_search(&id).unwrap_or_else(|index| index);

@@ -1,21 +1,20 @@
 //! The search for a linearization of one object's history.
 //!
-//! Wing and Gong (1993) take operations one after the other, each from those that began before
-//! any other one still to be taken had returned, and turn back where none fits. Lowe (2017) adds
-//! the memory of configurations tried. Three observations are added here, each of which leaves the
-//! answer as it is, because every linearization can be rearranged into one that respects them:
+//! This is the backtracking search of Wing and Gong (1993): the candidates for the next operation
+//! are those that were invoked before the first remaining return. Lowe (2017) adds a cache of
+//! visited configurations. Three pruning rules are added here. They do not change the result,
+//! because every linearization can be rearranged to follow them:
 //!
-//! * An operation that leaves the object as it is, and fits now, is taken now.
-//! * Of several that do the same, the one that returned first is taken first.
-//! * An operation that nobody knows the outcome of is taken only where the next one would
-//!   otherwise do something else; else it is as good as not having happened yet.
+//! * A read-only operation that fits the current state is taken immediately.
+//! * Of several equivalent operations, the one that returned first is taken first.
+//! * An operation with an unknown outcome is taken only if it changes what the next operation does.
+//!   Otherwise it can as well take effect later.
 //!
-//! Where reads tell in which order values were appended, that order is tried first.
+//! If reads show the order in which values were appended, that order is tried first.
 //!
-//! A search can be stopped after any number of steps and gone on with.
+//! A search can be suspended after any number of steps, and resumed.
 //!
-//! Knows one object. How histories are cut into objects, and what people are told, is in
-//! [`super::linearizability`].
+//! [`super::linearizability`] splits a history into objects, and reports the result.
 
 use std::collections::BTreeSet;
 
@@ -23,65 +22,66 @@ use super::history::{Call, NEVER, Operation};
 use super::model::Model;
 use kernel::order::by_key;
 
-/// So many invocations and returns are looked through for a read that says what comes next.
+/// The number of invocations and returns that are scanned for a read that shows what comes next.
 const READS_AHEAD: usize = 256;
 
-/// How far a search has come.
+/// The status of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SearchStatus {
-    /// There is a linearization: the path of the search.
+    /// The current path is a linearization.
     Found,
-    /// There is none.
+    /// There is no linearization.
     Impossible,
-    /// Its steps are used up.
+    /// The steps are used up, and the search can be resumed.
     Open,
 }
 
-/// A search, at any point of it.
+/// A resumable search.
 pub struct LinearizationSearch<'a, M: Model> {
     model: M,
     operations: Vec<&'a Operation>,
     entries: Entries,
-    /// What was taken, in order.
+    /// The operations that were taken, in order.
     path: Vec<Choice<M>>,
     state: M::State,
-    /// Those taken that had not returned before the frontier, in ascending order.
+    /// The taken operations that return after the frontier, in ascending order.
     ahead: Vec<u32>,
-    /// The state before the last operation taken, if nobody knows that one's outcome.
+    /// The state before the last taken operation, if that operation's outcome is unknown.
     before_unknown: Option<M::State>,
-    /// Configurations that were entered. None of them leads further, or it is on the path.
+    /// The visited configurations. Each is a dead end or on the current path.
     tried: BTreeSet<Configuration<M>>,
     deepest: Deepest,
     progress: SearchStatus,
 }
 
-/// What decides how a search can go on: the first return not yet passed, what is taken beyond
-/// it, the object's state, and [`LinearizationSearch::before_unknown`]. Everything else that was taken has returned.
+/// Everything that determines how a search can continue: the frontier (the first remaining return),
+/// the taken operations that return after it, the object's state, and
+/// [`LinearizationSearch::doubted`].
 type Configuration<M> = (u32, Vec<u32>, <M as Model>::State, Option<<M as Model>::State>);
 
-/// A step of the path, with what it takes to undo it.
+/// A step of the path, with the data for undoing it.
 struct Choice<M: Model> {
     taken: u32,
-    /// Up to where operations were to choose from.
+    /// The frontier at this step. The candidates were invoked before it.
     frontier: u32,
-    /// The other operations to be tried in its place, the next one last.
+    /// The remaining alternatives to this step, the next one last.
     others: Vec<u32>,
     state: M::State,
     ahead: Vec<u32>,
     before_unknown: Option<M::State>,
 }
 
-/// The path that came furthest among those that led nowhere.
+/// The dead end that got furthest.
 #[derive(Default)]
 struct Deepest {
     frontier: u32,
     path: Vec<u32>,
-    /// How many of its first steps the search's path still shares.
+    /// The length of its common prefix with the current path.
     shared: usize,
 }
 
 impl<'a, M: Model> LinearizationSearch<'a, M> {
-    /// A search that has not begun, of an object's operations in the order of their invocations.
+    /// Creates a search. The operations of the object must be in the order of their invocations.
     pub fn new(model: M, operations: Vec<&'a Operation>) -> LinearizationSearch<'a, M> {
         let state = model.initial();
         LinearizationSearch {
@@ -98,7 +98,7 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
         }
     }
 
-    /// Goes on for at most so many steps, which are counted down.
+    /// Continues for at most `steps` steps, and subtracts those that it takes.
     pub fn advance(&mut self, steps: &mut u64) -> SearchStatus {
         while self.progress == SearchStatus::Open {
             let Some(frontier) = self.entries.frontier() else {
@@ -115,8 +115,8 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
         self.progress
     }
 
-    /// The numbers of the operations in the order that the search gives them: the linearization
-    /// if there is one, else the longest beginning of one.
+    /// The indexes of the operations in the linearization, or in the longest linearizable prefix if
+    /// none was found.
     pub fn order(&self) -> Vec<u32> {
         match self.progress {
             SearchStatus::Found => self.path.iter().map(|choice| choice.taken).collect(),
@@ -124,22 +124,22 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
         }
     }
 
-    /// How many of the operations that returned the longest beginning of an order has taken, and how
-    /// many there are.
+    /// The number of completed operations in the longest linearizable prefix, and their total
+    /// number.
     pub fn reached(&self) -> (usize, usize) {
         let frontier = self.entries.frontier().unwrap_or(NEVER).max(self.deepest.frontier);
         let returned = || self.operations.iter().filter(|it| it.matters() && it.returned != NEVER);
         (returned().filter(|it| it.returned < frontier).count(), returned().count())
     }
 
-    /// The first operation that cannot be placed, where there is no linearization: the longest
-    /// beginning takes everything that had returned before it.
+    /// The first operation that cannot be linearized, after a failed search. The longest prefix
+    /// contains everything that returned before it.
     pub fn culprit(&self) -> Option<u32> {
         let at = self.operations.iter().position(|it| it.returned == self.deepest.frontier);
         at.filter(|_| self.progress == SearchStatus::Impossible).map(|at| at as u32)
     }
 
-    /// What can be taken next, the first choice last.
+    /// The operations that can be taken next, the best one last.
     fn candidates(&self) -> Vec<u32> {
         let mut candidates: Vec<u32> = Vec::new();
         for id in self.entries.before_frontier() {
@@ -154,8 +154,8 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
                 None => candidates.push(id),
             }
         }
-        // What must be taken before the search can go on often can be, and what nobody knows the end
-        // of is seldom needed.
+        // Operations that return early are the most likely to fit, and those with an unknown
+        // outcome are rarely needed.
         by_key(&mut candidates, |it| u64::from(NEVER - self.operation(*it).returned));
         if let Some(index) = self.leading(&candidates) {
             let first = candidates.remove(index);
@@ -164,7 +164,7 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
         candidates
     }
 
-    /// The place of the candidate that leads to what one of the next reads has seen, if one does.
+    /// The index of the candidate that leads to the value of an upcoming read, if there is one.
     fn leading(&self, candidates: &[u32]) -> Option<usize> {
         let leads = |index: usize, read: &Operation| {
             let operation = self.operation(candidates[index]);
@@ -178,7 +178,7 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
             match leads(index, read) {
                 0 => {}
                 1 => later = later.or(Some(index)),
-                // Other reads say what comes before a write only if they have seen that write.
+                // Later reads show what precedes a write only if they have seen that write.
                 _ if later.is_none_or(|later| leads(later, read) == 1) => return Some(index),
                 _ => {}
             }
@@ -186,8 +186,7 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
         later
     }
 
-    /// Takes the first of these that leads to a configuration not tried before; where there is
-    /// none, turns back.
+    /// Takes the first candidate that leads to a new configuration, or backtracks if there is none.
     fn choose(&mut self, frontier: u32, mut candidates: Vec<u32>) {
         let mut frontier = frontier;
         loop {
@@ -209,8 +208,8 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
         }
     }
 
-    /// The state after an operation taken now; none if it does not fit, or if the one before it
-    /// is of unknown outcome and makes no difference to it.
+    /// The state if an operation is taken now. `None` if it does not fit, or if it would lead to
+    /// the same state without the preceding operation of unknown outcome.
     fn after(&self, id: u32) -> Option<M::State> {
         let operation = self.operation(id);
         let state = self.model.step(&self.state, operation)?;
@@ -218,7 +217,7 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
         (without.as_ref() != Some(&state)).then_some(state)
     }
 
-    /// Takes an operation, unless the configuration after it was tried before.
+    /// Takes an operation, unless the resulting configuration was visited before.
     fn take(&mut self, id: u32, frontier: u32, state: M::State, others: &mut Vec<u32>) -> bool {
         let operation = self.operation(id);
         let (observes, unknown) = (operation.is_read_only(), operation.returned == NEVER);
@@ -230,7 +229,7 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
         }
         ahead.retain(|it| self.operation(*it).returned > next);
         let before_unknown = unknown.then(|| self.state.clone());
-        // There is no choice but to take what observes, so nothing is to be remembered for it.
+        // A read-only operation has no alternatives, so its configuration need not be cached.
         let configuration = (next, ahead, state, before_unknown);
         if !observes && self.tried.contains(&configuration) {
             self.entries.restore(id);
@@ -251,7 +250,7 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
         true
     }
 
-    /// Undoes the last step, and gives it.
+    /// Undoes the last step, and returns it.
     fn undo(&mut self) -> Option<Choice<M>> {
         let mut choice = self.path.pop()?;
         self.entries.restore(choice.taken);
@@ -268,7 +267,7 @@ impl<'a, M: Model> LinearizationSearch<'a, M> {
 }
 
 impl Deepest {
-    /// Keeps a path that leads nowhere, if none before came so far.
+    /// Records a dead end if it got further than all before.
     fn record<M: Model>(&mut self, frontier: u32, path: &[Choice<M>]) {
         if frontier <= self.frontier {
             return;
@@ -280,12 +279,12 @@ impl Deepest {
     }
 }
 
-/// The invocations and returns of the operations not yet taken, in their order: a list doubly
-/// linked, from which an operation is lifted and put back without a search.
+/// The invocations and returns of the remaining operations, in order. It is a doubly linked list,
+/// so that an operation is removed and restored in constant time.
 #[derive(Default)]
 struct Entries {
     all: Vec<Entry>,
-    /// Where an operation's invocation and return stand.
+    /// The indexes of each operation's invocation and return.
     indexes: Vec<(u32, u32)>,
 }
 
@@ -297,7 +296,7 @@ struct Entry {
     after: u32,
 }
 
-/// The place of what is not in the list.
+/// The index of an entry that does not exist.
 const NO_ENTRY: u32 = u32::MAX;
 
 impl Entries {
@@ -312,7 +311,7 @@ impl Entries {
         by_key(&mut order, |(position, returns, _)| {
             u64::from(*position) << 1 | u64::from(*returns)
         });
-        // The first entry stands before all others and is never lifted.
+        // The first entry is a sentinel, and is never removed.
         let head = Entry { operation: 0, position: 0, returns: false, before: 0, after: NO_ENTRY };
         let mut entries =
             Entries { all: vec![head], indexes: vec![(NO_ENTRY, NO_ENTRY); operations.len()] };
@@ -336,12 +335,12 @@ impl Entries {
         self.from(0).skip(1)
     }
 
-    /// The position of the first return; none if all that returned is taken.
+    /// The position of the first remaining return; `None` if all completed operations are taken.
     fn frontier(&self) -> Option<u32> {
         self.left().find(|entry| entry.returns).map(|entry| entry.position)
     }
 
-    /// The operations that began before the first return.
+    /// The operations that were invoked before the first remaining return.
     fn before_frontier(&self) -> impl Iterator<Item = u32> {
         self.left().take_while(|entry| !entry.returns).map(|entry| entry.operation)
     }
@@ -352,7 +351,7 @@ impl Entries {
         self.unlink(end);
     }
 
-    /// Puts back the operation that was lifted last of all.
+    /// Restores the operation that was removed last.
     fn restore(&mut self, operation: u32) {
         let (invocation, end) = self.indexes[operation as usize];
         self.link(end);

@@ -1,55 +1,55 @@
-//! Histories in which every value tells who wrote it: no value is written twice to one key. What a
-//! read sees is then a matter of record, and weaker guarantees than linearizability can be judged
-//! without a search.
+//! Histories with unique writes, also called *differentiated* histories: no value is written twice
+//! to the same key. Each value that a read returns then identifies its write, so guarantees that
+//! are weaker than linearizability can be checked without a search.
 //!
-//! Registers are read as they are: the value seen stands for all that it replaced. Lists and sets
-//! show every write that has reached them. Knows no guarantee; they are in [`super::session`],
-//! [`super::causal`] and [`super::convergence`].
+//! A read of a register observes one write, which stands for all that it overwrote. A read of a
+//! list or a set observes every write that has reached it. The guarantees themselves are in
+//! [`super::session`], [`super::causal`] and [`super::convergence`].
 
 use std::collections::BTreeMap;
 
 use super::history::{Access, Call, Operation, Outcome, Value};
 
-/// A history with all that it says of who saw whose writes.
+/// A history with unique writes, and its reads-from relation.
 #[derive(Debug)]
 pub struct UniqueWrites<'a> {
     /// The operations, in the order of their invocations.
     pub operations: &'a [Operation],
-    /// The writes that happened or may have.
+    /// The writes that took effect or may have.
     pub writes: Vec<Write<'a>>,
-    /// For each operation what it read; nothing if it did not read, or nobody knows what.
+    /// What each operation read; empty if it is not a read or its outcome is unknown.
     pub shown: Vec<Vec<Observation<'a>>>,
-    /// For each operation its writes.
+    /// The writes of each operation.
     pub written: Vec<Vec<WriteId>>,
-    /// The operations that saw what nobody wrote.
+    /// The operations that read a value that was never written.
     pub from_nowhere: Vec<usize>,
 }
 
-/// A write's number in a history.
+/// The index of a write in a history.
 pub type WriteId = usize;
 
-/// A value given to a key.
+/// A write to a key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Write<'a> {
-    /// The number of the operation.
+    /// The index of its operation.
     pub operation: usize,
     /// The key.
     pub key: &'a Value,
 }
 
-/// What an operation saw of a key.
+/// What an operation read from one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Observation<'a> {
     /// The key.
     pub key: &'a Value,
-    /// The writes whose values it saw; none if nobody had written.
+    /// The writes whose values it saw; empty if it saw the initial value.
     pub writes: Vec<WriteId>,
-    /// Whether it saw all that had been written, and not the last value alone.
+    /// Whether it read a collection, which shows every write, instead of only the last value.
     pub whole: bool,
 }
 
 impl<'a> UniqueWrites<'a> {
-    /// The sentence says why it is no such history.
+    /// Computes the reads-from relation. Fails if a value is written twice to a key.
     pub fn of(operations: &'a [Operation]) -> Result<UniqueWrites<'a>, String> {
         let mut ids: BTreeMap<(&Value, &Value), WriteId> = BTreeMap::new();
         let mut history = UniqueWrites {
@@ -87,8 +87,8 @@ impl<'a> UniqueWrites<'a> {
         Ok(history)
     }
 
-    /// Whether a read misses a write. Of a register it does when it shows a value older than the
-    /// write, of a list when the write is not in it.
+    /// Whether a read misses a write: for a register, it returns an older value; for a list, the
+    /// write is not in it.
     pub fn lacks(
         &self,
         shown: &Observation,
@@ -105,20 +105,20 @@ impl<'a> UniqueWrites<'a> {
         }
     }
 
-    /// Whether a write's answer had come before another was asked for. Where one place decides the
-    /// order of writes, as a primary does, that makes it the older one.
+    /// Whether a write completed before another was invoked. If a single node orders all writes, as
+    /// a primary does, it is then the older one.
     pub fn answered_before(&self, write: WriteId, other: WriteId) -> bool {
         let operation = |id: WriteId| &self.operations[self.writes[id].operation];
         operation(write).returned < operation(other).invoked
     }
 
-    /// Whether a write is known to have happened: its client was told.
+    /// Whether a write was acknowledged to its client.
     pub fn is_acknowledged(&self, write: WriteId) -> bool {
         matches!(self.operations[self.writes[write].operation].outcome, Outcome::Done(_))
     }
 }
 
-/// The keys and values that an operation writes, unless it did not happen.
+/// The keys and values that an operation writes; none if it failed or was rejected.
 fn values_written(operation: &Operation) -> Vec<(&Value, &Value)> {
     if matches!(operation.outcome, Outcome::Failed | Outcome::Refused) {
         return Vec::new();
@@ -154,25 +154,25 @@ fn values_read(operation: &Operation) -> Vec<(&Value, &Value)> {
                 })
                 .collect()
         }
-        // Nothing else reads, or it reads what it takes away.
+        // The other operations do not read, or remove what they read.
         _ => Vec::new(),
     }
 }
 
-/// What a history shows that a guarantee forbids.
+/// A violation of a guarantee in a history.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Anomaly {
-    /// What it is called in the literature.
+    /// Its name in the literature.
     pub name: &'static str,
-    /// The operations to blame, by number, in the order in which the sentence names them.
+    /// The indexes of the operations involved, in the order in which the template refers to them.
     pub blame: Vec<usize>,
-    /// The sentence, with `{0}` where the first of them is to be named, and so on, or with `{*}`
-    /// where all are.
+    /// The template of the message. `{0}` stands for the first operation, `{1}` for the second, and
+    /// so on; `{*}` stands for all of them.
     pub template: &'static str,
 }
 
 impl Anomaly {
-    /// What happened, in a sentence. Processes are called what they are called.
+    /// Formats the message. `called` gives the name of a process.
     pub fn sentence(&self, history: &[Operation], called: impl Fn(u64) -> String) -> String {
         let describe = |index: &usize| {
             let operation = &history[*index];

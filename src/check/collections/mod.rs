@@ -1,9 +1,8 @@
-//! Linearizability of queues and sets, in time and memory that grow with the history and not with
-//! its square.
+//! Linearizability checkers for queues and sets that avoid quadratic time and memory.
 //!
-//! The general search keeps a state for every step, and the state of a collection is as large as the
-//! history. [`set`] and [`queue`] need no search: they build a linearization by steps that are never
-//! wrong. A queue with repeated values does need one, and uses the states of [`shared_queue`].
+//! The general search keeps a state for every step, and the state of a collection is as large as
+//! the history. [`set`] and [`queue`] need no search: they build a linearization greedily. A queue
+//! with repeated values does need one, and uses the states of [`shared_queue`].
 
 pub mod queue;
 pub mod set;
@@ -20,8 +19,8 @@ struct Event {
     operation: usize,
 }
 
-/// The events of the operations that matter, in their order. At the same position, invocations come
-/// first.
+/// The events of the operations that constrain the result, in order. At the same position,
+/// invocations come first.
 fn events(operations: &[&Operation]) -> Vec<Event> {
     let mut events = Vec::with_capacity(2 * operations.len());
     for (operation, it) in operations.iter().enumerate().filter(|(_, it)| it.matters()) {
@@ -34,7 +33,7 @@ fn events(operations: &[&Operation]) -> Vec<Event> {
     events
 }
 
-/// The beginning of a linearization.
+/// A prefix of a linearization.
 struct Prefix {
     order: Vec<usize>,
     taken: Vec<bool>,

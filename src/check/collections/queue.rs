@@ -15,7 +15,7 @@ use crate::linearizability::Counterexample;
 /// The operations on one value.
 struct Element {
     enqueue: usize,
-    /// The dequeues that returned it, in the order of their returns. All but one are wrong.
+    /// The dequeues that returned it, in the order of their returns. At most one can be valid.
     dequeues: Vec<usize>,
     /// The first invocation among them.
     leaves: u32,
@@ -92,7 +92,8 @@ pub fn check(operations: &[&Operation]) -> Option<Result<(), Counterexample>> {
 }
 
 impl Queue<'_> {
-    /// Takes what an event allows or forces. `element` is what its operation enqueues or dequeues.
+    /// Linearizes the operations that an event allows or forces. `element` is what its operation
+    /// enqueues or dequeues.
     fn pass(&mut self, event: Event, element: Option<usize>) {
         self.now = event.position;
         let operation = self.operations[event.operation];
@@ -148,7 +149,7 @@ impl Queue<'_> {
         self.enqueue(element);
     }
 
-    /// Enqueues an element, unless that has happened.
+    /// Enqueues an element, unless it was enqueued already.
     fn enqueue(&mut self, element: usize) {
         let enqueue = self.elements[element].enqueue;
         if !self.prefix.taken[enqueue] {

@@ -1,8 +1,8 @@
 //! Linearizability of a set that only grows, in one pass over the history.
 //!
-//! An add can take effect as soon as every read that is left contains its element, and a read as soon
-//! as the set has its size. Taking either immediately never excludes a linearization. If the history
-//! has none, bisection finds the first return up to which it has none.
+//! An add can take effect as soon as every remaining read contains its element, and a read as soon
+//! as the set has the size that it saw. Linearizing either immediately never excludes a solution.
+//! If the history is not linearizable, bisection finds the first return at which it fails.
 
 use std::collections::BTreeMap;
 
@@ -10,12 +10,12 @@ use super::{Event, Prefix, events};
 use crate::history::{Call, Operation, Outcome, Value};
 use crate::linearizability::Counterexample;
 
-/// An operation, with numbers for its elements.
+/// An operation, with its elements replaced by indexes.
 enum Step {
     Add(usize),
-    /// The different elements that it saw.
+    /// The distinct elements that it saw.
     Read(Vec<usize>),
-    /// No set does this.
+    /// An operation or an outcome that a set does not have.
     Impossible,
 }
 
@@ -50,10 +50,10 @@ pub fn check(operations: &[&Operation]) -> Result<(), Counterexample> {
     Err(Counterexample { prefix: up_to(good).unwrap_or_default(), culprit: events[good].operation })
 }
 
-/// A linearization of the operations that return in these events, or the number of events that were
-/// passed without one.
+/// A linearization of the operations that return in these events. The error is the number of events
+/// that were processed before it failed.
 fn linearize(steps: &[Step], elements: usize, events: &[Event]) -> Result<Vec<usize>, usize> {
-    // The reads that are left, and how many of all reads contain each element.
+    // The number of remaining reads, and for each element the number of reads that contain it.
     let (mut reads, mut contained) = (0, vec![0; elements]);
     let mut returns = vec![false; steps.len()];
     for event in events.iter().filter(|it| it.returns) {

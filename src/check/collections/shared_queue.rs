@@ -116,7 +116,7 @@ impl Model for SharedQueue {
             (Call::Dequeue, Outcome::Done(seen)) => (state.head() == Some(seen)).then(rest),
             (Call::Dequeue, Outcome::Unknown) => (state.length > 0).then(rest),
             (Call::Dequeue, Outcome::Refused) => (state.length == 0).then(Contents::default),
-            // No queue does this.
+            // Not an operation of a queue.
             _ => None,
         }
     }

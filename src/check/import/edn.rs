@@ -1,9 +1,10 @@
-//! Histories as Jepsen keeps and Knossos reads them: maps in Clojure's notation or in JSON, in one
-//! vector or list or one after the other, `{:process 3, :type :invoke, :f :write, :value 2}`.
+//! Parses the histories that Jepsen stores and Knossos reads: maps in EDN or JSON, such as
+//! `{:process 3, :type :invoke, :f :write, :value 2}`, in one vector or list or one after the
+//! other.
 //!
-//! As Knossos has it, a failed operation did not happen, and a read of nil saw anything in a register.
-//! Of a queue or a set, nil says that it is empty. Events whose process is `:nemesis` are of the faults
-//! injected, and only counted. Registers are 0 in the beginning.
+//! As in Knossos, a failed operation did not take effect, and a read of nil matches any value of a
+//! register. For a queue or a set, nil means empty. Events of the process `:nemesis` describe
+//! injected faults, and are only counted. Registers are initially 0.
 
 use std::collections::BTreeMap;
 
@@ -20,27 +21,27 @@ pub fn read(text: &str) -> Result<History, String> {
     read_as(recorded(text)?, &KNOSSOS)
 }
 
-/// Reads a history of many objects, whose keys may stand in the values, as `[key value]`.
+/// Reads a history of several objects, whose keys may be part of the values: `[key value]`.
 pub fn read_keyed(text: &str) -> Result<History, String> {
     let mut recorded = recorded(text)?;
     keys::out_of_values(&mut recorded)?;
     read_as(recorded, &KNOSSOS)
 }
 
-/// What a nil says that a read returns.
+/// How a format interprets nil and missing values.
 pub(super) struct Dialect {
-    /// Nothing at all.
+    /// Whether a read of nil matches any value.
     pub nil_says_nothing: bool,
-    /// Else that the value is this.
+    /// Otherwise, the value that nil stands for.
     pub missing: Value,
-    /// What the objects are in the beginning.
+    /// The initial value of objects.
     pub initial: Value,
 }
 
 const KNOSSOS: Dialect =
     Dialect { nil_says_nothing: true, missing: Value::Nil, initial: Value::Number(0) };
 
-/// Reads what the clients noted down, whatever their operations are called.
+/// Reads the operations without interpreting their names.
 pub fn recorded(text: &str) -> Result<Vec<Recorded>, String> {
     let mut pairing = Pairing::default();
     let mut names = BTreeMap::new();
@@ -64,7 +65,7 @@ pub fn recorded(text: &str) -> Result<Vec<Recorded>, String> {
 
 static NIL: Edn<'static> = Edn::Nil;
 
-/// The event in a map; none if it is of the faults injected.
+/// Parses the event in a map; `None` for an event of the nemesis.
 fn event(
     line: usize,
     form: &Edn,
@@ -98,7 +99,7 @@ fn event(
     Ok(Some(Event { line, process, kind, f, key, value }))
 }
 
-/// The number of a process; none for the nemesis. `names` has those that are not numbers.
+/// The id of a process; `None` for the nemesis. `names` assigns ids to processes that have names.
 fn process(edn: &Edn, names: &mut BTreeMap<String, u64>) -> Result<Option<u64>, String> {
     let name = match edn {
         Edn::Nil => return Ok(Some(UNNUMBERED)),
@@ -116,7 +117,7 @@ fn process(edn: &Edn, names: &mut BTreeMap<String, u64>) -> Result<Option<u64>, 
     })
 }
 
-/// A name: a keyword, a symbol or a text, without a colon before it.
+/// Parses a keyword, a symbol or a string as a name, without a leading colon.
 fn name(edn: &Edn) -> Option<String> {
     match edn {
         Edn::Key(name) | Edn::Symbol(name) | Edn::Str(name) => {
@@ -194,7 +195,7 @@ fn meaning(
             | Call::Release
             | Call::Enqueue(_)
             | Call::Add(_) => {
-                // The answer may say what the question left open.
+                // The completion may contain arguments that the invocation left out.
                 call = words::call(&f, if told == Value::Nil { &asked } else { &told })?;
                 Outcome::Done(Value::Nil)
             }
@@ -204,7 +205,7 @@ fn meaning(
     Ok(Operation { process, key, call, outcome, invoked, returned })
 }
 
-/// What a transaction read stands in its return.
+/// The accesses and results of a transaction, from the value of its completion.
 fn transacted(told: &Value, dialect: &Dialect) -> Result<(Vec<Access>, Vec<Value>), String> {
     let mut accesses = words::accesses(told)?;
     if dialect.nil_says_nothing {

@@ -1,10 +1,10 @@
-//! The values in a text, one after the other, each with its line: Clojure's notation, read by the
-//! crate `clojure-reader`, or JSON.
+//! Splits a text into values, each with its line number. The text is EDN, which the crate
+//! `clojure-reader` parses, or JSON.
 //!
-//! A history is a series of values, or one vector, list or array of them. Each is read by itself,
-//! so that a mistake has a line, and a long history needs memory for one event at a time. In JSON
-//! the names that Jepsen writes as keywords are texts, and the keys of maps always are: a key of
-//! digits alone is taken for a number. Knows no events.
+//! A history is a sequence of values, optionally inside one vector, list or array. Each value is
+//! parsed separately, so that an error has a line number and a long history needs memory for only
+//! one event at a time. In JSON, Jepsen's keywords are strings, and so are all keys of maps; a key
+//! that consists of digits is read as a number.
 
 use std::borrow::Cow;
 
@@ -15,11 +15,11 @@ use serde_json::Value as Json;
 use super::literals;
 use crate::history::Value;
 
-/// Values in values go no deeper than this in any history.
+/// The maximum nesting depth of a value.
 const DEPTH: u32 = 16;
 
-/// Gives every value of a text with its line, until one is objected to. Returns whether there is a
-/// list around them.
+/// Calls a function with each value of a text and its line number, until it fails. Returns whether
+/// the values are enclosed in a list.
 pub fn each(
     text: &str,
     mut take: impl FnMut(usize, &Edn) -> Result<(), String>,
@@ -61,15 +61,14 @@ pub fn each(
     }
 }
 
-/// A text without the byte-order mark of some editors, and with line feeds if its lines end in
-/// carriage returns alone.
+/// Removes a byte-order mark, and converts lines that end in a carriage return alone to line feeds.
 pub fn plain_lines(text: &str) -> Cow<'_, str> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     let returns_only = text.contains('\r') && !text.trim_end().contains('\n');
     if returns_only { text.replace('\r', "\n").into() } else { text.into() }
 }
 
-/// What is left of a text, and the line that it begins in.
+/// The unparsed rest of a text, and its line number.
 struct Forms<'a> {
     rest: &'a str,
     line: usize,
@@ -82,7 +81,7 @@ impl Forms<'_> {
         self.rest = rest;
     }
 
-    /// Goes to the next value or bracket, past commas, comments and what `#_` leaves out.
+    /// Skips to the next value or bracket, over commas, comments and forms that `#_` discards.
     fn skip_gap(&mut self) -> Result<usize, String> {
         loop {
             let gap = |c: char| c == ',' || c.is_whitespace();
@@ -99,7 +98,7 @@ impl Forms<'_> {
     }
 }
 
-/// Why a value cannot be read, and how many lines below its beginning.
+/// A parse error, with its line relative to the start of the value.
 struct ParseError {
     below: usize,
     reason: String,
@@ -111,7 +110,7 @@ impl ParseError {
     }
 }
 
-/// The value that a text begins with, and its length in bytes.
+/// The first value of a text, and its length in bytes.
 type Parsed<'a> = Result<(Edn<'a>, usize), ParseError>;
 
 fn first_of_edn(text: &str) -> Parsed<'_> {
@@ -142,7 +141,7 @@ fn mistake(error: &Error) -> String {
     }
 }
 
-/// Whether the first map has a name in quotation marks, as it has in JSON alone.
+/// Whether the first map has a quoted key, which only JSON has.
 fn is_json(text: &str) -> bool {
     let map = text.split_once('{').map(|(_, map)| map.trim_start());
     map.is_some_and(|map| map.starts_with('"'))
@@ -190,13 +189,13 @@ fn of_json(value: Json) -> Edn<'static> {
     }
 }
 
-/// The value in a text in Clojure's notation, nil if it is empty. What follows it is passed over.
+/// Parses the first EDN value of a text, and ignores the rest. An empty text gives nil.
 pub fn one(text: &str) -> Result<Value, String> {
     let read = edn::read_string(text);
     value(&read.map_err(|error| format!("cannot be read: {}", mistake(&error)))?)
 }
 
-/// The value that clients wrote or read.
+/// Converts EDN to a value of a history.
 pub fn value(edn: &Edn) -> Result<Value, String> {
     nested(edn, DEPTH)
 }
@@ -231,7 +230,7 @@ fn nested(edn: &Edn, depth: u32) -> Result<Value, String> {
     })
 }
 
-/// What stands where something else is expected, however large it is.
+/// Describes an unexpected value for an error message. A collection is only named by its type.
 pub fn shown(edn: &Edn) -> String {
     match edn {
         Edn::Vector(_) | Edn::List(_) => "a list".into(),

@@ -1,9 +1,9 @@
-//! The log of an early Jepsen: `INFO  jepsen.util - 3 :ok :cas [2 0]`, one event a line, gaps of
-//! any width. Lines that hold no event are passed over.
+//! Parses the logs of early Jepsen versions, with one event per line and any amount of whitespace:
+//! `INFO  jepsen.util - 3 :ok :cas [2 0]`. Other lines are skipped.
 //!
-//! As Porcupine has it, a compare-and-set that fails was refused: the register had another value.
-//! A read of nil saw that there was no value, which is how registers are in the beginning. What
-//! timed out may have happened, whether the log calls it failed or not.
+//! As in Porcupine, a failed compare-and-set was rejected because the register had another value. A
+//! read of nil saw an empty register, which is the initial state. An operation that timed out may
+//! have taken effect, even if the log says that it failed.
 
 use super::pairing::{Completion, Event, History, Kind, Pairing, Recorded, invocation_lines};
 use super::{forms, words};
@@ -29,11 +29,11 @@ pub fn read(text: &str) -> Result<History, String> {
     Ok(History { operations, lines, initial: Value::Nil })
 }
 
-/// Stands for the faults injected, which are of no process.
+/// The process id that stands for the nemesis.
 const NEMESIS: u64 = u64::MAX;
 
-/// The event in a line, if there is one: behind the logger's name and a dash stand the process, what
-/// the event says, the operation and a value.
+/// Parses the event in a line, if it has one. The logger's name and a dash are followed by the
+/// process, the event type, the operation and a value.
 fn event(text: &str, line: usize) -> Result<Option<Event>, String> {
     let logged = text.split_once(" - ").map_or(text, |(_, logged)| logged);
     let (process, rest) = cut(logged);
@@ -54,7 +54,7 @@ fn event(text: &str, line: usize) -> Result<Option<Event>, String> {
         _ => return Err(format!("there is no process “{process}”")),
     };
     let f = f.strip_prefix(':').unwrap_or(f).into();
-    // What the faults were is not looked at.
+    // The values of nemesis events are not parsed.
     let value = if process == NEMESIS { Value::Nil } else { forms::one(value)? };
     Ok(Some(Event { line, process, kind, f, key: Value::Nil, value }))
 }
@@ -66,7 +66,7 @@ fn meaning(recorded: Recorded) -> Result<Operation, String> {
         Completion::Ok(Value::Nil) if call == Call::Dequeue => Outcome::Refused,
         Completion::Ok(seen) if matches!(call, Call::Read | Call::Dequeue) => Outcome::Done(seen),
         Completion::Ok(_) => Outcome::Done(Value::Nil),
-        // A reason, as `:timed-out`.
+        // A failure with a reason, such as `:timed-out`.
         Completion::Fail(Value::Text(_)) | Completion::Unknown => Outcome::Unknown,
         Completion::Fail(_) if f == "cas" => Outcome::Refused,
         Completion::Fail(_) => Outcome::Failed,

@@ -1,8 +1,7 @@
-//! Histories of many objects that name the object in the value: Jepsen's tests of independent keys
-//! write `[key value]` for a value.
+//! Extracts keys from values. Jepsen's tests of independent keys write each value as `[key value]`.
 //!
-//! A single object's history whose values are pairs looks alike. What tells them apart is a read:
-//! asked of a key it is `[key nil]`, else it is nil.
+//! The history of a single object whose values are pairs looks the same, except for its reads: they
+//! are invoked with `[key nil]` if there are keys, and with nil otherwise.
 
 use super::pairing::{Completion, Recorded, is_transaction};
 use crate::history::Value;
@@ -24,7 +23,7 @@ pub fn out_of_values_if_certain(recorded: &mut [Recorded]) -> Result<(), String>
     if certain { split_values(recorded) } else { Ok(()) }
 }
 
-/// Moves the keys out of the values, if that is where they are in a history of many objects.
+/// Moves the keys out of the values, if a history of several objects has them there.
 pub fn out_of_values(recorded: &mut [Recorded]) -> Result<(), String> {
     let elsewhere = recorded.iter().any(|it| it.key != Value::Nil);
     let mut reads = recorded.iter().filter(|it| matches!(it.f.as_str(), "read" | "get"));

@@ -1,7 +1,7 @@
-//! The key-value histories that Porcupine is tested with, one event a line:
+//! Parses the key-value histories of Porcupine's tests, with one event per line:
 //! `{:process 3, :type :ok, :f :append, :key "7", :value "x 3 1 y"}`.
 //!
-//! Values are texts; a key that was never written has the empty one.
+//! Values are strings. A key that was never written contains the empty string.
 
 use super::edn::{Dialect, read_as, recorded};
 use super::pairing::History;

@@ -4,7 +4,7 @@
 
 use std::borrow::Cow;
 
-/// The text with equivalents for these literals.
+/// Replaces these literals by equivalents that the parser accepts.
 pub fn simplify(text: &str) -> Cow<'_, str> {
     let (mut simple, mut copied) = (String::new(), 0);
     let (mut at, mut in_string) = (0, false);
@@ -38,7 +38,7 @@ fn ends_token(c: char) -> bool {
     c.is_whitespace() || matches!(c, ',' | ';' | '"' | '(' | ')' | '[' | ']' | '{' | '}')
 }
 
-/// The length of the escape that a text begins with, and what to write in its place.
+/// The length of the escape sequence at the start of a text, and its replacement.
 fn escape(text: &str, in_string: bool) -> (usize, Option<String>) {
     let code = text.get(2..6).and_then(|digits| u32::from_str_radix(digits, 16).ok());
     match (text[1..].chars().next(), code) {
@@ -54,7 +54,7 @@ fn escape(text: &str, in_string: bool) -> (usize, Option<String>) {
     }
 }
 
-/// What to write in place of a token, if it is such a number.
+/// The replacement for a token, if it is one of these numbers.
 fn number(token: &str) -> Option<String> {
     if matches!(token, "##Inf" | "##-Inf" | "##NaN") {
         return Some(format!("\"{token}\""));

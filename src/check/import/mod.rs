@@ -1,15 +1,16 @@
-//! Histories of other systems, as their testers wrote them down.
+//! Parsers for the histories of other testing tools.
 //!
-//! * [`edn`] is what Jepsen keeps and Knossos reads: maps in Clojure's notation or in JSON.
-//! * [`jepsen_log`] is what Jepsen's early versions logged, in the etcd histories that Porcupine
-//!   and others are tested with.
-//! * [`kv_log`] is what Porcupine's key-value histories are written in.
+//! * [`edn`] reads the format of Jepsen and Knossos: maps in EDN or JSON.
+//! * [`jepsen_log`] reads the logs of early Jepsen versions, such as the etcd histories in
+//!   Porcupine's tests.
+//! * [`kv_log`] reads Porcupine's key-value histories.
 //!
-//! They agree on events, of which [`pairing`] makes operations, and differ in what an answer says:
-//! each says so in its own file. A mistake in a history is told in one sentence. Nothing is passed
-//! over that could be an operation: a judge who has not read everything cannot say that all is well.
+//! All formats consist of events, which [`pairing`] combines into operations. They differ in the
+//! meaning of responses, which each module documents. An error is reported in one sentence. Nothing
+//! that could be an operation is skipped, because a checker cannot accept a history that it has
+//! only partly read.
 //!
-//! Native only: the page has histories of its own.
+//! These parsers are native only: the page checks only the histories of its own runs.
 
 pub mod edn;
 mod forms;

@@ -1,10 +1,10 @@
-//! Operations from events: each invocation and what its process was told next.
+//! Pairs each invocation with the next completion of its process, to form operations.
 //!
-//! Knows no format, and not what operations mean. Positions are the numbers of the events, from 0
-//! on, as Knossos counts them. A judge would take a history that contradicts itself for a mistake
-//! of the store, so such a history is refused: an answer must be to what was asked, and a process
-//! asks one thing at a time. There are two exceptions. As in Elle, the completion of a transaction
-//! needs no invocation. As in Knossos, any other `info` without an invocation is only a remark.
+//! This is independent of the format and of what operations mean. Positions are the indexes of
+//! events, from 0, as in Knossos. A malformed history is rejected, because a checker would blame
+//! the store for it: a completion must match its invocation, and a process has one open operation
+//! at a time. There are two exceptions. As in Elle, the completion of a transaction needs no
+//! invocation. As in Knossos, any other `info` without an invocation is only a remark.
 
 use std::collections::BTreeMap;
 
@@ -12,53 +12,53 @@ use crate::history::{NEVER, Operation, Value};
 
 pub use crate::compat::pairing::*;
 
-/// What was read.
+/// An imported history.
 #[derive(Clone, Debug, PartialEq)]
 pub struct History {
     /// The operations, in the order of their invocations.
     pub operations: Vec<Operation>,
-    /// The line of each one's invocation.
+    /// The line number of each operation's invocation.
     pub lines: Vec<usize>,
-    /// What the objects are in the beginning, where the format's users take that for granted.
+    /// The initial value of objects, by the convention of the format.
     pub initial: Value,
 }
 
-/// The process of events that name none. Higher numbers stand for processes that have a name instead
-/// of a number.
+/// The process id of events without a process. Higher ids stand for processes that have a name
+/// instead of a number.
 pub const UNNUMBERED: u64 = 1 << 63;
 
 /// An event of a client.
 #[derive(Debug)]
 pub struct Event {
-    /// Where it stands.
+    /// Its line number.
     pub line: usize,
-    /// Whose it is.
+    /// Its process.
     pub process: u64,
-    /// What it says of an operation.
+    /// Its type.
     pub kind: Kind,
     /// The operation's name; empty if there is none.
     pub f: String,
-    /// Which of many objects it is about; nil if there is only one.
+    /// The object that it accesses; nil if there is only one.
     pub key: Value,
-    /// What was asked, or what came of it.
+    /// The argument of an invocation, or the result of a completion.
     pub value: Value,
 }
 
-/// What an event says.
+/// The type of an event: Jepsen's `:type`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     /// The operation begins.
     Invoke,
     /// It took effect.
     Ok,
-    /// It did not.
+    /// It did not take effect.
     Fail,
-    /// Nobody knows.
+    /// Its outcome is unknown.
     Info,
 }
 
 impl Kind {
-    /// By the name that Jepsen has for it.
+    /// Parses Jepsen's name for a type.
     pub fn of(name: &str) -> Option<Kind> {
         Some(match name {
             "invoke" => Kind::Invoke,
@@ -70,56 +70,56 @@ impl Kind {
     }
 }
 
-/// An operation as its client noted it down.
+/// An operation as the history records it, before its name and values are interpreted.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Recorded {
-    /// Who asked.
+    /// The process that invoked it.
     pub process: u64,
     /// The line of the invocation.
     pub line: usize,
-    /// The line of the answer; that of the invocation if there is none.
+    /// The line of the completion, or of the invocation if there is no completion.
     pub answered: usize,
-    /// What for.
+    /// Its name: Jepsen's `:f`.
     pub f: String,
-    /// Of which object; nil if there is only one.
+    /// The object that it accesses; nil if there is only one.
     pub key: Value,
-    /// With which value.
+    /// The value of the invocation.
     pub asked: Value,
-    /// What came of it.
+    /// Its completion.
     pub told: Completion,
-    /// The number of the event that began it; [`NEVER`] for a transaction without an invocation.
+    /// The position of its invocation; [`NEVER`] for a transaction without one.
     pub invoked: u32,
-    /// The number of the event that ended it; [`NEVER`] if nobody knows what came of it.
+    /// The position of its completion; [`NEVER`] if its outcome is unknown.
     pub returned: u32,
 }
 
-/// What a client was told.
+/// How an operation completed.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Completion {
-    /// That it took effect, with this value.
+    /// It took effect, with this value.
     Ok(Value),
-    /// That it did not, and this value.
+    /// It did not take effect. The value is that of the `fail` event.
     Fail(Value),
-    /// Nothing for certain.
+    /// Its outcome is unknown.
     Unknown,
 }
 
-/// The events up to one of them.
+/// Builds operations from events, one event at a time.
 #[derive(Default)]
 pub struct Pairing {
     recorded: Vec<Recorded>,
-    /// Which operation each process waits for.
+    /// The index of each process's open operation.
     open: BTreeMap<u64, usize>,
     events: u32,
 }
 
 impl Pairing {
-    /// Counts an event that is of no client.
+    /// Counts an event that does not belong to a client.
     pub fn skip(&mut self) {
         self.events += 1;
     }
 
-    /// Takes in the next event.
+    /// Adds the next event.
     pub fn event(&mut self, event: Event) -> Result<(), String> {
         let at = self.events;
         self.events += 1;
@@ -158,13 +158,14 @@ impl Pairing {
         Ok(())
     }
 
-    /// All events have been taken in.
+    /// Returns the operations, after the last event.
     pub fn end(self) -> Result<Vec<Recorded>, String> {
         if self.events == 0 { Err("there is no event in it".into()) } else { Ok(self.recorded) }
     }
 }
 
-/// The line of each operation's invocation, which linearizability cannot do without.
+/// The line of each operation's invocation. Fails if one has none, because linearizability needs
+/// it.
 pub(super) fn invocation_lines(recorded: &[Recorded]) -> Result<Vec<usize>, String> {
     let line = |it: &Recorded| match it.invoked {
         NEVER => Err(without_invocation(it.line, it.process)),
@@ -232,9 +233,9 @@ impl Recorded {
         Ok(())
     }
 
-    /// Whether this can be the answer: what was asked with a value has that value.
+    /// Whether the value of a completion matches that of the invocation.
     fn allows(&self, told: &Value) -> bool {
-        // Some tests ask for `[key nil]` and note down what they read without its key.
+        // Some tests invoke a read with `[key nil]`, and record its result without the key.
         let open = matches!(&self.asked, Value::List(asked) if asked.last() == Some(&Value::Nil));
         match self.f.as_str() {
             _ if is_transaction(&self.asked) => fits(&self.asked, told),
@@ -249,7 +250,7 @@ fn is_pair(value: &Value) -> bool {
     matches!(value, Value::List(values) if values.len() == 2)
 }
 
-/// Whether both are the same where the first says anything.
+/// Whether two values are equal wherever the first one is specified.
 fn fits(asked: &Value, told: &Value) -> bool {
     match (asked, told) {
         (Value::Nil, _) => true,

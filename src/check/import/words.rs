@@ -1,8 +1,8 @@
-//! What all formats have in common: the names of calls.
+//! The names of operations, which all formats share.
 
 use crate::history::{Access, Call, Value};
 
-/// The call of this name with this value.
+/// Parses a call from its name and its value.
 pub fn call(name: &str, given: &Value) -> Result<Call, String> {
     let value = || given.clone();
     Ok(match name {
@@ -28,7 +28,8 @@ pub fn call(name: &str, given: &Value) -> Result<Call, String> {
     })
 }
 
-/// The accesses of a transaction, each with the value read, as `[[:read :x 0] [:write :y 1]]`.
+/// Parses the accesses of a transaction, each with the value that it read:
+/// `[[:read :x 0] [:write :y 1]]`.
 pub fn accesses(given: &Value) -> Result<Vec<(Access, Value)>, String> {
     match given {
         Value::List(parts) => parts.iter().map(access).collect(),

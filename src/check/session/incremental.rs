@@ -1,9 +1,8 @@
-//! The four session guarantees (Terry et al. 1994) of a run while it is made, for stores whose keys
-//! hold lists: every read shows all writes of its key that have reached its server, in order.
+//! Checks the session guarantees of a run incrementally, for stores whose keys hold lists. A read
+//! returns all writes to its key that have reached its server, in order.
 //!
-//! What a write depends on is noted when it is asked for, and of a list only what is new is looked
-//! through: as long as lists grow, an answer costs as much as what was added. [`super::check_history`]
-//! judges the same of complete histories, and those of registers too; knows no pattern.
+//! The dependencies of a write are recorded when it is invoked, and only the new suffix of a list
+//! is examined. So while lists only grow, the cost of a read is proportional to what was appended.
 
 use super::Guarantee;
 use kernel::history::{Call, HistoryChecker, Key, Operation, Outcome};
@@ -11,58 +10,58 @@ use kernel::ids::{NodeId, OpId, RecordId};
 use kernel::table::Table;
 use kernel::verdicts::Suspicion;
 
-/// A judge of one guarantee. A client is a session.
+/// An incremental checker for one session guarantee. Each client is a session.
 #[derive(Clone)]
 pub struct SessionChecker {
     guarantee: Guarantee,
     keys: Table<Key, KeyState>,
 }
 
-/// What was written to a key, and who knows of it.
+/// The writes to a key, and what each session has seen of them.
 #[derive(Clone, Default)]
 struct KeyState {
-    /// The writes, by their numbers.
+    /// The writes, in the order of their invocations.
     writes: Vec<Write>,
-    /// Their numbers, by their values.
+    /// The index of each write, by its value.
     indexes: Table<u32, usize>,
-    /// Sessions, by their clients.
+    /// The sessions, by client.
     sessions: Table<NodeId, Session>,
-    /// The longest list that was found in order, as the numbers of its writes.
+    /// The longest list that passed the check, as indexes of writes.
     longest: Vec<usize>,
-    /// Whether a value was written twice: then nobody can tell who saw what.
+    /// Whether a value was written twice, so that reads no longer identify writes.
     ambiguous: bool,
 }
 
-/// A write, and what its session knew when it asked for it.
+/// A write, and what its session had seen when it was invoked.
 #[derive(Clone, Copy)]
 struct Write {
     value: u32,
     invoked: RecordId,
     client: NodeId,
-    /// The last write of its session before it.
+    /// The previous write of its session.
     previous: Option<usize>,
     /// How many writes its session had seen.
     seen: usize,
-    /// Its place in the longest list that was found in order.
+    /// Its position in the longest list that passed the check.
     position: Option<usize>,
-    /// Its place behind what that list and another have in common, and the last read that showed it
-    /// there.
+    /// Its position in the last read that had it outside the common prefix with that list, and the
+    /// record of that read.
     other_position: (usize, RecordId),
 }
 
 /// What a session must not miss.
 #[derive(Clone, Default)]
 struct Session {
-    /// Its own writes, as far as it was told that they happened.
+    /// Its own acknowledged writes.
     own: Vec<usize>,
-    /// The writes that it was shown, each with the first read that did.
+    /// The writes that it has seen, each with the first read that returned it.
     seen: Vec<(usize, RecordId)>,
-    /// Whether it was shown a write, by the write's number.
+    /// Whether it has seen a write, by the write's index.
     shown: Vec<bool>,
 }
 
 impl SessionChecker {
-    /// A judge of a new run.
+    /// Creates a checker for a new run.
     pub fn new(guarantee: Guarantee) -> SessionChecker {
         SessionChecker { guarantee, keys: Table::default() }
     }
@@ -70,7 +69,7 @@ impl SessionChecker {
 
 impl HistoryChecker for SessionChecker {
     fn invoke(&mut self, _: OpId, operation: &Operation) {
-        // Reads have to be answered before they say anything.
+        // Reads only count when they complete.
         let Call::Append(key, value) = operation.call else { return };
         self.keys.get_or_insert_with(key, KeyState::default).invoke_write(operation, value);
     }
@@ -83,7 +82,7 @@ impl HistoryChecker for SessionChecker {
             (Call::Read(_), Outcome::Listed(values)) if !state.ambiguous => {
                 return state.check_read(self.guarantee, operation, values);
             }
-            // What did not happen, or nobody knows whether it did, binds no server.
+            // Failed operations and those with an unknown outcome guarantee nothing.
             _ => {}
         }
         Ok(())
@@ -95,7 +94,7 @@ impl HistoryChecker for SessionChecker {
 }
 
 impl KeyState {
-    /// A session asks for a write.
+    /// Records the invocation of a write.
     fn invoke_write(&mut self, operation: &Operation, value: u32) {
         let (client, invoked, index) = (operation.client, operation.invoked, self.writes.len());
         let session = self.sessions.get_or_insert_with(client, Session::default);
@@ -113,23 +112,23 @@ impl KeyState {
         self.ambiguous |= self.indexes.insert(value, index).is_some();
     }
 
-    /// A session is told that a write happened.
+    /// Records the acknowledgement of a write.
     fn acknowledge(&mut self, operation: &Operation, value: u32) {
         let session = self.sessions.get_or_insert_with(operation.client, Session::default);
         session.own.extend(self.indexes.get(&value));
     }
 
-    /// A session is shown a list.
+    /// Checks the list that a read returned.
     fn check_read(
         &mut self,
         guarantee: Guarantee,
         read: &Operation,
         values: &[u32],
     ) -> Result<(), Suspicion> {
-        // Lists begin as others did: most values need not be looked for.
+        // Most lists share a long prefix with the longest one, whose values need no lookup.
         let same = |(value, write): &(&u32, &usize)| self.writes[**write].value == **value;
         let known = values.iter().zip(&self.longest).take_while(same).count();
-        // A value that nobody wrote is not a session's matter.
+        // Session guarantees say nothing about values that were never written.
         let new = values[known..].iter().filter_map(|value| self.indexes.get(value).copied());
         let new: Vec<usize> = new.collect();
         for (position, write) in (known..).zip(&new) {
@@ -178,7 +177,7 @@ impl KeyState {
     fn monotonic_writes(&self, shown: &List) -> Result<(), Suspicion> {
         for later in shown.new {
             let write = &self.writes[*later];
-            // The one just before is enough: it stands in the list and is looked at in its turn.
+            // Checking the previous write is enough: it is in the list, so it is checked in turn.
             if let Some(earlier) = write.previous.filter(|it| !shown.has_in_order(*it, *later)) {
                 let (value, Write { value: missing, invoked, .. }) =
                     (write.value, self.writes[earlier]);
@@ -212,7 +211,7 @@ impl KeyState {
         Ok(())
     }
 
-    /// A session has seen the first writes of the longest list, and these.
+    /// Records that a session has seen the first `known` writes of the longest list, and `new`.
     fn note_seen(&mut self, read: &Operation, known: usize, new: &[usize]) {
         let session = self.sessions.get_or_insert_with(read.client, Session::default);
         session.shown.resize(self.writes.len(), false);
@@ -223,7 +222,8 @@ impl KeyState {
         }
     }
 
-    /// A list was in order: the first writes of the longest one, and these.
+    /// Records a list that passed the check: the first `known` writes of the longest one, and
+    /// `new`.
     fn remember(&mut self, known: usize, new: &[usize]) {
         if known + new.len() > self.longest.len() {
             self.longest.drain(known..).for_each(|write| self.writes[write].position = None);
@@ -235,32 +235,32 @@ impl KeyState {
     }
 }
 
-/// What a read shows.
+/// The list that a read returned.
 struct List<'a> {
     read: &'a Operation,
     values: &'a [u32],
-    /// All writes, by their numbers.
+    /// All writes to the key.
     writes: &'a [Write],
-    /// How many values it has in common with the longest list that was found in order.
+    /// The length of its common prefix with the longest list that passed the check.
     known: usize,
-    /// The writes behind them, which are not known to be in order.
+    /// The writes after that prefix, whose order is not checked yet.
     new: &'a [usize],
 }
 
 impl List<'_> {
-    /// The place of a write in the list.
+    /// The position of a write in the list.
     fn position(&self, write: usize) -> Option<usize> {
         let Write { position, other_position: (other, read), .. } = self.writes[write];
         if read == self.read.invoked { Some(other) } else { position.filter(|it| *it < self.known) }
     }
 
-    /// Whether one write stands before another that is in the list.
+    /// Whether `earlier` precedes `later`, which must be in the list.
     fn has_in_order(&self, earlier: usize, later: usize) -> bool {
         self.position(earlier).is_some_and(|position| Some(position) < self.position(later))
     }
 }
 
-/// `get t shows 1 2`, with the end of a long list only.
+/// Formats it as `get t shows 1 2`. Of a long list, only the end is shown.
 impl std::fmt::Display for List<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{} shows", self.read.call)?;
@@ -274,5 +274,5 @@ impl std::fmt::Display for List<'_> {
     }
 }
 
-/// So many values of a list stand in a sentence.
+/// The maximum number of a list's values in a message.
 const SHOWN_VALUES: usize = 8;

@@ -1,12 +1,12 @@
-//! The four guarantees of a client's session (Terry et al. 1994): what its reads must not miss.
+//! Checks the four session guarantees (Terry et al. 1994).
 //!
-//! Terry states them for the servers that a session talks to: which writes a server must have when
-//! it answers a read, and in which order. A read shows which writes its server has, and so each
-//! guarantee comes to a list of writes that a read must not miss. Only what one read shows can be
-//! held against it: of a value that is there the client cannot see what else its server lacks,
-//! unless it reads several keys at once, or a list.
+//! Terry et al. define them by the writes that a server must have, and their order, when it serves
+//! a session's read. A read shows which writes its server has, so each guarantee amounts to a list
+//! of writes that a read must not miss. Each read is checked by its own result only: one value does
+//! not show what else the server lacks, unless the read covers several keys or a list.
 //!
-//! Which of two values of a register is the older one is for the store to say.
+//! [`check_history`] checks a complete history of registers or lists. The caller defines the
+//! version order of registers. [`SessionChecker`] checks a run incrementally, for lists only.
 
 mod incremental;
 
@@ -14,20 +14,20 @@ use super::unique_writes::{Anomaly, Observation, UniqueWrites, WriteId};
 
 pub use incremental::SessionChecker;
 
-/// A guarantee.
+/// A session guarantee.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Guarantee {
     /// A read does not miss what its own session wrote before.
     ReadYourWrites,
     /// A read does not miss what its own session read before.
     MonotonicReads,
-    /// Who sees a write does not miss what its session wrote before it.
+    /// A read that sees a write also sees the earlier writes of the writer's session.
     MonotonicWrites,
-    /// Who sees a write does not miss what its session had read before it.
+    /// A read that sees a write also sees what the writer's session had read before it.
     WritesFollowReads,
 }
 
-/// All four.
+/// All four guarantees.
 pub const GUARANTEES: [Guarantee; 4] = [
     Guarantee::ReadYourWrites,
     Guarantee::MonotonicReads,
@@ -56,8 +56,8 @@ impl Guarantee {
     }
 }
 
-/// Judges a history; `older` says whether the first of two writes to one key is the older one.
-/// The first anomaly is the one whose read was asked for first.
+/// Checks a history, and returns the anomaly whose read was invoked first. `older` says whether the
+/// first of two writes to a key precedes the second in the version order.
 pub fn check_history(
     guarantee: Guarantee,
     history: &UniqueWrites,
@@ -83,7 +83,7 @@ pub fn check_history(
     Ok(())
 }
 
-/// The writes that a read must not miss, each with the operations between it and the read.
+/// The writes that a read must see, each with the operations that link it to the read.
 fn required_writes(
     guarantee: Guarantee,
     history: &UniqueWrites,
@@ -109,7 +109,7 @@ fn required_writes(
     }
 }
 
-/// Whether a list shows a write behind the one that was made after it.
+/// Whether a list contains a write after one that it should precede.
 fn is_out_of_order(
     history: &UniqueWrites,
     shown: &Observation,
@@ -124,20 +124,20 @@ fn is_out_of_order(
             .any(|later| position(&write).zip(position(later)).is_some_and(|(a, b)| a > b))
 }
 
-/// The operations whose writes an operation shows.
+/// The operations whose writes a read observes.
 fn observed_writers(history: &UniqueWrites, read: usize) -> impl Iterator<Item = usize> {
     let writes = history.shown[read].iter().flat_map(|shown| &shown.writes);
     writes.map(|write| history.writes[*write].operation)
 }
 
-/// What a session had written before one of its operations, as far as it was told that it had.
+/// The acknowledged writes of a session before one of its operations.
 fn own_writes(history: &UniqueWrites, operation: usize) -> Vec<WriteId> {
     let writes =
         earlier_operations(history, operation).flat_map(|earlier| &history.written[earlier]);
     writes.copied().filter(|write| history.is_acknowledged(*write)).collect()
 }
 
-/// What a session had read before one of its operations, and by which.
+/// The writes that a session observed before one of its operations, each with the read that did.
 fn observed_writes(history: &UniqueWrites, operation: usize) -> Vec<(WriteId, Vec<usize>)> {
     let reads = earlier_operations(history, operation);
     reads
@@ -148,7 +148,7 @@ fn observed_writes(history: &UniqueWrites, operation: usize) -> Vec<(WriteId, Ve
         .collect()
 }
 
-/// A session's operations before one of them.
+/// The operations of a session that precede one of them.
 fn earlier_operations(history: &UniqueWrites, operation: usize) -> impl Iterator<Item = usize> {
     let process = history.operations[operation].process;
     (0..operation).filter(move |earlier| history.operations[*earlier].process == process)

@@ -1,7 +1,7 @@
-//! Accounts between which money is transferred: every read sees the same total.
+//! The bank workload: clients transfer money between accounts, and every read sees the same total.
 //!
-//! A read `{0 97, 1 3}` sees all accounts at once. Transfers move money and make none, so a total
-//! that differs shows a read between the two halves of a transfer, or a lost update.
+//! A read such as `{0 97, 1 3}` sees all accounts atomically. Transfers preserve the total, so a
+//! different one shows a read between the two halves of a transfer, or a lost update.
 
 use super::{Report, only, reads};
 use crate::history::Value;
@@ -9,16 +9,16 @@ use crate::import::pairing::Recorded;
 
 pub use crate::compat::bank::*;
 
-/// What a bank promises.
+/// The invariants of a bank.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Bank {
-    /// The total of all accounts; without it, that of the first read.
+    /// The total of all accounts; if `None`, the total of the first read.
     pub total: Option<i64>,
     /// Whether accounts may be overdrawn.
     pub overdraft: bool,
 }
 
-/// Judges a history of reads and transfers.
+/// Checks a history of reads and transfers.
 pub fn check(bank: Bank, recorded: &[Recorded]) -> Result<Report, String> {
     only(recorded, &["read", "transfer"])?;
     let mut report = Report::of(recorded);

@@ -1,8 +1,8 @@
-//! A counter that clients add to and read: a read sees all that was added before it began, and
-//! nothing that is added after it ended.
+//! The counter workload: a read includes every addition that completed before its invocation, and
+//! none that was invoked after its completion.
 //!
-//! What is added meanwhile, or by an operation of unknown outcome, may be seen or not. So every read
-//! has a lowest and a highest right answer.
+//! It may or may not include concurrent additions and those with an unknown outcome. So every read
+//! has a lower and an upper bound.
 
 use super::{Report, only};
 use crate::history::{NEVER, Value};
@@ -10,11 +10,11 @@ use crate::import::pairing::{Completion, Recorded};
 
 pub use crate::compat::counter::*;
 
-/// Judges a history of reads and additions.
+/// Checks a history of reads and additions.
 pub fn check(recorded: &[Recorded]) -> Result<Report, String> {
     only(recorded, &["add", "read"])?;
     let mut report = Report::of(recorded);
-    // The events in their order: what began, and what ended.
+    // The invocations and completions, in order.
     let mut events: Vec<(u32, usize, bool)> = Vec::new();
     for (index, it) in recorded.iter().enumerate() {
         if !matches!(it.told, Completion::Fail(_)) {
@@ -23,7 +23,8 @@ pub fn check(recorded: &[Recorded]) -> Result<Report, String> {
         }
     }
     events.sort_unstable();
-    // What was certainly added, and what perhaps was, each with its rises apart from its falls.
+    // The sums of the completed and of the invoked additions, with increments and decrements kept
+    // apart.
     let (mut certain, mut begun) = (Bounds::default(), Bounds::default());
     let mut certain_at_invocation = vec![Bounds::default(); recorded.len()];
     let mut reads = 0;

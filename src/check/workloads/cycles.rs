@@ -3,9 +3,9 @@
 //! The weakest isolation level that a cycle rules out follows from its edges; see [`Class`]. If it
 //! needs the order of a process or real time, its name ends in `-process` or `-realtime`.
 //!
-//! The transactions of a cycle are in one strongly connected component, and these are found in linear
-//! time. A component counts once for each class, and of each class the shortest cycle that a few
-//! searches find is explained.
+//! The transactions of a cycle are in one strongly connected component, and these are found in
+//! linear time. A component counts once for each class. For each class, a few searches look for a
+//! short cycle, and the shortest one is explained.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -60,12 +60,12 @@ impl Class {
     }
 }
 
-/// A cycle of different transactions.
+/// A cycle of distinct transactions.
 pub struct Cycle(pub Vec<Step>);
 
 impl Cycle {
-    /// Removes the joints from a cycle of the graph, or of the split graph, whose first step starts
-    /// at a transaction.
+    /// Removes the joints from a cycle of the graph or of the split graph. Its first step must
+    /// start at a transaction.
     pub fn new(found: Vec<Step>, split: bool, dependencies: &Dependencies) -> Cycle {
         let node = |it: u32| it >> u32::from(split);
         let mut steps: Vec<Step> = Vec::new();
@@ -116,7 +116,7 @@ impl Cycle {
         }
     }
 
-    /// Why each transaction comes before the next.
+    /// Explains why each transaction precedes the next.
     pub fn explain(&self, dependencies: &Dependencies) -> String {
         let Dependencies { transactions, versions, verb, .. } = dependencies;
         let step = |(from, edge): &Step| {
@@ -143,8 +143,8 @@ impl Cycle {
     }
 }
 
-/// Reports the cycles that a model forbids. Each class is reported with the least order of clients
-/// that shows it.
+/// Reports the cycles that a model forbids. Each class is reported with the weakest client order in
+/// which it occurs.
 pub fn find(dependencies: &Dependencies, model: ConsistencyModel, anomalies: &mut Anomalies) {
     let graph = &dependencies.graph;
     let acyclic = |graph: &Graph| {
@@ -252,9 +252,9 @@ impl Finder<'_, '_> {
     }
 }
 
-/// Those of some rw edges whose end reaches their start without another rw edge: at least one in each
-/// component of `all` that has any. That is computed for 64 starts at once. `reads` are the components
-/// without rw edges.
+/// Selects rw edges whose end reaches their start without another rw edge: at least one in each
+/// component of `all` that has any. Reachability is computed for 64 starts at a time. `reads` are
+/// the components of the graph without rw edges.
 fn single(
     graph: &Graph,
     order: ClientOrder,
@@ -272,7 +272,7 @@ fn single(
         }
     }
     let mut single = Vec::new();
-    // Of each smaller component, which of 64 starts it reaches.
+    // For each component without rw edges, a bit set of the 64 starts that it reaches.
     let mut reaches = vec![0u64; graph.0.len()];
     for (component, (mut nodes, mut edges)) in by_component {
         nodes.sort_unstable_by_key(|node| reads[*node as usize]);

@@ -1,4 +1,4 @@
-//! What is known about the order of transactions.
+//! The dependency graph of transactions.
 //!
 //! Adya (1999) names three dependencies of a transaction on an earlier one: it overwrites what the
 //! other wrote (ww), reads it (wr), or overwrites what the other read (rw). A workload infers these
@@ -17,13 +17,13 @@ use crate::import::pairing::UNNUMBERED;
 pub struct Dependencies<'a> {
     pub transactions: &'a [Transaction<'a>],
     pub graph: Graph,
-    /// Keys with values.
+    /// The written versions: each is a key with a value.
     pub versions: Vec<(&'a Value, &'a Value)>,
     /// For some keys, the committed writes whose order the graph may leave open.
     pub unordered: Vec<Vec<Write>>,
     /// The transactions that are part of a lost update.
     pub lost_updates: Vec<u32>,
-    /// What transactions did to keys: “wrote” or “appended”.
+    /// The verb for writes in explanations: “wrote” or “appended”.
     pub verb: &'static str,
 }
 
@@ -35,8 +35,8 @@ pub struct Write {
 }
 
 impl<'a> Dependencies<'a> {
-    /// Transactions that only their clients have ordered so far. Those that did not commit get no
-    /// edge out of them, and so are on no cycle.
+    /// Creates a graph with only process and real-time edges. Transactions that did not commit get
+    /// no outgoing edge, and so are on no cycle.
     pub fn new(transactions: &'a [Transaction<'a>], verb: &'static str) -> Dependencies<'a> {
         let mut new = Dependencies {
             transactions,
@@ -64,7 +64,7 @@ impl<'a> Dependencies<'a> {
         }
     }
 
-    /// A chain of joints, one for each commit, stands for the passing of time.
+    /// Adds real-time order as a chain of joints, one for each commit.
     fn add_realtime_order(&mut self) {
         let all = (0..).zip(self.transactions);
         let commits = all.clone().filter(|(_, it)| it.end == End::Committed);
@@ -86,23 +86,22 @@ impl<'a> Dependencies<'a> {
         }
     }
 
-    /// A number for what was written.
+    /// Adds a version, and returns its index.
     pub fn version(&mut self, key: &'a Value, value: &'a Value) -> u32 {
         self.versions.push((key, value));
         self.versions.len() as u32 - 1
     }
 
-    /// One transaction comes before another.
+    /// Adds an edge: one transaction precedes another.
     pub fn add(&mut self, from: u32, to: u32, kind: Kind, version: u32) {
         if from != to {
             self.graph.0[from as usize].push(Edge::new(to, kind, version));
         }
     }
 
-    /// Each of some transactions comes before each of others, except before itself. Those after
-    /// have what they wrote. Two chains of joints take the place of the edges, which could be as
-    /// many as the square of the transactions: one leads to all from some place on, the other to all
-    /// up to it.
+    /// Orders each transaction in `before` before each one in `after`, except before itself. Those
+    /// in `after` come with the version that they wrote. To avoid a quadratic number of edges, two
+    /// chains of joints are used: one leads to every suffix of `after`, the other to every prefix.
     pub fn add_all(&mut self, before: &[(u32, Kind)], after: &[(u32, u32)]) {
         if before.len().min(after.len()) <= 1 {
             for (from, kind) in before {
@@ -145,8 +144,8 @@ impl<'a> Dependencies<'a> {
     }
 
     /// Reports a lost update if several transactions read the same version of a key and changed it.
-    /// That is a cycle with one rw edge, but as nobody knows which came first, the graph has an rw
-    /// edge for both.
+    /// That is a cycle with one rw edge, but because their order is unknown, the graph has an rw
+    /// edge in both directions.
     pub fn lost_update(&mut self, writers: &[u32], key: &Value, anomalies: &mut Anomalies) {
         let [first, second, ..] = writers else { return };
         let [first, second] = [first, second].map(|it| &self.transactions[*it as usize]);

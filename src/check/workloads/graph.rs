@@ -8,20 +8,20 @@ use std::collections::{BTreeMap, BinaryHeap};
 
 use super::isolation::{ClientOrder, Isolation};
 
-/// Why a transaction comes before another.
+/// The kind of dependency by which one transaction precedes another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
-    /// For the reason of the preceding edge.
+    /// An edge out of a joint, which continues the preceding edge.
     Joint,
-    /// The other overwrites what it wrote.
+    /// The second overwrites what the first wrote.
     Ww,
-    /// The other reads what it wrote.
+    /// The second reads what the first wrote.
     Wr,
-    /// The other overwrites what it read.
+    /// The second overwrites what the first read.
     Rw,
-    /// Its process ran the other later.
+    /// The same process ran the second after the first.
     Process,
-    /// It completed before the other began.
+    /// The first completed before the second was invoked.
     Realtime,
 }
 
@@ -42,7 +42,7 @@ impl Kind {
 pub struct Edge {
     pub to: u32,
     pub kind: Kind,
-    /// What the later of the two wrote, or for wr, the earlier.
+    /// The version that the second transaction wrote; for wr, the one that the first wrote.
     pub version: u32,
     /// The choice of a search on which the edge depends.
     pub choice: Option<u32>,
@@ -100,7 +100,7 @@ impl Graph {
         const NONE: u32 = u32::MAX;
         let count = self.0.len();
         let (mut component, mut found) = (vec![NONE; count], 0);
-        // When each was reached, and the earliest that it leads back to.
+        // The discovery time and the low link of each node.
         let (mut reached, mut low, mut time) = (vec![NONE; count], vec![NONE; count], 0);
         let mut open = Vec::new();
         let mut path: Vec<(u32, usize)> = Vec::new();

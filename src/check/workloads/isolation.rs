@@ -120,11 +120,11 @@ pub struct Analysis {
     /// The requested models for which the search ended at its limit: it found neither an anomaly
     /// nor an order that explains the history.
     pub unproven: Vec<ConsistencyModel>,
-    /// The session and real-time variants that are violated, of requested models that are not.
+    /// The session and real-time variants that are violated, although their requested model holds.
     pub violated_variants: Vec<ConsistencyModel>,
     /// The anomalies that violate these variants.
     pub remarks: Vec<Evidence>,
-    /// What else a reader has to know.
+    /// Caveats about the result.
     pub notes: Vec<String>,
 }
 
@@ -141,7 +141,7 @@ impl From<Analysis> for Report {
 pub(super) struct Anomalies(Vec<Evidence>);
 
 impl Anomalies {
-    /// Counts an anomaly that an isolation level forbids without any order of clients.
+    /// Counts an anomaly that an isolation level forbids regardless of client order.
     pub fn add(
         &mut self,
         name: &'static str,
@@ -153,7 +153,8 @@ impl Anomalies {
         self.add_many(name, rules_out, involved, 1, reason);
     }
 
-    /// Counts occurrences of an anomaly. The first of those that rule out most is explained.
+    /// Counts occurrences of an anomaly. The first of those that rule out the weakest model is
+    /// explained.
     pub fn add_many(
         &mut self,
         name: &'static str,
@@ -175,7 +176,7 @@ impl Anomalies {
         }
     }
 
-    /// Takes in other anomalies. `count` combines the counts of those with the same name.
+    /// Merges other anomalies into these. `count` combines the counts of those with the same name.
     fn merge(&mut self, other: Anomalies, count: fn(usize, usize) -> usize) {
         for evidence in other.0 {
             match self.0.iter_mut().find(|it| it.anomaly.name == evidence.anomaly.name) {
@@ -202,7 +203,7 @@ pub(super) struct Inference<'a> {
     pub notes: Vec<String>,
 }
 
-/// Draws the conclusions of a workload.
+/// Infers the dependencies and anomalies of a workload.
 pub(super) type Infer =
     for<'a> fn(&'a [Transaction<'a>], Isolation) -> Result<Inference<'a>, String>;
 
@@ -263,7 +264,7 @@ fn push_new<T: PartialEq>(list: &mut Vec<T>, item: T) {
     }
 }
 
-/// What a history lacks to test these models in full.
+/// The reasons why a history cannot test these models in full.
 fn caveats<'a>(
     transactions: impl Iterator<Item = &'a Transaction<'a>> + Clone,
     models: &[ConsistencyModel],

@@ -1,8 +1,10 @@
-//! Transactions that append to lists and read them, `[[:append :x 1] [:r :y [2 3]]]`.
+//! The list-append workload: transactions that append to lists and read them, such as
+//! `[[:append :x 1] [:r :y [2 3]]]`.
 //!
-//! A list shows its own past: the longest read of a key has the order in which its elements were
-//! appended, and every other read is a prefix of it (Kingsbury and Alvaro 2020). Elements that nobody
-//! has read were appended after those that were, in an unknown order. Lists are initially empty.
+//! A list contains its own version order: the longest read of a key has the order in which its
+//! elements were appended, and every other read is a prefix of it (Kingsbury and Alvaro 2020).
+//! Elements that were never read were appended after all others, in an unknown order. Lists are
+//! initially empty.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -82,7 +84,7 @@ fn infer<'a>(all: &'a [Transaction<'a>], isolation: Isolation) -> Result<Inferen
     Ok(Inference { dependencies, anomalies, holds_from, notes: Vec::new() })
 }
 
-/// Who appended what. An element that was appended twice would not identify its transaction.
+/// Finds the transaction that appended each element. Fails if an element was appended twice.
 fn appends<'a>(all: &[Transaction<'a>]) -> Result<Keys<'a>, String> {
     let mut keys = Keys::new();
     for (by, it) in (0..).zip(all) {
@@ -103,7 +105,7 @@ fn appends<'a>(all: &[Transaction<'a>]) -> Result<Keys<'a>, String> {
     Ok(keys)
 }
 
-/// What a transaction does to one key, at some point of it.
+/// What a transaction has done to one key so far.
 #[derive(Default)]
 struct Own<'a> {
     appended: Vec<&'a Value>,
@@ -311,7 +313,7 @@ impl<'a> Key<'a> {
             last = writer.map(|(by, _)| by).or(last);
             writers.push(writer);
         }
-        // What comes next after so many elements.
+        // For each length of the list, the next append.
         let mut next = vec![None; order.len() + 1];
         for index in (0..order.len()).rev() {
             next[index] = writers[index].or(next[index + 1]);

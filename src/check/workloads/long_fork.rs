@@ -1,9 +1,10 @@
-//! Keys that are written once, and read in groups: all readers see the writes in one order.
+//! The long-fork workload: keys are written once and read in groups, and all readers must see the
+//! writes in the same order.
 //!
-//! If one read sees `x` without `y`, and another `y` without `x`, then each of the two writes came
-//! first for somebody. Snapshot isolation forbids that, and parallel snapshot isolation allows it.
-//! The reads of a group are put in the order of how much they saw; where all is well, each saw
-//! what the one before it did.
+//! If one read sees `x` without `y`, and another `y` without `x`, they disagree on the order of the
+//! two writes. Snapshot isolation forbids that, and parallel snapshot isolation allows it. The
+//! reads of a group are sorted by how many writes they saw; in a valid history, each includes the
+//! one before it.
 
 use std::collections::BTreeMap;
 
@@ -14,12 +15,12 @@ use crate::import::pairing::Recorded;
 
 pub use crate::compat::long_fork::*;
 
-/// Judges a history of transactions that write one key or read several.
+/// Checks a history of transactions that write one key or read several.
 pub fn check(recorded: &[Recorded]) -> Result<Report, String> {
     only(recorded, &["read", "write", "txn"])?;
     let mut report = Report::of(recorded);
     let mut written: BTreeMap<&Value, usize> = BTreeMap::new();
-    // By the keys read: the keys that were there, with the line.
+    // For each group of keys, its reads: the keys that had a value, and the line number.
     let mut groups: BTreeMap<Vec<&Value>, Vec<(Vec<&Value>, usize)>> = BTreeMap::new();
     let transactions = all(recorded, &["w", "write"])?;
     for it in &transactions {

@@ -1,14 +1,13 @@
-//! Judges of the workloads that Jepsen tests databases with: what a workload's clients may be told
-//! by a store that keeps its promise.
+//! Checkers for the workloads with which Jepsen tests databases.
 //!
-//! * [`list_append`] and [`rw_register`] judge transactions by what they depend on, as Elle does
+//! * [`list_append`] and [`rw_register`] check transactions by their dependency graph, as Elle does
 //!   (Kingsbury and Alvaro 2020): they find the cycles that Adya (1999) forbids, for each
 //!   consistency model in [`isolation`].
-//! * [`bank`], [`counter`], [`set`] and [`long_fork`] look for one kind of contradiction each. They
-//!   say what Jepsen's checkers of these names say.
+//! * [`bank`], [`counter`], [`set`] and [`long_fork`] each check one invariant, like Jepsen's
+//!   checkers of the same names.
 //!
-//! An anomaly is told with the lines that it shows in. Of anomalies of one name the first is told,
-//! and how many there are.
+//! An anomaly is reported with the line numbers of its operations. Of several anomalies with the
+//! same name, the first is explained and all are counted.
 
 pub mod bank;
 pub mod counter;
@@ -28,29 +27,29 @@ mod version_order;
 use crate::history::Value;
 use crate::import::pairing::{Completion, Recorded};
 
-/// What a judge says.
+/// The result of checking a workload.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Report {
-    /// How many operations it has looked at.
+    /// The number of operations that were checked.
     pub judged: usize,
-    /// What no store may do that keeps the workload's promise; the worst first.
+    /// The anomalies, the worst first.
     pub anomalies: Vec<Anomaly>,
-    /// Why nothing can be said, if that is so.
+    /// The reason if the check is inconclusive.
     pub unknown: Option<String>,
-    /// What else a reader has to know.
+    /// Caveats about the result.
     pub notes: Vec<String>,
 }
 
-/// A contradiction.
+/// A violation of a workload's invariant.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Anomaly {
     /// Its name in the literature, or in Jepsen.
     pub name: &'static str,
     /// What happened, in a sentence.
     pub why: String,
-    /// The lines that it shows in.
+    /// The line numbers of the operations involved.
     pub lines: Vec<usize>,
-    /// How many there are of this name.
+    /// The number of anomalies with this name.
     pub count: usize,
 }
 
@@ -59,7 +58,7 @@ impl Report {
         Report { judged: recorded.len(), ..Report::default() }
     }
 
-    /// Takes in what was said of another object.
+    /// Merges the report for another object into this one.
     pub fn join(&mut self, other: Report) {
         self.judged += other.judged;
         for anomaly in other.anomalies {
@@ -72,7 +71,7 @@ impl Report {
         self.notes.extend(other.notes);
     }
 
-    /// Takes in an anomaly; its sentence is asked for if it is the first of its name.
+    /// Counts an anomaly. Its message is only computed for the first one of each name.
     fn add_anomaly(
         &mut self,
         name: &'static str,
@@ -89,7 +88,7 @@ impl Report {
     }
 }
 
-/// The reads that were answered, with what they saw.
+/// The successful reads, with their results.
 fn reads(recorded: &[Recorded]) -> impl Iterator<Item = (&Recorded, &Value)> {
     recorded.iter().filter(|it| it.f == "read").filter_map(|it| match &it.told {
         Completion::Ok(seen) => Some((it, seen)),
@@ -97,7 +96,7 @@ fn reads(recorded: &[Recorded]) -> impl Iterator<Item = (&Recorded, &Value)> {
     })
 }
 
-/// That a workload has no other operations than these.
+/// Checks that a history has only operations with these names.
 fn only(recorded: &[Recorded], known: &[&str]) -> Result<(), String> {
     match recorded.iter().find(|it| !known.contains(&it.f.as_str())) {
         None => Ok(()),

@@ -1,9 +1,10 @@
-//! Transactions that write registers and read them, `[[:w :x 1] [:r :y 2]]`.
+//! The rw-register workload: transactions that write and read registers, such as
+//! `[[:w :x 1] [:r :y 2]]`.
 //!
-//! A register does not show its past, so less is known than of lists: every write comes after the
-//! initial value, and what a transaction writes comes after what it read of the same register
-//! (Kingsbury and Alvaro 2020). The rest of the order is searched for. The initial value is nil, or
-//! the one value that was read and that nobody wrote.
+//! Unlike a list, a register does not reveal its version order. Only this is known: every write
+//! follows the initial value, and what a transaction writes follows what it read from the same
+//! register (Kingsbury and Alvaro 2020). A search finds the rest of the order. The initial value is
+//! nil, or the one value that was read but never written.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -89,7 +90,7 @@ pub(super) fn infer<'a>(
     Ok(Inference { dependencies, anomalies, holds_from: ReadUncommitted, notes })
 }
 
-/// Who wrote what. A value that was written twice would not identify its transaction.
+/// Finds the transaction that wrote each value. Fails if a value was written twice.
 fn writes<'a>(all: &[Transaction<'a>]) -> Result<Registers<'a>, String> {
     let mut registers = Registers::new();
     for (by, it) in (0..).zip(all) {

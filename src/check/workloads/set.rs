@@ -1,9 +1,9 @@
-//! A set that clients add different elements to and read.
+//! The set workload: clients add distinct elements to a set, and read it.
 //!
-//! Two judges, as in Jepsen: [`check_final_read`] wants every element added in the last read, and
-//! [`check_all_reads`] follows each element through all reads. An element is known from the moment that
-//! its addition was answered or a read has seen it; it is lost if the last reads begun after that do
-//! not see it.
+//! There are two checkers, as in Jepsen. [`check_final_read`] requires every added element in the final
+//! read, and [`check_all_reads`] follows each element through all reads. An element is known once its
+//! addition was acknowledged or a read has seen it. It is lost if the last reads that were invoked
+//! after that do not contain it.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,7 @@ use crate::import::pairing::{Completion, Recorded};
 
 pub use crate::compat::set::*;
 
-/// Judges the last read alone.
+/// Checks only the final read, like Jepsen's `set`.
 pub fn check_final_read(recorded: &[Recorded]) -> Result<Report, String> {
     only(recorded, &["add", "read"])?;
     let mut report = Report::of(recorded);
@@ -46,11 +46,11 @@ pub fn check_final_read(recorded: &[Recorded]) -> Result<Report, String> {
 #[derive(Default)]
 struct Element<'a> {
     add: Option<&'a Recorded>,
-    /// The reads that saw it, by their places, in ascending order.
+    /// The indexes of the reads that saw it, in ascending order.
     seen: Vec<usize>,
 }
 
-/// Judges every read.
+/// Checks every read, like Jepsen's `set-full`.
 pub fn check_all_reads(recorded: &[Recorded]) -> Result<Report, String> {
     only(recorded, &["add", "read"])?;
     let mut report = Report::of(recorded);
@@ -61,7 +61,7 @@ pub fn check_all_reads(recorded: &[Recorded]) -> Result<Report, String> {
             return Err(format!("line {line} adds {element}, as line {first} has"));
         }
     }
-    // They stand in the order of their invocations.
+    // The reads are in the order of their invocations.
     let reads: Vec<(&Recorded, &Value)> = reads(recorded).collect();
     for (index, (read, seen)) in reads.iter().enumerate() {
         let line = read.answered;
@@ -85,7 +85,7 @@ pub fn check_all_reads(recorded: &[Recorded]) -> Result<Report, String> {
         let added = matches!(add.told, Completion::Ok(_)).then_some(add.returned);
         let first_seen = seen.iter().map(|index| reads[*index].0.returned).min();
         let Some(known) = added.into_iter().chain(first_seen).min() else { continue };
-        // The last read that did not see it: the reads that did are passed from the end.
+        // Finds the last read that did not see it, by skipping those that did from the end.
         let passed = seen.iter().rev().zip((0..reads.len()).rev());
         let passed = passed.take_while(|(seen, index)| **seen == *index).count();
         let absent = reads.len().checked_sub(passed + 1).map(|index| reads[index].0);
@@ -113,7 +113,7 @@ pub fn check_all_reads(recorded: &[Recorded]) -> Result<Report, String> {
     Ok(report)
 }
 
-/// What a read of a set saw.
+/// The elements that a read returned.
 fn elements(line: usize, seen: &Value) -> Result<&[Value], String> {
     match seen {
         Value::List(seen) => Ok(seen),

@@ -1,4 +1,4 @@
-//! The judges of workloads, on small histories: each anomaly by its name.
+//! Tests the workload checkers on small histories, with each anomaly by its name.
 
 use super::bank::Bank;
 use super::isolation::ConsistencyModel;
@@ -8,8 +8,8 @@ use crate::import::pairing::Recorded;
 
 type Checker = fn(&[Recorded]) -> Result<Report, String>;
 
-/// Transactions that were asked and answered, one after the other; those of `!` failed, and
-/// those of `?` have an unknown outcome.
+/// A history of sequential transactions. Those marked with `!` failed, and those marked with `?`
+/// have an unknown outcome.
 fn transactions(values: &[&str]) -> Vec<Recorded> {
     let event = |kind: &str, value: &str| {
         format!("{{:process 0, :type :{kind}, :f :txn, :value [{value}]}}\n")

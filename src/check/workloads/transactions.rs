@@ -1,5 +1,5 @@
-//! Transactions as Jepsen writes them: `[[:append :x 1] [:r :y [2 3]]]`, with `nil` for what is
-//! not read yet.
+//! Parses transactions as Jepsen writes them: `[[:append :x 1] [:r :y [2 3]]]`, with `nil` for a
+//! read that has no result yet.
 
 use crate::history::{NEVER, Value};
 use crate::import::pairing::{Completion, Recorded};
@@ -7,16 +7,16 @@ use std::fmt::{self, Arguments};
 
 /// A transaction.
 pub struct Transaction<'a> {
-    /// The line to look at: of its answer, or else of its invocation.
+    /// The line of its completion, or else of its invocation.
     pub line: usize,
     /// Whether it took effect.
     pub end: End,
     /// What it did, in order.
     pub accesses: Vec<Access<'a>>,
     pub process: u64,
-    /// The number of its invocation; [`NEVER`] if the history has none.
+    /// The position of its invocation; [`NEVER`] if the history has none.
     pub invoked: u32,
-    /// The number of its completion; [`NEVER`] if its outcome is unknown.
+    /// The position of its completion; [`NEVER`] if its outcome is unknown.
     pub returned: u32,
     /// Whether its line does not identify it, as in JSON without line breaks.
     shares_line: bool,
@@ -33,20 +33,20 @@ impl fmt::Display for Transaction<'_> {
     }
 }
 
-/// What became of a transaction.
+/// The outcome of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum End {
     /// It took effect.
     Committed,
-    /// It did not.
+    /// It did not take effect.
     Aborted,
-    /// Nobody knows, and nobody knows what it read.
+    /// Its outcome and the results of its reads are unknown.
     Unknown,
 }
 
-/// Whether a write counts whose value `first` has written before. What did not take effect may have
-/// been tried again; two writes that may have taken effect are an error, because a reader could have
-/// seen either. `what` tells what was written, like `appends 1 to x`.
+/// Whether a write replaces an earlier write of the same value by `first`. An aborted write may be
+/// retried. Two writes that may both have taken effect are an error, because a reader could have
+/// seen either. `what` describes the write, such as `appends 1 to x`.
 pub fn supersedes(
     it: &Transaction,
     first: Option<&Transaction>,
@@ -61,7 +61,7 @@ pub fn supersedes(
 
 /// An access to a key.
 pub struct Access<'a> {
-    /// Of what.
+    /// The key.
     pub key: &'a Value,
     /// What was written or seen.
     pub value: &'a Value,
@@ -69,7 +69,7 @@ pub struct Access<'a> {
     pub writes: bool,
 }
 
-/// Reads transactions whose changes have one of these names.
+/// Parses the transactions of a history. `writes` has the names of the operations that write.
 pub fn all<'a>(recorded: &'a [Recorded], writes: &[&str]) -> Result<Vec<Transaction<'a>>, String> {
     let mut lines: Vec<usize> = recorded.iter().map(|it| it.answered).collect();
     lines.sort_unstable();

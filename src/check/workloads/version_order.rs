@@ -1,4 +1,4 @@
-//! The search for an order of the writes whose order no read shows.
+//! Searches for a version order: an order of the writes that the reads leave unordered.
 //!
 //! An acyclic graph does not prove a history valid: of two writes to a key one came first, and both
 //! choices may close a cycle. Deciding that is NP-complete (Papadimitriou 1979), so the search has a
@@ -21,12 +21,12 @@ use super::isolation::{Anomalies, ConsistencyModel, Isolation};
 use super::transactions::Transaction;
 use crate::history::NEVER;
 
-/// The number of nodes and edges that a search may visit: so many in any case, and so many more for
-/// each node and edge of the graph.
+/// The number of nodes and edges that a search may visit: a base amount, and an additional amount
+/// for each node and edge of the graph.
 const VISITS: (usize, usize) = (20_000_000, 200);
 
-/// A pair of writes that has led to so many steps of a proof waits for the next pass, so that one
-/// hard part of a history does not hide an anomaly in another.
+/// A pair of writes that has led to this many proof steps is postponed to the next pass, so that
+/// one hard part of a history does not hide an anomaly in another.
 const PROOFS_PER_PASS: usize = 3_000;
 
 /// The number of cycles of a proof that are explained.

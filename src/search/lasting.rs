@@ -1,5 +1,5 @@
-//! Faults that are never repaired. They strike a minority of each role, so that a protocol that needs only
-//! a majority has to make progress all the same.
+//! Faults that are never repaired. They affect a minority of each role, so a protocol that needs
+//! only a majority must still make progress.
 
 use super::schedule::{Targets, pick};
 use kernel::action::{Action, Link};
@@ -7,7 +7,7 @@ use kernel::ids::NodeId;
 use kernel::rng::Rng;
 use pattern::fault::Fault;
 
-/// The most nodes of one role that are struck, and the most links of each that are cut.
+/// The maximum number of affected nodes in a role, and of cut links for each of them.
 const VICTIMS: usize = 3;
 const LINKS: usize = 24;
 
@@ -44,7 +44,7 @@ impl Impairment {
     }
 }
 
-/// Lasting faults for a cluster that is whole. `roles` has the role of each node.
+/// Draws lasting faults for a healthy cluster. `roles` has the role of each node.
 pub(crate) fn lasting_faults(rng: &mut Rng, targets: &Targets, roles: &[u8]) -> Vec<Action> {
     let kinds = Impairment::ALL.into_iter().filter(|it| it.is_among(&targets.faults));
     let kinds: Vec<Impairment> = kinds.collect();
@@ -52,7 +52,7 @@ pub(crate) fn lasting_faults(rng: &mut Rng, targets: &Targets, roles: &[u8]) -> 
     for peers in targets.failing.chunk_by(|a, b| roles[a.index()] == roles[b.index()]) {
         let minority = ((peers.len() - 1) / 2).min(VICTIMS);
         let mut spared = peers.to_vec();
-        // With none, the other roles fail alone.
+        // A role may get no victim, so that faults in the other roles also occur alone.
         for _ in 0..rng.below(2 * minority as u64 + 1).div_ceil(2) {
             let victim = spared.remove(rng.below(spared.len() as u64) as usize);
             let kind = pick(rng, &kinds).copied();
@@ -62,7 +62,7 @@ pub(crate) fn lasting_faults(rng: &mut Rng, targets: &Targets, roles: &[u8]) -> 
     faults
 }
 
-/// The action that impairs a node, which has these peers.
+/// The action that impairs a node with these peers.
 fn impair(
     rng: &mut Rng,
     targets: &Targets,

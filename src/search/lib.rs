@@ -1,11 +1,11 @@
-//! Searching for counter-examples: runs under random faults until a property is violated, then
-//! shrinks the scenario to the smallest one that still violates it.
+//! Searches for counterexamples: runs a scenario under random faults until a property is violated,
+//! then shrinks it to the smallest scenario that still violates the property.
 //!
-//! [`random`] finds a violation and [`shrink`] makes its scenario smaller. Both are iterators, so that
-//! the caller, on a page or on many threads, can report progress and stop between two runs.
-//! [`reruns`] finds the moment that decided a violation, and [`recovery`] whether a scenario recovers from
-//! its faults. They see a pattern only through [`run::Sim`]. All randomness comes from seeds: the same
-//! search finds the same again.
+//! [`random`] finds a violation and [`shrink`] makes its scenario smaller. Both are iterators, so
+//! that the caller, on a page or on many threads, can report progress and stop between two runs.
+//! [`reruns`] finds the time at which a violation became inevitable, and [`recovery`] whether a
+//! scenario recovers from its faults. They see a pattern only through [`run::Sim`]. All randomness
+//! comes from seeds, so every search is reproducible.
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
 mod compat;
@@ -51,8 +51,8 @@ impl Finding {
     }
 }
 
-/// The scenario that a search starts from when it is given only a pattern, and the safeguards to
-/// switch off.
+/// The default scenario for searching a pattern. It may depend on the safeguards that are switched
+/// off.
 pub fn trial<'a>(
     entry: &Entry,
     without: impl IntoIterator<Item = &'a str>,

@@ -2,9 +2,10 @@
 //! properties are violated.
 //!
 //! Each seed gives one trial. In the first half of a trial, faults drawn from the seed are added to
-//! the scenario's own actions. Then every fault is repaired, and every input with a lasting effect is taken
-//! back. If the pattern promises progress with a majority, one trial in three then gets faults that last.
-//! A trial goes on after its end until it is decided whether the properties that are pending are stuck.
+//! the scenario's own actions. Then every fault is repaired, and every input with a lasting effect
+//! is undone. If the pattern promises progress with a majority, one trial in three then gets
+//! lasting faults. A trial continues past its end until each pending property either holds or is
+//! stuck.
 //!
 //! A trial depends on the scenario and its seed alone, so seeds can be divided among threads and machines
 //! without changing what is found.
@@ -61,16 +62,16 @@ pub struct Trial {
     pub simulated: Time,
     /// The violations, earliest first.
     pub found: Vec<Finding>,
-    /// Whether something was broken that does not count: see [`CheckReport::beyond`].
+    /// Whether a property was violated outside the fault model: see [`CheckReport::beyond`].
     pub beyond: bool,
-    /// Whether the run was stopped at the maximum number of records, and judged up to there.
+    /// Whether the run reached the maximum number of records, and was only checked up to there.
     pub stopped: bool,
 }
 
-/// The most actions that repair several faults at once, such as one restart of all nodes, and that are
-/// lasting faults.
+/// The number of actions that are reserved for lasting faults, and for repairs of several faults
+/// together, such as one restart of all nodes.
 const REPAIRS: usize = 32;
-/// One in so many trials has lasting faults.
+/// One in this many trials has lasting faults.
 const LASTING_EVERY: u64 = 3;
 
 impl RandomSearch {
@@ -119,7 +120,7 @@ impl RandomSearch {
         self
     }
 
-    /// The seeds that are not tried yet.
+    /// The seeds that have not been tried yet.
     pub fn left(&self) -> Range<u64> {
         self.seeds.clone()
     }
@@ -161,7 +162,7 @@ impl RandomSearch {
         if seed % LASTING_EVERY == LASTING_EVERY - 1
             && self.fault_model.promises_progress_under_faults()
         {
-            // By then there is most often a leader that they can strike.
+            // By then there is usually a leader for them to affect.
             let at = Time(calm.0 + until.0 / 8);
             let mut rng = Rng::stream(Seed(!seed), Purpose::Faults);
             let faults = lasting_faults(&mut rng, &self.targets, &self.roles);
@@ -171,8 +172,8 @@ impl RandomSearch {
         scenario
     }
 
-    /// A fault within the bounds that the pattern declares. The error of a clock is halved until it is;
-    /// other faults beyond them are left out.
+    /// Limits a fault to the bounds that the pattern declares. A clock error is halved until it
+    /// fits; other faults beyond the bounds are dropped.
     fn bounded(&self, earlier: &[Timed], fault: Action) -> Option<Action> {
         let fits = |fault: &Action| self.fault_model.excludes_after(earlier, fault).is_none();
         let Action::Clock(node, ClockChange { offset: Some(offset), drift: Some(drift) }) = fault
@@ -186,7 +187,7 @@ impl RandomSearch {
         drifts.map(|drift| clock(Some(offset), Some(drift))).find(fits)
     }
 
-    /// The inputs that take back the lasting effects of the inputs among these actions.
+    /// The inputs that undo the lasting effects of the inputs among these actions.
     fn undoing(&self, actions: &[Timed]) -> Vec<Action> {
         let mut undoing: Vec<Action> = Vec::new();
         for timed in actions {
@@ -222,7 +223,7 @@ fn targets(scenario: &Scenario, sim: &dyn Sim, faults: Vec<Fault>) -> Targets {
         };
         inputs.extend(all.iter().filter(takes).map(|node| (*node, spec.example)));
     }
-    // Timers drawn as rings are time-outs of the protocol; the others are periodic.
+    // Timers drawn as rings are the protocol's timeouts; the others are periodic.
     let kinds = info.timers;
     let drawn = kinds.iter().any(|kind| kind.ring);
     let timers = kinds.iter().filter(|kind| kind.ring || !drawn).map(|kind| kind.name).collect();

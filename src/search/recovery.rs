@@ -10,46 +10,46 @@ use run::Sim;
 use run::frame::{PropertyFrame, PropertyStatus};
 use scenario::Scenario;
 
-/// What becomes of a run after its last fault.
+/// The outcome of a run after its last fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Recovery {
     /// Every property holds, and always did.
     Unharmed,
-    /// A property was violated, but what has to happen happens again.
+    /// A property was violated, but the system makes progress again.
     Recovered,
-    /// Something that has to happen does not happen any more.
+    /// The system no longer makes progress.
     Down,
 }
 
-/// What becomes of a scenario under many seeds.
+/// The outcomes of a scenario under many seeds.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Recoveries {
     /// The number of seeds.
     pub seeds: u64,
-    /// In how many runs every property always holds.
+    /// The number of runs in which every property always holds.
     pub unharmed: u64,
-    /// How many runs recover, with those.
+    /// The number of runs that recover, including the unharmed ones.
     pub recovered: u64,
 }
 
-/// How a system takes its faults.
+/// How a system responds to its faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stability {
     /// Every property holds in all runs.
     Stable,
-    /// A property is broken in some runs, but not all runs stay down.
+    /// A property is violated in some runs, but not all runs stay down.
     Vulnerable,
     /// No run recovers.
     Metastable,
 }
 
-/// How long a run goes on after its end while something is still awaited.
+/// How long a run continues past its end while a liveness property is pending.
 const RECOVERY_TIMEOUT: Span = Span::secs(30);
-/// How often it is looked at meanwhile.
+/// The interval at which the properties are polled meanwhile.
 const STEP: Span = Span::millis(100);
 
-/// Runs a scenario under a seed, and on until it is decided whether it recovers. A run that reaches a limit
-/// is judged up to there. The error says why it cannot start.
+/// Runs a scenario with a seed until it is decided whether it recovers. A run that reaches a limit
+/// is checked up to there. The error says why it cannot start.
 pub fn recovery(scenario: &Scenario, seed: u64) -> Result<Recovery, String> {
     let mut scenario = scenario.clone();
     scenario.setup.seed = Seed(seed);
@@ -64,15 +64,15 @@ pub fn recovery(scenario: &Scenario, seed: u64) -> Result<Recovery, String> {
     if properties.iter().filter(|it| counts(it)).all(|it| it.status == PropertyStatus::Holds) {
         return Ok(Recovery::Unharmed);
     }
-    // What is late may still happen.
+    // Overdue work may still complete.
     let end = sim.now();
     let down = properties.iter().any(pending)
         || settled(sim.as_mut(), end, RECOVERY_TIMEOUT, &missing).iter().any(missing);
     Ok(if down { Recovery::Down } else { Recovery::Recovered })
 }
 
-/// The properties at a time, or as soon after it as the run need not wait for any of them, if that is not
-/// longer than so much.
+/// The properties at a time. While `waits` holds for any of them, the run continues first, up to a
+/// timeout.
 pub(crate) fn settled(
     sim: &mut dyn Sim,
     until: Time,
@@ -90,7 +90,7 @@ pub(crate) fn settled(
     }
 }
 
-/// Whether what a property awaits has not happened, but still has time.
+/// Whether a liveness property is unmet, but its deadline has not passed.
 pub(crate) fn is_pending(property: &PropertyFrame) -> bool {
     matches!(property.status, PropertyStatus::Pending(_))
 }
@@ -103,7 +103,7 @@ impl Recoveries {
         self.recovered += u64::from(run != Recovery::Down);
     }
 
-    /// How the system takes its faults.
+    /// Classifies the system by these outcomes.
     pub fn stability(&self) -> Stability {
         match self {
             it if it.unharmed == it.seeds => Stability::Stable,

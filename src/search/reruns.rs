@@ -1,11 +1,13 @@
-//! When a run was lost: the moment from which on it breaks a property whatever happens by chance.
+//! Finds the point of no return of a run: the time after which it violates a property regardless of
+//! chance.
 //!
-//! From several moments before the violation, other futures are drawn: copies of the run at that moment
-//! with other random numbers from then on, such as latencies and timeouts, but the same actions. The share
-//! of futures in which the property is broken all the same rises as the run approaches its violation. Where
-//! it jumps, something has happened that decided the run.
+//! The run is forked at several times before the violation, and each fork is rerun with other
+//! seeds. So the reruns have the same actions, but other latencies and timeouts. The fraction of
+//! reruns that still violate the property rises towards the time of the violation. Where it jumps,
+//! something has happened that decided the outcome.
 //!
-//! The futures of a moment depend on nothing else, so moments can be divided among threads and workers.
+//! The reruns from one time are independent of all others, so the times can be divided among
+//! threads and workers.
 
 use std::ops::Range;
 
@@ -17,32 +19,32 @@ use run::Sim;
 use run::frame::{PropertyFrame, PropertyStatus};
 use scenario::{Scenario, limits};
 
-/// A run that breaks a property, and its other futures.
+/// A run that violates a property, to be rerun with other seeds from several times.
 pub struct RerunAnalysis {
     scenario: Scenario,
-    /// What is broken. If something does not happen any more, the time is the end of the scenario.
+    /// The violation. For a liveness property, its time is the end of the scenario.
     pub violation: Violation,
-    /// Where the futures end.
+    /// The time at which the reruns end.
     pub until: Time,
 }
 
-/// The futures of one moment.
+/// How many reruns from one time violate the property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ViolationRate {
-    /// The moment.
+    /// The time at which they were forked.
     pub at: Time,
-    /// The number of futures.
+    /// The number of reruns.
     pub futures: u64,
-    /// In how many the property is broken.
+    /// The number of reruns that violate the property.
     pub broken: u64,
 }
 
-/// How much later than in the run itself something may happen in a future.
+/// How much later than in the original run a violation may occur in a rerun.
 const DELAY: Span = Span::secs(5);
 
 impl RerunAnalysis {
-    /// The futures of a scenario that breaks a property: the one with this id, or else the first that is
-    /// broken. `None` if none is. The error says why the scenario cannot start.
+    /// Runs a scenario to find its violation: that of the property with this id, or else the first
+    /// one. `None` if there is none. The error says why the scenario cannot start.
     pub fn new(
         scenario: &Scenario,
         property: Option<&str>,
@@ -51,15 +53,15 @@ impl RerunAnalysis {
         sim.forget();
         let violation = first_violation(sim.as_mut(), scenario.until, property);
         Ok(violation.map(|violation| {
-            // What does not happen is judged at the same time in all futures.
+            // Liveness is checked at the same time in all reruns.
             let delay = if violation.node.is_some() { DELAY } else { Span::ZERO };
             let until = scenario.until.max(violation.at + delay).min(limits::UNTIL);
             RerunAnalysis { scenario: scenario.clone(), violation, until }
         }))
     }
 
-    /// So many moments at the same distances, from the first of two times on and before the second. They are
-    /// whole milliseconds if they are not close together.
+    /// Returns `count` evenly spaced times from `from` up to, but excluding, `to`. They are rounded
+    /// to milliseconds unless they are close together.
     pub fn moments([from, to]: [Time; 2], count: u32) -> Vec<Time> {
         let (length, count) = (to.since(from).0, u64::from(count));
         let unit = if length / count >= 10_000 { 1_000 } else { 1 };
@@ -67,7 +69,8 @@ impl RerunAnalysis {
         (0..count).map(moment).collect()
     }
 
-    /// Draws a future for each of these seeds at a moment. The error says why the run does not get there.
+    /// Forks the run at a time, and reruns it once for each seed. The error says why the run does
+    /// not reach that time.
     pub fn rate_at(&self, at: Time, seeds: Range<u64>) -> Result<ViolationRate, String> {
         let mut sim = self.scenario.start()?;
         sim.forget();
@@ -80,13 +83,13 @@ impl RerunAnalysis {
         Ok(ViolationRate { at, futures, broken: seeds.filter(breaks).count() as u64 })
     }
 
-    /// The share at the violation itself, which no other future avoids.
+    /// The rate at the time of the violation, which no rerun can avoid.
     pub fn end(&self, futures: u64) -> ViolationRate {
         ViolationRate { at: self.violation.at, futures, broken: futures }
     }
 }
 
-/// The two successive moments between which the share rises most. `None` if it never rises.
+/// The two successive times between which the rate rises most; `None` if it never rises.
 pub fn steepest_rise(rates: &[ViolationRate]) -> Option<[ViolationRate; 2]> {
     let rise = |[before, after]: [ViolationRate; 2]| after.broken.saturating_sub(before.broken);
     let mut jump: Option<[ViolationRate; 2]> = None;
@@ -98,15 +101,15 @@ pub fn steepest_rise(rates: &[ViolationRate]) -> Option<[ViolationRate; 2]> {
     jump
 }
 
-/// Runs to the end and returns the first property that is broken: the one with this id, or any that the
-/// pattern guarantees. Work that is pending at the end is broken if it gets stuck later, or if a lasting fault
-/// still blocks it a little later.
+/// Runs to the end and returns the first violation of the property with this id, or of any that the
+/// pattern guarantees. Work that is pending at the end counts as a violation if it gets stuck
+/// later, or if a lasting fault still blocks it a little later.
 fn first_violation(sim: &mut dyn Sim, until: Time, only: Option<&str>) -> Option<Violation> {
     let counts =
         |it: &PropertyFrame| only.map_or_else(|| it.excuse().is_none(), |only| only == it.id);
     let waits = |it: &PropertyFrame| counts(it) && is_pending(it);
     if settled(sim, until, DELAY, &waits).iter().any(waits) {
-        // A run that is stopped at a limit is judged as far as it came.
+        // A run that reaches a limit is checked up to there.
         let now = sim.now();
         let _ = run_until_decided(sim, now);
     }

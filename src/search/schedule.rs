@@ -1,9 +1,9 @@
-//! Random schedules of faults. The generator knows the nodes, which of them may fail and what else
-//! may be done to them, and nothing of the pattern.
+//! Generates random fault schedules. The generator depends only on the nodes and the faults that
+//! they can have, not on the pattern.
 //!
 //! Each schedule leaves out some kinds of fault and has its own rate (swarm testing, Groce et al.
-//! 2012): a run in which everything fails all the time gets less far into a protocol than one with
-//! crashes alone.
+//! 2012), because a run in which everything fails all the time reaches fewer states of a protocol
+//! than one with crashes alone.
 
 use std::ops::Range;
 
@@ -67,7 +67,7 @@ struct FaultGenerator<'a> {
 impl FaultGenerator<'_> {
     fn new(mut rng: Rng, targets: &Targets) -> FaultGenerator<'_> {
         let pace = Span::millis(PACES[rng.below(PACES.len() as u64) as usize]);
-        // One coin for every kind, so that a new kind does not change which others are chosen.
+        // One coin flip for every kind, so that a new kind does not change which others are chosen.
         let chosen = Fault::ALL.iter().copied().filter(|_| rng.below(2) == 1);
         let mut kinds: Vec<Fault> = chosen.filter(|it| targets.faults.contains(it)).collect();
         if kinds.is_empty() {
@@ -153,7 +153,7 @@ impl FaultGenerator<'_> {
         (!self.active.down.contains(&node)).then(|| Action::Slow(vec![node], by))
     }
 
-    /// Sets a clock up to a second off, and lets it go up to a fifth too fast or too slowly.
+    /// Gives a clock an offset of up to a second, and a drift of up to 20%.
     fn clock(&mut self, repair: bool) -> Option<Action> {
         if repair {
             let node = *pick(&mut self.rng, &self.active.clocks)?;
@@ -207,7 +207,7 @@ impl FaultGenerator<'_> {
         Some(Action::Shape(self.one_link()?, change))
     }
 
-    /// A share of at least one per cent, in whole per cent.
+    /// A random probability in whole percent, at least 1%.
     fn share(&mut self, most: u64) -> Ppm {
         Ppm(10_000 * (1 + self.rng.below(most / 10_000) as u32))
     }
@@ -222,7 +222,7 @@ impl FaultGenerator<'_> {
     }
 }
 
-/// A random one of a list; none if there is none.
+/// Picks a random item; `None` if the list is empty.
 pub(crate) fn pick<'a, T>(rng: &mut Rng, list: &'a [T]) -> Option<&'a T> {
     list.get(rng.below(list.len() as u64) as usize)
 }

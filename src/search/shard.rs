@@ -4,7 +4,7 @@ use std::fmt;
 use std::ops::Range;
 use std::str::FromStr;
 
-/// One part of so many: the `number`th, from 1, of `count`.
+/// One of `count` equal parts of a range of seeds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Shard {
     /// The number of the part, beginning with 1.
@@ -14,10 +14,10 @@ pub struct Shard {
 }
 
 impl Shard {
-    /// Everything, undivided.
+    /// The only shard of an undivided range.
     pub const WHOLE: Shard = Shard { number: 1, count: 1 };
 
-    /// Undivided: the whole range.
+    /// The seeds of a range that belong to this shard.
     pub fn of(self, seeds: Range<u64>) -> Range<u64> {
         let length = u128::from(seeds.end.saturating_sub(seeds.start));
         let boundary = |number: u64| {

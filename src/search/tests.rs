@@ -19,7 +19,7 @@ fn ids(scenario: &Scenario, only: Option<&str>) -> Vec<&'static str> {
     find_violations(scenario, only).into_iter().map(|violation| violation.property).collect()
 }
 
-/// Asked, told a count, crashed, asked again, and told a smaller one.
+/// A node responds with a count, crashes, and then responds with a smaller one.
 const FORGETFUL: &str = "pattern toy nodes=2\nat 1s input n0 ask\nat 2s crash n0\n\
                          at 2.1s restart n0\nat 2.2s input n0 ask\nuntil 3s";
 

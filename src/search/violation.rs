@@ -26,20 +26,20 @@ pub struct Violation {
     pub beyond: bool,
 }
 
-/// What a run has shown of its properties.
+/// The result of checking the properties of a run.
 #[derive(Clone, Debug, Default)]
 pub struct CheckReport {
     /// The violations that count, earliest first.
     pub violations: Vec<Violation>,
-    /// Whether a property that the pattern guarantees was broken outside the fault model.
+    /// Whether a property that the pattern guarantees was violated outside the fault model.
     pub beyond: bool,
-    /// Whether the run reached a limit. It is judged up to there.
+    /// Whether the run reached a limit, and was only checked up to there.
     pub stopped: bool,
 }
 
-/// Runs a scenario to its end and judges all properties that the pattern guarantees, inside its fault
-/// model; or only the one named, whatever the pattern says of it. A scenario that
-/// cannot be started violates nothing.
+/// Runs a scenario to its end and checks all properties that the pattern guarantees, inside its
+/// fault model. With `only`, it checks that one property, guaranteed or not. A scenario that cannot
+/// start violates nothing.
 pub fn check_scenario(scenario: &Scenario, only: Option<&str>) -> CheckReport {
     let Ok(mut sim) = scenario.start() else { return CheckReport::default() };
     sim.judge_only();
@@ -47,8 +47,8 @@ pub fn check_scenario(scenario: &Scenario, only: Option<&str>) -> CheckReport {
     check_run(sim.as_ref(), only, stopped)
 }
 
-/// Runs to a time, and on until what is pending then has happened or is stuck, unless a fault excuses it.
-/// The error says that the run was stopped at a limit.
+/// Runs to a time, and then until all work that is pending at that time has completed or is stuck,
+/// unless a fault excuses it. The error says that the run reached a limit.
 pub fn run_until_decided(sim: &mut dyn Sim, until: Time) -> Result<(), String> {
     let deadlines = |sim: &dyn Sim| sim.assess().into_iter().map(|it| it.deadline);
     sim.seek(until)?;
@@ -67,7 +67,7 @@ pub fn run_until_decided(sim: &mut dyn Sim, until: Time) -> Result<(), String> {
 /// The shortest step by which a run is extended.
 const STEP: Span = Span::millis(100);
 
-/// What a run has shown up to its cursor.
+/// Checks the properties of a run up to its cursor.
 pub(crate) fn check_run(sim: &dyn Sim, only: Option<&str>, stopped: bool) -> CheckReport {
     let properties = sim.properties();
     let broken = |it: &PropertyFrame| {
@@ -80,19 +80,19 @@ pub(crate) fn check_run(sim: &dyn Sim, only: Option<&str>, stopped: bool) -> Che
     CheckReport { violations, beyond, stopped }
 }
 
-/// The violations of [`check_scenario`].
+/// Like [`check_scenario`], but returns only the violations.
 pub fn find_violations(scenario: &Scenario, only: Option<&str>) -> Vec<Violation> {
     check_scenario(scenario, only).violations
 }
 
-/// How a run has violated a property before its cursor, guaranteed or not.
+/// The violation of a property up to the cursor of a run, whether or not the pattern guarantees it.
 pub fn violation_of(sim: &dyn Sim, property: &str) -> Option<Violation> {
     let found = sim.properties().into_iter().find(|it| it.id == property)?;
     violation(sim, found, Some(property))
 }
 
-/// The violation that a property's status tells of. A known limitation, and what is broken outside the
-/// fault model, count only if they were asked for.
+/// The violation in a property's status. Known limitations and violations outside the fault model
+/// count only if `only` names the property.
 fn violation(sim: &dyn Sim, property: PropertyFrame, only: Option<&str>) -> Option<Violation> {
     let counts = only.map_or(property.excuse().is_none(), |only| only == property.id);
     let (at, node, reason) = match property.status {
@@ -108,7 +108,7 @@ fn violation(sim: &dyn Sim, property: PropertyFrame, only: Option<&str>) -> Opti
     Some(Violation { property: id, name, at, node, why: reason, beyond })
 }
 
-/// The scenario up to the violation: later actions have no part in it.
+/// Truncates a scenario at the time of a violation, which later actions cannot influence.
 pub fn up_to(scenario: &Scenario, at: Time) -> Scenario {
     let mut shorter = scenario.clone();
     // An action at that same time may be the cause, such as a resume or an input.

@@ -12,7 +12,7 @@ pub fn captioned(scenario: &Scenario, violation: &Violation) -> Scenario {
         without => format!("Without {}, violated: {}", without.join(" and "), violation.name),
     };
     captioned.title = cut(&title, limits::TITLE_CHARS);
-    // A violation stays, so that the end can be a round time after it.
+    // A violation is permanent, so the run can end at a round time after it.
     let at = round_up(violation.at);
     captioned.until = at;
     // If the reason does not make a valid note, the title alone has to do.
@@ -26,7 +26,7 @@ fn round_up(at: Time) -> Time {
     Time(at.0.div_ceil(tenth) * tenth).min(limits::UNTIL)
 }
 
-/// At most so many characters.
+/// Truncates a text to this many characters.
 fn cut(text: &str, chars: usize) -> String {
     if text.chars().count() <= chars {
         return text.into();

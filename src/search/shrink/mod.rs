@@ -31,14 +31,14 @@ use size::Size;
 pub struct Shrink {
     best: Case,
     size: Size,
-    /// The property's number in a run's records; none if violations of it are not recorded, as those
-    /// of liveness properties.
+    /// The property's index in a run's records; `None` if its violations are not recorded, as for
+    /// liveness properties.
     property_index: Option<u8>,
     /// Later violations are not looked for.
     horizon: Time,
     attempts: u32,
     limit: u32,
-    /// The current pass, and the number of its next variation and seed.
+    /// The current pass, and the index of its next variation and seed.
     pass: usize,
     turn: u32,
     /// Whether this round of passes has found a smaller scenario.
@@ -69,15 +69,15 @@ pub struct Progress {
 /// What a pass proposes.
 #[allow(clippy::large_enum_variant, reason = "one at a time, made to be taken apart")]
 enum Variation {
-    /// Run this.
+    /// A scenario to run.
     Try(Box<Scenario>),
-    /// No variation has this number, but one with a higher number may follow.
+    /// No variation has this index, but one with a higher index may follow.
     Skip,
-    /// No variation has this number or a higher one.
+    /// The pass has no more variations.
     Over,
 }
 
-/// A pass: the variations of a scenario by number, and how many other seeds each is run with.
+/// A pass: the variations of a scenario by index, and how many other seeds each is run with.
 struct Pass {
     vary: fn(&Scenario, u32) -> Variation,
     seeds: u32,
@@ -249,7 +249,7 @@ impl Iterator for Shrink {
         }
         let proposed = self.propose()?;
         self.attempts += 1;
-        // What the pattern guarantees may not become something that it does not claim.
+        // A violation inside the fault model must not shrink to one outside it.
         let counts =
             |it: &Case| it.violation.beyond <= self.best.violation.beyond && self.is_same_cause(it);
         let smaller = self.run(proposed).filter(|it| Size::of(it) < self.size && counts(it));
@@ -263,7 +263,7 @@ impl Iterator for Shrink {
             self.size = Size::of(&smaller);
             self.best = smaller;
             self.gained = true;
-            // The next variation of the smaller scenario has this one's number.
+            // In the smaller scenario, the next variation has the index of this one.
             let seeds = pass(self.pass).map_or(1, |pass| pass.seeds + 1);
             self.turn = (self.turn - 1) / seeds * seeds;
         }

@@ -62,7 +62,7 @@ pub fn pair(best: &Scenario, nth: u32) -> Variation {
     Variation::Try(fewer.into())
 }
 
-/// With a count among the parameters reduced, beginning with the lowest value.
+/// With a random sample of the actions, and another seed.
 pub fn sample(best: &Scenario, nth: u32, samples: u32) -> Variation {
     if nth >= samples {
         return Variation::Over;
@@ -75,7 +75,7 @@ pub fn sample(best: &Scenario, nth: u32, samples: u32) -> Variation {
     Variation::Try(fewer.into())
 }
 
-/// With a parameter that is a count lower, the lowest value first.
+/// With a lower value for a parameter that is a count, the lowest value first.
 pub fn nodes(best: &Scenario, nth: u32) -> Variation {
     let known = (best.pattern.params)();
     let mut lower = known.iter().flat_map(|param| {

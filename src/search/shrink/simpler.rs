@@ -52,7 +52,7 @@ fn together(first: &Action, second: &Action) -> Option<Action> {
     match (first, second) {
         (Action::Cut(a), Action::Cut(b)) => return Some(Action::Cut(union(a, b))),
         (Action::Heal(_), Action::Heal(_)) => return Some(Action::Heal(Vec::new())),
-        // It clogs each node at a random time, so that one of more nodes is not the same.
+        // A swizzle clogs each node at a random time, so one with more nodes is not equivalent.
         (Action::Swizzle(..), _) => return None,
         // A list of nodes, or no list.
         _ => {}

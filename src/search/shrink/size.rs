@@ -20,7 +20,8 @@ pub struct Size {
     nodes: usize,
     /// Words of the statements that only the pattern has.
     statements: usize,
-    /// Inputs to clients: an input to a server needs one message less to follow.
+    /// The number of inputs to clients. An input to a server is simpler, because it saves a
+    /// message.
     remote: usize,
     params: usize,
     network: usize,

@@ -12,7 +12,7 @@ pub fn fewer_parts(best: &Scenario, nth: u32) -> Variation {
     if fewer.change_design(&change).is_err() || words(&fewer) >= words(best) {
         return Variation::Skip;
     }
-    // Promises are properties by their number, so the remaining ones have to stay where they are.
+    // Properties are identified by index, so the remaining promises must keep their positions.
     let properties = |it: &Scenario| (it.pattern.properties)(&it.setup);
     match properties(best).starts_with(&properties(&fewer)) {
         true => Variation::Try(fewer.into()),
@@ -46,7 +46,7 @@ fn changes(best: &Scenario) -> Vec<Change> {
     changes
 }
 
-/// The texts that lack one of the parts between these marks.
+/// All texts that lack one of the parts between these separators.
 fn without_one(text: &str, mark: &str) -> Vec<String> {
     let parts: Vec<&str> = text.split(mark).collect();
     let without = |gone: usize| [&parts[..gone], &parts[gone + 1..]].concat().join(mark);

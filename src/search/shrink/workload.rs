@@ -1,5 +1,5 @@
-//! The automatic workload: requests that nodes make by themselves become inputs, which are taken
-//! away one by one like all other actions.
+//! Shrinks the automatic workload: the requests that nodes make by themselves become inputs, which
+//! can be removed one by one like all other actions.
 
 use super::Variation;
 use kernel::action::{Action, Timed};
@@ -23,7 +23,7 @@ pub fn as_inputs(best: &Scenario, nth: u32) -> Variation {
         _ => return Variation::Over,
     };
     let Some(mut actions) = inputs(best, until) else { return Variation::Over };
-    // A load that the scenario declares says more than a long list of its requests.
+    // A declared load is easier to read than a long list of its requests.
     if !best.setup.statements.is_empty() && actions.len() > LISTED {
         return Variation::Over;
     }
@@ -32,7 +32,7 @@ pub fn as_inputs(best: &Scenario, nth: u32) -> Variation {
     if off.is_none_or(|(key, value)| quiet.set_param(key, value).is_err()) {
         return Variation::Over;
     }
-    // Actions come after timers of the same time: the inputs, in the place of those, come first.
+    // Timers fire before the actions of the same time, so the inputs that replace them come first.
     actions.append(&mut quiet.setup.actions);
     by_key(&mut actions, |timed| timed.at.0);
     quiet.setup.actions = actions;
@@ -97,7 +97,8 @@ pub fn with_example(best: &Scenario, nth: u32) -> Variation {
     Variation::Try(shorter.into())
 }
 
-/// The requests of the automatic workload up to a time as inputs. None if one is not understood.
+/// Converts the requests of the automatic workload up to a time to inputs; `None` if one cannot be
+/// converted.
 fn inputs(scenario: &Scenario, until: Time) -> Option<Vec<Timed>> {
     let mut sim = scenario.start().ok()?;
     sim.seek(until).ok()?;

@@ -175,8 +175,8 @@ impl<'m, M: Model> BreadthFirstSearch<'m, M> {
         })
     }
 
-    /// Adds the new ones among the successors. `number` is the number of the first expanded state;
-    /// returns the number after the last one.
+    /// Adds the successors that are new. `first` is the id of the first expanded state; returns the
+    /// id after the last one.
     fn add_new(
         &mut self,
         part: Expansion<M::State>,

@@ -9,8 +9,8 @@
 //! if a pattern makes random decisions, only one of them is explored. Clocks stand still.
 //! Properties of client histories and liveness properties are not checked. Nodes are not paused and
 //! links are not cut, but that makes no difference, because messages that never arrive and timers
-//! that never expire are included anyway. Disks are never lost. A [`Coverage`] says what this has
-//! meant for one exploration.
+//! that never expire are included anyway. Disks are never lost. A [`Coverage`] reports what these
+//! limits meant for one exploration.
 
 use std::sync::Arc;
 

@@ -43,7 +43,7 @@ pub struct Machine<P: Pattern> {
     /// The active timers, sorted by kind. Within a kind they are in the order in which they were
     /// set, in which they also expire.
     pub timers: Vec<P::Timer>,
-    /// The number of inputs that it has got.
+    /// The number of inputs that it has received.
     pub given: u32,
     /// Its stream of random numbers.
     pub rng: Rng,

@@ -63,7 +63,7 @@ impl Unchecked {
     }
 }
 
-/// Notices during an exploration who depends on time. All threads share it.
+/// Detects whether handlers or checks depend on time during an exploration. All threads share it.
 #[derive(Default)]
 pub(crate) struct TimeProbe {
     pub handlers: AtomicBool,

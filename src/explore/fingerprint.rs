@@ -19,7 +19,7 @@ pub fn fingerprint(state: &impl Hash) -> u64 {
     hasher.finish().max(1)
 }
 
-/// At worst, one in this many explorations of so many states has a hash collision.
+/// Returns `n` such that at most one in `n` explorations of this many states has a hash collision.
 pub fn odds(states: u64) -> u64 {
     let pairs = u128::from(states).pow(2).max(1);
     u64::try_from((1u128 << 65) / pairs).unwrap_or(u64::MAX)

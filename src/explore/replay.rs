@@ -15,7 +15,7 @@ use run::frame::PropertyStatus;
 /// The latency of messages, which is longer than the longest path.
 const LATENCY: Span = Span::secs(60);
 
-/// The intervals between steps to try. Longer ones are easier to watch, but they have to be short
+/// The intervals between steps to try. Longer ones are easier to watch, but shorter ones are needed
 /// if timers would expire in between.
 const APART: [Span; 6] =
     [Span::millis(100), Span::millis(10), Span::millis(1), Span(100), Span(10), Span(1)];

@@ -26,8 +26,8 @@ pub fn differences(a: &Scenario, b: &Scenario) -> Vec<Difference> {
     different.map(|((what, a), (_, b))| Difference { what, sides: [a, b] }).collect()
 }
 
-/// Describes what a scenario that was made from another one has instead: a sentence for the nodes and for
-/// each setting.
+/// Describes how a scenario differs from the one that it was derived from, with a sentence for the
+/// nodes and one for each setting.
 pub fn changes(before: &Scenario, after: &Scenario) -> Vec<String> {
     let (old, new) = (before.names().unwrap_or_default(), after.names().unwrap_or_default());
     let lacking = |all: &Names, others: &Names| -> Vec<String> {

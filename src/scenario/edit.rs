@@ -80,8 +80,8 @@ impl Scenario {
         self.replace(changed)
     }
 
-    /// Sets the statements that only the pattern has, as typed. Nodes are followed as by [`Scenario::set_param`].
-    /// The error names the line.
+    /// Replaces the pattern's own statements by a text. Actions and notes keep their nodes as in
+    /// [`Scenario::set_param`]. The error names the line.
     pub fn set_statements(&mut self, text: &str) -> Result<usize, String> {
         let lines = text.lines().zip(1..).filter(|(line, _)| {
             let line = line.trim();
@@ -95,7 +95,7 @@ impl Scenario {
         self.replace(changed)
     }
 
-    /// Changes these statements as an editor does.
+    /// Applies a change from the design editor to these statements.
     pub fn change_design(&mut self, change: &Change) -> Result<(), String> {
         let editor =
             self.pattern.editor.ok_or("This pattern has no design that could be changed")?;
@@ -117,7 +117,8 @@ impl Scenario {
         self.replace(changed).map(|_| ())
     }
 
-    /// Takes over a scenario that may have other nodes. Returns how many actions and notes were removed.
+    /// Replaces the scenario by one that may have other nodes. Returns how many actions and notes
+    /// were removed.
     fn replace(&mut self, mut changed: Scenario) -> Result<usize, String> {
         let (before, after) = (self.names()?, changed.names()?);
         let gone = changed.follow(&before, &after);

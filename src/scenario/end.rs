@@ -54,7 +54,7 @@ impl Scenario {
         Ok(end)
     }
 
-    /// Lets its run end elsewhere.
+    /// Sets the end of its run.
     pub fn end_at(&mut self, end: End) {
         (self.until, self.goal) = (end.until, end.goal);
     }
@@ -101,7 +101,7 @@ impl End {
     }
 }
 
-/// Parses a time, or a condition with a time limit.
+/// Parses a time, or a condition with a deadline.
 pub(super) fn read(
     words: &mut Tokens,
     scenario: &Scenario,

@@ -117,7 +117,7 @@ impl<'a> Header<'a> {
         Ok(scenario)
     }
 
-    /// The statements that only the pattern has. The error names one that it does not have either.
+    /// The pattern's own statements. The error names the first one that the pattern does not know.
     fn read_others(&self, known: &[StatementSpec]) -> Result<Vec<&str>, ScriptError> {
         let keywords = KEYWORDS.into_iter().chain(known.iter().map(StatementSpec::word));
         let keywords: Vec<&str> = keywords.collect();

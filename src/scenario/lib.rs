@@ -1,8 +1,8 @@
 //! Scenarios: the only data that Faultline saves and shares.
 //!
 //! A [`Scenario`] has a pattern, everything that determines its run, and notes. `script` parses it
-//! from text and `print` writes it, for files, documentation and tests. A [`link`] contains it in
-//! an address. Records, frames and pictures follow from the scenario, so they are never stored.
+//! from text and `print` writes it, for files, documentation and tests. A [`link`] encodes it in a
+//! URL. Records, frames and pictures follow from the scenario, so they are never stored.
 //!
 //! ```text
 //! faultline 1
@@ -83,8 +83,8 @@ pub struct Scenario {
     pub pattern: &'static Entry,
     /// The settings and actions, which determine the run.
     pub setup: Setup,
-    /// The names that the user gave to nodes, each after the name that the pattern gives, in the order
-    /// of the nodes. Branches with the same pattern have the same ones.
+    /// The names that the user gave to nodes, as pairs of the pattern's name and the user's, in the
+    /// order of the nodes. Branches with the same pattern have the same ones.
     pub given_names: Vec<(String, String)>,
     /// The notes, in order of time.
     pub notes: Vec<Note>,
@@ -137,7 +137,7 @@ pub mod limits {
 impl Scenario {
     /// A pattern with default settings, without faults, for ten seconds.
     pub fn new(pattern: &'static Entry) -> Scenario {
-        // A pattern with statements of its own has some from the start.
+        // A pattern with its own statements starts with default ones.
         let statements = match pattern.statements {
             [] => Vec::new(),
             _ => (pattern.read)(&[]).unwrap_or_default(),

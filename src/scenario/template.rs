@@ -1,4 +1,5 @@
-//! Texts of scenarios with names in place of values, so that one text describes many runs:
+//! Templates: scenario texts with variables in place of values, so that one text describes many
+//! runs:
 //!
 //! ```text
 //! load users open $load

@@ -159,7 +159,7 @@ impl Pair<'_> {
         Some(MessageId { from: node(id.from)?, to: node(id.to)?, ..id })
     }
 
-    /// The last action before a time that only one run has.
+    /// The last action up to a time that is in only one of the runs.
     fn interference(&self, until: Time) -> Option<Location> {
         let last = |side: Side| {
             let records = self.sims[side.index()].records();

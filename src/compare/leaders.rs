@@ -1,4 +1,5 @@
-//! Who leads in a run: the nodes in a state that the pattern declares in [`Info::leading`].
+//! Tracks the leaders of a run: the nodes in a state that the pattern declares in
+//! [`Info::leading`].
 
 use kernel::host::Status;
 use kernel::ids::NodeId;
@@ -7,12 +8,12 @@ use pattern::declare::Info;
 use run::Sim;
 use std::ops::Range;
 
-/// Which nodes lead. It reads the records of a run one after the other.
+/// The current leaders, updated record by record.
 #[derive(Clone, Debug, Default)]
 pub struct Leaders(Vec<bool>);
 
 impl Leaders {
-    /// Before the first record of a run.
+    /// Creates a tracker for the start of a run.
     pub fn new(sim: &dyn Sim) -> Leaders {
         Leaders(vec![false; sim.roles().len()])
     }
@@ -22,7 +23,7 @@ impl Leaders {
         !info.leading.is_empty()
     }
 
-    /// Reads the first of these records, which are all up to the cursor of the run.
+    /// Processes the first record of a range. The range must end at the cursor of the run.
     pub fn read(&mut self, sim: &dyn Sim, range: Range<usize>) {
         let record = &sim.records()[range.start];
         let state = match record.what {
@@ -48,8 +49,8 @@ fn leads_in(sim: &dyn Sim, node: NodeId, state: u8) -> bool {
     sim.info().leading.contains(&(sim.roles()[node.index()], state))
 }
 
-/// The state into which a node boots with the first of these records. Its next transition tells it, or
-/// else the cursor.
+/// The state into which a node boots with the first record of a range. It follows from the node's
+/// next transition, or else from its state at the cursor.
 fn booted_into(sim: &dyn Sim, boot: &Record, range: Range<usize>) -> Option<u8> {
     let later = sim.records().range(range).skip(1).filter(|it| it.node == boot.node);
     let mut recorded = later.filter_map(|it| match it.what {

@@ -1,5 +1,5 @@
-//! Compares how long the services of a design take to answer in a run with what was measured in production, such as in
-//! a trace.
+//! Compares the latencies of a design's services in a run with those measured in production, for
+//! example in a trace.
 
 use kernel::ids::RecordId;
 use kernel::span::SpanStatus;
@@ -8,13 +8,13 @@ use pattern::editor::AnswerTimes;
 use run::Sim;
 use scenario::Scenario;
 
-/// The number of answers of a service that are looked at, the latest ones.
+/// The number of a service's most recent responses that are used.
 const LATEST: usize = 1_000;
 
-/// A smaller difference than this is never clear.
+/// The smallest difference that can be significant.
 const LEAST: Span = Span::millis(1);
 
-/// How long a service takes to answer.
+/// The latencies of a service.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Service {
     /// Its name.
@@ -37,7 +37,8 @@ pub fn services(scenario: &Scenario, sim: &dyn Sim) -> Vec<Service> {
     let at = |record: RecordId| sim.records()[record.index()].at;
     for span in sim.spans().iter().rev() {
         let took = &mut took[usize::from(sim.roles()[span.node.index()])];
-        // What comes after the cursor may be known too, and does not count yet. A request that is refused at once says nothing about how long others take.
+        // Spans that end after the cursor do not count yet. Neither do requests that are rejected
+        // immediately, which say nothing about the latency of the others.
         if let Some((closed, status)) = span.closed
             && status != SpanStatus::Error
             && closed.index() < sim.position() as usize
@@ -55,7 +56,7 @@ pub fn services(scenario: &Scenario, sim: &dyn Sim) -> Vec<Service> {
 }
 
 impl Service {
-    /// The median and the time of slow answers, each in production and in the run.
+    /// The median and the tail latency, each in production and in the run.
     pub fn times(&self) -> [[Option<Span>; 2]; 2] {
         [
             [Some(self.measured.median), self.run.map(|run| run.median)],
@@ -63,9 +64,9 @@ impl Service {
         ]
     }
 
-    /// Where the run clearly differs, and what that says about the design.
+    /// Describes a significant difference from production, and what it says about the design.
     pub fn finding(&self) -> Option<String> {
-        // The times of the first few answers say little.
+        // The first few responses are too small a sample.
         self.run?.high?;
         let [median, high] = self.times().map(is_clear);
         let (who, [production, run]) = match (median, high) {

@@ -47,9 +47,9 @@ pub struct SeedProperty {
 pub enum FinalStatus {
     /// Nothing is wrong with it.
     Holds,
-    /// What it awaits has not happened, but still has time.
+    /// It is a liveness property that is unmet, but its deadline has not passed.
     Pending,
-    /// What it awaits has not happened in time.
+    /// It is a liveness property that has missed its deadline.
     Stuck,
     /// It was violated.
     Violated,
@@ -82,7 +82,7 @@ pub struct Spread {
     pub runs: u64,
     /// The mean, in thousandths.
     pub mean: u64,
-    /// One run in ten is below the first value or at it, and one in ten above the second.
+    /// The 10th and the 90th percentile.
     pub band: [u64; 2],
     /// The lowest and the highest value.
     pub extremes: [u64; 2],
@@ -99,8 +99,8 @@ pub struct Tally {
     pub first: Option<u64>,
 }
 
-/// Runs a scenario to its end under a seed, with so many records at most. The error says why the run
-/// cannot start, or was stopped.
+/// Runs a scenario to its end with a seed, and optionally a limit on its records. The error says
+/// why the run cannot start, or was stopped.
 pub fn run(scenario: &Scenario, seed: u64, records: Option<u32>) -> Result<SeedRun, String> {
     run_with_results(scenario, seed, records).map(|(run, _)| run)
 }
@@ -144,7 +144,7 @@ pub fn run_with_results(
 pub fn spreads(runs: &[SeedRun]) -> Vec<Spread> {
     let rows = rows(runs.iter().map(|run| run.figures.clone()).collect());
     let spread = |Row { what, unit, values }| {
-        // Runs do not list what they have none of.
+        // A run omits the counts that are zero.
         let none = (unit == Unit::Count).then_some(0);
         let mut values: Vec<u64> = values.into_iter().filter_map(|value| value.or(none)).collect();
         by_key(&mut values, |value| *value);

@@ -181,7 +181,8 @@ pub fn statistics(sims: [(&dyn Sim, &Frame, &RunStatistics); 2]) -> Vec<Statisti
         .collect()
 }
 
-/// The statistics of several runs side by side. What only some of them have stands where they list it.
+/// The statistics of several runs side by side. One that only some runs have keeps its position
+/// among theirs.
 pub(crate) fn rows(runs: Vec<Vec<RunMetric>>) -> Vec<Row> {
     let (count, mut rows) = (runs.len(), Vec::<Row>::new());
     for (run, figures) in runs.into_iter().enumerate() {

@@ -1,4 +1,4 @@
-//! Phrases about the cells of a table, from which its closing sentence is made.
+//! Phrases that summarise the cells of a table, for its closing sentence.
 
 use super::{Column, Summary};
 use pattern::view::joined;
@@ -36,7 +36,8 @@ impl Results<'_> {
         }
     }
 
-    /// The rows in which what one of these columns counts has happened: `in 2 of 4 patterns (A; B)`.
+    /// Lists the rows in which any of these columns counted an occurrence:
+    /// `in 2 of 4 patterns (A; B)`.
     pub fn where_it_happened(&self, columns: &[&Column]) -> String {
         let has = |name: &&str| {
             let mut cells = columns.iter().flat_map(|column| self.cells(column));

@@ -1,4 +1,4 @@
-//! Protocols of consensus compared, as their clients see them.
+//! Compares consensus protocols from the clients' point of view.
 
 use super::conclusion::Results;
 use super::contenders::Contender;
@@ -17,7 +17,7 @@ use run::Sim;
 use run::entry::Entry;
 use scenario::Scenario;
 
-/// The latency of every message, so that the latency of a request counts messages one after the other.
+/// The latency of every message, so that the latency of a request counts its message delays.
 const HOP: Span = Span::millis(10);
 
 /// The time in which responses are counted: after the first election, without faults.
@@ -26,7 +26,7 @@ const STEADY: std::ops::Range<Time> = Time(10_000_000)..Time(20_000_000);
 /// How long a follower is down.
 const OUTAGE: Span = Span::secs(20);
 
-/// What the cells about clients say of a pattern whose log takes no commands.
+/// The text in the cells about clients, for a pattern whose log takes no commands.
 const NO_CLIENTS: &str = "no clients";
 
 /// The table.
@@ -113,7 +113,7 @@ fn scenario(pattern: &'static Entry, seed: Seed) -> Result<Scenario, String> {
 struct Steady {
     scenario: Scenario,
     sim: Box<dyn Sim>,
-    /// Those of its requests.
+    /// The latencies of its requests.
     latencies: Vec<u64>,
 }
 
@@ -153,14 +153,14 @@ fn sent(sim: &dyn Sim) -> u64 {
     sent.filter(|it| STEADY.contains(&it.at)).count() as u64
 }
 
-/// A run up to its fault, and whether it has clients.
+/// Runs a pattern up to its fault, and returns whether it has clients.
 fn trial(pattern: &'static Entry, seed: Seed) -> Result<(Trial, bool), String> {
     let trial = Trial::of(scenario(pattern, seed)?)?;
     let has_clients = !trial.sim.history().is_empty();
     Ok((trial, has_clients))
 }
 
-/// Measures the time from the crash of the leader until the client gets a response that the leader has not sent.
+/// Measures the time from the crash of the leader to the first response that another node sent.
 fn crash(pattern: &'static Entry, seed: Seed) -> Result<Measurement, String> {
     let (mut trial, has_clients) = trial(pattern, seed)?;
     trial.crash()?;
@@ -176,7 +176,7 @@ fn crash(pattern: &'static Entry, seed: Seed) -> Result<Measurement, String> {
     Ok(Measurement { value: next.map(|next| next.since(at).0), scenario })
 }
 
-/// Measures how many messages a follower needs that comes back after a crash.
+/// Measures how many messages a follower needs to catch up after a crash.
 fn catch_up(pattern: &'static Entry, seed: Seed) -> Result<Measurement, String> {
     let (mut trial, has_clients) = trial(pattern, seed)?;
     let another = |id: &NodeId| *id != trial.leader && committed(&*trial.sim, *id).is_some();
@@ -216,7 +216,7 @@ fn committed(sim: &dyn Sim, server: NodeId) -> Option<u64> {
     })
 }
 
-/// The times of each answered request: when it was sent, and when the client got the answer.
+/// The invocation and response times of each completed request.
 fn answers(sim: &dyn Sim) -> impl Iterator<Item = (Time, Time)> {
     let at = |record: usize| sim.records()[record].at;
     sim.history().iter().filter_map(move |operation| {

@@ -1,4 +1,5 @@
-//! The patterns that have a leader, with the settings that make them alike, and what becomes of their writes.
+//! The patterns that have a leader, with settings that make them comparable, and how their writes
+//! are accepted.
 //!
 //! Three nodes can lead, and a lock service that is replicated has three servers. A leader is suspected after 3 s,
 //! and heartbeats, renewals and polls come each second. Timeouts that have to be random are 3 s on average. Only
@@ -15,17 +16,19 @@ pub struct Contender {
     pub writes: Writes,
 }
 
-/// Who decides whether the write of a leader takes effect, and by which messages that shows. Of three replicas,
-/// one besides the leader makes a majority.
+/// Who accepts the write of a leader, and which messages show that. With three replicas, the leader
+/// and one other are a majority.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Writes {
     /// Nobody: the pattern only names a leader, so every write that the leader sends counts.
     Unchecked,
-    /// A storage, which responds to the first kind of message with the second if it accepts it.
+    /// A storage node. It responds to the first kind of message with the second if it accepts the
+    /// write.
     Stored(&'static str, &'static str),
-    /// The other replicas, which acknowledge with one of these kinds.
+    /// The other replicas, which acknowledge with one of these kinds of message.
     Replicated(&'static [&'static str]),
-    /// The other replicas, which fetch. A fetch in the leader's epoch acknowledges, and gets this response.
+    /// The other replicas, which fetch from the leader. A fetch in the leader's epoch is an
+    /// acknowledgement, and gets this kind of response.
     Fetched(&'static str),
 }
 

@@ -1,5 +1,5 @@
-//! What is measured of a transaction. It is read off the participants wherever possible, because a coordinator is
-//! done at a different point in each protocol.
+//! Measurements of a transaction. They are taken at the participants wherever possible, because a
+//! coordinator finishes at a different point in each protocol.
 
 use super::transaction::{REQUESTED, Transaction};
 use kernel::ids::NodeId;
@@ -7,7 +7,7 @@ use kernel::record::{Record, What};
 use kernel::time::{Span, Time};
 use run::frame::PropertyStatus;
 
-/// What was measured, when it ended, and where.
+/// A measured value, with the time and the node at which the measurement ended.
 pub struct Measured {
     pub value: u64,
     pub at: Time,
@@ -16,10 +16,10 @@ pub struct Measured {
     pub what: String,
 }
 
-/// Finds something in the run of a transaction.
+/// Measures something in the run of a transaction.
 pub type Probe = fn(&Transaction) -> Option<Measured>;
 
-/// The part of a participant takes effect, or is given up or undone.
+/// The event in which a participant commits its part, or aborts or compensates it.
 #[derive(Clone, Copy)]
 pub struct ParticipantEffect {
     pub at: Time,
@@ -27,7 +27,7 @@ pub struct ParticipantEffect {
     is_done: bool,
 }
 
-/// The name of the message that a record sends, or also of one that it delivers.
+/// The name of the message that a record sends or, with `or_delivered`, delivers.
 fn message(it: &Transaction, record: &Record, or_delivered: bool) -> Option<&'static str> {
     match record.what {
         What::Sent { kind, .. } => Some(kind),
@@ -107,7 +107,7 @@ fn messages_before(it: &Transaction, end: Time) -> Measured {
     Measured { value, at, node: None, what: format!("The last of {value} messages is sent.") }
 }
 
-/// From when to when a participant is not idle, which is the first state of its role.
+/// The periods in which a participant is not idle. The first state of its role is the idle one.
 fn busy(it: &Transaction, node: NodeId) -> Vec<(Time, Time)> {
     let (mut times, mut since) = (Vec::new(), None);
     for record in it.sim.records().iter().filter(|record| record.node == node) {
@@ -132,7 +132,8 @@ pub fn locked(it: &Transaction) -> Option<Measured> {
     it.participants.iter().flat_map(of).max_by_key(|it| it.value).filter(|it| it.value > 0)
 }
 
-/// For how long others can read the part of one participant and miss that of another. A locked row cannot be read.
+/// How long readers can see the changes of one participant without those of another. A locked row
+/// cannot be read.
 pub fn half_done(it: &Transaction) -> Option<Measured> {
     let effects = effects(it);
     let is_half_done = |at: Time| {
@@ -156,7 +157,7 @@ pub fn half_done(it: &Transaction) -> Option<Measured> {
     Some(Measured { value: lasted.0, at: at?, node: None, what })
 }
 
-/// Two nodes have ended the transaction differently.
+/// An atomicity violation: two nodes have ended the transaction differently.
 pub fn contradiction(it: &Transaction) -> Option<Measured> {
     let property =
         it.sim.properties().into_iter().find(|found| found.id == it.subject.atomicity)?;

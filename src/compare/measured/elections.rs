@@ -1,4 +1,5 @@
-//! Elections and locks compared: how long it takes to replace a leader, and whether the old one can do damage.
+//! Compares elections and locks: how long a failover takes, and whether the old leader can do
+//! damage.
 
 use super::conclusion::Results;
 use super::contenders::Contender;
@@ -10,7 +11,7 @@ use kernel::time::{Span, Time};
 use run::Sim;
 use scenario::Scenario;
 
-/// How long the run of a cell goes on after what it shows.
+/// How long the run of a cell continues after the measured event.
 const AFTERWARDS: Span = Span::secs(2);
 
 /// The table.
@@ -116,7 +117,7 @@ pub fn elapsed(_: &dyn Sim, from: Time, until: Time) -> u64 {
     until.since(from).0
 }
 
-/// The number of messages between candidates and those who elect in a range of time.
+/// The number of messages between candidates and voters in a range of time.
 fn sent(sim: &dyn Sim, from: Time, until: Time) -> u64 {
     let asks = |from, to| can_lead(sim, from) && elects(sim, to);
     let counts =

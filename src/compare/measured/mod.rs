@@ -44,16 +44,16 @@ pub struct ComparisonTable {
 
 /// A column: something that can be measured in a run of each pattern.
 pub struct Column {
-    /// The name by which programs know it. People read [`Column::title`].
+    /// Its stable name for programs. [`Column::title`] is the one for display.
     pub name: &'static str,
     /// What is measured, and how.
     pub help: &'static str,
     /// The unit of its values.
     pub unit: Unit,
-    /// What stands for a run without a value.
+    /// The text for a run without a value.
     pub none: &'static str,
     title: &'static str,
-    /// Whether a cell says in how many runs something happened, instead of how much it was.
+    /// Whether a cell shows in how many runs something happened, instead of a median.
     counts_runs: bool,
     /// Measures one run.
     measure: Measure,
@@ -73,7 +73,7 @@ pub enum Unit {
 /// A value, and the run in which it was measured.
 #[derive(Clone, PartialEq)]
 pub struct Measurement {
-    /// The value; `None` if what is measured did not happen.
+    /// The value; `None` if the measured event did not happen.
     pub value: Option<u64>,
     /// The scenario of the run.
     pub scenario: Scenario,
@@ -85,7 +85,7 @@ pub struct Measurement {
 pub struct Summary {
     /// The number of runs.
     pub runs: u32,
-    /// In how many of them what is measured happened.
+    /// The number of runs in which the measured event happened.
     pub occurred: u32,
     /// The minimum, the median and the maximum of those, if there are any.
     pub values: Option<[u64; 3]>,
@@ -95,12 +95,13 @@ pub struct Summary {
 pub const TABLES: &[ComparisonTable] =
     &[elections::TABLE, consensus::TABLE, transactions::TABLE, sagas::TABLE];
 
-/// What draws the conclusion of each of them.
+/// The function that writes the conclusion of each table.
 const CONCLUSIONS: [fn(&Results) -> String; TABLES.len()] =
     [elections::conclude, consensus::conclude, transactions::conclude, sagas::conclude];
 
 impl ComparisonTable {
-    /// What these cells show, in one sentence. They come row by row; `None` if some are missing.
+    /// Summarises the cells, which are given row by row, in one sentence; `None` if some are
+    /// missing.
     pub fn conclusion(&self, rows: &[&Entry], cells: &[Summary]) -> Option<String> {
         let (_, conclude) = TABLES.iter().zip(CONCLUSIONS).find(|(it, _)| it.id == self.id)?;
         let is_complete = !rows.is_empty() && cells.len() == rows.len() * self.columns.len();
@@ -109,7 +110,7 @@ impl ComparisonTable {
 }
 
 impl Summary {
-    /// A summary with these fields.
+    /// Creates a summary.
     pub fn new(runs: u32, occurred: u32, values: Option<[u64; 3]>) -> Summary {
         Summary { runs, occurred, values }
     }
@@ -134,7 +135,7 @@ impl Column {
         }
     }
 
-    /// The same for plain numbers.
+    /// A column of plain numbers, whose cells show the median.
     const fn count(name: &'static str, help: &'static str, measure: Measure) -> Column {
         Column { unit: Unit::Count, ..Column::time(name, help, measure) }
     }
@@ -166,7 +167,7 @@ impl Column {
         }
     }
 
-    /// What a cell says: the median, or in how many runs something happened.
+    /// The first line of a cell: the median, or in how many runs something happened.
     pub fn headline(&self, cell: &Summary) -> String {
         match self.counts_runs {
             true => format!("{} of {} runs", cell.occurred, cell.runs),
@@ -174,7 +175,8 @@ impl Column {
         }
     }
 
-    /// What a cell says below that: how its runs differ, or how long it lasted. It may be empty.
+    /// The second line of a cell: the range of its values, or how long the event lasted. It may be
+    /// empty.
     pub fn detail(&self, cell: &Summary) -> String {
         let Some([min, median, max]) = cell.values.map(|it| it.map(|it| self.write(Some(it))))
         else {
@@ -210,7 +212,7 @@ pub struct CellMeasurement {
 }
 
 impl CellMeasurement {
-    /// The same with another number of runs.
+    /// Sets the number of runs.
     pub fn with_runs(self, wanted: u32) -> CellMeasurement {
         CellMeasurement { wanted, ..self }
     }

@@ -1,4 +1,4 @@
-//! Sagas compared: led by an orchestrator, or by events that the services listen to.
+//! Compares sagas: orchestration and choreography.
 
 use super::conclusion::Results;
 use super::effects::{contradiction, ended, half_done, messages, responded};

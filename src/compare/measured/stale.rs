@@ -1,5 +1,5 @@
-//! What a leader can still do after another node has taken over. Believing that it leads does no damage; a write
-//! that takes effect does.
+//! Measures what a stale leader can still do after another node has taken over. Believing that it
+//! is the leader does no damage; a write that takes effect does.
 
 use super::Measurement;
 use super::contenders::{Contender, Writes};
@@ -11,15 +11,15 @@ use kernel::time::{Span, Time};
 use run::Sim;
 use scenario::Scenario;
 
-/// How long the leader is out of touch: more than three timeouts.
+/// How long the leader is unreachable: more than three timeouts.
 const OUTAGE: Span = Span::secs(10);
-/// How long a run goes on after that.
+/// How long a run continues after that.
 const AFTERWARDS: Span = Span::secs(2);
 
-/// How the leader loses touch.
+/// Why the leader is unreachable.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Outage {
-    /// It is cut off from those who elect, but not from clients and storage.
+    /// It is cut off from the voters, but not from clients and storage.
     Partition,
     /// Its process is paused.
     Pause,
@@ -91,7 +91,7 @@ pub fn stale_write(scenario: Scenario, outage: Outage) -> Result<Measurement, St
     Ok(Measurement { value: damage.map(|it| it.lasted.0), scenario })
 }
 
-/// For how long after a time the old leader acts beside another one.
+/// How long after `begin` the old leader acts at the same time as another one.
 fn overlap(periods: &[Period], leader: NodeId, begin: Time) -> Option<Damage> {
     let is_shared = |it: &&Period| it.leaders.len() > 1 && it.leaders.contains(&leader);
     let shared = || periods.iter().filter(is_shared).filter(|it| it.until > it.from.max(begin));
@@ -122,7 +122,7 @@ fn accepted(trial: &Trial, periods: &[Period], writes: Writes) -> Option<Damage>
     })
 }
 
-/// When a write was accepted and whose it is, if a record shows that.
+/// The time and the author of an accepted write, if a record shows one.
 pub fn acceptance(sim: &dyn Sim, record: &Record, writes: Writes) -> Option<(Time, NodeId)> {
     let What::Sent { to, kind, .. } = record.what else { return None };
     let name = |kind: u8| sim.info().messages[usize::from(kind)].name;

@@ -1,4 +1,4 @@
-//! A run with a single transaction or saga, which meets a fault.
+//! Runs a single transaction or saga with one injected fault.
 
 use super::effects::{Measured, Probe, effects};
 use super::{Measurement, configured, fault_rng};
@@ -11,15 +11,15 @@ use run::Sim;
 use run::entry::Entry;
 use scenario::Scenario;
 
-/// The latency of every message, so that times count messages one after the other.
+/// The latency of every message, so that times count message delays.
 const HOP: Span = Span::millis(10);
 /// When the transaction is requested.
 pub const REQUESTED: Time = Time(1_000_000);
 /// How long a fault lasts.
 const OUTAGE: Span = Span::secs(10);
-/// When a run ends: as long after the end of the fault.
+/// When a run ends: one more outage period after the end of the fault.
 const END: Time = Time(21_000_000);
-/// How long the run of a cell goes on after what it shows.
+/// How long the run of a cell continues after the measured event.
 const AFTERWARDS: Span = Span::secs(1);
 
 /// A pattern in a table, with the settings that give it the same work and timeouts as the others.
@@ -28,19 +28,19 @@ pub struct Subject {
     pub settings: &'static str,
     /// The input that requests the transaction.
     pub request: &'static str,
-    /// The role that passes everything on, and those of the participants.
+    /// The role of the coordinator or broker, and those of the participants.
     pub centre: u8,
     pub participants: &'static [u8],
     /// The kind of message that the centre sends when it has decided to commit; empty if it decides nothing.
     pub decision: &'static str,
-    /// The kinds of message that show that the part of a participant has taken effect, and that it will not or is
-    /// undone.
+    /// The kinds of message which show that a participant has committed its part, and that it has
+    /// aborted or compensated it.
     pub done: &'static str,
     pub undone: &'static [&'static str],
     /// Whether participants lock their rows and are told the outcome. Otherwise others can always read their data,
     /// and their effects show in the messages that they send.
     pub locks: bool,
-    /// The property that all end a transaction in the same way.
+    /// The id of its atomicity property.
     pub atomicity: &'static str,
 }
 
@@ -65,13 +65,13 @@ pub struct Transaction {
     pub down: Option<NodeId>,
 }
 
-/// What happens to the transaction.
+/// The fault that is injected into a transaction.
 #[derive(Clone, Copy)]
 pub enum Fault {
     None,
-    /// The last participant refuses.
+    /// The last participant rejects it.
     Refusal,
-    /// What the last participant is asked is lost.
+    /// The request to the last participant is lost.
     Loss,
     ParticipantDown,
     CentreDown,
@@ -104,7 +104,8 @@ impl Transaction {
     fn strike(&mut self, fault: Fault, seed: Seed) -> Vec<(Time, Action)> {
         let (mut rng, centre, nodes) = (fault_rng(seed), self.centre, &self.participants);
         let ends = effects(self).last().map_or(self.begins, |it| it.at);
-        // One draw at a fixed scale is the same share of each transaction.
+        // A draw on a fixed scale puts the fault at the same fraction of the transaction in every
+        // pattern.
         let at = self.begins + Span(ends.since(self.begins).0 * rng.below(1_000) / 1_000);
         let (some, last) = (rng.below(nodes.len() as u64) as usize, nodes[nodes.len() - 1]);
         let (before, over) = (REQUESTED - HOP, at + OUTAGE);
@@ -154,7 +155,7 @@ impl Fault {
     }
 }
 
-/// Measures something of a transaction that meets a fault.
+/// Measures a transaction with an injected fault.
 pub fn cell(
     subjects: &'static [Subject],
     pattern: &'static Entry,
@@ -170,7 +171,7 @@ pub fn cell(
     for (at, action) in transaction.strike(fault, seed) {
         scenario.act(at, action)?;
     }
-    // What a fault causes is shown up to its repair at least.
+    // The run continues at least until the fault is repaired.
     let repaired = scenario.setup.actions.last().map_or(REQUESTED, |it| it.at);
     transaction.sim = scenario.start()?;
     transaction.sim.seek(END)?;

@@ -1,4 +1,4 @@
-//! Distributed transactions compared: what becomes of one that meets a fault, and of what it has locked.
+//! Compares distributed transactions: what a fault does to a transaction and to its locks.
 
 use super::conclusion::Results;
 use super::effects::{contradiction, decided, half_done, locked, messages_to_commit, settled};

@@ -1,4 +1,4 @@
-//! A run in which something happens to the leader.
+//! A run in which a fault is injected into the leader.
 
 use super::fault_rng;
 use crate::leaders::Leaders;
@@ -13,7 +13,7 @@ use scenario::Scenario;
 /// is as long as a timeout, so that all phases of the timers occur.
 const FAULT: [Span; 2] = [Span::secs(6), Span::secs(9)];
 
-/// How long a run waits for something at most.
+/// The longest time that a run waits for an event.
 pub const TIMEOUT: Span = Span::secs(60);
 
 /// The roles that only use what the leaders provide, unless they can lead themselves.
@@ -31,13 +31,13 @@ pub struct Trial {
     pub at: Time,
 }
 
-/// A time with the same leaders.
+/// A period in which the leaders do not change.
 pub struct Period {
     /// Its beginning.
     pub from: Time,
     /// Its end.
     pub until: Time,
-    /// The nodes that believe they lead.
+    /// The nodes that believe they are the leader.
     pub leaders: Vec<NodeId>,
 }
 
@@ -54,7 +54,7 @@ impl Trial {
         Ok(Trial { scenario, sim, leader: leaders[0], at: from.max(earliest) })
     }
 
-    /// Adds actions, each so long after the time of the fault, and a title that says what happens.
+    /// Adds actions, each at an offset from the time of the fault, and a title that describes them.
     pub fn inject(&mut self, what: &str, actions: Vec<(Span, Action)>) -> Result<(), String> {
         for (after, action) in actions {
             self.scenario.act(self.at + after, action)?;
@@ -74,7 +74,7 @@ impl Trial {
     }
 }
 
-/// Runs on, second by second, until something is found or the patience is over.
+/// Runs on, second by second, until the function returns a value or the timeout expires.
 pub fn seek_until<T>(
     sim: &mut dyn Sim,
     find: impl Fn(&dyn Sim) -> Option<T>,

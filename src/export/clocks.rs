@@ -29,7 +29,7 @@ pub struct Clocks {
 }
 
 impl Clocks {
-    /// Starts a range of the records of a run with so many nodes. Earlier records are ignored.
+    /// Starts a range of the records of a run with this many nodes. Earlier records are ignored.
     pub fn new(records: &Records, range: Range<u32>, nodes: usize) -> Clocks {
         let mut wanted = BTreeMap::new();
         for record in records.range(range.start as usize..range.end as usize) {

@@ -179,7 +179,7 @@ impl<'a> Excerpt<'a> {
         self
     }
 
-    /// Sets whether the scenario has its title from a story, but another run than the story.
+    /// Sets whether the scenario is an edited story: it has a story's title, but a different run.
     pub fn edited(mut self, edited: bool) -> Excerpt<'a> {
         self.edited = edited;
         self
@@ -234,7 +234,7 @@ impl<'a> Excerpt<'a> {
         self.sim.now()
     }
 
-    /// Calls `for_each_line` with each record and its line, in order.
+    /// Calls a function with each record and its line, in order.
     pub fn for_each_line(
         &mut self,
         mut for_each_line: impl FnMut(&dyn Sim, &Record, &Line) -> io::Result<()>,
@@ -278,13 +278,14 @@ impl Goal {
     }
 }
 
-/// Counts the bytes that are written, because some exports are larger than their readers take.
+/// Counts the bytes that are written, because some exports are too large for the programs that read
+/// them.
 pub struct Counted<'a> {
-    /// What they are written to.
+    /// The underlying writer.
     pub out: &'a mut dyn Write,
     /// The number of bytes that can still be written before `full` is called.
     pub left: usize,
-    /// Called once, when there are more. An error ends the export.
+    /// Called once, when the limit is exceeded. An error ends the export.
     pub full: &'a mut dyn FnMut() -> io::Result<()>,
 }
 
@@ -307,7 +308,7 @@ impl Write for Counted<'_> {
     }
 }
 
-/// Replaces line breaks, and what no text may hold, by spaces.
+/// Replaces line breaks and other forbidden characters by spaces.
 fn plain(text: &str) -> impl Iterator<Item = char> + '_ {
     text.chars().map(|c| if c.is_control() || refused(c) { ' ' } else { c })
 }

@@ -48,7 +48,7 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     Ok(())
 }
 
-/// The number of lines that fit into so many characters.
+/// The number of lines that fit into this many characters.
 fn fitting(lines: &[String], mut room: usize) -> usize {
     let fits = |line: &&String| match room.checked_sub(line.encode_utf16().count() + 1) {
         Some(rest) => {

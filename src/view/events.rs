@@ -163,7 +163,7 @@ impl EventRows {
         &self.ids
     }
 
-    /// What passes.
+    /// The filter.
     pub fn filter(&self) -> Filter {
         self.filter
     }
@@ -242,7 +242,7 @@ pub struct TextSearch {
 }
 
 impl TextSearch {
-    /// Starts a search in the records that match a filter. Upper and lower case are the same.
+    /// Starts a case-insensitive search in the records that match a filter.
     pub fn of(wanted: &str, filter: Filter) -> TextSearch {
         let wanted = wanted.to_lowercase();
         TextSearch { wanted, filter, reading: None, found: Vec::new(), checked: 0 }

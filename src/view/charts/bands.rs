@@ -1,5 +1,5 @@
-//! The charts of one scenario under many seeds: where most runs are at each time, and which run is the
-//! least usual.
+//! Percentile bands for the charts of one scenario under many seeds: where most runs are at each
+//! time, and which run is the outlier.
 //!
 //! Each run yields the highest and the lowest value for each curve and column of a chart, so the memory depends on the size of the
 //! charts and not on the length of the runs. What a run yields depends on its scenario and seed only, so the
@@ -35,7 +35,7 @@ pub struct ChartedSeed {
     pub values: Vec<Option<u64>>,
 }
 
-/// Where most of many runs are in the charts of their scenario.
+/// The percentile bands of all charts of a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Bands {
     /// The number of runs.
@@ -46,22 +46,23 @@ pub struct Bands {
     pub charts: Vec<ChartBands>,
 }
 
-/// Where most of many runs are in a chart.
+/// The percentile bands of one chart.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ChartBands {
     /// When the runs end.
     until: Time,
-    /// How many intervals a column joins.
+    /// The number of intervals per column.
     intervals_per_column: usize,
-    /// The columns of each curve: one run in ten falls to the first value or below it, half stay below the second,
-    /// and one in ten rises above the third. `None` if less than half of the runs have a value.
+    /// The columns of each curve: the 10th percentile of the lowest values, and the median and the
+    /// 90th percentile of the highest. `None` if less than half of the runs have a value.
     pub curves: Vec<Vec<Option<[u64; 3]>>>,
     /// How far each run is from the median, with its seed; the furthest is the last.
     distances: Vec<(u64, u64)>,
 }
 
 impl ChartedRun {
-    /// Starts a scenario under a seed, with so many records at most. The error says why it cannot start.
+    /// Starts a scenario with a seed, and optionally a limit on its records. The error says why it
+    /// cannot start.
     pub fn start(scenario: &Scenario, seed: u64, limit: Option<u32>) -> Result<ChartedRun, String> {
         let mut scenario = scenario.clone();
         scenario.setup.seed = Seed(seed);
@@ -81,8 +82,8 @@ impl ChartedRun {
         }
     }
 
-    /// Runs on by about so many records, and returns the values if it has reached its end. The error says why it
-    /// was stopped earlier.
+    /// Computes about `records` further records, and returns the values if the run has reached its
+    /// end. The error says why it was stopped earlier.
     pub fn resume(&mut self, records: u32) -> Result<Option<ChartedSeed>, String> {
         if !self.sim.seek_some(self.until, records)? {
             return Ok(None);
@@ -169,7 +170,7 @@ impl ChartBands {
         sum
     }
 
-    /// How many intervals a column joins.
+    /// The number of intervals per column.
     pub fn intervals_per_column(&self) -> usize {
         self.intervals_per_column
     }
@@ -222,7 +223,7 @@ fn curves_of(chart: &Chart) -> usize {
     if chart.form == Form::Bars { 1 } else { chart.series.len() }
 }
 
-/// The number of intervals of a chart that ends at a time, and how many of them a column joins.
+/// The number of intervals of a chart that ends at a time, and the number of intervals per column.
 fn grid(chart: &Chart, until: Time) -> (usize, usize) {
     let intervals = until.0.div_ceil(chart.bucket.0.max(1)).max(1) as usize;
     (intervals, intervals_per_column(chart, &frame(chart, until).1))

@@ -12,8 +12,9 @@ use pattern::declare::{Chart, Form};
 /// A value for each series of a chart.
 pub type Values = Vec<Option<u64>>;
 
-/// A dip is noise if the line is not flat, and more than [`NOISY`] columns within so many on each side dip as deep.
-/// Drawing all of those would fill the chart, and hide the dips that stand out.
+/// A dip is noise if the line is not flat, and more than [`NOISY`] columns within this distance on
+/// each side dip as deep. Drawing all of those would fill the chart, and hide the dips that stand
+/// out.
 const NEARBY: usize = 8;
 const NOISY: usize = 4;
 
@@ -25,7 +26,7 @@ pub struct Extremes {
     pub low: Values,
 }
 
-/// The columns of so many intervals, if each joins some of them. The data ends at `end`.
+/// Combines intervals into columns. The data ends at `end`.
 pub fn columns(
     chart: &Chart,
     tracks: &[SeriesData],
@@ -35,7 +36,7 @@ pub fn columns(
     let complete = (end.0 / chart.bucket.0.max(1)) as usize;
     let column = |start: usize| {
         let intervals = start..(start + intervals_per_column).min(count);
-        // An interval that has only begun has counted little, which is no dip.
+        // An incomplete interval has a low count, which must not be drawn as a dip.
         let whole = start..intervals.end.min(complete).max(start + 1);
         match chart.form {
             Form::Bars => stacked(tracks, intervals, whole),

@@ -53,7 +53,7 @@ pub struct OperationBar {
     pub invoked: RecordId,
     /// The record of the answer.
     pub answered: Option<RecordId>,
-    /// Its part in a violated property.
+    /// Its role in a violation, if it has one.
     pub part: Option<Blame>,
 }
 
@@ -72,7 +72,7 @@ pub enum BarKind {
     Open,
 }
 
-/// The part of an operation in a violated property.
+/// The role of an operation in a violation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Blame {
     /// It contradicts the others: no order of all operations allows it.
@@ -81,7 +81,7 @@ pub enum Blame {
     Involved,
 }
 
-/// Why the answers to clients violate a property.
+/// A violation that the responses to clients show.
 #[derive(Clone, Debug, PartialEq)]
 pub struct HistoryViolation {
     /// The property.

@@ -30,7 +30,7 @@ pub struct Plot {
     pub ground: Vec<Shape>,
     /// The data. It is drawn faintly as a whole, and in full colour up to the cursor.
     pub series: Vec<Shape>,
-    /// Where most of many runs are, and their median.
+    /// The percentile bands of many runs, and their median.
     pub bands: Vec<Shape>,
     /// How many of these runs are closer to the median than this one, if it is known to its end.
     pub closer: Option<usize>,
@@ -47,7 +47,7 @@ pub struct Plots {
     pub gathered: ChartData,
     /// The drawn charts.
     pub plots: Vec<Plot>,
-    /// Where most of many runs are in these charts.
+    /// The percentile bands of many runs in these charts.
     pub bands: Option<Rc<Bands>>,
 }
 
@@ -57,7 +57,7 @@ impl Plots {
         Plots { gathered: ChartData::new(info), plots: Vec::new(), bands: None }
     }
 
-    /// Takes in new records, and draws the charts up to `known`, on an axis that ends at `until`.
+    /// Reads the new records, and draws the charts up to `known`, on an axis that ends at `until`.
     /// `records` are all records of the run.
     pub fn extend(&mut self, info: &Info, records: &Records, known: Time, until: Time) {
         self.gathered.extend(records);
@@ -72,7 +72,7 @@ impl Plots {
         self.plots = charts.map(plot).collect();
     }
 
-    /// Where most of many runs are in a chart, by its index.
+    /// The percentile bands of a chart, by its index.
     pub fn bands_of(&self, chart: usize) -> Option<&ChartBands> {
         self.bands.as_ref()?.charts.get(chart)
     }
@@ -104,7 +104,7 @@ impl Plot {
 /// The area of a chart's data, and the scale of its axis, which ends at a time.
 pub(super) fn frame(chart: &Chart, until: Time) -> (Rect, Scale) {
     let names = chart.series.iter().map(|it| width(it.name, LETTERS, Ink::Label));
-    // With some reserve, because short words can have wide letters.
+    // With some margin, because short words can have wide letters.
     let names = names.fold(0.0, f64::max).min(NAMES_MAX) + 19.0;
     let (left, right) = match chart.form {
         Form::Lanes => (4.0, SIZE.0 - 4.0),
@@ -205,7 +205,8 @@ impl Plotter<'_> {
         self.plot
     }
 
-    /// The known intervals. Those that share a pixel are combined, and as in the bands, if there are any.
+    /// The columns of the computed intervals. Intervals that share a pixel are combined, in the
+    /// same way as in the bands if there are any.
     fn steps(&self) -> Vec<Column> {
         let Some(first) = self.tracks.first() else { return Vec::new() };
         let intervals_per_column = self.intervals_per_column();
@@ -255,7 +256,7 @@ impl Plotter<'_> {
         let intervals_per_column = self.intervals_per_column();
         let (mut area, mut median, mut drawn) = (String::new(), String::new(), false);
         for (nth, column) in columns.iter().enumerate() {
-            // Bars and lanes show nothing where there is nothing.
+            // Bars and lanes have no band where all runs are zero.
             let seen = |it: &[u64; 3]| self.chart.form == Form::Lines || it[2] > 0;
             let Some(values) = column.filter(seen) else {
                 drawn = false;

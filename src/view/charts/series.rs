@@ -69,7 +69,7 @@ impl Levels {
         self.peaks[interval] = self.peaks[interval].max(self.sum);
     }
 
-    /// The current sum has lasted for some time in the latest interval.
+    /// Records that the current sum has lasted for some time in the latest interval.
     fn lasted(&mut self) {
         if let Some(trough) = self.troughs.last_mut() {
             *trough = self.sum.min(*trough);

@@ -464,7 +464,7 @@ impl Picture<'_> {
             let (at, (path, _)) = (mark.at, ring(mark.outline, mark.radius));
             let line = match mark.severity {
                 Severity::Violated => "",
-                // What is over marks no node.
+                // A violation that has ended marks no node.
                 Severity::Over | Severity::Limitation | Severity::Beyond | Severity::Stuck => {
                     r#" stroke-dasharray="5 4""#
                 }

@@ -133,7 +133,7 @@ impl Measures {
         if alone { 0.35 * self.name() } else { -2.0 * self.scale }
     }
 
-    /// Whether the name of a state with so many characters fits into the node, below the node's name.
+    /// Whether the name of a state with this many characters fits into the node, below the node's name.
     pub fn fits(self, build: NodeShape, characters: usize) -> bool {
         self.radius(build) >= 1.45 * LETTERS
             && characters as f64 * self.letters() * 0.56 <= self.inner(build)
@@ -392,7 +392,7 @@ pub fn spread(count: usize, foot: Rect, region: Rect, scale: f64) -> Option<Vec<
     Some((0..count).map(position).collect())
 }
 
-/// Reserves the rows at the bottom of an area that so many nodes need.
+/// Reserves the rows at the bottom of an area that this many nodes need.
 pub fn split_rows(count: usize, foot: Rect, region: Rect) -> (Rect, Rect) {
     let foot = foot.grown(3.0);
     let (_, rows) = rows_of(count, region.width(), foot);

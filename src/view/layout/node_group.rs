@@ -101,7 +101,7 @@ pub fn grouped_roles(info: &Info, roles: &[u8], (width, height): (f64, f64)) -> 
 }
 
 impl BoxSize {
-    /// The box for so many nodes of a role.
+    /// The box for this many nodes of a role.
     pub fn of(role: &Role, build: NodeShape, measures: Measures, members: usize) -> BoxSize {
         let states = role.diagram.states;
         // One line for each state, and two for nodes that are not running.

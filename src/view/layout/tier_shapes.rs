@@ -45,7 +45,7 @@ impl TierShape {
     }
 }
 
-/// The possible shapes for so many items, the simplest first. `adjacent` says whether the items are
+/// The possible shapes for this many items, the simplest first. `adjacent` says whether the items are
 /// linked to each other.
 pub fn of(
     count: usize,

@@ -356,7 +356,7 @@ fn columns_of(c: char) -> usize {
     }
 }
 
-/// Breaks a text into lines with at most so many columns: between words if possible, otherwise
+/// Breaks a text into lines with at most this many columns: between words if possible, otherwise
 /// within a word, but never within a character that consists of several code points.
 pub fn wrap(words: &str, columns: usize) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();

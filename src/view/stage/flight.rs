@@ -64,7 +64,7 @@ impl MessagePath {
         self.start.towards(self.end, way)
     }
 
-    /// The position of a held message at its receiver, with so many others before it.
+    /// The position of a held message at its receiver, with this many others before it.
     pub fn waiting(&self, behind: u32) -> Point {
         let back = 9.0 + f64::from(behind.min(QUEUE)) * 14.0;
         let way = self.start.distance(self.end);

@@ -99,7 +99,7 @@ fn rate(drift: Drift) -> String {
 }
 
 impl Measures {
-    /// The area of a label with so many characters, and its font size.
+    /// The area of a label with this many characters, and its font size.
     pub fn mark(self, build: NodeShape, kind: ImpairmentKind, characters: usize) -> (Rect, f64) {
         let edge = self.ring(build) + 2.0;
         let letters = self.letters();

@@ -19,13 +19,13 @@ pub use crate::compat::verdicts;
 /// How serious a verdict is, the least serious first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Severity {
-    /// The pattern does not guarantee the property, which was broken for a while.
+    /// The pattern does not guarantee the property, and its violation has ended.
     Over,
     /// The pattern does not guarantee the property.
     Limitation,
-    /// The property is broken outside the fault model.
+    /// The property is violated outside the fault model.
     Beyond,
-    /// Something that should happen does not, although nothing is in its way.
+    /// A liveness property has missed its deadline, although no fault explains it.
     Stuck,
     /// The property is violated.
     Violated,
@@ -41,7 +41,7 @@ impl Severity {
         }
     }
 
-    /// How serious the result of a property is; `None` unless it is broken.
+    /// How serious the result of a property is; `None` unless it is violated.
     pub fn of(assessment: &Assessment) -> Option<Severity> {
         match assessment.result {
             PropertyResult::Limitation if assessment.property.over => Some(Severity::Over),
@@ -63,7 +63,7 @@ impl Severity {
         }
     }
 
-    /// A word for it, which is used for nothing else.
+    /// Its name, a term that is used for nothing else.
     pub fn name(self) -> &'static str {
         match self {
             Severity::Over => "known limitation, now over",
@@ -132,7 +132,7 @@ impl Verdict {
     }
 }
 
-/// The properties that are broken: the most serious ones first, and of those the earliest.
+/// The properties that are violated: the most serious ones first, and of those the earliest.
 pub fn verdicts_of(assessments: &[Assessment], labels: &Labels) -> Vec<Verdict> {
     let mut found: Vec<Verdict> =
         assessments.iter().filter_map(|it| Verdict::of(it, labels)).collect();
@@ -144,7 +144,7 @@ pub fn verdicts_of(assessments: &[Assessment], labels: &Labels) -> Vec<Verdict> 
 /// A marked node on the stage.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Mark {
-    /// The worst that concerns the node.
+    /// The severity of the worst verdict that concerns the node.
     pub severity: Severity,
     /// The centre of the node.
     pub at: Point,

@@ -32,7 +32,7 @@ pub fn mentions(text: &str, name: &str) -> bool {
     text.split(name).skip(1).any(|after| !after.starts_with(char::is_alphanumeric))
 }
 
-/// A list in one line. If it has more than so many characters, the end says how much is left out.
+/// A list in one line. If it has more than this many characters, the end says how much is left out.
 pub fn fitting(words: &[String], characters: usize) -> String {
     let mut text = String::new();
     for (index, word) in words.iter().enumerate() {
@@ -113,7 +113,7 @@ pub fn flight(flight: &Flight, info: &Info, names: &Names, now: Time) -> String 
     format!("{kind} from {from} to {to}, {end}")
 }
 
-/// A number with at most so many decimals, without trailing zeros.
+/// A number with at most this many decimals, without trailing zeros.
 pub fn short(number: f64, decimals: u32) -> String {
     let text = decimal(number, decimals).to_string();
     if !text.contains('.') {

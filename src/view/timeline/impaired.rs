@@ -48,7 +48,7 @@ impl ImpairedPeriods {
         impairments
     }
 
-    /// Takes in the next record of the run.
+    /// Processes the next record of the run.
     pub fn observe(&mut self, record: &Record) {
         let (kind, wrong) = match record.what {
             What::Slowed(by) => (ImpairmentKind::Slow, by > 0),

@@ -13,7 +13,7 @@ pub struct MessageKinds {
 }
 
 impl MessageKinds {
-    /// Takes in the next record.
+    /// Processes the next record.
     pub fn observe(&mut self, record: &Record) {
         match record.what {
             What::Sent { kind, .. } => self.sent[usize::from(kind / 64)] |= 1 << (kind % 64),

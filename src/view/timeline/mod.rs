@@ -95,7 +95,7 @@ pub struct Segment {
 }
 
 impl Timeline {
-    /// The empty timeline of a run with so many nodes.
+    /// The empty timeline of a run with this many nodes.
     pub fn new(nodes: usize) -> Timeline {
         Timeline {
             lanes: vec![Lane::default(); nodes],
@@ -140,7 +140,7 @@ impl Timeline {
         self.counted_in.get(node.index()).is_some_and(Option::is_none)
     }
 
-    /// Takes in the new records. `records` are all records of the run.
+    /// Reads the new records. `records` are all records of the run.
     pub fn extend(&mut self, records: &Records) {
         for (record, index) in records.range(self.checked..records.len()).zip(self.checked..) {
             self.observe(index, record);

@@ -9,7 +9,7 @@ use kernel::host::Status;
 use kernel::ids::NodeId;
 use kernel::time::{Span, Time};
 
-/// The counts of a crowd over time.
+/// The state counts of a node group over time.
 #[derive(Clone, Debug)]
 pub struct StateCounts {
     /// The role of its members.
@@ -60,7 +60,7 @@ impl StateCounts {
         }
     }
 
-    /// Takes in a change of a node's status or state; `None` leaves the state as it was.
+    /// Records a change of a node's status or state; `None` leaves the state as it was.
     pub fn change(&mut self, at: Time, node: NodeId, status: Status, state: Option<u8>) {
         let Some(kind) = self.kinds.get_mut(node.index()) else { return };
         let known = usize::from(*kind) < self.states;

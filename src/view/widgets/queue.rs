@@ -28,7 +28,7 @@ pub fn draw(queue: &QueueView, room: Rect, cell: (f64, f64), out: &mut Vec<Piece
     if queue.cells.is_empty() {
         let frame = Rect { left: rest.left + 1.0, right: rest.right - 1.0, ..rest };
         shapes.push(Shape::Box(frame, 3.0, Ink::Frame));
-        // Of a queue without entries to show, the level says how full it is.
+        // If there are no entries to show, a level shows how full the queue is.
         if let Some(most) = queue.capacity.filter(|_| queue.length > 0) {
             let inner = frame.grown(-1.5);
             let share = (f64::from(queue.length) / f64::from(most.max(1))).min(1.0);

@@ -15,7 +15,7 @@ fn cells(count: usize) -> Vec<Cell> {
     (0..count).map(|i| Cell::new(1_000 * i, format!("order {i}"), Tone::Trying)).collect()
 }
 
-/// Widgets of all kinds with so many entries and long texts.
+/// Widgets of all kinds with this many entries and long texts.
 fn samples(count: usize) -> Vec<Widget> {
     let n = count as u32;
     let log = (0..count).map(|i| LogCell {

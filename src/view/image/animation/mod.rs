@@ -200,7 +200,7 @@ impl<'a> Animation<'a> {
         }
     }
 
-    /// Takes in the messages that are in flight now.
+    /// Updates the messages in flight from a frame.
     fn fly_on(&mut self, frame: &Frame) {
         let Some(layout) = self.layout.as_ref() else { return };
         let now = frame.now;
@@ -209,7 +209,7 @@ impl<'a> Animation<'a> {
             match frame.flights.iter().find(|it| it.id == flying.flight.id) {
                 Some(flight) if *flight == flying.flight => staying.push(flying),
                 Some(flight) => {
-                    // Its delay or its fate has changed.
+                    // Its delay has changed, or whether it will be lost.
                     flying.go_to(now, &self.clock);
                     flying.flight = *flight;
                     staying.push(flying);

@@ -130,7 +130,7 @@ impl Shrink {
     /// Begins to shrink a scenario that violates this property; the error says why it cannot.
     pub fn new(scenario: &Scenario, property: &str) -> Result<Shrink, String> {
         scenario.start()?;
-        let found = violation::broken(scenario, Some(property)).into_iter().next();
+        let found = violation::find_violations(scenario, Some(property)).into_iter().next();
         let violation = found.ok_or_else(|| format!("The scenario does not violate {property}"))?;
         let known = (scenario.pattern.properties)(&scenario.setup);
         let property_index =
@@ -211,7 +211,8 @@ impl Shrink {
     fn run(&self, scenario: Scenario) -> Option<Case> {
         let property = self.best.violation.property;
         let Some(property_index) = self.property_index else {
-            let violation = violation::broken(&scenario, Some(property)).into_iter().next()?;
+            let violation =
+                violation::find_violations(&scenario, Some(property)).into_iter().next()?;
             let requests = requests(&scenario, violation.at);
             return Some(Case {
                 scenario: violation::up_to(&scenario, violation.at),

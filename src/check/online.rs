@@ -398,8 +398,7 @@ impl<S: Clone + Ord> Object<S> {
         self.open.iter().find(|it| it.id == id).map_or(0, |it| it.operation.returned)
     }
 
-    /// Explains why `culprit` cannot be linearized. `heard` is the operation whose response
-    /// revealed it.
+    /// Explains why `culprit` cannot be linearized. The response to `completed` revealed it.
     #[cold]
     fn explain<M: Model<State = S>>(
         &self,

@@ -56,7 +56,7 @@ pub struct LinearizationSearch<'a, M: Model> {
 
 /// Everything that determines how a search can continue: the frontier (the first remaining return),
 /// the taken operations that return after it, the object's state, and
-/// [`LinearizationSearch::doubted`].
+/// [`LinearizationSearch::before_unknown`].
 type Configuration<M> = (u32, Vec<u32>, <M as Model>::State, Option<<M as Model>::State>);
 
 /// A step of the path, with the data for undoing it.

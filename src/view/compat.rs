@@ -1,5 +1,5 @@
-//! Superseded items, for programs written against earlier releases. Each module here is re-exported by
-//! the module of the same name.
+//! Superseded items, for programs written against earlier releases. Each module here is re-exported
+//! by the module of the same name.
 //!
 //! The functions at the top level take only a frame, which does not say whether a property was
 //! exercised, nor which nodes a violation concerns besides that of its event.

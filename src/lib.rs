@@ -47,7 +47,7 @@
 //! * [`kernel`] is the deterministic discrete-event simulator.
 //! * [`pattern`] is the trait that every protocol implements, and what a pattern declares.
 //! * [`check`] judges what clients were told: linearizability, sessions, convergence.
-//! * [`patterns`] and [`compact`] have the protocols, one folder each; [`catalogue`] is the list of them.
+//! * [`patterns`] has the protocols, one folder each; [`catalogue`] is the list of them.
 //! * [`run`] is a run with a cursor, without its pattern's types.
 //! * [`scenario`] is the language of scenarios, and the links that hold them.
 //! * [`compare`] finds where two runs differ first, and why.
@@ -60,7 +60,11 @@
 //!
 //! The page, `src/page`, is a crate of its own and stands on the same crates.
 
+mod compat;
+
+#[allow(deprecated)]
+pub use compat::compact;
 pub use {
-    catalogue, check, cli, compact, compare, explore, export, import, kernel, pattern, patterns,
-    run, scenario, search, view,
+    catalogue, check, cli, compare, explore, export, import, kernel, pattern, patterns, run,
+    scenario, search, view,
 };

@@ -8,12 +8,12 @@ use faultline::catalogue::ALL;
 use faultline::pattern::bugs::Planted;
 use faultline::pattern::declare::Check;
 use faultline::pattern::scope::Scope;
+use faultline::patterns;
 use faultline::run::assessment::{Assessment, PropertyResult};
 use faultline::run::entry::{Entry, configure};
 use faultline::run::{Run, Sim};
 use faultline::scenario::Scenario;
 use faultline::scenario::stories::stories;
-use faultline::{compact, patterns};
 
 /// Calls a generic function for the type of each pattern that is asked for.
 macro_rules! for_each_type {
@@ -50,12 +50,12 @@ for_each_type! {
     patterns::paxos::Paxos,
     patterns::multi_paxos::MultiPaxos,
     patterns::kraft::Kraft,
-    compact::two_phase_commit::TwoPhaseCommit,
+    patterns::two_phase_commit::TwoPhaseCommit,
     patterns::three_phase_commit::ThreePhaseCommit,
     patterns::tcc::Tcc,
     patterns::saga_orchestration::SagaOrchestration,
     patterns::saga_choreography::SagaChoreography,
-    compact::outbox::Outbox,
+    patterns::outbox::Outbox,
     patterns::event_sourcing::EventSourcing,
     patterns::cqrs::Cqrs,
     patterns::circuit_breaker::CircuitBreaker,
@@ -69,12 +69,12 @@ for_each_type! {
     patterns::delivery::Delivery,
     patterns::cap::Cap,
     patterns::strong::Strong,
-    compact::session::SessionGuarantees,
+    patterns::session::SessionGuarantees,
     patterns::quorum::Quorum,
     patterns::causal::Causal,
     patterns::eventual::Eventual,
     patterns::crdt::Crdt,
-    compact::sharding::Sharding,
+    patterns::sharding::Sharding,
     patterns::service_discovery::ServiceDiscovery,
     patterns::raft_kv_shards::RaftKvShards,
     patterns::tracing::Tracing,

@@ -158,9 +158,8 @@ fn place(name: &str, own: &[String]) -> (String, Option<String>) {
     let paths: Vec<Vec<&str>> = starts.map(|at| path(&name[at..])).collect();
     let paths: Vec<_> = paths.into_iter().filter(|path| path.len() > 1).collect();
     let of = |path: &&Vec<&str>| own.iter().any(|own| own == path[0]);
-    // Something in a module of a crate that has patterns.
-    let has_patterns = |krate: &str| ["patterns", "compact"].iter().any(|it| krate.ends_with(it));
-    let inside = |path: &&Vec<&str>| has_patterns(path[0]) && path.len() > 2;
+    // Something in a module of the crate that has the patterns.
+    let inside = |path: &&Vec<&str>| path[0].ends_with("patterns") && path.len() > 2;
     let pattern = paths.iter().find(|path| of(path) && inside(path));
     let path = pattern.or_else(|| paths.iter().find(of)).or(paths.first());
     let krate = path.map_or("(others)", |path| path[0]);
@@ -209,7 +208,7 @@ mod tests {
     use super::*;
 
     fn own() -> Vec<String> {
-        ["kernel", "patterns", "compact", "faultline_page"].map(String::from).to_vec()
+        ["kernel", "patterns", "faultline_page"].map(String::from).to_vec()
     }
 
     fn placed(name: &str) -> (String, Option<String>) {
@@ -230,8 +229,6 @@ mod tests {
         let raft = ("patterns".to_string(), Some("raft".to_string()));
         assert_eq!(placed("<patterns[1f]::raft::node::Node>::boot"), raft);
         assert_eq!(placed("kernel::run::Run::start::<patterns[1f]::raft::Raft>"), raft);
-        let outbox = ("compact".to_string(), Some("outbox".to_string()));
-        assert_eq!(placed("compact[1f]::outbox::relay::Relay::publish"), outbox);
         let shared = ("patterns".to_string(), None);
         assert_eq!(placed("patterns[1f]::generic::<patterns[1f]::Client>"), shared);
     }

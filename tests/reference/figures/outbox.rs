@@ -3,8 +3,8 @@
 //! acknowledgements.
 
 use crate::common;
-use faultline::compact::outbox::Metric;
 use faultline::kernel::record::What;
+use faultline::patterns::outbox::Metric;
 use faultline::run::Sim;
 
 /// Four minutes of a client that sends a command three times a second. Its interval is no multiple

@@ -2,9 +2,9 @@
 //! long rows stay locked with one.
 
 use crate::common;
-use faultline::compact::two_phase_commit::Metric;
-use faultline::compact::two_phase_commit::message::Kind;
 use faultline::kernel::record::{Records, What};
+use faultline::patterns::two_phase_commit::Metric;
+use faultline::patterns::two_phase_commit::message::Kind;
 
 /// The records of a scenario with these lines.
 fn records(lines: &str) -> Records {

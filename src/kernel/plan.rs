@@ -108,6 +108,11 @@ impl Plan {
         Some(format!("{name} went from {from} to {to}, which its diagram does not have"))
     }
 
+    /// The message for a broken internal invariant of a node.
+    pub fn describe_bug(&self, id: NodeId, reason: &str) -> String {
+        format!("{} broke an internal invariant: {reason}", self.names.of(id))
+    }
+
     /// The names that are needed to describe the records of this run.
     pub fn words(&self) -> Terms<'_> {
         Terms { vocabulary: &self.vocabulary, names: &self.names, roles: &self.roles }

@@ -81,6 +81,8 @@ pub struct World {
     pub(crate) alarms: Alarms,
     /// What the handler that is running asks for.
     pub effects: Effects,
+    /// The broken invariant that the running handler has reported.
+    bug: Option<&'static str>,
 }
 
 /// What a world needs to take a step.
@@ -137,6 +139,7 @@ impl World {
             verdicts: Verdicts::none(plan.properties.len(), judges),
             alarms: Alarms::none(),
             effects: Effects::default(),
+            bug: None,
         };
         env.protocol.prepare(&mut world);
         for id in plan.names.ids() {
@@ -261,6 +264,9 @@ impl World {
     /// A node handles the event of a record, and everything that follows at once is carried out.
     pub(crate) fn call(&mut self, env: &mut Env, id: NodeId, record: RecordId, call: &Call) {
         let state = env.protocol.handle(self, env.scribe.plan, id, call);
+        if let Some(reason) = self.bug {
+            self.record_bug(&mut env.scribe, id, record, reason);
+        }
         let host = &mut self.hosts[id.index()];
         if matches!(call, Call::Boot) {
             (host.state, host.moved) = (state, None);
@@ -270,6 +276,22 @@ impl World {
         self.carry_out(env, id, record);
         if self.verdicts.open() != 0 {
             env.protocol.check(self, &mut env.scribe, id, record);
+        }
+    }
+
+    /// Reports that the running handler has found one of its invariants broken.
+    pub fn report_bug(&mut self, reason: &'static str) {
+        self.bug = Some(reason);
+    }
+
+    /// Records a broken invariant as a violation of the implicit property, unless that is violated already.
+    #[cold]
+    fn record_bug(&mut self, scribe: &mut Scribe, id: NodeId, cause: RecordId, reason: &str) {
+        self.bug = None;
+        let index = self.verdicts.diagrams();
+        if self.verdicts.breach(index).is_none() {
+            let why = scribe.plan.describe_bug(id, reason);
+            self.breach(scribe, id, cause, index, Suspicion { why, blame: Vec::new() });
         }
     }
 

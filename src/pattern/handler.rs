@@ -49,38 +49,61 @@ pub struct Subject<'a, P: Pattern> {
     pub effects: &'a mut Effects,
 }
 
-/// Lets a node handle an event.
-#[inline]
-pub fn handle<P: Pattern>(pattern: &P, plan: &Plan, subject: Subject<P>, event: Event<P>) {
-    handle_reading_clock(pattern, plan, subject, event);
+/// What a handler has done besides its effects.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+#[must_use]
+pub struct Handled {
+    /// Whether it has read a clock.
+    pub has_read_clock: bool,
+    /// The reason that it has passed to [`Cx::bug`].
+    pub bug: Option<&'static str>,
 }
 
-/// Lets a node handle an event, and returns whether the handler has read a clock.
+/// Lets a node handle an event.
 #[inline]
-pub fn handle_reading_clock<P: Pattern>(
+pub fn dispatch<P: Pattern>(
     pattern: &P,
     plan: &Plan,
     subject: Subject<P>,
     event: Event<P>,
-) -> bool {
+) -> Handled {
     subject.lend(plan, |node, disk, cx| call(pattern, node, disk, event, cx))
 }
 
+/// Lets a node handle an event, and ignores a broken invariant.
+#[deprecated(note = "use `dispatch`")]
+pub fn handle<P: Pattern>(pattern: &P, plan: &Plan, subject: Subject<P>, event: Event<P>) {
+    let _ = dispatch(pattern, plan, subject, event);
+}
+
 impl<P: Pattern> Subject<'_, P> {
-    /// Calls a function with what a handler gets, and returns whether it has read a clock.
+    /// Calls a function with the arguments of a handler.
     #[inline]
     pub(crate) fn lend(
         self,
         plan: &Plan,
         handler: impl FnOnce(&mut Option<P::Node>, &mut P::Disk, &mut Cx<P>),
-    ) -> bool {
-        let Subject { id, node, disk, timers, clock, at, rng, numbers, messages, effects } = self;
+    ) -> Handled {
+        let Subject { id: me, node, disk, timers, clock, at, rng, numbers, messages, effects } =
+            self;
         rng.limit_draws(DRAWS_MAX);
-        let has_read_clock = AtomicBool::new(false);
-        let mut cx =
-            Cx { me: id, plan, clock, at, rng, numbers, timers, messages, effects, has_read_clock };
+        let (has_read_clock, bug) = (AtomicBool::new(false), None);
+        let mut cx = Cx {
+            me,
+            plan,
+            clock,
+            at,
+            rng,
+            numbers,
+            timers,
+            messages,
+            effects,
+            has_read_clock,
+            bug,
+        };
         handler(node, disk, &mut cx);
-        cx.has_read_clock.into_inner()
+        Handled { has_read_clock: cx.has_read_clock.into_inner(), bug: cx.bug }
     }
 }
 
@@ -97,7 +120,8 @@ pub(crate) fn call<P: Pattern>(
         (Event::Message(from, msg), Some(node)) => pattern.on_message(node, disk, from, msg, cx),
         (Event::Timer(timer), Some(node)) => pattern.on_timer(node, disk, timer, cx),
         (Event::Input(input), Some(node)) => pattern.on_input(node, disk, input, cx),
-        // This never happens: events are not passed to nodes that are down.
-        (Event::Message(..) | Event::Timer(_) | Event::Input(_), None) => {}
+        (Event::Message(..) | Event::Timer(_) | Event::Input(_), None) => {
+            cx.bug("an event was passed to a node that is down");
+        }
     }
 }

@@ -23,7 +23,7 @@ use crate::bugs::Mutation;
 use crate::checker::{Checker, Occasion};
 use crate::cluster::{Cause, Trigger};
 use crate::declare::{AlwaysCheck, Check, Cluster, Nodes};
-use crate::handler::{Event, Subject, handle};
+use crate::handler::{Event, Handled, Subject, dispatch};
 use crate::view::{MessageView, NodeView, gathered};
 
 pub use crate::checker::Progress;
@@ -77,7 +77,7 @@ pub struct Instance<P: Pattern> {
 }
 
 /// Changed handlers. As a closure, their code is only in programs that plant bugs.
-type Mutant<P> = dyn Fn(&P, &Plan, Subject<P>, Event<P>) + RefUnwindSafe;
+type Mutant<P> = dyn Fn(&P, &Plan, Subject<P>, Event<P>) -> Handled + RefUnwindSafe;
 
 /// The nodes, for checks.
 #[derive(Clone)]
@@ -125,7 +125,7 @@ impl<P: Pattern> Instance<P> {
     /// The same with a planted bug.
     pub fn with_mutation(mut self, mutation: &'static Mutation<P>) -> Instance<P> {
         self.mutant = Some(Rc::new(|pattern, plan, subject, event| {
-            subject.lend(plan, |node, disk, cx| mutation.call(pattern, node, disk, event, cx));
+            subject.lend(plan, |node, disk, cx| mutation.call(pattern, node, disk, event, cx))
         }));
         self
     }
@@ -236,11 +236,15 @@ impl<P: Pattern> Protocol for Instance<P> {
             messages: &mut self.messages,
             effects: &mut world.effects,
         };
-        match &self.mutant {
-            None => handle(&self.pattern, plan, subject, event),
+        let handled = match &self.mutant {
+            None => dispatch(&self.pattern, plan, subject, event),
             Some(mutant) => mutant(&self.pattern, plan, subject, event),
+        };
+        let state = member.node.as_ref().map_or(host.state, |node| self.pattern.state(node));
+        if let Some(reason) = handled.bug {
+            world.report_bug(reason);
         }
-        member.node.as_ref().map_or(host.state, |node| self.pattern.state(node))
+        state
     }
 
     fn check(&mut self, world: &mut World, scribe: &mut Scribe, id: NodeId, record: RecordId) {

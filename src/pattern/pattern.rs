@@ -210,6 +210,8 @@ pub struct Cx<'a, P: Pattern> {
     pub(crate) effects: &'a mut Effects,
     /// Whether the handler has read a clock for anything but a metric. Atomic, so that `Cx` is `Sync`.
     pub(crate) has_read_clock: AtomicBool,
+    /// The first broken invariant that the handler has reported.
+    pub(crate) bug: Option<&'static str>,
 }
 
 impl<'a, P: Pattern> Cx<'a, P> {
@@ -330,6 +332,25 @@ impl<'a, P: Pattern> Cx<'a, P> {
     pub fn note(&mut self, text: impl Display) {
         let plan = self.plan;
         self.effects().note(plan, &text);
+    }
+
+    /// Reports a broken internal invariant: a state that the pattern's code rules out under any fault and
+    /// with any safeguard off. The reason says what is wrong, such as "no request is in flight". Do not use it
+    /// for messages that can be stale or duplicated.
+    ///
+    /// Like a transition that the state diagram lacks, it violates the implicit property `state-diagram`, in
+    /// runs, searches and explorations. The run continues.
+    ///
+    /// ```
+    /// # use faultline_pattern::{Cx, Pattern};
+    /// fn on_timeout<P: Pattern>(request: Option<u32>, cx: &mut Cx<P>) {
+    ///     let Some(id) = request else { return cx.bug("no request is in flight") };
+    ///     cx.note(format_args!("gives up request {id}"));
+    /// }
+    /// ```
+    #[cold]
+    pub fn bug(&mut self, reason: &'static str) {
+        self.bug.get_or_insert(reason);
     }
 
     /// Marks the beginning of a request that the node makes by itself: see [`Info::workload`].

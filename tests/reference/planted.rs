@@ -1,11 +1,15 @@
-//! A pattern with one planted behaviour at a time: endless loops, and several uses of time.
+//! A pattern with one planted behaviour at a time: endless loops, broken invariants, and several uses of time.
 
 use faultline::explore::coverage::Coverage;
 use faultline::explore::explore_with_coverage;
+use faultline::kernel::action::{Action, Timed};
 use faultline::kernel::plan::Heading;
+use faultline::kernel::record::What;
 use faultline::pattern::prelude::*;
+use faultline::run::Sim;
+use faultline::run::assessment::PropertyResult;
 use faultline::run::entry::{Entry, Setup};
-use faultline::run::exploration::ExplorationOptions;
+use faultline::run::exploration::{ExplorationEnd, ExplorationOptions};
 
 const NOTHING: u8 = 0;
 const DRAWS_FOREVER: u8 = 1;
@@ -14,6 +18,8 @@ const DRAWS_MUCH: u8 = 3;
 const READS_CLOCK: u8 = 4;
 const MEASURES: u8 = 5;
 const CHECKS_TIME: u8 = 6;
+const BREAKS_INVARIANT: u8 = 7;
+const BREAKS_AT_BOOT: u8 = 8;
 
 /// Two nodes, each of which has one timer.
 #[derive(Clone, Default)]
@@ -51,6 +57,9 @@ impl<const WHAT: u8> Pattern for Planted<WHAT> {
     }
 
     fn boot(&self, (): &mut (), cx: &mut Cx<Self>) {
+        if WHAT == BREAKS_AT_BOOT {
+            cx.bug("the disk is unreadable");
+        }
         cx.set_timer((), secs(1));
     }
 
@@ -71,6 +80,10 @@ impl<const WHAT: u8> Pattern for Planted<WHAT> {
             }
             READS_CLOCK => _ = cx.monotonic(),
             MEASURES => cx.measure_since(0, Time::ZERO),
+            BREAKS_INVARIANT => {
+                cx.bug("no request is in flight");
+                cx.bug("a consequence of that");
+            }
             _ => {}
         }
     }
@@ -84,9 +97,26 @@ impl<const WHAT: u8> Pattern for Planted<WHAT> {
     }
 }
 
-fn run<const WHAT: u8>() {
-    let mut sim = (Entry::of::<Planted<WHAT>>().start)(&Setup::default()).expect("it starts");
+fn start<const WHAT: u8>(setup: &Setup) -> Box<dyn Sim> {
+    (Entry::of::<Planted<WHAT>>().start)(setup).expect("it starts")
+}
+
+fn run<const WHAT: u8>() -> Box<dyn Sim> {
+    let mut sim = start::<WHAT>(&Setup::default());
     sim.seek(Time::ZERO + secs(2)).expect("it ends");
+    sim
+}
+
+/// The id and the message of each violated property.
+fn violations(sim: &dyn Sim) -> Vec<(&'static str, String)> {
+    let violated = sim.assess().into_iter().filter(|it| it.result == PropertyResult::Violated);
+    violated.map(|it| (it.property.id, it.violation.expect("it has a message").message)).collect()
+}
+
+fn explore<const WHAT: u8>() -> ExplorationEnd {
+    let (setup, options) = (Setup::default(), ExplorationOptions::default());
+    let explored = explore_with_coverage::<Planted<WHAT>>(&setup, &options, &mut |_| {});
+    explored.expect("it ends").0.verdict
 }
 
 fn coverage<const WHAT: u8>() -> Coverage {
@@ -118,4 +148,45 @@ fn an_exploration_notices_who_depends_on_time() {
     assert_eq!(reads(coverage::<MEASURES>()), (false, false));
     assert_eq!(reads(coverage::<READS_CLOCK>()), (true, false));
     assert_eq!(reads(coverage::<CHECKS_TIME>()), (false, true));
+}
+
+const BUG: &str = "n0 broke an internal invariant: no request is in flight";
+
+#[test]
+fn the_first_broken_invariant_is_a_violation_and_the_only_new_record() {
+    let (sound, mut broken) = (run::<NOTHING>(), run::<BREAKS_INVARIANT>());
+    assert_eq!(violations(sound.as_ref()), []);
+    assert_eq!(violations(broken.as_ref()), [("state-diagram", BUG.into())]);
+    assert_eq!(broken.records().len(), sound.records().len() + 1);
+    let record = broken.records().iter().find(|it| matches!(it.what, What::Violated(_)));
+    assert_eq!(record.map(|it| (it.at, it.node)), Some((Time::ZERO + secs(1), NodeId(0))));
+
+    broken.seek(Time::ZERO + ms(999)).expect("it goes back");
+    assert_eq!(violations(broken.as_ref()), []);
+}
+
+#[test]
+fn a_broken_invariant_counts_in_a_trial_outside_the_fault_model() {
+    let wipe = Timed { at: Time::ZERO + ms(500), action: Action::Wipe(vec![NodeId(1)]) };
+    let mut sim = start::<BREAKS_INVARIANT>(&Setup { actions: vec![wipe], ..Setup::default() });
+    sim.judge_only();
+    sim.seek(Time::ZERO + secs(2)).expect("it ends");
+    assert_eq!(violations(sim.as_ref()), [("state-diagram", BUG.into())]);
+}
+
+#[test]
+fn an_exploration_finds_a_broken_invariant_and_a_run_confirms_it() {
+    assert!(matches!(explore::<NOTHING>(), ExplorationEnd::Exhausted));
+    for (end, reason) in [
+        (explore::<BREAKS_INVARIANT>(), "no request is in flight"),
+        (explore::<BREAKS_AT_BOOT>(), "the disk is unreadable"),
+    ] {
+        let ExplorationEnd::Violated(found) = end else { panic!("not found: {reason}") };
+        assert_eq!((found.property, found.confirmed), ("state-diagram", true));
+        assert!(
+            found.why.ends_with(&format!("broke an internal invariant: {reason}")),
+            "{}",
+            found.why
+        );
+    }
 }

@@ -26,7 +26,7 @@ use kernel::plan::Plan;
 use kernel::rng::{Purpose, Rng};
 use kernel::time::Time;
 use pattern::declare::{Cause, Check, Cluster, Nodes};
-use pattern::handler::{Event, Subject, handle_reading_clock};
+use pattern::handler::{Event, Subject, dispatch};
 use pattern::scope::Scope;
 use pattern::{HasKind, Pattern};
 use run::entry::{Setup, configure};
@@ -65,7 +65,7 @@ pub enum Step {
     Duplicate(MessageId),
 }
 
-/// The id of the implicit property that nodes follow their state diagrams.
+/// The id of the implicit property that nodes follow their state diagrams and keep their invariants.
 const DIAGRAMS: &str = "state-diagram";
 
 impl<P: Pattern> ClusterModel<P> {
@@ -139,13 +139,17 @@ impl<P: Pattern> ClusterModel<P> {
             messages: &mut messages,
             effects: &mut effects,
         };
-        if handle_reading_clock(&self.pattern, &self.plan, subject, event) {
+        let handled = dispatch(&self.pattern, &self.plan, subject, event);
+        if handled.has_read_clock {
             TimeProbe::set(&self.probe.handlers);
         }
         let moved = machine.node.as_ref().map(|node| self.pattern.state(node));
-        if let (Some(from), Some(to), false) = (state, moved, booting)
-            && from != to
-            && let Some(why) = self.plan.undeclared(id, from, to)
+        let undeclared = || match (state, moved, booting) {
+            (Some(from), Some(to), false) if from != to => self.plan.undeclared(id, from, to),
+            _ => None,
+        };
+        let bug = handled.bug.map(|reason| self.plan.describe_bug(id, reason));
+        if let Some(why) = bug.or_else(undeclared)
             && self.only.is_none_or(|only| only == DIAGRAMS)
         {
             next.broken = Some(Arc::new((DIAGRAMS, why)));

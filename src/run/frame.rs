@@ -157,11 +157,11 @@ pub struct PropertyFrame {
 }
 
 impl PropertyFrame {
-    /// An undeclared state transition, as a violated property.
+    /// An undeclared state transition or a broken internal invariant, as a violated property.
     pub fn undeclared(breach: &Breach) -> PropertyFrame {
         PropertyFrame {
             id: "state-diagram",
-            name: "Nodes follow their state diagrams",
+            name: "Nodes follow their state diagrams and invariants",
             source: "the pattern's own declaration",
             limit: None,
             beyond: false,

@@ -137,7 +137,7 @@ fn with_faults(base: Scenario, seed: u64, faults: &[Fault]) -> Scenario {
 }
 
 /// The results at the end of a run, and the scenario up to there. It fails if the run panics, leaves its
-/// state diagrams, or has a violation whose nodes are not those of its message.
+/// state diagrams, breaks an invariant, or has a violation whose nodes are not those of its message.
 fn run(scenario: &Scenario) -> Result<(Vec<Assessment>, Scenario), Failure> {
     let fail = |kind: String, detail: String| -> Failure {
         let report = format!("{detail}\n{scenario}");
@@ -160,7 +160,7 @@ fn run(scenario: &Scenario) -> Result<(Vec<Assessment>, Scenario), Failure> {
     for it in &results {
         let Some(violation) = &it.violation else { continue };
         if it.property.id == "state-diagram" {
-            return Err(fail("a move outside the diagram".into(), violation.message.clone()));
+            return Err(fail("an undeclared move or a broken invariant".into(), violation.message.clone()));
         }
         if let Some(node) =
             named(&violation.message, sim.as_ref()).find(|it| !violation.nodes.contains(it))

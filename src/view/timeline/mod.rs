@@ -294,7 +294,7 @@ pub fn sentence(
             .map_or_else(String::new, |timed| syntax::write(&timed.action, names)),
         MomentKind::Violated(index) => match properties.get(usize::from(index)) {
             Some(property) => format!("violated: {}", property.name),
-            None => format!("{name} leaves its state diagram"),
+            None => format!("{name} violates its state diagram or an invariant"),
         },
     }
 }

@@ -117,7 +117,7 @@ fn moments_are_described() {
     };
     assert_eq!(describe(MomentKind::Moved(1, 2)), "n0 becomes leader");
     assert_eq!(describe(MomentKind::Acted(0)), "crash n0");
-    assert_eq!(describe(MomentKind::Violated(0)), "n0 leaves its state diagram");
+    assert_eq!(describe(MomentKind::Violated(0)), "n0 violates its state diagram or an invariant");
 }
 
 #[test]

@@ -303,8 +303,9 @@ impl Pattern for Cap {
             (Node::Replica(replica), Timer::BackOff) => replica.retry(turn),
             (Node::Client(client), Timer::Request) => client.give_up(turn),
             (Node::Client(client), Timer::Workload) => client.on_workload(turn),
-            // These timers belong to the other role.
-            (Node::Replica(_) | Node::Client(_), _) => {}
+            (Node::Replica(_) | Node::Client(_), _) => {
+                turn.cx.bug("a timer of another role expired")
+            }
         }
     }
 

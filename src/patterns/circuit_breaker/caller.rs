@@ -110,8 +110,9 @@ impl Caller {
                 self.breaker.state(&turn.rules.config(), turn.cx.monotonic());
                 self.await_reset(turn);
             }
-            // Timers of users and of the dependency.
-            Timer::Service(_) | Timer::Patience(_) | Timer::Workload => {}
+            Timer::Service(_) | Timer::Patience(_) | Timer::Workload => {
+                turn.cx.bug("a timer of another role expired")
+            }
         }
         self.end(turn, before);
     }
@@ -150,7 +151,7 @@ impl Caller {
         // A call that was given up has no thread any more.
         let Some(thread) = self.pool.find(waits) else { return };
         let Some(Job { user, number, call: Some(call), .. }) = self.pool.finish(thread) else {
-            return;
+            return turn.cx.bug("the thread has no call");
         };
         turn.cx.cancel_timer(Timer::Call(call.number));
         let now = turn.cx.monotonic();

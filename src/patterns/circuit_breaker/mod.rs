@@ -323,8 +323,9 @@ impl Pattern for CircuitBreaker {
             (Node::Dependency(it), Timer::Service(worker)) => it.finish(turn, worker),
             (Node::User(it), Timer::Patience(number)) => it.give_up(turn, number),
             (Node::User(it), Timer::Workload) => it.on_workload(turn),
-            // These timers belong to other roles.
-            (Node::Dependency(_) | Node::User(_), _) => {}
+            (Node::Dependency(_) | Node::User(_), _) => {
+                turn.cx.bug("a timer of another role expired")
+            }
         }
     }
 

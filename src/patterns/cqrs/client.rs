@@ -105,7 +105,9 @@ impl Client {
 
     /// Sends the request that waits for its answer, perhaps again. The next read model may be up.
     pub(super) fn ask(&mut self, turn: &mut Turn<Cqrs>) {
-        let Some(Waiting { request, attempts, .. }) = self.requests.waiting_mut() else { return };
+        let Some(Waiting { request, attempts, .. }) = self.requests.waiting_mut() else {
+            return turn.cx.bug("no request is in flight");
+        };
         let server = match request.event {
             None => turn.rules.reader(u32::from(turn.cx.index()) + *attempts),
             Some(_) => turn.rules.writer(),

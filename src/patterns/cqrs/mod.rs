@@ -277,8 +277,9 @@ impl Pattern for Cqrs {
             (Node::Writer(server) | Node::Reader(server), Timer::Work) => server.finish(turn),
             (Node::Reader(server), Timer::Follow) => server.follow(turn),
             (Node::Writer(server), Timer::Publish) => server.publish(turn),
-            // These timers belong to other roles.
-            (Node::Client(_) | Node::Writer(_) | Node::Reader(_), _) => {}
+            (Node::Client(_) | Node::Writer(_) | Node::Reader(_), _) => {
+                turn.cx.bug("a timer of another role expired")
+            }
         }
     }
 

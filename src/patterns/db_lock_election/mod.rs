@@ -244,7 +244,9 @@ impl Pattern for DbLockElection {
     }
 
     fn on_timer(&self, node: &mut Node, _: &mut Disk, timer: Timer, cx: &mut Cx<DbLockElection>) {
-        let Node::Instance(instance) = node else { return };
+        let Node::Instance(instance) = node else {
+            return cx.bug("a timer of another role expired");
+        };
         match timer {
             Timer::Renew => {
                 cx.set_timer(Timer::Renew, self.renew);

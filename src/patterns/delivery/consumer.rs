@@ -109,7 +109,9 @@ impl Consumer {
     }
 
     fn enter(&mut self, turn: &mut Turn<Delivery>, step: Step) {
-        let Some(work) = self.0.waiting_mut() else { return };
+        let Some(work) = self.0.waiting_mut() else {
+            return turn.cx.bug("no message is being processed");
+        };
         turn.disk.serial += 1;
         (work.step, work.request) = (step, turn.disk.serial);
         turn.cx.cancel_timer(Timer::Answer);
@@ -132,7 +134,7 @@ impl Consumer {
     /// Sends the effect to the database, and again until it is written.
     fn write(&self, turn: &mut Turn<Delivery>) {
         let Some(Work { delivered: (item, of, offset), request, .. }) = self.0.waiting() else {
-            return;
+            return turn.cx.bug("no message is being processed");
         };
         let database = turn.rules.database(of.group);
         turn.cx.send(database, Message::Transaction(*request, *item, *of, *offset));

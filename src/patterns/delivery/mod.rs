@@ -367,8 +367,9 @@ impl Pattern for Delivery {
             (Node::Producer(messages), _) => send(messages, turn),
             (Node::Broker(broker), Timer::Visibility(of)) => broker.expire(turn, of),
             (Node::Consumer(consumer), timer) => consumer.on_timer(turn, timer),
-            // These timers belong to other roles.
-            (Node::Broker(_) | Node::Database(_), _) => {}
+            (Node::Broker(_) | Node::Database(_), _) => {
+                turn.cx.bug("a timer of another role expired")
+            }
         }
     }
 
@@ -450,7 +451,9 @@ fn publish_next(messages: &mut Requests<bool, Item>, turn: &mut Turn<Delivery>) 
 
 /// The producer sends its message, and will repeat it.
 fn send(messages: &Requests<bool, Item>, turn: &mut Turn<Delivery>) {
-    let Some(item) = messages.waiting() else { return };
+    let Some(item) = messages.waiting() else {
+        return turn.cx.bug("no message is being published");
+    };
     turn.cx.send(THE_BROKER, Message::Publish(*item));
     turn.cx.set_timer(Timer::Answer, turn.rules.timeout);
 }

@@ -128,14 +128,18 @@ impl Turn<'_, '_> {
     /// Calls other blocks at the same time on behalf of a request.
     pub fn call(&mut self, number: u32, targets: &[Target]) {
         for (nth, target) in targets.iter().enumerate() {
-            let Some(task) = self.node.tasks.get(&number) else { return };
+            let Some(task) = self.node.tasks.get(&number) else {
+                return self.cx.bug("the task does not exist");
+            };
             self.call_for(Owner::Task(number), *target, Origin::of_call(task, *target, nth));
         }
     }
 
     /// Delivers an event from the disk.
     pub fn deliver(&mut self, event: u32) {
-        let Some((target, origin)) = self.disk.events.get(&event).copied() else { return };
+        let Some((target, origin)) = self.disk.events.get(&event).copied() else {
+            return self.cx.bug("the event is not on the disk");
+        };
         self.call_for(Owner::Event(event), target, origin);
     }
 
@@ -215,9 +219,13 @@ impl Turn<'_, '_> {
     /// Makes an attempt, unless the circuit breaker is open.
     pub fn attempt(&mut self, number: u32) {
         let now = self.now;
-        let Some(call) = self.node.calls.get_mut(&number) else { return };
+        let Some(call) = self.node.calls.get_mut(&number) else {
+            return self.cx.bug("the call is not open");
+        };
         let policy = &self.design.edges[usize::from(call.target.edge)].policy;
-        let Some(caller) = self.node.callers.get_mut(&call.target.edge) else { return };
+        let Some(caller) = self.node.callers.get_mut(&call.target.edge) else {
+            return self.cx.bug("the edge has no caller");
+        };
         call.attempt = call.attempt.saturating_add(1);
         let mut held_back =
             policy.throttle.is_some_and(|most| caller.holds_back(most, now, self.cx.rng()));
@@ -244,10 +252,14 @@ impl Turn<'_, '_> {
     /// Sends the request to one of the nodes. Only the primary of a store takes writes, and only the leader of a
     /// service takes anything.
     fn ask(&mut self, number: u32, nth: usize) {
-        let Some(call) = self.node.calls.get_mut(&number) else { return };
+        let Some(call) = self.node.calls.get_mut(&number) else {
+            return self.cx.bug("the call is not open");
+        };
         let Call { target, attempt, origin, .. } = *call;
         let policy = &self.design.edges[usize::from(target.edge)].policy;
-        let Some(caller) = self.node.callers.get_mut(&target.edge) else { return };
+        let Some(caller) = self.node.callers.get_mut(&target.edge) else {
+            return self.cx.bug("the edge has no caller");
+        };
         let block = &self.design.blocks[usize::from(target.block)];
         let place = if block.is_led(target.operation) {
             caller.find_primary()
@@ -257,7 +269,7 @@ impl Turn<'_, '_> {
         caller.open[place] = caller.open[place].saturating_add(1);
         let to = self.cx.nodes(target.block).nth(place);
         call.asked[nth] = to;
-        let Some(to) = to else { return };
+        let Some(to) = to else { return self.cx.bug("the chosen replica does not exist") };
         let request =
             Request { call: number, attempt, target, origin, idempotent: policy.idempotent };
         self.cx.send(to, Message::Request(request));
@@ -293,7 +305,9 @@ impl Turn<'_, '_> {
         let now = self.now;
         let Some(call) = self.node.calls.get_mut(&number) else { return };
         let policy = &self.design.edges[usize::from(call.target.edge)].policy;
-        let Some(caller) = self.node.callers.get_mut(&call.target.edge) else { return };
+        let Some(caller) = self.node.callers.get_mut(&call.target.edge) else {
+            return self.cx.bug("the edge has no caller");
+        };
         for asked in call.asked.iter_mut().filter_map(Option::take) {
             let first = self.cx.nodes(call.target.block).next().map_or(0, |node| node.0);
             let place = usize::from(asked.0 - first);

@@ -471,7 +471,9 @@ impl Turn<'_, '_> {
 
     /// Stores a key in a cache, and wakes those that wait for it.
     fn fill(&mut self, key: u16) {
-        let BlockKind::Cache { lifetime, size, .. } = self.block.kind else { return };
+        let BlockKind::Cache { lifetime, size, .. } = self.block.kind else {
+            return self.cx.bug("the block is not a cache");
+        };
         let expiry = self.now + lifetime.draw(self.cx.rng());
         self.node.entries.insert(key, expiry);
         if self.node.entries.len() > usize::from(size) {
@@ -513,7 +515,9 @@ impl Turn<'_, '_> {
 
     /// Keeps an event on the disk until it is delivered.
     fn post(&mut self, task: u32, target: Target) {
-        let Some(task) = self.node.tasks.get(&task) else { return };
+        let Some(task) = self.node.tasks.get(&task) else {
+            return self.cx.bug("the task does not exist");
+        };
         // What is done because of an event is not done by the leader.
         let origin = Origin { leader: None, ..Origin::of_call(task, target, 0) };
         let number = self.disk.posted;

@@ -336,8 +336,7 @@ impl Pattern for EventSourcing {
         match (node, timer) {
             (Node::Service(service), Timer::Request) => service.ask(turn),
             (Node::Service(service), Timer::Workload) => service.on_workload(turn),
-            // The store waits for nothing.
-            (Node::Store, _) => {}
+            (Node::Store, _) => turn.cx.bug("a timer of another role expired"),
         }
     }
 

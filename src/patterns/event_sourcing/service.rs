@@ -127,7 +127,7 @@ impl Service {
     /// Sends the request that waits for its answer, perhaps again.
     pub(super) fn ask(&mut self, turn: &mut Turn<EventSourcing>) {
         let Some(Open { order, request, change, .. }) = self.requests.waiting() else {
-            return;
+            return turn.cx.bug("no request is in flight");
         };
         let account = order.account;
         let message = if let Some(change) = *change {

@@ -329,8 +329,9 @@ impl Pattern for Fencing {
                 }
             }
             (Node::Worker(stage), Timer::Request) => self.request(*stage, disk, cx),
-            // These timers belong to other roles.
-            (Node::Service(..) | Node::Storage | Node::Worker(_), _) => {}
+            (Node::Service(..) | Node::Storage | Node::Worker(_), _) => {
+                cx.bug("a timer of another role expired")
+            }
         }
     }
 

@@ -117,7 +117,9 @@ impl Client {
 
     /// Sends the request, each time to another server.
     pub(super) fn send(&mut self, turn: &mut Turn) {
-        let Some(waiting) = self.requests.waiting_mut() else { return };
+        let Some(waiting) = self.requests.waiting_mut() else {
+            return turn.cx.bug("no request is in flight");
+        };
         waiting.attempt += 1;
         waiting.resting = false;
         let Waiting { payment, amount, attempt, version: if_match, .. } = *waiting;
@@ -173,7 +175,9 @@ impl Client {
 
     /// Waits a little before it asks again.
     pub(super) fn rest(&mut self, turn: &mut Turn) {
-        let Some(waiting) = self.requests.waiting_mut() else { return };
+        let Some(waiting) = self.requests.waiting_mut() else {
+            return turn.cx.bug("no request is in flight");
+        };
         waiting.resting = true;
         waiting.spans.end_step(turn.cx, Tone::Bad);
         turn.cx.cancel_timer(Timer::Request);
@@ -182,7 +186,9 @@ impl Client {
 
     /// Ends the payment: it was charged, or refused.
     fn finish(&mut self, turn: &mut Turn, charge: Option<ChargeNumber>) {
-        let Some(waiting) = self.requests.end() else { return };
+        let Some(waiting) = self.requests.end() else {
+            return turn.cx.bug("no request is in flight");
+        };
         let Waiting { payment, amount, op, began, mut spans, .. } = waiting;
         turn.cx.cancel_timer(Timer::Request);
         turn.cx.cancel_timer(Timer::Retry);

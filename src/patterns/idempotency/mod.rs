@@ -391,8 +391,9 @@ impl Pattern for Idempotency {
             (Node::Server(it), Timer::Store) => it.respond(turn, Status::Failed),
             (Node::Server(it), Timer::Processing) => it.finish(turn),
             (Node::Server(it), Timer::Next) => it.start_next(turn),
-            // These timers belong to other roles.
-            (Node::Client(_) | Node::Server(_) | Node::Store(_), _) => {}
+            (Node::Client(_) | Node::Server(_) | Node::Store(_), _) => {
+                turn.cx.bug("a timer of another role expired")
+            }
         }
     }
 

@@ -147,7 +147,9 @@ impl Server {
     }
 
     fn begin_work(&mut self, turn: &mut Turn) {
-        let Some(work) = self.requests.waiting_mut() else { return };
+        let Some(work) = self.requests.waiting_mut() else {
+            return turn.cx.bug("no request is being handled");
+        };
         work.stage = Stage::Working;
         turn.cx.cancel_timer(Timer::Store);
         turn.cx.set_timer(Timer::Processing, turn.rules.processing);
@@ -162,7 +164,9 @@ impl Server {
         if std::mem::take(&mut self.failing) {
             return self.fail(turn);
         }
-        let Some(work) = self.requests.waiting_mut() else { return };
+        let Some(work) = self.requests.waiting_mut() else {
+            return turn.cx.bug("no request is being handled");
+        };
         work.stage = Stage::Recording;
         let condition = match (turn.rules.strategy(), work.request.if_match) {
             (Strategy::None, _) if work.request.method.idempotent() => Condition::New,
@@ -194,7 +198,9 @@ impl Server {
     }
 
     fn ask(&self, turn: &mut Turn, ask: Ask) {
-        let Some(Work { request, token, .. }) = self.requests.waiting() else { return };
+        let Some(Work { request, token, .. }) = self.requests.waiting() else {
+            return turn.cx.bug("no request is being handled");
+        };
         // Cancelling costs nothing.
         let amount = if request.method == Method::Delete { 0 } else { request.amount };
         let query = Query { token: *token, payment: request.payment, amount, ask };
@@ -203,7 +209,9 @@ impl Server {
 
     /// Answers the client, and is free for the next.
     pub(super) fn respond(&mut self, turn: &mut Turn, status: Status) {
-        let Some(Work { client, request, span, .. }) = self.requests.end() else { return };
+        let Some(Work { client, request, span, .. }) = self.requests.end() else {
+            return turn.cx.bug("no request is being handled");
+        };
         turn.cx.cancel_timer(Timer::Store);
         turn.cx.cancel_timer(Timer::Processing);
         let status = match (turn.rules.strategy(), status) {

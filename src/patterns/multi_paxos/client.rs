@@ -83,7 +83,9 @@ impl Client {
     }
 
     fn send(&self, turn: &mut Turn) {
-        let Some((command, _)) = self.requests.waiting() else { return };
+        let Some((command, _)) = self.requests.waiting() else {
+            return turn.cx.bug("no request is in flight");
+        };
         turn.cx.send(self.server, Message::Request(command.clone()));
         turn.cx.set_timer(Timer::Request, turn.rules.request_timeout);
     }

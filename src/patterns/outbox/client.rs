@@ -92,7 +92,9 @@ impl Client {
 
     /// Sends the command, and again until it is answered.
     pub(super) fn send(&self, turn: &mut Turn) {
-        let Some(command) = self.requests.waiting() else { return };
+        let Some(command) = self.requests.waiting() else {
+            return turn.cx.bug("no request is in flight");
+        };
         turn.cx.send(turn.rules.service(), Message::Command(*command));
         turn.cx.set_timer(Timer::Request, turn.rules.request_timeout);
     }

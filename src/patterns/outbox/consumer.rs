@@ -56,7 +56,9 @@ impl Consumer {
 
     /// Applies the effects of the processed events, and acknowledges them.
     pub(super) fn finish(&mut self, turn: &mut Turn) {
-        let Some((offset, events)) = self.batch.take() else { return };
+        let Some((offset, events)) = self.batch.take() else {
+            return turn.cx.bug("no batch is being processed");
+        };
         for event in &events {
             apply(turn, event);
         }

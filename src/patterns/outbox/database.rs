@@ -190,7 +190,9 @@ impl Database {
 
     /// The import commits its order, unless the order exists by now.
     pub(super) fn finish_import(&mut self, turn: &mut Turn) {
-        let Some((event, number)) = self.importing.take() else { return };
+        let Some((event, number)) = self.importing.take() else {
+            return turn.cx.bug("no import is running");
+        };
         let exists = turn.disk.tables.has(event.change);
         if !exists {
             let event = Event { at: turn.cx.now(), ..event };

@@ -451,8 +451,7 @@ impl Pattern for Outbox {
             (Node::Consumer(it), Timer::Processing) => it.finish(turn),
             (Node::Relay(it), Timer::Poll) => it.ask_for_rows(turn),
             (Node::Relay(it), Timer::Row(number)) => it.repeat(turn, number),
-            // These timers belong to other roles.
-            _ => {}
+            _ => turn.cx.bug("a timer of another role expired"),
         }
     }
 

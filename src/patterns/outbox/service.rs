@@ -125,7 +125,9 @@ impl Service {
 
     /// Sends the request that the command is waiting for, and sets a timer to repeat it.
     pub(super) fn ask(&self, turn: &mut Turn) {
-        let Some(work) = self.requests.waiting() else { return };
+        let Some(work) = self.requests.waiting() else {
+            return turn.cx.bug("no request is being handled");
+        };
         let Work { command, transaction: id, waits, .. } = *work;
         let event = command.event(turn.cx.now());
         let (to, message, timer) = match waits {
@@ -145,7 +147,9 @@ impl Service {
 
     /// Continues with the database or the broker.
     fn turn_to(&mut self, turn: &mut Turn, whom: Waits) {
-        let Some(work) = self.requests.waiting_mut() else { return };
+        let Some(work) = self.requests.waiting_mut() else {
+            return turn.cx.bug("no request is being handled");
+        };
         work.waits = whom;
         turn.cx.cancel_timer(Timer::Database);
         turn.cx.cancel_timer(Timer::Broker);
@@ -186,7 +190,9 @@ impl Service {
     }
 
     fn finish(&mut self, turn: &mut Turn, outcome: Outcome) {
-        let Some(Work { client, command, span, .. }) = self.requests.end() else { return };
+        let Some(Work { client, command, span, .. }) = self.requests.end() else {
+            return turn.cx.bug("no request is being handled");
+        };
         turn.cx.cancel_timer(Timer::Database);
         turn.cx.cancel_timer(Timer::Broker);
         let accepted = outcome != Outcome::Refused;

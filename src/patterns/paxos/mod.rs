@@ -281,7 +281,9 @@ impl Pattern for Paxos {
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Paxos>) {
-        let Node::Proposer(proposer) = node else { return };
+        let Node::Proposer(proposer) = node else {
+            return cx.bug("a timer of another role expired");
+        };
         match timer {
             Timer::Propose => self.prepare(proposer, disk, cx),
             Timer::Answers => self.back_off(proposer, cx),

@@ -240,8 +240,9 @@ impl Pattern for PhiAccrual {
                 *sent += 1;
                 cx.send(THE_MONITOR, Message::Heartbeat);
             }
-            // These timers belong to the other role.
-            (Node::Monitor(_), Timer::Beat) | (Node::Node(_), Timer::Look) => {}
+            (Node::Monitor(_), Timer::Beat) | (Node::Node(_), Timer::Look) => {
+                cx.bug("a timer of another role expired")
+            }
         }
     }
 
@@ -301,7 +302,9 @@ impl Monitor {
     /// A heartbeat arrives: both detectors trust the node.
     fn hear(&mut self, it: &PhiAccrual, from: NodeId, cx: &mut Cx<PhiAccrual>) {
         // Nodes come after the monitor.
-        let Some(watch) = self.list.get_mut(from.index() - 1) else { return };
+        let Some(watch) = self.list.get_mut(from.index() - 1) else {
+            return cx.bug("the sender is not monitored");
+        };
         let silence = cx.monotonic().since(watch.heard);
         let is_failure = watch.unlikely && silence > it.interval * 2;
         if !is_failure || !it.skips_failures {

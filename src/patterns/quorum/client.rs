@@ -143,7 +143,9 @@ impl Client {
     }
 
     fn send(&self, turn: &mut Turn) {
-        let Some(Waiting { serial, op, .. }) = self.requests.waiting() else { return };
+        let Some(Waiting { serial, op, .. }) = self.requests.waiting() else {
+            return turn.cx.bug("no request is in flight");
+        };
         turn.cx.send(NodeId(self.node), Message::Request(*serial, op.clone()));
         turn.cx.set_timer(Timer::Request, turn.rules.request_timeout);
     }

@@ -94,8 +94,7 @@ impl Client {
                 self.rotate(turn.rules);
                 self.send(turn);
             }
-            // The others are servers' timers.
-            _ => {}
+            _ => turn.cx.bug("a timer of another role expired"),
         }
     }
 
@@ -116,7 +115,9 @@ impl Client {
 
     fn start_next(&mut self, turn: &mut Turn) {
         let Some(op) = self.requests.start_next() else { return };
-        let Some(call) = op.call() else { return };
+        let Some(call) = op.call() else {
+            return turn.cx.bug("the command is not a read or a write");
+        };
         turn.disk.serial += 1;
         let session = Session { client: turn.cx.me(), number: 0 };
         let command = Command { session, serial: turn.disk.serial, op };
@@ -141,7 +142,9 @@ impl Client {
     }
 
     fn send(&mut self, turn: &mut Turn) {
-        let Some(waiting) = self.requests.waiting_mut() else { return };
+        let Some(waiting) = self.requests.waiting_mut() else {
+            return turn.cx.bug("no request is in flight");
+        };
         waiting.sent += 1;
         waiting.tried.insert(self.target);
         turn.cx.send(self.target, Message::ClientRequest(waiting.command));

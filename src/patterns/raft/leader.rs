@@ -163,7 +163,9 @@ impl Server {
     pub(super) fn on_heartbeat_due(&mut self, turn: &mut Turn) {
         self.set_heartbeat(turn);
         for peer in self.peers(turn.cx.me()) {
-            let Role::Leader(leader) = &mut self.role else { return };
+            let Role::Leader(leader) = &mut self.role else {
+                return turn.cx.bug("it is not the leader");
+            };
             let progress = &mut leader.progress[peer.index()];
             let overdue = progress.due >= progress.next;
             progress.due = progress.sent;
@@ -178,7 +180,9 @@ impl Server {
     /// heard from enough of them steps down (dissertation 6.2). It could commit nothing, and keeps
     /// those who hear it from electing somebody who can.
     pub(super) fn check_quorum(&mut self, turn: &mut Turn) {
-        let Role::Leader(leader) = &mut self.role else { return };
+        let Role::Leader(leader) = &mut self.role else {
+            return turn.cx.bug("it is not the leader");
+        };
         let me = NodeSet::of(turn.cx.me());
         let heard = std::mem::replace(&mut leader.heard, me);
         if self.config.commits(turn.rules, &leader.ranking, heard) {
@@ -244,7 +248,9 @@ impl Server {
         round: Rider<Round>,
     ) {
         let Role::Leader(leader) = &mut self.role else { return };
-        let Some(progress) = leader.progress.get_mut(from.index()) else { return };
+        let Some(progress) = leader.progress.get_mut(from.index()) else {
+            return turn.cx.bug("the sender is not a server");
+        };
         leader.heard.insert(from);
         if let Some(round) = round.0 {
             progress.round = progress.round.max(round.number);
@@ -294,7 +300,9 @@ impl Server {
 
     /// Is to be heard from again: as soon as the most demanding of the followers would like.
     fn set_heartbeat(&mut self, turn: &mut Turn) {
-        let Role::Leader(leader) = &mut self.role else { return };
+        let Role::Leader(leader) = &mut self.role else {
+            return turn.cx.bug("it is not the leader");
+        };
         let wishes = leader.progress.iter().map(|it| it.wish).filter(|it| *it > Span::ZERO);
         leader.every = wishes.min().unwrap_or(turn.rules.heartbeat);
         turn.cx.set_timer(Timer::Heartbeat, leader.every);
@@ -302,7 +310,9 @@ impl Server {
 
     /// Looks how far a quorum has come, and commits up to there.
     fn count_copies(&mut self, turn: &mut Turn) {
-        let Role::Leader(leader) = &mut self.role else { return };
+        let Role::Leader(leader) = &mut self.role else {
+            return turn.cx.bug("it is not the leader");
+        };
         let last = turn.disk.log.last_index();
         let own = &mut leader.progress[turn.cx.me().index()];
         (own.next, own.matched) = (last + 1, last);
@@ -331,7 +341,9 @@ impl Server {
     /// Sends a follower so many entries from its next on; what was sent and is not answered yet
     /// is among them, which does no harm. Where they are gone it gets the snapshot.
     pub(super) fn append_to(&mut self, turn: &mut Turn, peer: NodeId, most: usize) {
-        let Role::Leader(leader) = &mut self.role else { return };
+        let Role::Leader(leader) = &mut self.role else {
+            return turn.cx.bug("it is not the leader");
+        };
         let progress = &mut leader.progress[peer.index()];
         let (log, term) = (&turn.disk.log, turn.disk.term);
         let base = log.base().index;
@@ -349,7 +361,9 @@ impl Server {
         } else if index < base {
             progress.installing = true;
             progress.sent = base;
-            let Some(snapshot) = turn.disk.snapshot.clone() else { return };
+            let Some(snapshot) = turn.disk.snapshot.clone() else {
+                return turn.cx.bug("the log is compacted without a snapshot");
+            };
             return turn.cx.send(peer, Message::InstallSnapshot { term, snapshot });
         }
         let entries: Vec<Entry> = log.from(index + 1, most).copied().collect();

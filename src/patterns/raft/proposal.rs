@@ -22,7 +22,9 @@ pub struct Proposal {
 impl Server {
     /// A command is given to this server.
     pub(super) fn propose(&mut self, turn: &mut Turn, op: Op) {
-        let Some(call) = op.call() else { return };
+        let Some(call) = op.call() else {
+            return turn.cx.bug("the command is not a read or a write");
+        };
         turn.disk.serial += 1;
         let (me, number) = (turn.cx.me(), turn.disk.serial);
         let command = Command { session: Session { client: me, number }, serial: 1, op };

@@ -60,7 +60,9 @@ impl Server {
         if !turn.rules.confirms_reads || self.has_lease(turn) {
             return self.answer_read(turn, from, &command);
         }
-        let Role::Leader(leader) = &mut self.role else { return };
+        let Role::Leader(leader) = &mut self.role else {
+            return turn.cx.bug("it is not the leader");
+        };
         if leader.reads.iter().any(|it| (it.from, it.command) == (from, command)) {
             // A retry of one that waits already.
             return;
@@ -95,7 +97,7 @@ impl Server {
     }
 
     fn answer_read(&mut self, turn: &mut Turn, from: NodeId, command: &Command) {
-        let Op::Get(key) = command.op else { return };
+        let Op::Get(key) = command.op else { return turn.cx.bug("the command is not a read") };
         let answer = self.machine.get(key);
         if from == turn.cx.me() {
             self.settle(turn, command.session.number, Outcome::Done(answer));

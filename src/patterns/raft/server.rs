@@ -230,8 +230,7 @@ impl Server {
             Timer::Quorum => self.check_quorum(turn),
             Timer::Transfer => self.keep_on(turn),
             Timer::Request(number) => self.give_up(turn, number),
-            // Only clients have a workload.
-            Timer::Workload => {}
+            Timer::Workload => turn.cx.bug("a timer of another role expired"),
         }
     }
 

@@ -79,7 +79,9 @@ impl Client {
 
     /// Perhaps the server is down, or the shard has moved away from a group that does not answer any more.
     pub(super) fn on_timeout(&mut self, turn: &mut Turn) {
-        let Some(((shard, _), _)) = self.requests.waiting() else { return };
+        let Some(((shard, _), _)) = self.requests.waiting() else {
+            return turn.cx.bug("no request is in flight");
+        };
         self.contacts.rotate(turn.rules, self.config.owners[usize::from(*shard)]);
         turn.cx.send(THE_CONTROLLER, Message::Query);
         self.send(turn);

@@ -315,8 +315,9 @@ impl Pattern for RateLimiter {
             (Node::Limiter(it), Timer::Quiet) => it.on_quiet(turn),
             (Node::Gateway(it), Timer::Store(question)) => it.on_timeout(turn, question),
             (Node::Client(_), Timer::Workload) => client::on_workload(turn),
-            // These timers belong to other roles.
-            (Node::Limiter(_) | Node::Gateway(_) | Node::Store(_) | Node::Client(_), _) => {}
+            (Node::Limiter(_) | Node::Gateway(_) | Node::Store(_) | Node::Client(_), _) => {
+                turn.cx.bug("a timer of another role expired")
+            }
         }
     }
 

@@ -338,8 +338,7 @@ impl Pattern for RedisLock {
         match node {
             Node::Server(it) => it.on_timer(&mut Turn::new(self, &mut disk.server, cx), timer),
             Node::Worker(it) => it.on_timer(&mut Turn::new(self, &mut disk.worker, cx), timer),
-            // The storage sets no timers.
-            Node::Storage(_) => {}
+            Node::Storage(_) => cx.bug("a timer of another role expired"),
         }
     }
 

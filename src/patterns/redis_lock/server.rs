@@ -135,8 +135,9 @@ impl Server {
                 self.skip_tokens(turn, UNHEARD);
                 self.lead(turn);
             }
-            // These timers are for workers.
-            Timer::Rest | Timer::Request | Timer::Work | Timer::Renewal => {}
+            Timer::Rest | Timer::Request | Timer::Work | Timer::Renewal => {
+                turn.cx.bug("a timer of another role expired")
+            }
         }
     }
 

@@ -208,8 +208,7 @@ impl Client {
                     self.calls[place].retry(turn);
                 }
             }
-            // The server's timers.
-            Timer::Service(_) | Timer::Restart => {}
+            Timer::Service(_) | Timer::Restart => turn.cx.bug("a timer of another role expired"),
         }
     }
 

@@ -114,8 +114,9 @@ impl Server {
                 self.work_on(turn, worker);
             }
             Timer::Restart => self.state = State::Serving,
-            // Clients' timers.
-            Timer::Attempt(_) | Timer::Backoff(_) | Timer::Workload => {}
+            Timer::Attempt(_) | Timer::Backoff(_) | Timer::Workload => {
+                turn.cx.bug("a timer of another role expired")
+            }
         }
     }
 

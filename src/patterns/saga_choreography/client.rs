@@ -80,7 +80,9 @@ impl Client {
 
     /// Asks for its saga, and will repeat that.
     pub fn ask(&self, turn: &mut Turn<SagaChoreography>) {
-        let Some((saga, _)) = self.sagas.waiting() else { return };
+        let Some((saga, _)) = self.sagas.waiting() else {
+            return turn.cx.bug("no request is in flight");
+        };
         turn.cx.send(turn.rules.service(0), Message::Begin(*saga));
         turn.cx.set_timer(Timer::Answer, turn.rules.patience);
     }

@@ -413,8 +413,7 @@ impl Pattern for SagaChoreography {
                 turn.disk.topic.expire(of, None);
                 *state = bus::deliver(turn);
             }
-            // These timers belong to other roles.
-            (Node::Bus(_), _) => {}
+            (Node::Bus(_), _) => turn.cx.bug("a timer of another role expired"),
         }
     }
 

@@ -159,7 +159,9 @@ impl Service {
 
     /// The work is done: it takes effect, and its event is acknowledged.
     pub fn finish(&mut self, turn: &mut Turn<SagaChoreography>) {
-        let Some(Job { id, task, event }) = self.jobs.end() else { return };
+        let Some(Job { id, task, event }) = self.jobs.end() else {
+            return turn.cx.bug("no job is running");
+        };
         self.last = Unhashed(Some(id));
         match task {
             Task::Take => self.take(turn, id),

@@ -129,7 +129,9 @@ impl Client {
     fn on_step_state(&mut self, turn: &mut Turn, from: NodeId, saga: Saga, there: bool) {
         // It may be reading another saga by now.
         let Some(look) = self.look.as_mut().filter(|look| look.saga == saga) else { return };
-        let Some(step) = turn.rules.step(from) else { return };
+        let Some(step) = turn.rules.step(from) else {
+            return turn.cx.bug("the sender is not a service");
+        };
         look.answered |= 1 << step;
         look.there |= u8::from(there) << step;
         let look = *look;

@@ -399,8 +399,9 @@ impl Pattern for SagaOrchestration {
             (Part::Service(it), Timer::Work(job)) => it.finish(turn, job),
             (Part::Client(it), Timer::Request(saga)) => it.give_up(turn, saga),
             (Part::Client(it), Timer::Workload) => it.on_workload(turn),
-            // These timers belong to other roles.
-            (Part::Orchestrator(_) | Part::Service(_) | Part::Client(_), _) => {}
+            (Part::Orchestrator(_) | Part::Service(_) | Part::Client(_), _) => {
+                turn.cx.bug("a timer of another role expired")
+            }
         }
     }
 

@@ -136,7 +136,9 @@ impl Orchestrator {
     /// Continues a saga after a crash. It is unknown whether the current step was executed:
     /// forward, it is requested again; backward, it is compensated in any case.
     fn resume(&mut self, turn: &mut Turn, saga: Saga) {
-        let Some(open) = self.open.get_mut(&saga) else { return };
+        let Some(open) = self.open.get_mut(&saga) else {
+            return turn.cx.bug("the saga is not open");
+        };
         if !matches!(open.phase, Phase::Forward(0)) {
             open.half_since = Some(turn.cx.now());
             open.window = open.root.open(turn.cx, "half done, recovered");
@@ -193,7 +195,7 @@ impl Orchestrator {
 
     /// There was no answer in time. A step is tried a few times, a compensation until it succeeds.
     pub(super) fn on_timeout(&mut self, turn: &mut Turn, saga: Saga) {
-        let Some(open) = self.open.get(&saga) else { return };
+        let Some(open) = self.open.get(&saga) else { return turn.cx.bug("the saga is not open") };
         turn.cx.measure(Metric::Retries, 1);
         match open.phase {
             Phase::Forward(step)
@@ -258,7 +260,9 @@ impl Orchestrator {
 
     /// Starts to compensate a saga. The number of steps is decided here once, and survives a crash.
     fn abort(&mut self, turn: &mut Turn, saga: Saga, steps: u8) {
-        let Some(open) = self.open.get_mut(&saga) else { return };
+        let Some(open) = self.open.get_mut(&saga) else {
+            return turn.cx.bug("the saga is not open");
+        };
         turn.disk.log.push(Record::Abort(saga, steps));
         open.span.close(turn.cx, Tone::Bad);
         open.phase = Phase::Backward { steps, done: 0 };
@@ -284,7 +288,9 @@ impl Orchestrator {
 
     /// Requests the next step or compensation, or ends the saga.
     fn next(&mut self, turn: &mut Turn, saga: Saga) {
-        let Some(open) = self.open.get_mut(&saga) else { return };
+        let Some(open) = self.open.get_mut(&saga) else {
+            return turn.cx.bug("the saga is not open");
+        };
         let Some(step) = current(turn.rules, open.phase) else { return self.end(turn, saga) };
         let service = &turn.rules.services()[usize::from(step)];
         let forward = matches!(open.phase, Phase::Forward(_));
@@ -296,8 +302,12 @@ impl Orchestrator {
 
     /// Requests the current step or compensation.
     fn ask(&mut self, turn: &mut Turn, saga: Saga) {
-        let Some(open) = self.open.get_mut(&saga) else { return };
-        let Some(step) = current(turn.rules, open.phase) else { return };
+        let Some(open) = self.open.get_mut(&saga) else {
+            return turn.cx.bug("the saga is not open");
+        };
+        let Some(step) = current(turn.rules, open.phase) else {
+            return turn.cx.bug("the saga has no step left");
+        };
         open.attempts = open.attempts.saturating_add(1);
         let span = open.span;
         let message = match open.phase {
@@ -309,7 +319,9 @@ impl Orchestrator {
     }
 
     fn end(&mut self, turn: &mut Turn, saga: Saga) {
-        let Some(open) = self.open.remove(&saga) else { return };
+        let Some(open) = self.open.remove(&saga) else {
+            return turn.cx.bug("the saga is not open");
+        };
         let completed = matches!(open.phase, Phase::Forward(_));
         turn.disk.log.push(Record::End(saga, completed));
         turn.steps.push(Step::Ended(saga, completed));

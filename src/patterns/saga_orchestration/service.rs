@@ -165,7 +165,9 @@ impl Service {
 
     /// The work is done: its transaction commits, or not.
     pub(super) fn finish(&mut self, turn: &mut Turn, number: u32) {
-        let Some(job) = self.jobs.remove(&number) else { return };
+        let Some(job) = self.jobs.remove(&number) else {
+            return turn.cx.bug("the job is not running");
+        };
         let tone = match job.undo {
             true => self.compensate(turn, job.saga),
             false => self.execute(turn, job.saga),

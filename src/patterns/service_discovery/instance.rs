@@ -81,8 +81,7 @@ impl Instance {
                 turn.disk.number += 1;
                 self.ask_registry(turn);
             }
-            // These timers belong to other roles.
-            _ => {}
+            _ => turn.cx.bug("a timer of another role expired"),
         }
     }
 

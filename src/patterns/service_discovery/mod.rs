@@ -445,12 +445,10 @@ impl Pattern for ServiceDiscovery {
                             begin(state, it, turn);
                         }
                     }
-                    // These timers belong to other roles.
-                    _ => {}
+                    _ => turn.cx.bug("a timer of another role expired"),
                 }
             }
-            // A proxy has no other timers.
-            Node::Proxy(_) => {}
+            Node::Proxy(_) => turn.cx.bug("a timer of another role expired"),
         }
     }
 

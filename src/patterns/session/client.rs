@@ -130,7 +130,9 @@ impl Client {
 
     /// The server has not answered in time, so the next one is asked.
     pub(super) fn on_timeout(&mut self, turn: &mut Turn) {
-        let Some(waiting) = self.requests.waiting_mut() else { return };
+        let Some(waiting) = self.requests.waiting_mut() else {
+            return turn.cx.bug("no request is in flight");
+        };
         waiting.spans.end_step(turn.cx, Tone::Bad);
         waiting.retries += 1;
         waiting.target = server(turn, waiting);
@@ -141,7 +143,7 @@ impl Client {
     pub(super) fn on_impatience(&mut self, turn: &mut Turn) {
         let Some(&Waiting { request: Request::Get(key), since, .. }) = self.requests.waiting()
         else {
-            return;
+            return turn.cx.bug("no read is in flight");
         };
         turn.cx.measure(Metric::TurnedAway, 1);
         turn.cx.measure_since(Metric::ReadLatency, since);
@@ -209,7 +211,9 @@ impl Client {
     }
 
     fn finish(&mut self, turn: &mut Turn, outcome: Outcome) {
-        let Some(mut waiting) = self.requests.end() else { return };
+        let Some(mut waiting) = self.requests.end() else {
+            return turn.cx.bug("no request is in flight");
+        };
         let how = if outcome == Outcome::Failed { Tone::Bad } else { Tone::Good };
         if outcome != Outcome::Failed {
             self.succeeded.0 = Some((waiting.serial, waiting.request));

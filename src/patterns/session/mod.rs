@@ -301,8 +301,9 @@ impl Pattern for SessionGuarantees {
             (Node::Client(it), Timer::Request(_)) => it.on_timeout(turn),
             (Node::Client(it), Timer::Patience(_)) => it.on_impatience(turn),
             (Node::Client(it), Timer::Workload) => it.on_workload(turn),
-            // These timers belong to other roles.
-            (Node::Primary(_) | Node::Replica(_) | Node::Client(_), _) => {}
+            (Node::Primary(_) | Node::Replica(_) | Node::Client(_), _) => {
+                turn.cx.bug("a timer of another role expired")
+            }
         }
     }
 

@@ -98,7 +98,9 @@ impl Client {
     }
 
     fn send(&mut self, turn: &mut Turn) {
-        let Some(waiting) = self.requests.waiting_mut() else { return };
+        let Some(waiting) = self.requests.waiting_mut() else {
+            return turn.cx.bug("no request is in flight");
+        };
         waiting.sent += 1;
         let request = waiting.request;
         // Routers come after the controller.

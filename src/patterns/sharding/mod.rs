@@ -370,8 +370,9 @@ impl Pattern for Sharding {
             (Node::Shard(it), Timer::Handover) => it.hand_over(turn),
             (Node::Client(it), Timer::Request(_)) => it.on_timeout(turn),
             (Node::Client(it), Timer::Workload) => it.on_workload(turn),
-            // These timers belong to other roles.
-            (Node::Controller(_) | Node::Router(_) | Node::Shard(_) | Node::Client(_), _) => {}
+            (Node::Controller(_) | Node::Router(_) | Node::Shard(_) | Node::Client(_), _) => {
+                turn.cx.bug("a timer of another role expired")
+            }
         }
     }
 

@@ -238,8 +238,7 @@ impl Pattern for Strong {
         match (node, timer) {
             (Node::Client(client), Timer::Request) => client.ask(turn),
             (Node::Client(client), Timer::Workload) => client.on_workload(turn),
-            // Accounts wait for nothing.
-            (Node::Account(_), _) => {}
+            (Node::Account(_), _) => turn.cx.bug("a timer of another role expired"),
         }
     }
 

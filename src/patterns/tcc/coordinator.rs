@@ -47,8 +47,7 @@ impl Coordinator {
             }
             Timer::Answer if self.phase == Phase::Trying => self.enter(Phase::Cancelling, turn),
             Timer::Answer => self.ask(turn),
-            // This timer belongs to services.
-            Timer::Hold(_) => {}
+            Timer::Hold(_) => turn.cx.bug("a timer of another role expired"),
         }
     }
 
@@ -78,7 +77,9 @@ impl Coordinator {
             Phase::Confirming => Message::Confirm,
             Phase::Cancelling => Message::Cancel,
         };
-        let Some(Open { tid, .. }) = turn.disk.open else { return };
+        let Some(Open { tid, .. }) = turn.disk.open else {
+            return turn.cx.bug("no transaction is open");
+        };
         for service in turn.cx.nodes(SERVICE).filter(|it| !self.answered.contains(*it)) {
             turn.cx.send(service, request(tid));
         }
@@ -111,7 +112,9 @@ impl Coordinator {
 
     /// Reports what the services have done, which need not be what it has decided.
     fn end(&mut self, turn: &mut Turn<Tcc>) {
-        let Some(Open { tid, op, .. }) = turn.disk.open.take() else { return };
+        let Some(Open { tid, op, .. }) = turn.disk.open.take() else {
+            return turn.cx.bug("no transaction is open");
+        };
         let (booked, outcome, metric) = match self.booked.len() {
             0 => (Some(false), Outcome::Failed, Metric::Cancelled),
             all if all == turn.rules.services => {

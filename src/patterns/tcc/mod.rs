@@ -315,8 +315,7 @@ impl Pattern for Tcc {
                 turn.disk.free += 1;
                 service.count(tid, turn);
             }
-            // These timers belong to the other role.
-            (Node::Service(_), _) => {}
+            (Node::Service(_), _) => turn.cx.bug("a timer of another role expired"),
         }
     }
 

@@ -174,7 +174,9 @@ impl Process {
 
     /// Leader: goes on with the answers that it has. Who has not answered is taken for crashed.
     pub(super) fn proceed(&mut self, turn: &mut Turn) {
-        let (Some(open), Some(lead)) = (&mut self.open, self.lead) else { return };
+        let (Some(open), Some(lead)) = (&mut self.open, self.lead) else {
+            return turn.cx.bug("it leads no transaction");
+        };
         let missing = turn.all().without(lead.answered);
         match lead.step {
             Step::Votes if missing.is_empty() => self.prepare(turn),
@@ -213,7 +215,9 @@ impl Process {
 
     /// Leads, and sends the request of a step to all others.
     fn lead(&mut self, step: Step, turn: &mut Turn) {
-        let Some(Open { tid, op, round, .. }) = self.open else { return };
+        let Some(Open { tid, op, round, .. }) = self.open else {
+            return turn.cx.bug("no transaction is open");
+        };
         let request = match step {
             Step::Votes => Message::CanCommit(tid, op),
             Step::States => Message::StateRequest(tid, round),
@@ -245,7 +249,7 @@ impl Process {
 
     /// It has heard nothing for too long.
     pub(super) fn end_silence(&mut self, turn: &mut Turn) {
-        let Some(open) = &self.open else { return };
+        let Some(open) = &self.open else { return turn.cx.bug("no transaction is open") };
         if turn.rules.termination {
             self.terminate(turn);
         } else {
@@ -256,7 +260,9 @@ impl Process {
 
     /// Decides for all, and tells them.
     fn decide(&mut self, commit: bool, missing: NodeSet, turn: &mut Turn) {
-        let Some(Open { tid, .. }) = self.open else { return };
+        let Some(Open { tid, .. }) = self.open else {
+            return turn.cx.bug("no transaction is open");
+        };
         turn.tell(Message::decision(tid, commit));
         self.learn(tid, commit, turn);
         self.decided = Unhashed(Some((tid, missing)));

@@ -305,9 +305,10 @@ impl Pattern for Tracing {
             (Node::Service(it), Timer::Call(job)) => it.on_call_timeout(turn, job),
             (Node::Client(it), Timer::Next) => it.on_next(turn),
             (Node::Client(it), Timer::Request) => it.on_timeout(cx),
-            // These timers belong to the other kind of machine.
             (Node::Service(_), Timer::Next | Timer::Request)
-            | (Node::Client(_), Timer::Work(_) | Timer::Call(_)) => {}
+            | (Node::Client(_), Timer::Work(_) | Timer::Call(_)) => {
+                turn.cx.bug("a timer of another role expired")
+            }
         }
     }
 

@@ -145,7 +145,9 @@ impl Coordinator {
     /// A vote arrives. One No is enough to abort; it takes all to commit. Without that safeguard it
     /// takes more than half of them, as if this were consensus.
     fn on_vote(&mut self, turn: &mut Turn, from: NodeId, tid: Tid, vote: bool) {
-        let Some(place) = turn.rules.place(from) else { return };
+        let Some(place) = turn.rules.place(from) else {
+            return turn.cx.bug("the sender is not a participant");
+        };
         let Some(open) = self.open.get_mut(&tid) else {
             // Presumed abort: a late Yes is answered, a late No needs no answer.
             if vote {
@@ -179,7 +181,9 @@ impl Coordinator {
     /// Decides to commit. The transaction is committed once the commit record is on the disk; a
     /// participant that was told before could get the opposite answer after a crash.
     fn commit(&mut self, turn: &mut Turn, tid: Tid) {
-        let Some(open) = self.open.get_mut(&tid) else { return };
+        let Some(open) = self.open.get_mut(&tid) else {
+            return turn.cx.bug("the transaction is not open");
+        };
         turn.cx.cancel_timer(Timer::Vote(tid));
         turn.log(Record::Commit(tid, open.members, open.root));
         if turn.rules.force_decision {
@@ -199,7 +203,9 @@ impl Coordinator {
     /// Decides to abort, tells all that have not aborted already, and forgets the transaction. This
     /// needs no record, because later inquiries get the same answer.
     fn abort(&mut self, turn: &mut Turn, tid: Tid, aborted: Members) {
-        let Some(open) = self.open.remove(&tid) else { return };
+        let Some(open) = self.open.remove(&tid) else {
+            return turn.cx.bug("the transaction is not open");
+        };
         turn.cx.cancel_timer(Timer::Vote(tid));
         turn.steps.push(Step::Decided(tid, Decision::Abort));
         turn.cx.measure(Metric::Aborted, 1);
@@ -211,8 +217,12 @@ impl Coordinator {
 
     /// Second phase: tells those who have not acknowledged a commit, and tells them again later.
     pub(super) fn tell_commit(&mut self, turn: &mut Turn, tid: Tid) {
-        let Some(open) = self.open.get(&tid) else { return };
-        let Phase::Committing { acked } = open.phase else { return };
+        let Some(open) = self.open.get(&tid) else {
+            return turn.cx.bug("the transaction is not open");
+        };
+        let Phase::Committing { acked } = open.phase else {
+            return turn.cx.bug("the transaction is not committed");
+        };
         send_decision(turn, open.members.without(acked), tid, Decision::Commit);
         turn.cx.set_timer(Timer::Ack(tid), turn.rules.decision_timeout);
     }
@@ -220,7 +230,9 @@ impl Coordinator {
     /// An acknowledgement arrives. After the last one, the transaction is forgotten. If a crash
     /// loses the end record, the commit is only sent once more.
     fn on_ack(&mut self, turn: &mut Turn, from: NodeId, tid: Tid) {
-        let Some(place) = turn.rules.place(from) else { return };
+        let Some(place) = turn.rules.place(from) else {
+            return turn.cx.bug("the sender is not a participant");
+        };
         // Without the transaction it is a second copy, after the last.
         let Some(open) = self.open.get_mut(&tid) else { return };
         let Phase::Committing { acked } = &mut open.phase else { return };

@@ -389,8 +389,9 @@ impl Pattern for TwoPhaseCommit {
             (Part::Participant(it), Timer::Decision(tid)) => it.inquire(turn, tid),
             (Part::Client(it), Timer::Request(number)) => it.give_up(turn, number),
             (Part::Client(it), Timer::Workload) => it.on_workload(turn),
-            // These timers belong to other roles.
-            (Part::Coordinator(_) | Part::Participant(_) | Part::Client(_), _) => {}
+            (Part::Coordinator(_) | Part::Participant(_) | Part::Client(_), _) => {
+                turn.cx.bug("a timer of another role expired")
+            }
         }
     }
 

@@ -185,7 +185,9 @@ impl Participant {
 
     /// Votes Yes. Once the prepared record is on the disk it can commit, or abort, after any crash.
     fn prepare(&mut self, turn: &mut Turn, tid: Tid) {
-        let Some(job) = self.open.get_mut(&tid) else { return };
+        let Some(job) = self.open.get_mut(&tid) else {
+            return turn.cx.bug("the transaction is not open");
+        };
         turn.cx.cancel_timer(Timer::Lock(tid));
         turn.log(Record::Prepared(tid, job.work));
         if turn.rules.force_vote {
@@ -272,7 +274,9 @@ impl Participant {
     /// The participant has been in doubt for too long: asks the coordinator, then also the other
     /// participants, and records if none of them knows.
     pub(super) fn inquire(&mut self, turn: &mut Turn, tid: Tid) {
-        let Some(job) = self.open.get_mut(&tid) else { return };
+        let Some(job) = self.open.get_mut(&tid) else {
+            return turn.cx.bug("the transaction is not open");
+        };
         if !turn.rules.patience {
             turn.cx
                 .note(format_args!("is tired of waiting and aborts {tid}: a heuristic decision"));

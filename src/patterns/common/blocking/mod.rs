@@ -274,8 +274,7 @@ impl Node {
                 match timer {
                     Timer::Work(number) => service.go_on(turn, number),
                     Timer::Timeout(number) => service.give_up(turn, number),
-                    // This is for users.
-                    Timer::Workload => {}
+                    Timer::Workload => turn.cx.bug("a timer of another role expired"),
                 }
                 service.measure(turn);
             }

@@ -1,4 +1,6 @@
 //! Superseded items, for programs written against earlier releases.
+//!
+//! Each module here has the former names of the module of the same name, which re-exports them.
 #![allow(deprecated)]
 
 use crate::common::blocking::{Blocking, Job, Service};
@@ -19,4 +21,41 @@ impl Service {
         let counts = |job: &Job| cluster.counts(job.request.origin.0.op);
         busy.find(|(_, job)| counts(job)).map(|(_, job)| job.number)
     }
+}
+
+pub(crate) mod common {
+    /// The former module of the handler context.
+    #[deprecated(note = "use `common::context`")]
+    pub mod turn {
+        /// The former name of the handler context.
+        #[deprecated(note = "use `common::context::Context`")]
+        pub type Turn<'a, 'w, P, D = <P as pattern::Pattern>::Disk> =
+            crate::common::context::Context<'a, 'w, P, D>;
+    }
+}
+
+pub(crate) mod spans {
+    /// The former name of `SpanContext`.
+    #[deprecated(note = "use `SpanContext`")]
+    pub type Context = crate::common::spans::SpanContext;
+}
+
+pub(crate) mod tracing {
+    /// The former name of `TraceContext`.
+    #[deprecated(note = "use `TraceContext`")]
+    pub type Context = crate::tracing::TraceContext;
+}
+
+pub(crate) mod saga_orchestration {
+    /// The former name of the handler context.
+    #[deprecated(note = "use `common::context::Context`")]
+    pub type Turn<'a, 'w> =
+        crate::common::context::Context<'a, 'w, crate::saga_orchestration::SagaOrchestration>;
+}
+
+pub(crate) mod two_phase_commit {
+    /// The former name of the handler context.
+    #[deprecated(note = "use `common::context::Context`")]
+    pub type Turn<'a, 'w> =
+        crate::common::context::Context<'a, 'w, crate::two_phase_commit::TwoPhaseCommit>;
 }

@@ -2,7 +2,7 @@
 
 use super::{Cap, Input, Message, Metric, REGISTER, Serial, Timer};
 use crate::common::client::Requests;
-use crate::common::turn::Turn;
+use crate::common::context::Context;
 use crate::common::unhashed::Unhashed;
 use kernel::history::{Call, Outcome};
 use kernel::ids::OpId;
@@ -47,8 +47,8 @@ struct Waiting {
 }
 
 impl Client {
-    pub(super) fn boot(turn: &mut Turn<Cap>) -> Client {
-        turn.rules.workload().start(turn.cx);
+    pub(super) fn boot(ctx: &mut Context<Cap>) -> Client {
+        ctx.rules.workload().start(ctx.cx);
         Client::default()
     }
 
@@ -65,28 +65,28 @@ impl Client {
     }
 
     /// The next request of its own is due: it writes and reads in turn. No other client writes the same values.
-    pub(super) fn on_workload(&mut self, turn: &mut Turn<Cap>) {
-        turn.rules.workload().due(turn.cx);
+    pub(super) fn on_workload(&mut self, ctx: &mut Context<Cap>) {
+        ctx.rules.workload().due(ctx.cx);
         if self.requests.is_idle() {
-            let serial = turn.disk.serial;
-            let value = serial * u32::from(turn.rules.clients) + u32::from(turn.cx.index()) + 1;
+            let serial = ctx.disk.serial;
+            let value = serial * u32::from(ctx.rules.clients) + u32::from(ctx.cx.index()) + 1;
             let request = if serial.is_multiple_of(2) { Input::Put(value) } else { Input::Get };
-            turn.cx.workload(call(request).to_string());
-            self.ask(turn, request);
+            ctx.cx.workload(call(request).to_string());
+            self.ask(ctx, request);
         }
     }
 
     /// Makes a request, when those before have ended.
-    pub(super) fn ask(&mut self, turn: &mut Turn<Cap>, request: Input) {
+    pub(super) fn ask(&mut self, ctx: &mut Context<Cap>, request: Input) {
         self.requests.push(request);
-        self.start_next(turn);
+        self.start_next(ctx);
     }
 
-    fn start_next(&mut self, turn: &mut Turn<Cap>) {
+    fn start_next(&mut self, ctx: &mut Context<Cap>) {
         let Some(request) = self.requests.start_next() else { return };
-        turn.disk.serial += 1;
-        let serial = turn.disk.serial;
-        self.requests.wait(Waiting { request, serial, op: turn.cx.invoke(call(request)) });
+        ctx.disk.serial += 1;
+        let serial = ctx.disk.serial;
+        self.requests.wait(Waiting { request, serial, op: ctx.cx.invoke(call(request)) });
         self.unserved_since.get_or_insert(serial);
         let message = match request {
             Input::Get => Message::Request(serial, None),
@@ -95,12 +95,12 @@ impl Client {
                 Message::CompareAndSet(serial, expected, value)
             }
         };
-        turn.cx.send(turn.rules.node_of(turn.cx.me()), message);
+        ctx.cx.send(ctx.rules.node_of(ctx.cx.me()), message);
         // Its node gives up earlier, unless it is down.
-        turn.cx.set_timer(Timer::Request, turn.rules.timeout * 3);
+        ctx.cx.set_timer(Timer::Request, ctx.rules.timeout * 3);
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn<Cap>, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context<Cap>, message: Message) {
         let (serial, found) = match message {
             Message::Response(serial, found) | Message::Mismatch(serial, found) => {
                 (serial, Some(found))
@@ -116,34 +116,34 @@ impl Client {
                     Message::Mismatch(..) => Outcome::Refused,
                     _ => Outcome::Done(found.filter(|_| waiting.request == Input::Get)),
                 };
-                turn.cx.complete(waiting.op, outcome);
+                ctx.cx.complete(waiting.op, outcome);
                 self.has_succeeded.0 = true;
                 self.has_observed.0 |= !matches!(waiting.request, Input::Put(_));
-                turn.cx.measure(Metric::Answered, 1);
+                ctx.cx.measure(Metric::Answered, 1);
                 (self.last, self.refused, self.unserved_since) = (found, None, None);
-                turn.cx.cancel_timer(Timer::Request);
-                self.start_next(turn);
+                ctx.cx.cancel_timer(Timer::Request);
+                self.start_next(ctx);
             }
-            None => self.end(turn, waiting, NO_MAJORITY),
+            None => self.end(ctx, waiting, NO_MAJORITY),
         }
     }
 
     /// The node has not answered.
-    pub(super) fn give_up(&mut self, turn: &mut Turn<Cap>) {
+    pub(super) fn give_up(&mut self, ctx: &mut Context<Cap>) {
         if let Some(waiting) = self.requests.end() {
-            self.end(turn, waiting, "does not answer");
+            self.end(ctx, waiting, "does not answer");
         }
     }
 
     /// Ends a request without an answer. A write may have reached some nodes, and take effect later.
-    fn end(&mut self, turn: &mut Turn<Cap>, waiting: Waiting, why: &'static str) {
+    fn end(&mut self, ctx: &mut Context<Cap>, waiting: Waiting, why: &'static str) {
         let outcome =
             if waiting.request == Input::Get { Outcome::Failed } else { Outcome::Unknown };
-        turn.cx.complete(waiting.op, outcome);
-        turn.cx.measure(Metric::Refused, 1);
-        turn.cx.cancel_timer(Timer::Request);
+        ctx.cx.complete(waiting.op, outcome);
+        ctx.cx.measure(Metric::Refused, 1);
+        ctx.cx.cancel_timer(Timer::Request);
         self.refused = Some(why);
-        self.start_next(turn);
+        self.start_next(ctx);
     }
 
     pub(super) fn view(&self) -> NodeView {

@@ -33,7 +33,7 @@ use std::hash::{Hash, Hasher};
 
 use crate::common::ballot::Ballot;
 use crate::common::client::{Workload, parse_call};
-use crate::common::turn::Turn;
+use crate::common::context::Context;
 use client::Client;
 use kernel::history::{Call, Key};
 use kernel::table::Table;
@@ -269,7 +269,7 @@ impl Pattern for Cap {
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<Cap>) -> Node {
         if cx.role() == CLIENT {
-            return Node::Client(Client::boot(&mut Turn::new(self, disk, cx)));
+            return Node::Client(Client::boot(&mut Context::new(self, disk, cx)));
         }
         cx.set_staggered(Timer::Gossip, self.gossip_every);
         Node::Replica(Replica::default())
@@ -283,28 +283,28 @@ impl Pattern for Cap {
         message: Message,
         cx: &mut Cx<Cap>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Replica(replica) => replica.on_message(turn, from, message),
-            Node::Client(client) => client.on_message(turn, message),
+            Node::Replica(replica) => replica.on_message(ctx, from, message),
+            Node::Client(client) => client.on_message(ctx, message),
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Cap>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
             (Node::Replica(_), Timer::Gossip) => {
-                turn.cx.set_timer(Timer::Gossip, self.gossip_every);
+                ctx.cx.set_timer(Timer::Gossip, self.gossip_every);
                 if self.gossip {
-                    turn.tell(Message::Store(0, turn.disk.copy));
+                    ctx.tell(Message::Store(0, ctx.disk.copy));
                 }
             }
-            (Node::Replica(replica), Timer::Majority) => replica.refuse(turn),
-            (Node::Replica(replica), Timer::BackOff) => replica.retry(turn),
-            (Node::Client(client), Timer::Request) => client.give_up(turn),
-            (Node::Client(client), Timer::Workload) => client.on_workload(turn),
+            (Node::Replica(replica), Timer::Majority) => replica.refuse(ctx),
+            (Node::Replica(replica), Timer::BackOff) => replica.retry(ctx),
+            (Node::Client(client), Timer::Request) => client.give_up(ctx),
+            (Node::Client(client), Timer::Workload) => client.on_workload(ctx),
             (Node::Replica(_) | Node::Client(_), _) => {
-                turn.cx.bug("a timer of another role expired")
+                ctx.cx.bug("a timer of another role expired")
             }
         }
     }
@@ -324,7 +324,7 @@ impl Pattern for Cap {
 
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Cap>) {
         match node {
-            Node::Client(client) => client.ask(&mut Turn::new(self, disk, cx), *input),
+            Node::Client(client) => client.ask(&mut Context::new(self, disk, cx), *input),
             Node::Replica(_) => cx.note("asks for nothing: clients do"),
         }
     }

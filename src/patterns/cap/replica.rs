@@ -8,11 +8,11 @@
 use super::{Cap, Input, Message, Question, Serial, Timer, Version};
 use crate::common::ballot::{self, Ballot};
 use crate::common::client::Requests;
+use crate::common::context;
 use crate::common::quorum::{NodeSet, majority};
-use crate::common::turn;
 use pattern::prelude::*;
 
-type Turn<'a, 'w> = turn::Turn<'a, 'w, Cap>;
+type Context<'a, 'w> = context::Context<'a, 'w, Cap>;
 
 /// A node with a copy of the register.
 #[derive(Clone, Debug, Default, Hash)]
@@ -66,7 +66,7 @@ enum Phase {
     Store { succeeds: bool },
 }
 
-impl Turn<'_, '_> {
+impl Context<'_, '_> {
     /// Sends a message to all other nodes with a copy.
     pub(super) fn tell(&mut self, message: Message) {
         for node in self.cx.peers() {
@@ -92,71 +92,77 @@ impl Turn<'_, '_> {
 }
 
 impl Replica {
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         match message {
             Message::Request(serial, value) => {
-                self.on_request(turn, (from, serial, value.map_or(Input::Get, Input::Put)));
+                self.on_request(ctx, (from, serial, value.map_or(Input::Get, Input::Put)));
             }
             Message::CompareAndSet(serial, expected, value) => {
-                self.on_request(turn, (from, serial, Input::CompareAndSet(expected, value)));
+                self.on_request(ctx, (from, serial, Input::CompareAndSet(expected, value)));
             }
             Message::Query(question) => {
-                turn.cx.send(from, Message::State(question, turn.disk.copy));
+                ctx.cx.send(from, Message::State(question, ctx.disk.copy));
             }
             Message::Store(question, copy) => {
-                turn.disk.copy = turn.disk.copy.max(copy);
-                turn.cx.send(from, Message::Stored(question));
+                ctx.disk.copy = ctx.disk.copy.max(copy);
+                ctx.cx.send(from, Message::Stored(question));
             }
             Message::Prepare(question, base, ballot) => {
-                let vote = turn.vote(base, ballot, None).map(|it| Message::Promise(question, it));
-                turn.cx.send(from, vote.unwrap_or_else(|it| Message::Outbid(question, it)));
+                let vote = ctx.vote(base, ballot, None).map(|it| Message::Promise(question, it));
+                ctx.cx.send(from, vote.unwrap_or_else(|it| Message::Outbid(question, it)));
             }
             Message::Accept(question, base, proposal) => {
-                let vote = turn.vote(base, proposal.ballot, Some(proposal));
+                let vote = ctx.vote(base, proposal.ballot, Some(proposal));
                 let outbid = |ballot| Message::Outbid(question, ballot);
-                turn.cx.send(from, vote.map_or_else(outbid, |_| Message::Stored(question)));
+                ctx.cx.send(from, vote.map_or_else(outbid, |_| Message::Stored(question)));
             }
             Message::State(question, _)
             | Message::Stored(question)
             | Message::Promise(question, _)
-            | Message::Outbid(question, _) => self.on_response(turn, from, question, message),
+            | Message::Outbid(question, _) => self.on_response(ctx, from, question, message),
             // These are for clients.
             Message::Response(..) | Message::Unavailable(_) | Message::Mismatch(..) => {}
         }
     }
 
-    fn on_request(&mut self, turn: &mut Turn, asked @ (client, serial, _): Asked) {
-        let served = turn.disk.served.get_or_insert_with(client, || 0);
+    fn on_request(&mut self, ctx: &mut Context, asked @ (client, serial, _): Asked) {
+        let served = ctx.disk.served.get_or_insert_with(client, || 0);
         if serial > *served {
             *served = serial;
             self.requests.push(asked);
-            self.start_next(turn);
+            self.start_next(ctx);
         }
     }
 
     /// Begins the next request: asks the others for their copies, or responds alone.
-    fn start_next(&mut self, turn: &mut Turn) {
+    fn start_next(&mut self, ctx: &mut Context) {
         let Some(asked) = self.requests.start_next() else { return };
-        let (answered, newest) = (NodeSet::default(), turn.disk.copy);
+        let (answered, newest) = (NodeSet::default(), ctx.disk.copy);
         let mut job = Job { asked, phase: Phase::Query, question: 0, answered, newest };
-        if turn.rules.majority {
-            job.begin(turn, Phase::Query, Message::Query);
-            turn.cx.set_timer(Timer::Majority, turn.rules.timeout);
+        if ctx.rules.majority {
+            job.begin(ctx, Phase::Query, Message::Query);
+            ctx.cx.set_timer(Timer::Majority, ctx.rules.timeout);
             self.requests.wait(job);
         } else {
-            job.apply(turn);
-            self.respond(turn, &job);
+            job.apply(ctx);
+            self.respond(ctx, &job);
         }
     }
 
     /// Counts a response of another node, and ends the phase when a majority has responded.
-    fn on_response(&mut self, turn: &mut Turn, from: NodeId, question: Question, message: Message) {
+    fn on_response(
+        &mut self,
+        ctx: &mut Context,
+        from: NodeId,
+        question: Question,
+        message: Message,
+    ) {
         let Some(job) = self.requests.waiting_mut().filter(|job| job.question == question) else {
             return;
         };
         match (message, &mut job.phase) {
             (_, Phase::BackOff(_)) => return,
-            (Message::Outbid(_, ballot), _) => return job.back_off(turn, ballot),
+            (Message::Outbid(_, ballot), _) => return job.back_off(ctx, ballot),
             (Message::State(_, copy), _) => job.newest = job.newest.max(copy),
             (Message::Promise(_, Some(told)), Phase::Prepare(_, found)) => {
                 *found = found.filter(|it| it.ballot > told.ballot).or(Some(told));
@@ -164,97 +170,102 @@ impl Replica {
             _ => {}
         }
         job.answered.insert(from);
-        if job.answered.len() < majority(turn.rules.nodes) {
+        if job.answered.len() < majority(ctx.rules.nodes) {
             return;
         }
         match job.phase {
-            Phase::Query => job.apply(turn),
-            Phase::Prepare(ballot, found) => job.propose(turn, ballot, found),
-            Phase::Accept(chosen) => job.on_chosen(turn, chosen),
+            Phase::Query => job.apply(ctx),
+            Phase::Prepare(ballot, found) => job.propose(ctx, ballot, found),
+            Phase::Accept(chosen) => job.on_chosen(ctx, chosen),
             Phase::BackOff(_) => {}
             Phase::Store { .. } => {
                 if let Some(job) = self.requests.end() {
-                    turn.cx.cancel_timer(Timer::Majority);
-                    self.respond(turn, &job);
+                    ctx.cx.cancel_timer(Timer::Majority);
+                    self.respond(ctx, &job);
                 }
             }
         }
     }
 
     /// The back-off is over.
-    pub(super) fn retry(&mut self, turn: &mut Turn) {
+    pub(super) fn retry(&mut self, ctx: &mut Context) {
         if let Some(job) = self.requests.waiting_mut()
             && let Phase::BackOff(ballot) = job.phase
         {
-            job.prepare(turn, ballot);
+            job.prepare(ctx, ballot);
         }
     }
 
-    fn respond(&mut self, turn: &mut Turn, job: &Job) {
+    fn respond(&mut self, ctx: &mut Context, job: &Job) {
         let ((client, serial, _), value) = (job.asked, job.newest.map(|it| it.value));
         let succeeds = matches!(job.phase, Phase::Store { succeeds: true });
         let response = if succeeds { Message::Response } else { Message::Mismatch };
         self.refused = false;
-        turn.cx.send(client, response(serial, value));
-        self.start_next(turn);
+        ctx.cx.send(client, response(serial, value));
+        self.start_next(ctx);
     }
 
-    pub(super) fn refuse(&mut self, turn: &mut Turn) {
+    pub(super) fn refuse(&mut self, ctx: &mut Context) {
         if let Some(Job { asked: (client, serial, _), .. }) = self.requests.end() {
             self.refused = true;
-            turn.cx.cancel_timer(Timer::BackOff);
-            turn.cx.send(client, Message::Unavailable(serial));
-            self.start_next(turn);
+            ctx.cx.cancel_timer(Timer::BackOff);
+            ctx.cx.send(client, Message::Unavailable(serial));
+            self.start_next(ctx);
         }
     }
 }
 
 impl Job {
     /// Begins a phase, and sends its message to the others.
-    fn begin(&mut self, turn: &mut Turn, phase: Phase, message: impl FnOnce(Question) -> Message) {
-        turn.disk.questions += 1;
-        (self.phase, self.question) = (phase, turn.disk.questions);
-        self.answered = NodeSet::of(turn.cx.me());
-        turn.tell(message(self.question));
+    fn begin(
+        &mut self,
+        ctx: &mut Context,
+        phase: Phase,
+        message: impl FnOnce(Question) -> Message,
+    ) {
+        ctx.disk.questions += 1;
+        (self.phase, self.question) = (phase, ctx.disk.questions);
+        self.answered = NodeSet::of(ctx.cx.me());
+        ctx.tell(message(self.question));
     }
 
     /// Applies the request to the newest copy.
-    fn apply(&mut self, turn: &mut Turn) {
+    fn apply(&mut self, ctx: &mut Context) {
         match (self.asked.2, self.newest) {
             (Input::Get, _) => {}
             (Input::Put(value), newest) => {
                 let number = newest.map_or(0, |it| it.number) + 1;
-                self.newest = Some(Version { number, by: turn.cx.me(), swaps: 0, value });
+                self.newest = Some(Version { number, by: ctx.cx.me(), swaps: 0, value });
             }
             (Input::CompareAndSet(expected, value), Some(base)) if base.value == expected => {
-                if turn.rules.majority {
-                    return self.prepare(turn, 0);
+                if ctx.rules.majority {
+                    return self.prepare(ctx, 0);
                 }
                 self.newest = Some(base.successor(value));
             }
-            (Input::CompareAndSet(..), _) => return self.store(turn, false),
+            (Input::CompareAndSet(..), _) => return self.store(ctx, false),
         }
-        self.store(turn, true);
+        self.store(ctx, true);
     }
 
     /// Stores the newest copy here and at the others.
-    fn store(&mut self, turn: &mut Turn, succeeds: bool) {
+    fn store(&mut self, ctx: &mut Context, succeeds: bool) {
         let newest = self.newest;
-        turn.disk.copy = turn.disk.copy.max(newest);
-        self.begin(turn, Phase::Store { succeeds }, |question| Message::Store(question, newest));
+        ctx.disk.copy = ctx.disk.copy.max(newest);
+        self.begin(ctx, Phase::Store { succeeds }, |question| Message::Store(question, newest));
     }
 
     /// Phase 1 of Paxos for the successor of the newest copy, with a ballot above this one.
-    fn prepare(&mut self, turn: &mut Turn, outbid: Ballot) {
+    fn prepare(&mut self, ctx: &mut Context, outbid: Ballot) {
         let Some(base) = self.newest else { return };
-        let promised = turn.disk.successors.get(&base).map_or(0, |it| it.promised);
-        let ballot = ballot::next(promised.max(outbid), turn.cx.index(), turn.rules.nodes);
-        let own = turn.vote(base, ballot, None).unwrap_or_default();
-        self.begin(turn, Phase::Prepare(ballot, own), |it| Message::Prepare(it, base, ballot));
+        let promised = ctx.disk.successors.get(&base).map_or(0, |it| it.promised);
+        let ballot = ballot::next(promised.max(outbid), ctx.cx.index(), ctx.rules.nodes);
+        let own = ctx.vote(base, ballot, None).unwrap_or_default();
+        self.begin(ctx, Phase::Prepare(ballot, own), |it| Message::Prepare(it, base, ballot));
     }
 
     /// Phase 2: proposes the request that may have been chosen already, or else its own.
-    fn propose(&mut self, turn: &mut Turn, ballot: Ballot, found: Option<Proposal>) {
+    fn propose(&mut self, ctx: &mut Context, ballot: Ballot, found: Option<Proposal>) {
         let ((client, serial, Input::CompareAndSet(_, value)), Some(base)) =
             (self.asked, self.newest)
         else {
@@ -262,28 +273,28 @@ impl Job {
         };
         let own = Proposal { ballot, request: (client, serial), value };
         let proposal = Proposal { ballot, ..found.unwrap_or(own) };
-        match turn.vote(base, ballot, Some(proposal)) {
+        match ctx.vote(base, ballot, Some(proposal)) {
             Ok(_) => {
-                self.begin(turn, Phase::Accept(proposal), |it| Message::Accept(it, base, proposal))
+                self.begin(ctx, Phase::Accept(proposal), |it| Message::Accept(it, base, proposal))
             }
-            Err(higher) => self.back_off(turn, higher),
+            Err(higher) => self.back_off(ctx, higher),
         }
     }
 
     /// The successor is chosen. If it is another request, this one is applied to its result.
-    fn on_chosen(&mut self, turn: &mut Turn, chosen: Proposal) {
+    fn on_chosen(&mut self, ctx: &mut Context, chosen: Proposal) {
         self.newest = self.newest.map(|base| base.successor(chosen.value));
         if chosen.request == (self.asked.0, self.asked.1) {
-            self.store(turn, true);
+            self.store(ctx, true);
         } else {
-            self.apply(turn);
+            self.apply(ctx);
         }
     }
 
-    fn back_off(&mut self, turn: &mut Turn, ballot: Ballot) {
+    fn back_off(&mut self, ctx: &mut Context, ballot: Ballot) {
         self.phase = Phase::BackOff(ballot);
-        let shortest = Span(turn.rules.timeout.0 / 6);
-        let wait = turn.cx.rng().between(shortest, shortest * 2);
-        turn.cx.set_timer(Timer::BackOff, wait);
+        let shortest = Span(ctx.rules.timeout.0 / 6);
+        let wait = ctx.cx.rng().between(shortest, shortest * 2);
+        ctx.cx.set_timer(Timer::BackOff, wait);
     }
 }

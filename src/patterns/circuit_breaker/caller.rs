@@ -3,10 +3,10 @@
 //! circuit breaker lets calls fail before they are made.
 
 use super::message::{Answer, Message};
-use super::{CircuitBreaker, Disk, Metric, Policy, THE_DEPENDENCY, Timer, Turn};
+use super::{CircuitBreaker, Context, Disk, Metric, Policy, THE_DEPENDENCY, Timer};
 use crate::common::breaker::{Breaker, Permit, State};
 use crate::common::pool::{Admission, Pool};
-use crate::common::spans::Context;
+use crate::common::spans::SpanContext;
 use crate::common::window::Outcome;
 use kernel::history;
 use kernel::history::Key;
@@ -33,7 +33,7 @@ pub struct Job {
     number: u32,
     /// Whether it needs a call to the dependency.
     order: bool,
-    context: Context,
+    context: SpanContext,
     /// The call that the thread waits for.
     pub(super) call: Option<Call>,
 }
@@ -48,7 +48,7 @@ pub struct Call {
     /// The permit of the breaker; `None` if the breaker was ignored.
     pub(super) permit: Option<Permit>,
     began: Time,
-    context: Context,
+    context: SpanContext,
 }
 
 /// What the checks need to know of an event.
@@ -64,99 +64,99 @@ type Levels = ([(Metric, u32); 3], u32);
 
 impl Caller {
     /// Starts with a closed circuit.
-    pub(super) fn boot(turn: &mut Turn) -> Caller {
+    pub(super) fn boot(ctx: &mut Context) -> Caller {
         for metric in [Metric::Circuit, Metric::Busy, Metric::Waiting] {
-            turn.cx.measure(metric, 0);
+            ctx.cx.measure(metric, 0);
         }
         Caller {
-            breaker: Breaker::new(&turn.rules.config(), turn.cx.monotonic()),
-            pool: Pool::new(turn.rules.threads, turn.rules.queue),
+            breaker: Breaker::new(&ctx.rules.config(), ctx.cx.monotonic()),
+            pool: Pool::new(ctx.rules.threads, ctx.rules.queue),
             trail: Trail::default(),
         }
     }
 
     /// A user asks, or the dependency answers.
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         let before = self.begin();
         match message {
             Message::Request { number, order, context } => {
                 match self.pool.admit(Job { user: from, number, order, context, call: None }) {
-                    Admission::Free(thread, job) => self.start(turn, thread, job),
+                    Admission::Free(thread, job) => self.start(ctx, thread, job),
                     Admission::Queued => {}
                     Admission::Full(_) => {
-                        turn.cx.send(from, Message::Response(number, Answer::TurnedAway));
+                        ctx.cx.send(from, Message::Response(number, Answer::TurnedAway));
                     }
                 }
             }
-            Message::CallResponse(number, done) => self.end_call(turn, number, Some(done)),
+            Message::CallResponse(number, done) => self.end_call(ctx, number, Some(done)),
             // These go to users and to the dependency.
             Message::Response(..) | Message::Call { .. } => {}
         }
-        self.end(turn, before);
+        self.end(ctx, before);
     }
 
     /// A page is made, a call has taken too long, or the circuit has been open for long enough.
-    pub(super) fn on_timer(&mut self, turn: &mut Turn, timer: Timer) {
+    pub(super) fn on_timer(&mut self, ctx: &mut Context, timer: Timer) {
         let before = self.begin();
         match timer {
             Timer::Thread(thread) => {
                 if let Some(job) = self.pool.finish(thread) {
-                    turn.cx.send(job.user, Message::Response(job.number, Answer::Served));
+                    ctx.cx.send(job.user, Message::Response(job.number, Answer::Served));
                 }
-                self.go_on(turn, thread);
+                self.go_on(ctx, thread);
             }
-            Timer::Call(number) => self.end_call(turn, number, None),
+            Timer::Call(number) => self.end_call(ctx, number, None),
             Timer::Reset => {
-                self.breaker.state(&turn.rules.config(), turn.cx.monotonic());
-                self.await_reset(turn);
+                self.breaker.state(&ctx.rules.config(), ctx.cx.monotonic());
+                self.await_reset(ctx);
             }
             Timer::Service(_) | Timer::Patience(_) | Timer::Workload => {
-                turn.cx.bug("a timer of another role expired")
+                ctx.cx.bug("a timer of another role expired")
             }
         }
-        self.end(turn, before);
+        self.end(ctx, before);
     }
 
     /// A thread takes a request. An order that the circuit refuses is answered at once.
-    fn start(&mut self, turn: &mut Turn, thread: u16, job: Job) {
+    fn start(&mut self, ctx: &mut Context, thread: u16, job: Job) {
         if !job.order {
             self.pool.start(thread, job);
-            turn.cx.set_timer(Timer::Thread(thread), turn.rules.page);
+            ctx.cx.set_timer(Timer::Thread(thread), ctx.rules.page);
             return;
         }
-        let permit = self.breaker.ask(&turn.rules.config(), turn.cx.monotonic()).ok();
-        if permit.is_none() && turn.rules.breaker {
-            turn.cx.measure(Metric::CallsRefused, 1);
-            turn.cx.send(job.user, Message::Response(job.number, turn.rules.instead()));
+        let permit = self.breaker.ask(&ctx.rules.config(), ctx.cx.monotonic()).ok();
+        if permit.is_none() && ctx.rules.breaker {
+            ctx.cx.measure(Metric::CallsRefused, 1);
+            ctx.cx.send(job.user, Message::Response(job.number, ctx.rules.instead()));
             return;
         }
         let state = self.breaker.last_state();
-        turn.disk.counter += 1;
-        let number = turn.disk.counter;
-        let context = job.context.open(turn.cx, "call");
-        let op = turn.cx.invoke(history::Call::Read(Key(b'd')));
-        let call = Call { number, op, permit, began: turn.cx.monotonic(), context };
+        ctx.disk.counter += 1;
+        let number = ctx.disk.counter;
+        let context = job.context.open(ctx.cx, "call");
+        let op = ctx.cx.invoke(history::Call::Read(Key(b'd')));
+        let call = Call { number, op, permit, began: ctx.cx.monotonic(), context };
         self.pool.start(thread, Job { call: Some(call), ..job });
-        if turn.rules.timeouts {
-            turn.cx.set_timer(Timer::Call(number), turn.rules.timeout);
+        if ctx.rules.timeouts {
+            ctx.cx.set_timer(Timer::Call(number), ctx.rules.timeout);
         }
         let probe = state == State::HalfOpen;
-        turn.cx.send(THE_DEPENDENCY, Message::Call { number, probe });
+        ctx.cx.send(THE_DEPENDENCY, Message::Call { number, probe });
     }
 
     /// A call has ended, with or without an answer: reports it to the breaker, answers the user,
     /// and lets the thread continue.
-    fn end_call(&mut self, turn: &mut Turn, number: u32, done: Option<bool>) {
+    fn end_call(&mut self, ctx: &mut Context, number: u32, done: Option<bool>) {
         let waits = |job: &Job| job.call.is_some_and(|call| call.number == number);
         // A call that was given up has no thread any more.
         let Some(thread) = self.pool.find(waits) else { return };
         let Some(Job { user, number, call: Some(call), .. }) = self.pool.finish(thread) else {
-            return turn.cx.bug("the thread has no call");
+            return ctx.cx.bug("the thread has no call");
         };
-        turn.cx.cancel_timer(Timer::Call(call.number));
-        let now = turn.cx.monotonic();
+        ctx.cx.cancel_timer(Timer::Call(call.number));
+        let now = ctx.cx.monotonic();
         let (result, outcome) = match done {
-            Some(true) if now.since(call.began) >= turn.rules.slow_call => {
+            Some(true) if now.since(call.began) >= ctx.rules.slow_call => {
                 (Outcome::Slow, history::Outcome::Done(None))
             }
             Some(true) => (Outcome::Success, history::Outcome::Done(None)),
@@ -164,27 +164,27 @@ impl Caller {
             None => (Outcome::Failure, history::Outcome::Unknown),
         };
         if let Some(permit) = call.permit {
-            self.breaker.report(&turn.rules.config(), permit, result, now);
+            self.breaker.report(&ctx.rules.config(), permit, result, now);
         }
         self.trail.ended = Some(call.number);
         if result != Outcome::Success {
-            turn.cx.measure(Metric::CallsFailed, 1);
+            ctx.cx.measure(Metric::CallsFailed, 1);
         }
         let (answer, tone) = match result {
             Outcome::Success | Outcome::Slow => (Answer::Served, Tone::Good),
-            Outcome::Failure => (turn.rules.instead(), Tone::Bad),
+            Outcome::Failure => (ctx.rules.instead(), Tone::Bad),
         };
-        call.context.close(turn.cx, tone);
-        turn.cx.complete(call.op, outcome);
-        turn.cx.send(user, Message::Response(number, answer));
-        self.go_on(turn, thread);
+        call.context.close(ctx.cx, tone);
+        ctx.cx.complete(call.op, outcome);
+        ctx.cx.send(user, Message::Response(number, answer));
+        self.go_on(ctx, thread);
     }
 
     /// Lets a free thread take waiting requests, until one needs time.
-    fn go_on(&mut self, turn: &mut Turn, thread: u16) {
+    fn go_on(&mut self, ctx: &mut Context, thread: u16) {
         while self.pool.is_free(thread) {
             let Some(job) = self.pool.dequeue() else { break };
-            self.start(turn, thread, job);
+            self.start(ctx, thread, job);
         }
     }
 
@@ -204,23 +204,23 @@ impl Caller {
     }
 
     /// An event ends: reports what it has changed.
-    fn end(&self, turn: &mut Turn, (metrics, generation): Levels) {
+    fn end(&self, ctx: &mut Context, (metrics, generation): Levels) {
         let (now, present) = self.levels();
         for ((metric, value), before) in now.into_iter().zip(metrics) {
             if (metric, value) != before {
-                turn.cx.measure(metric, value);
+                ctx.cx.measure(metric, value);
             }
         }
         if present != generation {
-            self.await_reset(turn);
+            self.await_reset(ctx);
         }
     }
 
     /// An open circuit becomes half-open when its time is up, even without a request.
-    fn await_reset(&self, turn: &mut Turn) {
+    fn await_reset(&self, ctx: &mut Context) {
         match self.breaker.half_open_at() {
-            Some(at) => turn.cx.set_timer(Timer::Reset, at.since(turn.cx.monotonic()).max(Span(1))),
-            None => turn.cx.cancel_timer(Timer::Reset),
+            Some(at) => ctx.cx.set_timer(Timer::Reset, at.since(ctx.cx.monotonic()).max(Span(1))),
+            None => ctx.cx.cancel_timer(Timer::Reset),
         }
     }
 

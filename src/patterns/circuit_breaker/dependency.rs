@@ -2,7 +2,7 @@
 //! nothing of circuits. A call that the caller has given up costs as much work as any other.
 
 use super::message::Message;
-use super::{CircuitBreaker, Timer, Turn};
+use super::{CircuitBreaker, Context, Timer};
 use crate::common::pool::{Admission, Pool};
 use pattern::prelude::*;
 use pattern::widget::Cell;
@@ -50,55 +50,55 @@ impl Dependency {
     }
 
     /// The caller calls.
-    pub(super) fn on_call(&mut self, turn: &mut Turn, caller: NodeId, call: u32) {
+    pub(super) fn on_call(&mut self, ctx: &mut Context, caller: NodeId, call: u32) {
         if self.health == Health::Failing {
-            turn.cx.send(caller, Message::CallResponse(call, false));
+            ctx.cx.send(caller, Message::CallResponse(call, false));
             return;
         }
         match self.pool.admit(Job { call, caller }) {
-            Admission::Free(worker, job) => self.start(turn, worker, job),
+            Admission::Free(worker, job) => self.start(ctx, worker, job),
             Admission::Queued => {}
-            Admission::Full(_) => turn.cx.send(caller, Message::CallResponse(call, false)),
+            Admission::Full(_) => ctx.cx.send(caller, Message::CallResponse(call, false)),
         }
     }
 
     /// A worker is done: it answers, and takes what waits.
-    pub(super) fn finish(&mut self, turn: &mut Turn, worker: u16) {
+    pub(super) fn finish(&mut self, ctx: &mut Context, worker: u16) {
         if let Some(Job { call, caller }) = self.pool.finish(worker) {
-            turn.cx.send(caller, Message::CallResponse(call, true));
+            ctx.cx.send(caller, Message::CallResponse(call, true));
         }
         if let Some(job) = self.pool.dequeue() {
-            self.start(turn, worker, job);
+            self.start(ctx, worker, job);
         }
     }
 
     /// Its health changes. Calls in progress fail, or continue at the new speed.
-    pub(super) fn change(&mut self, turn: &mut Turn, health: Health) {
+    pub(super) fn change(&mut self, ctx: &mut Context, health: Health) {
         self.health = health;
         let busy: Vec<(u16, Job)> = self.pool.busy().map(|(worker, job)| (worker, *job)).collect();
         for (worker, job) in busy {
             if health == Health::Failing {
                 self.pool.finish(worker);
-                turn.cx.cancel_timer(Timer::Service(worker));
-                turn.cx.send(job.caller, Message::CallResponse(job.call, false));
+                ctx.cx.cancel_timer(Timer::Service(worker));
+                ctx.cx.send(job.caller, Message::CallResponse(job.call, false));
             } else {
-                self.start(turn, worker, job);
+                self.start(ctx, worker, job);
             }
         }
         while health == Health::Failing
             && let Some(job) = self.pool.dequeue()
         {
-            turn.cx.send(job.caller, Message::CallResponse(job.call, false));
+            ctx.cx.send(job.caller, Message::CallResponse(job.call, false));
         }
     }
 
-    fn start(&mut self, turn: &mut Turn, worker: u16, job: Job) {
-        let (shortest, longest) = turn.rules.service;
-        let usual = turn.cx.rng().between(shortest, longest);
+    fn start(&mut self, ctx: &mut Context, worker: u16, job: Job) {
+        let (shortest, longest) = ctx.rules.service;
+        let usual = ctx.cx.rng().between(shortest, longest);
         let slow = self.health == Health::Slow;
         self.pool.start(worker, job);
-        let time = if slow { turn.rules.slow_service } else { usual };
-        turn.cx.set_timer(Timer::Service(worker), time);
+        let time = if slow { ctx.rules.slow_service } else { usual };
+        ctx.cx.set_timer(Timer::Service(worker), time);
     }
 
     pub(super) fn show(&self, view: &mut NodeView) {

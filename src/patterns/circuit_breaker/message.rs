@@ -1,6 +1,6 @@
 //! The messages between users, the caller and the dependency; [`Kind`] says who sends them, when and why.
 
-use crate::common::spans::Context;
+use crate::common::spans::SpanContext;
 use pattern::prelude::*;
 
 /// A message, by the number of its request at the user or of its call at the caller, both from 1.
@@ -11,7 +11,7 @@ pub enum Message {
     Request {
         number: u32,
         order: bool,
-        context: Context,
+        context: SpanContext,
     },
     Response(u32, Answer),
     Call {

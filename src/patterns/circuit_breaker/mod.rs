@@ -256,7 +256,7 @@ pub struct Disk {
     counter: u32,
 }
 
-type Turn<'a, 'w> = crate::common::turn::Turn<'a, 'w, CircuitBreaker>;
+type Context<'a, 'w> = crate::common::context::Context<'a, 'w, CircuitBreaker>;
 
 impl Pattern for CircuitBreaker {
     const INFO: &'static Info = &INFO;
@@ -282,11 +282,11 @@ impl Pattern for CircuitBreaker {
     }
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<CircuitBreaker>) -> Node {
-        let turn = &mut Turn::new(self, disk, cx);
-        match turn.cx.role() {
-            CALLER => Node::Caller(Caller::boot(turn)),
+        let ctx = &mut Context::new(self, disk, cx);
+        match ctx.cx.role() {
+            CALLER => Node::Caller(Caller::boot(ctx)),
             DEPENDENCY => Node::Dependency(Dependency::boot(self)),
-            _ => Node::User(User::boot(turn)),
+            _ => Node::User(User::boot(ctx)),
         }
     }
 
@@ -298,12 +298,12 @@ impl Pattern for CircuitBreaker {
         message: Message,
         cx: &mut Cx<CircuitBreaker>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, message) {
-            (Node::Caller(it), message) => it.on_message(turn, from, message),
-            (Node::Dependency(it), Message::Call { number, .. }) => it.on_call(turn, from, number),
+            (Node::Caller(it), message) => it.on_message(ctx, from, message),
+            (Node::Dependency(it), Message::Call { number, .. }) => it.on_call(ctx, from, number),
             (Node::User(it), Message::Response(number, answer)) => {
-                it.on_response(turn, number, answer);
+                it.on_response(ctx, number, answer);
             }
             // All other messages are for the caller.
             (Node::Dependency(_) | Node::User(_), _) => {}
@@ -317,14 +317,14 @@ impl Pattern for CircuitBreaker {
         timer: Timer,
         cx: &mut Cx<CircuitBreaker>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
-            (Node::Caller(it), timer) => it.on_timer(turn, timer),
-            (Node::Dependency(it), Timer::Service(worker)) => it.finish(turn, worker),
-            (Node::User(it), Timer::Patience(number)) => it.give_up(turn, number),
-            (Node::User(it), Timer::Workload) => it.on_workload(turn),
+            (Node::Caller(it), timer) => it.on_timer(ctx, timer),
+            (Node::Dependency(it), Timer::Service(worker)) => it.finish(ctx, worker),
+            (Node::User(it), Timer::Patience(number)) => it.give_up(ctx, number),
+            (Node::User(it), Timer::Workload) => it.on_workload(ctx),
             (Node::Dependency(_) | Node::User(_), _) => {
-                turn.cx.bug("a timer of another role expired")
+                ctx.cx.bug("a timer of another role expired")
             }
         }
     }
@@ -340,13 +340,13 @@ impl Pattern for CircuitBreaker {
         input: &Input,
         cx: &mut Cx<CircuitBreaker>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, input) {
-            (Node::User(it), Input::Order) => it.ask(turn, true),
-            (Node::User(it), Input::Page) => it.ask(turn, false),
-            (Node::Dependency(it), Input::Slow) => it.change(turn, Health::Slow),
-            (Node::Dependency(it), Input::Fail) => it.change(turn, Health::Failing),
-            (Node::Dependency(it), Input::Recover) => it.change(turn, Health::Healthy),
+            (Node::User(it), Input::Order) => it.ask(ctx, true),
+            (Node::User(it), Input::Page) => it.ask(ctx, false),
+            (Node::Dependency(it), Input::Slow) => it.change(ctx, Health::Slow),
+            (Node::Dependency(it), Input::Fail) => it.change(ctx, Health::Failing),
+            (Node::Dependency(it), Input::Recover) => it.change(ctx, Health::Healthy),
             // Other roles do not accept these inputs.
             (Node::Caller(_) | Node::Dependency(_) | Node::User(_), _) => {}
         }

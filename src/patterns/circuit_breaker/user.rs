@@ -2,8 +2,8 @@
 //! requests are sent at their times, whatever happened to earlier ones.
 
 use super::message::{Answer, Message};
-use super::{Disk, Metric, THE_CALLER, Timer, Turn};
-use crate::common::spans::Context;
+use super::{Context, Disk, Metric, THE_CALLER, Timer};
+use crate::common::spans::SpanContext;
 use crate::common::unhashed::Unhashed;
 use pattern::prelude::*;
 
@@ -22,7 +22,7 @@ states! {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct User {
     /// The requests that wait for their answers, each with its span and whether it is an order.
-    open: Vec<(u32, Context, bool)>,
+    open: Vec<(u32, SpanContext, bool)>,
     /// How many requests were answered, by [`Answer`]: served, fallback, failed, turned away.
     answers: [u32; 4],
     /// How many were never answered in time.
@@ -35,8 +35,8 @@ pub struct User {
 const SAMPLED: u16 = 3;
 
 impl User {
-    pub(super) fn boot(turn: &mut Turn) -> User {
-        turn.rules.workload().start(turn.cx);
+    pub(super) fn boot(ctx: &mut Context) -> User {
+        ctx.rules.workload().start(ctx.cx);
         User::default()
     }
 
@@ -45,56 +45,56 @@ impl User {
     }
 
     /// The next request is due.
-    pub(super) fn on_workload(&mut self, turn: &mut Turn) {
-        turn.rules.workload().due(turn.cx);
-        let order = turn.cx.rng().chance(turn.rules.orders);
-        turn.cx.workload(if order { "order" } else { "page" });
-        self.ask(turn, order);
+    pub(super) fn on_workload(&mut self, ctx: &mut Context) {
+        ctx.rules.workload().due(ctx.cx);
+        let order = ctx.cx.rng().chance(ctx.rules.orders);
+        ctx.cx.workload(if order { "order" } else { "page" });
+        self.ask(ctx, order);
     }
 
     /// Asks for an order, or for a page.
-    pub(super) fn ask(&mut self, turn: &mut Turn, order: bool) {
-        turn.disk.counter += 1;
-        let (number, index) = (turn.disk.counter, turn.cx.index());
-        let mut context = Context::default();
+    pub(super) fn ask(&mut self, ctx: &mut Context, order: bool) {
+        ctx.disk.counter += 1;
+        let (number, index) = (ctx.disk.counter, ctx.cx.index());
+        let mut context = SpanContext::default();
         if order && index < SAMPLED {
             let trace = number.saturating_mul(SAMPLED.into()) + u32::from(index);
-            context = Context::begin(turn.cx, trace, format_args!("order {number}"));
+            context = SpanContext::begin(ctx.cx, trace, format_args!("order {number}"));
         }
         self.open.push((number, context, order));
-        turn.cx.set_timer(Timer::Patience(number), turn.rules.patience);
-        turn.cx.send(THE_CALLER, Message::Request { number, order, context });
+        ctx.cx.set_timer(Timer::Patience(number), ctx.rules.patience);
+        ctx.cx.send(THE_CALLER, Message::Request { number, order, context });
     }
 
     /// The caller answers. If the user has given up, the answer is ignored.
-    pub(super) fn on_response(&mut self, turn: &mut Turn, number: u32, answer: Answer) {
+    pub(super) fn on_response(&mut self, ctx: &mut Context, number: u32, answer: Answer) {
         let (metric, tone) = match answer {
             Answer::Served => (Metric::Served, Tone::Good),
             Answer::Fallback => (Metric::Fallback, Tone::Bad),
             Answer::Failed => (Metric::Failed, Tone::Bad),
             Answer::TurnedAway => (Metric::TurnedAway, Tone::Bad),
         };
-        if let Some(order) = self.end(turn, number, tone) {
+        if let Some(order) = self.end(ctx, number, tone) {
             self.orders_served.0 += u32::from(order && answer == Answer::Served);
             self.answers[answer as usize] += 1;
-            turn.cx.measure(metric, 1);
+            ctx.cx.measure(metric, 1);
         }
     }
 
     /// The user gives up.
-    pub(super) fn give_up(&mut self, turn: &mut Turn, number: u32) {
-        if self.end(turn, number, Tone::Bad).is_some() {
+    pub(super) fn give_up(&mut self, ctx: &mut Context, number: u32) {
+        if self.end(ctx, number, Tone::Bad).is_some() {
             self.lost += 1;
-            turn.cx.measure(Metric::Lost, 1);
+            ctx.cx.measure(Metric::Lost, 1);
         }
     }
 
     /// Ends a request, and returns whether it was an order; `None` if it has ended before.
-    fn end(&mut self, turn: &mut Turn, number: u32, tone: Tone) -> Option<bool> {
+    fn end(&mut self, ctx: &mut Context, number: u32, tone: Tone) -> Option<bool> {
         let place = self.open.iter().position(|(open, ..)| *open == number)?;
-        turn.cx.cancel_timer(Timer::Patience(number));
+        ctx.cx.cancel_timer(Timer::Patience(number));
         let (_, context, order) = self.open.remove(place);
-        context.close(turn.cx, tone);
+        context.close(ctx.cx, tone);
         Some(order)
     }
 

@@ -2,7 +2,7 @@
 //!
 //! | Part | What it is for |
 //! |---|---|
-//! | [`turn`] | the arguments of a handler: parameters, disk and context |
+//! | [`context`] | the handler context: parameters, disk and effects |
 //! | [`client`] | requests of a client, one at a time, and the workload that makes them |
 //! | [`spans`] | the trace of a call: attempts and waits, and the server's work below them |
 //! | [`queue`] | a queue |
@@ -45,6 +45,7 @@ pub mod budget;
 pub mod checked;
 pub mod client;
 pub mod connection;
+pub mod context;
 pub mod detector;
 pub mod event_store;
 pub(crate) mod goodput;
@@ -62,11 +63,12 @@ pub mod service;
 pub mod spans;
 pub(crate) mod spread;
 pub mod transaction;
-pub mod turn;
 pub mod unhashed;
 pub mod versions;
 pub(crate) mod voting;
 pub mod window;
+
+pub use crate::compat::common::*;
 
 #[cfg(test)]
 mod service_tests;

@@ -4,6 +4,7 @@
 //! Spans do not influence a protocol, so they are not hashed. With many clients only a sample is
 //! traced; for the others these functions do nothing.
 
+pub use crate::compat::spans::*;
 use std::fmt::Display;
 
 use super::unhashed::Unhashed;
@@ -15,7 +16,7 @@ use pattern::{Cx, Pattern};
 pub type Spans = Unhashed<Open>;
 
 /// The parent of the server's spans, sent with a message; and the server's span while it works.
-pub type Context = Unhashed<Parent>;
+pub type SpanContext = Unhashed<Parent>;
 
 /// The spans that are open at a client.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -64,19 +65,19 @@ impl Spans {
     }
 
     /// The context for a message to the server.
-    pub fn context(&self) -> Context {
+    pub fn context(&self) -> SpanContext {
         Unhashed(Parent { trace: self.0.trace, span: self.0.step })
     }
 }
 
-impl Context {
+impl SpanContext {
     /// A trace begins, with a span under which all others are opened.
-    pub fn begin<P: Pattern>(cx: &mut Cx<P>, trace: u32, name: impl Display) -> Context {
+    pub fn begin<P: Pattern>(cx: &mut Cx<P>, trace: u32, name: impl Display) -> SpanContext {
         Unhashed(Parent { trace, span: Some(cx.open(trace, None, name.to_string())) })
     }
 
     /// Begins the span of the server's work on a message.
-    pub fn open<P: Pattern>(self, cx: &mut Cx<P>, name: &str) -> Context {
+    pub fn open<P: Pattern>(self, cx: &mut Cx<P>, name: &str) -> SpanContext {
         let Parent { trace, span } = self.0;
         Unhashed(Parent { trace, span: span.map(|parent| cx.open(trace, Some(parent), name)) })
     }

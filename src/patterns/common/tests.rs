@@ -2,9 +2,9 @@
 //! waits for one answer at a time, and traces its work. The server has a lease that nobody renews.
 
 use super::client::{Requests, Workload};
+use super::context::Context;
 use super::lease::{Lease, watch};
-use super::spans::{Context, Spans};
-use super::turn::Turn;
+use super::spans::{SpanContext, Spans};
 use kernel::action::{Action, Timed};
 use kernel::clock::{ClockChange, Offset};
 use kernel::record::What;
@@ -29,7 +29,7 @@ messages! {
     #[derive(Clone, Debug, Hash)]
     pub enum Message as Kind {
         /// The client asks for something.
-        Request(u32, Context) = "Request", Wedge, Trying;
+        Request(u32, SpanContext) = "Request", Wedge, Trying;
         /// The server answers.
         Response(u32) = "Response", Ring, Good;
     }
@@ -77,11 +77,11 @@ impl Small {
 }
 
 impl Client {
-    fn start_next(&mut self, turn: &mut Turn<Small>) {
+    fn start_next(&mut self, ctx: &mut Context<Small>) {
         let Some(number) = self.requests.start_next() else { return };
-        let mut spans = Spans::begin(turn.cx, Some(number), format_args!("request {number}"));
-        spans.step(turn.cx, "attempt");
-        turn.cx.send(NodeId(1), Message::Request(number, spans.context()));
+        let mut spans = Spans::begin(ctx.cx, Some(number), format_args!("request {number}"));
+        spans.step(ctx.cx, "attempt");
+        ctx.cx.send(NodeId(1), Message::Request(number, spans.context()));
         self.requests.wait((number, spans));
     }
 }
@@ -109,7 +109,7 @@ impl Pattern for Small {
         if cx.role() == CLIENT {
             self.workload().start(cx);
         } else {
-            Context::begin(cx, 9, "boot").close(cx, Tone::Good);
+            SpanContext::begin(cx, 9, "boot").close(cx, Tone::Good);
             node.lease = Some(Lease::new((), cx.now(), Some(ms(300))));
             watch(&mut node.lease, cx.now(), Timer::Lease, cx);
         }
@@ -134,7 +134,7 @@ impl Pattern for Small {
                 if let Some((_, mut spans)) = node.requests.end_if(|(it, _)| *it == number) {
                     spans.end(cx, Tone::Good);
                 }
-                node.start_next(&mut Turn::new(self, disk, cx));
+                node.start_next(&mut Context::new(self, disk, cx));
             }
         }
     }
@@ -153,7 +153,7 @@ impl Pattern for Small {
             node.given += 1;
             node.requests.push(node.given);
         }
-        node.start_next(&mut Turn::new(self, disk, cx));
+        node.start_next(&mut Context::new(self, disk, cx));
     }
 
     fn state(&self, _: &Client) -> u8 {

@@ -3,7 +3,7 @@
 use super::shop::Event;
 use super::{Cqrs, Message, Metric, Request, Timer};
 use crate::common::client::Requests;
-use crate::common::turn::Turn;
+use crate::common::context::Context;
 use crate::common::unhashed::Unhashed;
 use kernel::history::{Call, Key, Outcome};
 use pattern::prelude::*;
@@ -70,55 +70,55 @@ impl Client {
     }
 
     /// The next request of its own is due.
-    pub(super) fn on_workload(&mut self, turn: &mut Turn<Cqrs>) {
-        turn.rules.workload().due(turn.cx);
-        let product = Key(b'a' + turn.cx.rng().below(3) as u8);
-        let delivery = turn.cx.rng().below(5) == 0;
+    pub(super) fn on_workload(&mut self, ctx: &mut Context<Cqrs>) {
+        ctx.rules.workload().due(ctx.cx);
+        let product = Key(b'a' + ctx.cx.rng().below(3) as u8);
+        let delivery = ctx.cx.rng().below(5) == 0;
         let event = match () {
-            () if turn.cx.rng().chance(turn.rules.queries) => None,
+            () if ctx.cx.rng().chance(ctx.rules.queries) => None,
             () if delivery => Some(Event::Delivered(5)),
             () => Some(Event::Sold(1)),
         };
-        turn.cx.workload(match event {
+        ctx.cx.workload(match event {
             Some(event) => format!("{event} of {product}"),
             None => format!("show {product}"),
         });
-        self.handle(turn, product, event);
+        self.handle(ctx, product, event);
     }
 
     /// Makes a request after those before it: a command, or a query if there is no event.
-    pub(super) fn handle(&mut self, turn: &mut Turn<Cqrs>, product: Key, event: Option<Event>) {
-        self.requests.push(Wish { product, event, since: Unhashed(turn.cx.monotonic()) });
-        self.start_next(turn);
+    pub(super) fn handle(&mut self, ctx: &mut Context<Cqrs>, product: Key, event: Option<Event>) {
+        self.requests.push(Wish { product, event, since: Unhashed(ctx.cx.monotonic()) });
+        self.start_next(ctx);
     }
 
-    fn start_next(&mut self, turn: &mut Turn<Cqrs>) {
+    fn start_next(&mut self, ctx: &mut Context<Cqrs>) {
         let Some(Wish { product, event, since }) = self.requests.start_next() else { return };
-        let op = Unhashed(turn.cx.invoke(match event {
+        let op = Unhashed(ctx.cx.invoke(match event {
             None => Call::Read(product),
             Some(Event::Delivered(count) | Event::Sold(count)) => Call::Add(product, count),
         }));
-        let request = Request { number: turn.disk.sent + 1, product, event, op };
+        let request = Request { number: ctx.disk.sent + 1, product, event, op };
         self.requests.wait(Waiting { request, since, attempts: 0 });
-        self.ask(turn);
+        self.ask(ctx);
     }
 
     /// Sends the request that waits for its answer, perhaps again. The next read model may be up.
-    pub(super) fn ask(&mut self, turn: &mut Turn<Cqrs>) {
+    pub(super) fn ask(&mut self, ctx: &mut Context<Cqrs>) {
         let Some(Waiting { request, attempts, .. }) = self.requests.waiting_mut() else {
-            return turn.cx.bug("no request is in flight");
+            return ctx.cx.bug("no request is in flight");
         };
         let server = match request.event {
-            None => turn.rules.reader(u32::from(turn.cx.index()) + *attempts),
-            Some(_) => turn.rules.writer(),
+            None => ctx.rules.reader(u32::from(ctx.cx.index()) + *attempts),
+            Some(_) => ctx.rules.writer(),
         };
         *attempts += 1;
-        turn.disk.sent += 1;
-        turn.cx.send(server, Message::Request(*request));
-        turn.cx.set_timer(Timer::Request, turn.rules.timeout);
+        ctx.disk.sent += 1;
+        ctx.cx.send(server, Message::Request(*request));
+        ctx.cx.set_timer(Timer::Request, ctx.rules.timeout);
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn<Cqrs>, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context<Cqrs>, message: Message) {
         let number = match message {
             Message::Accepted(number, _) | Message::Refused(number) | Message::Row(number, ..) => {
                 number
@@ -146,11 +146,11 @@ impl Client {
                 (Metric::Command, Outcome::Refused)
             }
         };
-        let took = turn.cx.monotonic().since(since.0).0 / 1_000;
-        turn.cx.measure(metric, took as u32);
-        turn.cx.complete(request.op.0, outcome);
-        turn.cx.cancel_timer(Timer::Request);
-        self.start_next(turn);
+        let took = ctx.cx.monotonic().since(since.0).0 / 1_000;
+        ctx.cx.measure(metric, took as u32);
+        ctx.cx.complete(request.op.0, outcome);
+        ctx.cx.cancel_timer(Timer::Request);
+        self.start_next(ctx);
     }
 
     pub(super) fn show(&self, view: &mut NodeView) {

@@ -24,8 +24,8 @@ mod server;
 mod shop;
 
 use crate::common::client::Workload;
+use crate::common::context::Context;
 use crate::common::event_store::{EventStore, Recorded};
-use crate::common::turn::Turn;
 use crate::common::unhashed::Unhashed;
 use client::Client;
 use kernel::history::Key;
@@ -249,8 +249,8 @@ impl Pattern for Cqrs {
                 self.workload().start(cx);
                 Node::Client(Client::default())
             }
-            WRITER => Node::Writer(Server::boot(&mut Turn::new(self, disk, cx))),
-            _ => Node::Reader(Server::boot(&mut Turn::new(self, disk, cx))),
+            WRITER => Node::Writer(Server::boot(&mut Context::new(self, disk, cx))),
+            _ => Node::Reader(Server::boot(&mut Context::new(self, disk, cx))),
         }
     }
 
@@ -262,23 +262,23 @@ impl Pattern for Cqrs {
         message: Message,
         cx: &mut Cx<Cqrs>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Client(client) => client.on_message(turn, message),
-            Node::Writer(server) | Node::Reader(server) => server.on_message(turn, from, message),
+            Node::Client(client) => client.on_message(ctx, message),
+            Node::Writer(server) | Node::Reader(server) => server.on_message(ctx, from, message),
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Cqrs>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
-            (Node::Client(client), Timer::Request) => client.ask(turn),
-            (Node::Client(client), Timer::Workload) => client.on_workload(turn),
-            (Node::Writer(server) | Node::Reader(server), Timer::Work) => server.finish(turn),
-            (Node::Reader(server), Timer::Follow) => server.follow(turn),
-            (Node::Writer(server), Timer::Publish) => server.publish(turn),
+            (Node::Client(client), Timer::Request) => client.ask(ctx),
+            (Node::Client(client), Timer::Workload) => client.on_workload(ctx),
+            (Node::Writer(server) | Node::Reader(server), Timer::Work) => server.finish(ctx),
+            (Node::Reader(server), Timer::Follow) => server.follow(ctx),
+            (Node::Writer(server), Timer::Publish) => server.publish(ctx),
             (Node::Client(_) | Node::Writer(_) | Node::Reader(_), _) => {
-                turn.cx.bug("a timer of another role expired")
+                ctx.cx.bug("a timer of another role expired")
             }
         }
     }
@@ -307,18 +307,18 @@ impl Pattern for Cqrs {
     }
 
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Cqrs>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, input) {
-            (Node::Client(client), Input::Show(product)) => client.handle(turn, *product, None),
+            (Node::Client(client), Input::Show(product)) => client.handle(ctx, *product, None),
             (
                 Node::Client(client),
                 Input::Deliver(product, event) | Input::Sell(product, event),
             ) => {
-                client.handle(turn, *product, Some(*event));
+                client.handle(ctx, *product, Some(*event));
             }
-            (Node::Reader(server), Input::Rebuild) => server.rebuild(turn),
+            (Node::Reader(server), Input::Rebuild) => server.rebuild(ctx),
             (Node::Client(_) | Node::Writer(_) | Node::Reader(_), _) => {
-                turn.cx.note("cannot do this");
+                ctx.cx.note("cannot do this");
             }
         }
     }

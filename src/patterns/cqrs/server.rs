@@ -5,9 +5,9 @@
 
 use super::shop::{Entry, Event, Rows};
 use super::{BATCH, Cqrs, Message, Metric, Request, Timer};
+use crate::common::context::Context;
 use crate::common::event_store::Recorded;
 use crate::common::pool::{Admission, Pool};
-use crate::common::turn::Turn;
 use kernel::history::Key;
 use pattern::prelude::*;
 use pattern::widget::{Cell, QueueView};
@@ -51,16 +51,16 @@ pub struct Server {
 }
 
 impl Server {
-    pub(super) fn boot(turn: &mut Turn<Cqrs>) -> Server {
-        let rows = turn.disk.rows.last;
-        let position = if turn.rules.position { rows } else { turn.disk.position };
-        if turn.cx.me() != turn.rules.writer() && turn.rules.follow {
-            turn.cx.set_timer(Timer::Follow, turn.rules.lag);
+    pub(super) fn boot(ctx: &mut Context<Cqrs>) -> Server {
+        let rows = ctx.disk.rows.last;
+        let position = if ctx.rules.position { rows } else { ctx.disk.position };
+        if ctx.cx.me() != ctx.rules.writer() && ctx.rules.follow {
+            ctx.cx.set_timer(Timer::Follow, ctx.rules.lag);
         }
         Server {
             requests: Pool::new(1, 1_000),
             position,
-            rebuilds: turn.disk.rebuilt.is_some(),
+            rebuilds: ctx.disk.rebuilt.is_some(),
             unpublished: Vec::new(),
         }
     }
@@ -74,7 +74,7 @@ impl Server {
         self.requests.waiting().len()
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn<Cqrs>, from: NodeId, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context<Cqrs>, from: NodeId, message: Message) {
         match message {
             Message::Request(request) => {
                 let same = |it: &(NodeId, Request)| (it.0, it.1.number) == (from, request.number);
@@ -83,133 +83,133 @@ impl Server {
                 }
                 // Otherwise it waits, or is lost if the queue is full. The client will ask again.
                 if let Admission::Free(_, job) = self.requests.admit((from, request)) {
-                    self.start(turn, job);
+                    self.start(ctx, job);
                 }
             }
             Message::Follow(position) => {
-                let events = turn.disk.log.after(position).take(BATCH).copied().collect();
-                turn.cx.send(from, Message::Events(position, events));
+                let events = ctx.disk.log.after(position).take(BATCH).copied().collect();
+                ctx.cx.send(from, Message::Events(position, events));
             }
-            Message::Events(after, events) => self.on_events(turn, after, &events),
+            Message::Events(after, events) => self.on_events(ctx, after, &events),
             Message::Published(position, product, entry) => {
-                count(turn, position, product, entry);
+                count(ctx, position, product, entry);
             }
             // Answers are for clients.
             Message::Accepted(..) | Message::Refused(_) | Message::Row(..) => {}
         }
     }
 
-    fn start(&mut self, turn: &mut Turn<Cqrs>, job: (NodeId, Request)) {
+    fn start(&mut self, ctx: &mut Context<Cqrs>, job: (NodeId, Request)) {
         self.requests.start(0, job);
-        let (shortest, longest) = turn.rules.work;
-        let takes = turn.cx.rng().between(shortest, longest);
-        turn.cx.set_timer(Timer::Work, takes);
+        let (shortest, longest) = ctx.rules.work;
+        let takes = ctx.cx.rng().between(shortest, longest);
+        ctx.cx.set_timer(Timer::Work, takes);
     }
 
     /// The request is done.
-    pub(super) fn finish(&mut self, turn: &mut Turn<Cqrs>) {
+    pub(super) fn finish(&mut self, ctx: &mut Context<Cqrs>) {
         if let Some((client, request)) = self.requests.finish(0) {
             let Request { number, product, event, .. } = request;
             let answer = match event {
                 None => {
-                    let rows = &turn.disk.rows;
+                    let rows = &ctx.disk.rows;
                     Message::Row(number, rows.last, rows.product(product))
                 }
-                Some(event) => match self.decide(turn, client, request, event) {
+                Some(event) => match self.decide(ctx, client, request, event) {
                     Some(position) => Message::Accepted(number, position),
                     None => Message::Refused(number),
                 },
             };
-            turn.cx.send(client, answer);
+            ctx.cx.send(client, answer);
         }
         if let Some(next) = self.requests.dequeue() {
-            self.start(turn, next);
+            self.start(ctx, next);
         }
     }
 
     /// Decides on a command, and appends its event. Returns the position, or `None` if it is refused.
     fn decide(
         &mut self,
-        turn: &mut Turn<Cqrs>,
+        ctx: &mut Context<Cqrs>,
         client: NodeId,
         Request { number, product, op, .. }: Request,
         event: Event,
     ) -> Option<u32> {
         // The answer may have been lost, or the request was late.
-        if let Some((last, result)) = turn.disk.handled.get(&client)
+        if let Some((last, result)) = ctx.disk.handled.get(&client)
             && *last >= number
         {
             return *result;
         }
-        let left = turn.disk.rows.product(product).left;
+        let left = ctx.disk.rows.product(product).left;
         let possible = !matches!(event, Event::Sold(count) if left < count.into());
-        let entry = Entry { event, at: turn.cx.now(), op };
+        let entry = Entry { event, at: ctx.cx.now(), op };
         let position = possible.then(|| {
             // Nobody else appends, so there is no other version to expect.
-            let _ = turn.disk.log.append(product, None, entry);
-            turn.disk.log.position()
+            let _ = ctx.disk.log.append(product, None, entry);
+            ctx.disk.log.position()
         });
-        turn.disk.handled.insert(client, (number, position));
+        ctx.disk.handled.insert(client, (number, position));
         if let Some(position) = position {
-            turn.disk.rows.project(position, product, event);
-            if !turn.rules.follow {
+            ctx.disk.rows.project(position, product, event);
+            if !ctx.rules.follow {
                 self.unpublished.push((position, product, entry));
-                turn.cx.set_timer(Timer::Publish, ms(5));
+                ctx.cx.set_timer(Timer::Publish, ms(5));
             }
         }
         position
     }
 
     /// Tells all read models what was appended, once.
-    pub(super) fn publish(&mut self, turn: &mut Turn<Cqrs>) {
+    pub(super) fn publish(&mut self, ctx: &mut Context<Cqrs>) {
         for (position, product, entry) in std::mem::take(&mut self.unpublished) {
-            for reader in turn.rules.readers() {
-                turn.cx.send(reader, Message::Published(position, product, entry));
+            for reader in ctx.rules.readers() {
+                ctx.cx.send(reader, Message::Published(position, product, entry));
             }
         }
     }
 
     /// Asks for new events.
-    pub(super) fn follow(&mut self, turn: &mut Turn<Cqrs>) {
-        turn.disk.position = self.position;
-        ask(turn, self.position);
-        if let Some(position) = turn.disk.rebuilt.as_ref().map(|it| it.last) {
-            ask(turn, position);
+    pub(super) fn follow(&mut self, ctx: &mut Context<Cqrs>) {
+        ctx.disk.position = self.position;
+        ask(ctx, self.position);
+        if let Some(position) = ctx.disk.rebuilt.as_ref().map(|it| it.last) {
+            ask(ctx, position);
         }
-        turn.cx.set_timer(Timer::Follow, turn.rules.lag);
+        ctx.cx.set_timer(Timer::Follow, ctx.rules.lag);
     }
 
-    fn on_events(&mut self, turn: &mut Turn<Cqrs>, after: u32, events: &[Recorded<Key, Entry>]) {
+    fn on_events(&mut self, ctx: &mut Context<Cqrs>, after: u32, events: &[Recorded<Key, Entry>]) {
         let numbered = || (after + 1..).zip(events);
         let end = after + events.len() as u32;
-        if turn.rules.follow && self.position == after {
+        if ctx.rules.follow && self.position == after {
             for (position, it) in numbered() {
-                count(turn, position, it.stream, it.event);
+                count(ctx, position, it.stream, it.event);
             }
             self.position = end;
         }
-        if let Some(rows) = turn.disk.rebuilt.as_mut().filter(|it| it.last == after) {
+        if let Some(rows) = ctx.disk.rebuilt.as_mut().filter(|it| it.last == after) {
             for (position, it) in numbered() {
                 rows.project(position, it.stream, it.event.event);
             }
             if events.len() < BATCH && end >= self.position {
-                turn.disk.rows = turn.disk.rebuilt.take().unwrap_or_default();
+                ctx.disk.rows = ctx.disk.rebuilt.take().unwrap_or_default();
                 (self.position, self.rebuilds) = (end, false);
             }
         }
         if events.len() == BATCH {
-            ask(turn, end);
+            ask(ctx, end);
         }
     }
 
     /// Makes new rows from all events. Queries are answered from the old ones until then.
-    pub(super) fn rebuild(&mut self, turn: &mut Turn<Cqrs>) {
-        if !turn.rules.beside {
-            (turn.disk.rows, self.position) = (Rows::default(), 0);
+    pub(super) fn rebuild(&mut self, ctx: &mut Context<Cqrs>) {
+        if !ctx.rules.beside {
+            (ctx.disk.rows, self.position) = (Rows::default(), 0);
         }
-        turn.disk.rebuilt = Some(Rows::default());
+        ctx.disk.rebuilt = Some(Rows::default());
         self.rebuilds = true;
-        ask(turn, 0);
+        ask(ctx, 0);
     }
 
     pub(super) fn show(&self, it: &Cqrs, view: &mut NodeView) {
@@ -225,12 +225,12 @@ impl Server {
     }
 }
 
-fn ask(turn: &mut Turn<Cqrs>, position: u32) {
-    turn.cx.send(turn.rules.writer(), Message::Follow(position));
+fn ask(ctx: &mut Context<Cqrs>, position: u32) {
+    ctx.cx.send(ctx.rules.writer(), Message::Follow(position));
 }
 
 /// A read model counts an event in its rows.
-fn count(turn: &mut Turn<Cqrs>, position: u32, product: Key, entry: Entry) {
-    turn.disk.rows.project(position, product, entry.event);
-    turn.cx.measure_since(Metric::Lag, entry.at);
+fn count(ctx: &mut Context<Cqrs>, position: u32, product: Key, entry: Entry) {
+    ctx.disk.rows.project(position, product, entry.event);
+    ctx.cx.measure_since(Metric::Lag, entry.at);
 }

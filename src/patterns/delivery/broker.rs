@@ -3,8 +3,8 @@
 
 use super::{Delivery, Item, Message, Metric, Timer};
 use crate::common::broker::{Subscription, Topic};
+use crate::common::context::Context;
 use crate::common::quorum::NodeSet;
-use crate::common::turn::Turn;
 use pattern::prelude::*;
 use pattern::widget::{Cell, QueueView};
 
@@ -32,64 +32,69 @@ pub struct Broker {
 }
 
 impl Broker {
-    pub(super) fn boot(turn: &mut Turn<Delivery>) -> Broker {
-        turn.disk.topic.boot(turn.rules.partitions, turn.rules.groups);
+    pub(super) fn boot(ctx: &mut Context<Delivery>) -> Broker {
+        ctx.disk.topic.boot(ctx.rules.partitions, ctx.rules.groups);
         Broker { state: State::Idle, asking: NodeSet::default() }
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn<Delivery>, from: NodeId, message: Message) {
+    pub(super) fn on_message(
+        &mut self,
+        ctx: &mut Context<Delivery>,
+        from: NodeId,
+        message: Message,
+    ) {
         match message {
             Message::Publish(item) => {
-                if item.number > turn.disk.serial || !turn.rules.numbers {
-                    turn.disk.serial = item.number;
-                    turn.disk.topic.publish(turn.rules.partition(&item), item);
-                    turn.cx.measure(Metric::Published, 1);
-                    count(turn);
+                if item.number > ctx.disk.serial || !ctx.rules.numbers {
+                    ctx.disk.serial = item.number;
+                    ctx.disk.topic.publish(ctx.rules.partition(&item), item);
+                    ctx.cx.measure(Metric::Published, 1);
+                    count(ctx);
                 }
-                turn.cx.send(from, Message::Published(item.number));
+                ctx.cx.send(from, Message::Published(item.number));
             }
             Message::Receive => self.asking.insert(from),
             Message::Ack(number, of, offset) => {
-                let new = turn.disk.topic.acknowledge(of, offset + 1);
+                let new = ctx.disk.topic.acknowledge(of, offset + 1);
                 if new {
-                    turn.cx.cancel_timer(Timer::Visibility(of));
-                    turn.cx.send(from, Message::Acked(number));
-                    count(turn);
+                    ctx.cx.cancel_timer(Timer::Visibility(of));
+                    ctx.cx.send(from, Message::Acked(number));
+                    count(ctx);
                 }
             }
             // These are for the other roles.
             _ => return,
         }
-        self.deliver(turn);
+        self.deliver(ctx);
     }
 
     /// Nobody has acknowledged a message in time.
-    pub(super) fn expire(&mut self, turn: &mut Turn<Delivery>, of: Subscription) {
-        let most = turn.rules.dead_letters.then_some(turn.rules.attempts);
-        if let Some(dead) = turn.disk.topic.expire(of, most) {
-            turn.cx.measure(Metric::Dead, 1);
-            turn.cx.note(format_args!("gives up {dead}: it is a dead letter"));
-            count(turn);
+    pub(super) fn expire(&mut self, ctx: &mut Context<Delivery>, of: Subscription) {
+        let most = ctx.rules.dead_letters.then_some(ctx.rules.attempts);
+        if let Some(dead) = ctx.disk.topic.expire(of, most) {
+            ctx.cx.measure(Metric::Dead, 1);
+            ctx.cx.note(format_args!("gives up {dead}: it is a dead letter"));
+            count(ctx);
         }
-        self.deliver(turn);
+        self.deliver(ctx);
     }
 
     /// Gives a message to each consumer that has asked, if there is one for its group.
-    fn deliver(&mut self, turn: &mut Turn<Delivery>) {
+    fn deliver(&mut self, ctx: &mut Context<Delivery>) {
         for consumer in self.asking.iter() {
-            let group = turn.rules.group(consumer);
-            let Some(delivery) = turn.disk.topic.deliver(group, 1) else { continue };
+            let group = ctx.rules.group(consumer);
+            let Some(delivery) = ctx.disk.topic.deliver(group, 1) else { continue };
             self.asking = self.asking.without(NodeSet::of(consumer));
             for item in delivery.messages {
-                turn.cx.send(consumer, Message::Deliver(item, delivery.of, delivery.offset));
+                ctx.cx.send(consumer, Message::Deliver(item, delivery.of, delivery.offset));
             }
-            let again = turn.disk.topic.progress().get(&delivery.of).filter(|it| it.deliveries > 1);
+            let again = ctx.disk.topic.progress().get(&delivery.of).filter(|it| it.deliveries > 1);
             if again.is_some() {
-                turn.cx.measure(Metric::Again, 1);
+                ctx.cx.measure(Metric::Again, 1);
             }
-            turn.cx.set_timer(Timer::Visibility(delivery.of), turn.rules.visibility);
+            ctx.cx.set_timer(Timer::Visibility(delivery.of), ctx.rules.visibility);
         }
-        let delivered = turn.disk.topic.progress().iter().filter(|(_, it)| it.hidden > 0);
+        let delivered = ctx.disk.topic.progress().iter().filter(|(_, it)| it.hidden > 0);
         self.state = match delivered.map(|(_, it)| it.deliveries).max() {
             None => State::Idle,
             Some(1) => State::Delivering,
@@ -99,8 +104,8 @@ impl Broker {
 }
 
 /// Reports how many messages some group has not acknowledged.
-fn count(turn: &mut Turn<Delivery>) {
-    turn.cx.measure(Metric::Waiting, turn.disk.topic.lag());
+fn count(ctx: &mut Context<Delivery>) {
+    ctx.cx.measure(Metric::Waiting, ctx.disk.topic.lag());
 }
 
 pub fn view(topic: &Topic<Item>, view: &mut NodeView) {

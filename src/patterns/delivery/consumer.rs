@@ -4,7 +4,7 @@
 use super::{Delivery, Item, Message, THE_BROKER, Timer};
 use crate::common::broker::Subscription;
 use crate::common::client::Requests;
-use crate::common::turn::Turn;
+use crate::common::context::Context;
 use pattern::prelude::*;
 
 states! {
@@ -43,8 +43,8 @@ enum Step {
 }
 
 impl Consumer {
-    pub(super) fn boot(turn: &mut Turn<Delivery>) -> Consumer {
-        ask(turn);
+    pub(super) fn boot(ctx: &mut Context<Delivery>) -> Consumer {
+        ask(ctx);
         Consumer::default()
     }
 
@@ -57,7 +57,7 @@ impl Consumer {
         self.0.queue().len() + usize::from(!self.0.is_idle())
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn<Delivery>, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context<Delivery>, message: Message) {
         let awaits = |step, number| {
             let work = self.0.waiting();
             work.is_some_and(|work| (work.step, work.request) == (step, number))
@@ -65,89 +65,89 @@ impl Consumer {
         match message {
             Message::Deliver(item, of, offset) => {
                 self.0.push((item, of, offset));
-                self.begin(turn);
+                self.begin(ctx);
             }
             Message::Acked(number) if awaits(Step::Acknowledging, number) => {
-                self.enter(turn, Step::Processing);
+                self.enter(ctx, Step::Processing);
             }
             Message::Committed(number) if awaits(Step::Writing, number) => {
-                if !turn.rules.acks_first() {
-                    self.acknowledge(turn);
+                if !ctx.rules.acks_first() {
+                    self.acknowledge(ctx);
                 }
-                self.end(turn);
+                self.end(ctx);
             }
             // Late answers, and messages for other roles.
             _ => {}
         }
     }
 
-    pub(super) fn on_timer(&mut self, turn: &mut Turn<Delivery>, timer: Timer) {
+    pub(super) fn on_timer(&mut self, ctx: &mut Context<Delivery>, timer: Timer) {
         let Some(Work { delivered: (item, ..), step, .. }) = self.0.waiting() else {
-            return ask(turn);
+            return ask(ctx);
         };
         match (timer, step) {
             (Timer::Processing, _) if item.poison => {
-                turn.cx.note(format_args!("cannot process {item}"));
-                self.end(turn);
+                ctx.cx.note(format_args!("cannot process {item}"));
+                self.end(ctx);
             }
-            (Timer::Processing, _) => self.enter(turn, Step::Writing),
-            (Timer::Answer, Step::Writing) => self.write(turn),
+            (Timer::Processing, _) => self.enter(ctx, Step::Writing),
+            (Timer::Answer, Step::Writing) => self.write(ctx),
             // The message may be another consumer's, so this one must not process it.
-            (Timer::Answer, _) => self.end(turn),
+            (Timer::Answer, _) => self.end(ctx),
             // These timers belong to other roles or states.
             _ => {}
         }
     }
 
     /// Begins with the next message, if it has none.
-    fn begin(&mut self, turn: &mut Turn<Delivery>) {
+    fn begin(&mut self, ctx: &mut Context<Delivery>) {
         let Some(delivered) = self.0.start_next() else { return };
-        turn.cx.cancel_timer(Timer::Poll);
+        ctx.cx.cancel_timer(Timer::Poll);
         self.0.wait(Work { delivered, step: Step::Processing, request: 0 });
-        let first = if turn.rules.acks_first() { Step::Acknowledging } else { Step::Processing };
-        self.enter(turn, first);
+        let first = if ctx.rules.acks_first() { Step::Acknowledging } else { Step::Processing };
+        self.enter(ctx, first);
     }
 
-    fn enter(&mut self, turn: &mut Turn<Delivery>, step: Step) {
+    fn enter(&mut self, ctx: &mut Context<Delivery>, step: Step) {
         let Some(work) = self.0.waiting_mut() else {
-            return turn.cx.bug("no message is being processed");
+            return ctx.cx.bug("no message is being processed");
         };
-        turn.disk.serial += 1;
-        (work.step, work.request) = (step, turn.disk.serial);
-        turn.cx.cancel_timer(Timer::Answer);
+        ctx.disk.serial += 1;
+        (work.step, work.request) = (step, ctx.disk.serial);
+        ctx.cx.cancel_timer(Timer::Answer);
         match step {
             Step::Acknowledging => {
-                self.acknowledge(turn);
-                turn.cx.set_timer(Timer::Answer, turn.rules.timeout);
+                self.acknowledge(ctx);
+                ctx.cx.set_timer(Timer::Answer, ctx.rules.timeout);
             }
-            Step::Processing => turn.cx.set_timer(Timer::Processing, turn.rules.processing),
-            Step::Writing => self.write(turn),
+            Step::Processing => ctx.cx.set_timer(Timer::Processing, ctx.rules.processing),
+            Step::Writing => self.write(ctx),
         }
     }
 
-    fn acknowledge(&self, turn: &mut Turn<Delivery>) {
+    fn acknowledge(&self, ctx: &mut Context<Delivery>) {
         if let Some(Work { delivered: (_, of, offset), request, .. }) = self.0.waiting() {
-            turn.cx.send(THE_BROKER, Message::Ack(*request, *of, *offset));
+            ctx.cx.send(THE_BROKER, Message::Ack(*request, *of, *offset));
         }
     }
 
     /// Sends the effect to the database, and again until it is written.
-    fn write(&self, turn: &mut Turn<Delivery>) {
+    fn write(&self, ctx: &mut Context<Delivery>) {
         let Some(Work { delivered: (item, of, offset), request, .. }) = self.0.waiting() else {
-            return turn.cx.bug("no message is being processed");
+            return ctx.cx.bug("no message is being processed");
         };
-        let database = turn.rules.database(of.group);
-        turn.cx.send(database, Message::Transaction(*request, *item, *of, *offset));
-        turn.cx.set_timer(Timer::Answer, turn.rules.timeout);
+        let database = ctx.rules.database(of.group);
+        ctx.cx.send(database, Message::Transaction(*request, *item, *of, *offset));
+        ctx.cx.set_timer(Timer::Answer, ctx.rules.timeout);
     }
 
     /// It is done with its message, or gives it up.
-    fn end(&mut self, turn: &mut Turn<Delivery>) {
+    fn end(&mut self, ctx: &mut Context<Delivery>) {
         self.0.end();
-        turn.cx.cancel_timer(Timer::Answer);
-        self.begin(turn);
+        ctx.cx.cancel_timer(Timer::Answer);
+        self.begin(ctx);
         if self.0.is_idle() {
-            ask(turn);
+            ask(ctx);
         }
     }
 
@@ -165,7 +165,7 @@ impl Consumer {
 }
 
 /// Asks the broker for a message, now and later.
-fn ask(turn: &mut Turn<Delivery>) {
-    turn.cx.send(THE_BROKER, Message::Receive);
-    turn.cx.set_timer(Timer::Poll, turn.rules.poll);
+fn ask(ctx: &mut Context<Delivery>) {
+    ctx.cx.send(THE_BROKER, Message::Receive);
+    ctx.cx.set_timer(Timer::Poll, ctx.rules.poll);
 }

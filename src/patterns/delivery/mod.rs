@@ -26,7 +26,7 @@ mod properties;
 
 use crate::common::broker::{Subscription, Topic};
 use crate::common::client::{Requests, Workload};
-use crate::common::turn::Turn;
+use crate::common::context::Context;
 use crate::common::unhashed::Unhashed;
 use broker::Broker;
 use consumer::Consumer;
@@ -323,8 +323,8 @@ impl Pattern for Delivery {
                 self.workload().start(cx);
                 Node::Producer(Requests::default())
             }
-            BROKER => Node::Broker(Broker::boot(&mut Turn::new(self, disk, cx))),
-            CONSUMER => Node::Consumer(Consumer::boot(&mut Turn::new(self, disk, cx))),
+            BROKER => Node::Broker(Broker::boot(&mut Context::new(self, disk, cx))),
+            CONSUMER => Node::Consumer(Consumer::boot(&mut Context::new(self, disk, cx))),
             _ => Node::Database(Unhashed(None)),
         }
     }
@@ -337,38 +337,38 @@ impl Pattern for Delivery {
         message: Message,
         cx: &mut Cx<Delivery>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
             Node::Producer(messages) => {
                 let Message::Published(number) = message else { return };
                 if let Some(item) = messages.end_if(|item| item.number == number) {
-                    turn.cx.cancel_timer(Timer::Answer);
-                    turn.cx.complete(item.op.0, Outcome::Done(None));
-                    publish_next(messages, turn);
+                    ctx.cx.cancel_timer(Timer::Answer);
+                    ctx.cx.complete(item.op.0, Outcome::Done(None));
+                    publish_next(messages, ctx);
                 }
             }
-            Node::Broker(broker) => broker.on_message(turn, from, message),
-            Node::Consumer(consumer) => consumer.on_message(turn, message),
-            Node::Database(Unhashed(last)) => *last = write(turn, from, message),
+            Node::Broker(broker) => broker.on_message(ctx, from, message),
+            Node::Consumer(consumer) => consumer.on_message(ctx, message),
+            Node::Database(Unhashed(last)) => *last = write(ctx, from, message),
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Delivery>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
             (Node::Producer(messages), Timer::Workload) => {
-                self.workload().due(turn.cx);
+                self.workload().due(ctx.cx);
                 if messages.is_idle() {
-                    turn.cx.workload("publish");
+                    ctx.cx.workload("publish");
                     messages.push(false);
-                    publish_next(messages, turn);
+                    publish_next(messages, ctx);
                 }
             }
-            (Node::Producer(messages), _) => send(messages, turn),
-            (Node::Broker(broker), Timer::Visibility(of)) => broker.expire(turn, of),
-            (Node::Consumer(consumer), timer) => consumer.on_timer(turn, timer),
+            (Node::Producer(messages), _) => send(messages, ctx),
+            (Node::Broker(broker), Timer::Visibility(of)) => broker.expire(ctx, of),
+            (Node::Consumer(consumer), timer) => consumer.on_timer(ctx, timer),
             (Node::Broker(_) | Node::Database(_), _) => {
-                turn.cx.bug("a timer of another role expired")
+                ctx.cx.bug("a timer of another role expired")
             }
         }
     }
@@ -380,7 +380,7 @@ impl Pattern for Delivery {
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Delivery>) {
         let Node::Producer(messages) = node else { return cx.note("only the producer publishes") };
         messages.push(*input == Input::Poison);
-        publish_next(messages, &mut Turn::new(self, disk, cx));
+        publish_next(messages, &mut Context::new(self, disk, cx));
     }
 
     fn observe(&self, audit: &mut Self::Audit, cluster: &Cluster<Delivery>, id: NodeId) {
@@ -440,47 +440,47 @@ impl Pattern for Delivery {
 }
 
 /// The producer begins with its next message, unless it waits for an answer.
-fn publish_next(messages: &mut Requests<bool, Item>, turn: &mut Turn<Delivery>) {
+fn publish_next(messages: &mut Requests<bool, Item>, ctx: &mut Context<Delivery>) {
     let Some(poison) = messages.start_next() else { return };
-    turn.disk.serial += 1;
-    let number = turn.disk.serial;
-    let op = Unhashed(turn.cx.invoke(Call::Enqueue(Key(b'q'), number)));
+    ctx.disk.serial += 1;
+    let number = ctx.disk.serial;
+    let op = Unhashed(ctx.cx.invoke(Call::Enqueue(Key(b'q'), number)));
     messages.wait(Item { number, poison, op });
-    send(messages, turn);
+    send(messages, ctx);
 }
 
 /// The producer sends its message, and will repeat it.
-fn send(messages: &Requests<bool, Item>, turn: &mut Turn<Delivery>) {
+fn send(messages: &Requests<bool, Item>, ctx: &mut Context<Delivery>) {
     let Some(item) = messages.waiting() else {
-        return turn.cx.bug("no message is being published");
+        return ctx.cx.bug("no message is being published");
     };
-    turn.cx.send(THE_BROKER, Message::Publish(*item));
-    turn.cx.set_timer(Timer::Answer, turn.rules.timeout);
+    ctx.cx.send(THE_BROKER, Message::Publish(*item));
+    ctx.cx.set_timer(Timer::Answer, ctx.rules.timeout);
 }
 
 /// A database carries out a transaction, and returns the message that has taken effect.
-fn write(turn: &mut Turn<Delivery>, from: NodeId, message: Message) -> Option<u32> {
+fn write(ctx: &mut Context<Delivery>, from: NodeId, message: Message) -> Option<u32> {
     let Message::Transaction(number, item, of, offset) = message else { return None };
-    turn.cx.send(from, Message::Committed(number));
-    let last = turn.disk.transactions.get_or_insert_with(from, || 0);
+    ctx.cx.send(from, Message::Committed(number));
+    let last = ctx.disk.transactions.get_or_insert_with(from, || 0);
     if number <= *last {
         // The network has copied or delayed it, or its answer was lost.
         return None;
     }
     *last = number;
-    if turn.rules.mode == Mode::EffectivelyOnce && turn.rules.offsets {
-        let next = turn.disk.offsets.get_or_insert_with(of.partition, || 0);
+    if ctx.rules.mode == Mode::EffectivelyOnce && ctx.rules.offsets {
+        let next = ctx.disk.offsets.get_or_insert_with(of.partition, || 0);
         if offset < *next {
-            turn.cx.measure(Metric::Recognised, 1);
-            turn.cx.note(format_args!("has {item} already"));
+            ctx.cx.measure(Metric::Recognised, 1);
+            ctx.cx.note(format_args!("has {item} already"));
             return None;
         }
         *next = offset + 1;
     }
-    let times = turn.disk.effects.get_or_insert_with(item.number, || 0);
+    let times = ctx.disk.effects.get_or_insert_with(item.number, || 0);
     *times = times.saturating_add(1);
-    turn.cx.measure(Metric::Effects, 1);
-    turn.cx.note(format_args!("{item} takes effect"));
+    ctx.cx.measure(Metric::Effects, 1);
+    ctx.cx.note(format_args!("{item} takes effect"));
     Some(item.number)
 }
 

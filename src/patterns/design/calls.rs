@@ -4,7 +4,7 @@
 use std::hash::{Hash, Hasher};
 
 use crate::blueprint::{Balance, Edge, Policy, Target, Trip};
-use crate::node::{Failure, Task, Turn};
+use crate::node::{Failure, Handler, Task};
 use crate::{Message, Metric, Timer};
 use kernel::digest::Digest;
 use kernel::ids::NodeId;
@@ -13,7 +13,7 @@ use kernel::time::{Span, Time};
 use patterns::common::balance;
 use patterns::common::breaker::{self, Breaker, Permit};
 use patterns::common::budget::Budget;
-use patterns::common::spans::Context;
+use patterns::common::spans::SpanContext;
 use patterns::common::unhashed::Unhashed;
 use patterns::common::window::Outcome;
 
@@ -46,7 +46,7 @@ pub struct Origin {
     /// Its key.
     pub key: u16,
     /// The span under which the next ones begin.
-    pub trace: Context,
+    pub trace: SpanContext,
     /// The leader that handles it.
     pub leader: Option<Leader>,
     /// A hash of the steps whose calls have led here. Retries and redeliveries have the same one.
@@ -124,7 +124,7 @@ fn breaker_of(trip: Trip) -> breaker::Config {
     }
 }
 
-impl Turn<'_, '_> {
+impl Handler<'_, '_> {
     /// Calls other blocks at the same time on behalf of a request.
     pub fn call(&mut self, number: u32, targets: &[Target]) {
         for (nth, target) in targets.iter().enumerate() {

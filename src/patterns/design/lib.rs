@@ -40,7 +40,7 @@ use declared::{Declared, declared};
 use delay::{Delay, Rate};
 use kernel::plan::Heading;
 use kernel::quantity::parse_share;
-use node::{Disk, Failure, Node, Turn};
+use node::{Disk, Failure, Handler, Node};
 use pattern::declare::{Param, StatementError, StatementSpec};
 use pattern::editor::Editor;
 use pattern::prelude::*;
@@ -309,19 +309,19 @@ impl Design {
         &self.blueprint.blocks[usize::from(self.place(node))]
     }
 
-    fn turn<'a, 'w>(
+    fn handler<'a, 'w>(
         &'a self,
         node: &'a mut Node,
         disk: &'a mut Disk,
         cx: &'a mut Cx<'w, Design>,
-    ) -> Turn<'a, 'w> {
+    ) -> Handler<'a, 'w> {
         node.news.0.facts.clear();
         node.news.0.answers.clear();
         node.news.0.rows.clear();
         node.news.0.leaders.clear();
         node.news.0.accesses.clear();
         let now = cx.monotonic();
-        Turn { design: &self.blueprint, block: self.block(cx.me()), node, disk, now, cx }
+        Handler { design: &self.blueprint, block: self.block(cx.me()), node, disk, now, cx }
     }
 }
 
@@ -376,13 +376,13 @@ impl Pattern for Design {
         node.next = disk.boots << 20;
         node.sent = disk.sent;
         disk.boots += 1;
-        let mut turn = self.turn(&mut node, disk, cx);
+        let mut handler = self.handler(&mut node, disk, cx);
         if self.loads == Loads::On {
-            turn.open();
+            handler.open();
         }
-        turn.deliver_all();
-        turn.join();
-        turn.check_all();
+        handler.deliver_all();
+        handler.join();
+        handler.check_all();
         node
     }
 
@@ -394,39 +394,39 @@ impl Pattern for Design {
         message: Message,
         cx: &mut Cx<Design>,
     ) {
-        let mut turn = self.turn(node, disk, cx);
+        let mut handler = self.handler(node, disk, cx);
         match message {
-            Message::Request(request) => turn.receive(from, request),
-            Message::Answer { call, attempt, failure } => turn.answer(call, attempt, failure),
-            Message::Redirect { call, attempt, to } => turn.redirect(call, attempt, to),
-            Message::Copy { term, at, rows } => turn.copy(from, term, at, &rows),
-            Message::Copied { term, length } => turn.copied(from, term, length),
+            Message::Request(request) => handler.receive(from, request),
+            Message::Answer { call, attempt, failure } => handler.answer(call, attempt, failure),
+            Message::Redirect { call, attempt, to } => handler.redirect(call, attempt, to),
+            Message::Copy { term, at, rows } => handler.copy(from, term, at, &rows),
+            Message::Copied { term, length } => handler.copied(from, term, length),
             Message::Ask { task, request, writes } => {
-                let has = turn.has_row(request, writes);
+                let has = handler.has_row(request, writes);
                 cx.send(from, Message::Told { task, has });
             }
-            Message::Told { task, has } => turn.told(from, task, has),
+            Message::Told { task, has } => handler.told(from, task, has),
             Message::Check(edge) => cx.send(from, Message::Well(edge)),
-            Message::Well(edge) => turn.is_well(edge, from),
-            Message::Lead(term) => turn.hear(from, term),
+            Message::Well(edge) => handler.is_well(edge, from),
+            Message::Lead(term) => handler.hear(from, term),
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Design>) {
-        let mut turn = self.turn(node, disk, cx);
+        let mut handler = self.handler(node, disk, cx);
         match timer {
-            Timer::Arrival => turn.arrive(),
-            Timer::Think(user) => turn.ask_as(user),
-            Timer::Work(task) => turn.worked(task),
-            Timer::Attempt(call) => turn.settle(call, Some(Failure::Timeout)),
-            Timer::Retry(call) => turn.attempt(call),
-            Timer::Hedge(call) => turn.hedge(call),
-            Timer::Refusal(call) => turn.settle(call, Some(Failure::Open)),
-            Timer::Sample => turn.sample(),
-            Timer::Copies | Timer::Pulse => turn.publish(),
-            Timer::Takeover => turn.take_over(),
-            Timer::Majority(task) => turn.give_up(task),
-            Timer::Check(edge) => turn.check(edge),
+            Timer::Arrival => handler.arrive(),
+            Timer::Think(user) => handler.ask_as(user),
+            Timer::Work(task) => handler.worked(task),
+            Timer::Attempt(call) => handler.settle(call, Some(Failure::Timeout)),
+            Timer::Retry(call) => handler.attempt(call),
+            Timer::Hedge(call) => handler.hedge(call),
+            Timer::Refusal(call) => handler.settle(call, Some(Failure::Open)),
+            Timer::Sample => handler.sample(),
+            Timer::Copies | Timer::Pulse => handler.publish(),
+            Timer::Takeover => handler.take_over(),
+            Timer::Majority(task) => handler.give_up(task),
+            Timer::Check(edge) => handler.check(edge),
         }
     }
 
@@ -464,19 +464,19 @@ impl Pattern for Design {
     }
 
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Design>) {
-        let mut turn = self.turn(node, disk, cx);
+        let mut handler = self.handler(node, disk, cx);
         match *input {
-            Input::Request => turn.ask_once(),
+            Input::Request => handler.ask_once(),
             Input::Rate(rate) => {
-                turn.node.set_rate(rate, turn.now);
+                handler.node.set_rate(rate, handler.now);
                 if self.loads == Loads::On {
-                    turn.cx.cancel_timer(Timer::Arrival);
-                    turn.schedule();
+                    handler.cx.cancel_timer(Timer::Arrival);
+                    handler.schedule();
                 }
             }
-            Input::Latency(delay) => turn.node.latency = Some(delay),
-            Input::Errors(share) => turn.node.errors = share,
-            Input::Limit(rate) => (turn.node.limit, turn.node.tokens) = (Some(rate), None),
+            Input::Latency(delay) => handler.node.latency = Some(delay),
+            Input::Errors(share) => handler.node.errors = share,
+            Input::Limit(rate) => (handler.node.limit, handler.node.tokens) = (Some(rate), None),
             Input::Reset => {
                 let block = self.block(cx.me());
                 (node.latency, node.errors) = (None, block.errors());

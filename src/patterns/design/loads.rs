@@ -3,11 +3,11 @@
 use crate::blueprint::{Arrivals, Block, BlockKind, Target};
 use crate::calls::{MOMENT, Origin};
 use crate::delay::Delay;
-use crate::node::{Failure, LoadState, Task, Turn};
+use crate::node::{Failure, Handler, LoadState, Task};
 use crate::promises::recovery::Outcomes;
 use crate::{Metric, Timer};
 use kernel::time::{Span, Time};
-use patterns::common::spans::Context;
+use patterns::common::spans::SpanContext;
 use patterns::common::unhashed::Unhashed;
 use patterns::common::window::Outcome;
 
@@ -17,7 +17,7 @@ const TRACED: Span = Span::millis(200);
 /// The user of requests that come at a rate.
 const NOBODY: u16 = u16::MAX;
 
-impl Turn<'_, '_> {
+impl Handler<'_, '_> {
     /// Starts the requests of a load; does nothing for other blocks.
     pub fn open(&mut self) {
         match self.block.kind {
@@ -78,9 +78,9 @@ impl Turn<'_, '_> {
         let traced = self.node.traced.is_none_or(|last| now.since(last) >= TRACED);
         let trace = if traced {
             self.node.traced = Some(now);
-            Context::begin(self.cx, request, &self.block.name)
+            SpanContext::begin(self.cx, request, &self.block.name)
         } else {
-            Context::default()
+            SpanContext::default()
         };
         let key = self.block.keys.draw(self.cx.rng());
         let target = Target { block: role, operation: 0, edge: u8::MAX };

@@ -271,8 +271,8 @@ pub struct Disk {
     pub dead: u32,
 }
 
-/// The arguments of a handler.
-pub(crate) struct Turn<'a, 'w> {
+/// A node while it handles an event. The behaviour of all blocks is in its methods.
+pub(crate) struct Handler<'a, 'w> {
     pub design: &'a Blueprint,
     pub block: &'a Block,
     pub node: &'a mut Node,

@@ -15,7 +15,7 @@
 //! off does not know that there is a newer one, so there can be several.
 
 use crate::blueprint::Mode;
-use crate::node::{Failure, Turn};
+use crate::node::{Failure, Handler};
 use crate::{Message, Timer};
 use kernel::ids::NodeId;
 use kernel::table::Table;
@@ -49,7 +49,7 @@ pub struct Peers {
     asked: Table<u32, (NodeSet, bool)>,
 }
 
-impl Turn<'_, '_> {
+impl Handler<'_, '_> {
     /// A replica boots.
     pub fn join(&mut self) {
         match self.primary() {

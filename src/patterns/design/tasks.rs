@@ -2,7 +2,7 @@
 
 use crate::blueprint::{Act, BlockKind, LOCK, Order, READ, Step, Target, UNLOCK, WRITE};
 use crate::calls::{Origin, Request};
-use crate::node::{Access, CacheEntry, Failure, Phase, ServerState, Task, Transaction, Turn};
+use crate::node::{Access, CacheEntry, Failure, Handler, Phase, ServerState, Task, Transaction};
 use crate::{Message, Timer, WAITING};
 use kernel::action::Ppm;
 use kernel::ids::NodeId;
@@ -21,7 +21,7 @@ const COLD: u64 = 5;
 /// not. After B. Maurer, *Fail at Scale* (ACM Queue 2015).
 const CONTROLLED: (Span, Span) = (Span::millis(100), Span::millis(5));
 
-impl Turn<'_, '_> {
+impl Handler<'_, '_> {
     /// A request arrives from another node.
     pub fn receive(&mut self, from: NodeId, request: Request) {
         let Request { call, attempt, target, mut origin, idempotent } = request;

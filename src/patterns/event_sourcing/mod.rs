@@ -23,8 +23,8 @@ mod properties;
 mod service;
 
 use crate::common::client::Workload;
+use crate::common::context::Context;
 use crate::common::event_store::EventStore;
-use crate::common::turn::Turn;
 use account::{Account, Command, Event};
 use kernel::history::Key;
 use kernel::table::Table;
@@ -305,7 +305,7 @@ impl Pattern for EventSourcing {
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<EventSourcing>) -> Node {
         match cx.role() {
-            SERVICE => Node::Service(Service::boot(&mut Turn::new(self, disk, cx))),
+            SERVICE => Node::Service(Service::boot(&mut Context::new(self, disk, cx))),
             _ => Node::Store,
         }
     }
@@ -318,25 +318,25 @@ impl Pattern for EventSourcing {
         message: Message,
         cx: &mut Cx<EventSourcing>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         node.begin_event();
         match node {
-            Node::Service(service) => service.on_message(turn, message),
+            Node::Service(service) => service.on_message(ctx, message),
             Node::Store => {
-                if let Some(answer) = store(turn, from, message) {
-                    turn.cx.send(from, answer);
+                if let Some(answer) = store(ctx, from, message) {
+                    ctx.cx.send(from, answer);
                 }
             }
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<EventSourcing>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         node.begin_event();
         match (node, timer) {
-            (Node::Service(service), Timer::Request) => service.ask(turn),
-            (Node::Service(service), Timer::Workload) => service.on_workload(turn),
-            (Node::Store, _) => turn.cx.bug("a timer of another role expired"),
+            (Node::Service(service), Timer::Request) => service.ask(ctx),
+            (Node::Service(service), Timer::Workload) => service.on_workload(ctx),
+            (Node::Store, _) => ctx.cx.bug("a timer of another role expired"),
         }
     }
 
@@ -378,10 +378,10 @@ impl Pattern for EventSourcing {
         input: &Input,
         cx: &mut Cx<EventSourcing>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         node.begin_event();
         match (node, input) {
-            (Node::Service(service), Input::Deploy) => service.deploy(turn),
+            (Node::Service(service), Input::Deploy) => service.deploy(ctx),
             (
                 Node::Service(service),
                 Input::Open(order)
@@ -389,8 +389,8 @@ impl Pattern for EventSourcing {
                 | Input::Withdraw(order)
                 | Input::Charge(order)
                 | Input::Balance(order),
-            ) => service.handle(turn, *order),
-            (Node::Store, _) => turn.cx.note("only stores events: services handle commands"),
+            ) => service.handle(ctx, *order),
+            (Node::Store, _) => ctx.cx.note("only stores events: services handle commands"),
         }
     }
 
@@ -455,8 +455,8 @@ impl EventSourcing {
 }
 
 /// The store handles a request, and returns its answer.
-fn store(turn: &mut Turn<EventSourcing>, from: NodeId, message: Message) -> Option<Message> {
-    let Turn { rules, disk: Disk { events, snapshots, .. }, cx } = turn;
+fn store(ctx: &mut Context<EventSourcing>, from: NodeId, message: Message) -> Option<Message> {
+    let Context { rules, disk: Disk { events, snapshots, .. }, cx } = ctx;
     let answer = match message {
         Message::Load(request, Query { account, release, until }) => {
             let current = |it: &&Snapshot| it.release == release || !rules.own_snapshots;

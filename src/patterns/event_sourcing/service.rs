@@ -4,7 +4,7 @@
 use super::account::{Account, Code, Command};
 use super::{Change, EventSourcing, Message, Metric, Order, Query, Snapshot, Timer};
 use crate::common::client::Requests;
-use crate::common::turn::Turn;
+use crate::common::context::Context;
 use crate::common::unhashed::Unhashed;
 use kernel::history::{Call, Key, Outcome};
 use kernel::ids::OpId;
@@ -64,9 +64,9 @@ pub struct Open {
 }
 
 impl Service {
-    pub(super) fn boot(turn: &mut Turn<EventSourcing>) -> Service {
-        turn.disk.release = turn.disk.release.max(turn.rules.release);
-        turn.rules.workload().start(turn.cx);
+    pub(super) fn boot(ctx: &mut Context<EventSourcing>) -> Service {
+        ctx.disk.release = ctx.disk.release.max(ctx.rules.release);
+        ctx.rules.workload().start(ctx.cx);
         Service {
             state: State::Idle,
             requests: Requests::default(),
@@ -81,53 +81,53 @@ impl Service {
     }
 
     /// The next command of its own is due.
-    pub(super) fn on_workload(&mut self, turn: &mut Turn<EventSourcing>) {
-        turn.rules.workload().due(turn.cx);
-        let deposits = turn.cx.rng().below(2) == 0;
+    pub(super) fn on_workload(&mut self, ctx: &mut Context<EventSourcing>) {
+        ctx.rules.workload().due(ctx.cx);
+        let deposits = ctx.cx.rng().below(2) == 0;
         let (command, input) = match self.last {
             None => (Command::Open, "open a"),
             Some(_) if deposits => (Command::Deposit(50), "deposit 50 to a"),
             Some(_) => (Command::Withdraw(40), "withdraw 40 from a"),
         };
-        turn.cx.workload(input);
-        self.handle(turn, Order { account: Key(b'a'), command });
+        ctx.cx.workload(input);
+        self.handle(ctx, Order { account: Key(b'a'), command });
     }
 
     /// The next release starts with nothing in memory. A command for which events are being loaded begins again.
-    pub(super) fn deploy(&mut self, turn: &mut Turn<EventSourcing>) {
-        turn.disk.release = (turn.disk.release + 1).min(3);
+    pub(super) fn deploy(&mut self, ctx: &mut Context<EventSourcing>) {
+        ctx.disk.release = (ctx.disk.release + 1).min(3);
         self.last = None;
         if let Some(open) = self.requests.waiting_mut().filter(|open| open.change.is_none()) {
-            open.request = turn.disk.next();
-            self.ask(turn);
+            open.request = ctx.disk.next();
+            self.ask(ctx);
         }
     }
 
-    pub(super) fn handle(&mut self, turn: &mut Turn<EventSourcing>, order: Order) {
+    pub(super) fn handle(&mut self, ctx: &mut Context<EventSourcing>, order: Order) {
         self.requests.push(order);
-        self.start_next(turn);
+        self.start_next(ctx);
     }
 
-    fn start_next(&mut self, turn: &mut Turn<EventSourcing>) {
+    fn start_next(&mut self, ctx: &mut Context<EventSourcing>) {
         let Some(order) = self.requests.start_next() else { return };
         let account = order.account;
-        let op = Unhashed(turn.cx.invoke(match order.command {
+        let op = Unhashed(ctx.cx.invoke(match order.command {
             Command::Balance(_) => Call::Read(account),
             Command::Open => Call::Append(account, 0),
             Command::Deposit(amount) | Command::Withdraw(amount) | Command::Charge(amount) => {
                 Call::Append(account, amount)
             }
         }));
-        let command = turn.disk.next();
+        let command = ctx.disk.next();
         let basis = Account::default();
         self.requests.wait(Open { order, op, command, request: command, change: None, basis });
-        self.ask(turn);
+        self.ask(ctx);
     }
 
     /// Sends the request that waits for its answer, perhaps again.
-    pub(super) fn ask(&mut self, turn: &mut Turn<EventSourcing>) {
+    pub(super) fn ask(&mut self, ctx: &mut Context<EventSourcing>) {
         let Some(Open { order, request, change, .. }) = self.requests.waiting() else {
-            return turn.cx.bug("no request is in flight");
+            return ctx.cx.bug("no request is in flight");
         };
         let account = order.account;
         let message = if let Some(change) = *change {
@@ -136,71 +136,71 @@ impl Service {
         } else {
             self.state = State::Loading;
             let until = if let Command::Balance(until) = order.command { until } else { None };
-            Message::Load(*request, Query { account, release: turn.disk.release, until })
+            Message::Load(*request, Query { account, release: ctx.disk.release, until })
         };
-        turn.cx.send(turn.rules.store(), message);
-        turn.cx.set_timer(Timer::Request, turn.rules.timeout);
+        ctx.cx.send(ctx.rules.store(), message);
+        ctx.cx.set_timer(Timer::Request, ctx.rules.timeout);
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn<EventSourcing>, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context<EventSourcing>, message: Message) {
         let Some(open) = self.requests.waiting_mut() else { return };
         let Order { account, command } = open.order;
-        let release = turn.disk.release;
-        let code = Code { release, upcasts: turn.rules.upcasting };
+        let release = ctx.disk.release;
+        let code = Code { release, upcasts: ctx.rules.upcasting };
         match message {
             Message::Events(request, snapshot, events) if request == open.request => {
-                turn.cx.measure(Metric::Replayed, events.len() as u32);
+                ctx.cx.measure(Metric::Replayed, events.len() as u32);
                 let state = snapshot.after(events, code);
                 (self.last, open.basis) = (Some((account, state)), state);
                 if let Command::Balance(_) = command {
                     let balance = u32::try_from(state.balance).ok();
-                    return self.end(turn, Outcome::Done(balance));
+                    return self.end(ctx, Outcome::Done(balance));
                 }
                 let Some(event) = state.decide(command, release) else {
-                    return self.end(turn, Outcome::Refused);
+                    return self.end(ctx, Outcome::Refused);
                 };
                 open.change =
                     Some(Change { event, command: open.command, expected: state.version });
-                open.request = turn.disk.next();
-                self.ask(turn);
+                open.request = ctx.disk.next();
+                self.ask(ctx);
             }
             Message::Appended(request, version) if request == open.request => {
                 let event = open.change.map(|it| it.event);
                 // If the store does not compare versions, there may be events that the service has not seen.
                 let last = self.last.map(|(_, state)| state.after(event, code));
                 self.last = last.filter(|it| it.version == version).map(|it| (account, it));
-                let every = u32::from(turn.rules.snapshot_every);
+                let every = u32::from(ctx.rules.snapshot_every);
                 if let Some((_, state)) = self.last
                     && every > 0
                     && version.is_multiple_of(every)
                 {
                     let snapshot = Snapshot { release, state };
-                    turn.cx.send(turn.rules.store(), Message::Save(account, snapshot));
+                    ctx.cx.send(ctx.rules.store(), Message::Save(account, snapshot));
                 }
-                self.end(turn, Outcome::Done(None));
+                self.end(ctx, Outcome::Done(None));
             }
             Message::Conflict(request) if request == open.request => {
-                turn.cx.measure(Metric::Conflicts, 1);
-                (open.change, open.request) = (None, turn.disk.next());
-                self.ask(turn);
+                ctx.cx.measure(Metric::Conflicts, 1);
+                (open.change, open.request) = (None, ctx.disk.next());
+                self.ask(ctx);
             }
             // An answer that came twice.
             _ => {}
         }
     }
 
-    fn end(&mut self, turn: &mut Turn<EventSourcing>, outcome: Outcome) {
+    fn end(&mut self, ctx: &mut Context<EventSourcing>, outcome: Outcome) {
         if let Some(open) = self.requests.end() {
             if outcome != Outcome::Refused && open.change.is_some() {
-                turn.cx.measure(Metric::Done, 1);
+                ctx.cx.measure(Metric::Done, 1);
             }
             let Open { order, command: number, basis, .. } = open;
             let ended = Ended { order, number, basis, succeeded: outcome != Outcome::Refused };
             self.ended.0 = Some(ended).filter(|_| !matches!(order.command, Command::Balance(_)));
-            turn.cx.complete(open.op.0, outcome);
+            ctx.cx.complete(open.op.0, outcome);
         }
         self.state = State::Idle;
-        turn.cx.cancel_timer(Timer::Request);
-        self.start_next(turn);
+        ctx.cx.cancel_timer(Timer::Request);
+        self.start_next(ctx);
     }
 }

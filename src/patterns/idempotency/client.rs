@@ -2,7 +2,7 @@
 //! request again with the same key to the next server, until it is answered.
 
 use super::message::{Amount, ChargeNumber, Message, Payment, Request, Response, Status};
-use super::{Disk, Idempotency, Method, Metric, Strategy, Timer, Turn, USUAL, dollars};
+use super::{Context, Disk, Idempotency, Method, Metric, Strategy, Timer, USUAL, dollars};
 use crate::common::client::Requests;
 use crate::common::spans::Spans;
 use kernel::history::{Call, Key, Outcome};
@@ -67,8 +67,8 @@ pub struct Receipt {
 }
 
 impl Client {
-    pub(super) fn boot(turn: &mut Turn) -> Client {
-        turn.rules.workload().start(turn.cx);
+    pub(super) fn boot(ctx: &mut Context) -> Client {
+        ctx.rules.workload().start(ctx.cx);
         Client::default()
     }
 
@@ -81,134 +81,134 @@ impl Client {
     }
 
     /// Its next payment is due. A client that is waiting does not start another one.
-    pub(super) fn on_workload(&mut self, turn: &mut Turn) {
-        let Some(payment) = own_payment(turn.rules, turn.cx.index(), turn.disk.own) else {
-            return turn.cx.note("stops paying: it has used all its payment numbers");
+    pub(super) fn on_workload(&mut self, ctx: &mut Context) {
+        let Some(payment) = own_payment(ctx.rules, ctx.cx.index(), ctx.disk.own) else {
+            return ctx.cx.note("stops paying: it has used all its payment numbers");
         };
-        turn.rules.workload().due(turn.cx);
+        ctx.rules.workload().due(ctx.cx);
         if self.requests.is_idle() {
-            turn.disk.own += 1;
-            turn.cx.workload(format!("pay {payment}"));
-            self.pay(turn, payment, USUAL);
+            ctx.disk.own += 1;
+            ctx.cx.workload(format!("pay {payment}"));
+            self.pay(ctx, payment, USUAL);
         }
     }
 
     /// Makes a payment, when those before it are made.
-    pub(super) fn pay(&mut self, turn: &mut Turn, payment: Payment, amount: Amount) {
+    pub(super) fn pay(&mut self, ctx: &mut Context, payment: Payment, amount: Amount) {
         self.requests.push((payment, amount));
-        self.start_next(turn);
+        self.start_next(ctx);
     }
 
-    fn start_next(&mut self, turn: &mut Turn) {
+    fn start_next(&mut self, ctx: &mut Context) {
         let Some((payment, amount)) = self.requests.start_next() else { return };
-        turn.disk.serial += 1;
+        ctx.disk.serial += 1;
         self.requests.wait(Waiting {
             payment,
             amount,
-            op: turn.cx.invoke(Call::Add(Key(b'p'), payment.into())),
+            op: ctx.cx.invoke(Call::Add(Key(b'p'), payment.into())),
             attempt: 0,
             version: None,
             resting: false,
-            began: turn.cx.now(),
-            spans: Spans::begin(turn.cx, Some(payment.into()), format_args!("pay {payment}")),
+            began: ctx.cx.now(),
+            spans: Spans::begin(ctx.cx, Some(payment.into()), format_args!("pay {payment}")),
         });
-        self.send(turn);
+        self.send(ctx);
     }
 
     /// Sends the request, each time to another server.
-    pub(super) fn send(&mut self, turn: &mut Turn) {
+    pub(super) fn send(&mut self, ctx: &mut Context) {
         let Some(waiting) = self.requests.waiting_mut() else {
-            return turn.cx.bug("no request is in flight");
+            return ctx.cx.bug("no request is in flight");
         };
         waiting.attempt += 1;
         waiting.resting = false;
         let Waiting { payment, amount, attempt, version: if_match, .. } = *waiting;
-        let (serial, keyed) = (turn.disk.serial, turn.rules.keyed());
-        let method = match turn.rules.method() {
+        let (serial, keyed) = (ctx.disk.serial, ctx.rules.keyed());
+        let method = match ctx.rules.method() {
             // It reads the account first.
             Method::Put if keyed && if_match.is_none() => Method::Get,
             method => method,
         };
-        waiting.spans.end_step(turn.cx, Tone::Quiet);
-        waiting.spans.step(turn.cx, format_args!("attempt {attempt}"));
+        waiting.spans.end_step(ctx.cx, Tone::Quiet);
+        waiting.spans.step(ctx.cx, format_args!("attempt {attempt}"));
         let span = waiting.spans.context();
         let request = Request { serial, attempt, method, payment, keyed, amount, if_match, span };
-        let server = turn.rules.server(u32::from(turn.cx.index()) + attempt - 1);
-        turn.cx.send(server, Message::Request(request));
-        turn.cx.cancel_timer(Timer::Retry);
-        turn.cx.set_timer(Timer::Request, turn.rules.request_timeout);
+        let server = ctx.rules.server(u32::from(ctx.cx.index()) + attempt - 1);
+        ctx.cx.send(server, Message::Request(request));
+        ctx.cx.cancel_timer(Timer::Retry);
+        ctx.cx.set_timer(Timer::Request, ctx.rules.request_timeout);
     }
 
-    pub(super) fn on_response(&mut self, turn: &mut Turn, response: Response) {
+    pub(super) fn on_response(&mut self, ctx: &mut Context, response: Response) {
         let Some(waiting) = self.requests.waiting_mut() else { return };
-        if response.serial != turn.disk.serial {
+        if response.serial != ctx.disk.serial {
             // A late answer to an earlier payment.
             return;
         }
         let current = response.attempt == waiting.attempt && !waiting.resting;
         match response.status {
             // The answer to any attempt counts.
-            Status::Paid(charge) => self.finish(turn, Some(charge)),
-            Status::Mismatch => self.finish(turn, None),
+            Status::Paid(charge) => self.finish(ctx, Some(charge)),
+            Status::Mismatch => self.finish(ctx, None),
             // The client only wanted to read the account.
-            Status::Account(..) if turn.rules.strategy() != Strategy::Version => {
-                self.finish(turn, Some(0));
+            Status::Account(..) if ctx.rules.strategy() != Strategy::Version => {
+                self.finish(ctx, Some(0));
             }
             // Other answers to earlier attempts are ignored.
             _ if !current => {}
             // An earlier attempt was successful, or another client's.
             Status::Account(_, Some((charge, amount))) => {
                 let same = amount == waiting.amount;
-                self.finish(turn, same.then_some(charge));
+                self.finish(ctx, same.then_some(charge));
             }
             Status::Account(version, None) => {
                 waiting.version = Some(version);
-                self.send(turn);
+                self.send(ctx);
             }
             Status::Stale => {
                 waiting.version = None;
-                self.send(turn);
+                self.send(ctx);
             }
-            Status::InProgress | Status::Failed => self.rest(turn),
+            Status::InProgress | Status::Failed => self.rest(ctx),
         }
     }
 
     /// Waits a little before it asks again.
-    pub(super) fn rest(&mut self, turn: &mut Turn) {
+    pub(super) fn rest(&mut self, ctx: &mut Context) {
         let Some(waiting) = self.requests.waiting_mut() else {
-            return turn.cx.bug("no request is in flight");
+            return ctx.cx.bug("no request is in flight");
         };
         waiting.resting = true;
-        waiting.spans.end_step(turn.cx, Tone::Bad);
-        turn.cx.cancel_timer(Timer::Request);
-        turn.cx.set_timer(Timer::Retry, turn.rules.retry_after);
+        waiting.spans.end_step(ctx.cx, Tone::Bad);
+        ctx.cx.cancel_timer(Timer::Request);
+        ctx.cx.set_timer(Timer::Retry, ctx.rules.retry_after);
     }
 
     /// Ends the payment: it was charged, or refused.
-    fn finish(&mut self, turn: &mut Turn, charge: Option<ChargeNumber>) {
+    fn finish(&mut self, ctx: &mut Context, charge: Option<ChargeNumber>) {
         let Some(waiting) = self.requests.end() else {
-            return turn.cx.bug("no request is in flight");
+            return ctx.cx.bug("no request is in flight");
         };
         let Waiting { payment, amount, op, began, mut spans, .. } = waiting;
-        turn.cx.cancel_timer(Timer::Request);
-        turn.cx.cancel_timer(Timer::Retry);
+        ctx.cx.cancel_timer(Timer::Request);
+        ctx.cx.cancel_timer(Timer::Retry);
         let (outcome, tone) = match charge {
             Some(_) => (Outcome::Done(None), Tone::Good),
             None => (Outcome::Refused, Tone::Bad),
         };
-        spans.end(turn.cx, tone);
-        turn.cx.complete(op, outcome);
-        let took = turn.cx.now().since(began).0 / 1_000;
-        turn.cx.measure(Metric::Delay, took as u32);
+        spans.end(ctx.cx, tone);
+        ctx.cx.complete(op, outcome);
+        let took = ctx.cx.now().since(began).0 / 1_000;
+        ctx.cx.measure(Metric::Delay, took as u32);
         if let Some(charge) = charge {
             self.receipts += 1;
             self.last = Some(Receipt { payment, amount, charge });
             self.paid += u32::from(amount);
-            turn.cx.measure(Metric::Receipts, self.paid);
+            ctx.cx.measure(Metric::Receipts, self.paid);
         } else {
             self.rejected = Some(payment);
         }
-        self.start_next(turn);
+        self.start_next(ctx);
     }
 
     pub(super) fn show(&self, disk: &Disk, view: &mut NodeView) {

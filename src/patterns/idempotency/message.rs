@@ -3,7 +3,7 @@
 
 use super::Method;
 use super::store::{Record, Settled};
-use crate::common::spans::Context;
+use crate::common::spans::SpanContext;
 use pattern::prelude::*;
 
 /// The number of a payment, which is its key.
@@ -39,7 +39,7 @@ pub struct Request {
     /// The version of the account that it is meant for (`If-Match`).
     pub(super) if_match: Option<u32>,
     /// The span of this attempt.
-    pub(super) span: Context,
+    pub(super) span: SpanContext,
 }
 
 /// What a server answers.

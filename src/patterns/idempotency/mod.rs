@@ -257,7 +257,7 @@ pub struct Disk {
     books: Books,
 }
 
-type Turn<'a, 'w> = crate::common::turn::Turn<'a, 'w, Idempotency>;
+type Context<'a, 'w> = crate::common::context::Context<'a, 'w, Idempotency>;
 
 impl Idempotency {
     /// The strategy that is in force. Without stored keys there is none.
@@ -350,7 +350,7 @@ impl Pattern for Idempotency {
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<Idempotency>) -> Node {
         match cx.role() {
-            CLIENT => Node::Client(Client::boot(&mut Turn::new(self, disk, cx))),
+            CLIENT => Node::Client(Client::boot(&mut Context::new(self, disk, cx))),
             SERVER => Node::Server(Server::default()),
             _ => {
                 cx.measure(Metric::Charged, disk.books.total());
@@ -367,14 +367,14 @@ impl Pattern for Idempotency {
         message: Message,
         cx: &mut Cx<Idempotency>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, message) {
-            (Node::Client(it), Message::Response(response)) => it.on_response(turn, response),
-            (Node::Server(it), Message::Request(request)) => it.on_request(turn, from, request),
-            (Node::Server(it), Message::Answer(answer)) => it.on_answer(turn, answer),
+            (Node::Client(it), Message::Response(response)) => it.on_response(ctx, response),
+            (Node::Server(it), Message::Request(request)) => it.on_request(ctx, from, request),
+            (Node::Server(it), Message::Answer(answer)) => it.on_answer(ctx, answer),
             (Node::Store(state), Message::Query(query)) => {
-                store::on_query(turn, from, query);
-                *state = turn.disk.books.state();
+                store::on_query(ctx, from, query);
+                *state = ctx.disk.books.state();
             }
             // These messages are for other roles.
             (Node::Client(_) | Node::Server(_) | Node::Store(_), _) => {}
@@ -382,32 +382,32 @@ impl Pattern for Idempotency {
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Idempotency>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
-            (Node::Client(it), Timer::Workload) => it.on_workload(turn),
-            (Node::Client(it), Timer::Request) => it.rest(turn),
-            (Node::Client(it), Timer::Retry) => it.send(turn),
+            (Node::Client(it), Timer::Workload) => it.on_workload(ctx),
+            (Node::Client(it), Timer::Request) => it.rest(ctx),
+            (Node::Client(it), Timer::Retry) => it.send(ctx),
             // The store may or may not have carried out the query.
-            (Node::Server(it), Timer::Store) => it.respond(turn, Status::Failed),
-            (Node::Server(it), Timer::Processing) => it.finish(turn),
-            (Node::Server(it), Timer::Next) => it.start_next(turn),
+            (Node::Server(it), Timer::Store) => it.respond(ctx, Status::Failed),
+            (Node::Server(it), Timer::Processing) => it.finish(ctx),
+            (Node::Server(it), Timer::Next) => it.start_next(ctx),
             (Node::Client(_) | Node::Server(_) | Node::Store(_), _) => {
-                turn.cx.bug("a timer of another role expired")
+                ctx.cx.bug("a timer of another role expired")
             }
         }
     }
 
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Idempotency>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, *input) {
-            (Node::Client(it), Input::Pay(payment)) => it.pay(turn, payment, USUAL),
-            (Node::Client(it), Input::PayAmount(payment, amount)) => it.pay(turn, payment, amount),
+            (Node::Client(it), Input::Pay(payment)) => it.pay(ctx, payment, USUAL),
+            (Node::Client(it), Input::PayAmount(payment, amount)) => it.pay(ctx, payment, amount),
             (Node::Server(it), Input::Fail) => it.failing = true,
             (Node::Client(_) | Node::Store(_), Input::Fail) => {
-                turn.cx.note("works on no requests: only a server can fail at one");
+                ctx.cx.note("works on no requests: only a server can fail at one");
             }
             (Node::Server(_) | Node::Store(_), Input::Pay(_) | Input::PayAmount(..)) => {
-                turn.cx.note("makes no payments: ask a client");
+                ctx.cx.note("makes no payments: ask a client");
             }
         }
     }

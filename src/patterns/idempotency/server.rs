@@ -5,9 +5,9 @@ use super::message::{
     Answer, Ask, Condition, Message, Query, Reply, Request, Response, Status, Token,
 };
 use super::store::{Progress, Record, Settled};
-use super::{Disk, Idempotency, Method, Strategy, Timer, Turn};
+use super::{Context, Disk, Idempotency, Method, Strategy, Timer};
 use crate::common::client::Requests;
-use crate::common::spans::Context;
+use crate::common::spans::SpanContext;
 use pattern::prelude::*;
 use pattern::widget::{Cell, QueueView};
 
@@ -47,7 +47,7 @@ struct Work {
     stage: Stage,
     /// The number by which the store identifies this attempt to handle the request.
     token: Token,
-    span: Context,
+    span: SpanContext,
 }
 
 /// The stage of a request.
@@ -76,13 +76,13 @@ impl Server {
         self.requests.queue().len() + usize::from(!self.requests.is_idle())
     }
 
-    pub(super) fn on_request(&mut self, turn: &mut Turn, from: NodeId, request: Request) {
+    pub(super) fn on_request(&mut self, ctx: &mut Context, from: NodeId, request: Request) {
         self.requests.push((from, request));
-        self.start_next(turn);
+        self.start_next(ctx);
     }
 
     /// The store answers.
-    pub(super) fn on_answer(&mut self, turn: &mut Turn, Answer(token, reply): Answer) {
+    pub(super) fn on_answer(&mut self, ctx: &mut Context, Answer(token, reply): Answer) {
         // Otherwise the server has stopped waiting.
         let Some(work) = self.requests.waiting().filter(|work| work.token == token) else { return };
         let request = work.request;
@@ -90,35 +90,35 @@ impl Server {
             (Stage::Checking, Reply::Found { record, version, charge }) => {
                 let changed = request.if_match.is_some_and(|seen| seen != version);
                 match (request.method, record) {
-                    (Method::Get, _) => self.respond(turn, Status::Account(version, charge)),
-                    (_, _) if changed => self.respond(turn, Status::Stale),
-                    (_, Some(_)) => self.respond(turn, stored(turn.rules, &request, record)),
-                    (_, None) => self.begin_work(turn),
+                    (Method::Get, _) => self.respond(ctx, Status::Account(version, charge)),
+                    (_, _) if changed => self.respond(ctx, Status::Stale),
+                    (_, Some(_)) => self.respond(ctx, stored(ctx.rules, &request, record)),
+                    (_, None) => self.begin_work(ctx),
                 }
             }
-            (Stage::Checking, Reply::Claimed) => self.begin_work(turn),
+            (Stage::Checking, Reply::Claimed) => self.begin_work(ctx),
             (Stage::Checking, Reply::Refused(record)) => {
-                self.respond(turn, stored(turn.rules, &request, record));
+                self.respond(ctx, stored(ctx.rules, &request, record));
             }
             (Stage::Recording, Reply::Charged(charge)) => {
-                let strategy = turn.rules.strategy();
+                let strategy = ctx.rules.strategy();
                 let keys = !matches!(strategy, Strategy::None | Strategy::Version);
-                if keys && !turn.rules.atomic {
+                if keys && !ctx.rules.atomic {
                     // Without atomic steps the response is stored after the charge.
-                    self.ask(turn, Ask::Save(Settled::Paid(charge)));
+                    self.ask(ctx, Ask::Save(Settled::Paid(charge)));
                 }
-                self.respond(turn, Status::Paid(charge));
+                self.respond(ctx, Status::Paid(charge));
             }
             (Stage::Recording, Reply::Refused(record)) => {
-                let status = match turn.rules.strategy() {
+                let status = match ctx.rules.strategy() {
                     Strategy::Version => Status::Stale,
                     // Another server has taken over the claim; the client has to ask again.
                     Strategy::IdempotencyKey => Status::InProgress,
                     Strategy::NaturalKey | Strategy::MessageDedup | Strategy::None => {
-                        stored(turn.rules, &request, record)
+                        stored(ctx.rules, &request, record)
                     }
                 };
-                self.respond(turn, status);
+                self.respond(ctx, status);
             }
             // A duplicated answer to the previous query.
             (Stage::Recording, Reply::Found { .. } | Reply::Claimed)
@@ -127,104 +127,104 @@ impl Server {
         }
     }
 
-    pub(super) fn start_next(&mut self, turn: &mut Turn) {
+    pub(super) fn start_next(&mut self, ctx: &mut Context) {
         let Some((client, request)) = self.requests.start_next() else { return };
-        turn.disk.serial += 1;
-        let token = turn.disk.serial * u32::from(turn.rules.servers) + u32::from(turn.cx.index());
-        let span = request.span.open(turn.cx, &format!("handle {}", request.in_words()));
+        ctx.disk.serial += 1;
+        let token = ctx.disk.serial * u32::from(ctx.rules.servers) + u32::from(ctx.cx.index());
+        let span = request.span.open(ctx.cx, &format!("handle {}", request.in_words()));
         self.requests.wait(Work { client, request, stage: Stage::Checking, token, span });
-        match (request.method, turn.rules.strategy()) {
-            (Method::Get, _) => self.await_store(turn, Ask::Lookup),
-            (_, Strategy::None) => self.begin_work(turn),
+        match (request.method, ctx.rules.strategy()) {
+            (Method::Get, _) => self.await_store(ctx, Ask::Lookup),
+            (_, Strategy::None) => self.begin_work(ctx),
             // Without atomic steps: check first, then act.
-            (_, _) if !turn.rules.atomic => self.await_store(turn, Ask::Lookup),
-            (_, Strategy::IdempotencyKey) => self.await_store(turn, Ask::Claim),
+            (_, _) if !ctx.rules.atomic => self.await_store(ctx, Ask::Lookup),
+            (_, Strategy::IdempotencyKey) => self.await_store(ctx, Ask::Claim),
             // The condition is checked with the charge.
             (_, Strategy::NaturalKey | Strategy::Version | Strategy::MessageDedup) => {
-                self.begin_work(turn);
+                self.begin_work(ctx);
             }
         }
     }
 
-    fn begin_work(&mut self, turn: &mut Turn) {
+    fn begin_work(&mut self, ctx: &mut Context) {
         let Some(work) = self.requests.waiting_mut() else {
-            return turn.cx.bug("no request is being handled");
+            return ctx.cx.bug("no request is being handled");
         };
         work.stage = Stage::Working;
-        turn.cx.cancel_timer(Timer::Store);
-        turn.cx.set_timer(Timer::Processing, turn.rules.processing);
-        if turn.rules.responds_early() {
+        ctx.cx.cancel_timer(Timer::Store);
+        ctx.cx.set_timer(Timer::Processing, ctx.rules.processing);
+        if ctx.rules.responds_early() {
             // There is no charge yet, and it has no number.
-            self.ask(turn, Ask::Save(Settled::Paid(0)));
+            self.ask(ctx, Ask::Save(Settled::Paid(0)));
         }
     }
 
     /// The work is done: the charge is to be made.
-    pub(super) fn finish(&mut self, turn: &mut Turn) {
+    pub(super) fn finish(&mut self, ctx: &mut Context) {
         if std::mem::take(&mut self.failing) {
-            return self.fail(turn);
+            return self.fail(ctx);
         }
         let Some(work) = self.requests.waiting_mut() else {
-            return turn.cx.bug("no request is being handled");
+            return ctx.cx.bug("no request is being handled");
         };
         work.stage = Stage::Recording;
-        let condition = match (turn.rules.strategy(), work.request.if_match) {
+        let condition = match (ctx.rules.strategy(), work.request.if_match) {
             (Strategy::None, _) if work.request.method.idempotent() => Condition::New,
             (Strategy::None, _) => Condition::Always,
-            (_, _) if !turn.rules.atomic || turn.rules.responds_early() => Condition::Always,
+            (_, _) if !ctx.rules.atomic || ctx.rules.responds_early() => Condition::Always,
             (Strategy::IdempotencyKey, _) => Condition::Claimed,
             (Strategy::NaturalKey | Strategy::MessageDedup, _) => Condition::Absent,
             (Strategy::Version, Some(version)) => Condition::Version(version),
             // A client names a version with every PUT.
             (Strategy::Version, None) => Condition::Always,
         };
-        self.await_store(turn, Ask::Charge(condition));
+        self.await_store(ctx, Ask::Charge(condition));
     }
 
     /// A failure that has nothing to do with the request. The next attempt may succeed, if the key
     /// allows it.
-    fn fail(&mut self, turn: &mut Turn) {
-        turn.cx.note("fails");
-        if turn.rules.strategy() == Strategy::IdempotencyKey {
-            let stores = !turn.rules.errors_not_stored;
-            self.ask(turn, if stores { Ask::Save(Settled::Failed) } else { Ask::Release });
+    fn fail(&mut self, ctx: &mut Context) {
+        ctx.cx.note("fails");
+        if ctx.rules.strategy() == Strategy::IdempotencyKey {
+            let stores = !ctx.rules.errors_not_stored;
+            self.ask(ctx, if stores { Ask::Save(Settled::Failed) } else { Ask::Release });
         }
-        self.respond(turn, Status::Failed);
+        self.respond(ctx, Status::Failed);
     }
 
-    fn await_store(&mut self, turn: &mut Turn, ask: Ask) {
-        self.ask(turn, ask);
-        turn.cx.set_timer(Timer::Store, turn.rules.store_timeout);
+    fn await_store(&mut self, ctx: &mut Context, ask: Ask) {
+        self.ask(ctx, ask);
+        ctx.cx.set_timer(Timer::Store, ctx.rules.store_timeout);
     }
 
-    fn ask(&self, turn: &mut Turn, ask: Ask) {
+    fn ask(&self, ctx: &mut Context, ask: Ask) {
         let Some(Work { request, token, .. }) = self.requests.waiting() else {
-            return turn.cx.bug("no request is being handled");
+            return ctx.cx.bug("no request is being handled");
         };
         // Cancelling costs nothing.
         let amount = if request.method == Method::Delete { 0 } else { request.amount };
         let query = Query { token: *token, payment: request.payment, amount, ask };
-        turn.cx.send(turn.rules.store(), Message::Query(query));
+        ctx.cx.send(ctx.rules.store(), Message::Query(query));
     }
 
     /// Answers the client, and is free for the next.
-    pub(super) fn respond(&mut self, turn: &mut Turn, status: Status) {
+    pub(super) fn respond(&mut self, ctx: &mut Context, status: Status) {
         let Some(Work { client, request, span, .. }) = self.requests.end() else {
-            return turn.cx.bug("no request is being handled");
+            return ctx.cx.bug("no request is being handled");
         };
-        turn.cx.cancel_timer(Timer::Store);
-        turn.cx.cancel_timer(Timer::Processing);
-        let status = match (turn.rules.strategy(), status) {
+        ctx.cx.cancel_timer(Timer::Store);
+        ctx.cx.cancel_timer(Timer::Processing);
+        let status = match (ctx.rules.strategy(), status) {
             // Only the id of a message is stored, not the response.
             (Strategy::MessageDedup, Status::Paid(_)) => Status::Paid(0),
             (_, status) => status,
         };
         let good = matches!(status, Status::Paid(_) | Status::Account(..));
-        span.close(turn.cx, if good { Tone::Good } else { Tone::Bad });
+        span.close(ctx.cx, if good { Tone::Good } else { Tone::Bad });
         let Request { serial, attempt, .. } = request;
-        turn.cx.send(client, Message::Response(Response { serial, attempt, status }));
+        ctx.cx.send(client, Message::Response(Response { serial, attempt, status }));
         if !self.requests.queue().is_empty() {
-            turn.cx.set_timer(Timer::Next, Span::ZERO);
+            ctx.cx.set_timer(Timer::Next, Span::ZERO);
         }
     }
 

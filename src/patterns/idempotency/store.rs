@@ -5,7 +5,7 @@
 use super::message::{
     Amount, Answer, Ask, ChargeNumber, Condition, Message, Payment, Query, Reply, Token,
 };
-use super::{Idempotency, Metric, Strategy, Turn, dollars};
+use super::{Context, Idempotency, Metric, Strategy, dollars};
 use kernel::order;
 use kernel::table::Table;
 use pattern::prelude::*;
@@ -207,35 +207,35 @@ impl Books {
 }
 
 /// A server asks for something.
-pub fn on_query(turn: &mut Turn, from: NodeId, query: Query) {
+pub fn on_query(ctx: &mut Context, from: NodeId, query: Query) {
     let reply = match query.ask {
-        Ask::Lookup => look_up(turn, query.payment),
-        Ask::Claim => claim(turn, query),
-        Ask::Charge(condition) => charge(turn, query, condition),
+        Ask::Lookup => look_up(ctx, query.payment),
+        Ask::Claim => claim(ctx, query),
+        Ask::Charge(condition) => charge(ctx, query, condition),
         // These are not answered.
-        Ask::Save(settled) => return save(turn, query, settled),
+        Ask::Save(settled) => return save(ctx, query, settled),
         Ask::Release => {
-            let record = turn.disk.books.keys.get_mut(&query.payment);
+            let record = ctx.disk.books.keys.get_mut(&query.payment);
             if let Some(record) = record.filter(|record| record.is_of(query.token)) {
                 record.progress = Progress::Released;
             }
             return;
         }
     };
-    turn.cx.send(from, Message::Answer(Answer(query.token, reply)));
+    ctx.cx.send(from, Message::Answer(Answer(query.token, reply)));
 }
 
-fn look_up(turn: &Turn, payment: Payment) -> Reply {
-    let books = &turn.disk.books;
-    let record = books.live(turn.rules, payment, turn.cx.now());
+fn look_up(ctx: &Context, payment: Payment) -> Reply {
+    let books = &ctx.disk.books;
+    let record = books.live(ctx.rules, payment, ctx.cx.now());
     Reply::Found { record, version: books.version(), charge: books.charge(payment) }
 }
 
 /// Inserts a key in one step, if it is absent or if its claim has expired. Later writes under the
 /// old claim are refused.
-fn claim(turn: &mut Turn, query: Query) -> Reply {
-    let (rules, now) = (turn.rules, turn.cx.now());
-    if let Some(record) = turn.disk.books.live(rules, query.payment, now) {
+fn claim(ctx: &mut Context, query: Query) -> Reply {
+    let (rules, now) = (ctx.rules, ctx.cx.now());
+    if let Some(record) = ctx.disk.books.live(rules, query.payment, now) {
         let open = record.progress == Progress::InProgress;
         if open && record.token == query.token {
             // A duplicated query.
@@ -245,16 +245,16 @@ fn claim(turn: &mut Turn, query: Query) -> Reply {
         if !open || holds {
             return Reply::Refused(Some(record));
         }
-        turn.cx.note(format_args!("gives key {} to another: its claim has run out", query.payment));
+        ctx.cx.note(format_args!("gives key {} to another: its claim has run out", query.payment));
     }
-    put(turn, query, Progress::InProgress);
+    put(ctx, query, Progress::InProgress);
     Reply::Claimed
 }
 
-fn charge(turn: &mut Turn, query: Query, condition: Condition) -> Reply {
-    let (rules, now) = (turn.rules, turn.cx.now());
+fn charge(ctx: &mut Context, query: Query, condition: Condition) -> Reply {
+    let (rules, now) = (ctx.rules, ctx.cx.now());
     let Query { payment, amount, token, .. } = query;
-    let books = &turn.disk.books;
+    let books = &ctx.disk.books;
     let number = books.version() + 1;
     match condition {
         Condition::Always => {}
@@ -267,46 +267,46 @@ fn charge(turn: &mut Turn, query: Query, condition: Condition) -> Reply {
             if let Some(record) = books.live(rules, payment, now) {
                 return Reply::Refused(Some(record));
             }
-            put(turn, query, Progress::Settled(Settled::Paid(number)));
+            put(ctx, query, Progress::Settled(Settled::Paid(number)));
         }
         Condition::Claimed => {
             let record = books.keys.get(&payment).copied();
             let Some(record) = record.filter(|record| record.is_of(token)) else {
-                turn.cx.note(format_args!("refuses a charge: key {payment} is another's"));
+                ctx.cx.note(format_args!("refuses a charge: key {payment} is another's"));
                 return Reply::Refused(record);
             };
             if let Progress::Settled(Settled::Paid(number)) = record.progress {
                 // A duplicated query.
                 return Reply::Charged(number);
             }
-            put(turn, query, Progress::Settled(Settled::Paid(number)));
+            put(ctx, query, Progress::Settled(Settled::Paid(number)));
         }
         Condition::Version(version) if version == books.version() => {}
         Condition::Version(_) => return Reply::Refused(None),
     }
-    let books = &mut turn.disk.books;
+    let books = &mut ctx.disk.books;
     let generation = books.generation(rules, payment, now);
     books.ledger.push(Charge { payment, amount, generation });
-    turn.cx.note(match amount {
+    ctx.cx.note(match amount {
         0 => format!("cancels {payment}"),
         _ => format!("charges ${amount} for {payment}"),
     });
-    turn.cx.measure(Metric::Charged, books.total());
+    ctx.cx.measure(Metric::Charged, books.total());
     Reply::Charged(number)
 }
 
 /// Stores a response in its own step. The first one stays.
-fn save(turn: &mut Turn, query: Query, settled: Settled) {
-    let live = turn.disk.books.live(turn.rules, query.payment, turn.cx.now());
+fn save(ctx: &mut Context, query: Query, settled: Settled) {
+    let live = ctx.disk.books.live(ctx.rules, query.payment, ctx.cx.now());
     if live.is_none_or(|record| record.is_of(query.token)) {
-        put(turn, query, Progress::Settled(settled));
+        put(ctx, query, Progress::Settled(settled));
     }
 }
 
-fn put(turn: &mut Turn, query: Query, progress: Progress) {
+fn put(ctx: &mut Context, query: Query, progress: Progress) {
     let Query { payment, amount, token, .. } = query;
-    let since = turn.cx.now();
-    let generation = turn.disk.books.generation(turn.rules, payment, since);
+    let since = ctx.cx.now();
+    let generation = ctx.disk.books.generation(ctx.rules, payment, since);
     let record = Record { amount, token, since, progress, generation };
-    turn.disk.books.keys.insert(payment, record);
+    ctx.disk.books.keys.insert(payment, record);
 }

@@ -1,7 +1,7 @@
 //! What the quorum agrees on: the records of the metadata log, the brokers that follow them, and the consumer.
 
 use super::quorum::Replica;
-use super::{BROKER, Epoch, Message, Offset, Timer, Turn};
+use super::{BROKER, Context, Epoch, Message, Offset, Timer};
 use crate::common::quorum::NodeSet;
 use kernel::table::Table;
 use pattern::prelude::*;
@@ -138,36 +138,36 @@ pub struct Broker {
 }
 
 impl Broker {
-    pub(super) fn boot(turn: &mut Turn) -> Broker {
-        turn.disk.start += 1;
+    pub(super) fn boot(ctx: &mut Context) -> Broker {
+        ctx.disk.start += 1;
         let mut broker =
             Broker { state: State::Fenced, replica: Replica::default(), is_serving: false };
-        broker.on_timeout(turn);
-        broker.replica.fetch(turn);
+        broker.on_timeout(ctx);
+        broker.replica.fetch(ctx);
         broker
     }
 
-    pub(super) fn on_timer(&mut self, turn: &mut Turn, timer: Timer) {
+    pub(super) fn on_timer(&mut self, ctx: &mut Context, timer: Timer) {
         self.is_serving = false;
-        if timer == Timer::Fetch { self.replica.fetch(turn) } else { self.on_timeout(turn) }
+        if timer == Timer::Fetch { self.replica.fetch(ctx) } else { self.on_timeout(ctx) }
     }
 
     /// The controller that it fetches from does not answer, so it looks for another leader.
-    fn on_timeout(&mut self, turn: &mut Turn) {
+    fn on_timeout(&mut self, ctx: &mut Context) {
         self.replica.leader = None;
-        turn.cx.set_timer(Timer::Timeout, turn.rules.fetch_timeout.0);
+        ctx.cx.set_timer(Timer::Timeout, ctx.rules.fetch_timeout.0);
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         self.is_serving = false;
         if let Message::Read(known) = message {
-            self.serve(turn, from, known);
-        } else if self.replica.is_current(turn, from, &message)
-            && self.replica.on_answer(turn, from, message)
+            self.serve(ctx, from, known);
+        } else if self.replica.is_current(ctx, from, &message)
+            && self.replica.on_answer(ctx, from, message)
         {
-            turn.cx.set_timer(Timer::Timeout, turn.rules.fetch_timeout.0);
-            let (metadata, me) = (self.replica.metadata(turn.disk), turn.cx.me());
-            let own = metadata.broker(me).filter(|it| it.start == turn.disk.start);
+            ctx.cx.set_timer(Timer::Timeout, ctx.rules.fetch_timeout.0);
+            let (metadata, me) = (self.replica.metadata(ctx.disk), ctx.cx.me());
+            let own = metadata.broker(me).filter(|it| it.start == ctx.disk.start);
             self.state = match own {
                 Some(it) if it.fenced.is_some() => State::Fenced,
                 Some(_) if metadata.leader == Some(me) => State::Leader,
@@ -178,16 +178,16 @@ impl Broker {
     }
 
     /// Serves a consumer, if it leads the partition and the consumer knows no newer leader.
-    fn serve(&mut self, turn: &mut Turn, from: NodeId, known: Epoch) {
-        let Metadata { leader, epoch, .. } = self.replica.metadata(turn.disk);
-        let is_current = known <= epoch || !turn.rules.consumer_epochs;
+    fn serve(&mut self, ctx: &mut Context, from: NodeId, known: Epoch) {
+        let Metadata { leader, epoch, .. } = self.replica.metadata(ctx.disk);
+        let is_current = known <= epoch || !ctx.rules.consumer_epochs;
         self.is_serving = self.state == State::Leader && is_current;
         let answer = if self.is_serving {
             Message::Records { known, epoch }
         } else {
-            Message::Refused { epoch, leader: leader.filter(|it| *it != turn.cx.me()) }
+            Message::Refused { epoch, leader: leader.filter(|it| *it != ctx.cx.me()) }
         };
-        turn.cx.send(from, answer);
+        ctx.cx.send(from, answer);
     }
 }
 
@@ -216,24 +216,24 @@ pub struct Consumer {
 }
 
 impl Consumer {
-    pub(super) fn boot(turn: &mut Turn) -> Consumer {
-        turn.cx.set_timer(Timer::Read, turn.rules.read_every);
-        let broker = NodeId(turn.rules.controllers);
+    pub(super) fn boot(ctx: &mut Context) -> Consumer {
+        ctx.cx.set_timer(Timer::Read, ctx.rules.read_every);
+        let broker = NodeId(ctx.rules.controllers);
         Consumer { state: Reading::Searching, broker, known: 0, served: None }
     }
 
     /// Asks for the next records, and another broker if this one has sent none.
-    pub(super) fn read(&mut self, turn: &mut Turn) {
+    pub(super) fn read(&mut self, ctx: &mut Context) {
         if self.served.take().is_none() {
             self.state = Reading::Searching;
-            let next = turn.cx.nodes(BROKER).find(|it| *it > self.broker);
-            self.broker = next.unwrap_or(NodeId(turn.rules.controllers));
+            let next = ctx.cx.nodes(BROKER).find(|it| *it > self.broker);
+            self.broker = next.unwrap_or(NodeId(ctx.rules.controllers));
         }
-        turn.cx.send(self.broker, Message::Read(self.known));
-        turn.cx.set_timer(Timer::Read, turn.rules.read_every);
+        ctx.cx.send(self.broker, Message::Read(self.known));
+        ctx.cx.set_timer(Timer::Read, ctx.rules.read_every);
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         match message {
             Message::Records { known, epoch } if (from, known) == (self.broker, self.known) => {
                 (self.state, self.served) = (Reading::Served, Some((epoch, known)));
@@ -241,7 +241,7 @@ impl Consumer {
             }
             Message::Refused { epoch, leader: Some(leader) } if epoch > self.known => {
                 (self.known, self.broker) = (epoch, leader);
-                turn.cx.send(leader, Message::Read(epoch));
+                ctx.cx.send(leader, Message::Read(epoch));
             }
             // The broker knows less than the consumer, or no leader.
             _ => {}

@@ -30,7 +30,7 @@ pub use properties::Audit;
 use metadata::{Broker, Consumer, Entry, Metadata};
 use quorum::{Controller, End, Replica};
 
-use crate::common::turn;
+use crate::common::context;
 use pattern::prelude::*;
 use pattern::widget::{LogCell, LogView};
 
@@ -191,7 +191,7 @@ pub struct Disk {
     start: u32,
 }
 
-type Turn<'a, 'w> = turn::Turn<'a, 'w, Kraft>;
+type Context<'a, 'w> = context::Context<'a, 'w, Kraft>;
 
 impl Pattern for Kraft {
     const INFO: &'static Info = &INFO;
@@ -213,11 +213,11 @@ impl Pattern for Kraft {
     }
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<Kraft>) -> Node {
-        let turn = &mut Turn::new(self, disk, cx);
-        match turn.cx.role() {
-            CONTROLLER => Node::Controller(Controller::boot(turn)),
-            BROKER => Node::Broker(Broker::boot(turn)),
-            _ => Node::Consumer(Consumer::boot(turn)),
+        let ctx = &mut Context::new(self, disk, cx);
+        match ctx.cx.role() {
+            CONTROLLER => Node::Controller(Controller::boot(ctx)),
+            BROKER => Node::Broker(Broker::boot(ctx)),
+            _ => Node::Consumer(Consumer::boot(ctx)),
         }
     }
 
@@ -229,22 +229,22 @@ impl Pattern for Kraft {
         message: Message,
         cx: &mut Cx<Kraft>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Controller(it) => it.on_message(turn, from, message),
-            Node::Broker(it) => it.on_message(turn, from, message),
-            Node::Consumer(it) => it.on_message(turn, from, message),
+            Node::Controller(it) => it.on_message(ctx, from, message),
+            Node::Broker(it) => it.on_message(ctx, from, message),
+            Node::Consumer(it) => it.on_message(ctx, from, message),
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Kraft>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
-            (Node::Controller(it), Timer::Session(broker)) => it.on_silence(turn, broker),
-            (Node::Controller(it), Timer::Fetch) => it.replica.fetch(turn),
-            (Node::Controller(it), _) => it.on_timeout(turn),
-            (Node::Broker(it), _) => it.on_timer(turn, timer),
-            (Node::Consumer(it), _) => it.read(turn),
+            (Node::Controller(it), Timer::Session(broker)) => it.on_silence(ctx, broker),
+            (Node::Controller(it), Timer::Fetch) => it.replica.fetch(ctx),
+            (Node::Controller(it), _) => it.on_timeout(ctx),
+            (Node::Broker(it), _) => it.on_timer(ctx, timer),
+            (Node::Consumer(it), _) => it.read(ctx),
         }
     }
 

@@ -2,7 +2,7 @@
 //! or leads. The one that leads decides which brokers are fenced.
 
 use super::metadata::{Entry, Metadata, Record};
-use super::{BROKER, Disk, Epoch, Message, Offset, Timer, Turn};
+use super::{BROKER, Context, Disk, Epoch, Message, Offset, Timer};
 use crate::common::quorum::{NodeSet, majority};
 use kernel::table::Table;
 use pattern::prelude::*;
@@ -30,45 +30,45 @@ pub struct Replica {
 impl Replica {
     /// Whether to handle a message. One of a newer epoch begins this epoch here, and the sender of an older one
     /// is told.
-    pub fn is_current(&mut self, turn: &mut Turn, from: NodeId, message: &Message) -> bool {
+    pub fn is_current(&mut self, ctx: &mut Context, from: NodeId, message: &Message) -> bool {
         let Some(epoch) = message.epoch() else { return false };
         // Without the check, a new epoch begins with its election only.
-        let checks = turn.rules.epoch_check;
-        if epoch < turn.disk.epoch && checks {
-            self.name_leader(turn, from);
+        let checks = ctx.rules.epoch_check;
+        if epoch < ctx.disk.epoch && checks {
+            self.name_leader(ctx, from);
             return false;
         }
-        if epoch > turn.disk.epoch && (checks || matches!(message, Message::Vote { .. })) {
-            (turn.disk.epoch, turn.disk.vote, self.leader) = (epoch, None, None);
+        if epoch > ctx.disk.epoch && (checks || matches!(message, Message::Vote { .. })) {
+            (ctx.disk.epoch, ctx.disk.vote, self.leader) = (epoch, None, None);
         }
         true
     }
 
     /// Tells another node who leads.
-    pub fn name_leader(&self, turn: &mut Turn, to: NodeId) {
-        let (epoch, leader) = (turn.disk.epoch, self.leader);
-        turn.cx.send(to, Message::NotLeader { epoch, leader });
+    pub fn name_leader(&self, ctx: &mut Context, to: NodeId) {
+        let (epoch, leader) = (ctx.disk.epoch, self.leader);
+        ctx.cx.send(to, Message::NotLeader { epoch, leader });
     }
 
     /// Asks the leader for the next records, or the next controller for the leader.
-    pub fn fetch(&mut self, turn: &mut Turn) {
-        let Disk { epoch, start, ref log, .. } = *turn.disk;
+    pub fn fetch(&mut self, ctx: &mut Context) {
+        let Disk { epoch, start, ref log, .. } = *ctx.disk;
         let fetch = Message::Fetch { epoch, end: end(log), start };
         let to = self.leader.unwrap_or_else(|| {
-            let next = |asked| (asked + 1) % turn.rules.controllers;
+            let next = |asked| (asked + 1) % ctx.rules.controllers;
             self.asked = next(self.asked);
-            if NodeId(self.asked) == turn.cx.me() {
+            if NodeId(self.asked) == ctx.cx.me() {
                 self.asked = next(self.asked);
             }
             NodeId(self.asked)
         });
-        turn.cx.send(to, fetch);
-        turn.cx.set_timer(Timer::Fetch, turn.rules.fetch_every);
+        ctx.cx.send(to, fetch);
+        ctx.cx.set_timer(Timer::Fetch, ctx.rules.fetch_every);
     }
 
     /// Handles an answer to a fetch, and says whether the leader has sent records.
-    pub fn on_answer(&mut self, turn: &mut Turn, from: NodeId, message: Message) -> bool {
-        let log = &mut turn.disk.log;
+    pub fn on_answer(&mut self, ctx: &mut Context, from: NodeId, message: Message) -> bool {
+        let log = &mut ctx.disk.log;
         match message {
             Message::FetchResponse { after, records, high_watermark, .. } if after == end(log) => {
                 log.extend(records);
@@ -79,11 +79,11 @@ impl Replica {
                 log.truncate(keep as usize);
                 self.high_watermark = self.high_watermark.min(keep);
                 let removed = after.1 - keep;
-                turn.cx
+                ctx.cx
                     .note(format_args!("removes {removed} records that the leader does not have"));
             }
             Message::NotLeader { leader, .. } => {
-                self.leader = leader.filter(|it| *it != turn.cx.me());
+                self.leader = leader.filter(|it| *it != ctx.cx.me());
                 return false;
             }
             // It answers an earlier fetch.
@@ -133,7 +133,7 @@ pub struct Controller {
 
 impl Controller {
     /// The first controller starts an election immediately when the cluster starts.
-    pub(super) fn boot(turn: &mut Turn) -> Controller {
+    pub(super) fn boot(ctx: &mut Context) -> Controller {
         let mut controller = Controller {
             state: State::Follower,
             replica: Replica::default(),
@@ -142,9 +142,9 @@ impl Controller {
             has_fetched: false,
             pre_votes: NodeSet::default(),
         };
-        controller.follow(turn);
-        if turn.disk.epoch == 0 && turn.cx.index() == 0 {
-            turn.cx.set_timer(Timer::Timeout, Span::ZERO);
+        controller.follow(ctx);
+        if ctx.disk.epoch == 0 && ctx.cx.index() == 0 {
+            ctx.cx.set_timer(Timer::Timeout, Span::ZERO);
         }
         controller
     }
@@ -153,40 +153,40 @@ impl Controller {
         self.state == State::Leader
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
-        let before = turn.disk.epoch;
-        if !self.replica.is_current(turn, from, &message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
+        let before = ctx.disk.epoch;
+        if !self.replica.is_current(ctx, from, &message) {
             return;
         }
-        if turn.disk.epoch != before {
-            self.follow(turn);
+        if ctx.disk.epoch != before {
+            self.follow(ctx);
         }
         match (message, self.state) {
-            (Message::Vote { end, .. }, State::Follower) => self.on_vote(turn, from, end),
+            (Message::Vote { end, .. }, State::Follower) => self.on_vote(ctx, from, end),
             (Message::PreVote { end, .. }, State::Follower | State::Candidate) => {
-                self.on_pre_vote(turn, from, end);
+                self.on_pre_vote(ctx, from, end);
             }
             (Message::PreVoteGranted(_), State::Follower) if !self.pre_votes.is_empty() => {
                 self.pre_votes.insert(from);
-                if self.pre_votes.len() >= majority(turn.rules.controllers) {
-                    self.become_candidate(turn);
+                if self.pre_votes.len() >= majority(ctx.rules.controllers) {
+                    self.become_candidate(ctx);
                 }
             }
             (Message::VoteGranted(_), State::Candidate) => {
                 self.with.insert(from);
-                if self.with.len() >= majority(turn.rules.controllers) {
-                    self.lead(turn);
+                if self.with.len() >= majority(ctx.rules.controllers) {
+                    self.lead(ctx);
                 }
             }
             (Message::Fetch { end, start, .. }, State::Leader) => {
-                self.on_fetch(turn, from, end, start);
+                self.on_fetch(ctx, from, end, start);
             }
-            (Message::Fetch { .. }, _) => self.replica.name_leader(turn, from),
+            (Message::Fetch { .. }, _) => self.replica.name_leader(ctx, from),
             (answer, State::Follower) => {
-                let has_fetched = self.replica.on_answer(turn, from, answer);
+                let has_fetched = self.replica.on_answer(ctx, from, answer);
                 if has_fetched {
                     (self.has_fetched, self.pre_votes) = (true, NodeSet::default());
-                    self.wait(turn);
+                    self.wait(ctx);
                 }
             }
             // A late answer.
@@ -195,141 +195,141 @@ impl Controller {
     }
 
     /// Restarts the fetch timeout, with a random length.
-    fn wait(&self, turn: &mut Turn) {
-        let (low, high) = turn.rules.fetch_timeout;
-        let wait = turn.cx.rng().between(low, high);
-        turn.cx.set_timer(Timer::Timeout, wait);
+    fn wait(&self, ctx: &mut Context) {
+        let (low, high) = ctx.rules.fetch_timeout;
+        let wait = ctx.cx.rng().between(low, high);
+        ctx.cx.set_timer(Timer::Timeout, wait);
     }
 
     /// Looks for the leader of this epoch.
-    fn follow(&mut self, turn: &mut Turn) {
+    fn follow(&mut self, ctx: &mut Context) {
         (self.state, self.has_fetched, self.pre_votes) =
             (State::Follower, false, NodeSet::default());
-        turn.cx.set_timer(Timer::Fetch, turn.rules.fetch_every);
-        self.wait(turn);
+        ctx.cx.set_timer(Timer::Fetch, ctx.rules.fetch_every);
+        self.wait(ctx);
     }
 
     /// Asks for pre-votes, because it can fetch nothing or was not elected. A leader resigns and does the same, if
     /// no majority has fetched.
-    pub(super) fn on_timeout(&mut self, turn: &mut Turn) {
-        let me = NodeSet::of(turn.cx.me());
+    pub(super) fn on_timeout(&mut self, ctx: &mut Context) {
+        let me = NodeSet::of(ctx.cx.me());
         let with = std::mem::replace(&mut self.with, me);
-        if self.leads() && with.len() >= majority(turn.rules.controllers) {
-            return self.wait(turn);
+        if self.leads() && with.len() >= majority(ctx.rules.controllers) {
+            return self.wait(ctx);
         }
         // Before the first epoch there is no leader to disturb.
-        if turn.disk.epoch == 0 {
-            return self.become_candidate(turn);
+        if ctx.disk.epoch == 0 {
+            return self.become_candidate(ctx);
         }
-        self.follow(turn);
+        self.follow(ctx);
         (self.replica.leader, self.pre_votes) = (None, me);
-        broadcast(turn, &Message::PreVote { epoch: turn.disk.epoch, end: end(&turn.disk.log) });
+        broadcast(ctx, &Message::PreVote { epoch: ctx.disk.epoch, end: end(&ctx.disk.log) });
     }
 
     /// Grants any number of pre-votes, unless it still has a leader or a better log.
-    fn on_pre_vote(&self, turn: &mut Turn, from: NodeId, its_end: End) {
+    fn on_pre_vote(&self, ctx: &mut Context, from: NodeId, its_end: End) {
         let has_leader = self.has_fetched && self.replica.leader.is_some();
-        if !has_leader && its_end >= end(&turn.disk.log) {
-            turn.cx.send(from, Message::PreVoteGranted(turn.disk.epoch));
+        if !has_leader && its_end >= end(&ctx.disk.log) {
+            ctx.cx.send(from, Message::PreVoteGranted(ctx.disk.epoch));
         }
     }
 
     /// Starts an election in the next epoch.
-    fn become_candidate(&mut self, turn: &mut Turn) {
-        let me = turn.cx.me();
-        self.wait(turn);
-        turn.cx.cancel_timer(Timer::Fetch);
+    fn become_candidate(&mut self, ctx: &mut Context) {
+        let me = ctx.cx.me();
+        self.wait(ctx);
+        ctx.cx.cancel_timer(Timer::Fetch);
         (self.state, self.replica.leader) = (State::Candidate, None);
         (self.with, self.pre_votes) = (NodeSet::of(me), NodeSet::default());
-        (turn.disk.epoch, turn.disk.vote) = (turn.disk.epoch + 1, Some(me));
-        broadcast(turn, &Message::Vote { epoch: turn.disk.epoch, end: end(&turn.disk.log) });
+        (ctx.disk.epoch, ctx.disk.vote) = (ctx.disk.epoch + 1, Some(me));
+        broadcast(ctx, &Message::Vote { epoch: ctx.disk.epoch, end: end(&ctx.disk.log) });
     }
 
     /// Votes once in each epoch, for a log that lacks nothing of its own.
-    fn on_vote(&mut self, turn: &mut Turn, from: NodeId, its_end: End) {
-        if turn.disk.vote.is_none_or(|vote| vote == from) && its_end >= end(&turn.disk.log) {
-            (turn.disk.vote, self.pre_votes) = (Some(from), NodeSet::default());
-            self.wait(turn);
-            turn.cx.send(from, Message::VoteGranted(turn.disk.epoch));
+    fn on_vote(&mut self, ctx: &mut Context, from: NodeId, its_end: End) {
+        if ctx.disk.vote.is_none_or(|vote| vote == from) && its_end >= end(&ctx.disk.log) {
+            (ctx.disk.vote, self.pre_votes) = (Some(from), NodeSet::default());
+            self.wait(ctx);
+            ctx.cx.send(from, Message::VoteGranted(ctx.disk.epoch));
         }
     }
 
     /// Has a majority of the votes.
-    fn lead(&mut self, turn: &mut Turn) {
+    fn lead(&mut self, ctx: &mut Context) {
         (self.state, self.ends) = (State::Leader, Table::default());
-        self.replica.leader = Some(turn.cx.me());
-        turn.cx.note(format_args!("leads epoch {}", turn.disk.epoch));
-        self.wait(turn);
-        for broker in turn.cx.nodes(BROKER) {
-            turn.cx.set_timer(Timer::Session(broker), turn.rules.session_timeout);
+        self.replica.leader = Some(ctx.cx.me());
+        ctx.cx.note(format_args!("leads epoch {}", ctx.disk.epoch));
+        self.wait(ctx);
+        for broker in ctx.cx.nodes(BROKER) {
+            ctx.cx.set_timer(Timer::Session(broker), ctx.rules.session_timeout);
         }
-        append(turn, Record::LeaderChange);
+        append(ctx, Record::LeaderChange);
     }
 
     /// Leader: sends the records after the end of a replica's log, if the log agrees with its own.
-    fn on_fetch(&mut self, turn: &mut Turn, from: NodeId, after: End, start: u32) {
-        let (epoch, log) = (turn.disk.epoch, &turn.disk.log);
+    fn on_fetch(&mut self, ctx: &mut Context, from: NodeId, after: End, start: u32) {
+        let (epoch, log) = (ctx.disk.epoch, &ctx.disk.log);
         if log.get(..after.1 as usize).is_none_or(|log| end(log) != after) {
             let keep = log.partition_point(|it| it.epoch <= after.0) as Offset;
             let keep = keep.min(after.1 - 1);
-            return turn.cx.send(from, Message::DivergingEpoch { epoch, after, keep });
+            return ctx.cx.send(from, Message::DivergingEpoch { epoch, after, keep });
         }
         if start > 0 {
-            on_broker(turn, from, start, after.1);
+            on_broker(ctx, from, start, after.1);
         } else {
             self.with.insert(from);
             self.ends.insert(from, after.1);
-            self.commit(turn);
+            self.commit(ctx);
         }
-        let records = turn.disk.log[after.1 as usize..].to_vec();
+        let records = ctx.disk.log[after.1 as usize..].to_vec();
         let high_watermark = self.replica.high_watermark;
-        turn.cx.send(from, Message::FetchResponse { epoch, after, records, high_watermark });
+        ctx.cx.send(from, Message::FetchResponse { epoch, after, records, high_watermark });
     }
 
     /// Leader: learns from fetches which records a majority has. With a record of its own epoch, all before are
     /// committed, and not earlier.
-    fn commit(&mut self, turn: &Turn) {
-        let log = &turn.disk.log;
+    fn commit(&mut self, ctx: &Context) {
+        let log = &ctx.disk.log;
         let mut ends: Vec<Offset> = self.ends.iter().map(|(_, end)| *end).collect();
         ends.push(log.len() as Offset);
         ends.sort_unstable_by(|a, b| b.cmp(a));
-        let end = ends.get(usize::from(majority(turn.rules.controllers)) - 1).copied();
+        let end = ends.get(usize::from(majority(ctx.rules.controllers)) - 1).copied();
         if let Some(end) = end.filter(|end| *end > self.replica.high_watermark)
-            && log[end as usize - 1].epoch == turn.disk.epoch
+            && log[end as usize - 1].epoch == ctx.disk.epoch
         {
             self.replica.high_watermark = end;
         }
     }
 
     /// Leader: a broker has fetched nothing for too long.
-    pub(super) fn on_silence(&self, turn: &mut Turn, broker: NodeId) {
-        let known = Metadata::of(&turn.disk.log);
+    pub(super) fn on_silence(&self, ctx: &mut Context, broker: NodeId) {
+        let known = Metadata::of(&ctx.disk.log);
         if self.leads() && known.broker(broker).is_some_and(|it| it.fenced.is_none()) {
-            append(turn, Record::Fence(broker));
+            append(ctx, Record::Fence(broker));
         }
     }
 }
 
 /// Leader: a broker runs. It registers the broker after each start, and unfences it when it has fetched that.
-fn on_broker(turn: &mut Turn, broker: NodeId, start: u32, has: Offset) {
-    turn.cx.set_timer(Timer::Session(broker), turn.rules.session_timeout);
-    match Metadata::of(&turn.disk.log).broker(broker) {
+fn on_broker(ctx: &mut Context, broker: NodeId, start: u32, has: Offset) {
+    ctx.cx.set_timer(Timer::Session(broker), ctx.rules.session_timeout);
+    match Metadata::of(&ctx.disk.log).broker(broker) {
         Some(it) if it.start >= start => {
             if it.fenced.is_some_and(|offset| has > offset) {
-                append(turn, Record::Unfence(broker));
+                append(ctx, Record::Unfence(broker));
             }
         }
-        _ => append(turn, Record::Register(broker, start)),
+        _ => append(ctx, Record::Register(broker, start)),
     }
 }
 
 /// Sends a message to the other controllers.
-fn broadcast(turn: &mut Turn, message: &Message) {
-    for other in turn.cx.peers() {
-        turn.cx.send(other, message.clone());
+fn broadcast(ctx: &mut Context, message: &Message) {
+    for other in ctx.cx.peers() {
+        ctx.cx.send(other, message.clone());
     }
 }
 
-fn append(turn: &mut Turn, record: Record) {
-    turn.disk.log.push(Entry { epoch: turn.disk.epoch, record });
+fn append(ctx: &mut Context, record: Record) {
+    ctx.disk.log.push(Entry { epoch: ctx.disk.epoch, record });
 }

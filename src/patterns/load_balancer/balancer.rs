@@ -3,8 +3,8 @@
 
 use super::{Balancing, LoadBalancer, Message, SERVER, Sent, Timer};
 use crate::common::balance;
+use crate::common::context::Context;
 use crate::common::placement::hash;
-use crate::common::turn::Turn;
 use crate::common::unhashed::Unhashed;
 use kernel::table::Table;
 use pattern::prelude::*;
@@ -51,9 +51,9 @@ pub(super) struct Trail {
 
 impl Balancer {
     /// Takes all servers for alive, until their first health checks say otherwise.
-    pub(super) fn boot(turn: &mut Turn<LoadBalancer>) -> Balancer {
+    pub(super) fn boot(ctx: &mut Context<LoadBalancer>) -> Balancer {
         let backend = Backend { open: 0, alive: true, answered: true, fresh: false, credit: 0 };
-        let backends = vec![backend; turn.rules.servers.into()];
+        let backends = vec![backend; ctx.rules.servers.into()];
         let mut balancer = Balancer {
             backends,
             open: Table::default(),
@@ -61,21 +61,21 @@ impl Balancer {
             checks: 0,
             trail: Unhashed::default(),
         };
-        balancer.check(turn);
+        balancer.check(ctx);
         balancer
     }
 
     pub(super) fn on_message(
         &mut self,
-        turn: &mut Turn<LoadBalancer>,
+        ctx: &mut Context<LoadBalancer>,
         from: NodeId,
         message: Message,
     ) {
         self.trail = Unhashed::default();
         match message {
-            Message::Request(key, sent) => self.forward(turn, from, key, sent),
-            Message::Done(number) => self.answer(turn, number, Message::Response),
-            Message::Failed(number) => self.answer(turn, number, Message::Error),
+            Message::Request(key, sent) => self.forward(ctx, from, key, sent),
+            Message::Done(number) => self.answer(ctx, number, Message::Response),
+            Message::Failed(number) => self.answer(ctx, number, Message::Error),
             // Answers to earlier checks say how the server was then.
             Message::Healthy(number) if number == self.checks => {
                 let server = from.0 - 1;
@@ -83,7 +83,7 @@ impl Balancer {
                 (backend.answered, self.trail.0.passed) = (true, Some(server));
                 if !backend.alive {
                     (backend.alive, backend.fresh) = (true, true);
-                    turn.cx.set_timer(Timer::SlowStart(server), turn.rules.warm_up);
+                    ctx.cx.set_timer(Timer::SlowStart(server), ctx.rules.warm_up);
                     self.share_anew();
                 }
             }
@@ -92,33 +92,33 @@ impl Balancer {
         }
     }
 
-    pub(super) fn on_timer(&mut self, turn: &mut Turn<LoadBalancer>, timer: Timer) {
+    pub(super) fn on_timer(&mut self, ctx: &mut Context<LoadBalancer>, timer: Timer) {
         self.trail = Unhashed::default();
         match timer {
-            Timer::Answer(number) => self.answer(turn, number, Message::Error),
+            Timer::Answer(number) => self.answer(ctx, number, Message::Error),
             Timer::SlowStart(server) => self.backends[usize::from(server)].fresh = false,
-            _ => self.check(turn),
+            _ => self.check(ctx),
         }
     }
 
     /// Leaves out the servers that have not answered the last health check, and sends the next.
-    fn check(&mut self, turn: &mut Turn<LoadBalancer>) {
+    fn check(&mut self, ctx: &mut Context<LoadBalancer>) {
         for server in 0..self.backends.len() {
             let backend = &mut self.backends[server];
             let answered = std::mem::replace(&mut backend.answered, false);
-            if backend.alive && !answered && turn.rules.health_check {
+            if backend.alive && !answered && ctx.rules.health_check {
                 backend.alive = false;
                 self.share_anew();
             }
         }
         // The number is new after a crash too, so that a late answer to an earlier check says nothing.
-        turn.disk.counter += 1;
-        self.checks = turn.disk.counter;
+        ctx.disk.counter += 1;
+        self.checks = ctx.disk.counter;
         self.trail.0.checked = true;
-        for server in turn.cx.nodes(SERVER) {
-            turn.cx.send(server, Message::HealthCheck(self.checks));
+        for server in ctx.cx.nodes(SERVER) {
+            ctx.cx.send(server, Message::HealthCheck(self.checks));
         }
-        turn.cx.set_timer(Timer::Check, turn.rules.check);
+        ctx.cx.set_timer(Timer::Check, ctx.rules.check);
     }
 
     /// Shares begin anew when a server goes or comes.
@@ -127,24 +127,24 @@ impl Balancer {
     }
 
     /// Passes a request on to a server, if there is one.
-    fn forward(&mut self, turn: &mut Turn<LoadBalancer>, client: NodeId, key: u16, sent: Sent) {
-        let Some(server) = self.choose(turn, key) else {
-            return turn.cx.send(client, Message::Error(sent));
+    fn forward(&mut self, ctx: &mut Context<LoadBalancer>, client: NodeId, key: u16, sent: Sent) {
+        let Some(server) = self.choose(ctx, key) else {
+            return ctx.cx.send(client, Message::Error(sent));
         };
         self.backends[usize::from(server)].open += 1;
         (self.next, self.trail.0.chosen) = (server + 1, Some(server));
-        turn.disk.counter += 1;
-        let number = turn.disk.counter;
+        ctx.disk.counter += 1;
+        let number = ctx.disk.counter;
         self.open.insert(number, (client, sent, server));
-        turn.cx.add_timer(Timer::Answer(number), turn.rules.timeout);
-        turn.cx.send(NodeId(1 + server), Message::Forward(number));
+        ctx.cx.add_timer(Timer::Answer(number), ctx.rules.timeout);
+        ctx.cx.send(NodeId(1 + server), Message::Forward(number));
     }
 
     /// Chooses among the servers that are alive.
-    fn choose(&mut self, turn: &mut Turn<LoadBalancer>, key: u16) -> Option<u16> {
-        let LoadBalancer { balancing, slow_start, bounded, excess, .. } = *turn.rules;
+    fn choose(&mut self, ctx: &mut Context<LoadBalancer>, key: u16) -> Option<u16> {
+        let LoadBalancer { balancing, slow_start, bounded, excess, .. } = *ctx.rules;
         let alive = |it: &u16| self.backends[usize::from(*it)].alive;
-        let mut servers = gathered((0..turn.rules.servers).filter(alive));
+        let mut servers = gathered((0..ctx.rules.servers).filter(alive));
         // A server that has just come back gets one request at a time, if there are others.
         if slow_start && matches!(balancing, Balancing::Least | Balancing::TwoChoices) {
             let ready = |it: &u16| {
@@ -161,12 +161,12 @@ impl Balancer {
         let place = match balancing {
             _ if count < 2 => 0,
             Balancing::RoundRobin => next,
-            Balancing::Random => turn.cx.rng().below(count as u64) as usize,
-            Balancing::Weighted => return self.lacking_most(turn.rules, &servers),
+            Balancing::Random => ctx.cx.rng().below(count as u64) as usize,
+            Balancing::Weighted => return self.lacking_most(ctx.rules, &servers),
             Balancing::Least => balance::least(count, next, open),
             Balancing::TwoChoices => {
                 let open = |place| open(place).try_into().unwrap_or(u16::MAX);
-                balance::two_choices(count, turn.cx.rng(), open)
+                balance::two_choices(count, ctx.cx.rng(), open)
             }
             Balancing::Hashing => {
                 let all = (0..count).map(open).sum();
@@ -195,12 +195,17 @@ impl Balancer {
     }
 
     /// A server has answered, or not in time: answers the client.
-    fn answer(&mut self, turn: &mut Turn<LoadBalancer>, number: u32, answer: fn(Sent) -> Message) {
+    fn answer(
+        &mut self,
+        ctx: &mut Context<LoadBalancer>,
+        number: u32,
+        answer: fn(Sent) -> Message,
+    ) {
         // The client may have its answer already.
         let Some((client, sent, server)) = self.open.remove(&number) else { return };
         self.backends[usize::from(server)].open -= 1;
-        turn.cx.cancel_timer(Timer::Answer(number));
-        turn.cx.send(client, answer(sent));
+        ctx.cx.cancel_timer(Timer::Answer(number));
+        ctx.cx.send(client, answer(sent));
     }
 
     pub(super) fn show(&self, rules: &LoadBalancer, view: &mut NodeView) {

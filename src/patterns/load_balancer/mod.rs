@@ -20,8 +20,8 @@ mod bugs;
 mod properties;
 
 use crate::common::client::Workload;
+use crate::common::context::Context;
 use crate::common::pool::{Admission, Pool};
-use crate::common::turn::Turn;
 use crate::common::unhashed::Unhashed;
 use balancer::Balancer;
 use kernel::action::Action;
@@ -335,7 +335,7 @@ impl Pattern for LoadBalancer {
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<LoadBalancer>) -> Node {
         match cx.role() {
-            BALANCER => Node::Balancer(Balancer::boot(&mut Turn::new(self, disk, cx))),
+            BALANCER => Node::Balancer(Balancer::boot(&mut Context::new(self, disk, cx))),
             SERVER => {
                 disk.counter += 1;
                 let cold = disk.counter > 1;
@@ -359,22 +359,22 @@ impl Pattern for LoadBalancer {
         message: Message,
         cx: &mut Cx<LoadBalancer>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, message) {
-            (Node::Balancer(it), message) => it.on_message(turn, from, message),
-            (Node::Server(it), Message::Forward(number)) => it.take(turn, number),
+            (Node::Balancer(it), message) => it.on_message(ctx, from, message),
+            (Node::Server(it), Message::Forward(number)) => it.take(ctx, number),
             (Node::Server(it), Message::HealthCheck(number)) if !it.failing => {
-                turn.cx.send(from, Message::Healthy(number));
+                ctx.cx.send(from, Message::Healthy(number));
             }
             (Node::Client(it), Message::Response(sent)) => {
                 (it.served, it.failing) = (it.served + 1, false);
-                turn.cx.measure(Metric::Served, 1);
-                turn.cx.measure_since(Metric::Took, sent.0);
+                ctx.cx.measure(Metric::Served, 1);
+                ctx.cx.measure_since(Metric::Took, sent.0);
             }
             (Node::Client(it), Message::Error(sent)) => {
                 (it.refused, it.failing) = (it.refused + 1, true);
-                turn.cx.measure(Metric::Refused, 1);
-                turn.cx.measure_since(Metric::Took, sent.0);
+                ctx.cx.measure(Metric::Refused, 1);
+                ctx.cx.measure_since(Metric::Took, sent.0);
             }
             // A failing server answers no health check. All other messages are for the balancer.
             (Node::Server(_) | Node::Client(_), _) => {}
@@ -382,15 +382,15 @@ impl Pattern for LoadBalancer {
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<LoadBalancer>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
-            (Node::Balancer(it), timer) => it.on_timer(turn, timer),
-            (Node::Server(it), Timer::Service(worker)) => it.finish(turn, worker),
+            (Node::Balancer(it), timer) => it.on_timer(ctx, timer),
+            (Node::Server(it), Timer::Service(worker)) => it.finish(ctx, worker),
             (Node::Server(it), _) => it.cold = false,
             (Node::Client(_), _) => {
-                self.workload().due(turn.cx);
-                turn.cx.workload("request");
-                self.ask(turn.cx);
+                self.workload().due(ctx.cx);
+                ctx.cx.workload("request");
+                self.ask(ctx.cx);
             }
         }
     }
@@ -402,7 +402,7 @@ impl Pattern for LoadBalancer {
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<LoadBalancer>) {
         match (node, input) {
             (Node::Client(_), _) => self.ask(cx),
-            (Node::Server(it), Input::Fail) => it.fail(&mut Turn::new(self, disk, cx)),
+            (Node::Server(it), Input::Fail) => it.fail(&mut Context::new(self, disk, cx)),
             (Node::Server(it), _) => it.failing = false,
             // The balancer accepts no input.
             (Node::Balancer(_), _) => {}
@@ -495,40 +495,40 @@ impl LoadBalancer {
 
 impl Server {
     /// A request arrives.
-    fn take(&mut self, turn: &mut Turn<LoadBalancer>, number: u32) {
+    fn take(&mut self, ctx: &mut Context<LoadBalancer>, number: u32) {
         if self.failing {
-            return turn.cx.send(THE_BALANCER, Message::Failed(number));
+            return ctx.cx.send(THE_BALANCER, Message::Failed(number));
         }
         match self.pool.admit(number) {
-            Admission::Free(worker, number) => self.start(turn, worker, number),
+            Admission::Free(worker, number) => self.start(ctx, worker, number),
             Admission::Queued => {}
-            Admission::Full(number) => turn.cx.send(THE_BALANCER, Message::Failed(number)),
+            Admission::Full(number) => ctx.cx.send(THE_BALANCER, Message::Failed(number)),
         }
     }
 
-    fn start(&mut self, turn: &mut Turn<LoadBalancer>, worker: u16, number: u32) {
-        let LoadBalancer { service: (shortest, longest), slow, servers, factor, .. } = *turn.rules;
-        let slow = self.cold || turn.cx.index() >= servers - slow;
-        let time = turn.cx.rng().between(shortest, longest);
+    fn start(&mut self, ctx: &mut Context<LoadBalancer>, worker: u16, number: u32) {
+        let LoadBalancer { service: (shortest, longest), slow, servers, factor, .. } = *ctx.rules;
+        let slow = self.cold || ctx.cx.index() >= servers - slow;
+        let time = ctx.cx.rng().between(shortest, longest);
         self.pool.start(worker, number);
-        turn.cx.set_timer(Timer::Service(worker), time * if slow { factor.into() } else { 1 });
+        ctx.cx.set_timer(Timer::Service(worker), time * if slow { factor.into() } else { 1 });
     }
 
     /// A worker is done, and takes what waits.
-    fn finish(&mut self, turn: &mut Turn<LoadBalancer>, worker: u16) {
+    fn finish(&mut self, ctx: &mut Context<LoadBalancer>, worker: u16) {
         if let Some(number) = self.pool.finish(worker) {
-            turn.cx.send(THE_BALANCER, Message::Done(number));
+            ctx.cx.send(THE_BALANCER, Message::Done(number));
         }
         if let Some(number) = self.pool.dequeue() {
-            self.start(turn, worker, number);
+            self.start(ctx, worker, number);
         }
     }
 
     /// Everything that it works on fails, and so will what comes.
-    fn fail(&mut self, turn: &mut Turn<LoadBalancer>) {
-        let pool = std::mem::replace(&mut self.pool, turn.rules.pool());
+    fn fail(&mut self, ctx: &mut Context<LoadBalancer>) {
+        let pool = std::mem::replace(&mut self.pool, ctx.rules.pool());
         for number in pool.busy().map(|(_, number)| number).chain(pool.waiting()) {
-            turn.cx.send(THE_BALANCER, Message::Failed(*number));
+            ctx.cx.send(THE_BALANCER, Message::Failed(*number));
         }
         self.failing = true;
     }

@@ -1,6 +1,6 @@
 //! A client: it sends one command at a time to a server, and repeats it until the leader answers.
 
-use super::{Command, Message, MultiPaxos, Timer, Turn};
+use super::{Command, Context, Message, MultiPaxos, Timer};
 use crate::common::client::Requests;
 use kernel::history::{Call, Key, Outcome};
 use kernel::ids::OpId;
@@ -26,8 +26,8 @@ pub struct Client {
 }
 
 impl Client {
-    pub(super) fn boot(turn: &mut Turn) -> Client {
-        turn.rules.workload().start(turn.cx);
+    pub(super) fn boot(ctx: &mut Context) -> Client {
+        ctx.rules.workload().start(ctx.cx);
         Client { requests: Requests::default(), server: NodeId(0) }
     }
 
@@ -35,59 +35,59 @@ impl Client {
         if self.requests.is_idle() { State::Idle } else { State::Waiting }
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         let Message::Response(serial, answer) = message else { return };
         // An answer may come twice.
         let Some((_, op)) = self.requests.end_if(|(command, _)| command.serial == serial) else {
             return;
         };
         self.server = from;
-        turn.cx.cancel_timer(Timer::Request);
-        turn.cx.complete(op, Outcome::Done(answer));
-        self.start_next(turn);
+        ctx.cx.cancel_timer(Timer::Request);
+        ctx.cx.complete(op, Outcome::Done(answer));
+        self.start_next(ctx);
     }
 
     /// The next command of its own is due, unless one still waits. It writes x and y in turn, with values
     /// that no other client writes, and reads in between.
-    pub(super) fn on_workload(&mut self, turn: &mut Turn) {
-        turn.rules.workload().due(turn.cx);
+    pub(super) fn on_workload(&mut self, ctx: &mut Context) {
+        ctx.rules.workload().due(ctx.cx);
         if self.requests.is_idle() {
-            let serial = turn.disk.serial;
+            let serial = ctx.disk.serial;
             let key = Key(b'x' + (serial % 2) as u8);
-            let value = serial * u32::from(turn.rules.clients) + u32::from(turn.cx.index()) + 1;
+            let value = serial * u32::from(ctx.rules.clients) + u32::from(ctx.cx.index()) + 1;
             let call = if serial % 3 == 2 { Call::Read(key) } else { Call::Write(key, value) };
-            turn.cx.workload(call.to_string());
-            self.ask(turn, call);
+            ctx.cx.workload(call.to_string());
+            self.ask(ctx, call);
         }
     }
 
     /// The server has not answered, so the next one is asked.
-    pub(super) fn on_timeout(&mut self, turn: &mut Turn) {
-        self.server = NodeId((self.server.0 + 1) % turn.rules.servers);
-        self.send(turn);
+    pub(super) fn on_timeout(&mut self, ctx: &mut Context) {
+        self.server = NodeId((self.server.0 + 1) % ctx.rules.servers);
+        self.send(ctx);
     }
 
     /// Sends a command, when those before are answered.
-    pub(super) fn ask(&mut self, turn: &mut Turn, call: Call) {
+    pub(super) fn ask(&mut self, ctx: &mut Context, call: Call) {
         self.requests.push(call);
-        self.start_next(turn);
+        self.start_next(ctx);
     }
 
-    fn start_next(&mut self, turn: &mut Turn) {
+    fn start_next(&mut self, ctx: &mut Context) {
         let Some(call) = self.requests.start_next() else { return };
-        turn.disk.serial += 1;
-        let (client, serial) = (turn.cx.me(), turn.disk.serial);
+        ctx.disk.serial += 1;
+        let (client, serial) = (ctx.cx.me(), ctx.disk.serial);
         let command = Command { client, serial, call: Some(call.clone()) };
-        self.requests.wait((command, turn.cx.invoke(call)));
-        self.send(turn);
+        self.requests.wait((command, ctx.cx.invoke(call)));
+        self.send(ctx);
     }
 
-    fn send(&self, turn: &mut Turn) {
+    fn send(&self, ctx: &mut Context) {
         let Some((command, _)) = self.requests.waiting() else {
-            return turn.cx.bug("no request is in flight");
+            return ctx.cx.bug("no request is in flight");
         };
-        turn.cx.send(self.server, Message::Request(command.clone()));
-        turn.cx.set_timer(Timer::Request, turn.rules.request_timeout);
+        ctx.cx.send(self.server, Message::Request(command.clone()));
+        ctx.cx.set_timer(Timer::Request, ctx.rules.request_timeout);
     }
 
     /// The command that waits for its response.

@@ -29,7 +29,7 @@ use server::Server;
 
 use crate::common::ballot::{self, Ballot};
 use crate::common::client::{Workload, parse_call};
-use crate::common::turn;
+use crate::common::context;
 use kernel::history::{Call, Key};
 use pattern::prelude::*;
 use pattern::widget::{LogCell, LogView};
@@ -224,7 +224,7 @@ pub struct Disk {
     serial: u32,
 }
 
-type Turn<'a, 'w> = turn::Turn<'a, 'w, MultiPaxos>;
+type Context<'a, 'w> = context::Context<'a, 'w, MultiPaxos>;
 
 impl MultiPaxos {
     /// The server that leads with a ballot.
@@ -265,10 +265,10 @@ impl Pattern for MultiPaxos {
     }
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<MultiPaxos>) -> Node {
-        let turn = &mut Turn::new(self, disk, cx);
-        match turn.cx.role() {
-            SERVER => Node::Server(Server::boot(turn)),
-            _ => Node::Client(Client::boot(turn)),
+        let ctx = &mut Context::new(self, disk, cx);
+        match ctx.cx.role() {
+            SERVER => Node::Server(Server::boot(ctx)),
+            _ => Node::Client(Client::boot(ctx)),
         }
     }
 
@@ -280,31 +280,31 @@ impl Pattern for MultiPaxos {
         message: Message,
         cx: &mut Cx<MultiPaxos>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Server(it) => it.on_message(turn, from, message),
-            Node::Client(it) => it.on_message(turn, from, message),
+            Node::Server(it) => it.on_message(ctx, from, message),
+            Node::Client(it) => it.on_message(ctx, from, message),
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<MultiPaxos>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
-            (Node::Server(it), Timer::Heartbeat) => it.beat(turn),
-            (Node::Server(it), _) => it.prepare(turn),
-            (Node::Client(it), Timer::Workload) => it.on_workload(turn),
-            (Node::Client(it), _) => it.on_timeout(turn),
+            (Node::Server(it), Timer::Heartbeat) => it.beat(ctx),
+            (Node::Server(it), _) => it.prepare(ctx),
+            (Node::Client(it), Timer::Workload) => it.on_workload(ctx),
+            (Node::Client(it), _) => it.on_timeout(ctx),
         }
     }
 
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<MultiPaxos>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         let Node::Client(client) = node else { return };
         let call = match *input {
             Input::Put(key, value) => Call::Write(key, value),
             Input::Get(key) => Call::Read(key),
         };
-        client.ask(turn, call);
+        client.ask(ctx, call);
     }
 
     fn state(&self, node: &Node) -> u8 {

@@ -1,7 +1,7 @@
 //! A server. It proposes commands while it leads, accepts the leader's proposals, and executes the commands
 //! that are decided.
 
-use super::{Answer, Command, Message, Proposal, Slot, Timer, Turn};
+use super::{Answer, Command, Context, Message, Proposal, Slot, Timer};
 use crate::common::ballot::{self, Ballot};
 use crate::common::queue::Queue;
 use crate::common::quorum::{NodeSet, majority};
@@ -47,10 +47,10 @@ pub struct Server {
 
 impl Server {
     /// The first server wants to lead at once when the cluster starts.
-    pub(super) fn boot(turn: &mut Turn) -> Server {
-        if !turn.rules.durable_promise {
-            let accepted = turn.disk.log.iter().flatten().map(|it| it.ballot);
-            turn.disk.promised = accepted.max().unwrap_or(0);
+    pub(super) fn boot(ctx: &mut Context) -> Server {
+        if !ctx.rules.durable_promise {
+            let accepted = ctx.disk.log.iter().flatten().map(|it| it.ballot);
+            ctx.disk.promised = accepted.max().unwrap_or(0);
         }
         let mut server = Server {
             state: State::Following,
@@ -61,11 +61,11 @@ impl Server {
             store: Table::default(),
             answers: Table::default(),
         };
-        let decided = turn.disk.log.iter().take(turn.disk.decided as usize).flatten();
+        let decided = ctx.disk.log.iter().take(ctx.disk.decided as usize).flatten();
         decided.for_each(|it| server.execute(&it.command));
-        server.follow(turn);
-        if turn.disk.promised == 0 && turn.cx.index() == 0 {
-            turn.cx.set_timer(Timer::Leader, Span::ZERO);
+        server.follow(ctx);
+        if ctx.disk.promised == 0 && ctx.cx.index() == 0 {
+            ctx.cx.set_timer(Timer::Leader, Span::ZERO);
         }
         server
     }
@@ -74,82 +74,82 @@ impl Server {
         self.state == State::Leading
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         match message {
-            Message::Prepare { ballot, first } if self.obeys(turn, from, ballot) => {
-                let accepted = turn.disk.log.get(first as usize..).unwrap_or_default().to_vec();
-                turn.cx.send(from, Message::Promise { ballot, accepted });
+            Message::Prepare { ballot, first } if self.obeys(ctx, from, ballot) => {
+                let accepted = ctx.disk.log.get(first as usize..).unwrap_or_default().to_vec();
+                ctx.cx.send(from, Message::Promise { ballot, accepted });
             }
-            Message::Accept { ballot, slot, command } if self.obeys(turn, from, ballot) => {
-                accept(turn, slot, command);
-                turn.cx.send(from, Message::Accepted { ballot, slot });
+            Message::Accept { ballot, slot, command } if self.obeys(ctx, from, ballot) => {
+                accept(ctx, slot, command);
+                ctx.cx.send(from, Message::Accepted { ballot, slot });
             }
-            Message::Heartbeat { ballot, decided } if self.obeys(turn, from, ballot) => {
-                self.learn(turn, decided);
-                if turn.disk.decided < decided {
-                    turn.cx.send(from, Message::Missing(turn.disk.decided));
+            Message::Heartbeat { ballot, decided } if self.obeys(ctx, from, ballot) => {
+                self.learn(ctx, decided);
+                if ctx.disk.decided < decided {
+                    ctx.cx.send(from, Message::Missing(ctx.disk.decided));
                 }
             }
             Message::Promise { ballot, accepted }
-                if self.state == State::Preparing && ballot == turn.disk.promised =>
+                if self.state == State::Preparing && ballot == ctx.disk.promised =>
             {
-                self.on_promise(turn, from, accepted);
+                self.on_promise(ctx, from, accepted);
             }
-            Message::Accepted { ballot, slot } if self.leads() && ballot == turn.disk.promised => {
-                self.on_accepted(turn, from, slot);
+            Message::Accepted { ballot, slot } if self.leads() && ballot == ctx.disk.promised => {
+                self.on_accepted(ctx, from, slot);
             }
             Message::Missing(first) if self.leads() => {
                 // Not all at once: it asks for more after the next heartbeat.
-                for slot in (first..turn.disk.decided).take(16) {
-                    send(turn, from, slot);
+                for slot in (first..ctx.disk.decided).take(16) {
+                    send(ctx, from, slot);
                 }
             }
-            Message::Refused(promised) if promised > turn.disk.promised => {
-                turn.disk.promised = promised;
-                self.follow(turn);
+            Message::Refused(promised) if promised > ctx.disk.promised => {
+                ctx.disk.promised = promised;
+                self.follow(ctx);
             }
-            Message::Request(command) if self.leads() => self.on_request(turn, command),
+            Message::Request(command) if self.leads() => self.on_request(ctx, command),
             // It was refused, answers an earlier ballot, or is for the leader.
             _ => {}
         }
     }
 
     /// Whether a server with this ballot may lead. If so, this is a promise to refuse lower ones.
-    fn obeys(&mut self, turn: &mut Turn, from: NodeId, ballot: Ballot) -> bool {
-        if ballot < turn.disk.promised {
-            turn.cx.send(from, Message::Refused(turn.disk.promised));
+    fn obeys(&mut self, ctx: &mut Context, from: NodeId, ballot: Ballot) -> bool {
+        if ballot < ctx.disk.promised {
+            ctx.cx.send(from, Message::Refused(ctx.disk.promised));
             return false;
         }
-        turn.disk.promised = ballot;
-        self.follow(turn);
+        ctx.disk.promised = ballot;
+        self.follow(ctx);
         true
     }
 
     /// Accepts what another server proposes, and wants to lead if it hears nothing for a while.
-    fn follow(&mut self, turn: &mut Turn) {
+    fn follow(&mut self, ctx: &mut Context) {
         self.state = State::Following;
-        turn.cx.cancel_timer(Timer::Heartbeat);
-        wait(turn);
+        ctx.cx.cancel_timer(Timer::Heartbeat);
+        wait(ctx);
     }
 
     /// Phase 1 for all slots: asks for promises, with the next ballot of this server.
-    pub(super) fn prepare(&mut self, turn: &mut Turn) {
-        let me = turn.cx.me();
-        wait(turn);
+    pub(super) fn prepare(&mut self, ctx: &mut Context) {
+        let me = ctx.cx.me();
+        wait(ctx);
         self.state = State::Preparing;
-        let ballot = ballot::next(turn.disk.promised, me.0, turn.rules.servers);
-        turn.disk.promised = ballot;
+        let ballot = ballot::next(ctx.disk.promised, me.0, ctx.rules.servers);
+        ctx.disk.promised = ballot;
         (self.promises, self.found) = (NodeSet::default(), Vec::new());
-        let first = turn.disk.decided;
-        for peer in turn.cx.peers() {
-            turn.cx.send(peer, Message::Prepare { ballot, first });
+        let first = ctx.disk.decided;
+        for peer in ctx.cx.peers() {
+            ctx.cx.send(peer, Message::Prepare { ballot, first });
         }
-        let accepted = turn.disk.log[first as usize..].to_vec();
-        self.on_promise(turn, me, accepted);
+        let accepted = ctx.disk.log[first as usize..].to_vec();
+        self.on_promise(ctx, me, accepted);
     }
 
     /// Remembers the proposals with the highest ballots, and leads if a majority has promised.
-    fn on_promise(&mut self, turn: &mut Turn, from: NodeId, accepted: Vec<Option<Proposal>>) {
+    fn on_promise(&mut self, ctx: &mut Context, from: NodeId, accepted: Vec<Option<Proposal>>) {
         self.promises.insert(from);
         if self.found.len() < accepted.len() {
             self.found.resize(accepted.len(), None);
@@ -159,79 +159,79 @@ impl Server {
                 *found = told;
             }
         }
-        if self.promises.len() >= majority(turn.rules.servers) {
-            self.lead(turn);
+        if self.promises.len() >= majority(ctx.rules.servers) {
+            self.lead(ctx);
         }
     }
 
     /// Proposes again what may be decided, and fills the gaps.
-    fn lead(&mut self, turn: &mut Turn) {
+    fn lead(&mut self, ctx: &mut Context) {
         let mut found = std::mem::take(&mut self.found);
-        if !turn.rules.adopts {
+        if !ctx.rules.adopts {
             found.clear();
         }
-        turn.cx.note(format_args!("leads with ballot {}", turn.disk.promised));
-        turn.disk.log.truncate(turn.disk.decided as usize);
+        ctx.cx.note(format_args!("leads with ballot {}", ctx.disk.promised));
+        ctx.disk.log.truncate(ctx.disk.decided as usize);
         (self.state, self.accepted, self.old) = (State::Leading, Queue::default(), 0);
-        for (slot, proposal) in (turn.disk.decided..).zip(found) {
+        for (slot, proposal) in (ctx.disk.decided..).zip(found) {
             match proposal {
-                Some(it) => self.propose(turn, it.command),
-                None if turn.rules.fills_gaps => {
-                    turn.cx.note(format_args!("fills slot {} with a no-op", slot + 1));
-                    self.propose(turn, Command::NO_OP);
+                Some(it) => self.propose(ctx, it.command),
+                None if ctx.rules.fills_gaps => {
+                    ctx.cx.note(format_args!("fills slot {} with a no-op", slot + 1));
+                    self.propose(ctx, Command::NO_OP);
                 }
                 None => {
-                    turn.disk.log.push(None);
+                    ctx.disk.log.push(None);
                     self.accepted.push(NodeSet::default());
                 }
             }
         }
-        turn.cx.cancel_timer(Timer::Leader);
-        self.beat(turn);
+        ctx.cx.cancel_timer(Timer::Leader);
+        self.beat(ctx);
     }
 
     /// Phase 2: proposes a command for the next slot.
-    fn propose(&mut self, turn: &mut Turn, command: Command) {
-        let slot = turn.disk.log.len() as Slot;
-        accept(turn, slot, command);
+    fn propose(&mut self, ctx: &mut Context, command: Command) {
+        let slot = ctx.disk.log.len() as Slot;
+        accept(ctx, slot, command);
         self.accepted.push(NodeSet::default());
-        for peer in turn.cx.peers() {
-            send(turn, peer, slot);
+        for peer in ctx.cx.peers() {
+            send(ctx, peer, slot);
         }
-        self.on_accepted(turn, turn.cx.me(), slot);
+        self.on_accepted(ctx, ctx.cx.me(), slot);
     }
 
     /// Executes the commands that a majority has accepted, in the order of their slots.
-    fn on_accepted(&mut self, turn: &mut Turn, from: NodeId, slot: Slot) {
+    fn on_accepted(&mut self, ctx: &mut Context, from: NodeId, slot: Slot) {
         // Other servers accept decided commands later.
-        let Some(place) = slot.checked_sub(turn.disk.decided) else { return };
+        let Some(place) = slot.checked_sub(ctx.disk.decided) else { return };
         if let Some(by) = self.accepted.get_mut(place as usize) {
             by.insert(from);
         }
-        let enough = if turn.rules.majorities { majority(turn.rules.servers) } else { 1 };
+        let enough = if ctx.rules.majorities { majority(ctx.rules.servers) } else { 1 };
         while self.accepted.first().is_some_and(|by| by.len() >= enough) {
             self.accepted.pop();
-            let Some(command) = self.execute_next(turn) else { return };
-            self.respond(turn, &command);
+            let Some(command) = self.execute_next(ctx) else { return };
+            self.respond(ctx, &command);
         }
     }
 
     /// The leader has said how many slots are decided. Executes what this leader has proposed for them: a
     /// command of an earlier leader may not be the one that was decided.
-    fn learn(&mut self, turn: &mut Turn, decided: Slot) {
-        let promised = turn.disk.promised;
-        while turn.disk.decided < decided
-            && let Some(Some(next)) = turn.disk.log.get(turn.disk.decided as usize)
+    fn learn(&mut self, ctx: &mut Context, decided: Slot) {
+        let promised = ctx.disk.promised;
+        while ctx.disk.decided < decided
+            && let Some(Some(next)) = ctx.disk.log.get(ctx.disk.decided as usize)
             && next.ballot == promised
         {
-            self.execute_next(turn);
+            self.execute_next(ctx);
         }
     }
 
     /// The next slot is decided: executes its command.
-    fn execute_next(&mut self, turn: &mut Turn) -> Option<Command> {
-        let Proposal { command, .. } = turn.disk.log.get(turn.disk.decided as usize)?.clone()?;
-        turn.disk.decided += 1;
+    fn execute_next(&mut self, ctx: &mut Context) -> Option<Command> {
+        let Proposal { command, .. } = ctx.disk.log.get(ctx.disk.decided as usize)?.clone()?;
+        ctx.disk.decided += 1;
         self.execute(&command);
         Some(command)
     }
@@ -260,62 +260,62 @@ impl Server {
     }
 
     /// Leader: answers a command if it was executed, and says whether it was.
-    fn respond(&self, turn: &mut Turn, command: &Command) -> bool {
+    fn respond(&self, ctx: &mut Context, command: &Command) -> bool {
         let answer = self.answer(command);
         if let Some((serial, answer)) = answer {
-            turn.cx.send(command.client, Message::Response(serial, answer));
+            ctx.cx.send(command.client, Message::Response(serial, answer));
         }
         answer.is_some()
     }
 
     /// Leader: tells the others that it leads, and repeats proposals that may have been lost.
-    pub(super) fn beat(&mut self, turn: &mut Turn) {
-        let (ballot, decided) = (turn.disk.promised, turn.disk.decided);
-        for peer in turn.cx.peers() {
-            turn.cx.send(peer, Message::Heartbeat { ballot, decided });
+    pub(super) fn beat(&mut self, ctx: &mut Context) {
+        let (ballot, decided) = (ctx.disk.promised, ctx.disk.decided);
+        for peer in ctx.cx.peers() {
+            ctx.cx.send(peer, Message::Heartbeat { ballot, decided });
             for (slot, by) in (decided..self.old).zip(self.accepted.iter()) {
                 if !by.contains(peer) {
-                    send(turn, peer, slot);
+                    send(ctx, peer, slot);
                 }
             }
         }
-        self.old = turn.disk.log.len() as Slot;
-        turn.cx.set_timer(Timer::Heartbeat, turn.rules.heartbeat);
+        self.old = ctx.disk.log.len() as Slot;
+        ctx.cx.set_timer(Timer::Heartbeat, ctx.rules.heartbeat);
     }
 
     /// Leader: proposes a client's command, unless it was executed or proposed before.
-    fn on_request(&mut self, turn: &mut Turn, command: Command) {
-        let open = &turn.disk.log[turn.disk.decided as usize..];
+    fn on_request(&mut self, ctx: &mut Context, command: Command) {
+        let open = &ctx.disk.log[ctx.disk.decided as usize..];
         let is_proposed = open.iter().flatten().any(|it| it.command == command);
-        if !self.respond(turn, &command) && !is_proposed {
-            self.propose(turn, command);
+        if !self.respond(ctx, &command) && !is_proposed {
+            self.propose(ctx, command);
         }
     }
 }
 
 /// Waits for a random time, so that two servers seldom want to lead at once.
-fn wait(turn: &mut Turn) {
-    let (low, high) = turn.rules.leader_timeout;
-    let wait = turn.cx.rng().between(low, high);
-    turn.cx.set_timer(Timer::Leader, wait);
+fn wait(ctx: &mut Context) {
+    let (low, high) = ctx.rules.leader_timeout;
+    let wait = ctx.cx.rng().between(low, high);
+    ctx.cx.set_timer(Timer::Leader, wait);
 }
 
 /// Keeps a proposal of the current leader. What is decided stays.
-fn accept(turn: &mut Turn, slot: Slot, command: Command) {
-    let (place, log) = (slot as usize, &mut turn.disk.log);
+fn accept(ctx: &mut Context, slot: Slot, command: Command) {
+    let (place, log) = (slot as usize, &mut ctx.disk.log);
     if log.len() <= place {
         log.resize(place + 1, None);
     }
-    if slot >= turn.disk.decided {
-        log[place] = Some(Proposal { ballot: turn.disk.promised, command });
+    if slot >= ctx.disk.decided {
+        log[place] = Some(Proposal { ballot: ctx.disk.promised, command });
     }
 }
 
 /// Sends the leader's proposal for a slot to a server.
-fn send(turn: &mut Turn, to: NodeId, slot: Slot) {
-    let ballot = turn.disk.promised;
-    if let Some(Some(Proposal { command, .. })) = turn.disk.log.get(slot as usize) {
+fn send(ctx: &mut Context, to: NodeId, slot: Slot) {
+    let ballot = ctx.disk.promised;
+    if let Some(Some(Proposal { command, .. })) = ctx.disk.log.get(slot as usize) {
         let command = command.clone();
-        turn.cx.send(to, Message::Accept { ballot, slot, command });
+        ctx.cx.send(to, Message::Accept { ballot, slot, command });
     }
 }

@@ -3,7 +3,7 @@
 
 use super::event::Event;
 use super::message::{Message, TransactionId, rows_listed};
-use super::{BATCH, Metric, Timer, Turn};
+use super::{BATCH, Context, Metric, Timer};
 use kernel::table::Table;
 use pattern::prelude::*;
 use pattern::widget::{LogCell, LogView};
@@ -47,46 +47,46 @@ pub struct Broker {
 
 impl Broker {
     /// Delivers what its disk says was not acknowledged.
-    pub(super) fn boot(turn: &mut Turn) -> Broker {
-        let progress = &mut turn.disk.topic.progress;
-        progress.resize(turn.rules.consumers.into(), Progress::default());
+    pub(super) fn boot(ctx: &mut Context) -> Broker {
+        let progress = &mut ctx.disk.topic.progress;
+        progress.resize(ctx.rules.consumers.into(), Progress::default());
         progress.iter_mut().for_each(|it| it.delivered = 0);
         let mut broker = Broker { state: State::CaughtUp };
-        broker.deliver(turn);
-        await_check(turn);
+        broker.deliver(ctx);
+        await_check(ctx);
         broker
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: &Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: &Message) {
         match *message {
             Message::Publish(event) => {
-                self.append(turn, event);
-                turn.cx.send(from, Message::PublishResponse(event));
+                self.append(ctx, event);
+                ctx.cx.send(from, Message::PublishResponse(event));
             }
             Message::Half { id, event } => {
-                let first = turn.disk.topic.half.is_empty();
-                turn.disk.topic.half.insert(id, event);
+                let first = ctx.disk.topic.half.is_empty();
+                ctx.disk.topic.half.insert(id, event);
                 if first {
-                    await_check(turn);
+                    await_check(ctx);
                 }
-                turn.cx.send(from, Message::HalfResponse(id));
+                ctx.cx.send(from, Message::HalfResponse(id));
             }
             Message::EndTransaction { id, commit } => {
                 // A duplicate: the transaction was decided before.
-                let Some(event) = turn.disk.topic.half.remove(&id) else { return };
+                let Some(event) = ctx.disk.topic.half.remove(&id) else { return };
                 if commit {
-                    self.append(turn, event);
+                    self.append(ctx, event);
                 }
             }
             Message::Ack(offset) => {
-                let consumer = from.0 - turn.rules.consumer(0).0;
-                let end = turn.disk.topic.events.len() as u32;
-                let progress = &mut turn.disk.topic.progress[usize::from(consumer)];
+                let consumer = from.0 - ctx.rules.consumer(0).0;
+                let end = ctx.disk.topic.events.len() as u32;
+                let progress = &mut ctx.disk.topic.progress[usize::from(consumer)];
                 // An offset beyond the end is for events that were lost with the disk.
                 if offset > progress.offset && offset <= end {
                     *progress = Progress { offset, delivered: 0 };
-                    turn.cx.cancel_timer(Timer::Redelivery(consumer));
-                    self.deliver(turn);
+                    ctx.cx.cancel_timer(Timer::Redelivery(consumer));
+                    self.deliver(ctx);
                 }
             }
             // These messages are for other roles.
@@ -95,20 +95,20 @@ impl Broker {
     }
 
     /// The acknowledgement is late: delivers the events again.
-    pub(super) fn deliver_again(&mut self, turn: &mut Turn, consumer: u16) {
-        turn.disk.topic.progress[usize::from(consumer)].delivered = 0;
-        self.deliver(turn);
+    pub(super) fn deliver_again(&mut self, ctx: &mut Context, consumer: u16) {
+        ctx.disk.topic.progress[usize::from(consumer)].delivered = 0;
+        self.deliver(ctx);
     }
 
-    fn append(&mut self, turn: &mut Turn, event: Event) {
-        turn.disk.topic.events.push(event);
-        turn.cx.measure(Metric::Published, 1);
-        self.deliver(turn);
+    fn append(&mut self, ctx: &mut Context, event: Event) {
+        ctx.disk.topic.events.push(event);
+        ctx.cx.measure(Metric::Published, 1);
+        self.deliver(ctx);
     }
 
     /// Delivers events to each consumer without a delivery in flight.
-    fn deliver(&mut self, turn: &mut Turn) {
-        let topic = &mut turn.disk.topic;
+    fn deliver(&mut self, ctx: &mut Context) {
+        let topic = &mut ctx.disk.topic;
         self.state = State::CaughtUp;
         for (consumer, it) in (0..).zip(&mut topic.progress) {
             let rest = &topic.events[it.offset as usize..];
@@ -116,29 +116,29 @@ impl Broker {
                 let events = rest[..BATCH.min(rest.len())].to_vec();
                 it.delivered = events.len() as u32;
                 let message = Message::Deliver { offset: it.offset, events };
-                turn.cx.send(turn.rules.consumer(consumer), message);
-                turn.cx.set_timer(Timer::Redelivery(consumer), turn.rules.redelivery);
+                ctx.cx.send(ctx.rules.consumer(consumer), message);
+                ctx.cx.set_timer(Timer::Redelivery(consumer), ctx.rules.redelivery);
             }
             if it.delivered > 0 {
                 self.state = State::Delivering;
             }
         }
-        turn.cx.measure(Metric::Lag, topic.lag() as u32);
+        ctx.cx.measure(Metric::Lag, topic.lag() as u32);
     }
 }
 
 /// Half messages have waited long enough: asks for the outcome of their transactions.
-pub fn check_back(turn: &mut Turn) {
-    for (id, _) in turn.disk.topic.half.iter() {
-        turn.cx.send(turn.rules.service(), Message::CheckTransaction(*id));
+pub fn check_back(ctx: &mut Context) {
+    for (id, _) in ctx.disk.topic.half.iter() {
+        ctx.cx.send(ctx.rules.service(), Message::CheckTransaction(*id));
     }
-    await_check(turn);
+    await_check(ctx);
 }
 
 /// While there are half messages, checks them later.
-fn await_check(turn: &mut Turn) {
-    if !turn.disk.topic.half.is_empty() {
-        turn.cx.set_timer(Timer::CheckBack, turn.rules.check_back);
+fn await_check(ctx: &mut Context) {
+    if !ctx.disk.topic.half.is_empty() {
+        ctx.cx.set_timer(Timer::CheckBack, ctx.rules.check_back);
     }
 }
 

@@ -2,9 +2,9 @@
 
 use super::event::{Change, Command, Step};
 use super::message::Message;
-use super::{Disk, Outbox, Timer, Turn};
+use super::{Context, Disk, Outbox, Timer};
 use crate::common::client::Requests;
-use crate::common::spans::Context;
+use crate::common::spans::SpanContext;
 use kernel::history::{Call, Outcome};
 use pattern::prelude::*;
 
@@ -29,8 +29,8 @@ pub struct Client {
 }
 
 impl Client {
-    pub(super) fn boot(turn: &mut Turn) -> Client {
-        turn.rules.workload().start(turn.cx);
+    pub(super) fn boot(ctx: &mut Context) -> Client {
+        ctx.rules.workload().start(ctx.cx);
         Client::default()
     }
 
@@ -43,12 +43,12 @@ impl Client {
         self.requests.waiting().copied()
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, message: &Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, message: &Message) {
         // All other messages are between other roles.
         let Message::CommandResponse { serial, accepted } = *message else { return };
         // A repeated command may be answered twice.
         let Some(command) = self.requests.end_if(|it| it.serial == serial) else { return };
-        turn.cx.cancel_timer(Timer::Request);
+        ctx.cx.cancel_timer(Timer::Request);
         let (outcome, tone) = match accepted {
             true => {
                 self.confirmed = Some(command.change);
@@ -56,47 +56,47 @@ impl Client {
             }
             false => (Outcome::Refused, Tone::Bad),
         };
-        turn.cx.complete(command.op, outcome);
-        command.span.close(turn.cx, tone);
-        self.start_next(turn);
+        ctx.cx.complete(command.op, outcome);
+        command.span.close(ctx.cx, tone);
+        self.start_next(ctx);
     }
 
     /// Its next command is due. A client that is waiting does not start another one.
-    pub(super) fn on_workload(&mut self, turn: &mut Turn) {
-        let Some(change) = own_change(turn.rules, turn.cx.index(), turn.disk.own) else {
-            return turn.cx.note("stops ordering: it has used all its order numbers");
+    pub(super) fn on_workload(&mut self, ctx: &mut Context) {
+        let Some(change) = own_change(ctx.rules, ctx.cx.index(), ctx.disk.own) else {
+            return ctx.cx.note("stops ordering: it has used all its order numbers");
         };
-        turn.rules.workload().due(turn.cx);
+        ctx.rules.workload().due(ctx.cx);
         if self.requests.is_idle() {
-            turn.disk.own += 1;
-            turn.cx.workload(change.command());
-            self.ask(turn, change);
+            ctx.disk.own += 1;
+            ctx.cx.workload(change.command());
+            self.ask(ctx, change);
         }
     }
 
     /// Requests a change, when earlier commands are answered.
-    pub(super) fn ask(&mut self, turn: &mut Turn, change: Change) {
+    pub(super) fn ask(&mut self, ctx: &mut Context, change: Change) {
         self.requests.push(change);
-        self.start_next(turn);
+        self.start_next(ctx);
     }
 
-    fn start_next(&mut self, turn: &mut Turn) {
+    fn start_next(&mut self, ctx: &mut Context) {
         let Some(change) = self.requests.start_next() else { return };
-        turn.disk.serial += 1;
-        let serial = turn.disk.serial;
-        let op = turn.cx.invoke(Call::Add(change.key(), change.order.into()));
-        let span = Context::begin(turn.cx, change.order.into(), change.command());
+        ctx.disk.serial += 1;
+        let serial = ctx.disk.serial;
+        let op = ctx.cx.invoke(Call::Add(change.key(), change.order.into()));
+        let span = SpanContext::begin(ctx.cx, change.order.into(), change.command());
         self.requests.wait(Command { serial, change, op, span });
-        self.send(turn);
+        self.send(ctx);
     }
 
     /// Sends the command, and again until it is answered.
-    pub(super) fn send(&self, turn: &mut Turn) {
+    pub(super) fn send(&self, ctx: &mut Context) {
         let Some(command) = self.requests.waiting() else {
-            return turn.cx.bug("no request is in flight");
+            return ctx.cx.bug("no request is in flight");
         };
-        turn.cx.send(turn.rules.service(), Message::Command(*command));
-        turn.cx.set_timer(Timer::Request, turn.rules.request_timeout);
+        ctx.cx.send(ctx.rules.service(), Message::Command(*command));
+        ctx.cx.set_timer(Timer::Request, ctx.rules.request_timeout);
     }
 
     pub(super) fn show(&self, disk: &Disk, view: &mut NodeView) {

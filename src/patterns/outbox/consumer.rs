@@ -4,8 +4,8 @@
 
 use super::event::{Change, Event};
 use super::message::{Message, listed};
-use super::{Metric, Timer, Turn};
-use crate::common::spans::Context;
+use super::{Context, Metric, Timer};
+use crate::common::spans::SpanContext;
 use kernel::table::Table;
 use pattern::prelude::*;
 use pattern::widget::{LedgerEntry, LedgerView};
@@ -35,7 +35,7 @@ pub struct Inbox {
 pub struct Consumer {
     /// What it is processing: the offset of the first event, and the events.
     batch: Option<(u32, Vec<Event>)>,
-    span: Context,
+    span: SpanContext,
 }
 
 impl Consumer {
@@ -43,27 +43,27 @@ impl Consumer {
         if self.batch.is_some() { State::Processing } else { State::Waiting }
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, message: Message) {
         // All other messages are for other roles.
         let Message::Deliver { offset, events } = message else { return };
         // If it is busy, the broker will deliver the events again.
         if let (None, Some(first)) = (&self.batch, events.first()) {
-            self.span = first.span.open(turn.cx, "take effect");
+            self.span = first.span.open(ctx.cx, "take effect");
             self.batch = Some((offset, events));
-            turn.cx.set_timer(Timer::Processing, turn.rules.processing);
+            ctx.cx.set_timer(Timer::Processing, ctx.rules.processing);
         }
     }
 
     /// Applies the effects of the processed events, and acknowledges them.
-    pub(super) fn finish(&mut self, turn: &mut Turn) {
+    pub(super) fn finish(&mut self, ctx: &mut Context) {
         let Some((offset, events)) = self.batch.take() else {
-            return turn.cx.bug("no batch is being processed");
+            return ctx.cx.bug("no batch is being processed");
         };
         for event in &events {
-            apply(turn, event);
+            apply(ctx, event);
         }
-        self.span.close(turn.cx, Tone::Good);
-        turn.cx.send(turn.rules.broker(), Message::Ack(offset + events.len() as u32));
+        self.span.close(ctx.cx, Tone::Good);
+        ctx.cx.send(ctx.rules.broker(), Message::Ack(offset + events.len() as u32));
     }
 
     pub(super) fn show(&self, view: &mut NodeView) {
@@ -74,19 +74,19 @@ impl Consumer {
     }
 }
 
-fn apply(turn: &mut Turn, event: &Event) {
+fn apply(ctx: &mut Context, event: &Event) {
     let Event { change, at, .. } = event;
-    let inbox = &mut turn.disk.inbox;
-    if turn.rules.consumer_dedup && inbox.has(*change) {
-        turn.cx.measure(Metric::Absorbed, 1);
-        turn.cx.note(format_args!("knows {change} already"));
+    let inbox = &mut ctx.disk.inbox;
+    if ctx.rules.consumer_dedup && inbox.has(*change) {
+        ctx.cx.measure(Metric::Absorbed, 1);
+        ctx.cx.note(format_args!("knows {change} already"));
         return;
     }
     inbox.seen.insert(change.id(), *event);
     inbox.effects.push(*change);
-    let took = turn.cx.now().since(*at).0 / 1_000;
-    turn.cx.measure(Metric::Delay, took as u32);
-    turn.cx.note(format_args!("takes note: {change}"));
+    let took = ctx.cx.now().since(*at).0 / 1_000;
+    ctx.cx.measure(Metric::Delay, took as u32);
+    ctx.cx.note(format_args!("takes note: {change}"));
 }
 
 impl Inbox {

@@ -4,8 +4,8 @@
 
 use super::event::{Change, Event, Order, Step};
 use super::message::{Message, Outcome, Row, TransactionId, rows_listed};
-use super::{BATCH, Metric, Mode, Outbox, Path, Timer, Turn};
-use crate::common::spans::Context;
+use super::{BATCH, Context, Metric, Mode, Outbox, Path, Timer};
+use crate::common::spans::SpanContext;
 use crate::common::unhashed::Unhashed;
 use kernel::history::{self, Call};
 use kernel::table::Table;
@@ -56,20 +56,20 @@ const LOCKED: Span = secs(1);
 
 impl Database {
     /// A relay that followed the log will ask again.
-    pub(super) fn boot(turn: &mut Turn) -> Database {
+    pub(super) fn boot(ctx: &mut Context) -> Database {
         let (state, locks) = (State::Drained, Table::default());
         let mut database = Database { state, follower: None, importing: None, locks };
-        database.count_rows(turn);
+        database.count_rows(ctx);
         database
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: &Message) {
-        let tables = &mut turn.disk.tables;
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: &Message) {
+        let tables = &mut ctx.disk.tables;
         match *message {
             Message::Transaction { id, command, with_event } => {
-                let event = command.event(turn.cx.now());
-                let outcome = self.execute(turn, id, event, with_event);
-                turn.cx.send(from, Message::TransactionResponse { id, outcome });
+                let event = command.event(ctx.cx.now());
+                let outcome = self.execute(ctx, id, event, with_event);
+                ctx.cx.send(from, Message::TransactionResponse { id, outcome });
             }
             Message::QueryTransaction(id) => {
                 // A transaction that is still unknown is marked as rolled back, so that this answer
@@ -77,32 +77,32 @@ impl Database {
                 let outcome = tables.transactions.get(&id).copied().unwrap_or(Outcome::Refused);
                 tables.transactions.insert(id, outcome);
                 let committed = outcome != Outcome::Refused;
-                turn.cx.send(from, Message::TransactionStatus { id, committed });
+                ctx.cx.send(from, Message::TransactionStatus { id, committed });
             }
-            Message::Poll if turn.rules.relays > 1 => {
-                let rows = self.lock_rows(turn, from);
-                turn.cx.send(from, Message::OutboxRows(rows));
+            Message::Poll if ctx.rules.relays > 1 => {
+                let rows = self.lock_rows(ctx, from);
+                ctx.cx.send(from, Message::OutboxRows(rows));
             }
-            Message::Poll => turn.cx.send(from, Message::OutboxRows(tables.oldest_rows())),
+            Message::Poll => ctx.cx.send(from, Message::OutboxRows(tables.oldest_rows())),
             Message::Follow { session, after } => {
                 self.follower = Some(session);
                 // What an open transaction has drawn may still come.
-                let open = self.importing.and_then(|it| it.1).filter(|_| turn.rules.gap_check);
+                let open = self.importing.and_then(|it| it.1).filter(|_| ctx.rules.gap_check);
                 let last = open.map_or(tables.last_row, |number| number - 1);
                 let rows = tables.rows.iter().filter(|row| row.0 > after && row.0 <= last);
                 let rows = gathered(rows.take(BATCH).copied());
                 let until = rows.last().map_or(last, |row| row.0);
-                turn.cx.send(from, Message::LogRecords { session, after, until, rows });
+                ctx.cx.send(from, Message::LogRecords { session, after, until, rows });
             }
             Message::Delete(number) => {
-                if turn.rules.has_position() {
+                if ctx.rules.has_position() {
                     tables.rows.retain(|row, _| *row > number);
                 } else {
                     tables.rows.remove(&number);
                     self.unlock(&|row, _| row == number);
-                    turn.cx.send(from, Message::Deleted(number));
+                    ctx.cx.send(from, Message::Deleted(number));
                 }
-                self.count_rows(turn);
+                self.count_rows(ctx);
             }
             // These messages are for other roles.
             _ => {}
@@ -110,16 +110,16 @@ impl Database {
     }
 
     /// The next rows for a relay, which locks them. It skips what others have locked.
-    fn lock_rows(&mut self, turn: &Turn, relay: NodeId) -> Vec<Row> {
-        let now = turn.cx.now();
+    fn lock_rows(&mut self, ctx: &Context, relay: NodeId) -> Vec<Row> {
+        let now = ctx.cx.now();
         self.unlock(&|_, until| until <= now);
         let is_free = |(number, event): &&Row| {
             let mut others = self.locks.iter().filter(|(_, (_, holder, _))| *holder != relay);
             !others.any(|(locked, (order, ..))| {
-                locked == number || turn.rules.order_locks && *order == event.change.order
+                locked == number || ctx.rules.order_locks && *order == event.change.order
             })
         };
-        let free = turn.disk.tables.rows.iter().filter(is_free);
+        let free = ctx.disk.tables.rows.iter().filter(is_free);
         let rows = gathered(free.take(BATCH).copied());
         for (number, event) in &rows {
             self.locks.insert(*number, (event.change.order, relay, now + LOCKED));
@@ -141,12 +141,12 @@ impl Database {
     /// Carries out a transaction once. If it is repeated, the first answer is repeated.
     fn execute(
         &mut self,
-        turn: &mut Turn,
+        ctx: &mut Context,
         id: TransactionId,
         event: Event,
         with_event: bool,
     ) -> Outcome {
-        let tables = &mut turn.disk.tables;
+        let tables = &mut ctx.disk.tables;
         if let Some(outcome) = tables.transactions.get(&id) {
             return *outcome;
         }
@@ -159,73 +159,73 @@ impl Database {
         };
         tables.transactions.insert(id, outcome);
         if outcome == Outcome::Committed {
-            self.commit(turn, event);
+            self.commit(ctx, event);
             if with_event {
-                let number = draw(turn);
-                self.write_event(turn, event, number);
+                let number = draw(ctx);
+                self.write_event(ctx, event, number);
             }
         }
         outcome
     }
 
-    fn commit(&mut self, turn: &mut Turn, event: Event) {
-        turn.disk.tables.steps.insert(event.change.id(), event);
-        turn.disk.tables.commits.0.push(event.change);
-        turn.cx.measure(Metric::Committed, 1);
-        turn.cx.note(format_args!("commits {}", event.change));
+    fn commit(&mut self, ctx: &mut Context, event: Event) {
+        ctx.disk.tables.steps.insert(event.change.id(), event);
+        ctx.disk.tables.commits.0.push(event.change);
+        ctx.cx.measure(Metric::Committed, 1);
+        ctx.cx.note(format_args!("commits {}", event.change));
     }
 
     /// An import begins its transaction. A sequence gives its row a number now; a log does that when the
     /// transaction is committed.
-    pub(super) fn import(&mut self, turn: &mut Turn, change: Change) {
-        if self.importing.is_some() || turn.rules.path() != Path::Outbox {
-            return turn.cx.note("cannot import now");
+    pub(super) fn import(&mut self, ctx: &mut Context, change: Change) {
+        if self.importing.is_some() || ctx.rules.path() != Path::Outbox {
+            return ctx.cx.note("cannot import now");
         }
-        let op = turn.cx.invoke(Call::Add(change.key(), change.order.into()));
-        let event = Event { change, op, span: Context::default(), at: turn.cx.now() };
-        let number = (turn.rules.mode == Mode::PollingByNumber).then(|| draw(turn));
+        let op = ctx.cx.invoke(Call::Add(change.key(), change.order.into()));
+        let event = Event { change, op, span: SpanContext::default(), at: ctx.cx.now() };
+        let number = (ctx.rules.mode == Mode::PollingByNumber).then(|| draw(ctx));
         self.importing = Some((event, number));
-        turn.cx.set_timer(Timer::Import, turn.rules.import);
+        ctx.cx.set_timer(Timer::Import, ctx.rules.import);
     }
 
     /// The import commits its order, unless the order exists by now.
-    pub(super) fn finish_import(&mut self, turn: &mut Turn) {
+    pub(super) fn finish_import(&mut self, ctx: &mut Context) {
         let Some((event, number)) = self.importing.take() else {
-            return turn.cx.bug("no import is running");
+            return ctx.cx.bug("no import is running");
         };
-        let exists = turn.disk.tables.has(event.change);
+        let exists = ctx.disk.tables.has(event.change);
         if !exists {
-            let event = Event { at: turn.cx.now(), ..event };
-            self.commit(turn, event);
-            let number = number.unwrap_or_else(|| draw(turn));
-            self.write_event(turn, event, number);
+            let event = Event { at: ctx.cx.now(), ..event };
+            self.commit(ctx, event);
+            let number = number.unwrap_or_else(|| draw(ctx));
+            self.write_event(ctx, event, number);
         }
         let outcome = if exists { history::Outcome::Refused } else { history::Outcome::Done(None) };
-        turn.cx.complete(event.op, outcome);
+        ctx.cx.complete(event.op, outcome);
     }
 
     /// Writes the event as a part of the transaction. New records are sent to a relay that follows
     /// the log, or that the queue serves.
-    fn write_event(&mut self, turn: &mut Turn, event: Event, number: u32) {
-        turn.disk.tables.rows.insert(number, event);
-        self.count_rows(turn);
-        let message = match (turn.rules.mode, self.follower) {
+    fn write_event(&mut self, ctx: &mut Context, event: Event, number: u32) {
+        ctx.disk.tables.rows.insert(number, event);
+        self.count_rows(ctx);
+        let message = match (ctx.rules.mode, self.follower) {
             (Mode::LogTailing, Some(session)) => {
                 let (after, until, rows) = (number - 1, number, vec![(number, event)]);
                 Message::LogRecords { session, after, until, rows }
             }
             // With the older ones, because their messages may be lost.
-            (Mode::DatabaseQueue, _) => Message::OutboxRows(turn.disk.tables.oldest_rows()),
+            (Mode::DatabaseQueue, _) => Message::OutboxRows(ctx.disk.tables.oldest_rows()),
             // The relay asks for them.
             _ => return,
         };
-        turn.cx.send(turn.rules.relay(), message);
+        ctx.cx.send(ctx.rules.relay(), message);
     }
 
-    fn count_rows(&mut self, turn: &mut Turn) {
-        let rows = turn.disk.tables.rows.len() as u32;
+    fn count_rows(&mut self, ctx: &mut Context) {
+        let rows = ctx.disk.tables.rows.len() as u32;
         self.state = if rows > 0 { State::Backlog } else { State::Drained };
-        turn.cx.measure(Metric::Rows, rows);
+        ctx.cx.measure(Metric::Rows, rows);
     }
 
     pub(super) fn show(&self, view: &mut NodeView) {
@@ -241,9 +241,9 @@ impl Database {
 }
 
 /// The next number for a row.
-fn draw(turn: &mut Turn) -> u32 {
-    turn.disk.tables.last_row += 1;
-    turn.disk.tables.last_row
+fn draw(ctx: &mut Context) -> u32 {
+    ctx.disk.tables.last_row += 1;
+    ctx.disk.tables.last_row
 }
 
 impl Tables {

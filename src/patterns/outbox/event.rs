@@ -1,6 +1,6 @@
 //! Orders, their steps, and the events that describe these.
 
-use crate::common::spans::Context;
+use crate::common::spans::SpanContext;
 use kernel::history::Key;
 use kernel::ids::OpId;
 use kernel::time::Time;
@@ -85,7 +85,7 @@ pub struct Command {
     /// The operation in the history.
     pub(super) op: OpId,
     /// The span of the client's work, which is the parent of all others.
-    pub(super) span: Context,
+    pub(super) span: SpanContext,
 }
 
 impl Command {
@@ -103,7 +103,7 @@ pub struct Event {
     /// The operation that asked for it.
     pub(super) op: OpId,
     /// The span of the client's work.
-    pub(super) span: Context,
+    pub(super) span: SpanContext,
     /// When it was made, by the clock of the node that made it.
     pub(super) at: Time,
 }

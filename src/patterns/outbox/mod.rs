@@ -320,7 +320,7 @@ pub struct Disk {
     inbox: consumer::Inbox,
 }
 
-type Turn<'a, 'w> = crate::common::turn::Turn<'a, 'w, Outbox>;
+type Context<'a, 'w> = crate::common::context::Context<'a, 'w, Outbox>;
 
 impl Outbox {
     /// How the service carries out a command.
@@ -409,14 +409,14 @@ impl Pattern for Outbox {
     }
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<Outbox>) -> Node {
-        let turn = &mut Turn::new(self, disk, cx);
-        match turn.cx.role() {
-            CLIENT => Node::Client(Client::boot(turn)),
+        let ctx = &mut Context::new(self, disk, cx);
+        match ctx.cx.role() {
+            CLIENT => Node::Client(Client::boot(ctx)),
             SERVICE => Node::Service(Service::default()),
-            DATABASE => Node::Database(Database::boot(turn)),
-            BROKER => Node::Broker(Broker::boot(turn)),
+            DATABASE => Node::Database(Database::boot(ctx)),
+            BROKER => Node::Broker(Broker::boot(ctx)),
             CONSUMER => Node::Consumer(Consumer::default()),
-            _ => Node::Relay(Relay::boot(turn)),
+            _ => Node::Relay(Relay::boot(ctx)),
         }
     }
 
@@ -428,30 +428,30 @@ impl Pattern for Outbox {
         message: Message,
         cx: &mut Cx<Outbox>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Client(it) => it.on_message(turn, &message),
-            Node::Service(it) => it.on_message(turn, from, &message),
-            Node::Database(it) => it.on_message(turn, from, &message),
-            Node::Broker(it) => it.on_message(turn, from, &message),
-            Node::Consumer(it) => it.on_message(turn, message),
-            Node::Relay(it) => it.on_message(turn, &message),
+            Node::Client(it) => it.on_message(ctx, &message),
+            Node::Service(it) => it.on_message(ctx, from, &message),
+            Node::Database(it) => it.on_message(ctx, from, &message),
+            Node::Broker(it) => it.on_message(ctx, from, &message),
+            Node::Consumer(it) => it.on_message(ctx, message),
+            Node::Relay(it) => it.on_message(ctx, &message),
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Outbox>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
-            (Node::Client(it), Timer::Request) => it.send(turn),
-            (Node::Client(it), Timer::Workload) => it.on_workload(turn),
-            (Node::Service(it), Timer::Database | Timer::Broker) => it.ask(turn),
-            (Node::Database(it), Timer::Import) => it.finish_import(turn),
-            (Node::Broker(it), Timer::Redelivery(consumer)) => it.deliver_again(turn, consumer),
-            (Node::Broker(_), Timer::CheckBack) => broker::check_back(turn),
-            (Node::Consumer(it), Timer::Processing) => it.finish(turn),
-            (Node::Relay(it), Timer::Poll) => it.ask_for_rows(turn),
-            (Node::Relay(it), Timer::Row(number)) => it.repeat(turn, number),
-            _ => turn.cx.bug("a timer of another role expired"),
+            (Node::Client(it), Timer::Request) => it.send(ctx),
+            (Node::Client(it), Timer::Workload) => it.on_workload(ctx),
+            (Node::Service(it), Timer::Database | Timer::Broker) => it.ask(ctx),
+            (Node::Database(it), Timer::Import) => it.finish_import(ctx),
+            (Node::Broker(it), Timer::Redelivery(consumer)) => it.deliver_again(ctx, consumer),
+            (Node::Broker(_), Timer::CheckBack) => broker::check_back(ctx),
+            (Node::Consumer(it), Timer::Processing) => it.finish(ctx),
+            (Node::Relay(it), Timer::Poll) => it.ask_for_rows(ctx),
+            (Node::Relay(it), Timer::Row(number)) => it.repeat(ctx, number),
+            _ => ctx.cx.bug("a timer of another role expired"),
         }
     }
 
@@ -461,12 +461,12 @@ impl Pattern for Outbox {
             Input::Pay(order) => (order, Step::Paid),
             Input::Ship(order) => (order, Step::Shipped),
         };
-        let (turn, change) = (&mut Turn::new(self, disk, cx), Change { order, step });
+        let (ctx, change) = (&mut Context::new(self, disk, cx), Change { order, step });
         match (node, input) {
-            (Node::Database(database), Input::Import(_)) => database.import(turn, change),
-            (_, Input::Import(_)) => turn.cx.note("only the database has imports"),
-            (Node::Client(client), _) => client.ask(turn, change),
-            _ => turn.cx.note("takes no commands by hand: give it to a client"),
+            (Node::Database(database), Input::Import(_)) => database.import(ctx, change),
+            (_, Input::Import(_)) => ctx.cx.note("only the database has imports"),
+            (Node::Client(client), _) => client.ask(ctx, change),
+            _ => ctx.cx.note("takes no commands by hand: give it to a client"),
         }
     }
 

@@ -4,8 +4,8 @@
 
 use super::event::Event;
 use super::message::{Message, Row};
-use super::{Timer, Turn};
-use crate::common::spans::Context;
+use super::{Context, Timer};
+use crate::common::spans::SpanContext;
 use pattern::prelude::*;
 use pattern::widget::{Cell, QueueView};
 
@@ -37,7 +37,7 @@ struct Pending {
     event: Event,
     stage: Stage,
     /// The span of its publication.
-    span: Context,
+    span: SpanContext,
 }
 
 /// The progress of a row.
@@ -53,10 +53,10 @@ enum Stage {
 
 impl Relay {
     /// Asks for rows immediately.
-    pub(super) fn boot(turn: &mut Turn) -> Relay {
-        turn.disk.serial += 1;
+    pub(super) fn boot(ctx: &mut Context) -> Relay {
+        ctx.disk.serial += 1;
         let relay = Relay::default();
-        relay.ask_for_rows(turn);
+        relay.ask_for_rows(ctx);
         relay
     }
 
@@ -64,15 +64,15 @@ impl Relay {
         if self.rows.is_empty() { State::Waiting } else { State::Relaying }
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, message: &Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, message: &Message) {
         match message {
-            Message::OutboxRows(rows) => self.take(turn, rows),
+            Message::OutboxRows(rows) => self.take(ctx, rows),
             Message::LogRecords { session, after, until, rows }
-                if *session == turn.disk.serial && *after <= self.received =>
+                if *session == ctx.disk.serial && *after <= self.received =>
             {
                 let known = rows.iter().take_while(|row| row.0 <= self.received).count();
                 self.received = self.received.max(*until);
-                self.take(turn, &rows[known..]);
+                self.take(ctx, &rows[known..]);
             }
             // An earlier message was lost or overtaken, or this one is for an earlier start. The
             // relay will ask again.
@@ -81,7 +81,7 @@ impl Relay {
                 let mut rows = self.rows.iter();
                 let of = |it: &Pending| it.event.change == event.change;
                 if let Some(at) = rows.position(|it| of(it) && it.stage == Stage::Published) {
-                    self.on_published(turn, at);
+                    self.on_published(ctx, at);
                 }
             }
             Message::Deleted(number) => {
@@ -89,7 +89,7 @@ impl Relay {
                 let gone = |it: &Pending| it.number == *number && it.stage == Stage::Deleting;
                 if let Some(at) = self.rows.iter().position(gone) {
                     self.rows.remove(at);
-                    turn.cx.cancel_timer(Timer::Row(*number));
+                    ctx.cx.cancel_timer(Timer::Row(*number));
                 }
             }
             // These messages are for other roles.
@@ -99,33 +99,33 @@ impl Relay {
 
     /// Asks for rows. A polling relay first finishes the ones that it has. Otherwise a row could be
     /// read again before its deletion, and be published twice.
-    pub(super) fn ask_for_rows(&self, turn: &mut Turn) {
-        let database = turn.rules.database();
-        if turn.rules.has_position() {
-            let (session, after) = (turn.disk.serial, self.received);
-            turn.cx.send(database, Message::Follow { session, after });
+    pub(super) fn ask_for_rows(&self, ctx: &mut Context) {
+        let database = ctx.rules.database();
+        if ctx.rules.has_position() {
+            let (session, after) = (ctx.disk.serial, self.received);
+            ctx.cx.send(database, Message::Follow { session, after });
         } else if self.rows.is_empty() {
-            turn.cx.send(database, Message::Poll);
+            ctx.cx.send(database, Message::Poll);
         }
-        turn.cx.set_timer(Timer::Poll, turn.rules.relay_interval);
+        ctx.cx.set_timer(Timer::Poll, ctx.rules.relay_interval);
     }
 
     /// Adds new rows.
-    fn take(&mut self, turn: &mut Turn, rows: &[Row]) {
+    fn take(&mut self, ctx: &mut Context, rows: &[Row]) {
         for (number, event) in rows.iter().copied() {
             let at =
                 self.rows.iter().rposition(|it| it.number < number).map_or(0, |before| before + 1);
             if self.rows.get(at).is_none_or(|it| it.number != number) {
-                let (stage, span) = (Stage::Waiting, Context::default());
+                let (stage, span) = (Stage::Waiting, SpanContext::default());
                 self.rows.insert(at, Pending { number, event, stage, span });
             }
         }
-        self.publish(turn);
+        self.publish(ctx);
     }
 
     /// Publishes the next event of each order. Two events of an order in flight could overtake each
     /// other.
-    fn publish(&mut self, turn: &mut Turn) {
+    fn publish(&mut self, ctx: &mut Context) {
         for at in 0..self.rows.len() {
             let (before, rest) = self.rows.split_at_mut(at);
             let it = &mut rest[0];
@@ -133,35 +133,35 @@ impl Relay {
             let unpublished = |other: &Pending| {
                 other.event.change.order == order && other.stage != Stage::Deleting
             };
-            let held = turn.rules.publish_in_order && before.iter().any(unpublished);
+            let held = ctx.rules.publish_in_order && before.iter().any(unpublished);
             if it.stage == Stage::Waiting && !held {
-                it.span = it.event.span.open(turn.cx, "publish");
+                it.span = it.event.span.open(ctx.cx, "publish");
                 it.stage = Stage::Published;
-                it.send(turn);
+                it.send(ctx);
             }
         }
     }
 
     /// The broker has acknowledged an event, so its row can be deleted.
-    fn on_published(&mut self, turn: &mut Turn, at: usize) {
-        self.rows[at].span.close(turn.cx, Tone::Good);
-        if turn.rules.has_position() {
+    fn on_published(&mut self, ctx: &mut Context, at: usize) {
+        self.rows[at].span.close(ctx.cx, Tone::Good);
+        if ctx.rules.has_position() {
             let number = self.rows.remove(at).number;
-            turn.cx.cancel_timer(Timer::Row(number));
+            ctx.cx.cancel_timer(Timer::Row(number));
             // A log is confirmed up to the first event that is not published.
             let first = self.rows.first().map_or(self.received + 1, |it| it.number);
-            turn.cx.send(turn.rules.database(), Message::Delete(first - 1));
+            ctx.cx.send(ctx.rules.database(), Message::Delete(first - 1));
         } else {
             self.rows[at].stage = Stage::Deleting;
-            self.rows[at].send(turn);
+            self.rows[at].send(ctx);
         }
-        self.publish(turn);
+        self.publish(ctx);
     }
 
     /// Repeats a request that was not answered in time.
-    pub(super) fn repeat(&self, turn: &mut Turn, number: u32) {
+    pub(super) fn repeat(&self, ctx: &mut Context, number: u32) {
         if let Some(it) = self.rows.iter().find(|it| it.number == number) {
-            it.send(turn);
+            it.send(ctx);
         }
     }
 
@@ -183,14 +183,14 @@ impl Relay {
 impl Pending {
     /// Publishes the event or deletes the row, depending on the progress, and sets a timer to
     /// repeat this.
-    fn send(&self, turn: &mut Turn) {
+    fn send(&self, ctx: &mut Context) {
         let (to, message) = match self.stage {
-            Stage::Published => (turn.rules.broker(), Message::Publish(self.event)),
-            Stage::Deleting => (turn.rules.database(), Message::Delete(self.number)),
+            Stage::Published => (ctx.rules.broker(), Message::Publish(self.event)),
+            Stage::Deleting => (ctx.rules.database(), Message::Delete(self.number)),
             // An earlier event of the same order is in progress.
             Stage::Waiting => return,
         };
-        turn.cx.send(to, message);
-        turn.cx.set_timer(Timer::Row(self.number), turn.rules.request_timeout);
+        ctx.cx.send(to, message);
+        ctx.cx.set_timer(Timer::Row(self.number), ctx.rules.request_timeout);
     }
 }

@@ -4,9 +4,9 @@
 
 use super::event::Command;
 use super::message::{Message, Outcome, TransactionId};
-use super::{Outbox, Path, Timer, Turn};
+use super::{Context, Outbox, Path, Timer};
 use crate::common::client::Requests;
-use crate::common::spans::Context;
+use crate::common::spans::SpanContext;
 use pattern::prelude::*;
 
 states! {
@@ -41,7 +41,7 @@ struct Work {
     command: Command,
     transaction: TransactionId,
     waits: Waits,
-    span: Context,
+    span: SpanContext,
 }
 
 /// What a command is waiting for.
@@ -62,27 +62,27 @@ impl Service {
         }
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: &Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: &Message) {
         match *message {
-            Message::Command(command) => self.on_command(turn, from, command),
-            Message::TransactionResponse { id, outcome } => self.on_outcome(turn, id, outcome),
+            Message::Command(command) => self.on_command(ctx, from, command),
+            Message::TransactionResponse { id, outcome } => self.on_outcome(ctx, id, outcome),
             Message::PublishResponse(event) => {
                 let work = self.requests.waiting();
                 if work.is_some_and(|work| work.command.change == event.change) {
-                    self.on_stored(turn);
+                    self.on_stored(ctx);
                 }
             }
-            Message::HalfResponse(id) if self.is_at(id) => self.on_stored(turn),
+            Message::HalfResponse(id) if self.is_at(id) => self.on_stored(ctx),
             // A duplicated answer, or one from before a crash.
             Message::HalfResponse(_) => {}
             // While the transaction is in progress, its outcome is unknown. The broker will ask
             // again.
             Message::CheckTransaction(id) if self.is_at(id) => {}
             Message::CheckTransaction(id) => {
-                turn.cx.send(turn.rules.database(), Message::QueryTransaction(id));
+                ctx.cx.send(ctx.rules.database(), Message::QueryTransaction(id));
             }
             Message::TransactionStatus { id, committed: commit } => {
-                turn.cx.send(turn.rules.broker(), Message::EndTransaction { id, commit });
+                ctx.cx.send(ctx.rules.broker(), Message::EndTransaction { id, commit });
             }
             // These messages are for other roles.
             _ => {}
@@ -100,105 +100,105 @@ impl Service {
 
     /// A client sends a command. A repetition is ignored while the command is queued or in
     /// progress.
-    fn on_command(&mut self, turn: &mut Turn, from: NodeId, command: Command) {
+    fn on_command(&mut self, ctx: &mut Context, from: NodeId, command: Command) {
         let mut queue = self.requests.queue().iter().copied();
         let at = self.requests.waiting().map(|work| (work.client, work.command));
         let is = |(client, it): (NodeId, Command)| (client, it.serial) == (from, command.serial);
         if !at.is_some_and(is) && !queue.any(is) {
             self.requests.push((from, command));
-            self.start_next(turn);
+            self.start_next(ctx);
         }
     }
 
-    fn start_next(&mut self, turn: &mut Turn) {
+    fn start_next(&mut self, ctx: &mut Context) {
         let Some((client, command)) = self.requests.start_next() else { return };
-        turn.disk.serial += 1;
-        let transaction = turn.disk.serial;
-        let waits = match turn.rules.path() {
+        ctx.disk.serial += 1;
+        let transaction = ctx.disk.serial;
+        let waits = match ctx.rules.path() {
             Path::Outbox | Path::CommitFirst => Waits::Database,
             Path::PublishFirst | Path::Transactional => Waits::Broker,
         };
-        let span = command.span.open(turn.cx, "handle command");
+        let span = command.span.open(ctx.cx, "handle command");
         self.requests.wait(Work { client, command, transaction, waits, span });
-        self.ask(turn);
+        self.ask(ctx);
     }
 
     /// Sends the request that the command is waiting for, and sets a timer to repeat it.
-    pub(super) fn ask(&self, turn: &mut Turn) {
+    pub(super) fn ask(&self, ctx: &mut Context) {
         let Some(work) = self.requests.waiting() else {
-            return turn.cx.bug("no request is being handled");
+            return ctx.cx.bug("no request is being handled");
         };
         let Work { command, transaction: id, waits, .. } = *work;
-        let event = command.event(turn.cx.now());
+        let event = command.event(ctx.cx.now());
         let (to, message, timer) = match waits {
             Waits::Database => {
-                let with_event = turn.rules.path() == Path::Outbox;
+                let with_event = ctx.rules.path() == Path::Outbox;
                 let message = Message::Transaction { id, command, with_event };
-                (turn.rules.database(), message, Timer::Database)
+                (ctx.rules.database(), message, Timer::Database)
             }
-            Waits::Broker if turn.rules.path() == Path::Transactional => {
-                (turn.rules.broker(), Message::Half { id, event }, Timer::Broker)
+            Waits::Broker if ctx.rules.path() == Path::Transactional => {
+                (ctx.rules.broker(), Message::Half { id, event }, Timer::Broker)
             }
-            Waits::Broker => (turn.rules.broker(), Message::Publish(event), Timer::Broker),
+            Waits::Broker => (ctx.rules.broker(), Message::Publish(event), Timer::Broker),
         };
-        turn.cx.send(to, message);
-        turn.cx.set_timer(timer, turn.rules.request_timeout);
+        ctx.cx.send(to, message);
+        ctx.cx.set_timer(timer, ctx.rules.request_timeout);
     }
 
     /// Continues with the database or the broker.
-    fn turn_to(&mut self, turn: &mut Turn, whom: Waits) {
+    fn turn_to(&mut self, ctx: &mut Context, whom: Waits) {
         let Some(work) = self.requests.waiting_mut() else {
-            return turn.cx.bug("no request is being handled");
+            return ctx.cx.bug("no request is being handled");
         };
         work.waits = whom;
-        turn.cx.cancel_timer(Timer::Database);
-        turn.cx.cancel_timer(Timer::Broker);
-        self.ask(turn);
+        ctx.cx.cancel_timer(Timer::Database);
+        ctx.cx.cancel_timer(Timer::Broker);
+        self.ask(ctx);
     }
 
     /// The database has answered.
-    fn on_outcome(&mut self, turn: &mut Turn, id: TransactionId, outcome: Outcome) {
+    fn on_outcome(&mut self, ctx: &mut Context, id: TransactionId, outcome: Outcome) {
         if !self.is_at(id) || self.state() != State::Committing {
             // A duplicated answer, or one from before a crash.
             return;
         }
-        match (turn.rules.path(), outcome) {
+        match (ctx.rules.path(), outcome) {
             // The event still has to be published. If the service crashes before that, it is lost.
-            (Path::CommitFirst, Outcome::Committed) => self.turn_to(turn, Waits::Broker),
+            (Path::CommitFirst, Outcome::Committed) => self.turn_to(ctx, Waits::Broker),
             (Path::Transactional, _) => {
                 let end = Message::EndTransaction { id, commit: outcome != Outcome::Refused };
-                turn.cx.send(turn.rules.broker(), end);
-                self.finish(turn, outcome);
+                ctx.cx.send(ctx.rules.broker(), end);
+                self.finish(ctx, outcome);
             }
             // If the change was made before, its event counts as published.
             (Path::CommitFirst | Path::Outbox | Path::PublishFirst, _) => {
-                self.finish(turn, outcome);
+                self.finish(ctx, outcome);
             }
         }
     }
 
     /// The broker has stored the event.
-    fn on_stored(&mut self, turn: &mut Turn) {
-        match (turn.rules.path(), self.state()) {
-            (Path::CommitFirst, State::Publishing) => self.finish(turn, Outcome::Committed),
+    fn on_stored(&mut self, ctx: &mut Context) {
+        match (ctx.rules.path(), self.state()) {
+            (Path::CommitFirst, State::Publishing) => self.finish(ctx, Outcome::Committed),
             (Path::PublishFirst | Path::Transactional, State::Publishing) => {
-                self.turn_to(turn, Waits::Database);
+                self.turn_to(ctx, Waits::Database);
             }
             // A duplicated answer; with the outbox, the service does not use the broker.
             (_, State::Committing | State::Idle) | (Path::Outbox, _) => {}
         }
     }
 
-    fn finish(&mut self, turn: &mut Turn, outcome: Outcome) {
+    fn finish(&mut self, ctx: &mut Context, outcome: Outcome) {
         let Some(Work { client, command, span, .. }) = self.requests.end() else {
-            return turn.cx.bug("no request is being handled");
+            return ctx.cx.bug("no request is being handled");
         };
-        turn.cx.cancel_timer(Timer::Database);
-        turn.cx.cancel_timer(Timer::Broker);
+        ctx.cx.cancel_timer(Timer::Database);
+        ctx.cx.cancel_timer(Timer::Broker);
         let accepted = outcome != Outcome::Refused;
-        span.close(turn.cx, if accepted { Tone::Good } else { Tone::Bad });
-        turn.cx.send(client, Message::CommandResponse { serial: command.serial, accepted });
-        self.start_next(turn);
+        span.close(ctx.cx, if accepted { Tone::Good } else { Tone::Bad });
+        ctx.cx.send(client, Message::CommandResponse { serial: command.serial, accepted });
+        self.start_next(ctx);
     }
 
     pub(super) fn show(&self, rules: &Outbox, view: &mut NodeView) {

@@ -2,7 +2,7 @@
 //! answered. It remembers which writes it has seen, so that its own replace them.
 
 use super::versions::{Siblings, Version};
-use super::{Message, Metric, Op, Quorum, Request, Timer, Turn};
+use super::{Context, Message, Metric, Op, Quorum, Request, Timer};
 use crate::common::client::Requests;
 use crate::common::versions::VersionVector;
 use kernel::history::{Call, Key, Outcome};
@@ -54,9 +54,9 @@ pub struct Answered {
 }
 
 impl Client {
-    pub(super) fn boot(turn: &mut Turn) -> Client {
-        turn.rules.workload().start(turn.cx);
-        let node = turn.cx.index() % turn.rules.nodes;
+    pub(super) fn boot(ctx: &mut Context) -> Client {
+        ctx.rules.workload().start(ctx.cx);
+        let node = ctx.cx.index() % ctx.rules.nodes;
         Client { requests: Requests::default(), node, last: None }
     }
 
@@ -73,81 +73,81 @@ impl Client {
         self.requests.waiting()
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, message: Message) {
         let Message::Response(serial, found) = message else { return };
         // An answer may come twice.
         let Some(waiting) = self.requests.end_if(|it| it.serial == serial) else { return };
         let Waiting { op, id, since, .. } = waiting;
-        turn.cx.cancel_timer(Timer::Request);
-        turn.cx.measure_since(Metric::Latency, since);
+        ctx.cx.cancel_timer(Timer::Request);
+        ctx.cx.measure_since(Metric::Latency, since);
         let outcome = match (&op, found.0.as_slice()) {
             (Op::Put(..), _) | (_, []) => Outcome::Done(None),
             (_, [only]) => Outcome::Done(Some(only.value)),
             (_, siblings) => Outcome::Listed(siblings.iter().map(|it| it.value).collect()),
         };
-        turn.cx.complete(id, outcome);
+        ctx.cx.complete(id, outcome);
         if let Op::Get(key) = op {
-            let seen = turn.disk.seen.get_or_insert_with(key, VersionVector::default);
+            let seen = ctx.disk.seen.get_or_insert_with(key, VersionVector::default);
             seen.merge(&found.vector());
         }
         self.last = Some(Answered { id, op, found });
-        self.start_next(turn);
+        self.start_next(ctx);
     }
 
     /// The next request of its own is due, unless one still waits: it reads a key, and writes to it, and
     /// then takes the other key. No other client writes the same values.
-    pub(super) fn on_workload(&mut self, turn: &mut Turn) {
-        turn.rules.workload().due(turn.cx);
+    pub(super) fn on_workload(&mut self, ctx: &mut Context) {
+        ctx.rules.workload().due(ctx.cx);
         if self.requests.is_idle() {
-            let serial = turn.disk.serial;
+            let serial = ctx.disk.serial;
             let key = Key(b'x' + (serial / 2 % 2) as u8);
-            let value = serial * u32::from(turn.rules.clients) + u32::from(turn.cx.index()) + 1;
+            let value = serial * u32::from(ctx.rules.clients) + u32::from(ctx.cx.index()) + 1;
             let request = match serial % 2 {
                 0 => Request::Get(key),
                 _ => Request::Put(key, value),
             };
-            turn.cx.workload(request.call().to_string());
-            self.ask(turn, request);
+            ctx.cx.workload(request.call().to_string());
+            self.ask(ctx, request);
         }
     }
 
     /// The node has not answered, so the next one is asked.
-    pub(super) fn on_timeout(&mut self, turn: &mut Turn) {
-        self.node = (self.node + 1) % turn.rules.nodes;
+    pub(super) fn on_timeout(&mut self, ctx: &mut Context) {
+        self.node = (self.node + 1) % ctx.rules.nodes;
         if let Some(waiting) = self.requests.waiting_mut() {
             waiting.repeated = true;
         }
-        self.send(turn);
+        self.send(ctx);
     }
 
     /// Makes a request, when those before are answered.
-    pub(super) fn ask(&mut self, turn: &mut Turn, request: Request) {
+    pub(super) fn ask(&mut self, ctx: &mut Context, request: Request) {
         self.requests.push(request);
-        self.start_next(turn);
+        self.start_next(ctx);
     }
 
-    fn start_next(&mut self, turn: &mut Turn) {
+    fn start_next(&mut self, ctx: &mut Context) {
         let Some(request) = self.requests.start_next() else { return };
-        turn.disk.serial += 1;
+        ctx.disk.serial += 1;
         let op = match request {
             Request::Get(key) => Op::Get(key),
             Request::Put(key, value) => {
-                let seen = turn.disk.seen.get_or_insert_with(key, VersionVector::default);
-                seen.increment(turn.cx.me());
-                Op::Put(key, Version { vector: seen.clone(), at: turn.cx.now(), value })
+                let seen = ctx.disk.seen.get_or_insert_with(key, VersionVector::default);
+                seen.increment(ctx.cx.me());
+                Op::Put(key, Version { vector: seen.clone(), at: ctx.cx.now(), value })
             }
         };
-        let (serial, id, since) = (turn.disk.serial, turn.cx.invoke(request.call()), turn.cx.now());
+        let (serial, id, since) = (ctx.disk.serial, ctx.cx.invoke(request.call()), ctx.cx.now());
         self.requests.wait(Waiting { serial, op, id, since, repeated: false });
-        self.send(turn);
+        self.send(ctx);
     }
 
-    fn send(&self, turn: &mut Turn) {
+    fn send(&self, ctx: &mut Context) {
         let Some(Waiting { serial, op, .. }) = self.requests.waiting() else {
-            return turn.cx.bug("no request is in flight");
+            return ctx.cx.bug("no request is in flight");
         };
-        turn.cx.send(NodeId(self.node), Message::Request(*serial, op.clone()));
-        turn.cx.set_timer(Timer::Request, turn.rules.request_timeout);
+        ctx.cx.send(NodeId(self.node), Message::Request(*serial, op.clone()));
+        ctx.cx.set_timer(Timer::Request, ctx.rules.request_timeout);
     }
 
     pub(super) fn view(&self, rules: &Quorum) -> NodeView {

@@ -31,7 +31,7 @@ use replica::Replica;
 use versions::{Siblings, Version};
 
 use crate::common::client::{Workload, parse_call};
-use crate::common::turn;
+use crate::common::context;
 use crate::common::versions::VersionVector;
 use kernel::history::{Call, Key};
 use kernel::table::Table;
@@ -229,7 +229,7 @@ pub struct Disk {
     seen: Table<Key, VersionVector>,
 }
 
-type Turn<'a, 'w> = turn::Turn<'a, 'w, Quorum>;
+type Context<'a, 'w> = context::Context<'a, 'w, Quorum>;
 
 impl Quorum {
     /// All nodes in the order of the ring, from the first replica of a key on.
@@ -311,10 +311,10 @@ impl Pattern for Quorum {
     }
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<Quorum>) -> Node {
-        let turn = &mut Turn::new(self, disk, cx);
-        match turn.cx.role() {
-            NODE => Node::Replica(Replica::boot(turn)),
-            _ => Node::Client(Client::boot(turn)),
+        let ctx = &mut Context::new(self, disk, cx);
+        match ctx.cx.role() {
+            NODE => Node::Replica(Replica::boot(ctx)),
+            _ => Node::Client(Client::boot(ctx)),
         }
     }
 
@@ -326,22 +326,22 @@ impl Pattern for Quorum {
         message: Message,
         cx: &mut Cx<Quorum>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Replica(it) => it.on_message(turn, from, message),
-            Node::Client(it) => it.on_message(turn, message),
+            Node::Replica(it) => it.on_message(ctx, from, message),
+            Node::Client(it) => it.on_message(ctx, message),
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Quorum>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
             (Node::Replica(it), Timer::Answers(client, serial)) => {
-                it.on_timeout(turn, client, serial);
+                it.on_timeout(ctx, client, serial);
             }
-            (Node::Replica(_), _) => replica::hand_off(turn),
-            (Node::Client(it), Timer::Workload) => it.on_workload(turn),
-            (Node::Client(it), _) => it.on_timeout(turn),
+            (Node::Replica(_), _) => replica::hand_off(ctx),
+            (Node::Client(it), Timer::Workload) => it.on_workload(ctx),
+            (Node::Client(it), _) => it.on_timeout(ctx),
         }
     }
 
@@ -355,7 +355,7 @@ impl Pattern for Quorum {
 
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Request, cx: &mut Cx<Quorum>) {
         if let Node::Client(it) = node {
-            it.ask(&mut Turn::new(self, disk, cx), *input);
+            it.ask(&mut Context::new(self, disk, cx), *input);
         }
     }
 

@@ -2,7 +2,7 @@
 //! clients send to it.
 
 use super::versions::{Siblings, Version};
-use super::{Copy, Disk, Message, Metric, Op, Quorum, Quorums, Timer, Turn};
+use super::{Context, Copy, Disk, Message, Metric, Op, Quorum, Quorums, Timer};
 use kernel::history::Key;
 use kernel::table::Table;
 use pattern::prelude::*;
@@ -45,97 +45,97 @@ struct Coordinated {
 }
 
 impl Replica {
-    pub(super) fn boot(turn: &mut Turn) -> Replica {
-        turn.cx.set_timer(Timer::HandOff, turn.rules.hand_off_every);
-        Replica { state: state(turn.disk), requests: Vec::new() }
+    pub(super) fn boot(ctx: &mut Context) -> Replica {
+        ctx.cx.set_timer(Timer::HandOff, ctx.rules.hand_off_every);
+        Replica { state: state(ctx.disk), requests: Vec::new() }
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         match message {
-            Message::Request(serial, op) => self.coordinate(turn, from, serial, op),
+            Message::Request(serial, op) => self.coordinate(ctx, from, serial, op),
             Message::Store(copy) | Message::Hint(copy) => {
-                keep(turn, &copy);
-                turn.cx.send(from, Message::Stored(copy));
+                keep(ctx, &copy);
+                ctx.cx.send(from, Message::Stored(copy));
             }
-            Message::Stored(copy) => self.on_stored(turn, from, &copy),
+            Message::Stored(copy) => self.on_stored(ctx, from, &copy),
             Message::Read(client, serial, key) => {
-                turn.cx.send(from, Message::Found(client, serial, known(turn, key)));
+                ctx.cx.send(from, Message::Found(client, serial, known(ctx, key)));
             }
             Message::Found(client, serial, versions) => {
                 let asked = |it: &Coordinated| (it.client, it.serial) == (client, serial);
                 if let Some(place) = self.requests.iter().position(asked) {
-                    self.hear(turn, place, from, versions);
+                    self.hear(ctx, place, from, versions);
                 }
             }
             // This is for clients.
             Message::Response(..) => {}
         }
-        self.state = state(turn.disk);
+        self.state = state(ctx.disk);
     }
 
     /// A client wants something: asks all replicas.
-    fn coordinate(&mut self, turn: &mut Turn, client: NodeId, serial: u32, op: Op) {
+    fn coordinate(&mut self, ctx: &mut Context, client: NodeId, serial: u32, op: Op) {
         // The client has given up what this node could not answer.
         self.requests.retain(|it| it.client != client || it.given.is_some() && it.serial != serial);
         let place = self.requests.len();
-        turn.cx.set_timer(Timer::Answers(client, serial), turn.rules.answer_timeout);
+        ctx.cx.set_timer(Timer::Answers(client, serial), ctx.rules.answer_timeout);
         let (answers, key) = (Table::default(), op.key());
         let request = Coordinated { client, serial, op, answers, others: 0, given: None };
-        let (me, rules) = (turn.cx.me(), turn.rules);
+        let (me, rules) = (ctx.cx.me(), ctx.rules);
         for replica in rules.owners(key).filter(|it| *it != me) {
             if let Some(copy) = request.copy(replica)
                 && rules.hands_off
             {
-                keep(turn, &copy);
+                keep(ctx, &copy);
             }
-            request.ask(turn, replica, replica);
+            request.ask(ctx, replica, replica);
         }
         let own = request.copy(me);
         self.requests.push(request);
         if rules.owners(key).any(|it| it == me) {
-            own.iter().for_each(|copy| keep(turn, copy));
-            self.hear(turn, place, me, known(turn, key));
+            own.iter().for_each(|copy| keep(ctx, copy));
+            self.hear(ctx, place, me, known(ctx, key));
         }
     }
 
     /// A node has stored something: the hint is not needed any more, and writes may be complete.
-    fn on_stored(&mut self, turn: &mut Turn, from: NodeId, copy: &Copy) {
+    fn on_stored(&mut self, ctx: &mut Context, from: NodeId, copy: &Copy) {
         let Copy { replica, key, versions } = copy;
         let owed = (*replica, *key);
-        if turn.disk.hints.get(&owed).is_some_and(|it| versions.has_all(it, turn.rules)) {
-            turn.disk.hints.remove(&owed);
+        if ctx.disk.hints.get(&owed).is_some_and(|it| versions.has_all(it, ctx.rules)) {
+            ctx.disk.hints.remove(&owed);
         }
         for place in (0..self.requests.len()).rev() {
             if let Op::Put(written, version) = &self.requests[place].op
                 && written == key
-                && versions.has(version, turn.rules)
+                && versions.has(version, ctx.rules)
             {
-                self.hear(turn, place, from, versions.clone());
+                self.hear(ctx, place, from, versions.clone());
             }
         }
     }
 
     /// A node has answered. If there are enough answers, the client gets them together.
-    fn hear(&mut self, turn: &mut Turn, place: usize, from: NodeId, versions: Siblings) {
+    fn hear(&mut self, ctx: &mut Context, place: usize, from: NodeId, versions: Siblings) {
         let request = &mut self.requests[place];
         request.answers.insert(from, versions);
-        if request.given.is_none() && request.answers.len() >= turn.rules.enough(&request.op) {
-            let all = request.all(turn.rules);
-            turn.cx.send(request.client, Message::Response(request.serial, all.clone()));
+        if request.given.is_none() && request.answers.len() >= ctx.rules.enough(&request.op) {
+            let all = request.all(ctx.rules);
+            ctx.cx.send(request.client, Message::Response(request.serial, all.clone()));
             request.given = Some(all);
         }
-        if request.answers.len() >= turn.rules.replicas.into() {
-            turn.cx.cancel_timer(Timer::Answers(request.client, request.serial));
-            self.requests.remove(place).end(turn);
+        if request.answers.len() >= ctx.rules.replicas.into() {
+            ctx.cx.cancel_timer(Timer::Answers(request.client, request.serial));
+            self.requests.remove(place).end(ctx);
         }
     }
 
     /// Some replicas have not answered. With sloppy quorums, the next nodes stand in for them.
-    pub(super) fn on_timeout(&mut self, turn: &mut Turn, client: NodeId, serial: u32) {
+    pub(super) fn on_timeout(&mut self, ctx: &mut Context, client: NodeId, serial: u32) {
         let late = |it: &Coordinated| (it.client, it.serial) == (client, serial);
         let Some(place) = self.requests.iter().position(late) else { return };
         let request = &mut self.requests[place];
-        let (rules, key) = (turn.rules, request.op.key());
+        let (rules, key) = (ctx.rules, request.op.key());
         let others = rules.ring(key).skip((rules.replicas + request.others).into());
         let silent = rules.owners(key).filter(|it| request.answers.get(it).is_none());
         let missing = usize::from(rules.replicas) - request.answers.len();
@@ -146,24 +146,24 @@ impl Replica {
         if pairs.is_empty() {
             // Without a quorum, late answers still help.
             if request.given.is_some() {
-                self.requests.remove(place).end(turn);
-                self.state = state(turn.disk);
+                self.requests.remove(place).end(ctx);
+                self.state = state(ctx.disk);
             }
             return;
         }
         request.others += pairs.len() as u16;
-        turn.cx.set_timer(Timer::Answers(client, serial), rules.answer_timeout);
+        ctx.cx.set_timer(Timer::Answers(client, serial), rules.answer_timeout);
         let mut own = false;
         for (other, silent) in pairs {
-            if other == turn.cx.me() {
-                request.copy(silent).iter().for_each(|copy| keep(turn, copy));
+            if other == ctx.cx.me() {
+                request.copy(silent).iter().for_each(|copy| keep(ctx, copy));
                 own = true;
             } else {
-                request.ask(turn, other, silent);
+                request.ask(ctx, other, silent);
             }
         }
         if own {
-            self.hear(turn, place, turn.cx.me(), known(turn, key));
+            self.hear(ctx, place, ctx.cx.me(), known(ctx, key));
         }
     }
 
@@ -184,13 +184,13 @@ impl Coordinated {
     }
 
     /// Asks a replica, or another node that stands in for it.
-    fn ask(&self, turn: &mut Turn, node: NodeId, replica: NodeId) {
+    fn ask(&self, ctx: &mut Context, node: NodeId, replica: NodeId) {
         let message = match self.copy(replica) {
             Some(copy) if node == replica => Message::Store(copy),
             Some(copy) => Message::Hint(copy),
             None => Message::Read(self.client, self.serial, self.op.key()),
         };
-        turn.cx.send(node, message);
+        ctx.cx.send(node, message);
     }
 
     /// What all nodes have answered together.
@@ -201,53 +201,53 @@ impl Coordinated {
     }
 
     /// No more answers are expected. After a read, replicas with old versions are repaired.
-    fn end(self, turn: &mut Turn) {
+    fn end(self, ctx: &mut Context) {
         let Op::Get(key) = self.op else { return };
-        let all = self.all(turn.rules);
+        let all = self.all(ctx.rules);
         if let Some(given) = &self.given {
-            let newest = given.has_all(&all, turn.rules);
-            turn.cx.measure(if newest { Metric::Newest } else { Metric::Old }, 1);
+            let newest = given.has_all(&all, ctx.rules);
+            ctx.cx.measure(if newest { Metric::Newest } else { Metric::Old }, 1);
         }
         for (node, versions) in self.answers.iter() {
-            let owner = turn.rules.owners(key).any(|it| it == *node);
-            if !owner || versions.has_all(&all, turn.rules) {
+            let owner = ctx.rules.owners(key).any(|it| it == *node);
+            if !owner || versions.has_all(&all, ctx.rules) {
                 continue;
             }
             let copy = Copy { replica: *node, key, versions: all.clone() };
-            if *node == turn.cx.me() {
-                keep(turn, &copy);
+            if *node == ctx.cx.me() {
+                keep(ctx, &copy);
             } else {
-                turn.cx.send(*node, Message::Store(copy));
+                ctx.cx.send(*node, Message::Store(copy));
             }
         }
     }
 }
 
 /// Stores versions, or keeps them as a hint for their replica.
-fn keep(turn: &mut Turn, copy: &Copy) {
+fn keep(ctx: &mut Context, copy: &Copy) {
     let Copy { replica, key, versions } = copy;
-    let stored = if *replica == turn.cx.me() {
-        turn.disk.versions.get_or_insert_with(*key, Siblings::default)
+    let stored = if *replica == ctx.cx.me() {
+        ctx.disk.versions.get_or_insert_with(*key, Siblings::default)
     } else {
-        turn.disk.hints.get_or_insert_with((*replica, *key), Siblings::default)
+        ctx.disk.hints.get_or_insert_with((*replica, *key), Siblings::default)
     };
-    stored.merge(versions, turn.rules);
+    stored.merge(versions, ctx.rules);
 }
 
 /// All versions of a key that this node has, for itself or for others.
-fn known(turn: &Turn, key: Key) -> Siblings {
-    let mut all = turn.disk.versions.get(&key).cloned().unwrap_or_default();
-    let hints = turn.disk.hints.iter().filter(|((_, it), _)| *it == key);
-    hints.for_each(|(_, versions)| all.merge(versions, turn.rules));
+fn known(ctx: &Context, key: Key) -> Siblings {
+    let mut all = ctx.disk.versions.get(&key).cloned().unwrap_or_default();
+    let hints = ctx.disk.hints.iter().filter(|((_, it), _)| *it == key);
+    hints.for_each(|(_, versions)| all.merge(versions, ctx.rules));
     all
 }
 
 /// Sends all hints to their replicas, until these acknowledge them.
-pub(super) fn hand_off(turn: &mut Turn) {
-    turn.cx.set_timer(Timer::HandOff, turn.rules.hand_off_every);
-    for ((replica, key), versions) in turn.disk.hints.iter().filter(|_| turn.rules.hands_off) {
+pub(super) fn hand_off(ctx: &mut Context) {
+    ctx.cx.set_timer(Timer::HandOff, ctx.rules.hand_off_every);
+    for ((replica, key), versions) in ctx.disk.hints.iter().filter(|_| ctx.rules.hands_off) {
         let copy = Copy { replica: *replica, key: *key, versions: versions.clone() };
-        turn.cx.send(*replica, Message::Store(copy));
+        ctx.cx.send(*replica, Message::Store(copy));
     }
 }
 

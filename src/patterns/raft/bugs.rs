@@ -4,7 +4,7 @@ use super::log::Log;
 use super::machine::{Command, Op};
 use super::message::{Message, Reply};
 use super::server::{Role, reply};
-use super::{Node, Raft, Timer, Turn};
+use super::{Context, Node, Raft, Timer};
 use pattern::bugs::{Bug, Mutation, Planted};
 use pattern::prelude::*;
 
@@ -85,7 +85,7 @@ impl Planted for Raft {
                 if let (Node::Server(server), Message::AppendEntries { commit, .. }) =
                     (&mut *node, &message)
                 {
-                    server.commit_up_to(&mut Turn::new(it, disk, cx), *commit);
+                    server.commit_up_to(&mut Context::new(it, disk, cx), *commit);
                 }
                 it.on_message(node, disk, from, message, cx);
             }),
@@ -101,7 +101,7 @@ impl Planted for Raft {
                         Message::ClientRequest(read @ Command { op: Op::Get(key), .. }),
                     ) => {
                         reply(
-                            &mut Turn::new(it, disk, cx),
+                            &mut Context::new(it, disk, cx),
                             from,
                             read,
                             Reply::Done(server.machine.get(*key)),

@@ -4,7 +4,7 @@
 
 use super::machine::{Command, Op, Session};
 use super::message::{Message, Reply};
-use super::{Disk, Input, Raft, Timer, Turn};
+use super::{Context, Disk, Input, Raft, Timer};
 use crate::common::client::Requests;
 use crate::common::quorum::NodeSet;
 use kernel::history::{Key, Outcome};
@@ -44,9 +44,9 @@ pub struct Waiting {
 }
 
 impl Client {
-    pub(super) fn boot(turn: &mut Turn) -> Client {
-        turn.rules.workload().start(turn.cx);
-        let target = NodeId(turn.cx.index() % turn.rules.nodes);
+    pub(super) fn boot(ctx: &mut Context) -> Client {
+        ctx.rules.workload().start(ctx.cx);
+        let target = NodeId(ctx.cx.index() % ctx.rules.nodes);
         Client { requests: Requests::default(), target }
     }
 
@@ -54,7 +54,7 @@ impl Client {
         if self.requests.is_idle() { State::Idle } else { State::Waiting }
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         // Everything else is between servers.
         let Message::ClientResponse { serial, reply, .. } = message else { return };
         let awaited = |waiting: &Waiting| waiting.command.serial == serial;
@@ -63,15 +63,15 @@ impl Client {
                 // Otherwise it is a second answer to a command that was sent twice.
                 let Some(waiting) = self.requests.end_if(awaited) else { return };
                 self.target = from;
-                turn.cx.cancel_timer(Timer::Request(serial));
-                turn.cx.complete(waiting.op, Outcome::Done(answer));
-                self.start_next(turn);
+                ctx.cx.cancel_timer(Timer::Request(serial));
+                ctx.cx.complete(waiting.op, Outcome::Done(answer));
+                self.start_next(ctx);
             }
             Reply::NotLeader(Some(leader))
                 if from == self.target && self.requests.waiting().is_some_and(awaited) =>
             {
                 self.target = leader;
-                self.send(turn);
+                self.send(ctx);
             }
             // There may be no leader yet: it asks the next server when the timer expires. And a server
             // that it has given up on says nothing new.
@@ -79,55 +79,55 @@ impl Client {
         }
     }
 
-    pub(super) fn on_timer(&mut self, turn: &mut Turn, timer: Timer) {
+    pub(super) fn on_timer(&mut self, ctx: &mut Context, timer: Timer) {
         match timer {
             Timer::Workload => {
-                turn.rules.workload().due(turn.cx);
+                ctx.rules.workload().due(ctx.cx);
                 // A client that waits does not ask for more.
                 if self.requests.is_idle() {
-                    let op = own_command(turn.rules, turn.cx.index(), turn.disk.serial);
-                    op.call().into_iter().for_each(|call| turn.cx.workload(call.to_string()));
-                    self.issue(turn, op);
+                    let op = own_command(ctx.rules, ctx.cx.index(), ctx.disk.serial);
+                    op.call().into_iter().for_each(|call| ctx.cx.workload(call.to_string()));
+                    self.issue(ctx, op);
                 }
             }
             Timer::Request(_) => {
-                self.rotate(turn.rules);
-                self.send(turn);
+                self.rotate(ctx.rules);
+                self.send(ctx);
             }
-            _ => turn.cx.bug("a timer of another role expired"),
+            _ => ctx.cx.bug("a timer of another role expired"),
         }
     }
 
-    pub(super) fn on_input(&mut self, turn: &mut Turn, input: Input) {
+    pub(super) fn on_input(&mut self, ctx: &mut Context, input: Input) {
         match input {
-            Input::Put(key, value) => self.issue(turn, Op::Put(key, value)),
-            Input::Get(key) => self.issue(turn, Op::Get(key)),
-            Input::Timeout => turn.cx.note("a client has no election timeout"),
-            Input::Transfer(_) | Input::Reconfigure(_) => turn.cx.note("a client leads nobody"),
+            Input::Put(key, value) => self.issue(ctx, Op::Put(key, value)),
+            Input::Get(key) => self.issue(ctx, Op::Get(key)),
+            Input::Timeout => ctx.cx.note("a client has no election timeout"),
+            Input::Transfer(_) | Input::Reconfigure(_) => ctx.cx.note("a client leads nobody"),
         }
     }
 
     /// It is to issue a command, when those before are answered.
-    fn issue(&mut self, turn: &mut Turn, op: Op) {
+    fn issue(&mut self, ctx: &mut Context, op: Op) {
         self.requests.push(op);
-        self.start_next(turn);
+        self.start_next(ctx);
     }
 
-    fn start_next(&mut self, turn: &mut Turn) {
+    fn start_next(&mut self, ctx: &mut Context) {
         let Some(op) = self.requests.start_next() else { return };
         let Some(call) = op.call() else {
-            return turn.cx.bug("the command is not a read or a write");
+            return ctx.cx.bug("the command is not a read or a write");
         };
-        turn.disk.serial += 1;
-        let session = Session { client: turn.cx.me(), number: 0 };
-        let command = Command { session, serial: turn.disk.serial, op };
+        ctx.disk.serial += 1;
+        let session = Session { client: ctx.cx.me(), number: 0 };
+        let command = Command { session, serial: ctx.disk.serial, op };
         self.requests.wait(Waiting {
             command,
-            op: turn.cx.invoke(call),
+            op: ctx.cx.invoke(call),
             sent: 0,
             tried: NodeSet::default(),
         });
-        self.send(turn);
+        self.send(ctx);
     }
 
     /// Goes on to the next server that has not had the command. Otherwise a follower could keep sending the
@@ -141,14 +141,14 @@ impl Client {
         self.target = next.find(|server| !tried.contains(*server)).unwrap_or(self.target);
     }
 
-    fn send(&mut self, turn: &mut Turn) {
+    fn send(&mut self, ctx: &mut Context) {
         let Some(waiting) = self.requests.waiting_mut() else {
-            return turn.cx.bug("no request is in flight");
+            return ctx.cx.bug("no request is in flight");
         };
         waiting.sent += 1;
         waiting.tried.insert(self.target);
-        turn.cx.send(self.target, Message::ClientRequest(waiting.command));
-        turn.cx.set_timer(Timer::Request(waiting.command.serial), turn.rules.request_timeout);
+        ctx.cx.send(self.target, Message::ClientRequest(waiting.command));
+        ctx.cx.set_timer(Timer::Request(waiting.command.serial), ctx.rules.request_timeout);
     }
 
     pub(super) fn show(&self, rules: &Raft, disk: &Disk, view: &mut NodeView) {

@@ -5,7 +5,7 @@ use super::machine::{self, Command, Op};
 use super::message::{AppendResult, Message, Reply, Rider, Round};
 use super::reads::{Read, Reads};
 use super::server::{Role, Server, reply};
-use super::{Raft, SERVER, Switch, Timer, Turn};
+use super::{Context, Raft, SERVER, Switch, Timer};
 use crate::common::quorum::NodeSet;
 use pattern::prelude::*;
 
@@ -125,46 +125,46 @@ impl Server {
     /// clients bring soon enough, and nothing else needs one. Where they do not, the leader has to
     /// know what is committed before it can answer any (dissertation 6.4); and so it has to where
     /// a change of the members waits to be completed.
-    pub(super) fn lead(&mut self, turn: &mut Turn, votes: NodeSet) {
-        let (me, last) = (turn.cx.me(), turn.disk.log.last_index());
+    pub(super) fn lead(&mut self, ctx: &mut Context, votes: NodeSet) {
+        let (me, last) = (ctx.cx.me(), ctx.disk.log.last_index());
         let unknown = Progress { next: last + 1, sent: last, due: last, ..Progress::default() };
-        let progress = vec![unknown; turn.rules.nodes.into()];
+        let progress = vec![unknown; ctx.rules.nodes.into()];
         let mut leader = Leader { progress, heard: NodeSet::of(me), ..Leader::default() };
         leader.progress[me.index()].matched = last;
-        if turn.rules.cabinet > 0 {
-            leader.ranking = turn.cx.nodes(SERVER).collect();
+        if ctx.rules.cabinet > 0 {
+            leader.ranking = ctx.cx.nodes(SERVER).collect();
             leader.rank(me);
         }
         let settled = !self.config.is_joint() && self.config_index <= self.commit;
-        let blank = turn.rules.reads != Reads::Log || !settled;
+        let blank = ctx.rules.reads != Reads::Log || !settled;
         if blank {
             leader.first_index = last + 1;
         }
         self.role = Role::Leader(Box::new(leader));
-        turn.cx.cancel_timer(Timer::Election);
-        if turn.rules.check_quorum == Switch::On {
-            turn.cx.set_timer(Timer::Quorum, turn.rules.election_timeout.0);
+        ctx.cx.cancel_timer(Timer::Election);
+        if ctx.rules.check_quorum == Switch::On {
+            ctx.cx.set_timer(Timer::Quorum, ctx.rules.election_timeout.0);
         }
         let voters = match votes.without(NodeSet::of(me)) {
             others if others.is_empty() => "nobody else".into(),
-            others => turn.rules.names(others.iter()),
+            others => ctx.rules.names(others.iter()),
         };
-        turn.cx.note(format_args!("wins term {} with the votes of {voters}", turn.disk.term));
+        ctx.cx.note(format_args!("wins term {} with the votes of {voters}", ctx.disk.term));
         if blank {
-            self.set_heartbeat(turn);
-            self.replicate(turn, Command::of_server(me, Op::Blank));
+            self.set_heartbeat(ctx);
+            self.replicate(ctx, Command::of_server(me, Op::Blank));
         } else {
-            self.on_heartbeat_due(turn);
+            self.on_heartbeat_due(ctx);
         }
     }
 
     /// Speaks to every follower: sends again what it should have answered since the last time, or
     /// nothing, only to be heard from.
-    pub(super) fn on_heartbeat_due(&mut self, turn: &mut Turn) {
-        self.set_heartbeat(turn);
-        for peer in self.peers(turn.cx.me()) {
+    pub(super) fn on_heartbeat_due(&mut self, ctx: &mut Context) {
+        self.set_heartbeat(ctx);
+        for peer in self.peers(ctx.cx.me()) {
             let Role::Leader(leader) = &mut self.role else {
-                return turn.cx.bug("it is not the leader");
+                return ctx.cx.bug("it is not the leader");
             };
             let progress = &mut leader.progress[peer.index()];
             let overdue = progress.due >= progress.next;
@@ -172,91 +172,91 @@ impl Server {
             if overdue && progress.installing {
                 progress.forget_what_was_sent();
             }
-            self.append_to(turn, peer, if overdue { BATCH } else { 0 });
+            self.append_to(ctx, peer, if overdue { BATCH } else { 0 });
         }
     }
 
     /// An election timeout has passed since the followers were last counted: a leader that has not
     /// heard from enough of them steps down (dissertation 6.2). It could commit nothing, and keeps
     /// those who hear it from electing somebody who can.
-    pub(super) fn check_quorum(&mut self, turn: &mut Turn) {
+    pub(super) fn check_quorum(&mut self, ctx: &mut Context) {
         let Role::Leader(leader) = &mut self.role else {
-            return turn.cx.bug("it is not the leader");
+            return ctx.cx.bug("it is not the leader");
         };
-        let me = NodeSet::of(turn.cx.me());
+        let me = NodeSet::of(ctx.cx.me());
         let heard = std::mem::replace(&mut leader.heard, me);
-        if self.config.commits(turn.rules, &leader.ranking, heard) {
-            turn.cx.set_timer(Timer::Quorum, turn.rules.election_timeout.0);
+        if self.config.commits(ctx.rules, &leader.ranking, heard) {
+            ctx.cx.set_timer(Timer::Quorum, ctx.rules.election_timeout.0);
             return;
         }
         let others = match heard.without(me) {
             others if others.is_empty() => "nobody".into(),
-            others => turn.rules.names(others.iter()),
+            others => ctx.rules.names(others.iter()),
         };
-        turn.cx.note(format_args!("steps down: has heard from {others} for an election timeout"));
-        self.step_down(turn);
+        ctx.cx.note(format_args!("steps down: has heard from {others} for an election timeout"));
+        self.step_down(ctx);
     }
 
     /// A client sends a command, or another server passes one on.
-    pub(super) fn on_client_request(&mut self, turn: &mut Turn, from: NodeId, command: Command) {
+    pub(super) fn on_client_request(&mut self, ctx: &mut Context, from: NodeId, command: Command) {
         if let Op::Reconfigure(config) = command.op {
             if self.leads() {
-                self.reconfigure(turn, config.members);
+                self.reconfigure(ctx, config.members);
             }
             return;
         }
         let successor = self.leading().and_then(|leader| leader.successor);
         if !self.leads() || successor.is_some() {
-            let other = successor.or(self.leader(turn.cx.me()));
-            return reply(turn, from, &command, Reply::NotLeader(other));
+            let other = successor.or(self.leader(ctx.cx.me()));
+            return reply(ctx, from, &command, Reply::NotLeader(other));
         }
         match self.machine.progress(&command) {
             machine::Progress::Applied(answer) => {
-                reply(turn, from, &command, Reply::Done(answer));
+                reply(ctx, from, &command, Reply::Done(answer));
             }
             // Nobody waits for it any more.
             machine::Progress::Past => {}
-            machine::Progress::New if turn.rules.is_read_aside(command.op) => {
-                self.read(turn, from, command);
+            machine::Progress::New if ctx.rules.is_read_aside(command.op) => {
+                self.read(ctx, from, command);
             }
             // A retry that is on its way through the log already will be answered when it is
             // applied.
-            machine::Progress::New if self.is_under_way(turn, &command) => {}
-            machine::Progress::New => self.replicate(turn, command),
+            machine::Progress::New if self.is_under_way(ctx, &command) => {}
+            machine::Progress::New => self.replicate(ctx, command),
         }
     }
 
     /// Puts a command into the log and sends it to all followers.
-    pub(super) fn replicate(&mut self, turn: &mut Turn, command: Command) {
-        let term = turn.disk.term;
-        let index = turn.disk.log.push(Entry { term, command });
+    pub(super) fn replicate(&mut self, ctx: &mut Context, command: Command) {
+        let term = ctx.disk.term;
+        let index = ctx.disk.log.push(Entry { term, command });
         if let Op::Reconfigure(config) = command.op {
             (self.config, self.config_index) = (config, index);
         }
-        for peer in self.peers(turn.cx.me()) {
-            self.append_to(turn, peer, BATCH);
+        for peer in self.peers(ctx.cx.me()) {
+            self.append_to(ctx, peer, BATCH);
         }
-        self.count_copies(turn);
+        self.count_copies(ctx);
     }
 
     /// A follower answers.
     pub(super) fn on_append_response(
         &mut self,
-        turn: &mut Turn,
+        ctx: &mut Context,
         from: NodeId,
         result: AppendResult,
         round: Rider<Round>,
     ) {
         let Role::Leader(leader) = &mut self.role else { return };
         let Some(progress) = leader.progress.get_mut(from.index()) else {
-            return turn.cx.bug("the sender is not a server");
+            return ctx.cx.bug("the sender is not a server");
         };
         leader.heard.insert(from);
         if let Some(round) = round.0 {
             progress.round = progress.round.max(round.number);
             progress.spoke = progress.spoke.max(round.sent);
-            if turn.rules.tunes() {
-                progress.took = turn.cx.monotonic().since(round.sent);
+            if ctx.rules.tunes() {
+                progress.took = ctx.cx.monotonic().since(round.sent);
                 progress.wish = round.span;
             }
         }
@@ -271,13 +271,13 @@ impl Server {
                 }
                 progress.matched = progress.matched.max(index);
                 progress.next = progress.next.max(index + 1);
-                if progress.sent < turn.disk.log.last_index() {
-                    self.append_to(turn, from, BATCH);
+                if progress.sent < ctx.disk.log.last_index() {
+                    self.append_to(ctx, from, BATCH);
                 }
                 if news {
-                    self.count_copies(turn);
-                    self.urge(turn);
-                    self.admit(turn);
+                    self.count_copies(ctx);
+                    self.urge(ctx);
+                    self.admit(ctx);
                 }
             }
             AppendResult::Rejected { prev_index, conflict } => {
@@ -286,66 +286,66 @@ impl Server {
                     return;
                 }
                 // Past the conflicting term if this log has it too, before it if not.
-                let known = conflict.term.and_then(|term| turn.disk.log.last_of(term));
+                let known = conflict.term.and_then(|term| ctx.disk.log.last_of(term));
                 let next = known.map_or(conflict.first, |last| last + 1);
                 progress.next = next.clamp(progress.matched + 1, prev_index);
                 progress.forget_what_was_sent();
-                self.append_to(turn, from, BATCH);
+                self.append_to(ctx, from, BATCH);
             }
             // Its term was higher, and this server has stepped down before it came here.
             AppendResult::Deposed => {}
         }
-        self.answer_reads(turn);
+        self.answer_reads(ctx);
     }
 
     /// Is to be heard from again: as soon as the most demanding of the followers would like.
-    fn set_heartbeat(&mut self, turn: &mut Turn) {
+    fn set_heartbeat(&mut self, ctx: &mut Context) {
         let Role::Leader(leader) = &mut self.role else {
-            return turn.cx.bug("it is not the leader");
+            return ctx.cx.bug("it is not the leader");
         };
         let wishes = leader.progress.iter().map(|it| it.wish).filter(|it| *it > Span::ZERO);
-        leader.every = wishes.min().unwrap_or(turn.rules.heartbeat);
-        turn.cx.set_timer(Timer::Heartbeat, leader.every);
+        leader.every = wishes.min().unwrap_or(ctx.rules.heartbeat);
+        ctx.cx.set_timer(Timer::Heartbeat, leader.every);
     }
 
     /// Looks how far a quorum has come, and commits up to there.
-    fn count_copies(&mut self, turn: &mut Turn) {
+    fn count_copies(&mut self, ctx: &mut Context) {
         let Role::Leader(leader) = &mut self.role else {
-            return turn.cx.bug("it is not the leader");
+            return ctx.cx.bug("it is not the leader");
         };
-        let last = turn.disk.log.last_index();
-        let own = &mut leader.progress[turn.cx.me().index()];
+        let last = ctx.disk.log.last_index();
+        let own = &mut leader.progress[ctx.cx.me().index()];
         (own.next, own.matched) = (last + 1, last);
         let matched = |node: NodeId| leader.progress[node.index()].matched;
         // Most answers do not complete a quorum, or come after it.
         let ahead = self.config.voters().iter().filter(|it| matched(*it) > self.commit).collect();
-        if !self.config.commits(turn.rules, &leader.ranking, ahead) {
+        if !self.config.commits(ctx.rules, &leader.ranking, ahead) {
             return;
         }
-        let index = self.config.reached(turn.rules, &leader.ranking, &matched);
+        let index = self.config.reached(ctx.rules, &leader.ranking, &matched);
         // An entry of an earlier term may be on a majority and yet be overwritten (Figure 8);
         // it is safe only under an entry of the leader's own term.
-        let safe = turn.disk.log.holds(index, turn.disk.term) || !turn.rules.current_term_commit;
+        let safe = ctx.disk.log.holds(index, ctx.disk.term) || !ctx.rules.current_term_commit;
         if index > self.commit && safe {
-            leader.rank(turn.cx.me());
+            leader.rank(ctx.cx.me());
             let first = self.commit + 1;
-            turn.cx.note(match turn.disk.log.entry(index) {
+            ctx.cx.note(match ctx.disk.log.entry(index) {
                 Some(entry) if first == index => format!("commits {index}: {}", entry.command.op),
                 _ => format!("commits {first} to {index}"),
             });
-            self.commit_up_to(turn, index);
-            self.on_config_committed(turn);
+            self.commit_up_to(ctx, index);
+            self.on_config_committed(ctx);
         }
     }
 
     /// Sends a follower so many entries from its next on; what was sent and is not answered yet
     /// is among them, which does no harm. Where they are gone it gets the snapshot.
-    pub(super) fn append_to(&mut self, turn: &mut Turn, peer: NodeId, most: usize) {
+    pub(super) fn append_to(&mut self, ctx: &mut Context, peer: NodeId, most: usize) {
         let Role::Leader(leader) = &mut self.role else {
-            return turn.cx.bug("it is not the leader");
+            return ctx.cx.bug("it is not the leader");
         };
         let progress = &mut leader.progress[peer.index()];
-        let (log, term) = (&turn.disk.log, turn.disk.term);
+        let (log, term) = (&ctx.disk.log, ctx.disk.term);
         let base = log.base().index;
         let mut index = progress.next - 1;
         if index < base && progress.installing {
@@ -361,19 +361,19 @@ impl Server {
         } else if index < base {
             progress.installing = true;
             progress.sent = base;
-            let Some(snapshot) = turn.disk.snapshot.clone() else {
-                return turn.cx.bug("the log is compacted without a snapshot");
+            let Some(snapshot) = ctx.disk.snapshot.clone() else {
+                return ctx.cx.bug("the log is compacted without a snapshot");
             };
-            return turn.cx.send(peer, Message::InstallSnapshot { term, snapshot });
+            return ctx.cx.send(peer, Message::InstallSnapshot { term, snapshot });
         }
         let entries: Vec<Entry> = log.from(index + 1, most).copied().collect();
         progress.sent = progress.sent.max(index + entries.len() as Index);
         let prev = Position { index, term: log.term(index).unwrap_or(0) };
-        let numbered = turn.rules.reads != Reads::Log || turn.rules.tunes();
+        let numbered = ctx.rules.reads != Reads::Log || ctx.rules.tunes();
         let round = numbered.then(|| {
             Box::new(Round {
                 number: leader.round,
-                sent: turn.cx.monotonic(),
+                sent: ctx.cx.monotonic(),
                 serial: progress.serial,
                 span: progress.took,
                 every: leader.every,
@@ -381,15 +381,15 @@ impl Server {
         });
         progress.serial += u64::from(numbered);
         let (commit, round) = (self.commit, Rider(round));
-        turn.cx.send(peer, Message::AppendEntries { term, prev, commit, entries, round });
+        ctx.cx.send(peer, Message::AppendEntries { term, prev, commit, entries, round });
     }
 
     /// Whether this term's part of the log holds the command already. One of an earlier term
     /// does not count: it may wait for ever, and a second copy of the command, which is applied
     /// only once, is what commits it.
-    fn is_under_way(&self, turn: &Turn, command: &Command) -> bool {
-        let waiting = turn.disk.log.from(self.applied + 1, usize::MAX).rev();
-        let mut own = waiting.take_while(|it| it.term == turn.disk.term).map(|it| it.command);
+    fn is_under_way(&self, ctx: &Context, command: &Command) -> bool {
+        let waiting = ctx.disk.log.from(self.applied + 1, usize::MAX).rev();
+        let mut own = waiting.take_while(|it| it.term == ctx.disk.term).map(|it| it.command);
         own.any(|it| (it.session, it.serial) == (command.session, command.serial))
     }
 }

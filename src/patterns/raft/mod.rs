@@ -60,8 +60,8 @@ use server::Server;
 use snapshot::Snapshot;
 
 use crate::common::client::{Workload, numbered, parse_call};
+use crate::common::context;
 use crate::common::quorum::NodeSet;
-use crate::common::turn;
 use kernel::action::Action;
 use kernel::digest::Digest;
 use kernel::history::{Call, Key};
@@ -278,7 +278,7 @@ pub struct Disk {
     pub serial: u32,
 }
 
-type Turn<'a, 'w> = turn::Turn<'a, 'w, Raft>;
+type Context<'a, 'w> = context::Context<'a, 'w, Raft>;
 
 impl Raft {
     /// Nodes in a list: `n0 n2 n3`.
@@ -372,10 +372,10 @@ impl Pattern for Raft {
     }
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<Raft>) -> Node {
-        let turn = &mut Turn::new(self, disk, cx);
-        match turn.cx.role() {
-            SERVER => Node::Server(Server::boot(turn)),
-            _ => Node::Client(Client::boot(turn)),
+        let ctx = &mut Context::new(self, disk, cx);
+        match ctx.cx.role() {
+            SERVER => Node::Server(Server::boot(ctx)),
+            _ => Node::Client(Client::boot(ctx)),
         }
     }
 
@@ -387,26 +387,26 @@ impl Pattern for Raft {
         message: Message,
         cx: &mut Cx<Raft>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Server(it) => it.on_message(turn, from, message),
-            Node::Client(it) => it.on_message(turn, from, message),
+            Node::Server(it) => it.on_message(ctx, from, message),
+            Node::Client(it) => it.on_message(ctx, from, message),
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Raft>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Server(it) => it.on_timer(turn, timer),
-            Node::Client(it) => it.on_timer(turn, timer),
+            Node::Server(it) => it.on_timer(ctx, timer),
+            Node::Client(it) => it.on_timer(ctx, timer),
         }
     }
 
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Raft>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Server(it) => it.on_input(turn, *input),
-            Node::Client(it) => it.on_input(turn, *input),
+            Node::Server(it) => it.on_input(ctx, *input),
+            Node::Client(it) => it.on_input(ctx, *input),
         }
     }
 

@@ -6,7 +6,7 @@ use super::log::Index;
 use super::machine::{Command, Op, Session};
 use super::message::{Message, Reply};
 use super::server::Server;
-use super::{Timer, Turn};
+use super::{Context, Timer};
 use kernel::history::Outcome;
 use kernel::ids::OpId;
 
@@ -21,74 +21,74 @@ pub struct Proposal {
 
 impl Server {
     /// A command is given to this server.
-    pub(super) fn propose(&mut self, turn: &mut Turn, op: Op) {
+    pub(super) fn propose(&mut self, ctx: &mut Context, op: Op) {
         let Some(call) = op.call() else {
-            return turn.cx.bug("the command is not a read or a write");
+            return ctx.cx.bug("the command is not a read or a write");
         };
-        turn.disk.serial += 1;
-        let (me, number) = (turn.cx.me(), turn.disk.serial);
+        ctx.disk.serial += 1;
+        let (me, number) = (ctx.cx.me(), ctx.disk.serial);
         let command = Command { session: Session { client: me, number }, serial: 1, op };
-        let id = turn.cx.invoke(call);
+        let id = ctx.cx.invoke(call);
         let hands_over = self.leading().is_some_and(|leader| leader.successor.is_some());
         let Some(leader) = self.leader(me).filter(|_| !hands_over) else {
             let why = if hands_over { "hands over its leadership" } else { "knows no leader" };
-            turn.cx.note(format_args!("{why}: {op} refused"));
-            return turn.cx.complete(id, Outcome::Failed);
+            ctx.cx.note(format_args!("{why}: {op} refused"));
+            return ctx.cx.complete(id, Outcome::Failed);
         };
-        let logged = leader == me && !turn.rules.is_read_aside(op);
-        let index = logged.then(|| turn.disk.log.last_index() + 1);
+        let logged = leader == me && !ctx.rules.is_read_aside(op);
+        let index = logged.then(|| ctx.disk.log.last_index() + 1);
         self.proposals.insert(number, Proposal { command, op: id, index });
         if logged {
-            self.replicate(turn, command);
+            self.replicate(ctx, command);
         } else if leader == me {
-            self.read(turn, me, command);
+            self.read(ctx, me, command);
         } else {
-            turn.cx.send(leader, Message::ClientRequest(command));
-            turn.cx.set_timer(Timer::Request(number), turn.rules.request_timeout);
+            ctx.cx.send(leader, Message::ClientRequest(command));
+            ctx.cx.set_timer(Timer::Request(number), ctx.rules.request_timeout);
         }
     }
 
     /// This server leads no longer. What it has put into its log may be committed by another
     /// leader, or overwritten, or stay as it is until somebody asks for something more: one waits
     /// for that no longer than for any answer.
-    pub(super) fn on_deposed(&mut self, turn: &mut Turn) {
+    pub(super) fn on_deposed(&mut self, ctx: &mut Context) {
         for (number, _) in self.proposals.iter() {
-            turn.cx.set_timer(Timer::Request(*number), turn.rules.request_timeout);
+            ctx.cx.set_timer(Timer::Request(*number), ctx.rules.request_timeout);
         }
     }
 
     /// A leader has overwritten this log from an index on. Another server may still hold the
     /// entry and become leader with it, so that its fate is unknown for good.
-    pub(super) fn on_overwritten(&mut self, turn: &mut Turn, from: Index) {
+    pub(super) fn on_overwritten(&mut self, ctx: &mut Context, from: Index) {
         let lost = |it: &Proposal| it.index.is_some_and(|index| index >= from);
         while let Some(&(number, _)) = self.proposals.iter().find(|(_, it)| lost(it)) {
-            self.settle(turn, number, Outcome::Unknown);
+            self.settle(ctx, number, Outcome::Unknown);
         }
     }
 
     /// The leader answers a command that was passed on to it. If the leader has changed, a copy of the
     /// request may still reach it when it leads again.
-    pub(super) fn on_reply(&mut self, turn: &mut Turn, session: Session, reply: Reply) {
+    pub(super) fn on_reply(&mut self, ctx: &mut Context, session: Session, reply: Reply) {
         let outcome = match reply {
             Reply::Done(answer) => Outcome::Done(answer),
             Reply::NotLeader(_) => Outcome::Unknown,
         };
-        self.settle(turn, session.number, outcome);
+        self.settle(ctx, session.number, outcome);
     }
 
     /// A command that was passed on was not answered in time.
-    pub(super) fn give_up(&mut self, turn: &mut Turn, number: u32) {
+    pub(super) fn give_up(&mut self, ctx: &mut Context, number: u32) {
         if let Some(proposal) = self.proposals.get(&number) {
             let op = proposal.command.op;
-            turn.cx.note(format_args!("no answer to {op}: nobody knows whether it took effect"));
+            ctx.cx.note(format_args!("no answer to {op}: nobody knows whether it took effect"));
         }
-        self.settle(turn, number, Outcome::Unknown);
+        self.settle(ctx, number, Outcome::Unknown);
     }
 
     /// Tells whoever gave the command of this number what became of it, once.
-    pub(super) fn settle(&mut self, turn: &mut Turn, number: u32, outcome: Outcome) {
+    pub(super) fn settle(&mut self, ctx: &mut Context, number: u32, outcome: Outcome) {
         let Some(proposal) = self.proposals.remove(&number) else { return };
-        turn.cx.cancel_timer(Timer::Request(number));
-        turn.cx.complete(proposal.op, outcome);
+        ctx.cx.cancel_timer(Timer::Request(number));
+        ctx.cx.complete(proposal.op, outcome);
     }
 }

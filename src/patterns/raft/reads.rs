@@ -6,7 +6,7 @@ use super::log::Index;
 use super::machine::{Command, Op};
 use super::message::Reply;
 use super::server::{Role, Server, reply};
-use super::{Raft, Turn};
+use super::{Context, Raft};
 use kernel::history::Outcome;
 use pattern::prelude::*;
 
@@ -56,12 +56,12 @@ impl Raft {
 
 impl Server {
     /// The leader is asked for a value.
-    pub(super) fn read(&mut self, turn: &mut Turn, from: NodeId, command: Command) {
-        if !turn.rules.confirms_reads || self.has_lease(turn) {
-            return self.answer_read(turn, from, &command);
+    pub(super) fn read(&mut self, ctx: &mut Context, from: NodeId, command: Command) {
+        if !ctx.rules.confirms_reads || self.has_lease(ctx) {
+            return self.answer_read(ctx, from, &command);
         }
         let Role::Leader(leader) = &mut self.role else {
-            return turn.cx.bug("it is not the leader");
+            return ctx.cx.bug("it is not the leader");
         };
         if leader.reads.iter().any(|it| (it.from, it.command) == (from, command)) {
             // A retry of one that waits already.
@@ -72,55 +72,55 @@ impl Server {
         leader.round += 1;
         let index = self.commit.max(leader.first_index);
         leader.reads.push(Read { command, from, index, round: leader.round });
-        for peer in self.peers(turn.cx.me()) {
-            self.append_to(turn, peer, 0);
+        for peer in self.peers(ctx.cx.me()) {
+            self.append_to(ctx, peer, 0);
         }
-        self.answer_reads(turn);
+        self.answer_reads(ctx);
     }
 
     /// Answers the reads that nothing stands in the way of any more.
-    pub(super) fn answer_reads(&mut self, turn: &mut Turn) {
+    pub(super) fn answer_reads(&mut self, ctx: &mut Context) {
         let Role::Leader(leader) = &mut self.role else { return };
         if leader.reads.is_empty() {
             return;
         }
-        let me = turn.cx.me();
+        let me = ctx.cx.me();
         let heard = |node: NodeId| {
             if node == me { leader.round } else { leader.progress[node.index()].round }
         };
-        let confirmed = self.config.reached(turn.rules, &leader.ranking, &heard);
+        let confirmed = self.config.reached(ctx.rules, &leader.ranking, &heard);
         let ready = |it: &Read| it.round <= confirmed && it.index <= self.applied;
         let answered = gathered(leader.reads.extract_if(.., |it| ready(it)));
         for Read { from, command, .. } in answered {
-            self.answer_read(turn, from, &command);
+            self.answer_read(ctx, from, &command);
         }
     }
 
-    fn answer_read(&mut self, turn: &mut Turn, from: NodeId, command: &Command) {
-        let Op::Get(key) = command.op else { return turn.cx.bug("the command is not a read") };
+    fn answer_read(&mut self, ctx: &mut Context, from: NodeId, command: &Command) {
+        let Op::Get(key) = command.op else { return ctx.cx.bug("the command is not a read") };
         let answer = self.machine.get(key);
-        if from == turn.cx.me() {
-            self.settle(turn, command.session.number, Outcome::Done(answer));
+        if from == ctx.cx.me() {
+            self.settle(ctx, command.session.number, Outcome::Done(answer));
         } else {
-            reply(turn, from, command, Reply::Done(answer));
+            reply(ctx, from, command, Reply::Done(answer));
         }
     }
 
     /// Whether a majority has promised not to elect anybody else before now, and this server knows
     /// what is committed.
-    fn has_lease(&self, turn: &Turn) -> bool {
+    fn has_lease(&self, ctx: &Context) -> bool {
         let Role::Leader(leader) = &self.role else { return false };
-        if turn.rules.reads != Reads::Lease
+        if ctx.rules.reads != Reads::Lease
             || leader.has_handed_over
             || self.applied < leader.first_index
         {
             return false;
         }
-        let (me, now) = (turn.cx.me(), turn.cx.monotonic());
+        let (me, now) = (ctx.cx.me(), ctx.cx.monotonic());
         let spoke =
             |node: NodeId| if node == me { now.0 } else { leader.progress[node.index()].spoke.0 };
-        let since = self.config.reached(turn.rules, &leader.ranking, &spoke);
-        since > 0 && now.0 < since + turn.rules.lease().0
+        let since = self.config.reached(ctx.rules, &leader.ranking, &spoke);
+        since > 0 && now.0 < since + ctx.rules.lease().0
     }
 }
 

@@ -9,7 +9,7 @@ use super::machine::{Command, Op};
 use super::message::Message;
 use super::quorum::Config;
 use super::server::{Role, Server};
-use super::{Disk, Raft, Turn};
+use super::{Context, Disk, Raft};
 use crate::common::quorum::NodeSet;
 use pattern::prelude::*;
 
@@ -28,44 +28,44 @@ impl Disk {
 
 impl Server {
     /// The log has changed: so may have who decides.
-    pub(super) fn refresh_config(&mut self, turn: &Turn) {
-        let latest = turn.disk.config_at(turn.rules, turn.disk.log.last_index());
+    pub(super) fn refresh_config(&mut self, ctx: &Context) {
+        let latest = ctx.disk.config_at(ctx.rules, ctx.disk.log.last_index());
         (self.config, self.config_index) = latest;
     }
 
     /// The members are to be these. A server that does not lead passes it on, once.
-    pub(super) fn reconfigure(&mut self, turn: &mut Turn, members: NodeSet) {
-        let me = turn.cx.me();
+    pub(super) fn reconfigure(&mut self, ctx: &mut Context, members: NodeSet) {
+        let me = ctx.cx.me();
         if !self.leads() {
             let command = Command::of_server(me, Op::Reconfigure(Config::of(members)));
             return match self.leader(me) {
-                Some(leader) => turn.cx.send(leader, Message::ClientRequest(command)),
-                None => turn.cx.note("knows no leader: the members stay"),
+                Some(leader) => ctx.cx.send(leader, Message::ClientRequest(command)),
+                None => ctx.cx.note("knows no leader: the members stay"),
             };
         }
         if self.config.is_joint() || self.config_index > self.commit {
-            return turn.cx.note("one change of the members at a time: refused");
+            return ctx.cx.note("one change of the members at a time: refused");
         }
         if members == self.config.members {
-            return turn.cx.note("these are the members already");
+            return ctx.cx.note("these are the members already");
         }
         let new = members.without(self.config.members);
         if !new.is_empty() {
-            turn.cx.note(format_args!("brings {} up to date", turn.rules.names(new.iter())));
+            ctx.cx.note(format_args!("brings {} up to date", ctx.rules.names(new.iter())));
         }
         if let Role::Leader(leader) = &mut self.role {
             leader.candidates = Some(members);
             new.iter().for_each(|server| leader.progress[server.index()].forget_its_log());
         }
         for server in new.iter() {
-            self.append_to(turn, server, BATCH);
+            self.append_to(ctx, server, BATCH);
         }
-        self.admit(turn);
+        self.admit(ctx);
     }
 
     /// Begins the transition when no new member is behind what is committed. Until then they have no
     /// say, so that they keep nobody waiting who has nothing to do with them.
-    pub(super) fn admit(&mut self, turn: &mut Turn) {
+    pub(super) fn admit(&mut self, ctx: &mut Context) {
         let Role::Leader(leader) = &mut self.role else { return };
         let Some(members) = leader.candidates else { return };
         let new = members.without(self.config.members);
@@ -73,40 +73,40 @@ impl Server {
             return;
         }
         leader.candidates = None;
-        let config = if turn.rules.joint_consensus {
+        let config = if ctx.rules.joint_consensus {
             Config { members: self.config.members, next: members }
         } else {
             Config::of(members)
         };
-        self.propose_config(turn, config);
+        self.propose_config(ctx, config);
     }
 
     /// More is committed: the transition may be, and the new members take over; or the end of it,
     /// and a leader that is no member any more has nothing left to do but to hand over, if it was asked
     /// to.
-    pub(super) fn on_config_committed(&mut self, turn: &mut Turn) {
+    pub(super) fn on_config_committed(&mut self, ctx: &mut Context) {
         if !self.leads() || self.config_index > self.commit {
             return;
         }
         if self.config.is_joint() {
-            self.propose_config(turn, Config::of(self.config.next));
+            self.propose_config(ctx, Config::of(self.config.next));
         } else if self.leading().is_some_and(|leader| leader.successor.is_none()) {
             // Otherwise it retires when it has asked its successor to stand.
-            self.retire(turn);
+            self.retire(ctx);
         }
     }
 
     /// Leads no longer if it is known that the others decide without it.
-    pub(super) fn retire(&mut self, turn: &mut Turn) {
-        if self.leads() && !self.may_stand(turn.cx.me()) {
-            turn.cx.note("steps down: is no member any more");
-            self.step_down(turn);
+    pub(super) fn retire(&mut self, ctx: &mut Context) {
+        if self.leads() && !self.may_stand(ctx.cx.me()) {
+            ctx.cx.note("steps down: is no member any more");
+            self.step_down(ctx);
         }
     }
 
-    fn propose_config(&mut self, turn: &mut Turn, config: Config) {
-        turn.cx.note(format_args!("puts {config} into the log"));
-        self.replicate(turn, Command::of_server(turn.cx.me(), Op::Reconfigure(config)));
+    fn propose_config(&mut self, ctx: &mut Context, config: Config) {
+        ctx.cx.note(format_args!("puts {config} into the log"));
+        self.replicate(ctx, Command::of_server(ctx.cx.me(), Op::Reconfigure(config)));
     }
 
     /// Whether it stands for election when it hears from nobody. Those who have no say wait; but one

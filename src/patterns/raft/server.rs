@@ -12,7 +12,7 @@ use super::proposal::Proposal;
 use super::quorum::Config;
 use super::reads::Reads;
 use super::tuning::Tuning;
-use super::{Disk, Input, Raft, Switch, Timer, Turn};
+use super::{Context, Disk, Input, Raft, Switch, Timer};
 use crate::common::quorum::NodeSet;
 use kernel::digest::Digest;
 use kernel::history::Outcome;
@@ -85,15 +85,15 @@ pub enum Role {
 
 impl Server {
     /// Starts a server with what its disk holds. It begins as a follower, whatever it was.
-    pub(super) fn boot(turn: &mut Turn) -> Server {
-        if !turn.rules.durable_vote {
+    pub(super) fn boot(ctx: &mut Context) -> Server {
+        if !ctx.rules.durable_vote {
             // As if they had never been written.
-            (turn.disk.term, turn.disk.vote) = (0, None);
+            (ctx.disk.term, ctx.disk.vote) = (0, None);
         }
         // What is in the snapshot has been applied.
-        let base = turn.disk.log.base().index;
-        let machine = turn.disk.snapshot.as_ref().map(|it| it.machine.clone());
-        let (config, config_index) = turn.disk.config_at(turn.rules, turn.disk.log.last_index());
+        let base = ctx.disk.log.base().index;
+        let machine = ctx.disk.snapshot.as_ref().map(|it| it.machine.clone());
+        let (config, config_index) = ctx.disk.config_at(ctx.rules, ctx.disk.log.last_index());
         let mut server = Server {
             role: Role::Follower(None),
             hears: false,
@@ -105,11 +105,11 @@ impl Server {
             machine: machine.unwrap_or_default(),
             proposals: Table::default(),
         };
-        if turn.rules.reads == Reads::Lease && turn.disk.term > 0 {
+        if ctx.rules.reads == Reads::Lease && ctx.disk.term > 0 {
             // It may have promised a leader to wait, and have forgotten that in a crash.
-            server.hear(turn);
+            server.hear(ctx);
         }
-        server.restart_election_timeout(turn);
+        server.restart_election_timeout(ctx);
         server
     }
 
@@ -158,23 +158,23 @@ impl Server {
 
     /// Starts the election timeout anew, with a length drawn from the range: servers that time
     /// out at different moments seldom split the vote (5.2).
-    pub(super) fn restart_election_timeout(&mut self, turn: &mut Turn) {
-        let (low, high) = turn.rules.timeouts(&self.tuning);
-        let timeout = turn.cx.rng().between(low, high);
-        turn.cx.set_timer(Timer::Election, timeout);
+    pub(super) fn restart_election_timeout(&mut self, ctx: &mut Context) {
+        let (low, high) = ctx.rules.timeouts(&self.tuning);
+        let timeout = ctx.cx.rng().between(low, high);
+        ctx.cx.set_timer(Timer::Election, timeout);
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
-        self.compact(turn);
-        if self.disregards(turn, &message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
+        self.compact(ctx);
+        if self.disregards(ctx, &message) {
             return;
         }
         if let Some(term) = message.term()
-            && term > turn.disk.term
+            && term > ctx.disk.term
         {
-            self.adopt(turn, term);
+            self.adopt(ctx, term);
         }
-        let now = turn.disk.term;
+        let now = ctx.disk.term;
         match message {
             // Answers to what this server asked in an earlier term, and a request of its leader.
             Message::RequestVoteResponse { term, .. }
@@ -182,160 +182,159 @@ impl Server {
             | Message::TimeoutNow { term }
                 if term < now => {}
             Message::AppendEntries { term, round, .. } if term < now => {
-                answer_leader(turn, from, AppendResult::Deposed, round);
+                answer_leader(ctx, from, AppendResult::Deposed, round);
             }
             Message::InstallSnapshot { term, .. } if term < now => {
-                answer_leader(turn, from, AppendResult::Deposed, Rider(None));
+                answer_leader(ctx, from, AppendResult::Deposed, Rider(None));
             }
-            Message::PreVote { term, last } => self.on_pre_vote(turn, from, term, last),
+            Message::PreVote { term, last } => self.on_pre_vote(ctx, from, term, last),
             Message::PreVoteResponse { asked, granted, .. } => {
-                self.on_pre_vote_response(turn, from, granted && asked == now + 1);
+                self.on_pre_vote_response(ctx, from, granted && asked == now + 1);
             }
-            Message::RequestVote { term, last, .. } => self.on_request_vote(turn, from, term, last),
-            Message::RequestVoteResponse { granted, .. } => self.on_vote(turn, from, granted),
+            Message::RequestVote { term, last, .. } => self.on_request_vote(ctx, from, term, last),
+            Message::RequestVoteResponse { granted, .. } => self.on_vote(ctx, from, granted),
             Message::AppendEntries { prev, commit, entries, mut round, .. } => {
                 if let Some(round) = &mut round.0
-                    && turn.rules.tunes()
+                    && ctx.rules.tunes()
                 {
                     self.tuning.measure(from, round);
                 }
-                self.follow(turn, from);
-                let result = self.append(turn, prev, commit, &entries);
-                answer_leader(turn, from, result, round);
+                self.follow(ctx, from);
+                let result = self.append(ctx, prev, commit, &entries);
+                answer_leader(ctx, from, result, round);
             }
             Message::AppendEntriesResponse { result, round, .. } => {
-                self.on_append_response(turn, from, result, round);
+                self.on_append_response(ctx, from, result, round);
             }
             Message::InstallSnapshot { snapshot, .. } => {
-                self.follow(turn, from);
-                let result = self.on_install_snapshot(turn, snapshot);
-                answer_leader(turn, from, result, Rider(None));
+                self.follow(ctx, from);
+                let result = self.on_install_snapshot(ctx, snapshot);
+                answer_leader(ctx, from, result, Rider(None));
             }
-            Message::TimeoutNow { .. } => self.take_over(turn),
-            Message::ClientRequest(command) => self.on_client_request(turn, from, command),
-            Message::ClientResponse { session, reply, .. } => self.on_reply(turn, session, reply),
+            Message::TimeoutNow { .. } => self.take_over(ctx),
+            Message::ClientRequest(command) => self.on_client_request(ctx, from, command),
+            Message::ClientResponse { session, reply, .. } => self.on_reply(ctx, session, reply),
         }
     }
 
-    pub(super) fn on_timer(&mut self, turn: &mut Turn, timer: Timer) {
-        self.compact(turn);
+    pub(super) fn on_timer(&mut self, ctx: &mut Context, timer: Timer) {
+        self.compact(ctx);
         match timer {
             Timer::Election => {
                 // The network is not what it was, or the leader is gone.
                 self.tuning = Tuning::default();
-                self.campaign(turn);
+                self.campaign(ctx);
             }
             Timer::Silence => self.hears = false,
-            Timer::Heartbeat => self.on_heartbeat_due(turn),
-            Timer::Quorum => self.check_quorum(turn),
-            Timer::Transfer => self.keep_on(turn),
-            Timer::Request(number) => self.give_up(turn, number),
-            Timer::Workload => turn.cx.bug("a timer of another role expired"),
+            Timer::Heartbeat => self.on_heartbeat_due(ctx),
+            Timer::Quorum => self.check_quorum(ctx),
+            Timer::Transfer => self.keep_on(ctx),
+            Timer::Request(number) => self.give_up(ctx, number),
+            Timer::Workload => ctx.cx.bug("a timer of another role expired"),
         }
     }
 
-    pub(super) fn on_input(&mut self, turn: &mut Turn, input: Input) {
+    pub(super) fn on_input(&mut self, ctx: &mut Context, input: Input) {
         match input {
-            Input::Put(key, value) => self.propose(turn, Op::Put(key, value)),
-            Input::Get(key) => self.propose(turn, Op::Get(key)),
+            Input::Put(key, value) => self.propose(ctx, Op::Put(key, value)),
+            Input::Get(key) => self.propose(ctx, Op::Get(key)),
             Input::Timeout if self.leads() => {
-                turn.cx.note("leads: it waits for no election timeout");
+                ctx.cx.note("leads: it waits for no election timeout");
             }
-            Input::Timeout => self.campaign(turn),
-            Input::Transfer(to) => self.hand_over(turn, to),
-            Input::Reconfigure(members) => self.reconfigure(turn, members),
+            Input::Timeout => self.campaign(ctx),
+            Input::Transfer(to) => self.hand_over(ctx, to),
+            Input::Reconfigure(members) => self.reconfigure(ctx, members),
         }
     }
 
     /// Takes over a higher term that it has seen, and forgets what belonged to the old one (5.1).
-    fn adopt(&mut self, turn: &mut Turn, term: Term) {
-        (turn.disk.term, turn.disk.vote) = (term, None);
+    fn adopt(&mut self, ctx: &mut Context, term: Term) {
+        (ctx.disk.term, ctx.disk.vote) = (term, None);
         if self.leads() {
-            turn.cx.note(format_args!("steps down: term {term} seen"));
-            self.step_down(turn);
+            ctx.cx.note(format_args!("steps down: term {term} seen"));
+            self.step_down(ctx);
         }
         self.role = Role::Follower(None);
     }
 
     /// Leads no longer, and is a follower who knows no leader.
-    pub(super) fn step_down(&mut self, turn: &mut Turn) {
-        cancel_timers(turn);
+    pub(super) fn step_down(&mut self, ctx: &mut Context) {
+        cancel_timers(ctx);
         self.role = Role::Follower(None);
-        self.restart_election_timeout(turn);
-        self.on_deposed(turn);
+        self.restart_election_timeout(ctx);
+        self.on_deposed(ctx);
     }
 
     /// Follows the sender of an AppendEntries of the current term: only that term's leader sends
     /// them. A candidate learns here that it has lost. A leader comes here only when majorities
     /// are switched off and its term has another leader.
-    pub(super) fn follow(&mut self, turn: &mut Turn, leader: NodeId) {
+    pub(super) fn follow(&mut self, ctx: &mut Context, leader: NodeId) {
         if self.leads() {
-            turn.cx.note("gives way to another leader of its own term");
-            cancel_timers(turn);
-            self.on_deposed(turn);
+            ctx.cx.note("gives way to another leader of its own term");
+            cancel_timers(ctx);
+            self.on_deposed(ctx);
         }
         self.role = Role::Follower(Some(leader));
-        if turn.rules.pre_vote == Switch::On || self.is_loyal(turn.rules) {
+        if ctx.rules.pre_vote == Switch::On || self.is_loyal(ctx.rules) {
             // Set first, so that it expires first should the election timeout be as short.
-            self.hear(turn);
+            self.hear(ctx);
         }
-        self.restart_election_timeout(turn);
+        self.restart_election_timeout(ctx);
     }
 
     /// For the minimum election timeout nobody else is to be elected.
-    fn hear(&mut self, turn: &mut Turn) {
+    fn hear(&mut self, ctx: &mut Context) {
         self.hears = true;
-        turn.cx.set_timer(Timer::Silence, turn.rules.timeouts(&self.tuning).0);
+        ctx.cx.set_timer(Timer::Silence, ctx.rules.timeouts(&self.tuning).0);
     }
 
     /// Takes in a leader's entries if the consistency check allows it (5.3).
     fn append(
         &mut self,
-        turn: &mut Turn,
+        ctx: &mut Context,
         prev: Position,
         commit: Index,
         entries: &[Entry],
     ) -> AppendResult {
-        let log = &mut turn.disk.log;
-        if !turn.rules.log_matching {
+        let log = &mut ctx.disk.log;
+        if !ctx.rules.log_matching {
             log.merge_unchecked(prev.index, entries);
         } else if !log.holds(prev.index, prev.term) {
             let conflict = log.conflict(prev.index);
             return AppendResult::Rejected { prev_index: prev.index, conflict };
         } else if let Some((Position { index, term }, count)) = log.merge(prev.index, entries) {
             let what = if count == 1 { "entry" } else { "entries" };
-            turn.cx
-                .note(format_args!("overwrites {count} {what} from index {index} (term {term})"));
-            self.on_overwritten(turn, index);
-            self.refresh_config(turn);
+            ctx.cx.note(format_args!("overwrites {count} {what} from index {index} (term {term})"));
+            self.on_overwritten(ctx, index);
+            self.refresh_config(ctx);
         }
         if entries.iter().any(|it| matches!(it.command.op, Op::Reconfigure(_))) {
-            self.refresh_config(turn);
+            self.refresh_config(ctx);
         }
         // Only what this message has vouched for: entries past it may differ from the leader's.
         let index = prev.index + entries.len() as Index;
-        self.commit_up_to(turn, index.min(commit));
+        self.commit_up_to(ctx, index.min(commit));
         AppendResult::Matched { index, entries: entries.len() as u32 }
     }
 
     /// Raises the commit index and applies what it now covers, in order.
-    pub(super) fn commit_up_to(&mut self, turn: &mut Turn, commit: Index) {
+    pub(super) fn commit_up_to(&mut self, ctx: &mut Context, commit: Index) {
         self.commit = self.commit.max(commit);
         while self.applied < self.commit {
-            let Some(&Entry { term, command }) = turn.disk.log.entry(self.applied + 1) else {
+            let Some(&Entry { term, command }) = ctx.disk.log.entry(self.applied + 1) else {
                 break;
             };
             self.applied += 1;
             let (client, answer) = (command.session.client, self.machine.apply(&command));
-            if client == turn.cx.me() {
+            if client == ctx.cx.me() {
                 let outcome = answer.map_or(Outcome::Unknown, Outcome::Done);
-                self.settle(turn, command.session.number, outcome);
+                self.settle(ctx, command.session.number, outcome);
             } else if let Some(answer) = answer
                 && self.leads()
-                && term == turn.disk.term
+                && term == ctx.disk.term
             {
                 // Whoever asked an earlier leader asks again, and is answered then.
-                reply(turn, client, &command, Reply::Done(answer));
+                reply(ctx, client, &command, Reply::Done(answer));
             }
         }
     }
@@ -388,20 +387,20 @@ impl Disk {
 }
 
 /// Tells a leader what became of its message.
-fn answer_leader(turn: &mut Turn, to: NodeId, result: AppendResult, round: Rider<Round>) {
-    let term = turn.disk.term;
-    turn.cx.send(to, Message::AppendEntriesResponse { term, result, round });
+fn answer_leader(ctx: &mut Context, to: NodeId, result: AppendResult, round: Rider<Round>) {
+    let term = ctx.disk.term;
+    ctx.cx.send(to, Message::AppendEntriesResponse { term, result, round });
 }
 
 /// Answers whoever sent a command.
-pub(super) fn reply(turn: &mut Turn, to: NodeId, command: &Command, reply: Reply) {
+pub(super) fn reply(ctx: &mut Context, to: NodeId, command: &Command, reply: Reply) {
     let Command { session, serial, .. } = *command;
-    turn.cx.send(to, Message::ClientResponse { session, serial, reply });
+    ctx.cx.send(to, Message::ClientResponse { session, serial, reply });
 }
 
 /// Cancels what only a leader waits for.
-fn cancel_timers(turn: &mut Turn) {
+fn cancel_timers(ctx: &mut Context) {
     for timer in [Timer::Heartbeat, Timer::Quorum, Timer::Transfer] {
-        turn.cx.cancel_timer(timer);
+        ctx.cx.cancel_timer(timer);
     }
 }

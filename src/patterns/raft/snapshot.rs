@@ -1,7 +1,7 @@
 //! Log compaction (section 7): a server keeps the state that its log has led to, and drops the
 //! entries that led to it. A follower that still needs them is sent the snapshot.
 
-use super::Turn;
+use super::Context;
 use super::log::{Base, Index};
 use super::machine::Machine;
 use super::message::AppendResult;
@@ -23,46 +23,46 @@ impl Server {
     /// Takes a snapshot of what is applied, if so many entries have come together. It is taken
     /// before the next event, as one that is written in the background is there some time later;
     /// so whoever looks after an event sees what was applied in it.
-    pub(super) fn compact(&mut self, turn: &mut Turn) {
-        let base = turn.disk.log.base().index;
-        let every = u64::from(turn.rules.snapshot_every);
+    pub(super) fn compact(&mut self, ctx: &mut Context) {
+        let base = ctx.disk.log.base().index;
+        let every = u64::from(ctx.rules.snapshot_every);
         if every == 0 || self.applied < base + every {
             return;
         }
-        let config = turn.disk.config_at(turn.rules, self.applied);
-        let Some(base) = turn.disk.log.compact(self.applied) else { return };
+        let config = ctx.disk.config_at(ctx.rules, self.applied);
+        let Some(base) = ctx.disk.log.compact(self.applied) else { return };
         let machine = self.machine.clone();
-        turn.disk.snapshot = Some(Box::new(Snapshot { base, machine, config }));
-        turn.cx.note(format_args!("takes a snapshot up to index {}", base.index));
+        ctx.disk.snapshot = Some(Box::new(Snapshot { base, machine, config }));
+        ctx.cx.note(format_args!("takes a snapshot up to index {}", base.index));
     }
 
     /// The leader sends what its log has led to: this server's own has fallen too far behind.
     pub(super) fn on_install_snapshot(
         &mut self,
-        turn: &mut Turn,
+        ctx: &mut Context,
         it: Box<Snapshot>,
     ) -> AppendResult {
         let index = it.base.index;
         // A late copy tells what this server has committed since.
         if index > self.commit {
-            self.install(turn, it);
+            self.install(ctx, it);
         }
         AppendResult::Installed { index }
     }
 
     /// Takes over a snapshot in place of everything up to its index; and of everything after it as
     /// well, unless the log has that index as the leader has it.
-    fn install(&mut self, turn: &mut Turn, snapshot: Box<Snapshot>) {
+    fn install(&mut self, ctx: &mut Context, snapshot: Box<Snapshot>) {
         let Snapshot { base, machine, .. } = snapshot.as_ref();
-        turn.cx.note(format_args!("takes over a snapshot up to index {}", base.index));
+        ctx.cx.note(format_args!("takes over a snapshot up to index {}", base.index));
         self.machine.clone_from(machine);
         self.applied = base.index;
         self.commit = base.index;
-        let kept = turn.disk.log.install(*base);
-        turn.disk.snapshot = Some(snapshot);
-        self.refresh_config(turn);
+        let kept = ctx.disk.log.install(*base);
+        ctx.disk.snapshot = Some(snapshot);
+        self.refresh_config(ctx);
         if !kept {
-            self.on_overwritten(turn, 0);
+            self.on_overwritten(ctx, 0);
         }
     }
 }

@@ -2,7 +2,7 @@
 //! with the same number until it is executed.
 
 use super::group::{Command, Reply};
-use super::{Config, Contacts, Message, Shard, THE_CONTROLLER, Timer, Turn, key};
+use super::{Config, Contacts, Context, Message, Shard, THE_CONTROLLER, Timer, key};
 use crate::common::client::Requests;
 use kernel::history::{Call, Outcome};
 use kernel::ids::OpId;
@@ -33,9 +33,9 @@ pub struct Client {
 }
 
 impl Client {
-    pub(super) fn boot(turn: &mut Turn) -> Client {
-        turn.rules.workload().start(turn.cx);
-        let (requests, config) = (Requests::default(), turn.rules.first_config());
+    pub(super) fn boot(ctx: &mut Context) -> Client {
+        ctx.rules.workload().start(ctx.cx);
+        let (requests, config) = (Requests::default(), ctx.rules.first_config());
         Client { requests, config, contacts: Contacts::default(), read: None }
     }
 
@@ -45,62 +45,62 @@ impl Client {
 
     /// The next request of its own is due, unless one still waits. It appends values that nobody else appends, and
     /// reads every third time.
-    pub(super) fn on_workload(&mut self, turn: &mut Turn) {
-        turn.rules.workload().due(turn.cx);
+    pub(super) fn on_workload(&mut self, ctx: &mut Context) {
+        ctx.rules.workload().due(ctx.cx);
         if self.requests.is_idle() {
-            let serial = turn.disk.serial;
-            let shard = turn.cx.rng().below(turn.rules.shards.into()) as Shard;
-            let value = serial * u32::from(turn.rules.clients) + u32::from(turn.cx.index()) + 1;
+            let serial = ctx.disk.serial;
+            let shard = ctx.cx.rng().below(ctx.rules.shards.into()) as Shard;
+            let value = serial * u32::from(ctx.rules.clients) + u32::from(ctx.cx.index()) + 1;
             let asked = (shard, (serial % 3 != 2).then_some(value));
-            turn.cx.workload(call(asked).to_string());
-            self.ask(turn, asked);
+            ctx.cx.workload(call(asked).to_string());
+            self.ask(ctx, asked);
         }
     }
 
-    pub(super) fn ask(&mut self, turn: &mut Turn, asked: Asked) {
+    pub(super) fn ask(&mut self, ctx: &mut Context, asked: Asked) {
         self.requests.push(asked);
-        self.start_next(turn);
+        self.start_next(ctx);
     }
 
-    fn start_next(&mut self, turn: &mut Turn) {
+    fn start_next(&mut self, ctx: &mut Context) {
         let Some(asked) = self.requests.start_next() else { return };
-        turn.disk.serial += 1;
-        self.requests.wait((asked, turn.cx.invoke(call(asked))));
-        self.send(turn);
+        ctx.disk.serial += 1;
+        self.requests.wait((asked, ctx.cx.invoke(call(asked))));
+        self.send(ctx);
     }
 
-    fn send(&self, turn: &mut Turn) {
+    fn send(&self, ctx: &mut Context) {
         let Some(((shard, append), _)) = self.requests.waiting().copied() else { return };
-        let command = Command::Client { serial: turn.disk.serial, shard, append };
-        let server = self.contacts.of(turn.rules, self.config.owners[usize::from(shard)]);
-        turn.cx.send(server, Message::Request((turn.cx.me(), command)));
-        turn.cx.set_timer(Timer::Request, turn.rules.request_timeout);
+        let command = Command::Client { serial: ctx.disk.serial, shard, append };
+        let server = self.contacts.of(ctx.rules, self.config.owners[usize::from(shard)]);
+        ctx.cx.send(server, Message::Request((ctx.cx.me(), command)));
+        ctx.cx.set_timer(Timer::Request, ctx.rules.request_timeout);
     }
 
     /// Perhaps the server is down, or the shard has moved away from a group that does not answer any more.
-    pub(super) fn on_timeout(&mut self, turn: &mut Turn) {
+    pub(super) fn on_timeout(&mut self, ctx: &mut Context) {
         let Some(((shard, _), _)) = self.requests.waiting() else {
-            return turn.cx.bug("no request is in flight");
+            return ctx.cx.bug("no request is in flight");
         };
-        self.contacts.rotate(turn.rules, self.config.owners[usize::from(*shard)]);
-        turn.cx.send(THE_CONTROLLER, Message::Query);
-        self.send(turn);
+        self.contacts.rotate(ctx.rules, self.config.owners[usize::from(*shard)]);
+        ctx.cx.send(THE_CONTROLLER, Message::Query);
+        self.send(ctx);
     }
 
-    pub(super) fn on_config(&mut self, turn: &mut Turn, config: Config) {
+    pub(super) fn on_config(&mut self, ctx: &mut Context, config: Config) {
         if config.number > self.config.number {
             self.config = config;
-            self.send(turn);
+            self.send(ctx);
         }
     }
 
-    pub(super) fn on_reply(&mut self, turn: &mut Turn, from: NodeId, reply: Reply) {
+    pub(super) fn on_reply(&mut self, ctx: &mut Context, from: NodeId, reply: Reply) {
         match reply {
-            Reply::Done(serial, list) if serial == turn.disk.serial => {
+            Reply::Done(serial, list) if serial == ctx.disk.serial => {
                 // An answer may come twice.
                 let Some(((_, append), op)) = self.requests.end() else { return };
-                self.contacts.keep(turn.rules, from);
-                turn.cx.cancel_timer(Timer::Request);
+                self.contacts.keep(ctx.rules, from);
+                ctx.cx.cancel_timer(Timer::Request);
                 let outcome = match append {
                     None if !list.is_empty() => Outcome::Listed(list.clone()),
                     _ => Outcome::Done(None),
@@ -108,13 +108,13 @@ impl Client {
                 if append.is_none() {
                     self.read = Some(list);
                 }
-                turn.cx.complete(op, outcome);
-                self.start_next(turn);
+                ctx.cx.complete(op, outcome);
+                self.start_next(ctx);
             }
             // While the shard moves, the controller has no newer configuration. Then the request is repeated
             // after the timeout.
-            Reply::WrongGroup(serial) if serial == turn.disk.serial => {
-                turn.cx.send(THE_CONTROLLER, Message::Query);
+            Reply::WrongGroup(serial) if serial == ctx.disk.serial => {
+                ctx.cx.send(THE_CONTROLLER, Message::Query);
             }
             // The others are late, or for the controller.
             _ => {}

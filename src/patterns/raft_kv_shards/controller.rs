@@ -1,7 +1,7 @@
 //! The controller: it has the configurations, and moves shards from one group to another.
 
 use super::group::{Command, Contents, Reply};
-use super::{Config, Contacts, Disk, Group, Message, ROLES, Shard, Timer, Turn, key};
+use super::{Config, Contacts, Context, Disk, Group, Message, ROLES, Shard, Timer, key};
 use pattern::prelude::*;
 use pattern::widget::{Cell, QueueView};
 
@@ -47,15 +47,15 @@ impl Step {
 }
 
 impl Controller {
-    pub(super) fn boot(turn: &mut Turn) -> Controller {
-        let disk = &mut turn.disk;
+    pub(super) fn boot(ctx: &mut Context) -> Controller {
+        let disk = &mut ctx.disk;
         if disk.config.number == 0 {
-            disk.config = turn.rules.first_config();
+            disk.config = ctx.rules.first_config();
             disk.next = disk.config.owners.clone();
             disk.wanted = disk.config.owners.clone();
         }
         let mut controller = Controller::default();
-        controller.begin(turn);
+        controller.begin(ctx);
         controller
     }
 
@@ -64,51 +64,51 @@ impl Controller {
     }
 
     /// Begins the next configuration, if the last one is in force and another one is wanted.
-    pub(super) fn advance(&mut self, turn: &mut Turn) {
+    pub(super) fn advance(&mut self, ctx: &mut Context) {
         if self.moves.is_empty() {
-            turn.disk.next = turn.disk.wanted.clone();
-            self.begin(turn);
+            ctx.disk.next = ctx.disk.wanted.clone();
+            self.begin(ctx);
         }
     }
 
     /// Begins to move each shard that has another owner in the next configuration.
-    fn begin(&mut self, turn: &mut Turn) {
-        let owners = turn.disk.config.owners.iter().zip(&turn.disk.next);
+    fn begin(&mut self, ctx: &mut Context) {
+        let owners = ctx.disk.config.owners.iter().zip(&ctx.disk.next);
         let moved = (0..).zip(owners).filter(|(_, (old, new))| old != new);
         self.moves = gathered(moved.map(|(shard, _)| (shard, Step::Freeze)));
-        self.ask(turn, None);
+        self.ask(ctx, None);
     }
 
     /// Asks for the next step of one shard, or of all.
-    fn ask(&self, turn: &mut Turn, only: Option<Shard>) {
-        let number = turn.disk.config.number + 1;
+    fn ask(&self, ctx: &mut Context, only: Option<Shard>) {
+        let number = ctx.disk.config.number + 1;
         for (shard, step) in self.moves.iter().filter(|it| only.is_none_or(|only| it.0 == only)) {
             let command = match step {
                 Step::Freeze => Command::Freeze(number, *shard),
                 Step::Install(contents) => Command::Install(number, *shard, contents.clone()),
                 Step::Delete => Command::Delete(number, *shard),
             };
-            let server = self.contacts.of(turn.rules, step.group(turn.disk, *shard));
-            turn.cx.send(server, Message::Request((turn.cx.me(), command)));
+            let server = self.contacts.of(ctx.rules, step.group(ctx.disk, *shard));
+            ctx.cx.send(server, Message::Request((ctx.cx.me(), command)));
         }
         if !self.moves.is_empty() {
-            turn.cx.set_timer(Timer::Request, turn.rules.request_timeout);
+            ctx.cx.set_timer(Timer::Request, ctx.rules.request_timeout);
         }
     }
 
     /// Some group has not answered. Perhaps the server is down, or its group has no leader.
-    pub(super) fn on_timeout(&mut self, turn: &mut Turn) {
-        for group in 0..turn.rules.groups {
-            if self.moves.iter().any(|(shard, step)| step.group(turn.disk, *shard) == group) {
-                self.contacts.rotate(turn.rules, group);
+    pub(super) fn on_timeout(&mut self, ctx: &mut Context) {
+        for group in 0..ctx.rules.groups {
+            if self.moves.iter().any(|(shard, step)| step.group(ctx.disk, *shard) == group) {
+                self.contacts.rotate(ctx.rules, group);
             }
         }
-        self.ask(turn, None);
+        self.ask(ctx, None);
     }
 
     /// A group has done a step. When a shard has no more steps, and no other one moves, the configuration is in
     /// force.
-    pub(super) fn on_reply(&mut self, turn: &mut Turn, from: NodeId, reply: Reply) {
+    pub(super) fn on_reply(&mut self, ctx: &mut Context, from: NodeId, reply: Reply) {
         let (number, shard) = match reply {
             Reply::Frozen(number, shard, _)
             | Reply::Installed(number, shard)
@@ -117,7 +117,7 @@ impl Controller {
             Reply::Done(..) | Reply::WrongGroup(_) => return,
         };
         let place = self.moves.iter().position(|it| it.0 == shard);
-        let Some(place) = place.filter(|_| number == turn.disk.config.number + 1) else { return };
+        let Some(place) = place.filter(|_| number == ctx.disk.config.number + 1) else { return };
         let step = &mut self.moves[place].1;
         match (&*step, reply) {
             (Step::Freeze, Reply::Frozen(_, _, contents)) => *step = Step::Install(contents),
@@ -128,12 +128,12 @@ impl Controller {
             // An answer that comes twice.
             _ => return,
         }
-        self.contacts.keep(turn.rules, from);
-        self.ask(turn, Some(shard));
+        self.contacts.keep(ctx.rules, from);
+        self.ask(ctx, Some(shard));
         if self.moves.is_empty() {
-            turn.cx.cancel_timer(Timer::Request);
-            turn.disk.config = Config { number, owners: turn.disk.next.clone() };
-            self.advance(turn);
+            ctx.cx.cancel_timer(Timer::Request);
+            ctx.disk.config = Config { number, owners: ctx.disk.next.clone() };
+            self.advance(ctx);
         }
     }
 

@@ -3,7 +3,7 @@
 
 use std::fmt;
 
-use super::{Disk, Entry, Message, Metric, RaftKvShards, Shard, Turn, key};
+use super::{Context, Disk, Entry, Message, Metric, RaftKvShards, Shard, key};
 use crate::common::replicated::{self, Due, Port, Replica};
 use kernel::table::Table;
 use pattern::prelude::*;
@@ -102,8 +102,8 @@ impl Port<Entry> for Peers<'_, '_> {
 }
 
 impl Server {
-    pub(super) fn boot(turn: &mut Turn) -> Server {
-        let Turn { rules, disk, cx } = turn;
+    pub(super) fn boot(ctx: &mut Context) -> Server {
+        let Context { rules, disk, cx } = ctx;
         let group = cx.role() as u16 - 1;
         let owners = rules.first_config().owners;
         let holding = |owner| {
@@ -115,17 +115,17 @@ impl Server {
         let replica =
             Replica::boot(me, rules.servers, rules.heartbeat, &mut disk.log, &mut Peers::of(cx));
         let mut server = Server { replica, shards, forwarded: Vec::new() };
-        server.apply(turn);
+        server.apply(ctx);
         server
     }
 
-    pub(super) fn on_due(&mut self, turn: &mut Turn) {
-        self.replica.on_due(&mut turn.disk.log, &mut Peers::of(turn.cx));
-        self.apply(turn);
+    pub(super) fn on_due(&mut self, ctx: &mut Context) {
+        self.replica.on_due(&mut ctx.disk.log, &mut Peers::of(ctx.cx));
+        self.apply(ctx);
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
-        let (log, peers) = (&mut turn.disk.log, &mut Peers::of(turn.cx));
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
+        let (log, peers) = (&mut ctx.disk.log, &mut Peers::of(ctx.cx));
         match message {
             Message::Server(message) => {
                 let from = NodeId(from.0 - peers.first);
@@ -147,22 +147,22 @@ impl Server {
             // These messages are for other roles.
             Message::Reply(_) | Message::Query | Message::Config(_) => {}
         }
-        self.apply(turn);
+        self.apply(ctx);
     }
 
     /// Executes what is committed. The leader responds. So does the server that has forwarded the request,
     /// because the leader may not reach the caller.
-    fn apply(&mut self, turn: &mut Turn) {
-        while let Some((_, entry, own)) = self.replica.next(&turn.disk.log) {
+    fn apply(&mut self, ctx: &mut Context) {
+        while let Some((_, entry, own)) = self.replica.next(&ctx.disk.log) {
             let Some(entry) = entry else { continue };
             let has_forwarded = self.forwarded.extract_if(.., |it| *it == entry).count() > 0;
             let (client, command) = entry;
-            let reply = self.execute(turn.rules, client, command);
+            let reply = self.execute(ctx.rules, client, command);
             if own && matches!(reply, Reply::Done(..)) {
-                turn.cx.measure(Metric::AtX as u8 + turn.cx.role() - 1, 1);
+                ctx.cx.measure(Metric::AtX as u8 + ctx.cx.role() - 1, 1);
             }
             if own || has_forwarded {
-                turn.cx.send(client, Message::Reply(reply));
+                ctx.cx.send(client, Message::Reply(reply));
             }
         }
     }

@@ -277,7 +277,7 @@ pub struct Disk {
     serial: u32,
 }
 
-type Turn<'a, 'w> = crate::common::turn::Turn<'a, 'w, RaftKvShards>;
+type Context<'a, 'w> = crate::common::context::Context<'a, 'w, RaftKvShards>;
 
 impl Pattern for RaftKvShards {
     const INFO: &'static Info = &INFO;
@@ -307,11 +307,11 @@ impl Pattern for RaftKvShards {
     }
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<RaftKvShards>) -> Node {
-        let turn = &mut Turn::new(self, disk, cx);
-        match turn.cx.role() {
-            CONTROLLER => Node::Controller(Controller::boot(turn)),
-            CLIENT => Node::Client(Client::boot(turn)),
-            _ => Node::Server(Box::new(Server::boot(turn))),
+        let ctx = &mut Context::new(self, disk, cx);
+        match ctx.cx.role() {
+            CONTROLLER => Node::Controller(Controller::boot(ctx)),
+            CLIENT => Node::Client(Client::boot(ctx)),
+            _ => Node::Server(Box::new(Server::boot(ctx))),
         }
     }
 
@@ -323,27 +323,27 @@ impl Pattern for RaftKvShards {
         message: Message,
         cx: &mut Cx<RaftKvShards>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, message) {
             (Node::Controller(_), Message::Query) => {
-                turn.cx.send(from, Message::Config(turn.disk.config.clone()));
+                ctx.cx.send(from, Message::Config(ctx.disk.config.clone()));
             }
-            (Node::Controller(it), Message::Reply(reply)) => it.on_reply(turn, from, reply),
-            (Node::Server(it), message) => it.on_message(turn, from, message),
-            (Node::Client(it), Message::Reply(reply)) => it.on_reply(turn, from, reply),
-            (Node::Client(it), Message::Config(config)) => it.on_config(turn, config),
+            (Node::Controller(it), Message::Reply(reply)) => it.on_reply(ctx, from, reply),
+            (Node::Server(it), message) => it.on_message(ctx, from, message),
+            (Node::Client(it), Message::Reply(reply)) => it.on_reply(ctx, from, reply),
+            (Node::Client(it), Message::Config(config)) => it.on_config(ctx, config),
             // These messages are for other roles.
             (Node::Controller(_) | Node::Client(_), _) => {}
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<RaftKvShards>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
-            (Node::Controller(it), _) => it.on_timeout(turn),
-            (Node::Server(it), _) => it.on_due(turn),
-            (Node::Client(it), Timer::Workload) => it.on_workload(turn),
-            (Node::Client(it), _) => it.on_timeout(turn),
+            (Node::Controller(it), _) => it.on_timeout(ctx),
+            (Node::Server(it), _) => it.on_due(ctx),
+            (Node::Client(it), Timer::Workload) => it.on_workload(ctx),
+            (Node::Client(it), _) => it.on_timeout(ctx),
         }
     }
 
@@ -369,13 +369,13 @@ impl Pattern for RaftKvShards {
     }
 
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<RaftKvShards>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, *input) {
-            (Node::Client(it), Input::Append(shard, value)) => it.ask(turn, (shard, Some(value))),
-            (Node::Client(it), Input::Get(shard)) => it.ask(turn, (shard, None)),
+            (Node::Client(it), Input::Append(shard, value)) => it.ask(ctx, (shard, Some(value))),
+            (Node::Client(it), Input::Get(shard)) => it.ask(ctx, (shard, None)),
             (Node::Controller(it), Input::Move(shard, group)) => {
-                turn.disk.wanted[usize::from(shard)] = group;
-                it.advance(turn);
+                ctx.disk.wanted[usize::from(shard)] = group;
+                it.advance(ctx);
             }
             // These inputs are for other roles.
             (Node::Controller(_) | Node::Server(_) | Node::Client(_), _) => {}

@@ -2,7 +2,7 @@
 //! same arrivals. Rejected requests are not repeated.
 
 use super::message::Message;
-use super::{Disk, GATEWAY, Metric, Turn};
+use super::{Context, Disk, GATEWAY, Metric};
 use pattern::prelude::*;
 
 states! {
@@ -22,8 +22,8 @@ pub struct Client {
 }
 
 impl Client {
-    pub(super) fn boot(turn: &mut Turn) -> Client {
-        turn.rules.workload().start(turn.cx);
+    pub(super) fn boot(ctx: &mut Context) -> Client {
+        ctx.rules.workload().start(ctx.cx);
         Client::default()
     }
 
@@ -35,28 +35,28 @@ impl Client {
 }
 
 /// The next request is due.
-pub(super) fn on_workload(turn: &mut Turn) {
-    turn.rules.workload().due(turn.cx);
-    turn.cx.workload("request");
-    ask(turn, 1);
+pub(super) fn on_workload(ctx: &mut Context) {
+    ctx.rules.workload().due(ctx.cx);
+    ctx.cx.workload("request");
+    ask(ctx, 1);
 }
 
 /// Sends so many requests at once.
-pub(super) fn ask(turn: &mut Turn, requests: u16) {
+pub(super) fn ask(ctx: &mut Context, requests: u16) {
     for _ in 0..requests {
-        turn.disk.counter += 1;
-        turn.cx.measure(Metric::Arrivals, 1);
-        let number = turn.disk.counter;
-        let request = Message::Request { number, sent: turn.cx.now() };
+        ctx.disk.counter += 1;
+        ctx.cx.measure(Metric::Arrivals, 1);
+        let number = ctx.disk.counter;
+        let request = Message::Request { number, sent: ctx.cx.now() };
         for role in 0..GATEWAY {
-            for limiter in turn.cx.nodes(role) {
-                turn.cx.send(limiter, request.clone());
+            for limiter in ctx.cx.nodes(role) {
+                ctx.cx.send(limiter, request.clone());
             }
         }
-        let gateways: Vec<NodeId> = turn.cx.nodes(GATEWAY).collect();
-        let chosen = (number + u32::from(turn.cx.index())) as usize % gateways.len().max(1);
+        let gateways: Vec<NodeId> = ctx.cx.nodes(GATEWAY).collect();
+        let chosen = (number + u32::from(ctx.cx.index())) as usize % gateways.len().max(1);
         if let Some(gateway) = gateways.get(chosen) {
-            turn.cx.send(*gateway, request);
+            ctx.cx.send(*gateway, request);
         }
     }
 }

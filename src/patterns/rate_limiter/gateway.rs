@@ -3,7 +3,7 @@
 
 use super::limiter::State;
 use super::message::Message;
-use super::{Disk, Metric, STORE, Timer, Turn};
+use super::{Context, Disk, Metric, STORE, Timer};
 use crate::common::unhashed::Unhashed;
 use pattern::prelude::*;
 
@@ -35,15 +35,15 @@ impl Gateway {
     }
 
     /// A client sends a request; the gateway asks the store.
-    pub(super) fn on_request(&mut self, turn: &mut Turn, client: NodeId, number: u32) {
+    pub(super) fn on_request(&mut self, ctx: &mut Context, client: NodeId, number: u32) {
         self.admits = None;
-        turn.disk.counter += 1;
-        let question = turn.disk.counter;
+        ctx.disk.counter += 1;
+        let question = ctx.disk.counter;
         self.asking.push(Asking { question, client, number });
-        turn.cx.set_timer(Timer::Store(question), turn.rules.store_timeout);
-        let ask = if turn.rules.atomic { Message::Increment } else { Message::Get };
-        for store in turn.cx.nodes(STORE) {
-            turn.cx.send(store, ask(question));
+        ctx.cx.set_timer(Timer::Store(question), ctx.rules.store_timeout);
+        let ask = if ctx.rules.atomic { Message::Increment } else { Message::Get };
+        for store in ctx.cx.nodes(STORE) {
+            ctx.cx.send(store, ask(question));
         }
     }
 
@@ -51,7 +51,7 @@ impl Gateway {
     /// change before it is written.
     pub(super) fn on_count(
         &mut self,
-        turn: &mut Turn,
+        ctx: &mut Context,
         store: NodeId,
         question: u32,
         window: u64,
@@ -59,40 +59,40 @@ impl Gateway {
     ) {
         self.admits = None;
         // A duplicated or late answer.
-        let Some(asking) = self.end(turn, question) else { return };
-        let count = if turn.rules.atomic { count } else { count + 1 };
-        let admits = count <= turn.rules.limit.into();
-        if admits && !turn.rules.atomic {
-            turn.cx.send(store, Message::Set { window, count });
+        let Some(asking) = self.end(ctx, question) else { return };
+        let count = if ctx.rules.atomic { count } else { count + 1 };
+        let admits = count <= ctx.rules.limit.into();
+        if admits && !ctx.rules.atomic {
+            ctx.cx.send(store, Message::Set { window, count });
         }
-        self.decide(turn, asking, admits, Some(window));
+        self.decide(ctx, asking, admits, Some(window));
     }
 
     /// The store has not answered in time. The client decides whether to try again.
-    pub(super) fn on_timeout(&mut self, turn: &mut Turn, question: u32) {
+    pub(super) fn on_timeout(&mut self, ctx: &mut Context, question: u32) {
         self.admits = None;
-        if let Some(asking) = self.end(turn, question) {
-            self.decide(turn, asking, !turn.rules.fail_closed, None);
+        if let Some(asking) = self.end(ctx, question) {
+            self.decide(ctx, asking, !ctx.rules.fail_closed, None);
         }
     }
 
-    fn end(&mut self, turn: &mut Turn, question: u32) -> Option<Asking> {
+    fn end(&mut self, ctx: &mut Context, question: u32) -> Option<Asking> {
         let place = self.asking.iter().position(|asking| asking.question == question)?;
-        turn.cx.cancel_timer(Timer::Store(question));
+        ctx.cx.cancel_timer(Timer::Store(question));
         Some(self.asking.remove(place))
     }
 
-    fn decide(&mut self, turn: &mut Turn, asking: Asking, admits: bool, window: Option<u64>) {
+    fn decide(&mut self, ctx: &mut Context, asking: Asking, admits: bool, window: Option<u64>) {
         let Asking { client, number, .. } = asking;
         if admits {
             self.state = State::Admitting;
             self.admits = Some(window);
             self.admitted.0 += 1;
-            turn.cx.measure(Metric::Gateways, 1);
-            turn.cx.send(client, Message::Admitted(number));
+            ctx.cx.measure(Metric::Gateways, 1);
+            ctx.cx.send(client, Message::Admitted(number));
         } else {
             self.state = State::Limiting;
-            turn.cx.send(client, Message::Rejected(number));
+            ctx.cx.send(client, Message::Rejected(number));
         }
     }
 

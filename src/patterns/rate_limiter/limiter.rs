@@ -4,8 +4,8 @@
 
 use super::message::Message;
 use super::{
-    FIXED_WINDOW, LEAKY_BUCKET, Metric, RateLimiter, SLIDING_COUNTER, SLIDING_LOG, TOKEN_BUCKET,
-    Timer, Turn,
+    Context, FIXED_WINDOW, LEAKY_BUCKET, Metric, RateLimiter, SLIDING_COUNTER, SLIDING_LOG,
+    TOKEN_BUCKET, Timer,
 };
 use crate::common::limiter::fixed_window::FixedWindow;
 use crate::common::limiter::gcra::Gcra;
@@ -106,13 +106,13 @@ impl Algorithm {
 
 impl Limiter {
     /// Starts a limiter, by the algorithm of its role.
-    pub(super) fn boot(turn: &mut Turn) -> Limiter {
-        let (role, now) = (turn.cx.role(), turn.cx.now());
+    pub(super) fn boot(ctx: &mut Context) -> Limiter {
+        let (role, now) = (ctx.cx.role(), ctx.cx.now());
         if role == LEAKY_BUCKET {
-            turn.cx.measure(Metric::Waiting, 0);
+            ctx.cx.measure(Metric::Waiting, 0);
         }
         Limiter {
-            algorithm: Algorithm::of(role, turn.rules, now),
+            algorithm: Algorithm::of(role, ctx.rules, now),
             state: State::Admitting,
             admitted: 0,
             rejected: 0,
@@ -123,44 +123,44 @@ impl Limiter {
     }
 
     /// A request comes.
-    pub(super) fn on_request(&mut self, turn: &mut Turn, from: NodeId, number: u32, sent: Time) {
-        self.leak(turn);
-        turn.cx.set_timer(Timer::Quiet, turn.rules.window);
+    pub(super) fn on_request(&mut self, ctx: &mut Context, from: NodeId, number: u32, sent: Time) {
+        self.leak(ctx);
+        ctx.cx.set_timer(Timer::Quiet, ctx.rules.window);
         // The leaky bucket always uses its own clock, whatever time a request contains.
-        let own = turn.rules.arrival_time || turn.cx.role() == LEAKY_BUCKET;
-        let now = if own { turn.cx.now() } else { sent };
-        let Some(passes) = self.algorithm.take(turn.rules, now) else {
+        let own = ctx.rules.arrival_time || ctx.cx.role() == LEAKY_BUCKET;
+        let now = if own { ctx.cx.now() } else { sent };
+        let Some(passes) = self.algorithm.take(ctx.rules, now) else {
             self.state = State::Limiting;
             self.rejected += 1;
-            return turn.cx.send(from, Message::Rejected(number));
+            return ctx.cx.send(from, Message::Rejected(number));
         };
         self.state = State::Admitting;
-        if passes <= turn.cx.now() {
-            return self.admit(turn, from, number);
+        if passes <= ctx.cx.now() {
+            return self.admit(ctx, from, number);
         }
         self.waiting.push((from, number, passes));
-        turn.cx.measure(Metric::Waiting, self.waiting.len() as u32);
-        self.await_leak(turn);
+        ctx.cx.measure(Metric::Waiting, self.waiting.len() as u32);
+        self.await_leak(ctx);
     }
 
     /// No request has come for as long as a window: there is room again.
-    pub(super) fn on_quiet(&mut self, turn: &mut Turn) {
-        let now = turn.cx.now();
+    pub(super) fn on_quiet(&mut self, ctx: &mut Context) {
+        let now = ctx.cx.now();
         (self.seen, self.state) = (now, State::Admitting);
-        self.algorithm.refresh(turn.rules, now);
-        self.forget_old(turn.rules.window, now);
+        self.algorithm.refresh(ctx.rules, now);
+        self.forget_old(ctx.rules.window, now);
     }
 
     /// The first request leaves the bucket.
-    pub(super) fn on_leak(&mut self, turn: &mut Turn) {
-        self.leak(turn);
-        self.await_leak(turn);
+    pub(super) fn on_leak(&mut self, ctx: &mut Context) {
+        self.leak(ctx);
+        self.await_leak(ctx);
     }
 
     /// Lets the first waiting request pass, if it is time. If the limiter was delayed, all others
     /// are delayed too, so that the output stays even.
-    fn leak(&mut self, turn: &mut Turn) {
-        let now = turn.cx.now();
+    fn leak(&mut self, ctx: &mut Context) {
+        let now = ctx.cx.now();
         self.seen = now;
         let due = |(_, _, passes): &(NodeId, u32, Time)| *passes <= now;
         let Some((from, number, passes)) = self.waiting.pop_if(due) else { return };
@@ -169,13 +169,13 @@ impl Limiter {
         if let Algorithm::LeakyBucket(bucket) = &mut self.algorithm {
             bucket.postpone(late);
         }
-        turn.cx.measure(Metric::Waiting, self.waiting.len() as u32);
-        self.admit(turn, from, number);
+        ctx.cx.measure(Metric::Waiting, self.waiting.len() as u32);
+        self.admit(ctx, from, number);
     }
 
-    fn await_leak(&self, turn: &mut Turn) {
+    fn await_leak(&self, ctx: &mut Context) {
         if let Some((_, _, passes)) = self.waiting.first() {
-            turn.cx.set_timer(Timer::Leak, passes.since(turn.cx.now()));
+            ctx.cx.set_timer(Timer::Leak, passes.since(ctx.cx.now()));
         }
     }
 
@@ -183,13 +183,13 @@ impl Limiter {
         while self.latest.0.pop_if(|at| now.since(*at) >= window).is_some() {}
     }
 
-    fn admit(&mut self, turn: &mut Turn, from: NodeId, number: u32) {
+    fn admit(&mut self, ctx: &mut Context, from: NodeId, number: u32) {
         self.admitted += 1;
-        let now = turn.cx.now();
-        self.forget_old(turn.rules.window, now);
+        let now = ctx.cx.now();
+        self.forget_old(ctx.rules.window, now);
         self.latest.0.push(now);
-        turn.cx.measure(Metric::TokenBucket as u8 + turn.cx.role(), 1);
-        turn.cx.send(from, Message::Admitted(number));
+        ctx.cx.measure(Metric::TokenBucket as u8 + ctx.cx.role(), 1);
+        ctx.cx.send(from, Message::Admitted(number));
     }
 
     /// Shows how much of the limit is left or used.

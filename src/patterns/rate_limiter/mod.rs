@@ -241,7 +241,7 @@ pub struct Disk {
     window: u64,
 }
 
-type Turn<'a, 'w> = crate::common::turn::Turn<'a, 'w, RateLimiter>;
+type Context<'a, 'w> = crate::common::context::Context<'a, 'w, RateLimiter>;
 
 impl Pattern for RateLimiter {
     const INFO: &'static Info = &INFO;
@@ -272,12 +272,12 @@ impl Pattern for RateLimiter {
     }
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<RateLimiter>) -> Node {
-        let turn = &mut Turn::new(self, disk, cx);
-        match turn.cx.role() {
+        let ctx = &mut Context::new(self, disk, cx);
+        match ctx.cx.role() {
             GATEWAY => Node::Gateway(Gateway::boot()),
             STORE => Node::Store(Store::default()),
-            CLIENT => Node::Client(Client::boot(turn)),
-            _ => Node::Limiter(Limiter::boot(turn)),
+            CLIENT => Node::Client(Client::boot(ctx)),
+            _ => Node::Limiter(Limiter::boot(ctx)),
         }
     }
 
@@ -289,18 +289,18 @@ impl Pattern for RateLimiter {
         message: Message,
         cx: &mut Cx<RateLimiter>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, message) {
             (Node::Limiter(it), Message::Request { number, sent }) => {
-                it.on_request(turn, from, number, sent);
+                it.on_request(ctx, from, number, sent);
             }
             (Node::Gateway(it), Message::Request { number, .. }) => {
-                it.on_request(turn, from, number);
+                it.on_request(ctx, from, number);
             }
             (Node::Gateway(it), Message::Count { question, window, count }) => {
-                it.on_count(turn, from, question, window, count);
+                it.on_count(ctx, from, question, window, count);
             }
-            (Node::Store(it), message) => it.on_message(turn, from, &message),
+            (Node::Store(it), message) => it.on_message(ctx, from, &message),
             (Node::Client(it), Message::Admitted(_)) => it.admitted += 1,
             (Node::Client(it), Message::Rejected(_)) => it.rejected += 1,
             // All other messages are for other roles.
@@ -309,14 +309,14 @@ impl Pattern for RateLimiter {
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<RateLimiter>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
-            (Node::Limiter(it), Timer::Leak) => it.on_leak(turn),
-            (Node::Limiter(it), Timer::Quiet) => it.on_quiet(turn),
-            (Node::Gateway(it), Timer::Store(question)) => it.on_timeout(turn, question),
-            (Node::Client(_), Timer::Workload) => client::on_workload(turn),
+            (Node::Limiter(it), Timer::Leak) => it.on_leak(ctx),
+            (Node::Limiter(it), Timer::Quiet) => it.on_quiet(ctx),
+            (Node::Gateway(it), Timer::Store(question)) => it.on_timeout(ctx, question),
+            (Node::Client(_), Timer::Workload) => client::on_workload(ctx),
             (Node::Limiter(_) | Node::Gateway(_) | Node::Store(_) | Node::Client(_), _) => {
-                turn.cx.bug("a timer of another role expired")
+                ctx.cx.bug("a timer of another role expired")
             }
         }
     }
@@ -337,7 +337,7 @@ impl Pattern for RateLimiter {
         };
         // Only clients accept inputs.
         if let Node::Client(_) = node {
-            client::ask(&mut Turn::new(self, disk, cx), requests);
+            client::ask(&mut Context::new(self, disk, cx), requests);
         }
     }
 

@@ -2,7 +2,7 @@
 //! It does not know the limit.
 
 use super::message::Message;
-use super::{Disk, RateLimiter, Turn};
+use super::{Context, Disk, RateLimiter};
 use pattern::prelude::*;
 use pattern::widget::BucketView;
 
@@ -26,9 +26,9 @@ pub struct Store {
 
 impl Store {
     /// A gateway sends a query. The window follows from the store's clock, but never goes back.
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: &Message) {
-        let now = turn.rules.window_at(turn.cx.now());
-        let Disk { counter, window } = turn.disk;
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: &Message) {
+        let now = ctx.rules.window_at(ctx.cx.now());
+        let Disk { counter, window } = ctx.disk;
         if now > *window {
             (*window, *counter) = (now, 0);
         }
@@ -36,7 +36,7 @@ impl Store {
             Message::Increment(question) | Message::Get(question) => {
                 *counter += u32::from(matches!(message, Message::Increment(_)));
                 let (window, count) = (*window, *counter);
-                turn.cx.send(from, Message::Count { question, window, count });
+                ctx.cx.send(from, Message::Count { question, window, count });
             }
             // Counts of earlier windows have expired.
             Message::Set { window: of, count } if of == *window => *counter = count,
@@ -45,7 +45,7 @@ impl Store {
             Message::Request { .. } | Message::Admitted(_) | Message::Rejected(_) => {}
             Message::Count { .. } => {}
         }
-        self.count = turn.disk.counter;
+        self.count = ctx.disk.counter;
     }
 
     pub(super) fn state(&self, it: &RateLimiter) -> State {

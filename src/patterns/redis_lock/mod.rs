@@ -35,8 +35,8 @@ use server::Server;
 use storage::Storage;
 use worker::Worker;
 
+use crate::common::context::Context;
 use crate::common::lock::{Attempt as Token, Fence};
-use crate::common::turn::Turn;
 use pattern::prelude::*;
 
 params! {
@@ -312,9 +312,9 @@ impl Pattern for RedisLock {
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<RedisLock>) -> Node {
         match cx.role() {
-            SERVER => Node::Server(Server::boot(&mut Turn::new(self, &mut disk.server, cx))),
-            STORAGE => Node::Storage(Storage::boot(&mut Turn::new(self, &mut disk.storage, cx))),
-            _ => Node::Worker(Worker::boot(&mut Turn::new(self, &mut disk.worker, cx))),
+            SERVER => Node::Server(Server::boot(&mut Context::new(self, &mut disk.server, cx))),
+            STORAGE => Node::Storage(Storage::boot(&mut Context::new(self, &mut disk.storage, cx))),
+            _ => Node::Worker(Worker::boot(&mut Context::new(self, &mut disk.worker, cx))),
         }
     }
 
@@ -328,16 +328,16 @@ impl Pattern for RedisLock {
     ) {
         let Disk { server, storage, worker } = disk;
         match node {
-            Node::Server(it) => it.on_message(&mut Turn::new(self, server, cx), from, message),
-            Node::Storage(it) => it.on_message(&mut Turn::new(self, storage, cx), from, message),
-            Node::Worker(it) => it.on_message(&mut Turn::new(self, worker, cx), message),
+            Node::Server(it) => it.on_message(&mut Context::new(self, server, cx), from, message),
+            Node::Storage(it) => it.on_message(&mut Context::new(self, storage, cx), from, message),
+            Node::Worker(it) => it.on_message(&mut Context::new(self, worker, cx), message),
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<RedisLock>) {
         match node {
-            Node::Server(it) => it.on_timer(&mut Turn::new(self, &mut disk.server, cx), timer),
-            Node::Worker(it) => it.on_timer(&mut Turn::new(self, &mut disk.worker, cx), timer),
+            Node::Server(it) => it.on_timer(&mut Context::new(self, &mut disk.server, cx), timer),
+            Node::Worker(it) => it.on_timer(&mut Context::new(self, &mut disk.worker, cx), timer),
             Node::Storage(_) => cx.bug("a timer of another role expired"),
         }
     }
@@ -349,7 +349,7 @@ impl Pattern for RedisLock {
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<RedisLock>) {
         match (node, input) {
             (Node::Worker(it), Input::Increment) => {
-                it.on_increment(&mut Turn::new(self, &mut disk.worker, cx));
+                it.on_increment(&mut Context::new(self, &mut disk.worker, cx));
             }
             // Only workers accept this input.
             (Node::Server(_) | Node::Storage(_), Input::Increment) => {}

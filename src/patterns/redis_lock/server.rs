@@ -9,7 +9,7 @@ use crate::common::lease::{Lease, watch};
 use pattern::prelude::*;
 use pattern::widget::{Row, TableView};
 
-type Turn<'a, 'w> = super::Turn<'a, 'w, RedisLock, Disk>;
+type Context<'a, 'w> = super::Context<'a, 'w, RedisLock, Disk>;
 
 states! {
     /// Whether the lock is held.
@@ -65,52 +65,52 @@ const UNHEARD: Fence = 100_000;
 
 impl Server {
     /// The server starts, and removes a lock that has expired meanwhile.
-    pub fn boot(turn: &mut Turn) -> Server {
-        let mut server = Server { state: State::Replica, data: turn.disk.data, deleted: None };
-        let again = std::mem::replace(&mut turn.disk.started, true);
-        if again && turn.rules.fsync != Fsync::Always {
-            server.skip_tokens(turn, FORGOTTEN);
+    pub fn boot(ctx: &mut Context) -> Server {
+        let mut server = Server { state: State::Replica, data: ctx.disk.data, deleted: None };
+        let again = std::mem::replace(&mut ctx.disk.started, true);
+        if again && ctx.rules.fsync != Fsync::Always {
+            server.skip_tokens(ctx, FORGOTTEN);
         }
-        turn.cx.set_every(Timer::Fsync, turn.rules.fsync.every());
-        if turn.disk.epoch % u32::from(turn.rules.servers()) == u32::from(turn.cx.index()) {
-            server.lead(turn);
+        ctx.cx.set_every(Timer::Fsync, ctx.rules.fsync.every());
+        if ctx.disk.epoch % u32::from(ctx.rules.servers()) == u32::from(ctx.cx.index()) {
+            server.lead(ctx);
         } else {
-            turn.cx.set_timer(Timer::Silence, turn.rules.failover);
+            ctx.cx.set_timer(Timer::Silence, ctx.rules.failover);
         }
         server
     }
 
     /// Handles a request of a worker, after freeing an expired lock, or the data of the master. A replica
     /// answers no worker.
-    pub fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
+    pub fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         if let Message::Replicate(epoch, data) = message {
-            return self.follow(turn, epoch, data);
+            return self.follow(ctx, epoch, data);
         }
         if self.state == State::Replica {
             return;
         }
-        self.expire(turn);
+        self.expire(ctx);
         match message {
             Message::Set(token) => {
-                let fence = self.set(turn, token);
-                turn.cx.send(from, Message::SetResponse(token, fence));
+                let fence = self.set(ctx, token);
+                ctx.cx.send(from, Message::SetResponse(token, fence));
             }
             Message::Release(token) => {
                 let mine = self.data.lock.is_some_and(|lock| lock.holder == token);
-                let deleted = (mine || !turn.rules.owner_check) && self.delete(turn, token);
-                turn.cx.send(from, Message::ReleaseResponse(token, deleted));
+                let deleted = (mine || !ctx.rules.owner_check) && self.delete(ctx, token);
+                ctx.cx.send(from, Message::ReleaseResponse(token, deleted));
             }
             Message::Get(token) => {
                 let holder = self.data.lock.map(|lock| lock.holder);
-                turn.cx.send(from, Message::GetResponse(token, holder));
+                ctx.cx.send(from, Message::GetResponse(token, holder));
             }
             Message::Delete(token) => {
-                let deleted = self.delete(turn, token);
-                turn.cx.send(from, Message::ReleaseResponse(token, deleted));
+                let deleted = self.delete(ctx, token);
+                ctx.cx.send(from, Message::ReleaseResponse(token, deleted));
             }
             Message::Renew(token) => {
                 if self.data.lock.is_some_and(|lock| lock.holder == token) {
-                    self.lock(turn, token);
+                    self.lock(ctx, token);
                 }
             }
             // These messages are for other roles.
@@ -121,116 +121,115 @@ impl Server {
     }
 
     /// The lock expires, or it is time to write or send the data, or to take over.
-    pub fn on_timer(&mut self, turn: &mut Turn, timer: Timer) {
+    pub fn on_timer(&mut self, ctx: &mut Context, timer: Timer) {
         match timer {
-            Timer::Expiry => self.expire(turn),
+            Timer::Expiry => self.expire(ctx),
             Timer::Fsync => {
-                turn.disk.data = self.data;
-                turn.cx.set_every(Timer::Fsync, turn.rules.fsync.every());
+                ctx.disk.data = self.data;
+                ctx.cx.set_every(Timer::Fsync, ctx.rules.fsync.every());
             }
-            Timer::Replicate => self.replicate(turn),
+            Timer::Replicate => self.replicate(ctx),
             Timer::Silence => {
-                turn.cx.note("takes over: it does not hear from the master");
-                turn.disk.epoch += 1;
-                self.skip_tokens(turn, UNHEARD);
-                self.lead(turn);
+                ctx.cx.note("takes over: it does not hear from the master");
+                ctx.disk.epoch += 1;
+                self.skip_tokens(ctx, UNHEARD);
+                self.lead(ctx);
             }
             Timer::Rest | Timer::Request | Timer::Work | Timer::Renewal => {
-                turn.cx.bug("a timer of another role expired")
+                ctx.cx.bug("a timer of another role expired")
             }
         }
     }
 
     /// Gives the lock, if the key is not set. It does not look who has set it, as `NX` does not: a
     /// worker that did not hear the OK and asks again is told nil, and waits for its own lock to expire.
-    fn set(&mut self, turn: &mut Turn, token: Token) -> Option<Fence> {
+    fn set(&mut self, ctx: &mut Context, token: Token) -> Option<Fence> {
         if self.data.lock.is_some() {
             return None;
         }
         self.data.fence = self.data.fence.saturating_add(1);
-        self.lock(turn, token);
+        self.lock(ctx, token);
         // The gap after a crash has to cover all tokens that are not on disk.
-        if turn.rules.token_gap && self.data.fence > turn.disk.data.fence.saturating_add(FORGOTTEN)
-        {
-            turn.disk.data = self.data;
+        if ctx.rules.token_gap && self.data.fence > ctx.disk.data.fence.saturating_add(FORGOTTEN) {
+            ctx.disk.data = self.data;
         }
         Some(self.data.fence)
     }
 
     /// Sets the key for a whole time to live.
-    fn lock(&mut self, turn: &mut Turn, token: Token) {
-        let ttl = turn.rules.expires.then_some(turn.rules.ttl);
+    fn lock(&mut self, ctx: &mut Context, token: Token) {
+        let ttl = ctx.rules.expires.then_some(ctx.rules.ttl);
         self.state = State::Held;
-        self.data.lock = Some(Lease::new(token, turn.cx.now(), ttl));
-        self.expire(turn);
-        self.save(turn);
+        self.data.lock = Some(Lease::new(token, ctx.cx.now(), ttl));
+        self.expire(ctx);
+        self.save(ctx);
     }
 
     /// Frees an expired lock, or sets the timer again. The timer may fire too early if the clock
     /// was set back.
-    fn expire(&mut self, turn: &mut Turn) {
-        if watch(&mut self.data.lock, turn.cx.now(), Timer::Expiry, turn.cx) {
+    fn expire(&mut self, ctx: &mut Context) {
+        if watch(&mut self.data.lock, ctx.cx.now(), Timer::Expiry, ctx.cx) {
             self.state = State::Free;
-            turn.cx.note("the lock expires");
-            self.save(turn);
+            ctx.cx.note("the lock expires");
+            self.save(ctx);
         }
     }
 
     /// Deletes the key, whoever has set it. False if there is none.
-    fn delete(&mut self, turn: &mut Turn, by: Token) -> bool {
+    fn delete(&mut self, ctx: &mut Context, by: Token) -> bool {
         let Some(lock) = self.data.lock.take() else { return false };
         self.deleted = Some((lock.holder, by));
         self.state = State::Free;
-        turn.cx.cancel_timer(Timer::Expiry);
-        self.save(turn);
+        ctx.cx.cancel_timer(Timer::Expiry);
+        self.save(ctx);
         true
     }
 
     /// After a change: writes the data to disk if it must be there before the answer, and sends it.
-    fn save(&self, turn: &mut Turn) {
-        if turn.rules.fsync == Fsync::Always {
-            turn.disk.data = self.data;
+    fn save(&self, ctx: &mut Context) {
+        if ctx.rules.fsync == Fsync::Always {
+            ctx.disk.data = self.data;
         }
-        self.replicate(turn);
+        self.replicate(ctx);
     }
 
     /// Master: sends its data to the other server, if there is one.
-    fn replicate(&self, turn: &mut Turn) {
-        if let Some(other) = turn.cx.peers().next() {
-            turn.cx.send(other, Message::Replicate(turn.disk.epoch, self.data));
-            turn.cx.set_timer(Timer::Replicate, Span(turn.rules.failover.0 / 4));
+    fn replicate(&self, ctx: &mut Context) {
+        if let Some(other) = ctx.cx.peers().next() {
+            ctx.cx.send(other, Message::Replicate(ctx.disk.epoch, self.data));
+            ctx.cx.set_timer(Timer::Replicate, Span(ctx.rules.failover.0 / 4));
         }
     }
 
     /// Becomes the master.
-    fn lead(&mut self, turn: &mut Turn) {
+    fn lead(&mut self, ctx: &mut Context) {
         self.state = if self.data.lock.is_some() { State::Held } else { State::Free };
-        self.expire(turn);
-        self.save(turn);
+        self.expire(ctx);
+        self.save(ctx);
     }
 
     /// Replaces its data by that of the master, unless that is an old one, which will hear of the new one.
-    fn follow(&mut self, turn: &mut Turn, epoch: u32, data: Data) {
-        if epoch < turn.disk.epoch {
+    fn follow(&mut self, ctx: &mut Context, epoch: u32, data: Data) {
+        if epoch < ctx.disk.epoch {
             return;
         }
         (self.state, self.data) = (State::Replica, data);
         // The first copy from a new master is written to disk as a whole.
-        if epoch > turn.disk.epoch || turn.rules.fsync == Fsync::Always {
-            turn.disk.data = data;
+        if epoch > ctx.disk.epoch || ctx.rules.fsync == Fsync::Always {
+            ctx.disk.data = data;
         }
-        turn.disk.epoch = epoch;
-        turn.cx.cancel_timer(Timer::Expiry);
-        turn.cx.cancel_timer(Timer::Replicate);
-        turn.cx.set_timer(Timer::Silence, turn.rules.failover);
+        ctx.disk.epoch = epoch;
+        ctx.cx.cancel_timer(Timer::Expiry);
+        ctx.cx.cancel_timer(Timer::Replicate);
+        ctx.cx.set_timer(Timer::Silence, ctx.rules.failover);
     }
 
     /// Leaves out fencing tokens that were given, but may be lost. It writes this to disk at once, because
     /// after another crash it must not give the next ones again.
-    fn skip_tokens(&mut self, turn: &mut Turn, some: Fence) {
-        if turn.rules.token_gap {
+    fn skip_tokens(&mut self, ctx: &mut Context, some: Fence) {
+        if ctx.rules.token_gap {
             self.data.fence = self.data.fence.saturating_add(some);
-            turn.disk.data = self.data;
+            ctx.disk.data = self.data;
         }
     }
 

@@ -5,7 +5,7 @@ use crate::common::lock::Fenced;
 use pattern::prelude::*;
 use pattern::widget::LedgerEntry;
 
-type Turn<'a, 'w> = super::Turn<'a, 'w, RedisLock, Disk>;
+type Context<'a, 'w> = super::Context<'a, 'w, RedisLock, Disk>;
 
 states! { pub enum State { Up: Quiet at (50, 50); } moves {} }
 
@@ -26,28 +26,28 @@ pub struct Disk {
 
 impl Storage {
     /// Starts with no refused requests.
-    pub fn boot(turn: &mut Turn) -> Storage {
-        turn.cx.measure(Metric::Counter, turn.disk.counter);
+    pub fn boot(ctx: &mut Context) -> Storage {
+        ctx.cx.measure(Metric::Counter, ctx.disk.counter);
         Storage::default()
     }
 
     /// A worker reads or writes the counter.
-    pub fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
+    pub fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         match message {
             Message::Read(token, fence) => {
-                let value = self.admit(turn, fence).then_some(turn.disk.counter);
-                turn.cx.send(from, Message::ReadResponse(token, value));
+                let value = self.admit(ctx, fence).then_some(ctx.disk.counter);
+                ctx.cx.send(from, Message::ReadResponse(token, value));
             }
             Message::Write(token, fence, value) => {
                 // The same write again, because its answer was lost.
-                let again = turn.disk.writes.latest.last().is_some_and(|it| it.1.0 == token);
-                let taken = again || self.admit(turn, fence);
+                let again = ctx.disk.writes.latest.last().is_some_and(|it| it.1.0 == token);
+                let taken = again || self.admit(ctx, fence);
                 if taken && !again {
-                    turn.disk.counter = value;
-                    turn.disk.writes.store(fence, (token, value));
-                    turn.cx.measure(Metric::Counter, value);
+                    ctx.disk.counter = value;
+                    ctx.disk.writes.store(fence, (token, value));
+                    ctx.cx.measure(Metric::Counter, value);
                 }
-                turn.cx.send(from, Message::WriteResponse(token, taken));
+                ctx.cx.send(from, Message::WriteResponse(token, taken));
             }
             // These messages are for other roles.
             Message::Set(_) | Message::Release(_) => {}
@@ -59,8 +59,8 @@ impl Storage {
     }
 
     /// Whether a request is accepted: no later holder has sent one.
-    fn admit(&mut self, turn: &mut Turn, fence: Fence) -> bool {
-        let admitted = turn.disk.writes.admit(fence, turn.rules.fencing);
+    fn admit(&mut self, ctx: &mut Context, fence: Fence) -> bool {
+        let admitted = ctx.disk.writes.admit(fence, ctx.rules.fencing);
         self.refused += u32::from(!admitted);
         admitted
     }

@@ -8,7 +8,7 @@ use super::{Fence, Message, Metric, RedisLock, Timer, Token};
 use kernel::ids::SpanId;
 use pattern::prelude::*;
 
-type Turn<'a, 'w> = super::Turn<'a, 'w, RedisLock, Disk>;
+type Context<'a, 'w> = super::Context<'a, 'w, RedisLock, Disk>;
 
 states! {
     pub enum State {
@@ -96,8 +96,8 @@ impl Stage {
 
 impl Worker {
     /// Starts with a rest.
-    pub fn boot(turn: &mut Turn) -> Worker {
-        let token = Token { client: turn.cx.me(), number: turn.disk.attempts };
+    pub fn boot(ctx: &mut Context) -> Worker {
+        let token = Token { client: ctx.cx.me(), number: ctx.disk.attempts };
         let mut worker = Worker {
             stage: Stage::Resting,
             token,
@@ -106,40 +106,40 @@ impl Worker {
             granted: 0,
             server: NodeId(0),
         };
-        worker.rest(turn);
-        turn.cx.measure(Metric::Done, turn.disk.done);
+        worker.rest(ctx);
+        ctx.cx.measure(Metric::Done, ctx.disk.done);
         worker
     }
 
     /// A user wants it to increment the counter now.
-    pub fn on_increment(&mut self, turn: &mut Turn) {
+    pub fn on_increment(&mut self, ctx: &mut Context) {
         // Otherwise it has begun already.
         if self.stage == Stage::Resting {
-            self.acquire(turn);
+            self.acquire(ctx);
         }
     }
 
     /// Begins the next stage, or repeats the request of the current one.
-    pub fn on_timer(&mut self, turn: &mut Turn, timer: Timer) {
+    pub fn on_timer(&mut self, ctx: &mut Context, timer: Timer) {
         match (timer, self.stage) {
             (Timer::Rest, Stage::Resting) => {
                 if self.waits.is_none() {
-                    turn.cx.workload("increment");
+                    ctx.cx.workload("increment");
                 }
-                self.acquire(turn);
+                self.acquire(ctx);
             }
             (Timer::Work, Stage::Working(fence, value)) => {
                 self.stage = Stage::Writing(fence, value + 1);
-                self.request(turn);
+                self.request(ctx);
             }
             (Timer::Request, _) => {
                 // The replica may have taken over.
                 if matches!(self.stage, Stage::Acquiring | Stage::Releasing) {
-                    self.server = NodeId((self.server.0 + 1) % turn.rules.servers());
+                    self.server = NodeId((self.server.0 + 1) % ctx.rules.servers());
                 }
-                self.request(turn);
+                self.request(ctx);
             }
-            (Timer::Renewal, _) => self.renew(turn),
+            (Timer::Renewal, _) => self.renew(ctx),
             // These timers are cancelled when their stage ends, or are for servers.
             (Timer::Rest | Timer::Work | Timer::Expiry, _) => {}
             (Timer::Fsync | Timer::Replicate | Timer::Silence, _) => {}
@@ -147,39 +147,39 @@ impl Worker {
     }
 
     /// Begins the next stage if the message answers the current request.
-    pub fn on_message(&mut self, turn: &mut Turn, message: Message) {
+    pub fn on_message(&mut self, ctx: &mut Context, message: Message) {
         match (message, self.stage) {
             (Message::SetResponse(token, fence), Stage::Acquiring) if token == self.token => {
                 match fence {
-                    Some(fence) => self.enter(turn, fence),
-                    None => self.refused(turn),
+                    Some(fence) => self.enter(ctx, fence),
+                    None => self.refused(ctx),
                 }
             }
             (Message::ReadResponse(token, value), Stage::Reading(fence)) if token == self.token => {
                 match value {
                     Some(value) => {
                         self.stage = Stage::Working(fence, value);
-                        turn.cx.cancel_timer(Timer::Request);
-                        turn.cx.set_timer(Timer::Work, turn.rules.work);
+                        ctx.cx.cancel_timer(Timer::Request);
+                        ctx.cx.set_timer(Timer::Work, ctx.rules.work);
                     }
-                    None => self.leave(turn, Tone::Bad),
+                    None => self.leave(ctx, Tone::Bad),
                 }
             }
             (Message::WriteResponse(token, taken), Stage::Writing(..)) if token == self.token => {
                 if taken {
-                    turn.disk.done += 1;
-                    turn.cx.measure(Metric::Done, turn.disk.done);
+                    ctx.disk.done += 1;
+                    ctx.cx.measure(Metric::Done, ctx.disk.done);
                 }
-                self.leave(turn, if taken { Tone::Good } else { Tone::Bad });
+                self.leave(ctx, if taken { Tone::Good } else { Tone::Bad });
             }
             (Message::ReleaseResponse(token, _), Stage::Releasing) if token == self.token => {
-                self.rest(turn);
+                self.rest(ctx);
             }
             (Message::GetResponse(token, holder), Stage::Releasing) if token == self.token => {
-                if holder == Some(token) || !turn.rules.owner_check {
-                    turn.cx.send(self.server, Message::Delete(token));
+                if holder == Some(token) || !ctx.rules.owner_check {
+                    ctx.cx.send(self.server, Message::Delete(token));
                 } else {
-                    self.rest(turn);
+                    self.rest(ctx);
                 }
             }
             // A late or repeated answer to an earlier request.
@@ -193,86 +193,86 @@ impl Worker {
         }
     }
 
-    fn acquire(&mut self, turn: &mut Turn) {
-        turn.disk.attempts += 1;
-        self.token.number = turn.disk.attempts;
+    fn acquire(&mut self, ctx: &mut Context) {
+        ctx.disk.attempts += 1;
+        self.token.number = ctx.disk.attempts;
         self.stage = Stage::Acquiring;
-        turn.cx.cancel_timer(Timer::Rest);
-        self.request(turn);
+        ctx.cx.cancel_timer(Timer::Rest);
+        self.request(ctx);
     }
 
-    fn enter(&mut self, turn: &mut Turn, fence: Fence) {
+    fn enter(&mut self, ctx: &mut Context, fence: Fence) {
         (self.stage, self.granted) = (Stage::Reading(fence), fence);
-        self.inside = Some(turn.cx.open(0, None, format!("holds the lock with {fence}")));
-        turn.cx.measure(Metric::Inside, 1);
-        turn.cx.set_every(Timer::Renewal, turn.rules.renew);
-        self.request(turn);
+        self.inside = Some(ctx.cx.open(0, None, format!("holds the lock with {fence}")));
+        ctx.cx.measure(Metric::Inside, 1);
+        ctx.cx.set_every(Timer::Renewal, ctx.rules.renew);
+        self.request(ctx);
     }
 
     /// Another worker has the lock: tries again later, unless it has waited too long.
-    fn refused(&mut self, turn: &mut Turn) {
-        let (now, retry, limit) = (turn.cx.monotonic(), turn.rules.retry, turn.rules.block_timeout);
+    fn refused(&mut self, ctx: &mut Context) {
+        let (now, retry, limit) = (ctx.cx.monotonic(), ctx.rules.retry, ctx.rules.block_timeout);
         let since = *self.waits.get_or_insert(now);
         if limit > Span::ZERO && now.since(since) + retry > limit {
-            turn.cx.note("gives up: it has waited long enough for the lock");
-            self.rest(turn);
+            ctx.cx.note("gives up: it has waited long enough for the lock");
+            self.rest(ctx);
         } else {
-            self.wait(turn, retry);
+            self.wait(ctx, retry);
         }
     }
 
     /// The watchdog: extends the lock, as long as the worker believes to hold it.
-    fn renew(&self, turn: &mut Turn) {
+    fn renew(&self, ctx: &mut Context) {
         if self.stage.is_inside() {
-            turn.cx.send(self.server, Message::Renew(self.token));
-            turn.cx.set_every(Timer::Renewal, turn.rules.renew);
+            ctx.cx.send(self.server, Message::Renew(self.token));
+            ctx.cx.set_every(Timer::Renewal, ctx.rules.renew);
         }
     }
 
     /// The increment was accepted or refused, so it releases the lock, which may have expired
     /// already.
-    fn leave(&mut self, turn: &mut Turn, how: Tone) {
+    fn leave(&mut self, ctx: &mut Context, how: Tone) {
         self.stage = Stage::Releasing;
         if let Some(span) = self.inside.take() {
-            turn.cx.close(span, how);
+            ctx.cx.close(span, how);
         }
-        turn.cx.measure(Metric::Inside, 0);
+        ctx.cx.measure(Metric::Inside, 0);
         if how == Tone::Bad {
-            turn.cx.note("is refused: somebody has had the lock since");
+            ctx.cx.note("is refused: somebody has had the lock since");
         }
-        self.request(turn);
+        self.request(ctx);
     }
 
-    fn rest(&mut self, turn: &mut Turn) {
+    fn rest(&mut self, ctx: &mut Context) {
         self.waits = None;
-        let (low, high) = turn.rules.rest;
-        let rest = turn.cx.rng().between(low, high);
-        self.wait(turn, rest);
+        let (low, high) = ctx.rules.rest;
+        let rest = ctx.cx.rng().between(low, high);
+        self.wait(ctx, rest);
     }
 
-    fn wait(&mut self, turn: &mut Turn, span: Span) {
+    fn wait(&mut self, ctx: &mut Context, span: Span) {
         self.stage = Stage::Resting;
-        turn.cx.cancel_timer(Timer::Request);
-        turn.cx.set_timer(Timer::Rest, span);
+        ctx.cx.cancel_timer(Timer::Request);
+        ctx.cx.set_timer(Timer::Rest, span);
     }
 
     /// Sends the request of the current stage, or repeats it.
-    fn request(&self, turn: &mut Turn) {
+    fn request(&self, ctx: &mut Context) {
         let (to, message): (NodeId, Message) = match self.stage {
             Stage::Acquiring => (self.server, Message::Set(self.token)),
-            Stage::Reading(fence) => (turn.rules.storage(), Message::Read(self.token, fence)),
+            Stage::Reading(fence) => (ctx.rules.storage(), Message::Read(self.token, fence)),
             Stage::Writing(fence, value) => {
-                (turn.rules.storage(), Message::Write(self.token, fence, value))
+                (ctx.rules.storage(), Message::Write(self.token, fence, value))
             }
-            Stage::Releasing if turn.rules.atomic_release => {
+            Stage::Releasing if ctx.rules.atomic_release => {
                 (self.server, Message::Release(self.token))
             }
             Stage::Releasing => (self.server, Message::Get(self.token)),
             // These stages send no requests.
             Stage::Resting | Stage::Working(..) => return,
         };
-        turn.cx.send(to, message);
-        turn.cx.set_timer(Timer::Request, turn.rules.request_timeout);
+        ctx.cx.send(to, message);
+        ctx.cx.set_timer(Timer::Request, ctx.rules.request_timeout);
     }
 
     /// Shows whether it believes to hold the lock, and what it has done.

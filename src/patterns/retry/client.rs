@@ -16,7 +16,7 @@ use kernel::ids::OpId;
 use pattern::prelude::*;
 use pattern::widget::BucketView;
 
-type Turn<'a, 'w> = super::Turn<'a, 'w, Retry>;
+type Context<'a, 'w> = super::Context<'a, 'w, Retry>;
 
 states! {
     /// What a client is doing.
@@ -138,15 +138,15 @@ impl Failure {
 
 impl Client {
     /// Starts a client, with a full budget.
-    pub fn boot(turn: &mut Turn) -> Client {
-        let (earliest, latest) = turn.rules.start;
-        let first = turn.cx.rng().between(earliest, latest);
-        if turn.rules.every > Span::ZERO {
-            turn.cx.set_timer(Timer::Workload, first);
+    pub fn boot(ctx: &mut Context) -> Client {
+        let (earliest, latest) = ctx.rules.start;
+        let first = ctx.cx.rng().between(earliest, latest);
+        if ctx.rules.every > Span::ZERO {
+            ctx.cx.set_timer(Timer::Workload, first);
         }
         Client {
             calls: Vec::new(),
-            budget: Budget::full(turn.rules.reserve),
+            budget: Budget::full(ctx.rules.reserve),
             made: 0,
             own: 0,
             retries: 0,
@@ -156,7 +156,7 @@ impl Client {
     }
 
     /// The server answers, or its machine does.
-    pub fn on_message(&mut self, turn: &mut Turn, message: Message) {
+    pub fn on_message(&mut self, ctx: &mut Context, message: Message) {
         self.decided.clear();
         match message {
             Message::Row { attempt, version } => {
@@ -164,61 +164,61 @@ impl Client {
                 if let Some(place) = self.awaits(attempt, Stage::Reading) {
                     let call = &mut self.calls[place];
                     call.stage = Stage::Requesting;
-                    call.request(turn, Some(version));
+                    call.request(ctx, Some(version));
                 }
             }
             Message::Response(attempt) => match self.awaits(attempt, Stage::Requesting) {
-                Some(place) => self.succeed(turn, place),
+                Some(place) => self.succeed(ctx, place),
                 // The call was given up, so the work was useless.
-                None => turn.cx.measure(Metric::Late, 1),
+                None => ctx.cx.measure(Metric::Late, 1),
             },
             Message::Failure(attempt, error) => {
                 let place = self.awaits(attempt, Stage::Requesting);
                 if let Some(place) = place.or_else(|| self.awaits(attempt, Stage::Reading)) {
-                    self.fail(turn, place, Failure::Error(error));
+                    self.fail(ctx, place, Failure::Error(error));
                 }
             }
-            Message::Reset => self.reset(turn),
+            Message::Reset => self.reset(ctx),
             // These messages are for the server.
             Message::Request { .. } | Message::Read { .. } => {}
         }
     }
 
     /// A timer expires.
-    pub fn on_timer(&mut self, turn: &mut Turn, timer: Timer) {
+    pub fn on_timer(&mut self, ctx: &mut Context, timer: Timer) {
         self.decided.clear();
         match timer {
             Timer::Workload => {
                 self.own += 1;
-                if turn.rules.calls == 0 || self.own < turn.rules.calls.into() {
-                    turn.cx.set_timer(Timer::Workload, turn.rules.every);
+                if ctx.rules.calls == 0 || self.own < ctx.rules.calls.into() {
+                    ctx.cx.set_timer(Timer::Workload, ctx.rules.every);
                 }
-                let valid = !turn.cx.rng().chance(turn.rules.invalid);
-                turn.cx.workload(if valid { "call" } else { "call invalid" });
-                self.call(turn, valid);
+                let valid = !ctx.cx.rng().chance(ctx.rules.invalid);
+                ctx.cx.workload(if valid { "call" } else { "call invalid" });
+                self.call(ctx, valid);
             }
             Timer::Attempt(number) => {
                 if let Some(place) = self.place(number) {
-                    self.fail(turn, place, Failure::Timeout);
+                    self.fail(ctx, place, Failure::Timeout);
                 }
             }
             Timer::Backoff(number) => {
                 if let Some(place) = self.place(number) {
-                    self.calls[place].spans.end_step(turn.cx, Tone::Good);
-                    self.calls[place].retry(turn);
+                    self.calls[place].spans.end_step(ctx.cx, Tone::Good);
+                    self.calls[place].retry(ctx);
                 }
             }
-            Timer::Service(_) | Timer::Restart => turn.cx.bug("a timer of another role expired"),
+            Timer::Service(_) | Timer::Restart => ctx.cx.bug("a timer of another role expired"),
         }
     }
 
     /// The user gives an input.
-    pub fn on_input(&mut self, turn: &mut Turn, input: Input) {
+    pub fn on_input(&mut self, ctx: &mut Context, input: Input) {
         self.decided.clear();
         match input {
-            Input::Call => self.call(turn, true),
-            Input::CallInvalid => self.call(turn, false),
-            Input::Restart => turn.cx.note("only the server can be restarted"),
+            Input::Call => self.call(ctx, true),
+            Input::CallInvalid => self.call(ctx, false),
+            Input::Restart => ctx.cx.note("only the server can be restarted"),
         }
     }
 
@@ -267,135 +267,135 @@ impl Client {
         self.calls.iter().position(|call| call.attempt.call == number)
     }
 
-    fn call(&mut self, turn: &mut Turn, valid: bool) {
-        turn.disk.counter += 1;
+    fn call(&mut self, ctx: &mut Context, valid: bool) {
+        ctx.disk.counter += 1;
         self.made += 1;
-        self.budget.deposit(turn.rules.share);
-        let number = turn.disk.counter;
+        self.budget.deposit(ctx.rules.share);
+        let number = ctx.disk.counter;
         // Each call of each client appends a different value to one list.
-        let value = number.saturating_mul(turn.rules.clients.into()) + u32::from(turn.cx.index());
-        let op = turn.cx.invoke(history::Call::Append(Key(b'x'), value));
-        let trace = (turn.cx.index() < SAMPLED).then_some(op.0);
-        let spans = Spans::begin(turn.cx, trace, format_args!("call {number}"));
+        let value = number.saturating_mul(ctx.rules.clients.into()) + u32::from(ctx.cx.index());
+        let op = ctx.cx.invoke(history::Call::Append(Key(b'x'), value));
+        let trace = (ctx.cx.index() < SAMPLED).then_some(op.0);
+        let spans = Spans::begin(ctx.cx, trace, format_args!("call {number}"));
         let mut call = Call {
             attempt: Attempt { call: number, nth: 1 },
             stage: Stage::Requesting,
             op,
-            previous: turn.rules.base,
+            previous: ctx.rules.base,
             valid,
             doubtful: false,
-            began: turn.cx.now(),
+            began: ctx.cx.now(),
             spans,
         };
-        call.attempt(turn);
+        call.attempt(ctx);
         self.calls.push(call);
     }
 
-    fn succeed(&mut self, turn: &mut Turn, place: usize) {
+    fn succeed(&mut self, ctx: &mut Context, place: usize) {
         self.successes.0 += 1;
         let call = &mut self.calls[place];
-        turn.cx.measure(Metric::Done, 1);
-        turn.cx.measure_since(Metric::Took, call.began);
-        call.spans.end_step(turn.cx, Tone::Good);
-        self.end(turn, place, Outcome::Done(None));
+        ctx.cx.measure(Metric::Done, 1);
+        ctx.cx.measure_since(Metric::Took, call.began);
+        call.spans.end_step(ctx.cx, Tone::Good);
+        self.end(ctx, place, Outcome::Done(None));
     }
 
     /// Every connection is reset. A client without a call in progress reconnects immediately and
     /// asks for missed news, as watches, subscriptions and sessions do.
-    fn reset(&mut self, turn: &mut Turn) {
+    fn reset(&mut self, ctx: &mut Context) {
         if self.calls.is_empty() {
-            self.call(turn, true);
+            self.call(ctx, true);
             return;
         }
         // In reverse order, because calls that are given up are removed.
         for place in (0..self.calls.len()).rev() {
             if self.calls[place].stage != Stage::BackingOff {
-                self.fail(turn, place, Failure::Reset);
+                self.fail(ctx, place, Failure::Reset);
             }
         }
     }
 
     /// An attempt has failed: decides what to do about it.
-    fn fail(&mut self, turn: &mut Turn, place: usize, failure: Failure) {
+    fn fail(&mut self, ctx: &mut Context, place: usize, failure: Failure) {
         let call = &mut self.calls[place];
         call.doubtful |= matches!(failure, Failure::Timeout | Failure::Reset);
-        call.spans.end_step(turn.cx, Tone::Bad);
-        turn.cx.cancel_timer(Timer::Attempt(call.attempt.call));
+        call.spans.end_step(ctx.cx, Tone::Bad);
+        ctx.cx.cancel_timer(Timer::Attempt(call.attempt.call));
         let Call { attempt: failed, previous, .. } = *call;
-        let wait = self.wait(turn, place, failure);
+        let wait = self.wait(ctx, place, failure);
         self.decided.push(Decision { failed, failure, previous, wait });
         let Some(wait) = wait else {
-            turn.cx.measure(Metric::GivenUp, 1);
+            ctx.cx.measure(Metric::GivenUp, 1);
             let Call { doubtful, began, .. } = self.calls[place];
-            turn.cx.measure_since(Metric::Took, began);
-            self.end(turn, place, if doubtful { Outcome::Unknown } else { Outcome::Failed });
+            ctx.cx.measure_since(Metric::Took, began);
+            self.end(ctx, place, if doubtful { Outcome::Unknown } else { Outcome::Failed });
             return;
         };
         self.retries += 1;
         let call = &mut self.calls[place];
         call.previous = wait;
         if wait == Span::ZERO {
-            call.retry(turn);
+            call.retry(ctx);
         } else {
             call.stage = Stage::BackingOff;
-            call.spans.step(turn.cx, format_args!("back off {wait}"));
-            turn.cx.set_timer(Timer::Backoff(failed.call), wait);
+            call.spans.step(ctx.cx, format_args!("back off {wait}"));
+            ctx.cx.set_timer(Timer::Backoff(failed.call), wait);
         }
     }
 
     /// How long to wait before the next attempt; `None` to give up.
-    fn wait(&mut self, turn: &mut Turn, place: usize, failure: Failure) -> Option<Span> {
+    fn wait(&mut self, ctx: &mut Context, place: usize, failure: Failure) -> Option<Span> {
         let call = &self.calls[place];
-        let backoff = turn.rules.backoff();
-        let wait = backoff.wait(call.attempt.nth, call.previous, turn.cx.rng());
-        let exhausted = turn.rules.attempt_limit && call.attempt.nth >= turn.rules.max_attempts;
-        let permanent = turn.rules.classification && !failure.is_transient();
+        let backoff = ctx.rules.backoff();
+        let wait = backoff.wait(call.attempt.nth, call.previous, ctx.cx.rng());
+        let exhausted = ctx.rules.attempt_limit && call.attempt.nth >= ctx.rules.max_attempts;
+        let permanent = ctx.rules.classification && !failure.is_transient();
         if backoff.strategy == Strategy::None || exhausted || permanent {
             return None;
         }
-        if turn.rules.budget && !self.budget.withdraw() {
-            turn.cx.measure(Metric::Forgone, 1);
+        if ctx.rules.budget && !self.budget.withdraw() {
+            ctx.cx.measure(Metric::Forgone, 1);
             return None;
         }
         Some(wait)
     }
 
-    fn end(&mut self, turn: &mut Turn, place: usize, outcome: Outcome) {
+    fn end(&mut self, ctx: &mut Context, place: usize, outcome: Outcome) {
         let mut call = self.calls.remove(place);
-        turn.cx.cancel_timer(Timer::Attempt(call.attempt.call));
+        ctx.cx.cancel_timer(Timer::Attempt(call.attempt.call));
         let good = matches!(outcome, Outcome::Done(_));
-        call.spans.end(turn.cx, if good { Tone::Good } else { Tone::Bad });
-        turn.cx.complete(call.op, outcome);
+        call.spans.end(ctx.cx, if good { Tone::Good } else { Tone::Bad });
+        ctx.cx.complete(call.op, outcome);
     }
 }
 
 impl Call {
-    fn retry(&mut self, turn: &mut Turn) {
+    fn retry(&mut self, ctx: &mut Context) {
         // Without a limit, attempts can outnumber their counter.
         self.attempt.nth = self.attempt.nth.saturating_add(1);
-        self.attempt(turn);
+        self.attempt(ctx);
     }
 
     /// Makes the next attempt. If clients contend for versions, it begins with a read.
-    fn attempt(&mut self, turn: &mut Turn) {
+    fn attempt(&mut self, ctx: &mut Context) {
         let Attempt { call, nth } = self.attempt;
-        self.spans.step(turn.cx, format_args!("attempt {nth}"));
-        if turn.rules.timeouts {
-            turn.cx.set_timer(Timer::Attempt(call), turn.rules.timeout);
+        self.spans.step(ctx.cx, format_args!("attempt {nth}"));
+        if ctx.rules.timeouts {
+            ctx.cx.set_timer(Timer::Attempt(call), ctx.rules.timeout);
         }
-        if turn.rules.contend == Contention::Versions {
+        if ctx.rules.contend == Contention::Versions {
             self.stage = Stage::Reading;
             let context = self.spans.context();
-            turn.cx.send(THE_SERVER, Message::Read { attempt: self.attempt, context });
+            ctx.cx.send(THE_SERVER, Message::Read { attempt: self.attempt, context });
         } else {
             self.stage = Stage::Requesting;
-            self.request(turn, None);
+            self.request(ctx, None);
         }
     }
 
-    fn request(&self, turn: &mut Turn, version: Option<u32>) {
+    fn request(&self, ctx: &mut Context, version: Option<u32>) {
         let Call { attempt, valid, .. } = *self;
         let context = self.spans.context();
-        turn.cx.send(THE_SERVER, Message::Request { attempt, valid, version, context });
+        ctx.cx.send(THE_SERVER, Message::Request { attempt, valid, version, context });
     }
 }

@@ -1,6 +1,6 @@
 //! The messages between clients and the server: who sends them, when and why.
 
-use crate::common::spans::Context;
+use crate::common::spans::SpanContext;
 use pattern::prelude::*;
 
 /// One attempt at a call, by the number of the call at its client and of the attempt at the call.
@@ -31,14 +31,14 @@ pub enum Message {
         /// The version of the row that it rests on, where clients contend for versions.
         version: Option<u32>,
         /// The client's span.
-        context: Context,
+        context: SpanContext,
     },
     /// A client that will write the row reads it first, to learn its version.
     Read {
         /// Which attempt this is for.
         attempt: Attempt,
         /// The client's span.
-        context: Context,
+        context: SpanContext,
     },
     /// The server answers a reader.
     Row {

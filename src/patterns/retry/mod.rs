@@ -40,7 +40,7 @@ use message::{Kind, Message};
 use server::Server;
 
 use crate::common::backoff::{Backoff, Strategy};
-use crate::common::turn::Turn;
+use crate::common::context::Context;
 use pattern::prelude::*;
 
 params! {
@@ -255,10 +255,10 @@ impl Pattern for Retry {
     }
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<Retry>) -> Node {
-        let turn = &mut Turn::new(self, disk, cx);
-        match turn.cx.role() {
-            SERVER => Node::Server(Server::boot(turn)),
-            _ => Node::Client(Client::boot(turn)),
+        let ctx = &mut Context::new(self, disk, cx);
+        match ctx.cx.role() {
+            SERVER => Node::Server(Server::boot(ctx)),
+            _ => Node::Client(Client::boot(ctx)),
         }
     }
 
@@ -270,18 +270,18 @@ impl Pattern for Retry {
         message: Message,
         cx: &mut Cx<Retry>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Server(it) => it.on_message(turn, from, message),
-            Node::Client(it) => it.on_message(turn, message),
+            Node::Server(it) => it.on_message(ctx, from, message),
+            Node::Client(it) => it.on_message(ctx, message),
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Retry>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Server(it) => it.on_timer(turn, timer),
-            Node::Client(it) => it.on_timer(turn, timer),
+            Node::Server(it) => it.on_timer(ctx, timer),
+            Node::Client(it) => it.on_timer(ctx, timer),
         }
     }
 
@@ -290,10 +290,10 @@ impl Pattern for Retry {
     }
 
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Retry>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Server(it) => it.on_input(turn, *input),
-            Node::Client(it) => it.on_input(turn, *input),
+            Node::Server(it) => it.on_input(ctx, *input),
+            Node::Client(it) => it.on_input(ctx, *input),
         }
     }
 

@@ -7,11 +7,11 @@
 use super::message::{Attempt, Error, Message};
 use super::{CLIENT, Contention, Disk, Input, Metric, Retry, Timer};
 use crate::common::pool::{Admission, Pool};
-use crate::common::spans::Context;
+use crate::common::spans::SpanContext;
 use pattern::prelude::*;
 use pattern::widget::Cell;
 
-type Turn<'a, 'w> = super::Turn<'a, 'w, Retry>;
+type Context<'a, 'w> = super::Context<'a, 'w, Retry>;
 
 states! {
     /// The state of the server.
@@ -48,7 +48,7 @@ struct Job {
     client: NodeId,
     attempt: Attempt,
     task: Task,
-    context: Context,
+    context: SpanContext,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -61,18 +61,18 @@ enum Task {
 
 impl Server {
     /// A process starts. Clients are not notified.
-    pub fn boot(turn: &mut Turn) -> Server {
+    pub fn boot(ctx: &mut Context) -> Server {
         let server = Server {
             state: State::Serving,
-            pool: Pool::new(turn.rules.workers, turn.rules.queue),
+            pool: Pool::new(ctx.rules.workers, ctx.rules.queue),
             executed: Vec::new(),
         };
-        server.report(turn);
+        server.report(ctx);
         server
     }
 
     /// A client asks for something.
-    pub fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
+    pub fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         self.executed.clear();
         let (attempt, valid, task, context) = match message {
             Message::Request { attempt, valid, version, context } => {
@@ -85,77 +85,77 @@ impl Server {
             }
         };
         if self.state == State::Restarting {
-            turn.cx.send(from, Message::Failure(attempt, Error::Refused));
+            ctx.cx.send(from, Message::Failure(attempt, Error::Refused));
             return;
         }
         if !valid {
             // Rejecting an invalid request needs no worker.
-            turn.cx.send(from, Message::Failure(attempt, Error::BadRequest));
+            ctx.cx.send(from, Message::Failure(attempt, Error::BadRequest));
             return;
         }
         match self.pool.admit(Job { client: from, attempt, task, context }) {
-            Admission::Free(worker, job) => self.start(turn, worker, job),
-            Admission::Queued => self.report(turn),
+            Admission::Free(worker, job) => self.start(ctx, worker, job),
+            Admission::Queued => self.report(ctx),
             Admission::Full(_) => {
                 self.state = State::Overloaded;
-                turn.cx.send(from, Message::Failure(attempt, Error::Unavailable));
+                ctx.cx.send(from, Message::Failure(attempt, Error::Unavailable));
             }
         }
     }
 
     /// A worker is done, or the next process is up.
-    pub fn on_timer(&mut self, turn: &mut Turn, timer: Timer) {
+    pub fn on_timer(&mut self, ctx: &mut Context, timer: Timer) {
         self.executed.clear();
         match timer {
             Timer::Service(worker) => {
                 if let Some(job) = self.pool.finish(worker) {
-                    self.finish(turn, job);
+                    self.finish(ctx, job);
                 }
-                self.work_on(turn, worker);
+                self.work_on(ctx, worker);
             }
             Timer::Restart => self.state = State::Serving,
             Timer::Attempt(_) | Timer::Backoff(_) | Timer::Workload => {
-                turn.cx.bug("a timer of another role expired")
+                ctx.cx.bug("a timer of another role expired")
             }
         }
     }
 
     /// The user asks for something.
-    pub fn on_input(&mut self, turn: &mut Turn, input: Input) {
+    pub fn on_input(&mut self, ctx: &mut Context, input: Input) {
         self.executed.clear();
         match input {
             Input::Restart if self.state == State::Restarting => {
-                turn.cx.note("is restarting already");
+                ctx.cx.note("is restarting already");
             }
-            Input::Restart => self.restart(turn),
-            Input::Call | Input::CallInvalid => turn.cx.note("a server makes no calls"),
+            Input::Restart => self.restart(ctx),
+            Input::Call | Input::CallInvalid => ctx.cx.note("a server makes no calls"),
         }
     }
 
     /// The process dies and loses its memory. Its machine resets every connection, and refuses new
     /// ones until the next process is running.
-    fn restart(&mut self, turn: &mut Turn) {
+    fn restart(&mut self, ctx: &mut Context) {
         let lost = self.pool.busy().count() + self.pool.waiting().len();
-        turn.cx.note(format_args!("restarts; requests lost: {lost}"));
+        ctx.cx.note(format_args!("restarts; requests lost: {lost}"));
         for (worker, job) in self.pool.busy() {
-            job.context.close(turn.cx, Tone::Bad);
-            turn.cx.cancel_timer(Timer::Service(worker));
+            job.context.close(ctx.cx, Tone::Bad);
+            ctx.cx.cancel_timer(Timer::Service(worker));
         }
-        self.pool = Pool::new(turn.rules.workers, turn.rules.queue);
-        self.report(turn);
+        self.pool = Pool::new(ctx.rules.workers, ctx.rules.queue);
+        self.report(ctx);
         self.state = State::Restarting;
-        turn.cx.set_timer(Timer::Restart, turn.rules.restart);
-        for client in turn.cx.nodes(CLIENT) {
-            turn.cx.send(client, Message::Reset);
+        ctx.cx.set_timer(Timer::Restart, ctx.rules.restart);
+        for client in ctx.cx.nodes(CLIENT) {
+            ctx.cx.send(client, Message::Reset);
         }
     }
 
     /// Lets a free worker take waiting jobs, until one needs time.
-    fn work_on(&mut self, turn: &mut Turn, worker: u16) {
+    fn work_on(&mut self, ctx: &mut Context, worker: u16) {
         while self.pool.is_free(worker) {
             let Some(job) = self.pool.dequeue() else { break };
-            self.report(turn);
-            self.start(turn, worker, job);
+            self.report(ctx);
+            self.start(ctx, worker, job);
         }
         if self.state == State::Overloaded && self.pool.is_half_empty() {
             self.state = State::Serving;
@@ -163,41 +163,41 @@ impl Server {
     }
 
     /// A worker starts a job. Jobs that need no time are finished at once.
-    fn start(&mut self, turn: &mut Turn, worker: u16, job: Job) {
-        let (shortest, longest) = turn.rules.service;
-        let time = turn.cx.rng().between(shortest, longest);
-        let job = Job { context: job.context.open(turn.cx, "serve"), ..job };
+    fn start(&mut self, ctx: &mut Context, worker: u16, job: Job) {
+        let (shortest, longest) = ctx.rules.service;
+        let time = ctx.cx.rng().between(shortest, longest);
+        let job = Job { context: job.context.open(ctx.cx, "serve"), ..job };
         if time == Span::ZERO {
-            self.finish(turn, job);
+            self.finish(ctx, job);
         } else {
             self.pool.start(worker, job);
-            turn.cx.set_timer(Timer::Service(worker), time);
+            ctx.cx.set_timer(Timer::Service(worker), time);
         }
     }
 
     /// A worker has finished a job, and answers the client.
-    fn finish(&mut self, turn: &mut Turn, job: Job) {
+    fn finish(&mut self, ctx: &mut Context, job: Job) {
         let Job { client, attempt, task, context } = job;
-        let fails = turn.cx.rng().chance(turn.rules.errors);
+        let fails = ctx.cx.rng().chance(ctx.rules.errors);
         let answer = match task {
             _ if fails => Message::Failure(attempt, Error::Unavailable),
-            Task::Read => Message::Row { attempt, version: turn.disk.counter },
-            Task::Execute(Some(version)) if version != turn.disk.counter => {
+            Task::Read => Message::Row { attempt, version: ctx.disk.counter },
+            Task::Execute(Some(version)) if version != ctx.disk.counter => {
                 Message::Failure(attempt, Error::Conflict)
             }
             Task::Execute(_) => {
-                turn.disk.counter += 1;
+                ctx.disk.counter += 1;
                 self.executed.push((client, attempt.call));
                 Message::Response(attempt)
             }
         };
         let failed = matches!(answer, Message::Failure(..));
-        context.close(turn.cx, if failed { Tone::Bad } else { Tone::Good });
-        turn.cx.send(client, answer);
+        context.close(ctx.cx, if failed { Tone::Bad } else { Tone::Good });
+        ctx.cx.send(client, answer);
     }
 
-    fn report(&self, turn: &mut Turn) {
-        turn.cx.measure(Metric::Queue, self.pool.waiting().len() as u32);
+    fn report(&self, ctx: &mut Context) {
+        ctx.cx.measure(Metric::Queue, self.pool.waiting().len() as u32);
     }
 
     /// Shows its workers and its queue.

@@ -1,7 +1,7 @@
 //! The event bus: stores the events of each service, and delivers them to those who listen, at least once.
 
 use super::{Message, SagaChoreography, Timer};
-use crate::common::turn::Turn;
+use crate::common::context::Context;
 use pattern::prelude::*;
 
 states! {
@@ -16,42 +16,42 @@ states! {
 }
 
 /// A service publishes an event, or acknowledges one.
-pub fn on_message(turn: &mut Turn<SagaChoreography>, from: NodeId, message: Message) -> State {
+pub fn on_message(ctx: &mut Context<SagaChoreography>, from: NodeId, message: Message) -> State {
     match message {
         Message::Publish(event) => {
-            turn.disk.topic.publish(event.step, event);
-            turn.cx.send(from, Message::Published(event));
-            let mut steps = 0..turn.rules.services;
-            if !steps.any(|step| turn.rules.listens(step, event)) {
-                turn.cx.note(format_args!("nobody listens to {}", turn.rules.event(event)));
+            ctx.disk.topic.publish(event.step, event);
+            ctx.cx.send(from, Message::Published(event));
+            let mut steps = 0..ctx.rules.services;
+            if !steps.any(|step| ctx.rules.listens(step, event)) {
+                ctx.cx.note(format_args!("nobody listens to {}", ctx.rules.event(event)));
             }
         }
         Message::Ack(of, offset) => {
-            let new = turn.disk.topic.acknowledge(of, offset + 1);
+            let new = ctx.disk.topic.acknowledge(of, offset + 1);
             if new {
-                turn.cx.cancel_timer(Timer::Redelivery(of));
+                ctx.cx.cancel_timer(Timer::Redelivery(of));
             }
         }
         // These are for the other roles.
         _ => {}
     }
-    deliver(turn)
+    deliver(ctx)
 }
 
 /// Delivers the next events to all services that listen to them.
-pub fn deliver(turn: &mut Turn<SagaChoreography>) -> State {
-    for step in 0..turn.rules.services {
-        while let Some(delivery) = turn.disk.topic.deliver(step, 1) {
+pub fn deliver(ctx: &mut Context<SagaChoreography>) -> State {
+    for step in 0..ctx.rules.services {
+        while let Some(delivery) = ctx.disk.topic.deliver(step, 1) {
             let (of, offset) = (delivery.of, delivery.offset);
             match delivery.messages[0] {
-                event if turn.rules.listens(step, event) => {
-                    turn.cx.send(turn.rules.service(step), Message::Deliver(event, of, offset));
-                    turn.cx.set_timer(Timer::Redelivery(of), turn.rules.redelivery);
+                event if ctx.rules.listens(step, event) => {
+                    ctx.cx.send(ctx.rules.service(step), Message::Deliver(event, of, offset));
+                    ctx.cx.set_timer(Timer::Redelivery(of), ctx.rules.redelivery);
                 }
-                _ => drop(turn.disk.topic.acknowledge(of, offset + 1)),
+                _ => drop(ctx.disk.topic.acknowledge(of, offset + 1)),
             }
         }
     }
-    let delivers = turn.disk.topic.progress().iter().any(|(_, it)| it.hidden > 0);
+    let delivers = ctx.disk.topic.progress().iter().any(|(_, it)| it.hidden > 0);
     if delivers { State::Delivering } else { State::Idle }
 }

@@ -2,8 +2,8 @@
 
 use super::{Message, SagaChoreography, Timer};
 use crate::common::client::Requests;
+use crate::common::context::Context;
 use crate::common::transaction::Tid;
-use crate::common::turn::Turn;
 use crate::common::unhashed::Unhashed;
 use kernel::history::{Call, Key, Outcome};
 use kernel::ids::OpId;
@@ -34,19 +34,19 @@ impl Client {
         if self.sagas.is_idle() { State::Idle } else { State::Waiting }
     }
 
-    pub fn on_message(&mut self, turn: &mut Turn<SagaChoreography>, message: Message) {
+    pub fn on_message(&mut self, ctx: &mut Context<SagaChoreography>, message: Message) {
         self.seen = Unhashed(None);
         match message {
             Message::Ended { saga, completed } => {
                 let Some((_, op)) = self.sagas.end_if(|(waits, _)| *waits == saga) else { return };
-                turn.cx.cancel_timer(Timer::Answer);
+                ctx.cx.cancel_timer(Timer::Answer);
                 let outcome = if completed { Outcome::Done(None) } else { Outcome::Failed };
-                turn.cx.complete(op.0, outcome);
-                self.begin(turn);
+                ctx.cx.complete(op.0, outcome);
+                self.begin(ctx);
             }
             Message::Progress(saga, steps) => {
-                let names = turn.rules.steps(steps);
-                turn.cx.note(format_args!("sees of S{saga}: {names}"));
+                let names = ctx.rules.steps(steps);
+                ctx.cx.note(format_args!("sees of S{saga}: {names}"));
                 self.seen = Unhashed(Some((saga, steps)));
             }
             // These are for the other roles.
@@ -55,36 +55,36 @@ impl Client {
     }
 
     /// Its next saga is due, unless it waits for another one.
-    pub fn on_workload(&mut self, turn: &mut Turn<SagaChoreography>) {
-        turn.rules.workload().due(turn.cx);
+    pub fn on_workload(&mut self, ctx: &mut Context<SagaChoreography>) {
+        ctx.rules.workload().due(ctx.cx);
         if self.sagas.is_idle() {
-            turn.cx.workload("begin");
-            self.add(turn);
+            ctx.cx.workload("begin");
+            self.add(ctx);
         }
     }
 
     /// It is to ask for a saga.
-    pub fn add(&mut self, turn: &mut Turn<SagaChoreography>) {
+    pub fn add(&mut self, ctx: &mut Context<SagaChoreography>) {
         self.sagas.push(());
-        self.begin(turn);
+        self.begin(ctx);
     }
 
-    fn begin(&mut self, turn: &mut Turn<SagaChoreography>) {
+    fn begin(&mut self, ctx: &mut Context<SagaChoreography>) {
         let Some(()) = self.sagas.start_next() else { return };
-        turn.disk.serial += 1;
-        let saga = latest(turn);
-        let op = Unhashed(turn.cx.invoke(Call::Add(Key(b's'), saga)));
+        ctx.disk.serial += 1;
+        let saga = latest(ctx);
+        let op = Unhashed(ctx.cx.invoke(Call::Add(Key(b's'), saga)));
         self.sagas.wait((saga, op));
-        self.ask(turn);
+        self.ask(ctx);
     }
 
     /// Asks for its saga, and will repeat that.
-    pub fn ask(&self, turn: &mut Turn<SagaChoreography>) {
+    pub fn ask(&self, ctx: &mut Context<SagaChoreography>) {
         let Some((saga, _)) = self.sagas.waiting() else {
-            return turn.cx.bug("no request is in flight");
+            return ctx.cx.bug("no request is in flight");
         };
-        turn.cx.send(turn.rules.service(0), Message::Begin(*saga));
-        turn.cx.set_timer(Timer::Answer, turn.rules.patience);
+        ctx.cx.send(ctx.rules.service(0), Message::Begin(*saga));
+        ctx.cx.set_timer(Timer::Answer, ctx.rules.patience);
     }
 
     pub fn show(&self, view: &mut NodeView) {
@@ -95,14 +95,14 @@ impl Client {
 }
 
 /// Asks how far the latest saga has come.
-pub fn look(turn: &mut Turn<SagaChoreography>) {
-    match turn.disk.serial {
-        0 => turn.cx.note("has asked for nothing yet"),
-        _ => turn.cx.send(turn.rules.service(0), Message::Look(latest(turn))),
+pub fn look(ctx: &mut Context<SagaChoreography>) {
+    match ctx.disk.serial {
+        0 => ctx.cx.note("has asked for nothing yet"),
+        _ => ctx.cx.send(ctx.rules.service(0), Message::Look(latest(ctx))),
     }
 }
 
 /// The number of a client's latest saga.
-fn latest(turn: &Turn<SagaChoreography>) -> u32 {
-    Tid::of(turn.cx.index(), turn.rules.clients, turn.disk.serial - 1).0
+fn latest(ctx: &Context<SagaChoreography>) -> u32 {
+    Tid::of(ctx.cx.index(), ctx.rules.clients, ctx.disk.serial - 1).0
 }

@@ -30,7 +30,7 @@ mod service;
 
 use crate::common::broker::{Subscription, Topic};
 use crate::common::client::Workload;
-use crate::common::turn::Turn;
+use crate::common::context::Context;
 use client::Client;
 use kernel::table::Table;
 use model::Model;
@@ -372,10 +372,10 @@ impl Pattern for SagaChoreography {
                 self.workload().start(cx);
                 Node::Client(Client::default())
             }
-            FIRST | SERVICE => Node::Service(Service::boot(&mut Turn::new(self, disk, cx))),
+            FIRST | SERVICE => Node::Service(Service::boot(&mut Context::new(self, disk, cx))),
             _ => {
                 disk.topic.boot(self.services, self.services);
-                Node::Bus(bus::deliver(&mut Turn::new(self, disk, cx)))
+                Node::Bus(bus::deliver(&mut Context::new(self, disk, cx)))
             }
         }
     }
@@ -388,11 +388,11 @@ impl Pattern for SagaChoreography {
         message: Message,
         cx: &mut Cx<SagaChoreography>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Client(client) => client.on_message(turn, message),
-            Node::Service(service) => service.on_message(turn, from, message),
-            Node::Bus(state) => *state = bus::on_message(turn, from, message),
+            Node::Client(client) => client.on_message(ctx, message),
+            Node::Service(service) => service.on_message(ctx, from, message),
+            Node::Bus(state) => *state = bus::on_message(ctx, from, message),
         }
     }
 
@@ -403,17 +403,17 @@ impl Pattern for SagaChoreography {
         timer: Timer,
         cx: &mut Cx<SagaChoreography>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
-            (Node::Client(client), Timer::Workload) => client.on_workload(turn),
-            (Node::Client(client), _) => client.ask(turn),
-            (Node::Service(service), Timer::Work) => service.finish(turn),
-            (Node::Service(_), _) => service::publish(turn),
+            (Node::Client(client), Timer::Workload) => client.on_workload(ctx),
+            (Node::Client(client), _) => client.ask(ctx),
+            (Node::Service(service), Timer::Work) => service.finish(ctx),
+            (Node::Service(_), _) => service::publish(ctx),
             (Node::Bus(state), Timer::Redelivery(of)) => {
-                turn.disk.topic.expire(of, None);
-                *state = bus::deliver(turn);
+                ctx.disk.topic.expire(of, None);
+                *state = bus::deliver(ctx);
             }
-            (Node::Bus(_), _) => turn.cx.bug("a timer of another role expired"),
+            (Node::Bus(_), _) => ctx.cx.bug("a timer of another role expired"),
         }
     }
 
@@ -428,13 +428,13 @@ impl Pattern for SagaChoreography {
         input: &Input,
         cx: &mut Cx<SagaChoreography>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, input) {
-            (Node::Client(client), Input::Begin) => client.add(turn),
-            (Node::Client(_), Input::Look) => client::look(turn),
+            (Node::Client(client), Input::Begin) => client.add(ctx),
+            (Node::Client(_), Input::Look) => client::look(ctx),
             (Node::Service(service), Input::Refuse) => service.refuses = true,
-            (_, Input::Begin | Input::Look) => turn.cx.note("only clients ask for sagas"),
-            (_, Input::Refuse) => turn.cx.note("only services take steps"),
+            (_, Input::Begin | Input::Look) => ctx.cx.note("only clients ask for sagas"),
+            (_, Input::Refuse) => ctx.cx.note("only services take steps"),
         }
     }
 

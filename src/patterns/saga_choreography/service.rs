@@ -5,7 +5,7 @@
 use super::{Disk, Event, Id, Message, Metric, SagaChoreography, Timer, What};
 use crate::common::broker::Subscription;
 use crate::common::client::Requests;
-use crate::common::turn::Turn;
+use crate::common::context::Context;
 use crate::common::unhashed::Unhashed;
 use pattern::prelude::*;
 use pattern::widget::{Row, TableView};
@@ -75,9 +75,9 @@ enum Task {
 
 impl Service {
     /// Publishes what was not confirmed before a crash.
-    pub fn boot(turn: &mut Turn<SagaChoreography>) -> Service {
-        publish(turn);
-        Service { step: turn.cx.me().0 - turn.rules.clients, ..Service::default() }
+    pub fn boot(ctx: &mut Context<SagaChoreography>) -> Service {
+        publish(ctx);
+        Service { step: ctx.cx.me().0 - ctx.rules.clients, ..Service::default() }
     }
 
     pub fn state(&self) -> State {
@@ -95,17 +95,17 @@ impl Service {
 
     pub fn on_message(
         &mut self,
-        turn: &mut Turn<SagaChoreography>,
+        ctx: &mut Context<SagaChoreography>,
         from: NodeId,
         message: Message,
     ) {
         self.last = Unhashed(None);
         match message {
             Message::Begin(saga) => {
-                let known = turn.disk.sagas.get_or_insert_with(saga, || (from, None));
+                let known = ctx.disk.sagas.get_or_insert_with(saga, || (from, None));
                 match known.1 {
-                    Some(completed) => turn.cx.send(from, Message::Ended { saga, completed }),
-                    None => self.start(turn, Id { saga, attempt: 1 }, Task::Take, None),
+                    Some(completed) => ctx.cx.send(from, Message::Ended { saga, completed }),
+                    None => self.start(ctx, Id { saga, attempt: 1 }, Task::Take, None),
                 }
             }
             Message::Deliver(event, of, offset) => {
@@ -114,22 +114,22 @@ impl Service {
                     What::Done => Task::Hear(event.step),
                     What::Refused | What::Undone => Task::Undo,
                 };
-                self.start(turn, event.id, task, Some((of, offset)));
+                self.start(ctx, event.id, task, Some((of, offset)));
             }
             Message::Published(event) => {
-                if turn.disk.outbox.first() == Some(&event) {
-                    turn.disk.outbox.remove(0);
-                    turn.cx.cancel_timer(Timer::Answer);
-                    publish(turn);
+                if ctx.disk.outbox.first() == Some(&event) {
+                    ctx.disk.outbox.remove(0);
+                    ctx.cx.cancel_timer(Timer::Answer);
+                    publish(ctx);
                 }
             }
             Message::Look(saga) => {
-                let Disk { effects, heard, .. } = &*turn.disk;
+                let Disk { effects, heard, .. } = &*ctx.disk;
                 let steps =
                     effects.iter().rev().find(|(id, _)| id.saga == saga).map(|(id, own)| {
                         u8::from(own.stands()) * heard.get(id).copied().unwrap_or(1)
                     });
-                turn.cx.send(from, Message::Progress(saga, steps.unwrap_or_default()));
+                ctx.cx.send(from, Message::Progress(saga, steps.unwrap_or_default()));
             }
             // These are for the other roles.
             Message::Ended { .. }
@@ -141,103 +141,103 @@ impl Service {
 
     fn start(
         &mut self,
-        turn: &mut Turn<SagaChoreography>,
+        ctx: &mut Context<SagaChoreography>,
         id: Id,
         task: Task,
         event: Option<(Subscription, u32)>,
     ) {
         self.jobs.push(Job { id, task, event });
-        self.start_next(turn);
+        self.start_next(ctx);
     }
 
-    fn start_next(&mut self, turn: &mut Turn<SagaChoreography>) {
+    fn start_next(&mut self, ctx: &mut Context<SagaChoreography>) {
         if let Some(job) = self.jobs.start_next() {
             self.jobs.wait(job);
-            turn.cx.set_timer(Timer::Work, turn.rules.service_time);
+            ctx.cx.set_timer(Timer::Work, ctx.rules.service_time);
         }
     }
 
     /// The work is done: it takes effect, and its event is acknowledged.
-    pub fn finish(&mut self, turn: &mut Turn<SagaChoreography>) {
+    pub fn finish(&mut self, ctx: &mut Context<SagaChoreography>) {
         let Some(Job { id, task, event }) = self.jobs.end() else {
-            return turn.cx.bug("no job is running");
+            return ctx.cx.bug("no job is running");
         };
         self.last = Unhashed(Some(id));
         match task {
-            Task::Take => self.take(turn, id),
-            Task::Undo => self.undo(turn, id),
-            Task::Hear(step) => self.hear(turn, id, step),
+            Task::Take => self.take(ctx, id),
+            Task::Undo => self.undo(ctx, id),
+            Task::Hear(step) => self.hear(ctx, id, step),
         }
         if let Some((of, offset)) = event {
-            turn.cx.send(turn.rules.bus(), Message::Ack(of, offset));
+            ctx.cx.send(ctx.rules.bus(), Message::Ack(of, offset));
         }
         if self.step == 0 {
-            let Disk { sagas, effects, .. } = &*turn.disk;
+            let Disk { sagas, effects, .. } = &*ctx.disk;
             let open = |id: &Id| sagas.get(&id.saga).is_some_and(|(_, ended)| ended.is_none());
             let half = effects.iter().filter(|(id, effect)| effect.stands() && open(id)).count();
-            turn.cx.measure(Metric::HalfDone, half as u32);
+            ctx.cx.measure(Metric::HalfDone, half as u32);
         }
-        self.start_next(turn);
+        self.start_next(ctx);
     }
 
-    fn take(&mut self, turn: &mut Turn<SagaChoreography>, id: Id) {
-        let unlucky = turn.cx.rng().chance(turn.rules.refusals);
-        let effect = turn.disk.effects.get_or_insert_with(id, Effect::default);
-        if turn.rules.idempotence && *effect != Effect::default() {
-            return recognise(turn, id);
+    fn take(&mut self, ctx: &mut Context<SagaChoreography>, id: Id) {
+        let unlucky = ctx.cx.rng().chance(ctx.rules.refusals);
+        let effect = ctx.disk.effects.get_or_insert_with(id, Effect::default);
+        if ctx.rules.idempotence && *effect != Effect::default() {
+            return recognise(ctx, id);
         }
-        let fails = self.step + 1 == turn.rules.failing_step;
+        let fails = self.step + 1 == ctx.rules.failing_step;
         if std::mem::take(&mut self.refuses) || fails || unlucky {
             effect.refused = true;
-            self.emit(turn, id, What::Refused);
+            self.emit(ctx, id, What::Refused);
             if self.step == 0 {
-                end(turn, id, false);
+                end(ctx, id, false);
             }
         } else {
             effect.done = effect.done.saturating_add(1);
-            self.emit(turn, id, What::Done);
+            self.emit(ctx, id, What::Done);
         }
     }
 
-    fn undo(&mut self, turn: &mut Turn<SagaChoreography>, mut id: Id) {
-        if !turn.rules.correlation {
-            let mut all = turn.disk.effects.iter().rev();
+    fn undo(&mut self, ctx: &mut Context<SagaChoreography>, mut id: Id) {
+        if !ctx.rules.correlation {
+            let mut all = ctx.disk.effects.iter().rev();
             id = all.find(|(_, effect)| effect.stands()).map_or(id, |(latest, _)| *latest);
             self.last = Unhashed(Some(id));
         }
-        let effect = turn.disk.effects.get_or_insert_with(id, Effect::default);
-        if turn.rules.idempotence && effect.undone > 0 {
-            return recognise(turn, id);
+        let effect = ctx.disk.effects.get_or_insert_with(id, Effect::default);
+        if ctx.rules.idempotence && effect.undone > 0 {
+            return recognise(ctx, id);
         }
         effect.undone = effect.undone.saturating_add(1);
-        self.emit(turn, id, What::Undone);
+        self.emit(ctx, id, What::Undone);
         if self.step > 0 {
             return;
         }
-        if id.attempt < turn.rules.tries || !turn.rules.limit {
-            turn.cx.note(format_args!("tries S{} again", id.saga));
-            self.take(turn, Id { attempt: id.attempt.saturating_add(1), ..id });
+        if id.attempt < ctx.rules.tries || !ctx.rules.limit {
+            ctx.cx.note(format_args!("tries S{} again", id.saga));
+            self.take(ctx, Id { attempt: id.attempt.saturating_add(1), ..id });
         } else {
-            end(turn, id, false);
+            end(ctx, id, false);
         }
     }
 
     /// The first service hears of another step. Events come in any order, so it counts them all.
-    fn hear(&mut self, turn: &mut Turn<SagaChoreography>, id: Id, step: u16) {
-        let heard = turn.disk.heard.get_or_insert_with(id, || 1);
+    fn hear(&mut self, ctx: &mut Context<SagaChoreography>, id: Id, step: u16) {
+        let heard = ctx.disk.heard.get_or_insert_with(id, || 1);
         *heard |= 1 << step;
-        if heard.count_ones() == u32::from(turn.rules.services) {
-            end(turn, id, true);
+        if heard.count_ones() == u32::from(ctx.rules.services) {
+            end(ctx, id, true);
         }
     }
 
     /// Writes an event into the outbox.
-    fn emit(&self, turn: &mut Turn<SagaChoreography>, id: Id, what: What) {
+    fn emit(&self, ctx: &mut Context<SagaChoreography>, id: Id, what: What) {
         let event = Event { id, step: self.step, what };
-        turn.cx.note(turn.rules.event(event));
-        turn.disk.outbox.push(event);
-        if turn.disk.outbox.len() == 1 {
-            publish(turn);
+        ctx.cx.note(ctx.rules.event(event));
+        ctx.disk.outbox.push(event);
+        if ctx.disk.outbox.len() == 1 {
+            publish(ctx);
         }
     }
 
@@ -275,25 +275,25 @@ impl Service {
 }
 
 /// Sends the oldest event of the outbox to the bus, and will repeat that.
-pub fn publish(turn: &mut Turn<SagaChoreography>) {
-    if let Some(event) = turn.disk.outbox.first() {
-        turn.cx.send(turn.rules.bus(), Message::Publish(*event));
-        turn.cx.set_timer(Timer::Answer, turn.rules.timeout);
+pub fn publish(ctx: &mut Context<SagaChoreography>) {
+    if let Some(event) = ctx.disk.outbox.first() {
+        ctx.cx.send(ctx.rules.bus(), Message::Publish(*event));
+        ctx.cx.set_timer(Timer::Answer, ctx.rules.timeout);
     }
 }
 
 /// A service has dealt with the event before.
-fn recognise(turn: &mut Turn<SagaChoreography>, id: Id) {
-    turn.cx.measure(Metric::Recognised, 1);
-    turn.cx.note(format_args!("has dealt with {id} before"));
+fn recognise(ctx: &mut Context<SagaChoreography>, id: Id) {
+    ctx.cx.measure(Metric::Recognised, 1);
+    ctx.cx.note(format_args!("has dealt with {id} before"));
 }
 
 /// The first service ends a saga, and tells its client.
-fn end(turn: &mut Turn<SagaChoreography>, Id { saga, .. }: Id, completed: bool) {
-    let Some((client, ended)) = turn.disk.sagas.get_mut(&saga) else { return };
-    turn.cx.send(*client, Message::Ended { saga, completed });
+fn end(ctx: &mut Context<SagaChoreography>, Id { saga, .. }: Id, completed: bool) {
+    let Some((client, ended)) = ctx.disk.sagas.get_mut(&saga) else { return };
+    ctx.cx.send(*client, Message::Ended { saga, completed });
     // The event that has ended it can come twice.
     if ended.replace(completed).is_none() {
-        turn.cx.measure(if completed { Metric::Completed } else { Metric::Cancelled }, 1);
+        ctx.cx.measure(if completed { Metric::Completed } else { Metric::Cancelled }, 1);
     }
 }

@@ -2,7 +2,7 @@
 
 use super::message::Message;
 use super::{Saga, SagaOrchestration};
-use crate::common::spans::Context;
+use crate::common::spans::SpanContext;
 use pattern::bugs::{Bug, Mutation, Planted};
 use pattern::prelude::*;
 
@@ -92,7 +92,10 @@ until 2s",
             mutation: Mutation::<Self>::Message(
                 |it, node, disk, (from, message), cx| match message {
                     Message::Refused(_) => {
-                        cx.send(it.service(1), Message::Compensate(Saga(1), Context::default()));
+                        cx.send(
+                            it.service(1),
+                            Message::Compensate(Saga(1), SpanContext::default()),
+                        );
                     }
                     _ => it.on_message(node, disk, from, message, cx),
                 },

@@ -3,7 +3,7 @@
 
 use super::message::Message;
 use super::properties::Step;
-use super::{Disk, Saga, SagaOrchestration, THE_ORCHESTRATOR, Timer, Turn};
+use super::{Context, Disk, Saga, SagaOrchestration, THE_ORCHESTRATOR, Timer};
 use crate::common::client::Requests;
 use crate::common::unhashed::Unhashed;
 use kernel::history::{Call, Key, Outcome};
@@ -30,6 +30,8 @@ pub struct Client {
     look: Option<Look>,
     /// For the checks: the last saga that it has given up.
     pub(super) given_up: Unhashed<Option<Saga>>,
+    /// What its last event did, for the checks.
+    pub(super) steps: Unhashed<Vec<Step>>,
 }
 
 /// A read of a saga's effects at all services.
@@ -43,8 +45,8 @@ struct Look {
 }
 
 impl Client {
-    pub(super) fn boot(turn: &mut Turn) -> Client {
-        turn.rules.workload().start(turn.cx);
+    pub(super) fn boot(ctx: &mut Context) -> Client {
+        ctx.rules.workload().start(ctx.cx);
         Client::default()
     }
 
@@ -52,14 +54,14 @@ impl Client {
         if self.requests.is_idle() { State::Idle } else { State::Waiting }
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         match message {
             Message::Outcome { saga, completed } => {
                 let outcome = if completed { Outcome::Done(None) } else { Outcome::Failed };
-                turn.steps.push(Step::Ended(saga, completed));
-                self.end(turn, saga, outcome);
+                self.steps.0.push(Step::Ended(saga, completed));
+                self.end(ctx, saga, outcome);
             }
-            Message::StepState { saga, there } => self.on_step_state(turn, from, saga, there),
+            Message::StepState { saga, there } => self.on_step_state(ctx, from, saga, there),
             // These messages are between other roles.
             Message::Begin { .. }
             | Message::Execute(..)
@@ -73,71 +75,71 @@ impl Client {
     }
 
     /// Its next saga is due. A client that is waiting does not start another one.
-    pub(super) fn on_workload(&mut self, turn: &mut Turn) {
-        turn.rules.workload().due(turn.cx);
+    pub(super) fn on_workload(&mut self, ctx: &mut Context) {
+        ctx.rules.workload().due(ctx.cx);
         if self.requests.is_idle() {
-            turn.cx.workload("begin");
-            self.ask(turn);
+            ctx.cx.workload("begin");
+            self.ask(ctx);
         }
     }
 
     /// The client gives up waiting.
-    pub(super) fn give_up(&mut self, turn: &mut Turn, saga: Saga) {
-        turn.cx.note(format_args!("gives up waiting for {saga}, which may be completed or not"));
+    pub(super) fn give_up(&mut self, ctx: &mut Context, saga: Saga) {
+        ctx.cx.note(format_args!("gives up waiting for {saga}, which may be completed or not"));
         self.given_up = Unhashed(Some(saga));
-        self.end(turn, saga, Outcome::Unknown);
+        self.end(ctx, saga, Outcome::Unknown);
     }
 
     /// It is to ask for a saga.
-    pub(super) fn ask(&mut self, turn: &mut Turn) {
+    pub(super) fn ask(&mut self, ctx: &mut Context) {
         self.requests.push(());
-        self.begin_next(turn);
+        self.begin_next(ctx);
     }
 
-    fn begin_next(&mut self, turn: &mut Turn) {
+    fn begin_next(&mut self, ctx: &mut Context) {
         let Some(()) = self.requests.start_next() else { return };
-        let saga = saga(turn, turn.disk.serial);
-        turn.disk.serial += 1;
-        let op = turn.cx.invoke(Call::Add(Key(turn.rules.model.key()), saga.0));
-        turn.cx.send(THE_ORCHESTRATOR, Message::Begin { saga, op });
-        turn.cx.set_timer(Timer::Request(saga), turn.rules.client_timeout());
+        let saga = saga(ctx, ctx.disk.serial);
+        ctx.disk.serial += 1;
+        let op = ctx.cx.invoke(Call::Add(Key(ctx.rules.model.key()), saga.0));
+        ctx.cx.send(THE_ORCHESTRATOR, Message::Begin { saga, op });
+        ctx.cx.set_timer(Timer::Request(saga), ctx.rules.client_timeout());
         self.requests.wait((saga, op));
     }
 
     /// A saga is over, as far as the client knows.
-    fn end(&mut self, turn: &mut Turn, saga: Saga, outcome: Outcome) {
+    fn end(&mut self, ctx: &mut Context, saga: Saga, outcome: Outcome) {
         // The client may have given up on this one.
         let Some((_, op)) = self.requests.end_if(|(waiting, _)| *waiting == saga) else { return };
-        turn.cx.cancel_timer(Timer::Request(saga));
-        turn.cx.complete(op, outcome);
-        self.begin_next(turn);
+        ctx.cx.cancel_timer(Timer::Request(saga));
+        ctx.cx.complete(op, outcome);
+        self.begin_next(ctx);
     }
 
     /// Asks every service for the effects of its latest saga.
-    pub(super) fn look(&mut self, turn: &mut Turn) {
-        let Some(number) = turn.disk.serial.checked_sub(1) else {
-            return turn.cx.note("has asked for nothing yet");
+    pub(super) fn look(&mut self, ctx: &mut Context) {
+        let Some(number) = ctx.disk.serial.checked_sub(1) else {
+            return ctx.cx.note("has asked for nothing yet");
         };
-        let saga = saga(turn, number);
+        let saga = saga(ctx, number);
         self.look = Some(Look { saga, answered: 0, there: 0 });
-        for step in 0..turn.rules.length() {
-            turn.cx.send(turn.rules.service(step), Message::Look(saga));
+        for step in 0..ctx.rules.length() {
+            ctx.cx.send(ctx.rules.service(step), Message::Look(saga));
         }
     }
 
     /// A service shows what is there.
-    fn on_step_state(&mut self, turn: &mut Turn, from: NodeId, saga: Saga, there: bool) {
+    fn on_step_state(&mut self, ctx: &mut Context, from: NodeId, saga: Saga, there: bool) {
         // It may be reading another saga by now.
         let Some(look) = self.look.as_mut().filter(|look| look.saga == saga) else { return };
-        let Some(step) = turn.rules.step(from) else {
-            return turn.cx.bug("the sender is not a service");
+        let Some(step) = ctx.rules.step(from) else {
+            return ctx.cx.bug("the sender is not a service");
         };
         look.answered |= 1 << step;
         look.there |= u8::from(there) << step;
         let look = *look;
-        if look.answered.count_ones() == u32::from(turn.rules.length()) {
-            turn.cx.note(format_args!("sees of {saga}: {}", in_words(turn.rules, look.there)));
-            turn.steps.push(Step::Looked(saga, look.there));
+        if look.answered.count_ones() == u32::from(ctx.rules.length()) {
+            ctx.cx.note(format_args!("sees of {saga}: {}", in_words(ctx.rules, look.there)));
+            self.steps.0.push(Step::Looked(saga, look.there));
             self.look = None;
         }
     }
@@ -156,8 +158,8 @@ impl Client {
 
 /// The number of a client's `number`th saga. Each client uses every n-th number, where n is the
 /// number of clients.
-fn saga(turn: &Turn, number: u32) -> Saga {
-    Saga(number * u32::from(turn.rules.clients) + u32::from(turn.cx.index()) + 1)
+fn saga(ctx: &Context, number: u32) -> Saga {
+    Saga(number * u32::from(ctx.rules.clients) + u32::from(ctx.cx.index()) + 1)
 }
 
 /// The visible steps as text.

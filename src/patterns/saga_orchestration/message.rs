@@ -3,7 +3,7 @@
 //! the key by which a step is known when it is asked for again.
 
 use super::Saga;
-use crate::common::spans::Context;
+use crate::common::spans::SpanContext;
 use kernel::ids::OpId;
 use pattern::prelude::*;
 
@@ -18,14 +18,14 @@ pub enum Message {
     Outcome { saga: Saga, completed: bool },
     /// The orchestrator asks a service for its step, and again when it does not answer. With the
     /// step's span.
-    Execute(Saga, Context),
+    Execute(Saga, SpanContext),
     /// A service has committed its step.
     Executed(Saga),
     /// A service cannot or will not take its step: there is no car, or the saga was compensated.
     Refused(Saga),
     /// The orchestrator asks a service to undo its step, whether it was taken or not, and again
     /// until it is done. With the compensation's span.
-    Compensate(Saga, Context),
+    Compensate(Saga, SpanContext),
     /// A service has undone its step, or never took it and will not take it any more.
     Compensated(Saga),
     /// A service could not undo its step this time.

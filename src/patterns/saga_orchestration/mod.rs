@@ -37,6 +37,7 @@ pub mod orchestrator;
 pub mod properties;
 pub mod service;
 
+pub use crate::compat::saga_orchestration::*;
 use client::Client;
 use message::{Kind, Message};
 use model::Model;
@@ -45,7 +46,6 @@ use properties::Step;
 use service::{Effect, Service};
 
 use crate::common::client::Workload;
-use crate::common::unhashed::Unhashed;
 use kernel::table::Table;
 use pattern::prelude::*;
 
@@ -226,14 +226,31 @@ impl std::fmt::Display for Saga {
 /// The volatile state of a running machine.
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
-    part: Part,
+    role: RoleState,
+}
+
+impl Node {
     /// What its last event did, for the checks.
-    steps: Unhashed<Vec<Step>>,
+    fn steps(&self) -> &[Step] {
+        match &self.role {
+            RoleState::Orchestrator(it) => &it.steps.0,
+            RoleState::Service(it) => &it.steps.0,
+            RoleState::Client(it) => &it.steps.0,
+        }
+    }
+
+    fn steps_mut(&mut self) -> &mut Vec<Step> {
+        match &mut self.role {
+            RoleState::Orchestrator(it) => &mut it.steps.0,
+            RoleState::Service(it) => &mut it.steps.0,
+            RoleState::Client(it) => &mut it.steps.0,
+        }
+    }
 }
 
 /// The role of a machine, with its state.
 #[derive(Clone, Debug, Hash)]
-enum Part {
+enum RoleState {
     Orchestrator(Orchestrator),
     Service(Service),
     Client(Client),
@@ -253,14 +270,7 @@ pub struct Disk {
     serial: u32,
 }
 
-/// The arguments of a handler.
-pub struct Turn<'a, 'w> {
-    rules: &'a SagaOrchestration,
-    disk: &'a mut Disk,
-    /// What this event does, for the checks.
-    steps: &'a mut Vec<Step>,
-    cx: &'a mut Cx<'w, SagaOrchestration>,
-}
+type Context<'a, 'w> = crate::common::context::Context<'a, 'w, SagaOrchestration>;
 
 impl SagaOrchestration {
     /// The services, in the order of the steps.
@@ -302,18 +312,6 @@ impl SagaOrchestration {
 
     fn workload(&self) -> Workload<Timer> {
         Workload { timer: Timer::Workload, every: self.request_every }
-    }
-
-    /// A node's part, and what its handlers are given.
-    fn turn<'a, 'w>(
-        &'a self,
-        node: &'a mut Node,
-        disk: &'a mut Disk,
-        cx: &'a mut Cx<'w, SagaOrchestration>,
-    ) -> (&'a mut Part, Turn<'a, 'w>) {
-        let Node { part, steps: Unhashed(steps) } = node;
-        steps.clear();
-        (part, Turn { rules: self, disk, steps, cx })
     }
 }
 
@@ -360,14 +358,13 @@ impl Pattern for SagaOrchestration {
     }
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<SagaOrchestration>) -> Node {
-        let mut steps = vec![];
-        let turn = &mut Turn { rules: self, disk, steps: &mut steps, cx };
-        let part = match turn.cx.role() {
-            ORCHESTRATOR => Part::Orchestrator(Orchestrator::boot(turn)),
-            SERVICE => Part::Service(Service::boot(turn)),
-            _ => Part::Client(Client::boot(turn)),
+        let ctx = &mut Context::new(self, disk, cx);
+        let role = match ctx.cx.role() {
+            ORCHESTRATOR => RoleState::Orchestrator(Orchestrator::boot(ctx)),
+            SERVICE => RoleState::Service(Service::boot(ctx)),
+            _ => RoleState::Client(Client::boot(ctx)),
         };
-        Node { part, steps: Unhashed(steps) }
+        Node { role }
     }
 
     fn on_message(
@@ -378,10 +375,12 @@ impl Pattern for SagaOrchestration {
         message: Message,
         cx: &mut Cx<SagaOrchestration>,
     ) {
-        match self.turn(node, disk, cx) {
-            (Part::Orchestrator(it), mut turn) => it.on_message(&mut turn, from, message),
-            (Part::Service(it), mut turn) => it.on_message(&mut turn, from, message),
-            (Part::Client(it), mut turn) => it.on_message(&mut turn, from, message),
+        node.steps_mut().clear();
+        let ctx = &mut Context::new(self, disk, cx);
+        match &mut node.role {
+            RoleState::Orchestrator(it) => it.on_message(ctx, from, message),
+            RoleState::Service(it) => it.on_message(ctx, from, message),
+            RoleState::Client(it) => it.on_message(ctx, from, message),
         }
     }
 
@@ -392,15 +391,15 @@ impl Pattern for SagaOrchestration {
         timer: Timer,
         cx: &mut Cx<SagaOrchestration>,
     ) {
-        let (part, mut turn) = self.turn(node, disk, cx);
-        let turn = &mut turn;
-        match (part, timer) {
-            (Part::Orchestrator(it), Timer::Step(saga)) => it.on_timeout(turn, saga),
-            (Part::Service(it), Timer::Work(job)) => it.finish(turn, job),
-            (Part::Client(it), Timer::Request(saga)) => it.give_up(turn, saga),
-            (Part::Client(it), Timer::Workload) => it.on_workload(turn),
-            (Part::Orchestrator(_) | Part::Service(_) | Part::Client(_), _) => {
-                turn.cx.bug("a timer of another role expired")
+        node.steps_mut().clear();
+        let ctx = &mut Context::new(self, disk, cx);
+        match (&mut node.role, timer) {
+            (RoleState::Orchestrator(it), Timer::Step(saga)) => it.on_timeout(ctx, saga),
+            (RoleState::Service(it), Timer::Work(job)) => it.finish(ctx, job),
+            (RoleState::Client(it), Timer::Request(saga)) => it.give_up(ctx, saga),
+            (RoleState::Client(it), Timer::Workload) => it.on_workload(ctx),
+            (RoleState::Orchestrator(_) | RoleState::Service(_) | RoleState::Client(_), _) => {
+                ctx.cx.bug("a timer of another role expired")
             }
         }
     }
@@ -416,17 +415,18 @@ impl Pattern for SagaOrchestration {
         input: &Input,
         cx: &mut Cx<SagaOrchestration>,
     ) {
-        let (part, mut turn) = self.turn(node, disk, cx);
-        match (part, input) {
-            (Part::Client(it), Input::Begin) => it.ask(&mut turn),
-            (Part::Client(it), Input::Look) => it.look(&mut turn),
-            (Part::Service(it), Input::Refuse) => it.refuses = true,
-            (Part::Service(it), Input::Stumble) => it.stumbles = true,
-            (Part::Orchestrator(_) | Part::Service(_), Input::Begin | Input::Look) => {
-                turn.cx.note("only clients do that");
+        node.steps_mut().clear();
+        let ctx = &mut Context::new(self, disk, cx);
+        match (&mut node.role, input) {
+            (RoleState::Client(it), Input::Begin) => it.ask(ctx),
+            (RoleState::Client(it), Input::Look) => it.look(ctx),
+            (RoleState::Service(it), Input::Refuse) => it.refuses = true,
+            (RoleState::Service(it), Input::Stumble) => it.stumbles = true,
+            (RoleState::Orchestrator(_) | RoleState::Service(_), Input::Begin | Input::Look) => {
+                ctx.cx.note("only clients do that");
             }
-            (Part::Orchestrator(_) | Part::Client(_), Input::Refuse | Input::Stumble) => {
-                turn.cx.note("only services do that");
+            (RoleState::Orchestrator(_) | RoleState::Client(_), Input::Refuse | Input::Stumble) => {
+                ctx.cx.note("only services do that");
             }
         }
     }
@@ -436,19 +436,19 @@ impl Pattern for SagaOrchestration {
     }
 
     fn state(&self, node: &Node) -> u8 {
-        match &node.part {
-            Part::Orchestrator(it) => it.state() as u8,
-            Part::Service(it) => it.state() as u8,
-            Part::Client(it) => it.state() as u8,
+        match &node.role {
+            RoleState::Orchestrator(it) => it.state() as u8,
+            RoleState::Service(it) => it.state() as u8,
+            RoleState::Client(it) => it.state() as u8,
         }
     }
 
     fn view(&self, node: &Node, disk: &Disk) -> NodeView {
         let mut view = NodeView::default();
-        match &node.part {
-            Part::Orchestrator(it) => it.show(self, disk, &mut view),
-            Part::Service(it) => it.show(self, disk, &mut view),
-            Part::Client(it) => it.show(disk, &mut view),
+        match &node.role {
+            RoleState::Orchestrator(it) => it.show(self, disk, &mut view),
+            RoleState::Service(it) => it.show(self, disk, &mut view),
+            RoleState::Client(it) => it.show(disk, &mut view),
         }
         view
     }

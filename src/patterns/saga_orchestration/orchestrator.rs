@@ -4,8 +4,9 @@
 
 use super::message::Message;
 use super::properties::Step;
-use super::{Disk, Metric, Recovery, Saga, SagaOrchestration, Timer, Turn};
-use crate::common::spans::Context;
+use super::{Context, Disk, Metric, Recovery, Saga, SagaOrchestration, Timer};
+use crate::common::spans::SpanContext;
+use crate::common::unhashed::Unhashed;
 use kernel::ids::OpId;
 use kernel::table::Table;
 use pattern::prelude::*;
@@ -31,7 +32,7 @@ states! {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Record {
     /// A saga begins, with its client, operation and span.
-    Begin(Saga, NodeId, OpId, Context),
+    Begin(Saga, NodeId, OpId, SpanContext),
     /// A step was taken. Steps count from 0.
     Executed(Saga, u8),
     /// The saga has to be compensated. The number says how many of its steps may have been
@@ -50,6 +51,8 @@ pub struct Orchestrator {
     open: Table<Saga, Open>,
     /// The results of the other sagas.
     ended: Table<Saga, bool>,
+    /// What its last event did, for the checks.
+    pub(super) steps: Unhashed<Vec<Step>>,
 }
 
 /// A saga that is not over.
@@ -66,9 +69,9 @@ struct Open {
     half_since: Option<Time>,
     /// The spans of the saga, of the step or compensation, and of the time in which only a part is
     /// visible.
-    root: Context,
-    span: Context,
-    window: Context,
+    root: SpanContext,
+    span: SpanContext,
+    window: SpanContext,
 }
 
 /// The progress of a saga.
@@ -87,19 +90,19 @@ enum Phase {
 
 impl Orchestrator {
     /// Continues all sagas without an end in the log. Without a durable log there are none.
-    pub(super) fn boot(turn: &mut Turn) -> Orchestrator {
-        if !turn.rules.durable_log {
-            turn.disk.log.clear();
+    pub(super) fn boot(ctx: &mut Context) -> Orchestrator {
+        if !ctx.rules.durable_log {
+            ctx.disk.log.clear();
         }
         let mut orchestrator = Orchestrator::default();
-        for record in turn.disk.log.clone() {
+        for record in ctx.disk.log.clone() {
             orchestrator.replay(record);
         }
         let open: Vec<Saga> = orchestrator.open.iter().map(|(saga, _)| *saga).collect();
         for saga in open {
-            orchestrator.resume(turn, saga);
+            orchestrator.resume(ctx, saga);
         }
-        orchestrator.measure(turn);
+        orchestrator.measure(ctx);
         orchestrator
     }
 
@@ -135,24 +138,24 @@ impl Orchestrator {
 
     /// Continues a saga after a crash. It is unknown whether the current step was executed:
     /// forward, it is requested again; backward, it is compensated in any case.
-    fn resume(&mut self, turn: &mut Turn, saga: Saga) {
+    fn resume(&mut self, ctx: &mut Context, saga: Saga) {
         let Some(open) = self.open.get_mut(&saga) else {
-            return turn.cx.bug("the saga is not open");
+            return ctx.cx.bug("the saga is not open");
         };
         if !matches!(open.phase, Phase::Forward(0)) {
-            open.half_since = Some(turn.cx.now());
-            open.window = open.root.open(turn.cx, "half done, recovered");
+            open.half_since = Some(ctx.cx.now());
+            open.window = open.root.open(ctx.cx, "half done, recovered");
         }
         match open.phase {
             Phase::Forward(step)
-                if turn.rules.recovery == Recovery::Backward && turn.rules.can_abort(step) =>
+                if ctx.rules.recovery == Recovery::Backward && ctx.rules.can_abort(step) =>
             {
-                turn.cx.note(format_args!("recovers: compensates {saga}"));
-                self.abort(turn, saga, step + u8::from(turn.rules.in_doubt));
+                ctx.cx.note(format_args!("recovers: compensates {saga}"));
+                self.abort(ctx, saga, step + u8::from(ctx.rules.in_doubt));
             }
             Phase::Forward(_) | Phase::Backward { .. } => {
-                turn.cx.note(format_args!("recovers: goes on with {saga}"));
-                self.next(turn, saga);
+                ctx.cx.note(format_args!("recovers: goes on with {saga}"));
+                self.next(ctx, saga);
             }
         }
     }
@@ -166,17 +169,17 @@ impl Orchestrator {
         }
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
-        let step = turn.rules.step(from);
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
+        let step = ctx.rules.step(from);
         match (message, step) {
-            (Message::Begin { saga, op }, _) => self.begin(turn, from, saga, op),
-            (Message::Executed(saga), Some(step)) => self.on_executed(turn, saga, step),
-            (Message::Refused(saga), Some(step)) => self.on_refused(turn, saga, step),
-            (Message::Compensated(saga), Some(step)) => self.on_compensated(turn, saga, step),
+            (Message::Begin { saga, op }, _) => self.begin(ctx, from, saga, op),
+            (Message::Executed(saga), Some(step)) => self.on_executed(ctx, saga, step),
+            (Message::Refused(saga), Some(step)) => self.on_refused(ctx, saga, step),
+            (Message::Compensated(saga), Some(step)) => self.on_compensated(ctx, saga, step),
             (Message::CompensationFailed(saga), _) => {
                 // The timer will repeat the request.
-                let name = turn.rules.services()[usize::from(step.unwrap_or_default())].undo;
-                turn.cx.note(format_args!("{saga}: could not {name} yet"));
+                let name = ctx.rules.services()[usize::from(step.unwrap_or_default())].undo;
+                ctx.cx.note(format_args!("{saga}: could not {name} yet"));
             }
             // These messages are for other roles, or not from a service.
             (
@@ -194,119 +197,118 @@ impl Orchestrator {
     }
 
     /// There was no answer in time. A step is tried a few times, a compensation until it succeeds.
-    pub(super) fn on_timeout(&mut self, turn: &mut Turn, saga: Saga) {
-        let Some(open) = self.open.get(&saga) else { return turn.cx.bug("the saga is not open") };
-        turn.cx.measure(Metric::Retries, 1);
+    pub(super) fn on_timeout(&mut self, ctx: &mut Context, saga: Saga) {
+        let Some(open) = self.open.get(&saga) else { return ctx.cx.bug("the saga is not open") };
+        ctx.cx.measure(Metric::Retries, 1);
         match open.phase {
             Phase::Forward(step)
-                if open.attempts > turn.rules.retries && turn.rules.can_abort(step) =>
+                if open.attempts > ctx.rules.retries && ctx.rules.can_abort(step) =>
             {
-                let name = turn.rules.services()[usize::from(step)].step;
-                turn.cx
-                    .note(format_args!("{saga}: no answer to “{name}”, which may have happened"));
-                let steps = step + u8::from(turn.rules.in_doubt);
-                self.abort(turn, saga, if turn.rules.timeouts { steps } else { 0 });
+                let name = ctx.rules.services()[usize::from(step)].step;
+                ctx.cx.note(format_args!("{saga}: no answer to “{name}”, which may have happened"));
+                let steps = step + u8::from(ctx.rules.in_doubt);
+                self.abort(ctx, saga, if ctx.rules.timeouts { steps } else { 0 });
             }
-            Phase::Forward(_) | Phase::Backward { .. } => self.ask(turn, saga),
+            Phase::Forward(_) | Phase::Backward { .. } => self.ask(ctx, saga),
         }
     }
 
-    fn begin(&mut self, turn: &mut Turn, client: NodeId, saga: Saga, op: OpId) {
+    fn begin(&mut self, ctx: &mut Context, client: NodeId, saga: Saga, op: OpId) {
         if let Some(completed) = self.ended.get(&saga) {
             // A duplicated request for a saga that has ended.
             let completed = *completed;
-            return turn.cx.send(client, Message::Outcome { saga, completed });
+            return ctx.cx.send(client, Message::Outcome { saga, completed });
         }
         if self.open.get(&saga).is_some() {
             // A duplicated request.
             return;
         }
-        let root = Context::begin(turn.cx, saga.0, format_args!("saga {saga}"));
-        turn.disk.log.push(Record::Begin(saga, client, op, root));
-        turn.steps.push(Step::Began(saga, op));
+        let root = SpanContext::begin(ctx.cx, saga.0, format_args!("saga {saga}"));
+        ctx.disk.log.push(Record::Begin(saga, client, op, root));
+        self.steps.0.push(Step::Began(saga, op));
         self.open.insert(saga, Open::new(client, op, root));
-        self.next(turn, saga);
+        self.next(ctx, saga);
     }
 
     /// A step was executed: continues with the next one, or ends the saga.
-    fn on_executed(&mut self, turn: &mut Turn, saga: Saga, step: u8) {
+    fn on_executed(&mut self, ctx: &mut Context, saga: Saga, step: u8) {
         let Some(open) = self.open.get_mut(&saga) else { return };
         if open.phase != Phase::Forward(step) {
             // A duplicated answer, or one that comes after the saga was aborted.
             return;
         }
-        turn.disk.log.push(Record::Executed(saga, step));
-        open.span.close(turn.cx, Tone::Good);
+        ctx.disk.log.push(Record::Executed(saga, step));
+        open.span.close(ctx.cx, Tone::Good);
         if open.half_since.is_none() {
-            open.half_since = Some(turn.cx.now());
-            open.window = open.root.open(turn.cx, "half done");
+            open.half_since = Some(ctx.cx.now());
+            open.window = open.root.open(ctx.cx, "half done");
         }
         open.phase = Phase::Forward(step + 1);
-        self.next(turn, saga);
-        self.measure(turn);
+        self.next(ctx, saga);
+        self.measure(ctx);
     }
 
     /// A step was refused: it had no effect, but the earlier ones have. After the pivot, the timer will repeat
     /// the request.
-    fn on_refused(&mut self, turn: &mut Turn, saga: Saga, step: u8) {
+    fn on_refused(&mut self, ctx: &mut Context, saga: Saga, step: u8) {
         if self.open.get(&saga).is_some_and(|open| open.phase == Phase::Forward(step)) {
-            let name = turn.rules.services()[usize::from(step)].step;
-            turn.cx.note(format_args!("{saga}: cannot {name}"));
-            if !turn.rules.is_retriable(step) {
-                self.abort(turn, saga, step);
+            let name = ctx.rules.services()[usize::from(step)].step;
+            ctx.cx.note(format_args!("{saga}: cannot {name}"));
+            if !ctx.rules.is_retriable(step) {
+                self.abort(ctx, saga, step);
             }
         }
     }
 
     /// Starts to compensate a saga. The number of steps is decided here once, and survives a crash.
-    fn abort(&mut self, turn: &mut Turn, saga: Saga, steps: u8) {
+    fn abort(&mut self, ctx: &mut Context, saga: Saga, steps: u8) {
         let Some(open) = self.open.get_mut(&saga) else {
-            return turn.cx.bug("the saga is not open");
+            return ctx.cx.bug("the saga is not open");
         };
-        turn.disk.log.push(Record::Abort(saga, steps));
-        open.span.close(turn.cx, Tone::Bad);
+        ctx.disk.log.push(Record::Abort(saga, steps));
+        open.span.close(ctx.cx, Tone::Bad);
         open.phase = Phase::Backward { steps, done: 0 };
-        self.next(turn, saga);
-        self.measure(turn);
+        self.next(ctx, saga);
+        self.measure(ctx);
     }
 
     /// A step was compensated: continues with the one before it, or ends the saga.
-    fn on_compensated(&mut self, turn: &mut Turn, saga: Saga, step: u8) {
+    fn on_compensated(&mut self, ctx: &mut Context, saga: Saga, step: u8) {
         let Some(open) = self.open.get_mut(&saga) else { return };
-        let current = current(turn.rules, open.phase);
+        let current = current(ctx.rules, open.phase);
         let Phase::Backward { done, .. } = &mut open.phase else { return };
         if current != Some(step) {
             // A duplicated answer.
             return;
         }
         *done += 1;
-        turn.disk.log.push(Record::Compensated(saga, step));
-        open.span.close(turn.cx, Tone::Good);
-        self.next(turn, saga);
-        self.measure(turn);
+        ctx.disk.log.push(Record::Compensated(saga, step));
+        open.span.close(ctx.cx, Tone::Good);
+        self.next(ctx, saga);
+        self.measure(ctx);
     }
 
     /// Requests the next step or compensation, or ends the saga.
-    fn next(&mut self, turn: &mut Turn, saga: Saga) {
+    fn next(&mut self, ctx: &mut Context, saga: Saga) {
         let Some(open) = self.open.get_mut(&saga) else {
-            return turn.cx.bug("the saga is not open");
+            return ctx.cx.bug("the saga is not open");
         };
-        let Some(step) = current(turn.rules, open.phase) else { return self.end(turn, saga) };
-        let service = &turn.rules.services()[usize::from(step)];
+        let Some(step) = current(ctx.rules, open.phase) else { return self.end(ctx, saga) };
+        let service = &ctx.rules.services()[usize::from(step)];
         let forward = matches!(open.phase, Phase::Forward(_));
         let name = if forward { service.step } else { service.undo };
-        open.span = open.root.open(turn.cx, name);
+        open.span = open.root.open(ctx.cx, name);
         open.attempts = 0;
-        self.ask(turn, saga);
+        self.ask(ctx, saga);
     }
 
     /// Requests the current step or compensation.
-    fn ask(&mut self, turn: &mut Turn, saga: Saga) {
+    fn ask(&mut self, ctx: &mut Context, saga: Saga) {
         let Some(open) = self.open.get_mut(&saga) else {
-            return turn.cx.bug("the saga is not open");
+            return ctx.cx.bug("the saga is not open");
         };
-        let Some(step) = current(turn.rules, open.phase) else {
-            return turn.cx.bug("the saga has no step left");
+        let Some(step) = current(ctx.rules, open.phase) else {
+            return ctx.cx.bug("the saga has no step left");
         };
         open.attempts = open.attempts.saturating_add(1);
         let span = open.span;
@@ -314,34 +316,34 @@ impl Orchestrator {
             Phase::Forward(_) => Message::Execute(saga, span),
             Phase::Backward { .. } => Message::Compensate(saga, span),
         };
-        turn.cx.send(turn.rules.service(step), message);
-        turn.cx.set_timer(Timer::Step(saga), turn.rules.step_timeout);
+        ctx.cx.send(ctx.rules.service(step), message);
+        ctx.cx.set_timer(Timer::Step(saga), ctx.rules.step_timeout);
     }
 
-    fn end(&mut self, turn: &mut Turn, saga: Saga) {
+    fn end(&mut self, ctx: &mut Context, saga: Saga) {
         let Some(open) = self.open.remove(&saga) else {
-            return turn.cx.bug("the saga is not open");
+            return ctx.cx.bug("the saga is not open");
         };
         let completed = matches!(open.phase, Phase::Forward(_));
-        turn.disk.log.push(Record::End(saga, completed));
-        turn.steps.push(Step::Ended(saga, completed));
+        ctx.disk.log.push(Record::End(saga, completed));
+        self.steps.0.push(Step::Ended(saga, completed));
         self.ended.insert(saga, completed);
-        turn.cx.cancel_timer(Timer::Step(saga));
+        ctx.cx.cancel_timer(Timer::Step(saga));
         let tone = if completed { Tone::Good } else { Tone::Bad };
-        open.window.close(turn.cx, tone);
-        open.root.close(turn.cx, tone);
+        open.window.close(ctx.cx, tone);
+        open.root.close(ctx.cx, tone);
         if let Some(since) = open.half_since {
-            turn.cx.measure_since(Metric::Window, since);
+            ctx.cx.measure_since(Metric::Window, since);
         }
         let ends = if completed { Metric::Completed } else { Metric::Compensated };
-        turn.cx.measure(ends, 1);
-        turn.cx.send(open.client, Message::Outcome { saga, completed });
+        ctx.cx.measure(ends, 1);
+        ctx.cx.send(open.client, Message::Outcome { saga, completed });
     }
 
     /// Reports how many sagas are half done.
-    fn measure(&self, turn: &mut Turn) {
+    fn measure(&self, ctx: &mut Context) {
         let half = self.open.iter().filter(|(_, open)| open.half_since.is_some()).count();
-        turn.cx.measure(Metric::HalfDone, half as u32);
+        ctx.cx.measure(Metric::HalfDone, half as u32);
     }
 
     pub(super) fn show(&self, rules: &SagaOrchestration, disk: &Disk, view: &mut NodeView) {
@@ -373,7 +375,7 @@ impl Orchestrator {
 }
 
 impl Open {
-    fn new(client: NodeId, op: OpId, root: Context) -> Open {
+    fn new(client: NodeId, op: OpId, root: SpanContext) -> Open {
         let (span, window) = Default::default();
         let phase = Phase::Forward(0);
         Open { client, op, phase, attempts: 0, half_since: None, root, span, window }

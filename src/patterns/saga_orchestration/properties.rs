@@ -8,7 +8,7 @@
 use super::client::in_words;
 use super::message::Kind;
 use super::service::Effect;
-use super::{Part, Saga, SagaOrchestration, THE_ORCHESTRATOR, Timer};
+use super::{RoleState, Saga, SagaOrchestration, THE_ORCHESTRATOR, Timer};
 use crate::common::checked::Checked;
 use kernel::ids::{OpId, RecordId};
 use kernel::table::Table;
@@ -152,7 +152,7 @@ impl Audit {
                 Step::Executed(_) | Step::Looked(..) => {}
             }
         }
-        if let Some(Part::Client(client)) = cluster.node(id).map(|node| &node.part)
+        if let Some(RoleState::Client(client)) = cluster.node(id).map(|node| &node.role)
             && cluster.expired(Timer::Request(Saga(0)))
         {
             self.failed = client.given_up.0;
@@ -190,7 +190,7 @@ impl Audit {
 
 /// What the event did.
 fn steps<'a>(cluster: &'a Cluster, id: NodeId) -> &'a [Step] {
-    cluster.node(id).map_or(&[], |node| &node.steps.0)
+    cluster.node(id).map_or(&[], |node| node.steps())
 }
 
 /// The sagas that the event has ended.

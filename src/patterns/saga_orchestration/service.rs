@@ -3,8 +3,9 @@
 
 use super::message::Message;
 use super::properties::Step;
-use super::{Disk, Saga, SagaOrchestration, THE_ORCHESTRATOR, Timer, Turn, model};
-use crate::common::spans::Context;
+use super::{Context, Disk, Saga, SagaOrchestration, THE_ORCHESTRATOR, Timer, model};
+use crate::common::spans::SpanContext;
+use crate::common::unhashed::Unhashed;
 use kernel::table::Table;
 use pattern::prelude::*;
 use pattern::widget::{LedgerEntry, LedgerView};
@@ -59,6 +60,8 @@ pub struct Service {
     pub(super) refuses: bool,
     /// Whether it fails at the next compensation.
     pub(super) stumbles: bool,
+    /// What its last event did, for the checks.
+    pub(super) steps: Unhashed<Vec<Step>>,
 }
 
 /// A piece of work.
@@ -67,12 +70,12 @@ struct Job {
     saga: Saga,
     /// Whether it compensates the step; otherwise it takes it.
     undo: bool,
-    span: Context,
+    span: SpanContext,
 }
 
 impl Service {
-    pub(super) fn boot(turn: &mut Turn) -> Service {
-        Service { place: turn.cx.index() as u8, ..Service::default() }
+    pub(super) fn boot(ctx: &mut Context) -> Service {
+        Service { place: ctx.cx.index() as u8, ..Service::default() }
     }
 
     pub(super) fn state(&self) -> State {
@@ -83,13 +86,13 @@ impl Service {
         }
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         match message {
-            Message::Execute(saga, span) => self.on_execute(turn, saga, span),
-            Message::Compensate(saga, span) => self.on_compensate(turn, saga, span),
+            Message::Execute(saga, span) => self.on_execute(ctx, saga, span),
+            Message::Compensate(saga, span) => self.on_compensate(ctx, saga, span),
             Message::Look(saga) => {
-                let there = turn.disk.effects.get(&saga).is_some_and(Effect::stands);
-                turn.cx.send(from, Message::StepState { saga, there });
+                let there = ctx.disk.effects.get(&saga).is_some_and(Effect::stands);
+                ctx.cx.send(from, Message::StepState { saga, there });
             }
             // These messages are for other roles.
             Message::Begin { .. }
@@ -103,40 +106,40 @@ impl Service {
     }
 
     /// The service is asked for its step. If it has answered before, it repeats the answer.
-    fn on_execute(&mut self, turn: &mut Turn, saga: Saga, span: Context) {
-        let known = turn.disk.effects.get(&saga).copied().unwrap_or_default();
-        if known.closed && turn.rules.late_check {
-            turn.cx.note(format_args!("refuses {saga}, which was compensated before"));
-            return answer(turn, Message::Refused(saga));
+    fn on_execute(&mut self, ctx: &mut Context, saga: Saga, span: SpanContext) {
+        let known = ctx.disk.effects.get(&saga).copied().unwrap_or_default();
+        if known.closed && ctx.rules.late_check {
+            ctx.cx.note(format_args!("refuses {saga}, which was compensated before"));
+            return answer(ctx, Message::Refused(saga));
         }
-        if turn.rules.idempotence {
-            let final_refusal = known.refused && !turn.rules.is_retriable(self.place);
+        if ctx.rules.idempotence {
+            let final_refusal = known.refused && !ctx.rules.is_retriable(self.place);
             match known {
-                _ if final_refusal => return answer(turn, Message::Refused(saga)),
-                Effect { done: 1.., .. } => return answer(turn, Message::Executed(saga)),
+                _ if final_refusal => return answer(ctx, Message::Refused(saga)),
+                Effect { done: 1.., .. } => return answer(ctx, Message::Executed(saga)),
                 Effect { done: 0, .. } if self.works_on(saga, false) => return,
                 Effect { done: 0, .. } => {}
             }
         }
-        self.start(turn, saga, false, span);
+        self.start(ctx, saga, false, span);
     }
 
     /// The service is asked to undo its step. Whether the step was executed or not, it must not be
     /// executed later.
-    fn on_compensate(&mut self, turn: &mut Turn, saga: Saga, span: Context) {
-        let known = turn.disk.effects.get(&saga).copied().unwrap_or_default();
-        if turn.rules.idempotence && known.undone > 0 {
-            return answer(turn, Message::Compensated(saga));
+    fn on_compensate(&mut self, ctx: &mut Context, saga: Saga, span: SpanContext) {
+        let known = ctx.disk.effects.get(&saga).copied().unwrap_or_default();
+        if ctx.rules.idempotence && known.undone > 0 {
+            return answer(ctx, Message::Compensated(saga));
         }
-        if turn.rules.idempotence && self.works_on(saga, true) {
+        if ctx.rules.idempotence && self.works_on(saga, true) {
             return;
         }
-        if turn.rules.late_check {
-            let effect = turn.disk.effects.get_or_insert_with(saga, Effect::default);
+        if ctx.rules.late_check {
+            let effect = ctx.disk.effects.get_or_insert_with(saga, Effect::default);
             effect.closed = true;
-            self.drop_step(turn, saga);
+            self.drop_step(ctx, saga);
         }
-        self.start(turn, saga, true, span);
+        self.start(ctx, saga, true, span);
     }
 
     /// Whether such a job is in progress.
@@ -145,66 +148,66 @@ impl Service {
     }
 
     /// Cancels a step that is no longer wanted.
-    fn drop_step(&mut self, turn: &mut Turn, saga: Saga) {
+    fn drop_step(&mut self, ctx: &mut Context, saga: Saga) {
         let dropped = |job: &Job| job.saga == saga && !job.undo;
         for (number, job) in self.jobs.iter().filter(|(_, job)| dropped(job)) {
-            turn.cx.cancel_timer(Timer::Work(*number));
-            job.span.close(turn.cx, Tone::Bad);
+            ctx.cx.cancel_timer(Timer::Work(*number));
+            job.span.close(ctx.cx, Tone::Bad);
         }
         self.jobs.retain(|_, job| !dropped(job));
     }
 
-    fn start(&mut self, turn: &mut Turn, saga: Saga, undo: bool, span: Context) {
+    fn start(&mut self, ctx: &mut Context, saga: Saga, undo: bool, span: SpanContext) {
         self.last += 1;
-        let span = span.open(turn.cx, if undo { "undo" } else { "work" });
+        let span = span.open(ctx.cx, if undo { "undo" } else { "work" });
         self.jobs.insert(self.last, Job { saga, undo, span });
-        let (shortest, longest) = turn.rules.service_time;
-        let time = turn.cx.rng().between(shortest, longest);
-        turn.cx.set_timer(Timer::Work(self.last), time);
+        let (shortest, longest) = ctx.rules.service_time;
+        let time = ctx.cx.rng().between(shortest, longest);
+        ctx.cx.set_timer(Timer::Work(self.last), time);
     }
 
     /// The work is done: its transaction commits, or not.
-    pub(super) fn finish(&mut self, turn: &mut Turn, number: u32) {
+    pub(super) fn finish(&mut self, ctx: &mut Context, number: u32) {
         let Some(job) = self.jobs.remove(&number) else {
-            return turn.cx.bug("the job is not running");
+            return ctx.cx.bug("the job is not running");
         };
         let tone = match job.undo {
-            true => self.compensate(turn, job.saga),
-            false => self.execute(turn, job.saga),
+            true => self.compensate(ctx, job.saga),
+            false => self.execute(ctx, job.saga),
         };
-        job.span.close(turn.cx, tone);
+        job.span.close(ctx.cx, tone);
     }
 
-    fn execute(&mut self, turn: &mut Turn, saga: Saga) -> Tone {
-        let fails = u16::from(self.place) + 1 == turn.rules.failing_step;
-        let unlucky = turn.cx.rng().chance(turn.rules.refusals);
-        let effect = turn.disk.effects.get_or_insert_with(saga, Effect::default);
+    fn execute(&mut self, ctx: &mut Context, saga: Saga) -> Tone {
+        let fails = u16::from(self.place) + 1 == ctx.rules.failing_step;
+        let unlucky = ctx.cx.rng().chance(ctx.rules.refusals);
+        let effect = ctx.disk.effects.get_or_insert_with(saga, Effect::default);
         if std::mem::take(&mut self.refuses) || fails || unlucky {
             effect.refused = true;
-            answer(turn, Message::Refused(saga));
+            answer(ctx, Message::Refused(saga));
             return Tone::Bad;
         }
         effect.done = effect.done.saturating_add(1);
-        turn.disk.ledger.push((saga, false));
-        turn.steps.push(Step::Executed(saga));
-        answer(turn, Message::Executed(saga));
+        ctx.disk.ledger.push((saga, false));
+        self.steps.0.push(Step::Executed(saga));
+        answer(ctx, Message::Executed(saga));
         Tone::Good
     }
 
-    fn compensate(&mut self, turn: &mut Turn, saga: Saga) -> Tone {
+    fn compensate(&mut self, ctx: &mut Context, saga: Saga) -> Tone {
         if std::mem::take(&mut self.stumbles) {
-            answer(turn, Message::CompensationFailed(saga));
+            answer(ctx, Message::CompensationFailed(saga));
             return Tone::Bad;
         }
-        let effect = turn.disk.effects.get_or_insert_with(saga, Effect::default);
+        let effect = ctx.disk.effects.get_or_insert_with(saga, Effect::default);
         // Without an effect there is nothing to undo; without idempotence this is not checked.
-        let undoes = effect.stands() || (!turn.rules.idempotence && effect.done > 0);
+        let undoes = effect.stands() || (!ctx.rules.idempotence && effect.done > 0);
         if undoes {
             effect.undone = effect.undone.saturating_add(1);
-            turn.disk.ledger.push((saga, true));
+            ctx.disk.ledger.push((saga, true));
         }
-        turn.steps.push(Step::Compensated(saga, undoes));
-        answer(turn, Message::Compensated(saga));
+        self.steps.0.push(Step::Compensated(saga, undoes));
+        answer(ctx, Message::Compensated(saga));
         Tone::Good
     }
 
@@ -228,8 +231,8 @@ impl Service {
 }
 
 /// Answers the orchestrator.
-fn answer(turn: &mut Turn, message: Message) {
-    turn.cx.send(THE_ORCHESTRATOR, message);
+fn answer(ctx: &mut Context, message: Message) {
+    ctx.cx.send(THE_ORCHESTRATOR, message);
 }
 
 /// A service's ledger with its balance. It is wrong if a step has taken effect twice, or was undone

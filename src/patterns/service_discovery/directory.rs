@@ -1,6 +1,6 @@
 //! A copy of the registry's list: that of a client, a load balancer or a sidecar. It expires.
 
-use super::{Call, Message, Mode, ServiceDiscovery, THE_REGISTRY, Timer, Turn};
+use super::{Call, Context, Message, Mode, ServiceDiscovery, THE_REGISTRY, Timer};
 use crate::common::lease::{Lease, watch};
 use crate::common::quorum::NodeSet;
 use crate::common::unhashed::Unhashed;
@@ -21,11 +21,11 @@ pub struct Directory {
 }
 
 impl Directory {
-    pub(super) fn boot(turn: &mut Turn) -> Directory {
+    pub(super) fn boot(ctx: &mut Context) -> Directory {
         // So that not all begin with the same instance.
-        let directory = Directory { sent: turn.cx.index().into(), ..Directory::default() };
-        if turn.rules.mode != Mode::Dns {
-            directory.refresh(turn);
+        let directory = Directory { sent: ctx.cx.index().into(), ..Directory::default() };
+        if ctx.rules.mode != Mode::Dns {
+            directory.refresh(ctx);
         }
         directory
     }
@@ -36,19 +36,19 @@ impl Directory {
     }
 
     /// Each event begins with this: a list that is too old must not be used.
-    pub(super) fn look_at_clock(&mut self, turn: &mut Turn) {
+    pub(super) fn look_at_clock(&mut self, ctx: &mut Context) {
         self.called = Unhashed::default();
-        watch(&mut self.copy, turn.cx.monotonic(), Timer::Expiry, turn.cx);
+        watch(&mut self.copy, ctx.cx.monotonic(), Timer::Expiry, ctx.cx);
     }
 
     /// The copy has to be renewed. A call that has waited for a list since the last time is refused.
-    pub(super) fn on_refresh_due(&mut self, turn: &mut Turn) {
+    pub(super) fn on_refresh_due(&mut self, ctx: &mut Context) {
         for call in std::mem::take(&mut self.waiting) {
-            if call.client != turn.cx.me() {
-                turn.cx.send(call.client, Message::Unavailable(call));
+            if call.client != ctx.cx.me() {
+                ctx.cx.send(call.client, Message::Unavailable(call));
             }
         }
-        self.refresh(turn);
+        self.refresh(ctx);
     }
 
     /// The client has given up.
@@ -57,22 +57,22 @@ impl Directory {
     }
 
     /// Asks the registry for a new list. DNS caches only do that when they need one.
-    fn refresh(&self, turn: &mut Turn) {
-        turn.cx.send(THE_REGISTRY, Message::Query(turn.cx.monotonic()));
-        if turn.rules.mode != Mode::Dns {
-            turn.cx.set_timer(Timer::Refresh, turn.rules.refresh);
+    fn refresh(&self, ctx: &mut Context) {
+        ctx.cx.send(THE_REGISTRY, Message::Query(ctx.cx.monotonic()));
+        if ctx.rules.mode != Mode::Dns {
+            ctx.cx.set_timer(Timer::Refresh, ctx.rules.refresh);
         }
     }
 
     /// The list comes. Returns the calls that have waited in vain, because it is empty.
     pub(super) fn learn(
         &mut self,
-        turn: &mut Turn,
+        ctx: &mut Context,
         asked: Time,
         revision: u32,
         listed: NodeSet,
     ) -> Vec<Call> {
-        let length = turn.rules.expiry.then(|| turn.rules.staleness());
+        let length = ctx.rules.expiry.then(|| ctx.rules.staleness());
         let mut copy = Lease::new((revision, listed), asked, length);
         if let Some(old) = self.copy {
             if old.holder.0 > revision {
@@ -82,28 +82,28 @@ impl Directory {
             copy.until = copy.until.max(old.until);
         }
         self.copy = Some(copy);
-        watch(&mut self.copy, turn.cx.monotonic(), Timer::Expiry, turn.cx);
+        watch(&mut self.copy, ctx.cx.monotonic(), Timer::Expiry, ctx.cx);
         let waiting = std::mem::take(&mut self.waiting);
-        waiting.into_iter().filter(|call| !self.send(turn, *call)).collect()
+        waiting.into_iter().filter(|call| !self.send(ctx, *call)).collect()
     }
 
     /// Sends a call to an instance, as soon as it knows one.
-    pub(super) fn call(&mut self, turn: &mut Turn, call: Call) {
-        if !self.send(turn, call) {
+    pub(super) fn call(&mut self, ctx: &mut Context, call: Call) {
+        if !self.send(ctx, call) {
             self.waiting.retain(|other| other.client != call.client);
             self.waiting.push(call);
-            self.refresh(turn);
+            self.refresh(ctx);
         }
     }
 
     /// Sends a call to the next instance, if it knows any.
-    fn send(&mut self, turn: &mut Turn, call: Call) -> bool {
+    fn send(&mut self, ctx: &mut Context, call: Call) -> bool {
         let listed = self.listed();
         let next = self.sent % u32::from(listed.len()).max(1);
         let Some(instance) = listed.iter().nth(next as usize) else { return false };
         self.sent += 1;
         self.called.0.insert(instance);
-        turn.cx.send(instance, Message::Request(call));
+        ctx.cx.send(instance, Message::Request(call));
         true
     }
 

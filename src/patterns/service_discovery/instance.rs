@@ -1,6 +1,6 @@
 //! An instance of the service: it answers calls and checks, and tells the registry when it starts and stops.
 
-use super::{Input, Message, THE_REGISTRY, Timer, Turn};
+use super::{Context, Input, Message, THE_REGISTRY, Timer};
 use crate::common::lease::{Lease, watch};
 use pattern::prelude::*;
 
@@ -29,86 +29,86 @@ pub struct Instance {
 }
 
 impl Instance {
-    pub(super) fn boot(turn: &mut Turn) -> Instance {
+    pub(super) fn boot(ctx: &mut Context) -> Instance {
         let instance = Instance { state: Phase::Serving, drain: None };
-        turn.disk.number += 1;
-        instance.ask_registry(turn);
+        ctx.disk.number += 1;
+        instance.ask_registry(ctx);
         instance
     }
 
-    pub(super) fn on_input(&mut self, turn: &mut Turn, input: Input) {
+    pub(super) fn on_input(&mut self, ctx: &mut Context, input: Input) {
         let state = match (input, self.state) {
             (Input::Stop, Phase::Serving) => Phase::Draining,
             (Input::Start, Phase::Draining | Phase::Stopped) => Phase::Serving,
-            _ => return turn.cx.note("does that already"),
+            _ => return ctx.cx.note("does that already"),
         };
         *self = Instance { state, drain: None };
-        turn.cx.cancel_timer(Timer::Drain);
-        turn.disk.number += 1;
-        self.ask_registry(turn);
+        ctx.cx.cancel_timer(Timer::Drain);
+        ctx.disk.number += 1;
+        self.ask_registry(ctx);
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         match message {
             Message::Request(call) if self.state != Phase::Stopped => {
-                turn.cx.send(from, Message::Response(call));
+                ctx.cx.send(from, Message::Response(call));
             }
             Message::Check(asked) if self.state == Phase::Serving => {
-                turn.cx.send(from, Message::Healthy(asked));
-                self.expect_check(turn);
+                ctx.cx.send(from, Message::Healthy(asked));
+                self.expect_check(ctx);
             }
             Message::Deregistered(number)
                 if self.state == Phase::Draining
                     && self.drain.is_none()
-                    && number == turn.disk.number =>
+                    && number == ctx.disk.number =>
             {
-                turn.cx.cancel_timer(Timer::Registration);
+                ctx.cx.cancel_timer(Timer::Registration);
                 // Half as long again as lists are used, because clocks do not run alike.
-                let length = Span(turn.rules.staleness().0 * 3 / 2);
-                let length = if turn.rules.drains { length } else { Span::ZERO };
-                self.drain = Some(Lease::new((), turn.cx.monotonic(), Some(length)));
-                self.stop_if_drained(turn);
+                let length = Span(ctx.rules.staleness().0 * 3 / 2);
+                let length = if ctx.rules.drains { length } else { Span::ZERO };
+                self.drain = Some(Lease::new((), ctx.cx.monotonic(), Some(length)));
+                self.stop_if_drained(ctx);
             }
             // A stopped instance answers nothing, and the other messages are for other roles or late.
             _ => {}
         }
     }
 
-    pub(super) fn on_timer(&mut self, turn: &mut Turn, timer: Timer) {
+    pub(super) fn on_timer(&mut self, ctx: &mut Context, timer: Timer) {
         match timer {
-            Timer::Drain => self.stop_if_drained(turn),
+            Timer::Drain => self.stop_if_drained(ctx),
             Timer::Registration => {
-                turn.disk.number += 1;
-                self.ask_registry(turn);
+                ctx.disk.number += 1;
+                self.ask_registry(ctx);
             }
-            _ => turn.cx.bug("a timer of another role expired"),
+            _ => ctx.cx.bug("a timer of another role expired"),
         }
     }
 
     /// Registers, or deregisters, until the registry reacts.
-    fn ask_registry(&self, turn: &mut Turn) {
-        let number = turn.disk.number;
+    fn ask_registry(&self, ctx: &mut Context) {
+        let number = ctx.disk.number;
         if self.state == Phase::Serving {
-            turn.cx.send(THE_REGISTRY, Message::Register(number));
-            return self.expect_check(turn);
+            ctx.cx.send(THE_REGISTRY, Message::Register(number));
+            return self.expect_check(ctx);
         }
-        let id = turn.rules.own_id.then_some(turn.cx.me());
-        turn.cx.send(THE_REGISTRY, Message::Deregister(number, id));
-        turn.cx.set_timer(Timer::Registration, turn.rules.check_timeout);
+        let id = ctx.rules.own_id.then_some(ctx.cx.me());
+        ctx.cx.send(THE_REGISTRY, Message::Deregister(number, id));
+        ctx.cx.set_timer(Timer::Registration, ctx.rules.check_timeout);
     }
 
     /// If the registry does not check it for two intervals, it has forgotten the instance.
-    fn expect_check(&self, turn: &mut Turn) {
-        let wait = turn.rules.check_interval * 2 + turn.rules.check_timeout;
-        if turn.rules.registers_again {
-            turn.cx.set_timer(Timer::Registration, wait);
+    fn expect_check(&self, ctx: &mut Context) {
+        let wait = ctx.rules.check_interval * 2 + ctx.rules.check_timeout;
+        if ctx.rules.registers_again {
+            ctx.cx.set_timer(Timer::Registration, wait);
         } else {
-            turn.cx.cancel_timer(Timer::Registration);
+            ctx.cx.cancel_timer(Timer::Registration);
         }
     }
 
-    fn stop_if_drained(&mut self, turn: &mut Turn) {
-        if watch(&mut self.drain, turn.cx.monotonic(), Timer::Drain, turn.cx) {
+    fn stop_if_drained(&mut self, ctx: &mut Context) {
+        if watch(&mut self.drain, ctx.cx.monotonic(), Timer::Drain, ctx.cx) {
             self.state = Phase::Stopped;
         }
     }

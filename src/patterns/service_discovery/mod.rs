@@ -297,7 +297,7 @@ pub struct Disk {
     successes: Unhashed<u32>,
 }
 
-type Turn<'a, 'w> = crate::common::turn::Turn<'a, 'w, ServiceDiscovery>;
+type Context<'a, 'w> = crate::common::context::Context<'a, 'w, ServiceDiscovery>;
 
 impl Pattern for ServiceDiscovery {
     const INFO: &'static Info = &INFO;
@@ -352,17 +352,17 @@ impl Pattern for ServiceDiscovery {
     }
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<ServiceDiscovery>) -> Node {
-        let turn = &mut Turn::new(self, disk, cx);
-        match turn.cx.role() {
-            REGISTRY => Node::Registry(Registry::boot(turn)),
-            INSTANCE => Node::Instance(Instance::boot(turn)),
-            PROXY => Node::Proxy(Directory::boot(turn)),
+        let ctx = &mut Context::new(self, disk, cx);
+        match ctx.cx.role() {
+            REGISTRY => Node::Registry(Registry::boot(ctx)),
+            INSTANCE => Node::Instance(Instance::boot(ctx)),
+            PROXY => Node::Proxy(Directory::boot(ctx)),
             _ => {
-                self.workload().start(turn.cx);
+                self.workload().start(ctx.cx);
                 let own = self.proxies() == 0;
                 Node::Client(
                     Calling::Idle,
-                    if own { Directory::boot(turn) } else { Directory::default() },
+                    if own { Directory::boot(ctx) } else { Directory::default() },
                 )
             }
         }
@@ -376,18 +376,18 @@ impl Pattern for ServiceDiscovery {
         message: Message,
         cx: &mut Cx<ServiceDiscovery>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, message) {
-            (Node::Registry(registry), message) => registry.on_message(turn, from, message),
-            (Node::Instance(instance), message) => instance.on_message(turn, from, message),
+            (Node::Registry(registry), message) => registry.on_message(ctx, from, message),
+            (Node::Instance(instance), message) => instance.on_message(ctx, from, message),
             (Node::Proxy(it), message) => {
-                it.look_at_clock(turn);
+                it.look_at_clock(ctx);
                 match message {
-                    Message::Request(call) => it.call(turn, call),
-                    Message::Response(call) => turn.cx.send(call.client, message),
+                    Message::Request(call) => it.call(ctx, call),
+                    Message::Response(call) => ctx.cx.send(call.client, message),
                     Message::Instances { asked, revision, listed } => {
-                        for call in it.learn(turn, asked, revision, listed) {
-                            turn.cx.send(call.client, Message::Unavailable(call));
+                        for call in it.learn(ctx, asked, revision, listed) {
+                            ctx.cx.send(call.client, Message::Unavailable(call));
                         }
                     }
                     // These messages are for other roles.
@@ -395,14 +395,14 @@ impl Pattern for ServiceDiscovery {
                 }
             }
             (Node::Client(state, it), message) => {
-                it.look_at_clock(turn);
-                let open = |call: Call| call.number == turn.disk.number;
+                it.look_at_clock(ctx);
+                let open = |call: Call| call.number == ctx.disk.number;
                 match message {
-                    Message::Response(call) if open(call) => end(state, turn, Calling::Idle),
-                    Message::Unavailable(call) if open(call) => end(state, turn, Calling::Failed),
+                    Message::Response(call) if open(call) => end(state, ctx, Calling::Idle),
+                    Message::Unavailable(call) if open(call) => end(state, ctx, Calling::Failed),
                     Message::Instances { asked, revision, listed } => {
-                        for _call in it.learn(turn, asked, revision, listed) {
-                            end(state, turn, Calling::Failed);
+                        for _call in it.learn(ctx, asked, revision, listed) {
+                            end(state, ctx, Calling::Failed);
                         }
                     }
                     // Late answers, and messages for other roles.
@@ -419,36 +419,36 @@ impl Pattern for ServiceDiscovery {
         timer: Timer,
         cx: &mut Cx<ServiceDiscovery>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Registry(registry) => registry.on_timer(turn, timer),
-            Node::Instance(instance) => instance.on_timer(turn, timer),
+            Node::Registry(registry) => registry.on_timer(ctx, timer),
+            Node::Instance(instance) => instance.on_timer(ctx, timer),
             Node::Proxy(it) | Node::Client(_, it)
                 if matches!(timer, Timer::Refresh | Timer::Expiry) =>
             {
-                it.look_at_clock(turn);
+                it.look_at_clock(ctx);
                 if timer == Timer::Refresh {
-                    it.on_refresh_due(turn);
+                    it.on_refresh_due(ctx);
                 }
             }
             Node::Client(state, it) => {
-                it.look_at_clock(turn);
+                it.look_at_clock(ctx);
                 match timer {
                     Timer::Call => {
                         it.forget_calls();
-                        end(state, turn, Calling::Failed);
+                        end(state, ctx, Calling::Failed);
                     }
                     Timer::Workload => {
-                        self.workload().due(turn.cx);
+                        self.workload().due(ctx.cx);
                         if *state != Calling::Waiting {
-                            turn.cx.workload("call");
-                            begin(state, it, turn);
+                            ctx.cx.workload("call");
+                            begin(state, it, ctx);
                         }
                     }
-                    _ => turn.cx.bug("a timer of another role expired"),
+                    _ => ctx.cx.bug("a timer of another role expired"),
                 }
             }
-            Node::Proxy(_) => turn.cx.bug("a timer of another role expired"),
+            Node::Proxy(_) => ctx.cx.bug("a timer of another role expired"),
         }
     }
 
@@ -463,16 +463,16 @@ impl Pattern for ServiceDiscovery {
         input: &Input,
         cx: &mut Cx<ServiceDiscovery>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Instance(instance) => instance.on_input(turn, *input),
+            Node::Instance(instance) => instance.on_input(ctx, *input),
             Node::Client(Calling::Waiting, it) => {
-                it.look_at_clock(turn);
-                turn.cx.note("waits for the answer to its last call");
+                it.look_at_clock(ctx);
+                ctx.cx.note("waits for the answer to its last call");
             }
             Node::Client(state, it) => {
-                it.look_at_clock(turn);
-                begin(state, it, turn);
+                it.look_at_clock(ctx);
+                begin(state, it, ctx);
             }
             // The other roles have no inputs.
             Node::Registry(_) | Node::Proxy(_) => {}
@@ -546,25 +546,25 @@ impl ServiceDiscovery {
 }
 
 /// A client calls the service: through its proxy, if it has one.
-fn begin(state: &mut Calling, directory: &mut Directory, turn: &mut Turn) {
-    turn.disk.number += 1;
+fn begin(state: &mut Calling, directory: &mut Directory, ctx: &mut Context) {
+    ctx.disk.number += 1;
     *state = Calling::Waiting;
-    turn.cx.set_timer(Timer::Call, turn.rules.call_timeout);
-    let call = Call { client: turn.cx.me(), number: turn.disk.number };
+    ctx.cx.set_timer(Timer::Call, ctx.rules.call_timeout);
+    let call = Call { client: ctx.cx.me(), number: ctx.disk.number };
     // One load balancer is for all clients, and each sidecar for one.
-    match turn.cx.nodes(PROXY).take(usize::from(turn.cx.index()) + 1).last() {
-        Some(proxy) => turn.cx.send(proxy, Message::Request(call)),
-        None => directory.call(turn, call),
+    match ctx.cx.nodes(PROXY).take(usize::from(ctx.cx.index()) + 1).last() {
+        Some(proxy) => ctx.cx.send(proxy, Message::Request(call)),
+        None => directory.call(ctx, call),
     }
 }
 
 /// The call of a client ends, if it has not ended before.
-fn end(state: &mut Calling, turn: &mut Turn, how: Calling) {
+fn end(state: &mut Calling, ctx: &mut Context, how: Calling) {
     if *state == Calling::Waiting {
         *state = how;
-        turn.cx.cancel_timer(Timer::Call);
+        ctx.cx.cancel_timer(Timer::Call);
         let failed = how == Calling::Failed;
-        turn.disk.successes.0 += u32::from(!failed);
-        turn.cx.measure(if failed { Metric::Failed } else { Metric::Answered }, 1);
+        ctx.disk.successes.0 += u32::from(!failed);
+        ctx.cx.measure(if failed { Metric::Failed } else { Metric::Answered }, 1);
     }
 }

@@ -1,6 +1,6 @@
 //! The registry: which instances there are, and which of them have passed their last check.
 
-use super::{Disk, INSTANCE, Message, Metric, Mode, Number, ServiceDiscovery, Timer, Turn};
+use super::{Context, Disk, INSTANCE, Message, Metric, Mode, Number, ServiceDiscovery, Timer};
 use crate::common::quorum::NodeSet;
 use kernel::table::Table;
 use pattern::prelude::*;
@@ -22,89 +22,89 @@ pub struct Entry {
 }
 
 impl Registry {
-    pub(super) fn boot(turn: &mut Turn) -> Registry {
-        turn.disk.entries.resize(turn.rules.instances.into(), Entry::default());
+    pub(super) fn boot(ctx: &mut Context) -> Registry {
+        ctx.disk.entries.resize(ctx.rules.instances.into(), Entry::default());
         let mut registry = Registry::default();
-        registry.on_timer(turn, Timer::Round);
+        registry.on_timer(ctx, Timer::Round);
         registry
     }
 
-    pub(super) fn on_timer(&mut self, turn: &mut Turn, timer: Timer) {
-        self.update(turn);
+    pub(super) fn on_timer(&mut self, ctx: &mut Context, timer: Timer) {
+        self.update(ctx);
         if timer != Timer::Round {
             return;
         }
-        turn.cx.set_timer(Timer::Round, turn.rules.check_interval);
-        turn.cx.set_timer(Timer::Check, turn.rules.check_timeout);
-        for (instance, entry) in turn.cx.nodes(INSTANCE).zip(&turn.disk.entries) {
-            if entry.passing.is_some() && turn.rules.health_check {
-                turn.cx.send(instance, Message::Check(turn.cx.monotonic()));
+        ctx.cx.set_timer(Timer::Round, ctx.rules.check_interval);
+        ctx.cx.set_timer(Timer::Check, ctx.rules.check_timeout);
+        for (instance, entry) in ctx.cx.nodes(INSTANCE).zip(&ctx.disk.entries) {
+            if entry.passing.is_some() && ctx.rules.health_check {
+                ctx.cx.send(instance, Message::Check(ctx.cx.monotonic()));
             }
         }
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
-        self.update(turn);
-        let (now, checks) = (turn.cx.monotonic(), turn.rules.health_check);
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
+        self.update(ctx);
+        let (now, checks) = (ctx.cx.monotonic(), ctx.rules.health_check);
         // Instances come after the registry.
         let place = |id: NodeId| usize::from(id.0 - 1);
         match message {
             Message::Register(number) => {
-                let entry = &mut turn.disk.entries[place(from)];
+                let entry = &mut ctx.disk.entries[place(from)];
                 if number > entry.last {
                     // It is listed when it has passed its first check.
                     let first = if checks { now } else { Time::NEVER };
                     *entry = Entry { last: number, passing: entry.passing.or(Some(first)) };
                     if checks {
-                        turn.cx.send(from, Message::Check(now));
+                        ctx.cx.send(from, Message::Check(now));
                     }
                 }
             }
             Message::Deregister(number, id) => {
-                let entry = id.map(|id| &mut turn.disk.entries[place(id)]);
+                let entry = id.map(|id| &mut ctx.disk.entries[place(id)]);
                 if let Some(entry) = entry.filter(|entry| number > entry.last) {
                     *entry = Entry { last: number, passing: None };
                 }
-                turn.cx.send(from, Message::Deregistered(number));
+                ctx.cx.send(from, Message::Deregistered(number));
             }
             Message::Healthy(asked) => {
                 // The time counts from the question: the answer may have been on its way for long.
-                let until = asked + turn.rules.check_interval + turn.rules.check_timeout;
-                let passing = &mut turn.disk.entries[place(from)].passing;
+                let until = asked + ctx.rules.check_interval + ctx.rules.check_timeout;
+                let passing = &mut ctx.disk.entries[place(from)].passing;
                 *passing = passing.map(|old| old.max(until));
             }
             Message::Query(asked) => {
-                if turn.rules.mode == Mode::Mesh {
+                if ctx.rules.mode == Mode::Mesh {
                     self.subscribers.insert(from, asked);
                 }
-                turn.tell(from, asked);
+                ctx.tell(from, asked);
             }
             // These messages are for other roles.
             _ => {}
         }
-        self.update(turn);
+        self.update(ctx);
     }
 
     /// Takes instances off the list whose checks have failed, and forgets those that have failed for long.
-    fn update(&self, turn: &mut Turn) {
-        let now = turn.cx.monotonic();
+    fn update(&self, ctx: &mut Context) {
+        let now = ctx.cx.monotonic();
         let mut listed = NodeSet::default();
-        for (instance, entry) in turn.cx.nodes(INSTANCE).zip(&mut turn.disk.entries) {
-            entry.passing = entry.passing.filter(|it| now < *it + turn.rules.deregister_after);
+        for (instance, entry) in ctx.cx.nodes(INSTANCE).zip(&mut ctx.disk.entries) {
+            entry.passing = entry.passing.filter(|it| now < *it + ctx.rules.deregister_after);
             if entry.passing.is_some_and(|until| now < until) {
                 listed.insert(instance);
             }
         }
-        if listed != turn.disk.listed {
-            turn.disk.listed = listed;
-            turn.disk.revision += 1;
-            turn.cx.measure(Metric::Listed, listed.len().into());
-            self.subscribers.iter().for_each(|(subscriber, asked)| turn.tell(*subscriber, *asked));
+        if listed != ctx.disk.listed {
+            ctx.disk.listed = listed;
+            ctx.disk.revision += 1;
+            ctx.cx.measure(Metric::Listed, listed.len().into());
+            self.subscribers.iter().for_each(|(subscriber, asked)| ctx.tell(*subscriber, *asked));
         }
     }
 }
 
-impl Turn<'_, '_> {
+impl Context<'_, '_> {
     /// Sends the list to somebody who has asked for it then.
     fn tell(&mut self, to: NodeId, asked: Time) {
         let Disk { revision, listed, .. } = *self.disk;

@@ -4,7 +4,7 @@
 use super::log::{Entry, Post};
 use super::memory::Mechanism;
 use super::message::{Message, Written};
-use super::{Disk, Metric, Request, SessionGuarantees, THE_PRIMARY, Timer, Turn};
+use super::{Context, Disk, Metric, Request, SessionGuarantees, THE_PRIMARY, Timer};
 use crate::common::client::Requests;
 use crate::common::spans::Spans;
 use crate::common::unhashed::Unhashed;
@@ -68,9 +68,9 @@ struct Waiting {
 }
 
 impl Client {
-    pub(super) fn boot(turn: &mut Turn) -> Client {
-        turn.rules.workload().start(turn.cx);
-        let next = turn.cx.index() % turn.rules.replicas;
+    pub(super) fn boot(ctx: &mut Context) -> Client {
+        ctx.rules.workload().start(ctx.cx);
+        let next = ctx.cx.index() % ctx.rules.replicas;
         Client { next, ..Client::default() }
     }
 
@@ -87,30 +87,30 @@ impl Client {
         }
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         let Some(waiting) = self.requests.waiting_mut() else { return };
         match (waiting.request, message) {
             (Request::Append(key, value), Message::WriteResponse(Written { serial, lsn, .. }))
                 if serial == waiting.serial =>
             {
-                turn.disk.memory.has_written(turn.rules, key, Post { lsn, value });
-                self.finish(turn, Outcome::Done(None));
+                ctx.disk.memory.has_written(ctx.rules, key, Post { lsn, value });
+                self.finish(ctx, Outcome::Done(None));
             }
             (Request::Get(key), Message::ReadResponse { serial, lsn, posts })
                 if serial == waiting.serial =>
             {
                 let by = if from == THE_PRIMARY { Metric::ByPrimary } else { Metric::ByReplica };
-                turn.cx.measure(by, 1);
-                turn.cx.measure_since(Metric::ReadLatency, waiting.since);
+                ctx.cx.measure(by, 1);
+                ctx.cx.measure_since(Metric::ReadLatency, waiting.since);
                 self.received = posts.iter().map(|post| post.value).collect();
-                let posts = turn.disk.memory.has_read(turn.rules, key, lsn, posts);
-                self.finish_read(turn, key, &posts);
+                let posts = ctx.disk.memory.has_read(ctx.rules, key, lsn, posts);
+                self.finish_read(ctx, key, &posts);
             }
             (Request::Get(_), Message::TooOld { serial, .. }) if serial == waiting.serial => {
                 waiting.held_back = true;
                 // Answers from servers that were asked earlier say nothing new.
                 if from == waiting.target {
-                    self.on_timeout(turn);
+                    self.on_timeout(ctx);
                 }
             }
             // A repeated answer, an answer to an abandoned request, or a message for another role.
@@ -119,110 +119,110 @@ impl Client {
     }
 
     /// The next request of its own is due. A client that is waiting does not start another one.
-    pub(super) fn on_workload(&mut self, turn: &mut Turn) {
-        turn.rules.workload().due(turn.cx);
+    pub(super) fn on_workload(&mut self, ctx: &mut Context) {
+        ctx.rules.workload().due(ctx.cx);
         if self.requests.is_idle() {
-            let request = own_request(turn.rules, turn.cx.index(), turn.disk.serial);
-            turn.cx.workload(request.call().to_string());
-            self.ask(turn, request);
+            let request = own_request(ctx.rules, ctx.cx.index(), ctx.disk.serial);
+            ctx.cx.workload(request.call().to_string());
+            self.ask(ctx, request);
         }
     }
 
     /// The server has not answered in time, so the next one is asked.
-    pub(super) fn on_timeout(&mut self, turn: &mut Turn) {
+    pub(super) fn on_timeout(&mut self, ctx: &mut Context) {
         let Some(waiting) = self.requests.waiting_mut() else {
-            return turn.cx.bug("no request is in flight");
+            return ctx.cx.bug("no request is in flight");
         };
-        waiting.spans.end_step(turn.cx, Tone::Bad);
+        waiting.spans.end_step(ctx.cx, Tone::Bad);
         waiting.retries += 1;
-        waiting.target = server(turn, waiting);
-        waiting.send(turn);
+        waiting.target = server(ctx, waiting);
+        waiting.send(ctx);
     }
 
     /// The client gives up a read. With a cache, it shows what the cache has.
-    pub(super) fn on_impatience(&mut self, turn: &mut Turn) {
+    pub(super) fn on_impatience(&mut self, ctx: &mut Context) {
         let Some(&Waiting { request: Request::Get(key), since, .. }) = self.requests.waiting()
         else {
-            return turn.cx.bug("no read is in flight");
+            return ctx.cx.bug("no read is in flight");
         };
-        turn.cx.measure(Metric::TurnedAway, 1);
-        turn.cx.measure_since(Metric::ReadLatency, since);
-        if turn.rules.mechanism() == Some(Mechanism::Cache) {
-            turn.cx.note(format_args!("reaches no server, and reads {key} from its cache"));
-            let posts = turn.disk.memory.cached(key).to_vec();
+        ctx.cx.measure(Metric::TurnedAway, 1);
+        ctx.cx.measure_since(Metric::ReadLatency, since);
+        if ctx.rules.mechanism() == Some(Mechanism::Cache) {
+            ctx.cx.note(format_args!("reaches no server, and reads {key} from its cache"));
+            let posts = ctx.disk.memory.cached(key).to_vec();
             self.received.clear();
-            return self.finish_read(turn, key, &posts);
+            return self.finish_read(ctx, key, &posts);
         }
         self.turned_away += 1;
-        turn.cx.note(format_args!("gives up reading {key}"));
-        self.finish(turn, Outcome::Failed);
+        ctx.cx.note(format_args!("gives up reading {key}"));
+        self.finish(ctx, Outcome::Failed);
     }
 
     /// Starts a request, after the previous one was answered.
-    pub(super) fn ask(&mut self, turn: &mut Turn, request: Request) {
+    pub(super) fn ask(&mut self, ctx: &mut Context, request: Request) {
         self.requests.push(request);
-        self.start_next(turn);
+        self.start_next(ctx);
     }
 
-    fn start_next(&mut self, turn: &mut Turn) {
+    fn start_next(&mut self, ctx: &mut Context) {
         let Some(request) = self.requests.start_next() else { return };
-        turn.disk.serial += 1;
-        let serial = turn.disk.serial;
+        ctx.disk.serial += 1;
+        let serial = ctx.disk.serial;
         let (does, key) = match request {
             Request::Append(key, _) => ("append to", key),
             Request::Get(key) => ("read", key),
         };
-        let op = turn.cx.invoke(request.call());
-        let spans = Spans::begin(turn.cx, Some(op.0), format_args!("{does} {key}"));
-        let first = self.first_server(turn, request);
+        let op = ctx.cx.invoke(request.call());
+        let spans = Spans::begin(ctx.cx, Some(op.0), format_args!("{does} {key}"));
+        let first = self.first_server(ctx, request);
         if matches!(request, Request::Get(_)) {
-            turn.cx.set_timer(Timer::Patience(serial), turn.rules.patience);
+            ctx.cx.set_timer(Timer::Patience(serial), ctx.rules.patience);
             self.unread_since.get_or_insert(serial);
         }
-        let (retries, target, held_back, since) = (0, first, false, turn.cx.now());
+        let (retries, target, held_back, since) = (0, first, false, ctx.cx.now());
         let waiting =
             Waiting { request, serial, op, first, retries, target, held_back, since, spans };
-        self.requests.wait(waiting).send(turn);
+        self.requests.wait(waiting).send(ctx);
     }
 
     /// The server that is asked first. A sticky session stays with its first server; without the
     /// read set, only writes bind it to a server.
-    fn first_server(&mut self, turn: &mut Turn, request: Request) -> NodeId {
-        let sticky = turn.rules.mechanism() == Some(Mechanism::Sticky);
+    fn first_server(&mut self, ctx: &mut Context, request: Request) -> NodeId {
+        let sticky = ctx.rules.mechanism() == Some(Mechanism::Sticky);
         let writes = matches!(request, Request::Append(..));
         if writes && !sticky {
             return THE_PRIMARY;
         }
-        if let Some(replica) = turn.disk.memory.replica.filter(|_| sticky) {
+        if let Some(replica) = ctx.disk.memory.replica.filter(|_| sticky) {
             return replica;
         }
-        let replica = turn.rules.replica(self.next);
-        self.next = (self.next + 1) % turn.rules.replicas;
-        if sticky && (writes || turn.rules.read_set) {
-            turn.disk.memory.replica = Some(replica);
+        let replica = ctx.rules.replica(self.next);
+        self.next = (self.next + 1) % ctx.rules.replicas;
+        if sticky && (writes || ctx.rules.read_set) {
+            ctx.disk.memory.replica = Some(replica);
         }
         replica
     }
 
-    fn finish_read(&mut self, turn: &mut Turn, key: Key, posts: &[Post]) {
+    fn finish_read(&mut self, ctx: &mut Context, key: Key, posts: &[Post]) {
         let values: Vec<u32> = posts.iter().map(|post| post.value).collect();
         (self.shown, self.unread_since) = (Some((key, values.clone())), None);
-        self.finish(turn, Outcome::Listed(values));
+        self.finish(ctx, Outcome::Listed(values));
     }
 
-    fn finish(&mut self, turn: &mut Turn, outcome: Outcome) {
+    fn finish(&mut self, ctx: &mut Context, outcome: Outcome) {
         let Some(mut waiting) = self.requests.end() else {
-            return turn.cx.bug("no request is in flight");
+            return ctx.cx.bug("no request is in flight");
         };
         let how = if outcome == Outcome::Failed { Tone::Bad } else { Tone::Good };
         if outcome != Outcome::Failed {
             self.succeeded.0 = Some((waiting.serial, waiting.request));
         }
-        turn.cx.cancel_timer(Timer::Request(waiting.serial));
-        turn.cx.cancel_timer(Timer::Patience(waiting.serial));
-        turn.cx.complete(waiting.op, outcome);
-        waiting.spans.end(turn.cx, how);
-        self.start_next(turn);
+        ctx.cx.cancel_timer(Timer::Request(waiting.serial));
+        ctx.cx.cancel_timer(Timer::Patience(waiting.serial));
+        ctx.cx.complete(waiting.op, outcome);
+        waiting.spans.end(ctx.cx, how);
+        self.start_next(ctx);
     }
 
     pub(super) fn show(&self, rules: &SessionGuarantees, disk: &Disk, view: &mut NodeView) {
@@ -248,31 +248,31 @@ impl Client {
 
 impl Waiting {
     /// Sends the request to the next server.
-    fn send(&mut self, turn: &mut Turn) {
-        let (client, serial) = (turn.cx.me(), self.serial);
+    fn send(&mut self, ctx: &mut Context) {
+        let (client, serial) = (ctx.cx.me(), self.serial);
         let message = match self.request {
             Request::Append(key, value) => Message::Write(Entry { client, serial, key, value }),
-            Request::Get(key) => Message::Read { serial, key, token: turn.disk.memory.token },
+            Request::Get(key) => Message::Read { serial, key, token: ctx.disk.memory.token },
         };
-        self.spans.step(turn.cx, turn.cx.name(self.target));
-        turn.cx.send(self.target, message);
-        turn.cx.set_timer(Timer::Request(serial), turn.rules.request_timeout);
+        self.spans.step(ctx.cx, ctx.cx.name(self.target));
+        ctx.cx.send(self.target, message);
+        ctx.cx.set_timer(Timer::Request(serial), ctx.rules.request_timeout);
     }
 }
 
 /// The server to ask this time. Writes go to the primary, and with sticky sessions everything goes
 /// to the session's replica. Reads go to one replica after the other, then to the primary, then
 /// round again.
-fn server(turn: &Turn, waiting: &Waiting) -> NodeId {
+fn server(ctx: &Context, waiting: &Waiting) -> NodeId {
     let Waiting { request, first, retries, .. } = *waiting;
-    let bound = turn.disk.memory.replica == Some(first);
+    let bound = ctx.disk.memory.replica == Some(first);
     if bound || matches!(request, Request::Append(..)) {
         return first;
     }
-    let replicas = turn.rules.replicas;
+    let replicas = ctx.rules.replicas;
     match retries % (replicas + 1) {
         round if round == replicas => THE_PRIMARY,
-        round => turn.rules.replica((first.0 - 1 + round) % replicas),
+        round => ctx.rules.replica((first.0 - 1 + round) % replicas),
     }
 }
 

@@ -41,7 +41,7 @@ use primary::Primary;
 use replica::Replica;
 
 use crate::common::client::{Workload, numbered, parse_call};
-use crate::common::turn;
+use crate::common::context;
 use kernel::history::{Call, Key};
 use pattern::prelude::*;
 
@@ -225,7 +225,7 @@ pub struct Disk {
     serial: u32,
 }
 
-type Turn<'a, 'w> = turn::Turn<'a, 'w, SessionGuarantees>;
+type Context<'a, 'w> = context::Context<'a, 'w, SessionGuarantees>;
 
 impl SessionGuarantees {
     /// The mechanism of the sessions; `None` if they have no guarantees.
@@ -263,11 +263,11 @@ impl Pattern for SessionGuarantees {
     }
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<SessionGuarantees>) -> Node {
-        let turn = &mut Turn::new(self, disk, cx);
-        match turn.cx.role() {
-            PRIMARY => Node::Primary(Primary::boot(turn)),
-            REPLICA => Node::Replica(Replica::boot(turn)),
-            _ => Node::Client(Client::boot(turn)),
+        let ctx = &mut Context::new(self, disk, cx);
+        match ctx.cx.role() {
+            PRIMARY => Node::Primary(Primary::boot(ctx)),
+            REPLICA => Node::Replica(Replica::boot(ctx)),
+            _ => Node::Client(Client::boot(ctx)),
         }
     }
 
@@ -279,11 +279,11 @@ impl Pattern for SessionGuarantees {
         message: Message,
         cx: &mut Cx<SessionGuarantees>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Primary(it) => it.on_message(turn, from, message),
-            Node::Replica(it) => it.on_message(turn, from, message),
-            Node::Client(it) => it.on_message(turn, from, message),
+            Node::Primary(it) => it.on_message(ctx, from, message),
+            Node::Replica(it) => it.on_message(ctx, from, message),
+            Node::Client(it) => it.on_message(ctx, from, message),
         }
     }
 
@@ -294,15 +294,15 @@ impl Pattern for SessionGuarantees {
         timer: Timer,
         cx: &mut Cx<SessionGuarantees>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
-            (Node::Primary(it), Timer::Resend) => it.on_resend(turn),
-            (Node::Replica(it), Timer::Replay) => it.on_replay(turn),
-            (Node::Client(it), Timer::Request(_)) => it.on_timeout(turn),
-            (Node::Client(it), Timer::Patience(_)) => it.on_impatience(turn),
-            (Node::Client(it), Timer::Workload) => it.on_workload(turn),
+            (Node::Primary(it), Timer::Resend) => it.on_resend(ctx),
+            (Node::Replica(it), Timer::Replay) => it.on_replay(ctx),
+            (Node::Client(it), Timer::Request(_)) => it.on_timeout(ctx),
+            (Node::Client(it), Timer::Patience(_)) => it.on_impatience(ctx),
+            (Node::Client(it), Timer::Workload) => it.on_workload(ctx),
             (Node::Primary(_) | Node::Replica(_) | Node::Client(_), _) => {
-                turn.cx.bug("a timer of another role expired")
+                ctx.cx.bug("a timer of another role expired")
             }
         }
     }
@@ -329,10 +329,10 @@ impl Pattern for SessionGuarantees {
     ) {
         match (node, input) {
             (Node::Client(it), Input::Append(request) | Input::Get(request)) => {
-                it.ask(&mut Turn::new(self, disk, cx), *request);
+                it.ask(&mut Context::new(self, disk, cx), *request);
             }
             (Node::Primary(_), Input::TakeOver(replica)) => {
-                primary::take_over(&mut Turn::new(self, disk, cx), *replica);
+                primary::take_over(&mut Context::new(self, disk, cx), *replica);
             }
             (Node::Client(_) | Node::Primary(_) | Node::Replica(_), _) => {
                 cx.note("is asked by clients only");

@@ -3,7 +3,7 @@
 
 use super::log::{Entry, Lsn};
 use super::message::{Message, Progress, Written};
-use super::{Disk, Metric, REPLICA, SessionGuarantees, Timer, Turn};
+use super::{Context, Disk, Metric, REPLICA, SessionGuarantees, Timer};
 use pattern::prelude::*;
 
 states! {
@@ -41,26 +41,26 @@ struct Known {
 pub(super) const BATCH: usize = 16;
 
 /// A primary without a log asks a replica for its own.
-pub(super) fn take_over(turn: &mut Turn, replica: NodeId) {
-    if turn.disk.log.gapless() == 0 {
-        turn.cx.send(replica, Message::Subscribe(Progress::default()));
+pub(super) fn take_over(ctx: &mut Context, replica: NodeId) {
+    if ctx.disk.log.gapless() == 0 {
+        ctx.cx.send(replica, Message::Subscribe(Progress::default()));
     } else {
-        turn.cx.note("has a log of its own");
+        ctx.cx.note("has a log of its own");
     }
 }
 
 impl Primary {
     /// Starts with the log on the disk, and asks the replicas to subscribe again.
-    pub(super) fn boot(turn: &mut Turn) -> Primary {
-        let last = turn.disk.log.gapless();
+    pub(super) fn boot(ctx: &mut Context) -> Primary {
+        let last = ctx.disk.log.gapless();
         let known = Known { sent: last, ..Known::default() };
-        let replicas = vec![known; turn.rules.replicas.into()];
-        turn.cx.measure(Metric::Behind, last * Lsn::from(turn.rules.replicas));
+        let replicas = vec![known; ctx.rules.replicas.into()];
+        ctx.cx.measure(Metric::Behind, last * Lsn::from(ctx.rules.replicas));
         if last > 0 {
-            for replica in turn.cx.nodes(REPLICA) {
-                turn.cx.send(replica, Message::Replicate { first: last + 1, entries: Vec::new() });
+            for replica in ctx.cx.nodes(REPLICA) {
+                ctx.cx.send(replica, Message::Replicate { first: last + 1, entries: Vec::new() });
             }
-            turn.cx.set_timer(Timer::Resend, turn.rules.resend);
+            ctx.cx.set_timer(Timer::Resend, ctx.rules.resend);
         }
         Primary { replicas, resending: last > 0 }
     }
@@ -69,32 +69,32 @@ impl Primary {
         if self.resending { State::Replicating } else { State::Replicated }
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         match message {
-            Message::Write(entry) => self.write(turn, from, entry),
+            Message::Write(entry) => self.write(ctx, from, entry),
             // The primary has all there is, unless it has lost its disk: then it refuses as replicas do.
             Message::Read { serial, key, token } => {
-                let lsn = turn.disk.log.gapless();
+                let lsn = ctx.disk.log.gapless();
                 let answer = if lsn < token {
                     Message::TooOld { serial, lsn }
                 } else {
-                    let posts = turn.disk.log.list(key, 1..=lsn);
+                    let posts = ctx.disk.log.list(key, 1..=lsn);
                     Message::ReadResponse { serial, lsn, posts }
                 };
-                turn.cx.send(from, answer);
+                ctx.cx.send(from, answer);
             }
             // Earlier entries were lost, or are sent twice now.
-            Message::Subscribe(has) => self.on_progress(turn, from, has, has.received),
+            Message::Subscribe(has) => self.on_progress(ctx, from, has, has.received),
             Message::ReplicateResponse(has) => {
                 let sent = self.known(from).sent.max(has.received);
-                self.on_progress(turn, from, has, sent);
+                self.on_progress(ctx, from, has, sent);
             }
             // The log of a replica, which it takes over.
-            Message::Replicate { first, entries } if turn.disk.log.gapless() == 0 => {
+            Message::Replicate { first, entries } if ctx.disk.log.gapless() == 0 => {
                 for (lsn, entry) in (first..).zip(entries) {
-                    turn.disk.log.store(lsn, entry);
+                    ctx.disk.log.store(lsn, entry);
                 }
-                *self = Primary::boot(turn);
+                *self = Primary::boot(ctx);
             }
             // These messages are for other roles.
             Message::WriteResponse(_)
@@ -105,62 +105,62 @@ impl Primary {
     }
 
     /// Retransmission timeout: sends all entries again that were not acknowledged.
-    pub(super) fn on_resend(&mut self, turn: &mut Turn) {
+    pub(super) fn on_resend(&mut self, ctx: &mut Context) {
         self.resending = false;
         self.replicas.iter_mut().for_each(|it| it.sent = it.has.received);
-        self.ship_to_all(turn);
+        self.ship_to_all(ctx);
     }
 
     /// Appends a write, unless it is a retry of a write in the log; answers in both cases.
-    fn write(&mut self, turn: &mut Turn, from: NodeId, entry: Entry) {
+    fn write(&mut self, ctx: &mut Context, from: NodeId, entry: Entry) {
         let Entry { client, serial, .. } = entry;
-        let lsn = match turn.disk.log.last_of(client) {
+        let lsn = match ctx.disk.log.last_of(client) {
             // An old copy that was delayed: the session has written again since.
             Some((last, _)) if serial < last => return,
             Some((last, lsn)) if serial == last => lsn,
-            Some(_) | None => turn.disk.log.append(entry),
+            Some(_) | None => ctx.disk.log.append(entry),
         };
-        turn.cx.send(from, Message::WriteResponse(Written { client, serial, lsn }));
-        self.ship_to_all(turn);
+        ctx.cx.send(from, Message::WriteResponse(Written { client, serial, lsn }));
+        self.ship_to_all(ctx);
     }
 
-    fn ship_to_all(&mut self, turn: &mut Turn) {
-        for replica in turn.cx.nodes(REPLICA) {
-            self.ship(turn, replica);
+    fn ship_to_all(&mut self, ctx: &mut Context) {
+        for replica in ctx.cx.nodes(REPLICA) {
+            self.ship(ctx, replica);
         }
-        self.await_replicas(turn);
+        self.await_replicas(ctx);
     }
 
     /// Sends a replica the entries that were not sent to it yet.
-    fn ship(&mut self, turn: &mut Turn, replica: NodeId) {
+    fn ship(&mut self, ctx: &mut Context, replica: NodeId) {
         let known = self.known(replica);
         let first = known.sent + 1;
-        let entries = turn.disk.log.from(first, BATCH);
+        let entries = ctx.disk.log.from(first, BATCH);
         known.sent += entries.len() as Lsn;
         if !entries.is_empty() {
-            turn.cx.send(replica, Message::Replicate { first, entries });
+            ctx.cx.send(replica, Message::Replicate { first, entries });
         }
     }
 
     /// A replica reports its progress. If reports overtake each other, the older one only causes
     /// entries to be sent twice.
-    fn on_progress(&mut self, turn: &mut Turn, replica: NodeId, has: Progress, sent: Lsn) {
+    fn on_progress(&mut self, ctx: &mut Context, replica: NodeId, has: Progress, sent: Lsn) {
         *self.known(replica) = Known { sent, has };
-        self.ship(turn, replica);
-        self.await_replicas(turn);
+        self.ship(ctx, replica);
+        self.await_replicas(ctx);
     }
 
     /// Keeps the retransmission timeout running while a replica lacks entries, and records how
     /// many. Sending new entries does not restart the timeout.
-    fn await_replicas(&mut self, turn: &mut Turn) {
-        let last = turn.disk.log.gapless();
+    fn await_replicas(&mut self, ctx: &mut Context) {
+        let last = ctx.disk.log.gapless();
         let lacking = self.replicas.iter().map(|it| last.saturating_sub(it.has.replayed)).sum();
-        turn.cx.measure(Metric::Behind, lacking);
+        ctx.cx.measure(Metric::Behind, lacking);
         let lacks = self.replicas.iter().any(|it| it.has.received < last);
         if lacks && !self.resending {
-            turn.cx.set_timer(Timer::Resend, turn.rules.resend);
+            ctx.cx.set_timer(Timer::Resend, ctx.rules.resend);
         } else if !lacks && self.resending {
-            turn.cx.cancel_timer(Timer::Resend);
+            ctx.cx.cancel_timer(Timer::Resend);
         }
         self.resending = lacks;
     }

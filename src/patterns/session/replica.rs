@@ -3,7 +3,7 @@
 
 use super::log::{Entry, Lsn, Post};
 use super::message::{Message, Progress, Written};
-use super::{Disk, THE_PRIMARY, Timer, Turn};
+use super::{Context, Disk, THE_PRIMARY, Timer};
 use pattern::prelude::*;
 
 states! {
@@ -35,18 +35,18 @@ pub struct Replica {
 
 impl Replica {
     /// Starts with the data on the disk, and reports its progress to the primary.
-    pub(super) fn boot(turn: &mut Turn) -> Replica {
-        let replayed = &turn.disk.replayed;
-        let stored = turn.disk.log.entries().map(|(lsn, _)| lsn);
+    pub(super) fn boot(ctx: &mut Context) -> Replica {
+        let replayed = &ctx.disk.replayed;
+        let stored = ctx.disk.log.entries().map(|(lsn, _)| lsn);
         let waiting = gathered(stored.filter(|lsn| !replayed.contains(lsn)));
         let mut replica =
             Replica { waiting, replaying: false, answers: Vec::new(), unstored: Vec::new() };
         // With an empty log there is nothing to report: the primary sends the log from the
         // beginning.
-        if turn.disk.log.gapless() > 0 {
-            report_progress(turn, Message::Subscribe);
+        if ctx.disk.log.gapless() > 0 {
+            report_progress(ctx, Message::Subscribe);
         }
-        replica.schedule(turn);
+        replica.schedule(ctx);
         replica
     }
 
@@ -54,54 +54,54 @@ impl Replica {
         if self.waiting.is_empty() { State::Current } else { State::Replaying }
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         match message {
             Message::Replicate { entries, .. } if entries.is_empty() => {
-                report_progress(turn, Message::Subscribe);
+                report_progress(ctx, Message::Subscribe);
             }
             Message::Replicate { first, entries } => {
                 for (lsn, entry) in (first..).zip(entries) {
-                    if turn.disk.log.store(lsn, entry) {
+                    if ctx.disk.log.store(lsn, entry) {
                         self.waiting.push(lsn);
                     }
                 }
-                report_progress(turn, Message::ReplicateResponse);
-                self.schedule(turn);
+                report_progress(ctx, Message::ReplicateResponse);
+                self.schedule(ctx);
             }
             Message::Read { serial, key, token } => {
-                let lsn = position(turn.disk);
+                let lsn = position(ctx.disk);
                 let answer = if lsn < token {
                     Message::TooOld { serial, lsn }
                 } else {
-                    let mut posts = turn.disk.log.list(key, turn.disk.replayed.iter().copied());
+                    let mut posts = ctx.disk.log.list(key, ctx.disk.replayed.iter().copied());
                     let unstored = self.unstored.iter().filter(|entry| entry.key == key);
                     unstored.for_each(|entry| posts.push(Post { lsn: 0, value: entry.value }));
                     Message::ReadResponse { serial, lsn, posts }
                 };
-                turn.cx.send(from, answer);
+                ctx.cx.send(from, answer);
             }
             // In a sticky session, writes go through the replica.
-            Message::Write(entry) if turn.rules.stored_writes => {
-                turn.cx.send(THE_PRIMARY, Message::Write(entry));
+            Message::Write(entry) if ctx.rules.stored_writes => {
+                ctx.cx.send(THE_PRIMARY, Message::Write(entry));
             }
             Message::Write(entry) => {
                 if !self.unstored.contains(&entry) {
                     self.unstored.push(entry);
                 }
                 let Entry { client, serial, .. } = entry;
-                turn.cx.send(from, Message::WriteResponse(Written { client, serial, lsn: 0 }));
+                ctx.cx.send(from, Message::WriteResponse(Written { client, serial, lsn: 0 }));
             }
             Message::WriteResponse(answer) => {
                 // Retries are answered once.
                 let write = |it: &Written| (it.client, it.serial);
                 self.answers.retain(|it| write(it) != write(&answer));
                 self.answers.push(answer);
-                self.answer(turn);
+                self.answer(ctx);
             }
             // The primary has lost its disk.
             Message::Subscribe(_) => {
-                let entries = turn.disk.log.from(1, usize::MAX);
-                turn.cx.send(from, Message::Replicate { first: 1, entries });
+                let entries = ctx.disk.log.from(1, usize::MAX);
+                ctx.cx.send(from, Message::Replicate { first: 1, entries });
             }
             // These messages are for other roles.
             Message::ReadResponse { .. }
@@ -111,40 +111,40 @@ impl Replica {
     }
 
     /// The replay delay has passed: from now on, clients can read what was received.
-    pub(super) fn on_replay(&mut self, turn: &mut Turn) {
+    pub(super) fn on_replay(&mut self, ctx: &mut Context) {
         self.replaying = false;
-        while let Some(place) = self.next(turn) {
-            turn.disk.replayed.push(self.waiting.remove(place));
+        while let Some(place) = self.next(ctx) {
+            ctx.disk.replayed.push(self.waiting.remove(place));
         }
-        report_progress(turn, Message::ReplicateResponse);
-        self.answer(turn);
+        report_progress(ctx, Message::ReplicateResponse);
+        self.answer(ctx);
     }
 
     /// The waiting entry that is replayed next: the next one in the log, or none while that is
     /// missing. Without the safeguard, the one that arrived first.
-    fn next(&self, turn: &Turn) -> Option<usize> {
-        if !turn.rules.ordered_replay {
+    fn next(&self, ctx: &Context) -> Option<usize> {
+        if !ctx.rules.ordered_replay {
             return (!self.waiting.is_empty()).then_some(0);
         }
-        let next = turn.disk.replayed.len() as Lsn + 1;
+        let next = ctx.disk.replayed.len() as Lsn + 1;
         self.waiting.iter().position(|lsn| *lsn == next)
     }
 
-    fn schedule(&mut self, turn: &mut Turn) {
-        if self.replaying || self.next(turn).is_none() {
+    fn schedule(&mut self, ctx: &mut Context) {
+        if self.replaying || self.next(ctx).is_none() {
             return;
         }
         self.replaying = true;
-        let (least, most) = turn.rules.lag;
-        let lag = turn.cx.rng().between(least, most);
-        turn.cx.set_timer(Timer::Replay, lag);
+        let (least, most) = ctx.rules.lag;
+        let lag = ctx.cx.rng().between(least, most);
+        ctx.cx.set_timer(Timer::Replay, lag);
     }
 
     /// Passes on the answers to writes that can be read here now.
-    fn answer(&mut self, turn: &mut Turn) {
-        let position = position(turn.disk);
+    fn answer(&mut self, ctx: &mut Context) {
+        let position = position(ctx.disk);
         for answer in self.answers.extract_if(.., |answer| answer.lsn <= position) {
-            turn.cx.send(answer.client, Message::WriteResponse(answer));
+            ctx.cx.send(answer.client, Message::WriteResponse(answer));
         }
     }
 
@@ -168,10 +168,10 @@ fn position(disk: &Disk) -> Lsn {
 }
 
 /// Reports the replica's progress to the primary.
-fn report_progress(turn: &mut Turn, message: fn(Progress) -> Message) {
-    let Disk { log, replayed, .. } = &*turn.disk;
+fn report_progress(ctx: &mut Context, message: fn(Progress) -> Message) {
+    let Disk { log, replayed, .. } = &*ctx.disk;
     let progress = Progress { received: log.gapless(), replayed: replayed.len() as Lsn };
-    turn.cx.send(THE_PRIMARY, message(progress));
+    ctx.cx.send(THE_PRIMARY, message(progress));
 }
 
 /// Shows the log of a replica, and how much of it clients can read.

@@ -3,9 +3,9 @@
 
 use super::map::{KeyId, letter, letters};
 use super::message::{Message, Op, Request};
-use super::{Disk, Metric, Timer, Turn};
+use super::{Context, Disk, Metric, Timer};
 use crate::common::client::Requests;
-use crate::common::spans::Context;
+use crate::common::spans::SpanContext;
 use kernel::history::{Call, Outcome};
 use kernel::ids::OpId;
 use pattern::prelude::*;
@@ -42,13 +42,13 @@ pub struct Waiting {
     since: Time,
     /// How often it was sent.
     sent: u32,
-    span: Context,
+    span: SpanContext,
 }
 
 impl Client {
-    pub(super) fn boot(turn: &mut Turn) -> Client {
-        turn.rules.workload().start(turn.cx);
-        let router = turn.cx.index() % turn.rules.routers;
+    pub(super) fn boot(ctx: &mut Context) -> Client {
+        ctx.rules.workload().start(ctx.cx);
+        let router = ctx.cx.index() % ctx.rules.routers;
         Client { requests: Requests::default(), router, scanned: None }
     }
 
@@ -57,31 +57,31 @@ impl Client {
     }
 
     /// Its next request is due. A client that is waiting does not start another one.
-    pub(super) fn on_workload(&mut self, turn: &mut Turn) {
-        turn.rules.workload().due(turn.cx);
-        let op = own_request(turn);
+    pub(super) fn on_workload(&mut self, ctx: &mut Context) {
+        ctx.rules.workload().due(ctx.cx);
+        let op = own_request(ctx);
         if self.requests.is_idle() {
-            turn.cx.workload(op.to_string());
-            self.give(turn, op);
+            ctx.cx.workload(op.to_string());
+            self.give(ctx, op);
         }
     }
 
     /// The router has not answered in time: the next one is asked.
-    pub(super) fn on_timeout(&mut self, turn: &mut Turn) {
-        self.router = (self.router + 1) % turn.rules.routers;
-        self.send(turn);
+    pub(super) fn on_timeout(&mut self, ctx: &mut Context) {
+        self.router = (self.router + 1) % ctx.rules.routers;
+        self.send(ctx);
     }
 
     /// A request of the user, or of the workload.
-    pub(super) fn give(&mut self, turn: &mut Turn, op: Op) {
+    pub(super) fn give(&mut self, ctx: &mut Context, op: Op) {
         self.requests.push(op);
-        self.start_next(turn);
+        self.start_next(ctx);
     }
 
-    fn start_next(&mut self, turn: &mut Turn) {
+    fn start_next(&mut self, ctx: &mut Context) {
         let Some(op) = self.requests.start_next() else { return };
-        turn.disk.serial += 1;
-        let (client, serial) = (turn.cx.me(), turn.disk.serial);
+        ctx.disk.serial += 1;
+        let (client, serial) = (ctx.cx.me(), ctx.disk.serial);
         let call = match op {
             Op::Get(key) => Some(Call::Read(letter(key))),
             Op::Put(key, value) => Some(Call::Write(letter(key), value)),
@@ -89,28 +89,28 @@ impl Client {
         };
         self.requests.wait(Waiting {
             request: Request { client, serial, op, epoch: 0 },
-            op: call.map(|call| turn.cx.invoke(call)),
-            since: turn.cx.now(),
+            op: call.map(|call| ctx.cx.invoke(call)),
+            since: ctx.cx.now(),
             sent: 0,
-            span: Context::begin(turn.cx, u32::from(client.0) << 16 | serial, op),
+            span: SpanContext::begin(ctx.cx, u32::from(client.0) << 16 | serial, op),
         });
-        self.send(turn);
+        self.send(ctx);
     }
 
-    fn send(&mut self, turn: &mut Turn) {
+    fn send(&mut self, ctx: &mut Context) {
         let Some(waiting) = self.requests.waiting_mut() else {
-            return turn.cx.bug("no request is in flight");
+            return ctx.cx.bug("no request is in flight");
         };
         waiting.sent += 1;
         let request = waiting.request;
         // Routers come after the controller.
-        turn.cx.send(NodeId(1 + self.router), Message::Request(request));
-        turn.cx.set_timer(Timer::Request(request.serial), turn.rules.request_timeout);
+        ctx.cx.send(NodeId(1 + self.router), Message::Request(request));
+        ctx.cx.set_timer(Timer::Request(request.serial), ctx.rules.request_timeout);
     }
 
     /// A scan is answered.
-    pub(super) fn on_scan(&mut self, turn: &mut Turn, serial: u32, keys: Vec<KeyId>) {
-        if self.end(turn, serial, Metric::ScanLatency, None) {
+    pub(super) fn on_scan(&mut self, ctx: &mut Context, serial: u32, keys: Vec<KeyId>) {
+        if self.end(ctx, serial, Metric::ScanLatency, None) {
             self.scanned = Some((serial, keys));
         }
     }
@@ -118,20 +118,20 @@ impl Client {
     /// A request is answered; false if it was before.
     pub(super) fn end(
         &mut self,
-        turn: &mut Turn,
+        ctx: &mut Context,
         serial: u32,
         took: Metric,
         value: Option<u32>,
     ) -> bool {
         let waiting = self.requests.end_if(|waiting| waiting.request.serial == serial);
         let Some(Waiting { op, since, span, .. }) = waiting else { return false };
-        turn.cx.cancel_timer(Timer::Request(serial));
-        turn.cx.measure_since(took, since);
+        ctx.cx.cancel_timer(Timer::Request(serial));
+        ctx.cx.measure_since(took, since);
         if let Some(op) = op {
-            turn.cx.complete(op, Outcome::Done(value));
+            ctx.cx.complete(op, Outcome::Done(value));
         }
-        span.close(turn.cx, Tone::Good);
-        self.start_next(turn);
+        span.close(ctx.cx, Tone::Good);
+        self.start_next(ctx);
         true
     }
 
@@ -154,16 +154,16 @@ const HOT: u64 = 3;
 
 /// The requests that a client makes by itself: puts and gets in turn, and every eighth time a scan.
 /// The parameter skew sets the share that goes to the hot keys.
-fn own_request(turn: &mut Turn) -> Op {
-    let keys = u64::from(turn.rules.keys);
-    let hot = turn.cx.rng().chance(turn.rules.skew);
+fn own_request(ctx: &mut Context) -> Op {
+    let keys = u64::from(ctx.rules.keys);
+    let hot = ctx.cx.rng().chance(ctx.rules.skew);
     let among = if hot { keys.min(HOT) } else { keys };
-    let key = turn.cx.rng().below(among) as KeyId;
-    let serial = turn.disk.serial;
+    let key = ctx.cx.rng().below(among) as KeyId;
+    let serial = ctx.disk.serial;
     match serial % 8 {
         7 => Op::Scan,
         nth if nth % 2 == 0 => {
-            let (clients, index) = (u32::from(turn.rules.clients), u32::from(turn.cx.index()));
+            let (clients, index) = (u32::from(ctx.rules.clients), u32::from(ctx.cx.index()));
             Op::Put(key, serial * clients + index + 1)
         }
         _ => Op::Get(key),

@@ -3,7 +3,7 @@
 
 use super::map::{Change, Epoch, Map, ShardId, moved, names};
 use super::message::Message;
-use super::{Disk, ROUTER, SHARD, Sharding, Timer, Turn};
+use super::{Context, Disk, ROUTER, SHARD, Sharding, Timer};
 use pattern::prelude::*;
 
 states! {
@@ -28,37 +28,37 @@ pub struct Controller {
 
 impl Controller {
     /// Starts with the map on the disk, and asks all shards whether they have settled.
-    pub(super) fn boot(turn: &mut Turn) -> Controller {
-        if turn.disk.map.epoch == 0 {
+    pub(super) fn boot(ctx: &mut Context) -> Controller {
+        if ctx.disk.map.epoch == 0 {
             // All nodes start with the first map, so there is nothing to move.
-            turn.disk.map = Map::first(turn.rules);
-            return Controller { settled: (0..turn.rules.all_shards()).collect() };
+            ctx.disk.map = Map::first(ctx.rules);
+            return Controller { settled: (0..ctx.rules.all_shards()).collect() };
         }
         let controller = Controller { settled: Vec::new() };
-        controller.announce(turn);
+        controller.announce(ctx);
         controller
     }
 
     /// A shard has moved its keys, by this map or by an earlier one.
-    pub(super) fn on_settled(&mut self, turn: &mut Turn, node: NodeId, epoch: Epoch) {
-        if epoch != turn.disk.map.epoch {
+    pub(super) fn on_settled(&mut self, ctx: &mut Context, node: NodeId, epoch: Epoch) {
+        if epoch != ctx.disk.map.epoch {
             return;
         }
-        let shard = turn.rules.shard_id(node);
+        let shard = ctx.rules.shard_id(node);
         if !self.settled.contains(&shard) {
             self.settled.push(shard);
         }
-        if self.state(turn.rules) == State::Settled {
-            turn.cx.cancel_timer(Timer::Announcement);
-            self.start_next(turn);
+        if self.state(ctx.rules) == State::Settled {
+            ctx.cx.cancel_timer(Timer::Announcement);
+            self.start_next(ctx);
         }
     }
 
     /// It is asked to change the map.
-    pub(super) fn change(&mut self, turn: &mut Turn, change: Change) {
-        turn.disk.changes.push(change);
-        if self.state(turn.rules) == State::Settled {
-            self.start_next(turn);
+    pub(super) fn change(&mut self, ctx: &mut Context, change: Change) {
+        ctx.disk.changes.push(change);
+        if self.state(ctx.rules) == State::Settled {
+            self.start_next(ctx);
         }
     }
 
@@ -67,23 +67,23 @@ impl Controller {
         if all { State::Settled } else { State::Moving }
     }
 
-    fn start_next(&mut self, turn: &mut Turn) {
-        while let Some(change) = turn.disk.changes.pop() {
-            match turn.disk.map.changed(turn.rules, change) {
-                Err(why) => turn.cx.note(format_args!("does not {change}: {why}")),
+    fn start_next(&mut self, ctx: &mut Context) {
+        while let Some(change) = ctx.disk.changes.pop() {
+            match ctx.disk.map.changed(ctx.rules, change) {
+                Err(why) => ctx.cx.note(format_args!("does not {change}: {why}")),
                 Ok(next) => {
-                    let before = turn.disk.map.owned(turn.rules);
-                    let moving = moved(&before, &next.owned(turn.rules)).count_ones();
-                    let (of, epoch) = (turn.rules.keys, next.epoch);
-                    turn.cx.note(format_args!(
+                    let before = ctx.disk.map.owned(ctx.rules);
+                    let moving = moved(&before, &next.owned(ctx.rules)).count_ones();
+                    let (of, epoch) = (ctx.rules.keys, next.epoch);
+                    ctx.cx.note(format_args!(
                         "{change}: {moving} of {of} keys move in epoch {epoch}"
                     ));
-                    turn.disk.map = next;
+                    ctx.disk.map = next;
                     self.settled.clear();
-                    self.announce(turn);
-                    for router in turn.cx.nodes(ROUTER) {
-                        let map = turn.disk.map.clone();
-                        turn.cx.send(router, Message::NewMap(map));
+                    self.announce(ctx);
+                    for router in ctx.cx.nodes(ROUTER) {
+                        let map = ctx.disk.map.clone();
+                        ctx.cx.send(router, Message::NewMap(map));
                     }
                     return;
                 }
@@ -92,14 +92,14 @@ impl Controller {
     }
 
     /// Sends the map to the shards that have not settled, and repeats this until they have.
-    pub(super) fn announce(&self, turn: &mut Turn) {
-        for (shard, node) in (0..).zip(turn.cx.nodes(SHARD)) {
+    pub(super) fn announce(&self, ctx: &mut Context) {
+        for (shard, node) in (0..).zip(ctx.cx.nodes(SHARD)) {
             if !self.settled.contains(&shard) {
-                let map = turn.disk.map.clone();
-                turn.cx.send(node, Message::NewMap(map));
+                let map = ctx.disk.map.clone();
+                ctx.cx.send(node, Message::NewMap(map));
             }
         }
-        turn.cx.set_timer(Timer::Announcement, turn.rules.resend);
+        ctx.cx.set_timer(Timer::Announcement, ctx.rules.resend);
     }
 
     pub(super) fn show(&self, disk: &Disk, view: &mut NodeView) {

@@ -282,7 +282,7 @@ impl Disk {
     }
 }
 
-type Turn<'a, 'w> = crate::common::turn::Turn<'a, 'w, Sharding>;
+type Context<'a, 'w> = crate::common::context::Context<'a, 'w, Sharding>;
 
 impl Pattern for Sharding {
     const INFO: &'static Info = &INFO;
@@ -304,12 +304,12 @@ impl Pattern for Sharding {
     }
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<Sharding>) -> Node {
-        let turn = &mut Turn::new(self, disk, cx);
-        match turn.cx.role() {
-            CONTROLLER => Node::Controller(Controller::boot(turn)),
-            ROUTER => Node::Router(Router::boot(turn)),
-            SHARD => Node::Shard(Shard::boot(turn)),
-            _ => Node::Client(Client::boot(turn)),
+        let ctx = &mut Context::new(self, disk, cx);
+        match ctx.cx.role() {
+            CONTROLLER => Node::Controller(Controller::boot(ctx)),
+            ROUTER => Node::Router(Router::boot(ctx)),
+            SHARD => Node::Shard(Shard::boot(ctx)),
+            _ => Node::Client(Client::boot(ctx)),
         }
     }
 
@@ -321,41 +321,41 @@ impl Pattern for Sharding {
         message: Message,
         cx: &mut Cx<Sharding>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, message) {
             (Node::Controller(_), Message::MapRequest) => {
-                turn.cx.send(from, Message::NewMap(turn.disk.map.clone()));
+                ctx.cx.send(from, Message::NewMap(ctx.disk.map.clone()));
             }
-            (Node::Controller(it), Message::Settled(epoch)) => it.on_settled(turn, from, epoch),
+            (Node::Controller(it), Message::Settled(epoch)) => it.on_settled(ctx, from, epoch),
 
-            (Node::Router(it), Message::Request(request)) => it.route(turn, request),
+            (Node::Router(it), Message::Request(request)) => it.route(ctx, request),
             (Node::Router(_), answer @ Message::Response(client, ..)) => {
-                turn.cx.send(client, answer);
+                ctx.cx.send(client, answer);
             }
             (Node::Router(it), Message::WrongShard(request, epoch)) => {
-                it.on_wrong_shard(turn, from, request, epoch);
+                it.on_wrong_shard(ctx, from, request, epoch);
             }
             (Node::Router(it), Message::Gathered(request, keys)) => {
-                it.on_gathered(turn, from, request, &keys);
+                it.on_gathered(ctx, from, request, &keys);
             }
-            (Node::Router(it), Message::NewMap(map)) => it.on_map(turn, map),
+            (Node::Router(it), Message::NewMap(map)) => it.on_map(ctx, map),
 
             (Node::Shard(it), Message::Request(request) | Message::Gather(request)) => {
-                it.ask(turn, from, request);
+                it.ask(ctx, from, request);
             }
-            (Node::Shard(it), Message::NewMap(map)) => it.adopt(turn, map),
+            (Node::Shard(it), Message::NewMap(map)) => it.adopt(ctx, map),
             (Node::Shard(it), Message::Transfer(epoch, items)) => {
-                it.take_over(turn, from, epoch, items);
+                it.take_over(ctx, from, epoch, items);
             }
             (Node::Shard(it), Message::TransferResponse(epoch, keys)) => {
-                it.let_go(turn, epoch, &keys);
+                it.let_go(ctx, epoch, &keys);
             }
 
             (Node::Client(it), Message::Response(_, serial, value)) => {
-                it.end(turn, serial, Metric::Latency, value);
+                it.end(ctx, serial, Metric::Latency, value);
             }
             (Node::Client(it), Message::ScanResponse(serial, keys)) => {
-                it.on_scan(turn, serial, keys);
+                it.on_scan(ctx, serial, keys);
             }
             // All other messages are for other roles.
             (Node::Controller(_) | Node::Router(_) | Node::Shard(_) | Node::Client(_), _) => {}
@@ -363,15 +363,15 @@ impl Pattern for Sharding {
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Sharding>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
-            (Node::Controller(it), Timer::Announcement) => it.announce(turn),
-            (Node::Router(_), Timer::Refresh) => router::refresh(turn),
-            (Node::Shard(it), Timer::Handover) => it.hand_over(turn),
-            (Node::Client(it), Timer::Request(_)) => it.on_timeout(turn),
-            (Node::Client(it), Timer::Workload) => it.on_workload(turn),
+            (Node::Controller(it), Timer::Announcement) => it.announce(ctx),
+            (Node::Router(_), Timer::Refresh) => router::refresh(ctx),
+            (Node::Shard(it), Timer::Handover) => it.hand_over(ctx),
+            (Node::Client(it), Timer::Request(_)) => it.on_timeout(ctx),
+            (Node::Client(it), Timer::Workload) => it.on_workload(ctx),
             (Node::Controller(_) | Node::Router(_) | Node::Shard(_) | Node::Client(_), _) => {
-                turn.cx.bug("a timer of another role expired")
+                ctx.cx.bug("a timer of another role expired")
             }
         }
     }
@@ -395,14 +395,14 @@ impl Pattern for Sharding {
     }
 
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Sharding>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, *input) {
-            (Node::Client(it), Input::Put(key, value)) => it.give(turn, Op::Put(key, value)),
-            (Node::Client(it), Input::Get(key)) => it.give(turn, Op::Get(key)),
-            (Node::Client(it), Input::Scan) => it.give(turn, Op::Scan),
-            (Node::Controller(it), Input::Add(shard)) => it.change(turn, Change::Add(shard)),
-            (Node::Controller(it), Input::Remove(shard)) => it.change(turn, Change::Remove(shard)),
-            (Node::Controller(it), Input::Move(key, to)) => it.change(turn, Change::Move(key, to)),
+            (Node::Client(it), Input::Put(key, value)) => it.give(ctx, Op::Put(key, value)),
+            (Node::Client(it), Input::Get(key)) => it.give(ctx, Op::Get(key)),
+            (Node::Client(it), Input::Scan) => it.give(ctx, Op::Scan),
+            (Node::Controller(it), Input::Add(shard)) => it.change(ctx, Change::Add(shard)),
+            (Node::Controller(it), Input::Remove(shard)) => it.change(ctx, Change::Remove(shard)),
+            (Node::Controller(it), Input::Move(key, to)) => it.change(ctx, Change::Move(key, to)),
             // Other roles do not accept these inputs.
             (Node::Controller(_) | Node::Router(_) | Node::Shard(_) | Node::Client(_), _) => {}
         }

@@ -5,7 +5,7 @@ use std::fmt::Display;
 
 use super::map::{Epoch, KeyId, Map, Owned, ShardId, Strategy, name, names, owner, words};
 use super::message::{Message, Parked, Request};
-use super::{Sharding, THE_CONTROLLER, Timer, Turn};
+use super::{Context, Sharding, THE_CONTROLLER, Timer};
 use crate::common::placement::{hash, position, ring};
 use crate::common::queue::Queue;
 use crate::common::unhashed::Unhashed;
@@ -55,10 +55,10 @@ struct Scan {
 
 impl Router {
     /// Starts with the map that it was set up with, and asks for the one in force.
-    pub(super) fn boot(turn: &mut Turn) -> Router {
-        let map = Map::first(turn.rules);
-        let owned = map.owned_at(turn.rules, turn.cx.me());
-        refresh(turn);
+    pub(super) fn boot(ctx: &mut Context) -> Router {
+        let map = Map::first(ctx.rules);
+        let owned = map.owned_at(ctx.rules, ctx.cx.me());
+        refresh(ctx);
         Router {
             map,
             owned,
@@ -73,11 +73,11 @@ impl Router {
     }
 
     /// Sends a request where it belongs by this router's map.
-    pub(super) fn route(&mut self, turn: &mut Turn, request: Request) {
+    pub(super) fn route(&mut self, ctx: &mut Context, request: Request) {
         let request = Request { epoch: self.map.epoch, ..request };
-        let Some(key) = request.op.key() else { return self.scatter(turn, request) };
+        let Some(key) = request.op.key() else { return self.scatter(ctx, request) };
         if let Some(owner) = owner(&self.owned, key) {
-            turn.cx.send(turn.rules.shard_node(owner), Message::Request(request));
+            ctx.cx.send(ctx.rules.shard_node(owner), Message::Request(request));
             self.latest.0.push(key);
             if self.latest.0.len() > LATEST {
                 self.latest.0.pop();
@@ -86,12 +86,12 @@ impl Router {
     }
 
     /// Asks all members for their parts of a scan. A repeated scan starts again.
-    fn scatter(&mut self, turn: &mut Turn, request: Request) {
+    fn scatter(&mut self, ctx: &mut Context, request: Request) {
         if let Some(place) = self.scans.iter().position(|it| it.request.client == request.client) {
             self.scans.remove(place);
         }
         for shard in &self.map.members {
-            turn.cx.send(turn.rules.shard_node(*shard), Message::Gather(request));
+            ctx.cx.send(ctx.rules.shard_node(*shard), Message::Gather(request));
         }
         self.scans.push(Scan { request, missing: self.map.members.clone(), keys: Vec::new() });
     }
@@ -99,7 +99,7 @@ impl Router {
     /// A part of a scan arrives. The scan takes as long as the last of them.
     pub(super) fn on_gathered(
         &mut self,
-        turn: &mut Turn,
+        ctx: &mut Context,
         from: NodeId,
         request: Request,
         keys: &[KeyId],
@@ -109,7 +109,7 @@ impl Router {
             return;
         };
         let scan = &mut self.scans[place];
-        let shard = turn.rules.shard_id(from);
+        let shard = ctx.rules.shard_id(from);
         let Some(missing) = scan.missing.iter().position(|it| *it == shard) else { return };
         scan.missing.remove(missing);
         for key in keys {
@@ -118,37 +118,37 @@ impl Router {
         if scan.missing.is_empty() {
             let Scan { request, keys, .. } = self.scans.remove(place);
             let serial = request.serial;
-            turn.cx.send(request.client, Message::ScanResponse(serial, keys));
+            ctx.cx.send(request.client, Message::ScanResponse(serial, keys));
         }
     }
 
     /// A shard knows a newer map than the one that the request was sent by.
     pub(super) fn on_wrong_shard(
         &mut self,
-        turn: &mut Turn,
+        ctx: &mut Context,
         from: NodeId,
         request: Request,
         epoch: Epoch,
     ) {
         if epoch <= self.map.epoch {
             // The map has arrived in the meantime.
-            return self.route(turn, request);
+            return self.route(ctx, request);
         }
         if self.parked.is_empty() {
-            refresh(turn);
+            refresh(ctx);
         }
         self.parked.push(from, request);
     }
 
-    pub(super) fn on_map(&mut self, turn: &mut Turn, map: Map) {
-        turn.cx.cancel_timer(Timer::Refresh);
+    pub(super) fn on_map(&mut self, ctx: &mut Context, map: Map) {
+        ctx.cx.cancel_timer(Timer::Refresh);
         if map.epoch > self.map.epoch {
-            self.owned = map.owned_at(turn.rules, turn.cx.me());
+            self.owned = map.owned_at(ctx.rules, ctx.cx.me());
             self.map = map;
         }
         // If the new map is still older than a shard's, the requests will come back.
         for (_, request) in self.parked.take() {
-            self.route(turn, request);
+            self.route(ctx, request);
         }
     }
 
@@ -208,7 +208,7 @@ impl Router {
 }
 
 /// Asks the controller for the map, and again while it does not answer.
-pub(super) fn refresh(turn: &mut Turn) {
-    turn.cx.send(THE_CONTROLLER, Message::MapRequest);
-    turn.cx.set_timer(Timer::Refresh, turn.rules.resend);
+pub(super) fn refresh(ctx: &mut Context) {
+    ctx.cx.send(THE_CONTROLLER, Message::MapRequest);
+    ctx.cx.set_timer(Timer::Refresh, ctx.rules.resend);
 }

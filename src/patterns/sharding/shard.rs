@@ -7,7 +7,7 @@
 
 use super::map::{Epoch, KeyId, KeySet, Map, Owned, ShardId, each, letter, set, words};
 use super::message::{Message, Op, Parked, Request};
-use super::{Disk, Metric, Sharding, THE_CONTROLLER, Timer, Turn};
+use super::{Context, Disk, Metric, Sharding, THE_CONTROLLER, Timer};
 use kernel::table::Table;
 use pattern::prelude::*;
 use pattern::widget::{Row, TableView};
@@ -45,18 +45,18 @@ pub struct Shard {
 impl Shard {
     /// Starts with what the disk holds; a new one with the first map, and the keys that are its own
     /// by that.
-    pub(super) fn boot(turn: &mut Turn) -> Shard {
-        let (id, is_new) = (turn.cx.index(), turn.disk.map.epoch == 0);
+    pub(super) fn boot(ctx: &mut Context) -> Shard {
+        let (id, is_new) = (ctx.cx.index(), ctx.disk.map.epoch == 0);
         if is_new {
-            turn.disk.map = Map::first(turn.rules);
+            ctx.disk.map = Map::first(ctx.rules);
         }
-        let owned = turn.disk.map.owned_at(turn.rules, turn.cx.me());
+        let owned = ctx.disk.map.owned_at(ctx.rules, ctx.cx.me());
         for key in each(if is_new { owned[usize::from(id)] } else { 0 }) {
-            turn.disk.items.insert(key, Item::default());
+            ctx.disk.items.insert(key, Item::default());
         }
         let mut server = Shard { id, owned, state: State::Steady, parked: Parked::default() };
-        server.hand_over(turn);
-        server.take_stock(turn);
+        server.hand_over(ctx);
+        server.take_stock(ctx);
         server
     }
 
@@ -84,91 +84,91 @@ impl Shard {
     }
 
     /// A router asks for a key, or for all that there are here.
-    pub(super) fn ask(&mut self, turn: &mut Turn, from: NodeId, request: Request) {
-        let (mine, checked) = (turn.disk.map.epoch, turn.rules.ownership_check);
+    pub(super) fn ask(&mut self, ctx: &mut Context, from: NodeId, request: Request) {
+        let (mine, checked) = (ctx.disk.map.epoch, ctx.rules.ownership_check);
         let can_answer = match request.op.key() {
-            Some(key) => self.serving(turn.rules, turn.disk) >> key & 1 == 1,
+            Some(key) => self.serving(ctx.rules, ctx.disk) >> key & 1 == 1,
             // A part of a scan is whole when no key is under way to here, and fits the other parts
             // when they are of the same map.
-            None if checked => mine == request.epoch && self.awaited(turn.disk) == 0,
+            None if checked => mine == request.epoch && self.awaited(ctx.disk) == 0,
             None => true,
         };
         let outdated = mine > request.epoch;
         let elsewhere = request.op.key().is_none_or(|key| !self.owns(key));
         if can_answer {
-            self.answer(turn, from, request);
+            self.answer(ctx, from, request);
         } else if outdated && elsewhere {
-            turn.cx.send(from, Message::WrongShard(request, mine));
+            ctx.cx.send(from, Message::WrongShard(request, mine));
         } else {
             // The key is on its way, or the map is.
             self.parked.push(from, request);
         }
     }
 
-    fn answer(&self, turn: &mut Turn, from: NodeId, request: Request) {
+    fn answer(&self, ctx: &mut Context, from: NodeId, request: Request) {
         let Request { client, serial, op, .. } = request;
-        turn.cx.measure(Metric::RequestsAtS0 as u8 + self.id as u8, 1);
+        ctx.cx.measure(Metric::RequestsAtS0 as u8 + self.id as u8, 1);
         let value = match op {
             Op::Scan => {
-                let keys = gathered(each(self.serving(turn.rules, turn.disk)));
-                return turn.cx.send(from, Message::Gathered(request, keys));
+                let keys = gathered(each(self.serving(ctx.rules, ctx.disk)));
+                return ctx.cx.send(from, Message::Gathered(request, keys));
             }
-            Op::Get(key) => turn.disk.items.get(&key).and_then(|item| item.value),
+            Op::Get(key) => ctx.disk.items.get(&key).and_then(|item| item.value),
             Op::Put(key, value) => {
-                if let Some(item) = turn.disk.items.get_mut(&key) {
+                if let Some(item) = ctx.disk.items.get_mut(&key) {
                     item.put(client, serial, value);
                 }
                 None
             }
         };
-        turn.cx.send(from, Message::Response(client, serial, value));
+        ctx.cx.send(from, Message::Response(client, serial, value));
     }
 
     /// Takes over a newer map. From here on it does not serve what it has to give away.
-    pub(super) fn adopt(&mut self, turn: &mut Turn, map: Map) {
-        if map.epoch < turn.disk.map.epoch {
+    pub(super) fn adopt(&mut self, ctx: &mut Context, map: Map) {
+        if map.epoch < ctx.disk.map.epoch {
             return;
         }
-        if map.epoch > turn.disk.map.epoch {
-            self.owned = map.owned_at(turn.rules, turn.cx.me());
-            turn.disk.map = map;
-            self.hand_over(turn);
-            self.unpark(turn);
-            self.take_stock(turn);
+        if map.epoch > ctx.disk.map.epoch {
+            self.owned = map.owned_at(ctx.rules, ctx.cx.me());
+            ctx.disk.map = map;
+            self.hand_over(ctx);
+            self.unpark(ctx);
+            self.take_stock(ctx);
         }
-        self.report(turn);
+        self.report(ctx);
     }
 
     /// Sends every key that it does not own to its owner, and again while that does not acknowledge it.
-    pub(super) fn hand_over(&self, turn: &mut Turn) {
-        if self.leaving(turn.disk) == 0 {
+    pub(super) fn hand_over(&self, ctx: &mut Context) {
+        if self.leaving(ctx.disk) == 0 {
             return;
         }
-        for other in (0..turn.rules.all_shards()).filter(|other| *other != self.id) {
+        for other in (0..ctx.rules.all_shards()).filter(|other| *other != self.id) {
             let theirs = self.owned[usize::from(other)];
             let moves = |item: &&(KeyId, Item)| theirs >> item.0 & 1 == 1;
-            let items = gathered(turn.disk.items.iter().filter(moves).cloned());
+            let items = gathered(ctx.disk.items.iter().filter(moves).cloned());
             if !items.is_empty() {
-                let transfer = Message::Transfer(turn.disk.map.epoch, items);
-                turn.cx.send(turn.rules.shard_node(other), transfer);
+                let transfer = Message::Transfer(ctx.disk.map.epoch, items);
+                ctx.cx.send(ctx.rules.shard_node(other), transfer);
             }
         }
-        if turn.rules.handover_ack {
-            turn.cx.set_timer(Timer::Handover, turn.rules.resend);
+        if ctx.rules.handover_ack {
+            ctx.cx.set_timer(Timer::Handover, ctx.rules.resend);
         } else {
-            self.delete(turn.disk, KeySet::MAX);
+            self.delete(ctx.disk, KeySet::MAX);
         }
     }
 
     /// Another shard hands keys over.
     pub(super) fn take_over(
         &mut self,
-        turn: &mut Turn,
+        ctx: &mut Context,
         from: NodeId,
         epoch: Epoch,
         items: Vec<(KeyId, Item)>,
     ) {
-        let (mine, checked) = (turn.disk.map.epoch, turn.rules.ownership_check);
+        let (mine, checked) = (ctx.disk.map.epoch, ctx.rules.ownership_check);
         if checked && epoch > mine {
             // The keys belong to a map that has not arrived yet; they will be sent again.
             return;
@@ -178,33 +178,33 @@ impl Shard {
         // once more and nothing else.
         if !checked || epoch == mine {
             for (key, mut item) in items {
-                if !turn.rules.puts_move {
+                if !ctx.rules.puts_move {
                     item.puts = Default::default();
                 }
-                if !checked || turn.disk.items.get(&key).is_none() {
-                    turn.cx.measure(Metric::KeysMoved, 1);
-                    turn.disk.items.insert(key, item);
+                if !checked || ctx.disk.items.get(&key).is_none() {
+                    ctx.cx.measure(Metric::KeysMoved, 1);
+                    ctx.disk.items.insert(key, item);
                 }
             }
         }
-        turn.cx.send(from, Message::TransferResponse(epoch, keys));
-        self.unpark(turn);
-        self.take_stock(turn);
-        self.report(turn);
+        ctx.cx.send(from, Message::TransferResponse(epoch, keys));
+        self.unpark(ctx);
+        self.take_stock(ctx);
+        self.report(ctx);
     }
 
     /// The new owner has the keys, so they can be deleted here.
-    pub(super) fn let_go(&mut self, turn: &mut Turn, epoch: Epoch, keys: &[KeyId]) {
-        if turn.rules.ownership_check && epoch != turn.disk.map.epoch {
+    pub(super) fn let_go(&mut self, ctx: &mut Context, epoch: Epoch, keys: &[KeyId]) {
+        if ctx.rules.ownership_check && epoch != ctx.disk.map.epoch {
             // Of an earlier handover: the key may have come back since.
             return;
         }
-        self.delete(turn.disk, set(keys.iter().copied()));
-        if self.leaving(turn.disk) == 0 {
-            turn.cx.cancel_timer(Timer::Handover);
+        self.delete(ctx.disk, set(keys.iter().copied()));
+        if self.leaving(ctx.disk) == 0 {
+            ctx.cx.cancel_timer(Timer::Handover);
         }
-        self.take_stock(turn);
-        self.report(turn);
+        self.take_stock(ctx);
+        self.report(ctx);
     }
 
     /// Deletes those of some keys that it does not own.
@@ -214,30 +214,30 @@ impl Shard {
     }
 
     /// Tells the controller, once it has given and got everything.
-    fn report(&self, turn: &mut Turn) {
+    fn report(&self, ctx: &mut Context) {
         if self.state == State::Steady {
-            let epoch = turn.disk.map.epoch;
-            turn.cx.send(THE_CONTROLLER, Message::Settled(epoch));
+            let epoch = ctx.disk.map.epoch;
+            ctx.cx.send(THE_CONTROLLER, Message::Settled(epoch));
         }
     }
 
     /// Tries to answer the waiting requests.
-    fn unpark(&mut self, turn: &mut Turn) {
+    fn unpark(&mut self, ctx: &mut Context) {
         for (from, request) in self.parked.take() {
-            self.ask(turn, from, request);
+            self.ask(ctx, from, request);
         }
     }
 
     /// Updates everything that depends on its keys and its map.
-    fn take_stock(&mut self, turn: &mut Turn) {
-        self.state = if self.awaited(turn.disk) != 0 {
+    fn take_stock(&mut self, ctx: &mut Context) {
+        self.state = if self.awaited(ctx.disk) != 0 {
             State::AwaitingKeys
-        } else if self.leaving(turn.disk) != 0 {
+        } else if self.leaving(ctx.disk) != 0 {
             State::HandingOver
         } else {
             State::Steady
         };
-        turn.cx.measure(Metric::KeysOnS0 as u8 + self.id as u8, turn.disk.items.len() as u32);
+        ctx.cx.measure(Metric::KeysOnS0 as u8 + self.id as u8, ctx.disk.items.len() as u32);
     }
 
     pub(super) fn show(&self, disk: &Disk, view: &mut NodeView) {

@@ -1,9 +1,9 @@
 //! An account: its balance, and its lock.
 
 use super::{Disk, Message, Strong};
+use crate::common::context::Context;
 use crate::common::queue::Queue;
 use crate::common::transaction::Tid;
-use crate::common::turn::Turn;
 use pattern::prelude::*;
 use pattern::widget::{Cell, QueueView};
 
@@ -37,43 +37,43 @@ impl Account {
         Account { state: State::of(disk), waiting: Queue::default() }
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn<Strong>, from: NodeId, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context<Strong>, from: NodeId, message: Message) {
         match message {
             Message::Lock(tid) => {
                 let asked = (tid, from);
                 // A copy of the request may come after the transfer has ended.
-                let late = turn.disk.written.get(&from).is_some_and(|last| *last >= tid);
-                if turn.disk.lock == Some(asked) {
+                let late = ctx.disk.written.get(&from).is_some_and(|last| *last >= tid);
+                if ctx.disk.lock == Some(asked) {
                     // The answer may have been lost.
-                    grant(turn, asked);
+                    grant(ctx, asked);
                 } else if !late && !self.waiting.contains(&asked) {
                     self.waiting.push(asked);
                 }
             }
             Message::Write(tid, balance) => {
-                let locked = turn.disk.lock == Some((tid, from)) || !turn.rules.locks;
-                let last = turn.disk.written.get_or_insert_with(from, Tid::default);
+                let locked = ctx.disk.lock == Some((tid, from)) || !ctx.rules.locks;
+                let last = ctx.disk.written.get_or_insert_with(from, Tid::default);
                 if locked && *last < tid {
                     *last = tid;
-                    (turn.disk.balance, turn.disk.lock) = (Some(balance), None);
+                    (ctx.disk.balance, ctx.disk.lock) = (Some(balance), None);
                 }
-                turn.cx.send(from, Message::Written(tid));
+                ctx.cx.send(from, Message::Written(tid));
             }
             // Answers are for clients.
             Message::Locked(..) | Message::Written(_) => {}
         }
-        self.serve(turn);
+        self.serve(ctx);
     }
 
     /// Gives the lock to the next one, if it is free.
-    fn serve(&mut self, turn: &mut Turn<Strong>) {
-        while turn.disk.lock.is_none()
+    fn serve(&mut self, ctx: &mut Context<Strong>) {
+        while ctx.disk.lock.is_none()
             && let Some(next) = self.waiting.pop()
         {
-            turn.disk.lock = turn.rules.locks.then_some(next);
-            grant(turn, next);
+            ctx.disk.lock = ctx.rules.locks.then_some(next);
+            grant(ctx, next);
         }
-        self.state = State::of(turn.disk);
+        self.state = State::of(ctx.disk);
     }
 
     pub(super) fn show(&self, it: &Strong, view: &mut NodeView) {
@@ -88,6 +88,6 @@ impl Account {
     }
 }
 
-fn grant(turn: &mut Turn<Strong>, (tid, client): (Tid, NodeId)) {
-    turn.cx.send(client, Message::Locked(tid, turn.disk.balance.unwrap_or_default()));
+fn grant(ctx: &mut Context<Strong>, (tid, client): (Tid, NodeId)) {
+    ctx.cx.send(client, Message::Locked(tid, ctx.disk.balance.unwrap_or_default()));
 }

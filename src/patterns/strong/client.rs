@@ -1,9 +1,9 @@
 //! A client: it makes one transfer at a time.
 
 use super::{Message, Metric, Order, Strong, Timer, Transfer};
+use crate::common::context::Context;
 use crate::common::quorum::NodeSet;
 use crate::common::transaction::Tid;
-use crate::common::turn::Turn;
 use crate::common::unhashed::Unhashed;
 use kernel::history::{Call, Key, Outcome};
 use pattern::prelude::*;
@@ -29,40 +29,40 @@ pub struct Client {
 }
 
 impl Client {
-    pub(super) fn boot(turn: &mut Turn<Strong>) -> Client {
-        turn.rules.workload().start(turn.cx);
+    pub(super) fn boot(ctx: &mut Context<Strong>) -> Client {
+        ctx.rules.workload().start(ctx.cx);
         let mut client = Client { state: State::Idle };
-        client.ask(turn);
+        client.ask(ctx);
         client
     }
 
     /// The next transfer of its own is due, unless one is open.
-    pub(super) fn on_workload(&mut self, turn: &mut Turn<Strong>) {
-        turn.rules.workload().due(turn.cx);
-        if turn.disk.open.is_none() {
-            let accounts = u64::from(turn.rules.accounts);
-            let from = turn.cx.rng().below(accounts) as u16;
-            let to = (from + 1 + turn.cx.rng().below(accounts - 1) as u16) % turn.rules.accounts;
+    pub(super) fn on_workload(&mut self, ctx: &mut Context<Strong>) {
+        ctx.rules.workload().due(ctx.cx);
+        if ctx.disk.open.is_none() {
+            let accounts = u64::from(ctx.rules.accounts);
+            let from = ctx.cx.rng().below(accounts) as u16;
+            let to = (from + 1 + ctx.cx.rng().below(accounts - 1) as u16) % ctx.rules.accounts;
             let order = Order { amount: 10, from, to };
-            let [from, to] = [from, to].map(|account| turn.rules.name(NodeId(account)));
-            turn.cx.workload(format!("move 10 {from} {to}"));
-            self.begin(turn, order);
+            let [from, to] = [from, to].map(|account| ctx.rules.name(NodeId(account)));
+            ctx.cx.workload(format!("move 10 {from} {to}"));
+            self.begin(ctx, order);
         }
     }
 
-    pub(super) fn begin(&mut self, turn: &mut Turn<Strong>, order: Order) {
-        let tid = Tid::of(turn.cx.index(), turn.rules.clients, turn.disk.begun);
-        turn.disk.begun += 1;
-        let op = Unhashed(turn.cx.invoke(Call::Add(Key(b't'), tid.0)));
+    pub(super) fn begin(&mut self, ctx: &mut Context<Strong>, order: Order) {
+        let tid = Tid::of(ctx.cx.index(), ctx.rules.clients, ctx.disk.begun);
+        ctx.disk.begun += 1;
+        let op = Unhashed(ctx.cx.invoke(Call::Add(Key(b't'), tid.0)));
         let (balances, written) = ([None; 2], NodeSet::default());
-        let since = Unhashed(turn.cx.monotonic());
-        turn.disk.open = Some(Transfer { tid, order, balances, written, op, since });
-        self.ask(turn);
+        let since = Unhashed(ctx.cx.monotonic());
+        ctx.disk.open = Some(Transfer { tid, order, balances, written, op, since });
+        self.ask(ctx);
     }
 
     /// Asks for the next lock, or writes the balances that are not written.
-    pub(super) fn ask(&mut self, turn: &mut Turn<Strong>) {
-        let Some(transfer) = turn.disk.open else { return };
+    pub(super) fn ask(&mut self, ctx: &mut Context<Strong>) {
+        let Some(transfer) = ctx.disk.open else { return };
         let Transfer { tid, order: Order { from, to, .. }, written, .. } = transfer;
         if let ([Some(source), Some(target)], Some(amount)) = (transfer.balances, transfer.amount())
         {
@@ -70,29 +70,29 @@ impl Client {
             for (account, balance) in [(from, source - amount), (to, target.saturating_add(amount))]
             {
                 if !written.contains(NodeId(account)) {
-                    turn.cx.send(NodeId(account), Message::Write(tid, balance));
+                    ctx.cx.send(NodeId(account), Message::Write(tid, balance));
                 }
             }
         } else {
             self.state = State::Locking;
-            let backwards = turn.rules.ordered && from > to;
+            let backwards = ctx.rules.ordered && from > to;
             let order = if backwards { [(to, 1), (from, 0)] } else { [(from, 0), (to, 1)] };
             let next = order.into_iter().find(|(_, place)| transfer.balances[*place].is_none());
             if let Some((account, _)) = next {
-                turn.cx.send(NodeId(account), Message::Lock(tid));
+                ctx.cx.send(NodeId(account), Message::Lock(tid));
             }
         }
-        turn.cx.set_timer(Timer::Request, turn.rules.timeout);
+        ctx.cx.set_timer(Timer::Request, ctx.rules.timeout);
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn<Strong>, from: NodeId, message: Message) {
-        let Some(transfer) = &mut turn.disk.open else { return };
+    pub(super) fn on_message(&mut self, ctx: &mut Context<Strong>, from: NodeId, message: Message) {
+        let Some(transfer) = &mut ctx.disk.open else { return };
         match message {
             Message::Locked(tid, balance) if tid == transfer.tid => {
                 let place = usize::from(from.0 == transfer.order.to);
                 // A copy of the answer may come after the balance was written.
                 if transfer.balances[place].replace(balance).is_none() {
-                    self.ask(turn);
+                    self.ask(ctx);
                 }
             }
             // A client that has lost its disk reuses numbers, and may get old responses with them.
@@ -100,13 +100,13 @@ impl Client {
                 transfer.written.insert(from);
                 if transfer.written.len() == 2 {
                     let Transfer { op, since, .. } = *transfer;
-                    turn.disk.open = None;
+                    ctx.disk.open = None;
                     self.state = State::Idle;
-                    turn.cx.cancel_timer(Timer::Request);
-                    turn.cx.complete(op.0, Outcome::Done(None));
-                    turn.cx.measure(Metric::Done, 1);
-                    let took = turn.cx.monotonic().since(since.0).0 / 1_000;
-                    turn.cx.measure(Metric::Took, took as u32);
+                    ctx.cx.cancel_timer(Timer::Request);
+                    ctx.cx.complete(op.0, Outcome::Done(None));
+                    ctx.cx.measure(Metric::Done, 1);
+                    let took = ctx.cx.monotonic().since(since.0).0 / 1_000;
+                    ctx.cx.measure(Metric::Took, took as u32);
                 }
             }
             // An answer to an earlier transfer.

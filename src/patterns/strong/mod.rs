@@ -23,9 +23,9 @@ mod bugs;
 mod client;
 
 use crate::common::client::{Workload, numbered};
+use crate::common::context::Context;
 use crate::common::quorum::NodeSet;
 use crate::common::transaction::Tid;
-use crate::common::turn::Turn;
 use crate::common::unhashed::Unhashed;
 use account::Account;
 use client::Client;
@@ -212,7 +212,7 @@ impl Pattern for Strong {
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<Strong>) -> Node {
         if cx.role() == CLIENT {
-            return Node::Client(Client::boot(&mut Turn::new(self, disk, cx)));
+            return Node::Client(Client::boot(&mut Context::new(self, disk, cx)));
         }
         disk.balance.get_or_insert(self.balance.into());
         Node::Account(Account::boot(disk))
@@ -226,19 +226,19 @@ impl Pattern for Strong {
         message: Message,
         cx: &mut Cx<Strong>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Account(account) => account.on_message(turn, from, message),
-            Node::Client(client) => client.on_message(turn, from, message),
+            Node::Account(account) => account.on_message(ctx, from, message),
+            Node::Client(client) => client.on_message(ctx, from, message),
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Strong>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
-            (Node::Client(client), Timer::Request) => client.ask(turn),
-            (Node::Client(client), Timer::Workload) => client.on_workload(turn),
-            (Node::Account(_), _) => turn.cx.bug("a timer of another role expired"),
+            (Node::Client(client), Timer::Request) => client.ask(ctx),
+            (Node::Client(client), Timer::Workload) => client.on_workload(ctx),
+            (Node::Account(_), _) => ctx.cx.bug("a timer of another role expired"),
         }
     }
 
@@ -255,7 +255,7 @@ impl Pattern for Strong {
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Strong>) {
         match (node, input) {
             (Node::Client(client), Input::Move(order)) if disk.open.is_none() => {
-                client.begin(&mut Turn::new(self, disk, cx), *order);
+                client.begin(&mut Context::new(self, disk, cx), *order);
             }
             (Node::Client(_), _) => cx.note("is busy with another transfer"),
             (Node::Account(_), _) => cx.note("moves no money: clients do"),

@@ -26,8 +26,8 @@ mod coordinator;
 mod properties;
 
 use crate::common::client::Workload;
+use crate::common::context::Context;
 use crate::common::transaction::Tid;
-use crate::common::turn::Turn;
 use crate::common::unhashed::Unhashed;
 pub use coordinator::Coordinator;
 use kernel::ids::OpId;
@@ -274,7 +274,7 @@ impl Pattern for Tcc {
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<Tcc>) -> Node {
         if cx.role() == COORDINATOR {
             self.workload().start(cx);
-            return Node::Coordinator(Coordinator::boot(&mut Turn::new(self, disk, cx)));
+            return Node::Coordinator(Coordinator::boot(&mut Context::new(self, disk, cx)));
         }
         if disk.bookings.is_empty() {
             disk.free = self.stock.into();
@@ -294,28 +294,28 @@ impl Pattern for Tcc {
         message: Message,
         cx: &mut Cx<Tcc>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Coordinator(coordinator) => coordinator.on_answer(turn, from, message),
+            Node::Coordinator(coordinator) => coordinator.on_answer(ctx, from, message),
             Node::Service(service) => {
-                if let Some(answer) = service.execute(turn, message) {
-                    turn.cx.send(from, answer);
+                if let Some(answer) = service.execute(ctx, message) {
+                    ctx.cx.send(from, answer);
                 }
-                service.count(message.tid(), turn);
+                service.count(message.tid(), ctx);
             }
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Tcc>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
-            (Node::Coordinator(coordinator), _) => coordinator.on_timer(turn, timer),
+            (Node::Coordinator(coordinator), _) => coordinator.on_timer(ctx, timer),
             (Node::Service(service), Timer::Hold(tid)) => {
-                turn.disk.bookings.insert(tid, Booking::Expired);
-                turn.disk.free += 1;
-                service.count(tid, turn);
+                ctx.disk.bookings.insert(tid, Booking::Expired);
+                ctx.disk.free += 1;
+                service.count(tid, ctx);
             }
-            (Node::Service(_), _) => turn.cx.bug("a timer of another role expired"),
+            (Node::Service(_), _) => ctx.cx.bug("a timer of another role expired"),
         }
     }
 
@@ -326,7 +326,7 @@ impl Pattern for Tcc {
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Tcc>) {
         match (node, input) {
             (Node::Coordinator(it), Input::Book) if it.phase == Phase::Idle => {
-                it.begin(&mut Turn::new(self, disk, cx));
+                it.begin(&mut Context::new(self, disk, cx));
             }
             (Node::Coordinator(_), _) => cx.note("is busy with another trip"),
             (Node::Service(service), _) => service.refuses = true,
@@ -396,8 +396,8 @@ impl Tcc {
 
 impl Service {
     /// Executes a request, and returns its answer.
-    fn execute(&mut self, turn: &mut Turn<Tcc>, message: Message) -> Option<Message> {
-        let Turn { rules, disk: Disk { free, bookings, .. }, cx } = turn;
+    fn execute(&mut self, ctx: &mut Context<Tcc>, message: Message) -> Option<Message> {
+        let Context { rules, disk: Disk { free, bookings, .. }, cx } = ctx;
         Some(match message {
             Message::Try(tid) => match bookings.get(&tid) {
                 None if *free > 0 && !self.refuses => {
@@ -446,10 +446,10 @@ impl Service {
     }
 
     /// Counts its reservations after an event of a transaction.
-    fn count(&mut self, tid: Tid, turn: &mut Turn<Tcc>) {
+    fn count(&mut self, tid: Tid, ctx: &mut Context<Tcc>) {
         self.last = Unhashed(Some(tid));
-        self.reserved = turn.disk.reserved().count() as u32;
-        turn.cx.measure(Metric::Reserved, self.reserved);
+        self.reserved = ctx.disk.reserved().count() as u32;
+        ctx.cx.measure(Metric::Reserved, self.reserved);
     }
 }
 

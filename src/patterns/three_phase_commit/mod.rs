@@ -31,8 +31,8 @@ mod process;
 mod properties;
 
 use crate::common::client::Workload;
+use crate::common::context::Context;
 use crate::common::transaction::Tid;
-use crate::common::turn::Turn;
 use crate::common::unhashed::Unhashed;
 use kernel::ids::OpId;
 use kernel::table::Table;
@@ -226,7 +226,7 @@ impl Pattern for ThreePhaseCommit {
         if cx.me() == THE_COORDINATOR {
             self.workload().start(cx);
         }
-        Process::boot(&mut Turn::new(self, disk, cx))
+        Process::boot(&mut Context::new(self, disk, cx))
     }
 
     fn on_message(
@@ -238,7 +238,7 @@ impl Pattern for ThreePhaseCommit {
         cx: &mut Cx<ThreePhaseCommit>,
     ) {
         process.decided = Unhashed(None);
-        process.on_message(&mut Turn::new(self, disk, cx), from, message);
+        process.on_message(&mut Context::new(self, disk, cx), from, message);
     }
 
     fn on_timer(
@@ -248,16 +248,16 @@ impl Pattern for ThreePhaseCommit {
         timer: Timer,
         cx: &mut Cx<ThreePhaseCommit>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         process.decided = Unhashed(None);
         match timer {
-            Timer::Answer => process.proceed(turn),
-            Timer::Silence => process.end_silence(turn),
+            Timer::Answer => process.proceed(ctx),
+            Timer::Silence => process.end_silence(ctx),
             Timer::Workload => {
-                self.workload().due(turn.cx);
+                self.workload().due(ctx.cx);
                 if process.is_idle() {
-                    turn.cx.workload("begin");
-                    process.begin(turn);
+                    ctx.cx.workload("begin");
+                    process.begin(ctx);
                 }
             }
         }
@@ -276,7 +276,7 @@ impl Pattern for ThreePhaseCommit {
     ) {
         process.decided = Unhashed(None);
         match input {
-            Input::Begin if process.is_idle() => process.begin(&mut Turn::new(self, disk, cx)),
+            Input::Begin if process.is_idle() => process.begin(&mut Context::new(self, disk, cx)),
             Input::Begin => cx.note("has another transaction"),
             Input::Refuse => process.refuse(),
         }

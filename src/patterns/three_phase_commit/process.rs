@@ -9,7 +9,7 @@ use kernel::history::{Call, Key, Outcome};
 use kernel::ids::OpId;
 use pattern::prelude::*;
 
-type Turn<'a, 'w> = crate::common::turn::Turn<'a, 'w, ThreePhaseCommit, Disk>;
+type Context<'a, 'w> = crate::common::context::Context<'a, 'w, ThreePhaseCommit, Disk>;
 
 /// The number of a round. The coordinator leads round 0, and each further one has another leader.
 pub type Round = u32;
@@ -58,16 +58,16 @@ struct Lead {
 }
 
 impl Process {
-    pub(super) fn boot(turn: &mut Turn) -> Process {
+    pub(super) fn boot(ctx: &mut Context) -> Process {
         let mut process = Process::default();
-        if let Some((tid, op)) = turn.disk.open {
+        if let Some((tid, op)) = ctx.disk.open {
             process.open = Some(Open { recovering: true, ..Open::new(tid, op) });
-            match turn.cx.me() {
+            match ctx.cx.me() {
                 // The others only wait for it, so nobody has committed.
-                THE_COORDINATOR if !turn.rules.termination => {
-                    process.decide(false, NodeSet::default(), turn);
+                THE_COORDINATOR if !ctx.rules.termination => {
+                    process.decide(false, NodeSet::default(), ctx);
                 }
-                _ if turn.rules.inquiry => process.lead(Step::Decision, turn),
+                _ if ctx.rules.inquiry => process.lead(Step::Decision, ctx),
                 _ => {}
             }
         }
@@ -87,26 +87,26 @@ impl Process {
     }
 
     /// Coordinator: begins a transaction.
-    pub(super) fn begin(&mut self, turn: &mut Turn) {
-        turn.disk.begun += 1;
-        let tid = Tid(turn.disk.begun);
-        let op = Unhashed(turn.cx.invoke(Call::Add(Key(b't'), tid.0)));
-        self.vote(tid, op, turn);
-        self.lead(Step::Votes, turn);
+    pub(super) fn begin(&mut self, ctx: &mut Context) {
+        ctx.disk.begun += 1;
+        let tid = Tid(ctx.disk.begun);
+        let op = Unhashed(ctx.cx.invoke(Call::Add(Key(b't'), tid.0)));
+        self.vote(tid, op, ctx);
+        self.lead(Step::Votes, ctx);
     }
 
     /// Votes Yes: from now on, it cannot decide alone.
-    fn vote(&mut self, tid: Tid, op: Unhashed<OpId>, turn: &mut Turn) {
-        turn.disk.open = Some((tid, op));
+    fn vote(&mut self, tid: Tid, op: Unhashed<OpId>, ctx: &mut Context) {
+        ctx.disk.open = Some((tid, op));
         self.open = Some(Open::new(tid, op));
-        turn.cx.measure(Metric::Undecided, 1);
+        ctx.cx.measure(Metric::Undecided, 1);
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         let tid = message.tid();
-        if let Some(commit) = turn.disk.decisions.get(&tid) {
+        if let Some(commit) = ctx.disk.decisions.get(&tid) {
             if message.is_request() {
-                turn.cx.send(from, Message::decision(tid, *commit));
+                ctx.cx.send(from, Message::decision(tid, *commit));
             }
             return;
         }
@@ -114,46 +114,46 @@ impl Process {
         let open = self.open.as_mut().filter(|open| open.tid == tid);
         match (message, open) {
             (Message::DoCommit(_) | Message::DoAbort(_), _) => {
-                self.learn(tid, matches!(message, Message::DoCommit(_)), turn);
+                self.learn(tid, matches!(message, Message::DoCommit(_)), ctx);
             }
             (Message::CanCommit(_, op), None) if votes_yes => {
-                self.vote(tid, op, turn);
-                turn.cx.send(from, Message::Yes(tid));
-                self.listen(turn);
+                self.vote(tid, op, ctx);
+                ctx.cx.send(from, Message::Yes(tid));
+                self.listen(ctx);
             }
             (Message::CanCommit(..), None) => {
                 self.refuses = false;
-                self.learn(tid, false, turn);
-                turn.cx.send(from, Message::No(tid));
+                self.learn(tid, false, ctx);
+                ctx.cx.send(from, Message::No(tid));
             }
             // It has not voted Yes, so nobody can commit.
             (_, None) => {
-                self.learn(tid, false, turn);
-                turn.cx.send(from, Message::DoAbort(tid));
+                self.learn(tid, false, ctx);
+                ctx.cx.send(from, Message::DoAbort(tid));
             }
             (Message::PreCommit(_, round), Some(open)) if round >= open.round => {
                 open.round = round;
                 open.committable = !open.recovering;
-                turn.cx.send(from, Message::Ack(tid, round));
-                self.follow(turn);
+                ctx.cx.send(from, Message::Ack(tid, round));
+                self.follow(ctx);
             }
             (Message::StateRequest(_, round), Some(open)) if round > open.round => {
                 open.round = round;
-                turn.cx.send(from, Message::StateResponse(tid, round, open.committable));
-                self.follow(turn);
+                ctx.cx.send(from, Message::StateResponse(tid, round, open.committable));
+                self.follow(ctx);
             }
             (Message::DecisionRequest(_), Some(open)) => {
-                turn.cx.send(from, Message::Undecided(tid, open.recovering));
+                ctx.cx.send(from, Message::Undecided(tid, open.recovering));
             }
-            (_, Some(_)) => self.on_answer(turn, from, message),
+            (_, Some(_)) => self.on_answer(ctx, from, message),
         }
     }
 
     /// Leader: counts an answer, and goes on when it has all.
-    fn on_answer(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
+    fn on_answer(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         let (Some(open), Some(lead)) = (&mut self.open, &mut self.lead) else { return };
         let counts = match (lead.step, message) {
-            (Step::Votes, Message::No(_)) => return self.decide(false, NodeSet::default(), turn),
+            (Step::Votes, Message::No(_)) => return self.decide(false, NodeSet::default(), ctx),
             (Step::Votes, Message::Yes(_)) => true,
             (Step::Acks, Message::Ack(_, round)) => round == open.round,
             (Step::States, Message::StateResponse(_, round, committable)) => {
@@ -166,57 +166,57 @@ impl Process {
         };
         if counts {
             lead.answered.insert(from);
-            if lead.answered.len() == turn.rules.processes() {
-                self.proceed(turn);
+            if lead.answered.len() == ctx.rules.processes() {
+                self.proceed(ctx);
             }
         }
     }
 
     /// Leader: goes on with the answers that it has. Who has not answered is taken for crashed.
-    pub(super) fn proceed(&mut self, turn: &mut Turn) {
+    pub(super) fn proceed(&mut self, ctx: &mut Context) {
         let (Some(open), Some(lead)) = (&mut self.open, self.lead) else {
-            return turn.cx.bug("it leads no transaction");
+            return ctx.cx.bug("it leads no transaction");
         };
-        let missing = turn.all().without(lead.answered);
+        let missing = ctx.all().without(lead.answered);
         match lead.step {
-            Step::Votes if missing.is_empty() => self.prepare(turn),
-            Step::Votes => self.decide(false, NodeSet::default(), turn),
-            Step::States if open.committable => self.prepare(turn),
-            Step::States => self.decide(false, missing, turn),
-            Step::Acks => self.decide(true, missing, turn),
+            Step::Votes if missing.is_empty() => self.prepare(ctx),
+            Step::Votes => self.decide(false, NodeSet::default(), ctx),
+            Step::States if open.committable => self.prepare(ctx),
+            Step::States => self.decide(false, missing, ctx),
+            Step::Acks => self.decide(true, missing, ctx),
             // All processes are there, and none has decided.
             Step::Decision if missing.is_empty() => {
                 open.recovering = false;
-                self.terminate(turn);
+                self.terminate(ctx);
             }
-            Step::Decision => self.lead(Step::Decision, turn),
+            Step::Decision => self.lead(Step::Decision, ctx),
         }
     }
 
     /// Leader: all have voted Yes.
-    fn prepare(&mut self, turn: &mut Turn) {
-        if !turn.rules.pre_commit {
-            return self.decide(true, NodeSet::default(), turn);
+    fn prepare(&mut self, ctx: &mut Context) {
+        if !ctx.rules.pre_commit {
+            return self.decide(true, NodeSet::default(), ctx);
         }
         if let Some(open) = &mut self.open {
             open.committable = true;
         }
-        self.lead(Step::Acks, turn);
+        self.lead(Step::Acks, ctx);
     }
 
     /// Begins the termination protocol, in a round that nobody else leads.
-    fn terminate(&mut self, turn: &mut Turn) {
-        let (me, all) = (Round::from(turn.cx.me().0), Round::from(turn.rules.processes()));
+    fn terminate(&mut self, ctx: &mut Context) {
+        let (me, all) = (Round::from(ctx.cx.me().0), Round::from(ctx.rules.processes()));
         if let Some(open) = &mut self.open {
             open.round = (open.round / all + 1) * all + me;
         }
-        self.lead(Step::States, turn);
+        self.lead(Step::States, ctx);
     }
 
     /// Leads, and sends the request of a step to all others.
-    fn lead(&mut self, step: Step, turn: &mut Turn) {
+    fn lead(&mut self, step: Step, ctx: &mut Context) {
         let Some(Open { tid, op, round, .. }) = self.open else {
-            return turn.cx.bug("no transaction is open");
+            return ctx.cx.bug("no transaction is open");
         };
         let request = match step {
             Step::Votes => Message::CanCommit(tid, op),
@@ -224,67 +224,67 @@ impl Process {
             Step::Acks => Message::PreCommit(tid, round),
             Step::Decision => Message::DecisionRequest(tid),
         };
-        self.lead = Some(Lead { step, answered: NodeSet::of(turn.cx.me()) });
-        turn.tell(request);
-        turn.cx.cancel_timer(Timer::Silence);
-        turn.cx.set_timer(Timer::Answer, turn.rules.timeout);
+        self.lead = Some(Lead { step, answered: NodeSet::of(ctx.cx.me()) });
+        ctx.tell(request);
+        ctx.cx.cancel_timer(Timer::Silence);
+        ctx.cx.set_timer(Timer::Answer, ctx.rules.timeout);
     }
 
     /// Another process leads.
-    fn follow(&mut self, turn: &mut Turn) {
+    fn follow(&mut self, ctx: &mut Context) {
         let recovering = self.open.as_ref().is_some_and(|open| open.recovering);
         if !recovering {
             self.lead = None;
-            turn.cx.cancel_timer(Timer::Answer);
-            self.listen(turn);
+            ctx.cx.cancel_timer(Timer::Answer);
+            self.listen(ctx);
         }
     }
 
     /// Waits for the one that leads. The first participant loses patience first, so that two seldom begin to
     /// lead at the same time.
-    fn listen(&self, turn: &mut Turn) {
-        let patience = turn.rules.timeout * (2 + u64::from(turn.cx.me().0));
-        turn.cx.set_timer(Timer::Silence, patience);
+    fn listen(&self, ctx: &mut Context) {
+        let patience = ctx.rules.timeout * (2 + u64::from(ctx.cx.me().0));
+        ctx.cx.set_timer(Timer::Silence, patience);
     }
 
     /// It has heard nothing for too long.
-    pub(super) fn end_silence(&mut self, turn: &mut Turn) {
-        let Some(open) = &self.open else { return turn.cx.bug("no transaction is open") };
-        if turn.rules.termination {
-            self.terminate(turn);
+    pub(super) fn end_silence(&mut self, ctx: &mut Context) {
+        let Some(open) = &self.open else { return ctx.cx.bug("no transaction is open") };
+        if ctx.rules.termination {
+            self.terminate(ctx);
         } else {
-            turn.cx.send(THE_COORDINATOR, Message::DecisionRequest(open.tid));
-            self.listen(turn);
+            ctx.cx.send(THE_COORDINATOR, Message::DecisionRequest(open.tid));
+            self.listen(ctx);
         }
     }
 
     /// Decides for all, and tells them.
-    fn decide(&mut self, commit: bool, missing: NodeSet, turn: &mut Turn) {
+    fn decide(&mut self, commit: bool, missing: NodeSet, ctx: &mut Context) {
         let Some(Open { tid, .. }) = self.open else {
-            return turn.cx.bug("no transaction is open");
+            return ctx.cx.bug("no transaction is open");
         };
-        turn.tell(Message::decision(tid, commit));
-        self.learn(tid, commit, turn);
+        ctx.tell(Message::decision(tid, commit));
+        self.learn(tid, commit, ctx);
         self.decided = Unhashed(Some((tid, missing)));
     }
 
     /// Keeps a decision.
-    fn learn(&mut self, tid: Tid, commit: bool, turn: &mut Turn) {
-        turn.disk.decisions.insert(tid, commit);
+    fn learn(&mut self, tid: Tid, commit: bool, ctx: &mut Context) {
+        ctx.disk.decisions.insert(tid, commit);
         self.decided = Unhashed(Some((tid, NodeSet::default())));
         let Some(open) = self.open.take_if(|open| open.tid == tid) else { return };
-        turn.disk.open = None;
+        ctx.disk.open = None;
         self.lead = None;
-        turn.cx.cancel_timer(Timer::Answer);
-        turn.cx.cancel_timer(Timer::Silence);
-        turn.cx.measure(Metric::Undecided, 0);
-        if turn.cx.me() == THE_COORDINATOR {
+        ctx.cx.cancel_timer(Timer::Answer);
+        ctx.cx.cancel_timer(Timer::Silence);
+        ctx.cx.measure(Metric::Undecided, 0);
+        if ctx.cx.me() == THE_COORDINATOR {
             let (outcome, metric) = match commit {
                 true => (Outcome::Done(None), Metric::Committed),
                 false => (Outcome::Failed, Metric::Aborted),
             };
-            turn.cx.complete(open.op.0, outcome);
-            turn.cx.measure(metric, 1);
+            ctx.cx.complete(open.op.0, outcome);
+            ctx.cx.measure(metric, 1);
         }
     }
 
@@ -324,7 +324,7 @@ impl Message {
     }
 }
 
-impl Turn<'_, '_> {
+impl Context<'_, '_> {
     fn all(&self) -> NodeSet {
         (0..self.rules.processes()).map(NodeId).collect()
     }

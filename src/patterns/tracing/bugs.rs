@@ -1,13 +1,13 @@
 //! Planted bugs, which the properties must catch.
 
-use super::{Context, Message, Node, Timer, Tracing, Work};
+use super::{Message, Node, Timer, TraceContext, Tracing, Work};
 use pattern::bugs::{Bug, Mutation, Planted};
 use pattern::prelude::*;
 
 const MISSES: &str = "pattern tracing cache_hits=0%\nuntil 20s";
 
 /// The context in a call to the database.
-fn query_context(message: &mut Message) -> Option<&mut Context> {
+fn query_context(message: &mut Message) -> Option<&mut TraceContext> {
     match message {
         Message::Call { work: Work::Query, context, .. } => context.as_mut(),
         _ => None,

@@ -5,7 +5,7 @@ use super::{GATEWAY, Message, Metric, Request, Timer, Tracing, Work};
 use crate::common::unhashed::Unhashed;
 use pattern::prelude::*;
 
-type Turn<'a, 'w> = super::Turn<'a, 'w, Tracing>;
+type Context<'a, 'w> = crate::common::context::Context<'a, 'w, Tracing>;
 
 states! {
     pub enum State {
@@ -42,26 +42,26 @@ impl Client {
     }
 
     /// The next request is due.
-    pub(super) fn on_next(&mut self, turn: &mut Turn) {
-        turn.rules.workload().due(turn.cx);
+    pub(super) fn on_next(&mut self, ctx: &mut Context) {
+        ctx.rules.workload().due(ctx.cx);
         if self.waiting.is_none() {
-            turn.cx.workload("get");
+            ctx.cx.workload("get");
         }
-        self.ask(turn);
+        self.ask(ctx);
     }
 
     /// Sends a request, unless one is on its way.
-    pub(super) fn ask(&mut self, turn: &mut Turn) {
+    pub(super) fn ask(&mut self, ctx: &mut Context) {
         if self.waiting.is_some() {
             return;
         }
-        turn.disk.requests += 1;
-        let number = turn.disk.requests;
-        self.waiting = Some((number, turn.cx.monotonic()));
-        let request = Request { client: turn.cx.index(), number };
+        ctx.disk.requests += 1;
+        let number = ctx.disk.requests;
+        self.waiting = Some((number, ctx.cx.monotonic()));
+        let request = Request { client: ctx.cx.index(), number };
         let message = Message::Call { job: number, work: Work::Get, request, context: None };
-        turn.cx.send(Tracing::service(GATEWAY), message);
-        turn.cx.set_timer(Timer::Request, PATIENCE);
+        ctx.cx.send(Tracing::service(GATEWAY), message);
+        ctx.cx.set_timer(Timer::Request, PATIENCE);
     }
 
     /// The gateway answers.

@@ -11,7 +11,7 @@
 //!
 //! Whoever handles a request opens a **span**, and for each call that it makes another one below it.
 //! So that the spans of different machines become one tree, each call carries the **trace
-//! context** ([`Context`]): the id of the trace, the id of the caller's span, and whether
+//! context** ([`TraceContext`]): the id of the trace, the id of the caller's span, and whether
 //! the trace is sampled. The gateway makes it up when a request comes in; all others pass on what
 //! they were given.
 //!
@@ -26,11 +26,12 @@ pub mod client;
 pub mod properties;
 pub mod service;
 
+pub use crate::compat::tracing::*;
 use client::Client;
 use service::Service;
 
 use crate::common::client::Workload;
-use crate::common::turn::Turn;
+use crate::common::context;
 use kernel::ids::SpanId;
 use pattern::prelude::*;
 
@@ -85,7 +86,7 @@ pub struct Request {
 
 /// What travels with a call, as W3C's `traceparent` and `baggage` headers do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Context {
+pub struct TraceContext {
     /// The trace that the call belongs to.
     pub trace: u32,
     /// The caller's span, if the trace is sampled.
@@ -126,7 +127,7 @@ messages! {
             /// For which request.
             request: Request,
             /// In which trace, if the caller says so.
-            context: Option<Context>,
+            context: Option<TraceContext>,
         }, Square, Leading;
         /// A service has done what it was asked for.
         Response {
@@ -293,21 +294,23 @@ impl Pattern for Tracing {
         cx: &mut Cx<Tracing>,
     ) {
         match node {
-            Node::Service(it) => it.on_message(&mut Turn::new(self, disk, cx), from, message),
+            Node::Service(it) => {
+                it.on_message(&mut context::Context::new(self, disk, cx), from, message)
+            }
             Node::Client(it) => it.on_message(message, cx),
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Tracing>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut context::Context::new(self, disk, cx);
         match (node, timer) {
-            (Node::Service(it), Timer::Work(job)) => it.on_work(turn, job),
-            (Node::Service(it), Timer::Call(job)) => it.on_call_timeout(turn, job),
-            (Node::Client(it), Timer::Next) => it.on_next(turn),
+            (Node::Service(it), Timer::Work(job)) => it.on_work(ctx, job),
+            (Node::Service(it), Timer::Call(job)) => it.on_call_timeout(ctx, job),
+            (Node::Client(it), Timer::Next) => it.on_next(ctx),
             (Node::Client(it), Timer::Request) => it.on_timeout(cx),
             (Node::Service(_), Timer::Next | Timer::Request)
             | (Node::Client(_), Timer::Work(_) | Timer::Call(_)) => {
-                turn.cx.bug("a timer of another role expired")
+                ctx.cx.bug("a timer of another role expired")
             }
         }
     }
@@ -318,7 +321,7 @@ impl Pattern for Tracing {
 
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Tracing>) {
         match (node, input) {
-            (Node::Client(it), Input::Get) => it.ask(&mut Turn::new(self, disk, cx)),
+            (Node::Client(it), Input::Get) => it.ask(&mut context::Context::new(self, disk, cx)),
             // Services are asked by requests.
             (Node::Service(_), Input::Get) => {}
         }

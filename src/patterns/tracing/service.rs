@@ -1,8 +1,8 @@
 //! A service: for each call it carries out the steps of its plan, and traces them.
 
 use super::{
-    AUTH, CACHE, Context, DATABASE, GATEWAY, Message, REDIS, Request, Timer, Tracing, USER, Work,
-    baggage, span,
+    AUTH, CACHE, DATABASE, GATEWAY, Message, REDIS, Request, Timer, TraceContext, Tracing, USER,
+    Work, baggage, span,
 };
 use crate::common::queue::Queue;
 use crate::common::unhashed::Unhashed;
@@ -10,7 +10,7 @@ use kernel::ids::SpanId;
 use pattern::prelude::*;
 use pattern::widget::{Cell, QueueView};
 
-type Turn<'a, 'w> = super::Turn<'a, 'w, Tracing>;
+type Context<'a, 'w> = crate::common::context::Context<'a, 'w, Tracing>;
 
 states! {
     pub enum State {
@@ -83,7 +83,7 @@ pub struct Job {
     pub(super) work: Work,
     pub(super) request: Request,
     /// The trace that it belongs to, and the span that it is a part of there.
-    pub(super) context: Context,
+    pub(super) context: TraceContext,
     /// Its own span, if it is traced, and when it began by this machine's clock.
     pub(super) span: Option<(SpanId, Time)>,
     /// How far it is in the plan.
@@ -106,35 +106,35 @@ impl Service {
     }
 
     /// A call or an answer arrives.
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         self.ended.clear();
         match message {
             Message::Call { job, work, request, context } => {
-                self.begin(turn, (from, job), (work, request), context);
+                self.begin(ctx, (from, job), (work, request), context);
             }
             Message::Response { job, hit } => {
                 if let Some(at) = self.waiting(job) {
                     self.jobs[at].missed = !hit;
-                    self.call_ended(turn, at, Tone::Good);
-                    self.go_on(turn, at);
+                    self.call_ended(ctx, at, Tone::Good);
+                    self.go_on(ctx, at);
                 }
             }
-            Message::Failure { job } => self.call_failed(turn, job),
+            Message::Failure { job } => self.call_failed(ctx, job),
         }
     }
 
     /// The service has done its own work on a job.
-    pub(super) fn on_work(&mut self, turn: &mut Turn, job: u32) {
+    pub(super) fn on_work(&mut self, ctx: &mut Context, job: u32) {
         self.ended.clear();
         if let Some(at) = self.jobs.iter().position(|it| it.number == job) {
-            self.go_on(turn, at);
+            self.go_on(ctx, at);
         }
     }
 
     /// A call was not answered.
-    pub(super) fn on_call_timeout(&mut self, turn: &mut Turn, job: u32) {
+    pub(super) fn on_call_timeout(&mut self, ctx: &mut Context, job: u32) {
         self.ended.clear();
-        self.call_failed(turn, job);
+        self.call_failed(ctx, job);
     }
 
     pub(super) fn state(&self) -> State {
@@ -148,21 +148,21 @@ impl Service {
 
     fn begin(
         &mut self,
-        turn: &mut Turn,
+        ctx: &mut Context,
         caller: (NodeId, u32),
         (work, request): (Work, Request),
-        given: Option<Context>,
+        given: Option<TraceContext>,
     ) {
-        let context = self.context(turn, request, given);
-        let Context { trace, parent, sampled, .. } = context;
-        let span = sampled.then(|| (turn.cx.open(trace, parent, work.name()), turn.cx.now()));
+        let context = self.context(ctx, request, given);
+        let TraceContext { trace, parent, sampled, .. } = context;
+        let span = sampled.then(|| (ctx.cx.open(trace, parent, work.name()), ctx.cx.now()));
         let fits = given.map_or(self.role == GATEWAY, |it| it.sampled == sampled);
         if self.latest.0.len() == SHOWN {
             self.latest.0.pop();
         }
         self.latest.0.push(Part { trace, is_recorded: sampled, fits });
-        turn.disk.requests += 1;
-        let number = turn.disk.requests;
+        ctx.disk.requests += 1;
+        let number = ctx.disk.requests;
         self.jobs.push(Job {
             number,
             caller,
@@ -178,85 +178,90 @@ impl Service {
             answered: false,
         });
         // Every plan begins with work of its own.
-        turn.cx.set_timer(Timer::Work(number), turn.rules.work(self.role));
+        ctx.cx.set_timer(Timer::Work(number), ctx.rules.work(self.role));
     }
 
     /// The trace of a job: the caller's, or a new one if the call has no context. Only the gateway
     /// should begin traces.
-    fn context(&self, turn: &mut Turn, request: Request, given: Option<Context>) -> Context {
-        let chance = turn.cx.rng().chance(turn.rules.sample);
-        let trace = turn.cx.rng().bits() as u32;
+    fn context(
+        &self,
+        ctx: &mut Context,
+        request: Request,
+        given: Option<TraceContext>,
+    ) -> TraceContext {
+        let chance = ctx.cx.rng().chance(ctx.rules.sample);
+        let trace = ctx.cx.rng().bits() as u32;
         match given {
-            Some(context) if turn.rules.samples_at_head => context,
-            Some(context) => Context { sampled: chance, ..context },
+            Some(context) if ctx.rules.samples_at_head => context,
+            Some(context) => TraceContext { sampled: chance, ..context },
             None => {
                 let user = (self.role == GATEWAY).then_some(request.client);
-                Context { trace, parent: None, sampled: chance, user }
+                TraceContext { trace, parent: None, sampled: chance, user }
             }
         }
     }
 
     /// Takes the next step of a job.
-    fn go_on(&mut self, turn: &mut Turn, at: usize) {
+    fn go_on(&mut self, ctx: &mut Context, at: usize) {
         let job = &mut self.jobs[at];
         job.step += 1;
         match steps(self.role).get(job.step).copied() {
-            Some(Step::Call(role, work)) => self.call(turn, at, role, work),
-            Some(Step::CallOnMiss(role, work)) if job.missed => self.call(turn, at, role, work),
+            Some(Step::Call(role, work)) => self.call(ctx, at, role, work),
+            Some(Step::CallOnMiss(role, work)) if job.missed => self.call(ctx, at, role, work),
             Some(Step::CallLast(role, work)) => {
-                self.call(turn, at, role, work);
-                if !turn.rules.awaits_calls {
-                    self.answer(turn, at, Tone::Good);
+                self.call(ctx, at, role, work);
+                if !ctx.rules.awaits_calls {
+                    self.answer(ctx, at, Tone::Good);
                 }
             }
             // The plan is over; or the cache knew the answer.
-            Some(Step::Work | Step::CallOnMiss(..)) | None => self.end(turn, at, Tone::Good),
+            Some(Step::Work | Step::CallOnMiss(..)) | None => self.end(ctx, at, Tone::Good),
         }
     }
 
-    fn call(&mut self, turn: &mut Turn, at: usize, role: u8, work: Work) {
+    fn call(&mut self, ctx: &mut Context, at: usize, role: u8, work: Work) {
         let job = &mut self.jobs[at];
         let name = format!("call {}", work.name());
-        (job.waits, job.called) = (true, turn.cx.now());
-        job.call = job.span.map(|(span, _)| turn.cx.open(job.context.trace, Some(span), name));
-        let context = Context { parent: job.call, ..job.context };
-        let context = turn.rules.propagates.then_some(context);
+        (job.waits, job.called) = (true, ctx.cx.now());
+        job.call = job.span.map(|(span, _)| ctx.cx.open(job.context.trace, Some(span), name));
+        let context = TraceContext { parent: job.call, ..job.context };
+        let context = ctx.rules.propagates.then_some(context);
         let message = Message::Call { job: job.number, work, request: job.request, context };
-        turn.cx.send(Tracing::service(role), message);
-        turn.cx.set_timer(Timer::Call(job.number), turn.rules.timeout);
+        ctx.cx.send(Tracing::service(role), message);
+        ctx.cx.set_timer(Timer::Call(job.number), ctx.rules.timeout);
     }
 
-    fn call_ended(&mut self, turn: &mut Turn, at: usize, how: Tone) {
+    fn call_ended(&mut self, ctx: &mut Context, at: usize, how: Tone) {
         let job = &mut self.jobs[at];
         job.waits = false;
-        turn.cx.cancel_timer(Timer::Call(job.number));
+        ctx.cx.cancel_timer(Timer::Call(job.number));
         let span = job.call.take();
-        self.close(turn, span, how);
+        self.close(ctx, span, how);
     }
 
     /// Without an answer to its call, a job has failed too.
-    fn call_failed(&mut self, turn: &mut Turn, job: u32) {
+    fn call_failed(&mut self, ctx: &mut Context, job: u32) {
         if let Some(at) = self.waiting(job) {
-            self.call_ended(turn, at, Tone::Bad);
-            self.end(turn, at, Tone::Bad);
+            self.call_ended(ctx, at, Tone::Bad);
+            self.end(ctx, at, Tone::Bad);
         }
     }
 
     /// Answers, if that was not done before, and forgets the job.
-    fn end(&mut self, turn: &mut Turn, at: usize, how: Tone) {
+    fn end(&mut self, ctx: &mut Context, at: usize, how: Tone) {
         if !self.jobs[at].answered {
-            self.answer(turn, at, how);
+            self.answer(ctx, at, how);
         }
         self.jobs.remove(at);
     }
 
-    fn answer(&mut self, turn: &mut Turn, at: usize, how: Tone) {
+    fn answer(&mut self, ctx: &mut Context, at: usize, how: Tone) {
         let job = &mut self.jobs[at];
         job.answered = true;
         let (span, work, (to, number)) = (job.span.take(), job.work, job.caller);
-        self.close(turn, span.map(|(span, _)| span), how);
-        let hit = work != Work::Look || turn.cx.rng().chance(turn.rules.cache_hits);
-        turn.cx.send(
+        self.close(ctx, span.map(|(span, _)| span), how);
+        let hit = work != Work::Look || ctx.cx.rng().chance(ctx.rules.cache_hits);
+        ctx.cx.send(
             to,
             match how {
                 Tone::Bad => Message::Failure { job: number },
@@ -265,9 +270,9 @@ impl Service {
         );
     }
 
-    fn close(&mut self, turn: &mut Turn, span: Option<SpanId>, how: Tone) {
+    fn close(&mut self, ctx: &mut Context, span: Option<SpanId>, how: Tone) {
         if let Some(span) = span {
-            turn.cx.close(span, how);
+            ctx.cx.close(span, how);
             self.ended.extend((how == Tone::Good).then_some(span));
         }
     }
@@ -276,7 +281,7 @@ impl Service {
     pub(super) fn view(&self) -> NodeView {
         let mut view = NodeView::default();
         for job in self.jobs.iter().take(SHOWN) {
-            let Context { trace, user, .. } = job.context;
+            let TraceContext { trace, user, .. } = job.context;
             let span = job.span.map_or("not traced".into(), |(id, _)| format!("span {}", span(id)));
             let carries = baggage(user);
             view.field(job.work.name(), format_args!("trace {trace:08x}, {span}, {carries}"));

@@ -92,7 +92,7 @@ until 3s",
             what: "Participants commit without writing their rows.",
             scenario: COMMIT,
             mutation: Mutation::<Self>::After(|_, node, _, (), _| {
-                if let super::Part::Participant(participant) = &mut node.part {
+                if let super::RoleState::Participant(participant) = &mut node.role {
                     participant.values.fill(0);
                 }
             }),

@@ -2,8 +2,9 @@
 //! the outcome is unknown.
 
 use super::message::Message;
+use super::properties::Step;
 use super::sets::Rows;
-use super::{Decision, Disk, Timer, Turn};
+use super::{Context, Decision, Disk, Timer};
 use crate::common::client::Requests;
 use crate::common::unhashed::Unhashed;
 use kernel::history::{Call, Outcome};
@@ -29,6 +30,8 @@ pub struct Client {
     requests: Requests<Rows, Waiting>,
     /// For the checks: the request that has ended last, and its outcome unless the client gave up.
     pub(super) ended: Unhashed<Option<(u32, Option<Decision>)>>,
+    /// What its last event did, for the checks.
+    pub(super) steps: Unhashed<Vec<Step>>,
 }
 
 /// A request that waits for its outcome.
@@ -43,8 +46,8 @@ struct Waiting {
 }
 
 impl Client {
-    pub(super) fn boot(turn: &mut Turn) -> Client {
-        turn.rules.workload().start(turn.cx);
+    pub(super) fn boot(ctx: &mut Context) -> Client {
+        ctx.rules.workload().start(ctx.cx);
         Client::default()
     }
 
@@ -52,44 +55,44 @@ impl Client {
         if self.requests.is_idle() { State::Idle } else { State::Waiting }
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, message: Message) {
         // Everything else is between coordinators and participants.
         let Message::Outcome(number, decision) = message else { return };
-        self.end(turn, number, Some(decision));
+        self.end(ctx, number, Some(decision));
     }
 
     /// Its next own transaction is due: it writes one row at every participant. A client that waits
     /// does not ask for more.
-    pub(super) fn on_workload(&mut self, turn: &mut Turn) {
-        turn.rules.workload().due(turn.cx);
+    pub(super) fn on_workload(&mut self, ctx: &mut Context) {
+        ctx.rules.workload().due(ctx.cx);
         let mut rows = Rows::default();
-        for place in 0..turn.rules.participants as u8 {
-            let slot = turn.cx.rng().below(turn.rules.rows.into()) as u16;
-            rows = rows.with(Rows::one(turn.rules, place, slot));
+        for place in 0..ctx.rules.participants as u8 {
+            let slot = ctx.cx.rng().below(ctx.rules.rows.into()) as u16;
+            rows = rows.with(Rows::one(ctx.rules, place, slot));
         }
         if self.requests.is_idle() {
-            turn.cx.workload(format!("begin {rows}"));
-            self.ask(turn, rows);
+            ctx.cx.workload(format!("begin {rows}"));
+            self.ask(ctx, rows);
         }
     }
 
     /// It has waited long enough.
-    pub(super) fn give_up(&mut self, turn: &mut Turn, number: u32) {
-        turn.cx.note("gives up: the transaction may be committed or not");
-        self.end(turn, number, None);
+    pub(super) fn give_up(&mut self, ctx: &mut Context, number: u32) {
+        ctx.cx.note("gives up: the transaction may be committed or not");
+        self.end(ctx, number, None);
     }
 
     /// It is to begin a transaction.
-    pub(super) fn ask(&mut self, turn: &mut Turn, rows: Rows) {
+    pub(super) fn ask(&mut self, ctx: &mut Context, rows: Rows) {
         self.requests.push(rows);
-        self.begin_next(turn);
+        self.begin_next(ctx);
     }
 
     /// A request is over, as far as the client knows.
-    fn end(&mut self, turn: &mut Turn, number: u32, decision: Option<Decision>) {
+    fn end(&mut self, ctx: &mut Context, number: u32, decision: Option<Decision>) {
         // It may have given up on this one.
         let Some(waiting) = self.requests.end_if(|it| it.number == number) else { return };
-        turn.cx.cancel_timer(Timer::Request(number));
+        ctx.cx.cancel_timer(Timer::Request(number));
         self.ended = Unhashed(Some((number, decision)));
         let outcome = match decision {
             Some(Decision::Commit) => Outcome::Done(None),
@@ -97,24 +100,24 @@ impl Client {
             None => Outcome::Unknown,
         };
         for op in waiting.ops {
-            turn.cx.complete(op, outcome.clone());
+            ctx.cx.complete(op, outcome.clone());
         }
-        self.begin_next(turn);
+        self.begin_next(ctx);
     }
 
     /// Begins the next transaction, with a value that no other transaction writes.
-    fn begin_next(&mut self, turn: &mut Turn) {
+    fn begin_next(&mut self, ctx: &mut Context) {
         let Some(rows) = self.requests.start_next() else { return };
-        turn.disk.serial += 1;
-        let (number, me) = (turn.disk.serial, turn.cx.index());
-        let value = (number - 1) * u32::from(turn.rules.clients) + u32::from(me) + 1;
-        let writes = rows.keys().map(|key| turn.cx.invoke(Call::Write(key, value)));
+        ctx.disk.serial += 1;
+        let (number, me) = (ctx.disk.serial, ctx.cx.index());
+        let value = (number - 1) * u32::from(ctx.rules.clients) + u32::from(me) + 1;
+        let writes = rows.keys().map(|key| ctx.cx.invoke(Call::Write(key, value)));
         let ops = gathered(writes);
         let Some(op) = ops.first().copied() else { return };
-        let coordinator = NodeId(me % turn.rules.coordinators);
-        turn.cx.send(coordinator, Message::Begin { request: number, op, rows, value });
+        let coordinator = NodeId(me % ctx.rules.coordinators);
+        ctx.cx.send(coordinator, Message::Begin { request: number, op, rows, value });
         // With everything in order the outcome comes within the time for votes.
-        turn.cx.set_timer(Timer::Request(number), turn.rules.vote_timeout * 2);
+        ctx.cx.set_timer(Timer::Request(number), ctx.rules.vote_timeout * 2);
         self.requests.wait(Waiting { number, rows, value, ops });
     }
 

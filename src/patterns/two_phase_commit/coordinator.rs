@@ -5,8 +5,9 @@ use super::message::{Message, Work};
 use super::properties::Step;
 use super::sets::Members;
 use super::wal::Record;
-use super::{Decision, Metric, Tid, Timer, Turn, TwoPhaseCommit};
-use crate::common::spans::Context;
+use super::{Context, Decision, Metric, Tid, Timer, TwoPhaseCommit};
+use crate::common::spans::SpanContext;
+use crate::common::unhashed::Unhashed;
 use kernel::table::Table;
 use pattern::prelude::*;
 
@@ -32,6 +33,10 @@ states! {
 pub struct Coordinator {
     /// The transactions that are not over.
     open: Table<Tid, Open>,
+    /// The tail of its log, which is not on disk yet: a crash loses it.
+    pub(super) unforced: Vec<Record>,
+    /// What its last event did, for the checks.
+    pub(super) steps: Unhashed<Vec<Step>>,
 }
 
 /// A transaction that is not over.
@@ -41,8 +46,8 @@ struct Open {
     members: Members,
     phase: Phase,
     /// The spans of the transaction and of the phase.
-    root: Context,
-    span: Context,
+    root: SpanContext,
+    span: SpanContext,
 }
 
 /// A phase of the protocol.
@@ -57,17 +62,17 @@ enum Phase {
 impl Coordinator {
     /// A commit record without an end record means that the commit has to be sent again.
     /// Transactions without a record were aborted.
-    pub(super) fn boot(turn: &mut Turn) -> Coordinator {
+    pub(super) fn boot(ctx: &mut Context) -> Coordinator {
         let mut coordinator = Coordinator::default();
-        if !turn.rules.keep_requests {
+        if !ctx.rules.keep_requests {
             // As if they had never been written.
-            turn.disk.served = Table::default();
+            ctx.disk.served = Table::default();
         }
-        for record in &turn.disk.log {
+        for record in &ctx.disk.log {
             match *record {
                 Record::Commit(tid, members, root) => {
                     let phase = Phase::Committing { acked: Members::default() };
-                    let span = Context::default();
+                    let span = SpanContext::default();
                     coordinator.open.insert(tid, Open { members, phase, root, span });
                 }
                 Record::End(tid) => drop(coordinator.open.remove(&tid)),
@@ -77,11 +82,11 @@ impl Coordinator {
         }
         let promised: Vec<Tid> = coordinator.open.iter().map(|(tid, _)| *tid).collect();
         for tid in promised {
-            turn.cx.note(format_args!("recovers: {tid} is committed, tells everybody again"));
+            ctx.cx.note(format_args!("recovers: {tid} is committed, tells everybody again"));
             if let Some(open) = coordinator.open.get_mut(&tid) {
-                open.span = open.root.open(turn.cx, "commit, recovered");
+                open.span = open.root.open(ctx.cx, "commit, recovered");
             }
-            coordinator.tell_commit(turn, tid);
+            coordinator.tell_commit(ctx, tid);
         }
         coordinator
     }
@@ -100,15 +105,15 @@ impl Coordinator {
         self.open.iter().filter(|it| matches!(it.1.phase, Phase::Collecting { .. })).map(|it| it.0)
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         match message {
             Message::Begin { request, op, rows, value } => {
-                let (members, root) = (rows.members(turn.rules), Context::default());
-                self.begin(turn, (from, request), Work { op, rows, value, members, root });
+                let (members, root) = (rows.members(ctx.rules), SpanContext::default());
+                self.begin(ctx, (from, request), Work { op, rows, value, members, root });
             }
-            Message::Vote(tid, yes) => self.on_vote(turn, from, tid, yes),
-            Message::Ack(tid) => self.on_ack(turn, from, tid),
-            Message::DecisionRequest(tid) => self.on_inquiry(turn, from, tid),
+            Message::Vote(tid, yes) => self.on_vote(ctx, from, tid, yes),
+            Message::Ack(tid) => self.on_ack(ctx, from, tid),
+            Message::DecisionRequest(tid) => self.on_inquiry(ctx, from, tid),
             // These messages are for other roles.
             Message::Outcome(..)
             | Message::Prepare(..)
@@ -120,38 +125,38 @@ impl Coordinator {
     /// First phase: asks for votes. The number is on the disk before anybody hears of it, so that
     /// no two transactions ever have the same; and so is the client's request, so that a second copy of
     /// it is known even after a crash.
-    fn begin(&mut self, turn: &mut Turn, (client, request): (NodeId, u32), work: Work) {
-        let served = turn.disk.served.get_or_insert_with(client, || 0);
+    fn begin(&mut self, ctx: &mut Context, (client, request): (NodeId, u32), work: Work) {
+        let served = ctx.disk.served.get_or_insert_with(client, || 0);
         if request <= *served {
             // A second copy of a request.
             return;
         }
         *served = request;
-        let (number, members) = (turn.disk.serial, work.members);
-        turn.disk.serial += 1;
-        let tid = Tid::of(turn.cx.index(), turn.rules.coordinators, number);
-        turn.steps.push(Step::Began(tid, members, (client, request)));
-        let root = Context::begin(turn.cx, tid.0, format_args!("{tid} writes {}", work.rows));
-        let span = root.open(turn.cx, "collect votes");
+        let (number, members) = (ctx.disk.serial, work.members);
+        ctx.disk.serial += 1;
+        let tid = Tid::of(ctx.cx.index(), ctx.rules.coordinators, number);
+        self.steps.0.push(Step::Began(tid, members, (client, request)));
+        let root = SpanContext::begin(ctx.cx, tid.0, format_args!("{tid} writes {}", work.rows));
+        let span = root.open(ctx.cx, "collect votes");
         for place in members.iter() {
-            let work = Work { rows: work.rows.at(turn.rules, place), root, ..work };
-            turn.cx.send(turn.rules.participant(place), Message::Prepare(tid, work));
+            let work = Work { rows: work.rows.at(ctx.rules, place), root, ..work };
+            ctx.cx.send(ctx.rules.participant(place), Message::Prepare(tid, work));
         }
-        turn.cx.set_timer(Timer::Vote(tid), turn.rules.vote_timeout);
+        ctx.cx.set_timer(Timer::Vote(tid), ctx.rules.vote_timeout);
         let phase = Phase::Collecting { yes: Members::default(), client, request };
         self.open.insert(tid, Open { members, phase, root, span });
     }
 
     /// A vote arrives. One No is enough to abort; it takes all to commit. Without that safeguard it
     /// takes more than half of them, as if this were consensus.
-    fn on_vote(&mut self, turn: &mut Turn, from: NodeId, tid: Tid, vote: bool) {
-        let Some(place) = turn.rules.place(from) else {
-            return turn.cx.bug("the sender is not a participant");
+    fn on_vote(&mut self, ctx: &mut Context, from: NodeId, tid: Tid, vote: bool) {
+        let Some(place) = ctx.rules.place(from) else {
+            return ctx.cx.bug("the sender is not a participant");
         };
         let Some(open) = self.open.get_mut(&tid) else {
             // Presumed abort: a late Yes is answered, a late No needs no answer.
             if vote {
-                turn.cx.send(from, Message::Decision(tid, Decision::Abort));
+                ctx.cx.send(from, Message::Decision(tid, Decision::Abort));
             }
             return;
         };
@@ -159,79 +164,79 @@ impl Coordinator {
             // A second copy of a vote; the commit is on its way, and is repeated.
             return;
         };
-        let (all, unanimity) = (open.members.count(), turn.rules.unanimity);
+        let (all, unanimity) = (open.members.count(), ctx.rules.unanimity);
         if vote {
             *yes = yes.with(place);
             if yes.count() >= if unanimity { all } else { all / 2 + 1 } {
-                self.commit(turn, tid);
+                self.commit(ctx, tid);
             }
         } else if unanimity {
-            turn.cx.note(format_args!("{tid}: {} votes No", turn.rules.name(from)));
-            self.abort(turn, tid, Members::of(place));
+            ctx.cx.note(format_args!("{tid}: {} votes No", ctx.rules.name(from)));
+            self.abort(ctx, tid, Members::of(place));
         }
     }
 
     /// Votes are missing, and it has waited long enough.
-    pub(super) fn give_up(&mut self, turn: &mut Turn, tid: Tid) {
-        turn.cx.note(format_args!("{tid}: votes are missing"));
-        turn.steps.push(Step::GaveUp(tid));
-        self.abort(turn, tid, Members::default());
+    pub(super) fn give_up(&mut self, ctx: &mut Context, tid: Tid) {
+        ctx.cx.note(format_args!("{tid}: votes are missing"));
+        self.steps.0.push(Step::GaveUp(tid));
+        self.abort(ctx, tid, Members::default());
     }
 
     /// Decides to commit. The transaction is committed once the commit record is on the disk; a
     /// participant that was told before could get the opposite answer after a crash.
-    fn commit(&mut self, turn: &mut Turn, tid: Tid) {
+    fn commit(&mut self, ctx: &mut Context, tid: Tid) {
         let Some(open) = self.open.get_mut(&tid) else {
-            return turn.cx.bug("the transaction is not open");
+            return ctx.cx.bug("the transaction is not open");
         };
-        turn.cx.cancel_timer(Timer::Vote(tid));
-        turn.log(Record::Commit(tid, open.members, open.root));
-        if turn.rules.force_decision {
-            turn.force();
+        ctx.cx.cancel_timer(Timer::Vote(tid));
+        self.unforced.push(Record::Commit(tid, open.members, open.root));
+        if ctx.rules.force_decision {
+            ctx.disk.log.append(&mut self.unforced);
         }
-        turn.cx.note(format_args!("commits {tid}"));
-        turn.steps.push(Step::Decided(tid, Decision::Commit));
-        turn.cx.measure(Metric::Committed, 1);
-        open.span.close(turn.cx, Tone::Good);
-        open.span = open.root.open(turn.cx, "commit");
+        ctx.cx.note(format_args!("commits {tid}"));
+        self.steps.0.push(Step::Decided(tid, Decision::Commit));
+        ctx.cx.measure(Metric::Committed, 1);
+        open.span.close(ctx.cx, Tone::Good);
+        open.span = open.root.open(ctx.cx, "commit");
         let committing = Phase::Committing { acked: Members::default() };
         let collecting = std::mem::replace(&mut open.phase, committing);
-        answer(turn, collecting, Decision::Commit);
-        self.tell_commit(turn, tid);
+        answer(ctx, collecting, Decision::Commit);
+        self.tell_commit(ctx, tid);
     }
 
     /// Decides to abort, tells all that have not aborted already, and forgets the transaction. This
     /// needs no record, because later inquiries get the same answer.
-    fn abort(&mut self, turn: &mut Turn, tid: Tid, aborted: Members) {
+    fn abort(&mut self, ctx: &mut Context, tid: Tid, aborted: Members) {
         let Some(open) = self.open.remove(&tid) else {
-            return turn.cx.bug("the transaction is not open");
+            return ctx.cx.bug("the transaction is not open");
         };
-        turn.cx.cancel_timer(Timer::Vote(tid));
-        turn.steps.push(Step::Decided(tid, Decision::Abort));
-        turn.cx.measure(Metric::Aborted, 1);
-        open.span.close(turn.cx, Tone::Bad);
-        open.root.close(turn.cx, Tone::Bad);
-        send_decision(turn, open.members.without(aborted), tid, Decision::Abort);
-        answer(turn, open.phase, Decision::Abort);
+        ctx.cx.cancel_timer(Timer::Vote(tid));
+        self.steps.0.push(Step::Decided(tid, Decision::Abort));
+        ctx.cx.measure(Metric::Aborted, 1);
+        open.span.close(ctx.cx, Tone::Bad);
+        open.root.close(ctx.cx, Tone::Bad);
+        send_decision(ctx, open.members.without(aborted), tid, Decision::Abort);
+        answer(ctx, open.phase, Decision::Abort);
     }
 
     /// Second phase: tells those who have not acknowledged a commit, and tells them again later.
-    pub(super) fn tell_commit(&mut self, turn: &mut Turn, tid: Tid) {
+    pub(super) fn tell_commit(&mut self, ctx: &mut Context, tid: Tid) {
         let Some(open) = self.open.get(&tid) else {
-            return turn.cx.bug("the transaction is not open");
+            return ctx.cx.bug("the transaction is not open");
         };
         let Phase::Committing { acked } = open.phase else {
-            return turn.cx.bug("the transaction is not committed");
+            return ctx.cx.bug("the transaction is not committed");
         };
-        send_decision(turn, open.members.without(acked), tid, Decision::Commit);
-        turn.cx.set_timer(Timer::Ack(tid), turn.rules.decision_timeout);
+        send_decision(ctx, open.members.without(acked), tid, Decision::Commit);
+        ctx.cx.set_timer(Timer::Ack(tid), ctx.rules.decision_timeout);
     }
 
     /// An acknowledgement arrives. After the last one, the transaction is forgotten. If a crash
     /// loses the end record, the commit is only sent once more.
-    fn on_ack(&mut self, turn: &mut Turn, from: NodeId, tid: Tid) {
-        let Some(place) = turn.rules.place(from) else {
-            return turn.cx.bug("the sender is not a participant");
+    fn on_ack(&mut self, ctx: &mut Context, from: NodeId, tid: Tid) {
+        let Some(place) = ctx.rules.place(from) else {
+            return ctx.cx.bug("the sender is not a participant");
         };
         // Without the transaction it is a second copy, after the last.
         let Some(open) = self.open.get_mut(&tid) else { return };
@@ -240,15 +245,15 @@ impl Coordinator {
         if !open.members.without(*acked).is_empty() {
             return;
         }
-        turn.cx.cancel_timer(Timer::Ack(tid));
-        open.span.close(turn.cx, Tone::Good);
-        open.root.close(turn.cx, Tone::Good);
-        turn.log(Record::End(tid));
+        ctx.cx.cancel_timer(Timer::Ack(tid));
+        open.span.close(ctx.cx, Tone::Good);
+        open.root.close(ctx.cx, Tone::Good);
+        self.unforced.push(Record::End(tid));
         self.open.remove(&tid);
     }
 
     /// A participant in doubt asks.
-    fn on_inquiry(&mut self, turn: &mut Turn, from: NodeId, tid: Tid) {
+    fn on_inquiry(&mut self, ctx: &mut Context, from: NodeId, tid: Tid) {
         let answer = match self.open.get(&tid).map(|open| open.phase) {
             Some(Phase::Collecting { .. }) => Message::Undecided(tid),
             Some(Phase::Committing { .. }) => Message::Decision(tid, Decision::Commit),
@@ -256,7 +261,7 @@ impl Coordinator {
             // and ignore this answer.
             None => Message::Decision(tid, Decision::Abort),
         };
-        turn.cx.send(from, answer);
+        ctx.cx.send(from, answer);
     }
 
     pub(super) fn show(&self, rules: &TwoPhaseCommit, view: &mut NodeView) {
@@ -281,15 +286,15 @@ impl Coordinator {
 }
 
 /// Tells participants how a transaction ends.
-fn send_decision(turn: &mut Turn, members: Members, tid: Tid, decision: Decision) {
+fn send_decision(ctx: &mut Context, members: Members, tid: Tid, decision: Decision) {
     for place in members.iter() {
-        turn.cx.send(turn.rules.participant(place), Message::Decision(tid, decision));
+        ctx.cx.send(ctx.rules.participant(place), Message::Decision(tid, decision));
     }
 }
 
 /// Tells the client for whom votes were collected how its transaction ended.
-fn answer(turn: &mut Turn, phase: Phase, decision: Decision) {
+fn answer(ctx: &mut Context, phase: Phase, decision: Decision) {
     if let Phase::Collecting { client, request, .. } = phase {
-        turn.cx.send(client, Message::Outcome(request, decision));
+        ctx.cx.send(client, Message::Outcome(request, decision));
     }
 }

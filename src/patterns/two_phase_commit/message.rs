@@ -2,7 +2,7 @@
 
 use super::sets::{Members, Rows};
 use super::{Decision, Tid, TwoPhaseCommit};
-use crate::common::spans::Context;
+use crate::common::spans::SpanContext;
 use kernel::ids::OpId;
 use pattern::prelude::*;
 
@@ -33,7 +33,7 @@ pub struct Work {
     /// All who take part, whom to ask.
     pub(super) members: Members,
     /// The transaction's span.
-    pub(super) root: Context,
+    pub(super) root: SpanContext,
 }
 
 kinds! {

@@ -36,6 +36,7 @@ pub mod properties;
 pub mod sets;
 pub mod wal;
 
+pub use crate::compat::two_phase_commit::*;
 use client::Client;
 use coordinator::Coordinator;
 use message::{Kind, Message};
@@ -46,7 +47,6 @@ use wal::Record;
 
 use crate::common::client::Workload;
 use crate::common::transaction::Tid;
-use crate::common::unhashed::Unhashed;
 use kernel::table::Table;
 use pattern::prelude::*;
 
@@ -233,16 +233,40 @@ impl Decision {
 /// The volatile state of a running machine.
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
-    part: Part,
-    /// The end of its log, which is not on its disk yet: a crash loses it.
-    unforced: Vec<Record>,
+    role: RoleState,
+}
+
+impl Node {
     /// What its last event did, for the checks.
-    steps: Unhashed<Vec<Step>>,
+    fn steps(&self) -> &[Step] {
+        match &self.role {
+            RoleState::Coordinator(it) => &it.steps.0,
+            RoleState::Participant(it) => &it.steps.0,
+            RoleState::Client(it) => &it.steps.0,
+        }
+    }
+
+    fn steps_mut(&mut self) -> &mut Vec<Step> {
+        match &mut self.role {
+            RoleState::Coordinator(it) => &mut it.steps.0,
+            RoleState::Participant(it) => &mut it.steps.0,
+            RoleState::Client(it) => &mut it.steps.0,
+        }
+    }
+
+    /// The tail of its log that is not on disk yet.
+    fn unforced(&self) -> &[Record] {
+        match &self.role {
+            RoleState::Coordinator(it) => &it.unforced,
+            RoleState::Participant(it) => &it.unforced,
+            RoleState::Client(_) => &[],
+        }
+    }
 }
 
 /// The role of a machine, with its state.
 #[derive(Clone, Debug, Hash)]
-enum Part {
+enum RoleState {
     Coordinator(Coordinator),
     Participant(Participant),
     Client(Client),
@@ -259,27 +283,7 @@ pub struct Disk {
     served: Table<NodeId, u32>,
 }
 
-/// The arguments of a handler.
-pub struct Turn<'a, 'w> {
-    rules: &'a TwoPhaseCommit,
-    disk: &'a mut Disk,
-    unforced: &'a mut Vec<Record>,
-    /// What this event does, for the checks.
-    steps: &'a mut Vec<Step>,
-    cx: &'a mut Cx<'w, TwoPhaseCommit>,
-}
-
-impl Turn<'_, '_> {
-    /// Writes a record to the end of the log, in memory.
-    fn log(&mut self, record: Record) {
-        self.unforced.push(record);
-    }
-
-    /// Writes all of the log to the disk.
-    fn force(&mut self) {
-        self.disk.log.append(self.unforced);
-    }
-}
+type Context<'a, 'w> = crate::common::context::Context<'a, 'w, TwoPhaseCommit>;
 
 impl TwoPhaseCommit {
     /// A participant by its place among them.
@@ -305,18 +309,6 @@ impl TwoPhaseCommit {
 
     fn workload(&self) -> Workload<Timer> {
         Workload { timer: Timer::Workload, every: self.request_every }
-    }
-
-    /// The role of a node, with the arguments of its handlers.
-    fn turn<'a, 'w>(
-        &'a self,
-        node: &'a mut Node,
-        disk: &'a mut Disk,
-        cx: &'a mut Cx<'w, TwoPhaseCommit>,
-    ) -> (&'a mut Part, Turn<'a, 'w>) {
-        let Node { part, unforced, steps: Unhashed(steps) } = node;
-        steps.clear();
-        (part, Turn { rules: self, disk, unforced, steps, cx })
     }
 }
 
@@ -348,14 +340,15 @@ impl Pattern for TwoPhaseCommit {
     }
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<TwoPhaseCommit>) -> Node {
-        let (mut unforced, mut steps) = (vec![], vec![Step::Booted]);
-        let turn = &mut Turn { rules: self, disk, unforced: &mut unforced, steps: &mut steps, cx };
-        let part = match turn.cx.role() {
-            COORDINATOR => Part::Coordinator(Coordinator::boot(turn)),
-            PARTICIPANT => Part::Participant(Participant::boot(turn)),
-            _ => Part::Client(Client::boot(turn)),
+        let ctx = &mut Context::new(self, disk, cx);
+        let role = match ctx.cx.role() {
+            COORDINATOR => RoleState::Coordinator(Coordinator::boot(ctx)),
+            PARTICIPANT => RoleState::Participant(Participant::boot(ctx)),
+            _ => RoleState::Client(Client::boot(ctx)),
         };
-        Node { part, unforced, steps: Unhashed(steps) }
+        let mut node = Node { role };
+        node.steps_mut().push(Step::Booted);
+        node
     }
 
     fn on_message(
@@ -366,10 +359,12 @@ impl Pattern for TwoPhaseCommit {
         message: Message,
         cx: &mut Cx<TwoPhaseCommit>,
     ) {
-        match self.turn(node, disk, cx) {
-            (Part::Coordinator(it), mut turn) => it.on_message(&mut turn, from, message),
-            (Part::Participant(it), mut turn) => it.on_message(&mut turn, from, message),
-            (Part::Client(it), mut turn) => it.on_message(&mut turn, message),
+        node.steps_mut().clear();
+        let ctx = &mut Context::new(self, disk, cx);
+        match &mut node.role {
+            RoleState::Coordinator(it) => it.on_message(ctx, from, message),
+            RoleState::Participant(it) => it.on_message(ctx, from, message),
+            RoleState::Client(it) => it.on_message(ctx, message),
         }
     }
 
@@ -380,17 +375,17 @@ impl Pattern for TwoPhaseCommit {
         timer: Timer,
         cx: &mut Cx<TwoPhaseCommit>,
     ) {
-        let (part, mut turn) = self.turn(node, disk, cx);
-        let turn = &mut turn;
-        match (part, timer) {
-            (Part::Coordinator(it), Timer::Vote(tid)) => it.give_up(turn, tid),
-            (Part::Coordinator(it), Timer::Ack(tid)) => it.tell_commit(turn, tid),
-            (Part::Participant(it), Timer::Lock(tid)) => it.give_up(turn, tid),
-            (Part::Participant(it), Timer::Decision(tid)) => it.inquire(turn, tid),
-            (Part::Client(it), Timer::Request(number)) => it.give_up(turn, number),
-            (Part::Client(it), Timer::Workload) => it.on_workload(turn),
-            (Part::Coordinator(_) | Part::Participant(_) | Part::Client(_), _) => {
-                turn.cx.bug("a timer of another role expired")
+        node.steps_mut().clear();
+        let ctx = &mut Context::new(self, disk, cx);
+        match (&mut node.role, timer) {
+            (RoleState::Coordinator(it), Timer::Vote(tid)) => it.give_up(ctx, tid),
+            (RoleState::Coordinator(it), Timer::Ack(tid)) => it.tell_commit(ctx, tid),
+            (RoleState::Participant(it), Timer::Lock(tid)) => it.give_up(ctx, tid),
+            (RoleState::Participant(it), Timer::Decision(tid)) => it.inquire(ctx, tid),
+            (RoleState::Client(it), Timer::Request(number)) => it.give_up(ctx, number),
+            (RoleState::Client(it), Timer::Workload) => it.on_workload(ctx),
+            (RoleState::Coordinator(_) | RoleState::Participant(_) | RoleState::Client(_), _) => {
+                ctx.cx.bug("a timer of another role expired")
             }
         }
     }
@@ -402,15 +397,16 @@ impl Pattern for TwoPhaseCommit {
         input: &Input,
         cx: &mut Cx<TwoPhaseCommit>,
     ) {
-        let (part, mut turn) = self.turn(node, disk, cx);
-        match (part, *input) {
-            (Part::Client(it), Input::Begin(rows)) => it.ask(&mut turn, rows),
-            (Part::Participant(it), Input::Refuse) => it.refuses = true,
-            (Part::Coordinator(_) | Part::Participant(_), Input::Begin(_)) => {
-                turn.cx.note("begins no transactions: clients do");
+        node.steps_mut().clear();
+        let ctx = &mut Context::new(self, disk, cx);
+        match (&mut node.role, *input) {
+            (RoleState::Client(it), Input::Begin(rows)) => it.ask(ctx, rows),
+            (RoleState::Participant(it), Input::Refuse) => it.refuses = true,
+            (RoleState::Coordinator(_) | RoleState::Participant(_), Input::Begin(_)) => {
+                ctx.cx.note("begins no transactions: clients do");
             }
-            (Part::Coordinator(_) | Part::Client(_), Input::Refuse) => {
-                turn.cx.note("has no vote");
+            (RoleState::Coordinator(_) | RoleState::Client(_), Input::Refuse) => {
+                ctx.cx.note("has no vote");
             }
         }
     }
@@ -420,26 +416,26 @@ impl Pattern for TwoPhaseCommit {
     }
 
     fn state(&self, node: &Node) -> u8 {
-        match &node.part {
-            Part::Coordinator(it) => it.state() as u8,
-            Part::Participant(it) => it.state() as u8,
-            Part::Client(it) => it.state() as u8,
+        match &node.role {
+            RoleState::Coordinator(it) => it.state() as u8,
+            RoleState::Participant(it) => it.state() as u8,
+            RoleState::Client(it) => it.state() as u8,
         }
     }
 
     fn view(&self, node: &Node, disk: &Disk) -> NodeView {
         let mut view = NodeView::default();
-        match &node.part {
-            Part::Coordinator(it) => {
-                wal::show(&disk.log, &node.unforced, &mut view);
-                wal::draw(&disk.log, &node.unforced, &mut view);
+        match &node.role {
+            RoleState::Coordinator(it) => {
+                wal::show(&disk.log, &it.unforced, &mut view);
+                wal::draw(&disk.log, &it.unforced, &mut view);
                 it.show(self, &mut view);
             }
-            Part::Participant(it) => {
-                wal::show(&disk.log, &node.unforced, &mut view);
+            RoleState::Participant(it) => {
+                wal::show(&disk.log, &it.unforced, &mut view);
                 it.show(self, &mut view);
             }
-            Part::Client(it) => it.show(disk, &mut view),
+            RoleState::Client(it) => it.show(disk, &mut view),
         }
         view
     }

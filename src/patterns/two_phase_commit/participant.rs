@@ -5,9 +5,10 @@ use super::message::{Message, Work};
 use super::properties::Step;
 use super::sets::{Members, Rows};
 use super::wal::Record;
-use super::{Decision, Metric, Tid, Timer, Turn, TwoPhaseCommit};
+use super::{Context, Decision, Metric, Tid, Timer, TwoPhaseCommit};
 use crate::common::row_locks::{RowLocks, Rows as _};
-use crate::common::spans::Context;
+use crate::common::spans::SpanContext;
+use crate::common::unhashed::Unhashed;
 use kernel::table::Table;
 use pattern::prelude::*;
 use pattern::widget::{Cell, QueueView, Row, TableView};
@@ -46,6 +47,10 @@ pub struct Participant {
     pub(super) refuses: bool,
     /// The locked rows and the waiting transactions that it has reported.
     reported: [u32; 2],
+    /// The tail of its log, which is not on disk yet: a crash loses it.
+    pub(super) unforced: Vec<Record>,
+    /// What its last event did, for the checks.
+    pub(super) steps: Unhashed<Vec<Step>>,
 }
 
 /// A transaction that is not decided here.
@@ -56,7 +61,7 @@ pub struct Job {
     /// Since when it is in doubt, by the participant's own clock.
     since: Time,
     /// The span of the stage.
-    span: Context,
+    span: SpanContext,
 }
 
 /// The stage of a transaction at a participant.
@@ -77,7 +82,7 @@ pub enum Stage {
 
 impl Job {
     fn new(work: Work, stage: Stage, since: Time) -> Job {
-        Job { work, stage, since, span: Context::default() }
+        Job { work, stage, since, span: SpanContext::default() }
     }
 
     /// Whether it has voted Yes, and so has locked its rows.
@@ -89,21 +94,21 @@ impl Job {
 impl Participant {
     /// What is prepared in its log and not decided is in doubt again, with its rows locked before
     /// anything else can happen to them. What it had voted on without a record is forgotten.
-    pub(super) fn boot(turn: &mut Turn) -> Participant {
-        let values = vec![0; usize::from(turn.rules.rows)];
-        let place = turn.cx.index() as u8;
+    pub(super) fn boot(ctx: &mut Context) -> Participant {
+        let values = vec![0; usize::from(ctx.rules.rows)];
+        let place = ctx.cx.index() as u8;
         // What was reported before a crash may no longer be so.
         let reported = [u32::MAX; 2];
         let mut participant = Participant { place, values, reported, ..Participant::default() };
-        for record in &turn.disk.log {
+        for record in &ctx.disk.log {
             match *record {
                 Record::Prepared(tid, work) => {
-                    let job = Job::new(work, Stage::Prepared, turn.cx.now());
+                    let job = Job::new(work, Stage::Prepared, ctx.cx.now());
                     participant.open.insert(tid, job);
                 }
                 Record::Committed(tid) => {
                     if let Some(job) = participant.open.remove(&tid) {
-                        participant.write(turn.rules, job.work);
+                        participant.write(ctx.rules, job.work);
                     }
                     participant.outcomes.insert(tid, Decision::Commit);
                 }
@@ -116,13 +121,13 @@ impl Participant {
             }
         }
         for (tid, job) in participant.open.clone() {
-            turn.cx.note(format_args!("recovers: in doubt about {tid}, locks {}", job.work.rows));
-            turn.cx.set_timer(Timer::Decision(tid), turn.rules.decision_timeout);
+            ctx.cx.note(format_args!("recovers: in doubt about {tid}, locks {}", job.work.rows));
+            ctx.cx.set_timer(Timer::Decision(tid), ctx.rules.decision_timeout);
             participant.locks.ask(tid, job.work.rows);
-            let span = job.work.root.open(turn.cx, "in doubt, recovered");
+            let span = job.work.root.open(ctx.cx, "in doubt, recovered");
             participant.open.insert(tid, Job { span, ..job });
         }
-        participant.measure(turn);
+        participant.measure(ctx);
         participant
     }
 
@@ -136,24 +141,24 @@ impl Participant {
         }
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, from: NodeId, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         match message {
-            Message::Prepare(tid, work) => self.on_prepare(turn, tid, work),
-            Message::Decision(tid, decision) => self.on_decision(turn, tid, decision),
-            Message::DecisionRequest(tid) => self.on_inquiry(turn, from, tid),
-            Message::Undecided(tid) => self.on_undecided(turn, from, tid),
+            Message::Prepare(tid, work) => self.on_prepare(ctx, tid, work),
+            Message::Decision(tid, decision) => self.on_decision(ctx, tid, decision),
+            Message::DecisionRequest(tid) => self.on_inquiry(ctx, from, tid),
+            Message::Undecided(tid) => self.on_undecided(ctx, from, tid),
             // For coordinators and clients.
             Message::Begin { .. } | Message::Outcome(..) | Message::Vote(..) | Message::Ack(_) => {}
         }
     }
 
     /// The coordinator asks for a vote.
-    fn on_prepare(&mut self, turn: &mut Turn, tid: Tid, work: Work) {
+    fn on_prepare(&mut self, ctx: &mut Context, tid: Tid, work: Work) {
         match self.outcomes.get(&tid) {
             // It has aborted by itself, because a participant in doubt has asked it; or the
             // decision has overtaken the request.
             Some(Decision::Abort) => {
-                return turn.cx.send(turn.rules.coordinator(tid), Message::Vote(tid, false));
+                return ctx.cx.send(ctx.rules.coordinator(tid), Message::Vote(tid, false));
             }
             // A second copy, after all is over.
             Some(Decision::Commit) => return,
@@ -161,165 +166,164 @@ impl Participant {
             None if self.open.get(&tid).is_some() => return,
             None => {}
         }
-        let unwilling = turn.cx.rng().chance(turn.rules.no_votes);
+        let unwilling = ctx.cx.rng().chance(ctx.rules.no_votes);
         if std::mem::take(&mut self.refuses) || unwilling {
-            turn.cx.note(format_args!("cannot commit {tid}"));
-            return self.vote_no(turn, tid);
+            ctx.cx.note(format_args!("cannot commit {tid}"));
+            return self.vote_no(ctx, tid);
         }
-        self.open.insert(tid, Job::new(work, Stage::Waiting, turn.cx.now()));
+        self.open.insert(tid, Job::new(work, Stage::Waiting, ctx.cx.now()));
         self.locks.ask(tid, work.rows);
-        self.lock(turn);
+        self.lock(ctx);
         if let Some(job) = self.open.get_mut(&tid).filter(|job| !job.in_doubt()) {
-            job.span = work.root.open(turn.cx, "wait for locks");
-            turn.cx.set_timer(Timer::Lock(tid), turn.rules.lock_timeout);
+            job.span = work.root.open(ctx.cx, "wait for locks");
+            ctx.cx.set_timer(Timer::Lock(tid), ctx.rules.lock_timeout);
         }
-        self.measure(turn);
+        self.measure(ctx);
     }
 
     /// Prepares the transactions that have got their rows.
-    fn lock(&mut self, turn: &mut Turn) {
+    fn lock(&mut self, ctx: &mut Context) {
         let waited = |tid: &Tid| self.open.get(tid).is_some_and(|job| !job.in_doubt());
         let ready = gathered(self.locks.held().map(|(tid, _)| tid).filter(waited));
-        ready.into_iter().for_each(|tid| self.prepare(turn, tid));
+        ready.into_iter().for_each(|tid| self.prepare(ctx, tid));
     }
 
     /// Votes Yes. Once the prepared record is on the disk it can commit, or abort, after any crash.
-    fn prepare(&mut self, turn: &mut Turn, tid: Tid) {
+    fn prepare(&mut self, ctx: &mut Context, tid: Tid) {
         let Some(job) = self.open.get_mut(&tid) else {
-            return turn.cx.bug("the transaction is not open");
+            return ctx.cx.bug("the transaction is not open");
         };
-        turn.cx.cancel_timer(Timer::Lock(tid));
-        turn.log(Record::Prepared(tid, job.work));
-        if turn.rules.force_vote {
-            turn.force();
+        ctx.cx.cancel_timer(Timer::Lock(tid));
+        self.unforced.push(Record::Prepared(tid, job.work));
+        if ctx.rules.force_vote {
+            ctx.disk.log.append(&mut self.unforced);
         }
-        job.span.close(turn.cx, Tone::Good);
-        job.span = job.work.root.open(turn.cx, "in doubt");
-        (job.stage, job.since) = (Stage::Prepared, turn.cx.now());
-        turn.steps.push(Step::Voted(tid, true));
-        turn.cx.send(turn.rules.coordinator(tid), Message::Vote(tid, true));
-        turn.cx.set_timer(Timer::Decision(tid), turn.rules.decision_timeout);
+        job.span.close(ctx.cx, Tone::Good);
+        job.span = job.work.root.open(ctx.cx, "in doubt");
+        (job.stage, job.since) = (Stage::Prepared, ctx.cx.now());
+        self.steps.0.push(Step::Voted(tid, true));
+        ctx.cx.send(ctx.rules.coordinator(tid), Message::Vote(tid, true));
+        ctx.cx.set_timer(Timer::Decision(tid), ctx.rules.decision_timeout);
     }
 
     /// Votes No, which it may as long as it has not voted Yes. The record is forced, so that a
     /// second copy of the request is not answered Yes after a crash.
-    fn vote_no(&mut self, turn: &mut Turn, tid: Tid) {
-        turn.steps.push(Step::Voted(tid, false));
-        self.decide(turn, tid, Decision::Abort);
-        turn.force();
-        turn.cx.send(turn.rules.coordinator(tid), Message::Vote(tid, false));
+    fn vote_no(&mut self, ctx: &mut Context, tid: Tid) {
+        self.steps.0.push(Step::Voted(tid, false));
+        self.decide(ctx, tid, Decision::Abort);
+        ctx.disk.log.append(&mut self.unforced);
+        ctx.cx.send(ctx.rules.coordinator(tid), Message::Vote(tid, false));
     }
 
     /// A transaction does not get its rows in time.
-    pub(super) fn give_up(&mut self, turn: &mut Turn, tid: Tid) {
-        turn.cx.note(format_args!("{tid} has waited too long for its rows"));
-        self.vote_no(turn, tid);
+    pub(super) fn give_up(&mut self, ctx: &mut Context, tid: Tid) {
+        ctx.cx.note(format_args!("{tid} has waited too long for its rows"));
+        self.vote_no(ctx, tid);
     }
 
     /// The decision arrives.
-    fn on_decision(&mut self, turn: &mut Turn, tid: Tid, decision: Decision) {
-        let coordinator = turn.rules.coordinator(tid);
+    fn on_decision(&mut self, ctx: &mut Context, tid: Tid, decision: Decision) {
+        let coordinator = ctx.rules.coordinator(tid);
         match (self.outcomes.get(&tid), self.open.get(&tid), decision) {
             // A repeated commit, or one that it could not prevent, is acknowledged again.
-            (Some(_), _, Decision::Commit) => turn.cx.send(coordinator, Message::Ack(tid)),
+            (Some(_), _, Decision::Commit) => ctx.cx.send(coordinator, Message::Ack(tid)),
             // The decision is known. After a commit, this answer comes from a node that has
             // forgotten it.
             (Some(_), _, Decision::Abort) => {}
             (None, Some(job), Decision::Commit) if job.in_doubt() => {
-                self.decide(turn, tid, Decision::Commit);
-                if turn.rules.force_ack {
-                    turn.force();
+                self.decide(ctx, tid, Decision::Commit);
+                if ctx.rules.force_ack {
+                    ctx.disk.log.append(&mut self.unforced);
                 }
-                turn.cx.send(coordinator, Message::Ack(tid));
+                ctx.cx.send(coordinator, Message::Ack(tid));
             }
             // A commit without this vote: it will be told again when it has its rows.
             (None, Some(_), Decision::Commit) => {}
             // Whether in doubt or waiting; or before the request itself, which is then refused. The
             // record need not be forced: without it, it would ask and be told the same.
-            (None, _, Decision::Abort) => self.decide(turn, tid, Decision::Abort),
+            (None, _, Decision::Abort) => self.decide(ctx, tid, Decision::Abort),
             // It has voted, and a crash has taken its vote and its writes: it cannot commit.
             (None, None, Decision::Commit) => {
-                turn.cx.note(format_args!("knows nothing of {tid}: its writes are lost"));
-                self.decide(turn, tid, Decision::Abort);
-                turn.cx.send(coordinator, Message::Ack(tid));
+                ctx.cx.note(format_args!("knows nothing of {tid}: its writes are lost"));
+                self.decide(ctx, tid, Decision::Abort);
+                ctx.cx.send(coordinator, Message::Ack(tid));
             }
         }
     }
 
     /// The transaction ends here: its writes take place or not, and its rows are free.
-    fn decide(&mut self, turn: &mut Turn, tid: Tid, decision: Decision) {
-        turn.steps.push(Step::Decided(tid, decision));
+    fn decide(&mut self, ctx: &mut Context, tid: Tid, decision: Decision) {
+        self.steps.0.push(Step::Decided(tid, decision));
         self.outcomes.insert(tid, decision);
-        turn.log(match decision {
+        self.unforced.push(match decision {
             Decision::Commit => Record::Committed(tid),
             Decision::Abort => Record::Aborted(tid),
         });
-        turn.cx.cancel_timer(Timer::Lock(tid));
-        turn.cx.cancel_timer(Timer::Decision(tid));
+        ctx.cx.cancel_timer(Timer::Lock(tid));
+        ctx.cx.cancel_timer(Timer::Decision(tid));
         self.locks.release(tid);
         if let Some(job) = self.open.remove(&tid) {
-            job.span.close(turn.cx, decision.tone());
+            job.span.close(ctx.cx, decision.tone());
             if job.in_doubt() {
-                let held = turn.cx.now().since(job.since).0 / 1_000;
-                turn.cx.measure(Metric::Held, held.min(u64::from(u32::MAX)) as u32);
+                let held = ctx.cx.now().since(job.since).0 / 1_000;
+                ctx.cx.measure(Metric::Held, held.min(u64::from(u32::MAX)) as u32);
             }
             if decision == Decision::Commit {
-                self.write(turn.rules, job.work);
+                self.write(ctx.rules, job.work);
             }
         }
-        self.lock(turn);
-        self.measure(turn);
+        self.lock(ctx);
+        self.measure(ctx);
     }
 
     /// The participant has been in doubt for too long: asks the coordinator, then also the other
     /// participants, and records if none of them knows.
-    pub(super) fn inquire(&mut self, turn: &mut Turn, tid: Tid) {
+    pub(super) fn inquire(&mut self, ctx: &mut Context, tid: Tid) {
         let Some(job) = self.open.get_mut(&tid) else {
-            return turn.cx.bug("the transaction is not open");
+            return ctx.cx.bug("the transaction is not open");
         };
-        if !turn.rules.patience {
-            turn.cx
-                .note(format_args!("is tired of waiting and aborts {tid}: a heuristic decision"));
-            self.decide(turn, tid, Decision::Abort);
-            return turn.force();
+        if !ctx.rules.patience {
+            ctx.cx.note(format_args!("is tired of waiting and aborts {tid}: a heuristic decision"));
+            self.decide(ctx, tid, Decision::Abort);
+            return ctx.disk.log.append(&mut self.unforced);
         }
         job.stage = match job.stage {
             Stage::Waiting | Stage::Prepared => Stage::Inquiring,
             Stage::Inquiring => Stage::Asking(Members::default()),
             Stage::Asking(undecided) | Stage::Blocked(undecided) => Stage::Blocked(undecided),
         };
-        turn.cx.set_timer(Timer::Decision(tid), turn.rules.decision_timeout);
-        if !turn.rules.inquiry {
+        ctx.cx.set_timer(Timer::Decision(tid), ctx.rules.decision_timeout);
+        if !ctx.rules.inquiry {
             return;
         }
-        turn.cx.send(turn.rules.coordinator(tid), Message::DecisionRequest(tid));
+        ctx.cx.send(ctx.rules.coordinator(tid), Message::DecisionRequest(tid));
         if job.stage != Stage::Inquiring {
             for place in job.work.members.iter().filter(|place| *place != self.place) {
-                turn.cx.send(turn.rules.participant(place), Message::DecisionRequest(tid));
+                ctx.cx.send(ctx.rules.participant(place), Message::DecisionRequest(tid));
             }
         }
     }
 
     /// Another participant is in doubt and asks. One that has not voted may abort, and then must
     /// not vote Yes any more, not even after a crash.
-    fn on_inquiry(&mut self, turn: &mut Turn, from: NodeId, tid: Tid) {
+    fn on_inquiry(&mut self, ctx: &mut Context, from: NodeId, tid: Tid) {
         let answer = match (self.outcomes.get(&tid), self.open.get(&tid)) {
             (Some(decision), _) => Message::Decision(tid, *decision),
             (None, Some(job)) if job.in_doubt() => Message::Undecided(tid),
             (None, _) => {
-                turn.cx.note(format_args!("has not voted on {tid}, and aborts it"));
-                self.vote_no(turn, tid);
+                ctx.cx.note(format_args!("has not voted on {tid}, and aborts it"));
+                self.vote_no(ctx, tid);
                 Message::Decision(tid, Decision::Abort)
             }
         };
-        turn.cx.send(from, answer);
+        ctx.cx.send(from, answer);
     }
 
     /// Another node does not know the decision either.
-    fn on_undecided(&mut self, turn: &mut Turn, from: NodeId, tid: Tid) {
+    fn on_undecided(&mut self, ctx: &mut Context, from: NodeId, tid: Tid) {
         // It may have been decided meanwhile.
         let Some(job) = self.open.get_mut(&tid) else { return };
-        match (&mut job.stage, turn.rules.place(from)) {
+        match (&mut job.stage, ctx.rules.place(from)) {
             (Stage::Asking(undecided) | Stage::Blocked(undecided), Some(place)) => {
                 *undecided = undecided.with(place);
             }
@@ -342,13 +346,13 @@ impl Participant {
     }
 
     /// Reports what is locked and who waits, where that has changed.
-    fn measure(&mut self, turn: &mut Turn) {
+    fn measure(&mut self, ctx: &mut Context) {
         let locked = self.locks.held().map(|(_, rows)| rows.count()).sum();
         let waiting = self.locks.waiting().count() as u32;
         let now = [(Metric::Locked, locked), (Metric::Waiting, waiting)];
         for ((metric, now), reported) in now.into_iter().zip(&mut self.reported) {
             if std::mem::replace(reported, now) != now {
-                turn.cx.measure(metric, now);
+                ctx.cx.measure(metric, now);
             }
         }
     }

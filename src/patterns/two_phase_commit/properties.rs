@@ -9,7 +9,7 @@ use super::message::Kind;
 use super::participant::{Participant, Stage};
 use super::sets::{Members, Rows};
 use super::wal::Record;
-use super::{Decision, Part, Tid, Timer, TwoPhaseCommit};
+use super::{Decision, RoleState, Tid, Timer, TwoPhaseCommit};
 use crate::common::row_locks::Rows as _;
 use kernel::ids::RecordId;
 use kernel::table::Table;
@@ -164,7 +164,7 @@ impl Audit {
     /// A participant has committed what it had prepared.
     fn write(&mut self, p: &TwoPhaseCommit, cluster: &Cluster, place: u8, tid: Tid) {
         let id = p.participant(place);
-        let unforced = cluster.node(id).into_iter().flat_map(|node| &node.unforced);
+        let unforced = cluster.node(id).into_iter().flat_map(|node| node.unforced());
         let work =
             cluster.disk(id).log.iter().chain(unforced).rev().find_map(|record| match record {
                 Record::Prepared(of, work) if *of == tid => Some(*work),
@@ -187,7 +187,7 @@ struct Decided {
 
 /// The steps of the event.
 fn steps<'a>(cluster: &'a Cluster, id: NodeId) -> &'a [Step] {
-    cluster.node(id).map_or(&[], |node| &node.steps.0)
+    cluster.node(id).map_or(&[], |node| node.steps())
 }
 
 /// The decisions of the event.
@@ -320,7 +320,7 @@ fn durable(p: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId)
 
 /// The request whose outcome this event has brought to a client.
 fn outcome(cluster: &Cluster, id: NodeId) -> Option<(u32, Decision)> {
-    let Part::Client(client) = &cluster.node(id)?.part else { return None };
+    let RoleState::Client(client) = &cluster.node(id)?.role else { return None };
     let is_outcome = cluster.received(Kind::Committed) || cluster.received(Kind::Aborted);
     let (request, decision) = client.ended.0.filter(|_| is_outcome)?;
     Some((request, decision?))
@@ -344,10 +344,12 @@ fn reported(p: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId
 fn undecided(_: &TwoPhaseCommit, _: &Audit, cluster: &Cluster) -> Vec<(NodeId, Tid)> {
     let mut all = Vec::new();
     for id in cluster.ids() {
-        match cluster.node(id).map(|node| &node.part) {
-            Some(Part::Coordinator(it)) => all.extend(it.undecided().map(|tid| (id, tid))),
-            Some(Part::Participant(it)) => all.extend(it.open.iter().map(|(tid, _)| (id, *tid))),
-            Some(Part::Client(_)) | None => {}
+        match cluster.node(id).map(|node| &node.role) {
+            Some(RoleState::Coordinator(it)) => all.extend(it.undecided().map(|tid| (id, tid))),
+            Some(RoleState::Participant(it)) => {
+                all.extend(it.open.iter().map(|(tid, _)| (id, *tid)))
+            }
+            Some(RoleState::Client(_)) | None => {}
         }
     }
     all
@@ -385,8 +387,8 @@ fn further_requests(p: &TwoPhaseCommit, cluster: &Cluster) -> Span {
 
 /// The running participant on this node; `None` if the node is down or has another role.
 fn participant<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Participant> {
-    match &cluster.node(id)?.part {
-        Part::Participant(participant) => Some(participant),
-        Part::Coordinator(_) | Part::Client(_) => None,
+    match &cluster.node(id)?.role {
+        RoleState::Participant(participant) => Some(participant),
+        RoleState::Coordinator(_) | RoleState::Client(_) => None,
     }
 }

@@ -4,7 +4,7 @@
 use super::Tid;
 use super::message::Work;
 use super::sets::Members;
-use crate::common::spans::Context;
+use crate::common::spans::SpanContext;
 use pattern::prelude::*;
 use pattern::widget::{LogCell, LogView};
 
@@ -19,7 +19,7 @@ pub enum Record {
     Aborted(Tid),
     /// A coordinator has decided to commit, and these participants have to be told. The context is
     /// the transaction's span.
-    Commit(Tid, Members, Context),
+    Commit(Tid, Members, SpanContext),
     /// All participants have acknowledged a coordinator's commit.
     End(Tid),
 }

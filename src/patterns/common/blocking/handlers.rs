@@ -11,7 +11,7 @@ macro_rules! handlers {
         type Input = Input;
 
         fn boot(&self, disk: &mut Self::Disk, cx: &mut Cx<Self>) -> Self::Node {
-            Self::Node::boot(&mut $crate::common::turn::Turn::new(self, disk, cx))
+            Self::Node::boot(&mut $crate::common::context::Context::new(self, disk, cx))
         }
 
         fn on_message(
@@ -22,7 +22,11 @@ macro_rules! handlers {
             message: Self::Msg,
             cx: &mut Cx<Self>,
         ) {
-            node.on_message(&mut $crate::common::turn::Turn::new(self, disk, cx), from, message);
+            node.on_message(
+                &mut $crate::common::context::Context::new(self, disk, cx),
+                from,
+                message,
+            );
         }
 
         fn on_timer(
@@ -32,7 +36,7 @@ macro_rules! handlers {
             timer: Self::Timer,
             cx: &mut Cx<Self>,
         ) {
-            node.on_timer(&mut $crate::common::turn::Turn::new(self, disk, cx), timer);
+            node.on_timer(&mut $crate::common::context::Context::new(self, disk, cx), timer);
         }
 
         fn parse_input(&self, text: &str) -> Result<Input, String> {
@@ -46,11 +50,11 @@ macro_rules! handlers {
             input: &Input,
             cx: &mut Cx<Self>,
         ) {
-            let turn = &mut $crate::common::turn::Turn::new(self, disk, cx);
+            let ctx = &mut $crate::common::context::Context::new(self, disk, cx);
             match input {
-                Input::Request => node.ask(turn),
-                Input::Slow => node.set_slow(turn, true),
-                Input::Recover => node.set_slow(turn, false),
+                Input::Request => node.ask(ctx),
+                Input::Slow => node.set_slow(ctx, true),
+                Input::Recover => node.set_slow(ctx, false),
             }
         }
 

@@ -19,9 +19,9 @@ pub use user::User;
 
 use super::breaker::{Breaker, Config, Permit, State as Circuit};
 use super::client::Workload;
+use super::context::Context;
 use super::pool::{Admission, Pool};
-use super::spans::Context;
-use super::turn::Turn;
+use super::spans::SpanContext;
 use super::unhashed::Unhashed;
 use super::window;
 use kernel::ids::OpId;
@@ -89,7 +89,7 @@ pub struct Request {
     /// How much longer the sender waits.
     pub(crate) left: Unhashed<Span>,
     pub(crate) origin: Unhashed<Origin>,
-    trace: Context,
+    trace: SpanContext,
 }
 
 /// Where a request comes from, for checks. Services decide nothing by it.
@@ -224,12 +224,12 @@ const FIRST: NodeId = NodeId(0);
 
 impl Node {
     /// A node boots. Users are the nodes of the last role.
-    pub fn boot<P: Blocking>(turn: &mut Turn<P>) -> Node {
-        if usize::from(turn.cx.role()) + 1 == turn.rules.info().roles.len() {
-            workload(turn.rules).start(turn.cx);
+    pub fn boot<P: Blocking>(ctx: &mut Context<P>) -> Node {
+        if usize::from(ctx.cx.role()) + 1 == ctx.rules.info().roles.len() {
+            workload(ctx.rules).start(ctx.cx);
             return Node::User(User::default());
         }
-        let declared = turn.rules.pools(turn.cx.me()).into_iter();
+        let declared = ctx.rules.pools(ctx.cx.me()).into_iter();
         let (names, pools) =
             declared.map(|(name, threads, queue)| (name, Pool::new(threads, queue))).unzip();
         let (busy, trail, begun, rejected) = Default::default();
@@ -246,20 +246,25 @@ impl Node {
     }
 
     /// A message arrives.
-    pub fn on_message<P: Blocking>(&mut self, turn: &mut Turn<P>, from: NodeId, message: Message) {
+    pub fn on_message<P: Blocking>(
+        &mut self,
+        ctx: &mut Context<P>,
+        from: NodeId,
+        message: Message,
+    ) {
         match self {
             Node::Service(service) => {
                 service.begin_event();
                 match message {
-                    Message::Request(request) => service.take(turn, from, request),
-                    Message::Response(number) => service.end(turn, number, true),
-                    Message::Error(number) => service.end(turn, number, false),
+                    Message::Request(request) => service.take(ctx, from, request),
+                    Message::Response(number) => service.end(ctx, number, true),
+                    Message::Error(number) => service.end(ctx, number, false),
                 }
-                service.measure(turn);
+                service.measure(ctx);
             }
             Node::User(user) => match message {
-                Message::Response(number) => user.end(turn, number, Some(true)),
-                Message::Error(number) => user.end(turn, number, Some(false)),
+                Message::Response(number) => user.end(ctx, number, Some(true)),
+                Message::Error(number) => user.end(ctx, number, Some(false)),
                 // Nobody asks a user.
                 Message::Request(_) => {}
             },
@@ -267,37 +272,37 @@ impl Node {
     }
 
     /// A timer expires.
-    pub fn on_timer<P: Blocking>(&mut self, turn: &mut Turn<P>, timer: Timer) {
+    pub fn on_timer<P: Blocking>(&mut self, ctx: &mut Context<P>, timer: Timer) {
         match (self, timer) {
             (Node::Service(service), timer) => {
                 service.begin_event();
                 match timer {
-                    Timer::Work(number) => service.go_on(turn, number),
-                    Timer::Timeout(number) => service.give_up(turn, number),
-                    Timer::Workload => turn.cx.bug("a timer of another role expired"),
+                    Timer::Work(number) => service.go_on(ctx, number),
+                    Timer::Timeout(number) => service.give_up(ctx, number),
+                    Timer::Workload => ctx.cx.bug("a timer of another role expired"),
                 }
-                service.measure(turn);
+                service.measure(ctx);
             }
             (Node::User(user), Timer::Timeout(number)) => {
-                user.end(turn, number, None);
+                user.end(ctx, number, None);
             }
             (Node::User(user), _) => {
-                workload(turn.rules).due(turn.cx);
-                turn.cx.workload("request");
-                user.ask(turn);
+                workload(ctx.rules).due(ctx.cx);
+                ctx.cx.workload("request");
+                user.ask(ctx);
             }
         }
     }
 
     /// A user makes a request, as an input says. Services have no such input.
-    pub fn ask<P: Blocking>(&mut self, turn: &mut Turn<P>) {
+    pub fn ask<P: Blocking>(&mut self, ctx: &mut Context<P>) {
         if let Node::User(user) = self {
-            user.ask(turn);
+            user.ask(ctx);
         }
     }
 
     /// A service becomes slow, or recovers: also for what its threads work on.
-    pub fn set_slow<P: Blocking>(&mut self, turn: &mut Turn<P>, slow: bool) {
+    pub fn set_slow<P: Blocking>(&mut self, ctx: &mut Context<P>, slow: bool) {
         let Node::Service(service) = self else { return };
         service.begin_event();
         service.slow = slow;
@@ -305,7 +310,7 @@ impl Node {
         let own = busy.filter(|job| !job.waits).map(|job| (job.number, job.request.wanted));
         let own = gathered(own);
         for (number, wanted) in own {
-            service.work(turn, number, wanted);
+            service.work(ctx, number, wanted);
         }
     }
 
@@ -371,14 +376,14 @@ impl Service {
     }
 
     /// Takes a request, if there is a thread for it or a place in the queue.
-    fn take<P: Blocking>(&mut self, turn: &mut Turn<P>, from: NodeId, mut request: Request) {
-        let terms = turn.rules.terms(turn.cx.me(), request.wanted);
-        turn.disk.counter += 1;
-        let number = turn.disk.counter;
+    fn take<P: Blocking>(&mut self, ctx: &mut Context<P>, from: NodeId, mut request: Request) {
+        let terms = ctx.rules.terms(ctx.cx.me(), request.wanted);
+        ctx.disk.counter += 1;
+        let number = ctx.disk.counter;
         let left = request.left.0;
-        let arrived = Unhashed(turn.cx.monotonic());
+        let arrived = Unhashed(ctx.cx.monotonic());
         let until = Unhashed(arrived.0 + left);
-        request.trace = request.trace.open(turn.cx, "request");
+        request.trace = request.trace.open(ctx.cx, "request");
         let job = Job {
             number,
             from,
@@ -390,41 +395,41 @@ impl Service {
             answered: false,
         };
         if let Some(timeout) = if terms.deadline { Some(left) } else { terms.timeout } {
-            turn.cx.set_timer(Timer::Timeout(number), timeout);
+            ctx.cx.set_timer(Timer::Timeout(number), timeout);
         }
         match self.pools[terms.pool].admit(job) {
-            Admission::Free(thread, job) => self.start(turn, thread, job),
+            Admission::Free(thread, job) => self.start(ctx, thread, job),
             Admission::Queued => {}
             Admission::Full(job) => {
                 let mut others = self.pools[terms.pool].busy().map(|(_, it)| it.request.wanted);
                 self.trail.0.crowded_out = others.any(|wanted| wanted != request.wanted);
                 self.rejected.0 = Some(request.wanted);
-                job.leave(turn, false);
+                job.leave(ctx, false);
             }
         }
     }
 
     /// A thread begins with a request, unless its time is over.
-    fn start<P: Blocking>(&mut self, turn: &mut Turn<P>, thread: u16, job: Job) {
+    fn start<P: Blocking>(&mut self, ctx: &mut Context<P>, thread: u16, job: Job) {
         let (number, wanted) = (job.number, job.request.wanted);
-        let terms = turn.rules.terms(turn.cx.me(), wanted);
-        let now = turn.cx.monotonic();
+        let terms = ctx.rules.terms(ctx.cx.me(), wanted);
+        let now = ctx.cx.monotonic();
         let late = job.until.0 <= now;
         if late && terms.deadline {
-            return job.leave(turn, false);
+            return job.leave(ctx, false);
         }
         self.trail.0.late |= late;
         self.trail.0.in_vain |= job.answered;
         self.begun.0 = Some(job.origin(now));
         self.pools[terms.pool].start(thread, job);
-        self.work(turn, number, wanted);
+        self.work(ctx, number, wanted);
     }
 
     /// A thread works on a request from now on.
-    fn work<P: Blocking>(&self, turn: &mut Turn<P>, number: u32, wanted: u8) {
-        let Terms { work: (shortest, longest), slow, .. } = turn.rules.terms(turn.cx.me(), wanted);
-        let usual = turn.cx.rng().between(shortest, longest);
-        turn.cx.set_timer(Timer::Work(number), if self.slow { slow } else { usual });
+    fn work<P: Blocking>(&self, ctx: &mut Context<P>, number: u32, wanted: u8) {
+        let Terms { work: (shortest, longest), slow, .. } = ctx.rules.terms(ctx.cx.me(), wanted);
+        let usual = ctx.cx.rng().between(shortest, longest);
+        ctx.cx.set_timer(Timer::Work(number), if self.slow { slow } else { usual });
     }
 
     /// Takes a request from its thread. Returns the pool and the thread too.
@@ -436,10 +441,10 @@ impl Service {
     }
 
     /// A thread has done its own part of a request, and calls the next service, if there is one.
-    fn go_on<P: Blocking>(&mut self, turn: &mut Turn<P>, number: u32) {
+    fn go_on<P: Blocking>(&mut self, ctx: &mut Context<P>, number: u32) {
         let Some((pool, thread, mut job)) = self.release(number) else { return };
-        let terms = turn.rules.terms(turn.cx.me(), job.request.wanted);
-        let now = turn.cx.monotonic();
+        let terms = ctx.rules.terms(ctx.cx.me(), job.request.wanted);
+        let now = ctx.cx.monotonic();
         let refused = terms.breaker.is_some_and(|(config, obeys)| {
             let breaker = self.breaker.get_or_insert_with(|| Breaker::new(&config, now));
             job.permit = breaker.ask(&config, now).ok();
@@ -450,65 +455,65 @@ impl Service {
             Some(next) if !refused => {
                 job.waits = true;
                 let (left, origin) = (Unhashed(job.until.0.since(now)), Unhashed(job.origin(now)));
-                turn.cx
+                ctx.cx
                     .send(next, Message::Request(Request { number, left, origin, ..job.request }));
                 self.pools[pool].start(thread, job);
             }
             next => {
-                job.leave(turn, next.is_none());
-                self.take_next(turn, pool, thread);
+                job.leave(ctx, next.is_none());
+                self.take_next(ctx, pool, thread);
             }
         }
     }
 
     /// A request is done, or has failed: its thread is free.
-    fn end<P: Blocking>(&mut self, turn: &mut Turn<P>, number: u32, done: bool) {
+    fn end<P: Blocking>(&mut self, ctx: &mut Context<P>, number: u32, done: bool) {
         // A request that was given up has no thread any more.
         let Some((pool, thread, job)) = self.release(number) else { return };
-        let terms = turn.rules.terms(turn.cx.me(), job.request.wanted);
+        let terms = ctx.rules.terms(ctx.cx.me(), job.request.wanted);
         if let (Some((config, _)), Some(breaker), Some(permit)) =
             (terms.breaker, &mut self.breaker, job.permit)
         {
             let outcome = if done { window::Outcome::Success } else { window::Outcome::Failure };
-            breaker.report(&config, permit, outcome, turn.cx.monotonic());
+            breaker.report(&config, permit, outcome, ctx.cx.monotonic());
         }
-        job.leave(turn, done);
-        self.take_next(turn, pool, thread);
+        job.leave(ctx, done);
+        self.take_next(ctx, pool, thread);
     }
 
     /// A free thread takes waiting requests, until it has one to work on.
-    fn take_next<P: Blocking>(&mut self, turn: &mut Turn<P>, pool: usize, thread: u16) {
+    fn take_next<P: Blocking>(&mut self, ctx: &mut Context<P>, pool: usize, thread: u16) {
         while self.pools[pool].is_free(thread)
             && let Some(job) = self.pools[pool].dequeue()
         {
-            self.start(turn, thread, job);
+            self.start(ctx, thread, job);
         }
     }
 
     /// A request has taken too long. Its caller gets an error; and unless the timeout cancels nothing, the work ends.
-    fn give_up<P: Blocking>(&mut self, turn: &mut Turn<P>, number: u32) {
+    fn give_up<P: Blocking>(&mut self, ctx: &mut Context<P>, number: u32) {
         let is = |job: &Job| job.number == number;
         for pool in &mut self.pools {
             let Some(job) = pool.jobs_mut().find(|job| is(job)) else { continue };
-            if !turn.rules.terms(turn.cx.me(), job.request.wanted).cancels {
-                return job.answer(turn, false);
+            if !ctx.rules.terms(ctx.cx.me(), job.request.wanted).cancels {
+                return job.answer(ctx, false);
             }
             if let Some(job) = pool.withdraw(is) {
-                return job.leave(turn, false);
+                return job.leave(ctx, false);
             }
         }
-        self.end(turn, number, false);
+        self.end(ctx, number, false);
     }
 
     /// Reports how many threads are busy, if that has changed.
-    fn measure<P: Blocking>(&mut self, turn: &mut Turn<P>) {
+    fn measure<P: Blocking>(&mut self, ctx: &mut Context<P>) {
         let mut busy = [0; 4];
         for (_, job) in self.pools.iter().flat_map(Pool::busy) {
-            busy[turn.rules.terms(turn.cx.me(), job.request.wanted).gauge] += 1;
+            busy[ctx.rules.terms(ctx.cx.me(), job.request.wanted).gauge] += 1;
         }
         for (gauge, (now, before)) in (0..).zip(busy.into_iter().zip(self.busy.0)) {
             if now != before {
-                turn.cx.measure(Metric::Busy0 as u8 + gauge, now);
+                ctx.cx.measure(Metric::Busy0 as u8 + gauge, now);
             }
         }
         self.busy.0 = busy;
@@ -565,18 +570,18 @@ impl Job {
     }
 
     /// Answers the caller, unless it has an answer.
-    fn answer<P: Blocking>(&mut self, turn: &mut Turn<P>, done: bool) {
+    fn answer<P: Blocking>(&mut self, ctx: &mut Context<P>, done: bool) {
         if !std::mem::replace(&mut self.answered, true) {
             let answer = if done { Message::Response } else { Message::Error };
-            turn.cx.send(self.from, answer(self.request.number));
+            ctx.cx.send(self.from, answer(self.request.number));
         }
     }
 
     /// The request leaves the service.
-    fn leave<P: Blocking>(mut self, turn: &mut Turn<P>, done: bool) {
-        self.answer(turn, done);
-        self.request.trace.close(turn.cx, if done { Tone::Good } else { Tone::Bad });
-        turn.cx.cancel_timer(Timer::Timeout(self.number));
-        turn.cx.cancel_timer(Timer::Work(self.number));
+    fn leave<P: Blocking>(mut self, ctx: &mut Context<P>, done: bool) {
+        self.answer(ctx, done);
+        self.request.trace.close(ctx.cx, if done { Tone::Good } else { Tone::Bad });
+        ctx.cx.cancel_timer(Timer::Timeout(self.number));
+        ctx.cx.cancel_timer(Timer::Work(self.number));
     }
 }

@@ -59,3 +59,9 @@ pub(crate) mod two_phase_commit {
     pub type Turn<'a, 'w> =
         crate::common::context::Context<'a, 'w, crate::two_phase_commit::TwoPhaseCommit>;
 }
+
+pub(crate) mod raft_message {
+    /// The former name of `Extension`.
+    #[deprecated(note = "use `Extension`")]
+    pub use crate::raft::message::Extension as Rider;
+}

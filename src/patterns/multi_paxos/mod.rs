@@ -290,7 +290,7 @@ impl Pattern for MultiPaxos {
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<MultiPaxos>) {
         let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
-            (Node::Server(it), Timer::Heartbeat) => it.beat(ctx),
+            (Node::Server(it), Timer::Heartbeat) => it.send_heartbeat(ctx),
             (Node::Server(it), _) => it.prepare(ctx),
             (Node::Client(it), Timer::Workload) => it.on_workload(ctx),
             (Node::Client(it), _) => it.on_timeout(ctx),

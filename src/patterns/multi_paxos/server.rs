@@ -63,7 +63,7 @@ impl Server {
         };
         let decided = ctx.disk.log.iter().take(ctx.disk.decided as usize).flatten();
         decided.for_each(|it| server.execute(&it.command));
-        server.follow(ctx);
+        server.become_follower(ctx);
         if ctx.disk.promised == 0 && ctx.cx.index() == 0 {
             ctx.cx.set_timer(Timer::Leader, Span::ZERO);
         }
@@ -76,15 +76,15 @@ impl Server {
 
     pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         match message {
-            Message::Prepare { ballot, first } if self.obeys(ctx, from, ballot) => {
+            Message::Prepare { ballot, first } if self.promise(ctx, from, ballot) => {
                 let accepted = ctx.disk.log.get(first as usize..).unwrap_or_default().to_vec();
                 ctx.cx.send(from, Message::Promise { ballot, accepted });
             }
-            Message::Accept { ballot, slot, command } if self.obeys(ctx, from, ballot) => {
+            Message::Accept { ballot, slot, command } if self.promise(ctx, from, ballot) => {
                 accept(ctx, slot, command);
                 ctx.cx.send(from, Message::Accepted { ballot, slot });
             }
-            Message::Heartbeat { ballot, decided } if self.obeys(ctx, from, ballot) => {
+            Message::Heartbeat { ballot, decided } if self.promise(ctx, from, ballot) => {
                 self.learn(ctx, decided);
                 if ctx.disk.decided < decided {
                     ctx.cx.send(from, Message::Missing(ctx.disk.decided));
@@ -106,7 +106,7 @@ impl Server {
             }
             Message::Refused(promised) if promised > ctx.disk.promised => {
                 ctx.disk.promised = promised;
-                self.follow(ctx);
+                self.become_follower(ctx);
             }
             Message::Request(command) if self.leads() => self.on_request(ctx, command),
             // It was refused, answers an earlier ballot, or is for the leader.
@@ -115,18 +115,18 @@ impl Server {
     }
 
     /// Whether a server with this ballot may lead. If so, this is a promise to refuse lower ones.
-    fn obeys(&mut self, ctx: &mut Context, from: NodeId, ballot: Ballot) -> bool {
+    fn promise(&mut self, ctx: &mut Context, from: NodeId, ballot: Ballot) -> bool {
         if ballot < ctx.disk.promised {
             ctx.cx.send(from, Message::Refused(ctx.disk.promised));
             return false;
         }
         ctx.disk.promised = ballot;
-        self.follow(ctx);
+        self.become_follower(ctx);
         true
     }
 
     /// Accepts what another server proposes, and wants to lead if it hears nothing for a while.
-    fn follow(&mut self, ctx: &mut Context) {
+    fn become_follower(&mut self, ctx: &mut Context) {
         self.state = State::Following;
         ctx.cx.cancel_timer(Timer::Heartbeat);
         wait(ctx);
@@ -154,18 +154,18 @@ impl Server {
         if self.found.len() < accepted.len() {
             self.found.resize(accepted.len(), None);
         }
-        for (found, told) in self.found.iter_mut().zip(accepted) {
-            if told.as_ref().map(|it| it.ballot) > found.as_ref().map(|it| it.ballot) {
-                *found = told;
+        for (found, reported) in self.found.iter_mut().zip(accepted) {
+            if reported.as_ref().map(|it| it.ballot) > found.as_ref().map(|it| it.ballot) {
+                *found = reported;
             }
         }
         if self.promises.len() >= majority(ctx.rules.servers) {
-            self.lead(ctx);
+            self.become_leader(ctx);
         }
     }
 
     /// Proposes again what may be decided, and fills the gaps.
-    fn lead(&mut self, ctx: &mut Context) {
+    fn become_leader(&mut self, ctx: &mut Context) {
         let mut found = std::mem::take(&mut self.found);
         if !ctx.rules.adopts {
             found.clear();
@@ -187,7 +187,7 @@ impl Server {
             }
         }
         ctx.cx.cancel_timer(Timer::Leader);
-        self.beat(ctx);
+        self.send_heartbeat(ctx);
     }
 
     /// Phase 2: proposes a command for the next slot.
@@ -269,7 +269,7 @@ impl Server {
     }
 
     /// Leader: tells the others that it leads, and repeats proposals that may have been lost.
-    pub(super) fn beat(&mut self, ctx: &mut Context) {
+    pub(super) fn send_heartbeat(&mut self, ctx: &mut Context) {
         let (ballot, decided) = (ctx.disk.promised, ctx.disk.decided);
         for peer in ctx.cx.peers() {
             ctx.cx.send(peer, Message::Heartbeat { ballot, decided });

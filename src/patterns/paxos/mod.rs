@@ -59,16 +59,13 @@ params! {
     }
 }
 
-/// A number that only one proposal has.
-type Number = Ballot;
-
 /// What proposers want to be chosen: `A`, `B`, and so on.
 type Value = char;
 
 /// A value with the number of its proposal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Proposal {
-    number: Number,
+    ballot: Ballot,
     value: Value,
 }
 
@@ -77,15 +74,15 @@ messages! {
     #[derive(Clone, Copy, Debug, Hash)]
     pub enum Message as Kind {
         /// Phase 1: a proposer asks all acceptors to accept nothing with a lower number.
-        Prepare(Number) = "Prepare", Wedge, Trying;
+        Prepare(Ballot) = "Prepare", Wedge, Trying;
         /// An acceptor promises that, and tells the proposal that it has accepted last.
-        Promise(Number, Option<Proposal>) = "Promise", Ring, Trying;
+        Promise(Ballot, Option<Proposal>) = "Promise", Ring, Trying;
         /// Phase 2: a proposer with the promises of a majority asks all acceptors to accept a value.
         Accept(Proposal) = "Accept", Dart, Leading;
         /// An acceptor has accepted the proposal.
-        Accepted(Number) = "Accepted", Ring, Good;
+        Accepted(Ballot) = "Accepted", Ring, Good;
         /// An acceptor has promised a higher number to another proposer, and tells it.
-        Refused(Number, Number) = "Refused", BarredRing, Bad;
+        Refused(Ballot, Ballot) = "Refused", BarredRing, Bad;
         /// A proposer whose proposal was accepted by a majority informs the other proposers.
         Chosen(Value) = "Chosen", Diamond, Good;
     }
@@ -217,7 +214,7 @@ pub struct Proposer {
     /// Its value, until acceptors tell of another; in the end the chosen one.
     value: Value,
     /// The acceptors that have answered in this phase.
-    answers: NodeSet,
+    responses: NodeSet,
     /// The proposal with the highest number that the acceptors have told.
     accepted: Option<Proposal>,
 }
@@ -226,7 +223,7 @@ pub struct Proposer {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Disk {
     /// Proposer: the last number that it has used. Acceptor: the highest one that it has promised.
-    number: Number,
+    ballot: Ballot,
     /// Acceptor: the proposal that it has accepted last.
     accepted: Option<Proposal>,
 }
@@ -253,14 +250,14 @@ impl Pattern for Paxos {
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<Paxos>) -> Node {
         if cx.role() == ACCEPTOR {
             if !self.durable_promise {
-                disk.number = disk.accepted.map_or(0, |it| it.number);
+                disk.ballot = disk.accepted.map_or(0, |it| it.ballot);
             }
             return Node::Acceptor(disk.accepting());
         }
         cx.set_timer(Timer::Propose, self.stagger * cx.index().into());
         let value = self.own_value(cx.me());
-        let answers = NodeSet::default();
-        Node::Proposer(Proposer { state: Proposing::Waiting, value, answers, accepted: None })
+        let responses = NodeSet::default();
+        Node::Proposer(Proposer { state: Proposing::Waiting, value, responses, accepted: None })
     }
 
     fn on_message(
@@ -276,7 +273,7 @@ impl Pattern for Paxos {
                 self.accept(disk, from, message, cx);
                 *state = disk.accepting();
             }
-            Node::Proposer(proposer) => self.hear(proposer, disk, from, message, cx),
+            Node::Proposer(proposer) => self.on_response(proposer, disk, from, message, cx),
         }
     }
 
@@ -318,39 +315,39 @@ impl Pattern for Paxos {
         };
         view.badge(value, format_args!("{value}, {meaning}"));
         view.field("value", format_args!("{value}, {meaning}"));
-        view.field("highest number", disk.number);
+        view.field("highest number", disk.ballot);
         view
     }
 
     fn view_disk(&self, disk: &Disk) -> NodeView {
         let mut view = NodeView::default();
-        if let Some(Proposal { number, value }) = disk.accepted {
-            let accepted = format_args!("{value}, with number {number}");
-            view.badge(format_args!("{value} #{number}"), format_args!("has accepted {accepted}"));
+        if let Some(Proposal { ballot, value }) = disk.accepted {
+            let accepted = format_args!("{value}, with number {ballot}");
+            view.badge(format_args!("{value} #{ballot}"), format_args!("has accepted {accepted}"));
             view.field("accepted", accepted);
-        } else if disk.number > 0 {
-            let promised = format_args!("has promised number {}", disk.number);
-            view.badge(format_args!("#{}", disk.number), promised);
+        } else if disk.ballot > 0 {
+            let promised = format_args!("has promised number {}", disk.ballot);
+            view.badge(format_args!("#{}", disk.ballot), promised);
         }
-        view.field("highest number", disk.number);
+        view.field("highest number", disk.ballot);
         view
     }
 
     fn describe(&self, message: &Message) -> MessageView {
-        let proposal = |it: Proposal| format!("{}, number {}", it.value, it.number);
+        let proposal = |it: Proposal| format!("{}, number {}", it.value, it.ballot);
         match *message {
-            Message::Prepare(number)
-            | Message::Accepted(number)
-            | Message::Promise(number, None) => {
-                MessageView::labelled(format_args!("number {number}"))
+            Message::Prepare(ballot)
+            | Message::Accepted(ballot)
+            | Message::Promise(ballot, None) => {
+                MessageView::labelled(format_args!("number {ballot}"))
             }
-            Message::Promise(number, Some(accepted)) => {
+            Message::Promise(ballot, Some(accepted)) => {
                 let accepted = proposal(accepted);
-                MessageView::labelled(format_args!("number {number}; has accepted {accepted}"))
+                MessageView::labelled(format_args!("number {ballot}; has accepted {accepted}"))
             }
             Message::Accept(it) => MessageView::labelled(proposal(it)),
-            Message::Refused(number, promised) => {
-                MessageView::labelled(format_args!("number {number}; has promised {promised}"))
+            Message::Refused(ballot, promised) => {
+                MessageView::labelled(format_args!("number {ballot}; has promised {promised}"))
             }
             Message::Chosen(value) => MessageView::labelled(value),
         }
@@ -361,8 +358,8 @@ impl Disk {
     /// The state of an acceptor with this disk.
     fn accepting(&self) -> Accepting {
         match self.accepted {
-            Some(proposal) if proposal.number == self.number => Accepting::Accepted,
-            _ if self.number > 0 => Accepting::Promised,
+            Some(proposal) if proposal.ballot == self.ballot => Accepting::Accepted,
+            _ if self.ballot > 0 => Accepting::Promised,
             _ => Accepting::Free,
         }
     }
@@ -371,27 +368,27 @@ impl Disk {
 impl Paxos {
     /// Acceptor: promises, accepts or refuses.
     fn accept(&self, disk: &mut Disk, from: NodeId, message: Message, cx: &mut Cx<Paxos>) {
-        let (Message::Prepare(number) | Message::Accept(Proposal { number, .. })) = message else {
+        let (Message::Prepare(ballot) | Message::Accept(Proposal { ballot, .. })) = message else {
             return;
         };
-        if number < disk.number {
-            cx.send(from, Message::Refused(number, disk.number));
+        if ballot < disk.ballot {
+            cx.send(from, Message::Refused(ballot, disk.ballot));
             return;
         }
-        let seen = std::mem::replace(&mut disk.number, number);
+        let seen = std::mem::replace(&mut disk.ballot, ballot);
         if let Message::Accept(proposal) = message {
             disk.accepted = Some(proposal);
-            cx.send(from, Message::Accepted(number));
+            cx.send(from, Message::Accepted(ballot));
         } else {
-            let told = |it: Proposal| {
-                if self.tells_accepted { it } else { Proposal { number: seen, ..it } }
+            let reported = |it: Proposal| {
+                if self.tells_accepted { it } else { Proposal { ballot: seen, ..it } }
             };
-            cx.send(from, Message::Promise(number, disk.accepted.map(told)));
+            cx.send(from, Message::Promise(ballot, disk.accepted.map(reported)));
         }
     }
 
     /// Proposer: handles an answer of an acceptor, or the end of the search for a value.
-    fn hear(
+    fn on_response(
         &self,
         proposer: &mut Proposer,
         disk: &mut Disk,
@@ -400,27 +397,27 @@ impl Paxos {
         cx: &mut Cx<Paxos>,
     ) {
         match (message, proposer.state) {
-            (Message::Promise(number, accepted), Proposing::Preparing) if number == disk.number => {
-                if accepted.map(|it| it.number) > proposer.accepted.map(|it| it.number) {
+            (Message::Promise(ballot, accepted), Proposing::Preparing) if ballot == disk.ballot => {
+                if accepted.map(|it| it.ballot) > proposer.accepted.map(|it| it.ballot) {
                     proposer.accepted = accepted;
                 }
-                if self.is_enough(proposer, from) {
-                    self.propose(proposer, number, cx);
+                if self.reaches_quorum(proposer, from) {
+                    self.propose(proposer, ballot, cx);
                 }
             }
-            (Message::Accepted(number), Proposing::Proposing)
-                if number == disk.number && self.is_enough(proposer, from) =>
+            (Message::Accepted(ballot), Proposing::Proposing)
+                if ballot == disk.ballot && self.reaches_quorum(proposer, from) =>
             {
                 for other in cx.peers() {
                     cx.send(other, Message::Chosen(proposer.value));
                 }
                 learn(proposer, proposer.value, cx);
             }
-            (Message::Refused(number, promised), Proposing::Preparing | Proposing::Proposing)
-                if number == disk.number =>
+            (Message::Refused(ballot, promised), Proposing::Preparing | Proposing::Proposing)
+                if ballot == disk.ballot =>
             {
                 // Its next number will be higher than this one.
-                disk.number = promised;
+                disk.ballot = promised;
                 self.back_off(proposer, cx);
             }
             (Message::Chosen(value), _) if proposer.state != Proposing::Informed => {
@@ -432,10 +429,10 @@ impl Paxos {
     }
 
     /// Counts an answer, and says whether there are enough.
-    fn is_enough(&self, proposer: &mut Proposer, from: NodeId) -> bool {
-        proposer.answers.insert(from);
+    fn reaches_quorum(&self, proposer: &mut Proposer, from: NodeId) -> bool {
+        proposer.responses.insert(from);
         let enough = if self.majorities { majority(self.acceptors) } else { 1 };
-        proposer.answers.len() >= enough
+        proposer.responses.len() >= enough
     }
 
     /// Phase 1: asks for promises, with the next number of this proposer.
@@ -443,22 +440,28 @@ impl Paxos {
         if proposer.state != Proposing::Waiting {
             return;
         }
-        disk.number = ballot::next(disk.number, cx.index(), self.proposers);
+        disk.ballot = ballot::next(disk.ballot, cx.index(), self.proposers);
         proposer.accepted = None;
-        self.ask(proposer, Proposing::Preparing, Message::Prepare(disk.number), cx);
+        self.broadcast(proposer, Proposing::Preparing, Message::Prepare(disk.ballot), cx);
     }
 
     /// Phase 2: proposes the value with the highest number that a majority has told, or its own.
-    fn propose(&self, proposer: &mut Proposer, number: Number, cx: &mut Cx<Paxos>) {
+    fn propose(&self, proposer: &mut Proposer, ballot: Ballot, cx: &mut Cx<Paxos>) {
         let adopted = proposer.accepted.filter(|_| self.adopts).map(|it| it.value);
         proposer.value = adopted.unwrap_or_else(|| self.own_value(cx.me()));
-        let proposal = Proposal { number, value: proposer.value };
-        self.ask(proposer, Proposing::Proposing, Message::Accept(proposal), cx);
+        let proposal = Proposal { ballot, value: proposer.value };
+        self.broadcast(proposer, Proposing::Proposing, Message::Accept(proposal), cx);
     }
 
     /// Begins a phase: sends its message to all acceptors, and waits for their answers.
-    fn ask(&self, proposer: &mut Proposer, phase: Proposing, message: Message, cx: &mut Cx<Paxos>) {
-        (proposer.state, proposer.answers) = (phase, NodeSet::default());
+    fn broadcast(
+        &self,
+        proposer: &mut Proposer,
+        phase: Proposing,
+        message: Message,
+        cx: &mut Cx<Paxos>,
+    ) {
+        (proposer.state, proposer.responses) = (phase, NodeSet::default());
         for acceptor in cx.nodes(ACCEPTOR) {
             cx.send(acceptor, message);
         }
@@ -513,9 +516,9 @@ properties! {
 }
 
 /// A proposal in words, with the proposer that made it.
-fn in_words(p: &Paxos, cluster: &Cluster<Paxos>, Proposal { number, value }: Proposal) -> String {
-    let proposer = NodeId(ballot::owner(number, p.proposers));
-    format!("{value}, proposal {number} of {}", cluster.name(proposer))
+fn in_words(p: &Paxos, cluster: &Cluster<Paxos>, Proposal { ballot, value }: Proposal) -> String {
+    let proposer = NodeId(ballot::owner(ballot, p.proposers));
+    format!("{value}, proposal {ballot} of {}", cluster.name(proposer))
 }
 
 /// The proposals that a majority has accepted. First remembers what the node of this event has.

@@ -2,7 +2,7 @@
 //! the pre-vote of the dissertation's 9.6).
 
 use super::log::{Position, Term};
-use super::message::{Message, Rider};
+use super::message::{Extension, Message};
 use super::reads::Reads;
 use super::server::{Role, Server};
 use super::{Context, Raft, Switch};
@@ -15,17 +15,17 @@ impl Server {
     /// stands for election otherwise.
     pub(super) fn campaign(&mut self, ctx: &mut Context) {
         let me = ctx.cx.me();
-        if !self.may_stand(me) {
+        if !self.is_promotable(me) {
             // It goes on waiting, and sends nobody to a leader that it does not hear.
             self.role = Role::Follower(None);
             return;
         }
-        if ctx.rules.reads == Reads::Lease && self.hears {
+        if ctx.rules.reads == Reads::Lease && self.leader_seen {
             ctx.cx.note("has promised the leader to wait");
             return self.restart_election_timeout(ctx);
         }
         if ctx.rules.pre_vote == Switch::Off || !ctx.rules.asks_first {
-            return self.stand(ctx, false);
+            return self.become_candidate(ctx, false);
         }
         self.role = Role::PreCandidate(NodeSet::default());
         self.restart_election_timeout(ctx);
@@ -38,7 +38,7 @@ impl Server {
     }
 
     /// Stands for election in the next term; by transfer, if the leader has asked it to.
-    pub(super) fn stand(&mut self, ctx: &mut Context, by_transfer: bool) {
+    pub(super) fn become_candidate(&mut self, ctx: &mut Context, by_transfer: bool) {
         let me = ctx.cx.me();
         ctx.disk.term += 1;
         ctx.disk.vote = Some(me);
@@ -48,12 +48,12 @@ impl Server {
         let (term, last) = (ctx.disk.term, ctx.disk.log.last());
         ctx.cx.note(format_args!("stands for term {term}"));
         for peer in self.peers(me) {
-            let by_transfer = Rider(by_transfer.then(|| Box::new(true)));
+            let by_transfer = Extension(by_transfer.then(|| Box::new(true)));
             ctx.cx.send(peer, Message::RequestVote { term, last, by_transfer });
         }
         // A server that is alone has nobody to hear from.
         if self.config.voters() == votes {
-            self.lead(ctx, votes);
+            self.become_leader(ctx, votes);
         }
     }
 
@@ -61,7 +61,7 @@ impl Server {
     pub(super) fn on_pre_vote(&self, ctx: &mut Context, from: NodeId, asked: Term, last: Position) {
         let term = ctx.disk.term;
         let candidacy = candidacy(from, asked, last);
-        let granted = voter(ctx).grants_pre_vote(candidacy, self.hears_a_leader());
+        let granted = voter(ctx).grants_pre_vote(candidacy, self.has_live_leader());
         ctx.cx.send(from, Message::PreVoteResponse { term, asked, granted });
     }
 
@@ -72,7 +72,7 @@ impl Server {
         if granted {
             votes.insert(from);
             if self.config.elects(ctx.rules, *votes) {
-                self.stand(ctx, false);
+                self.become_candidate(ctx, false);
             }
         }
     }
@@ -104,27 +104,28 @@ impl Server {
         }
         let votes = *votes;
         if self.config.elects(ctx.rules, votes) {
-            self.lead(ctx, votes);
+            self.become_leader(ctx, votes);
         }
     }
 
     /// Whether this server disregards a candidate, higher term and all: it has promised its leader
     /// a minimum election timeout's time (dissertation 4.2.3 and 6.4.1). Only a candidate whom the
     /// leader itself has asked to take over is heard.
-    pub(super) fn disregards(&self, ctx: &Context, message: &Message) -> bool {
-        let by_itself = matches!(message, Message::RequestVote { by_transfer: Rider(None), .. });
-        by_itself && self.is_loyal(ctx.rules) && self.hears_a_leader()
+    pub(super) fn ignores_vote_request(&self, ctx: &Context, message: &Message) -> bool {
+        let by_itself =
+            matches!(message, Message::RequestVote { by_transfer: Extension(None), .. });
+        by_itself && self.in_lease(ctx.rules) && self.has_live_leader()
     }
 
     /// Whether it disregards candidates while it hears a leader. Where members change it does: those
     /// who have left and do not know it stand again and again (end of section 6).
-    pub(super) fn is_loyal(&self, rules: &Raft) -> bool {
+    pub(super) fn in_lease(&self, rules: &Raft) -> bool {
         rules.check_quorum == Switch::On || rules.reads == Reads::Lease || self.config_index > 0
     }
 
     /// Whether it has heard from the leader within the minimum election timeout, or leads.
-    fn hears_a_leader(&self) -> bool {
-        self.hears || self.leads()
+    fn has_live_leader(&self) -> bool {
+        self.leader_seen || self.leads()
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::log::{Entry, Index, Position};
 use super::machine::{self, Command, Op};
-use super::message::{AppendResult, Message, Reply, Rider, Round};
+use super::message::{AppendResult, Extension, Message, Reply, Round};
 use super::reads::{Read, Reads};
 use super::server::{Role, Server, reply};
 use super::{Context, Raft, SERVER, Switch, Timer};
@@ -28,9 +28,9 @@ pub struct Leader {
     /// The reads that wait for their answer.
     pub(super) reads: Vec<Read>,
     /// Who are to be the members, while those of them are brought up to date that are none yet.
-    pub(super) candidates: Option<NodeSet>,
+    pub(super) pending_members: Option<NodeSet>,
     /// Whom it hands its leadership over to. Until that is done, or given up, it takes no commands.
-    pub(super) successor: Option<NodeId>,
+    pub(super) transferee: Option<NodeId>,
     /// Whether it has ever asked somebody to take over. In this term no lease protects it any more.
     pub(super) has_handed_over: bool,
     /// The servers in the order of their weights, the heaviest first; empty where all weigh alike.
@@ -57,13 +57,13 @@ pub struct Progress {
     /// The latest round that it has answered, where they are numbered.
     pub(super) round: u64,
     /// When, by the leader's monotonic clock, the latest message was sent that it has answered.
-    pub(super) spoke: Time,
+    pub(super) acked_send_time: Time,
     /// How many messages it was sent, where they are numbered.
     serial: u64,
     /// How long its last answer took, where that is measured.
-    took: Span,
+    rtt: Span,
     /// How often it would like to hear from the leader; zero if it has no wish.
-    wish: Span,
+    wanted_interval: Span,
 }
 
 impl Leader {
@@ -96,7 +96,7 @@ impl Leader {
         if !self.ranking.is_empty() {
             view.field("by weight", rules.names(self.ranking.iter().copied()));
         }
-        if let Some(to) = self.successor {
+        if let Some(to) = self.transferee {
             view.field("hands over to", rules.name(to));
         }
     }
@@ -104,13 +104,13 @@ impl Leader {
 
 impl Progress {
     /// The server joins as a new member. If it was one before, it may have lost its disk since.
-    pub(super) fn forget_its_log(&mut self) {
+    pub(super) fn reset(&mut self) {
         self.matched = 0;
-        self.forget_what_was_sent();
+        self.reset_inflight();
     }
 
     /// What it was sent has not come to it: everything from its next on is yet to be sent.
-    fn forget_what_was_sent(&mut self) {
+    fn reset_inflight(&mut self) {
         self.sent = self.next - 1;
         self.due = self.sent;
         self.installing = false;
@@ -125,7 +125,7 @@ impl Server {
     /// clients bring soon enough, and nothing else needs one. Where they do not, the leader has to
     /// know what is committed before it can answer any (dissertation 6.4); and so it has to where
     /// a change of the members waits to be completed.
-    pub(super) fn lead(&mut self, ctx: &mut Context, votes: NodeSet) {
+    pub(super) fn become_leader(&mut self, ctx: &mut Context, votes: NodeSet) {
         let (me, last) = (ctx.cx.me(), ctx.disk.log.last_index());
         let unknown = Progress { next: last + 1, sent: last, due: last, ..Progress::default() };
         let progress = vec![unknown; ctx.rules.nodes.into()];
@@ -170,9 +170,9 @@ impl Server {
             let overdue = progress.due >= progress.next;
             progress.due = progress.sent;
             if overdue && progress.installing {
-                progress.forget_what_was_sent();
+                progress.reset_inflight();
             }
-            self.append_to(ctx, peer, if overdue { BATCH } else { 0 });
+            self.send_append(ctx, peer, if overdue { BATCH } else { 0 });
         }
     }
 
@@ -205,9 +205,9 @@ impl Server {
             }
             return;
         }
-        let successor = self.leading().and_then(|leader| leader.successor);
-        if !self.leads() || successor.is_some() {
-            let other = successor.or(self.leader(ctx.cx.me()));
+        let transferee = self.leading().and_then(|leader| leader.transferee);
+        if !self.leads() || transferee.is_some() {
+            let other = transferee.or(self.leader(ctx.cx.me()));
             return reply(ctx, from, &command, Reply::NotLeader(other));
         }
         match self.machine.progress(&command) {
@@ -216,12 +216,12 @@ impl Server {
             }
             // Nobody waits for it any more.
             machine::Progress::Past => {}
-            machine::Progress::New if ctx.rules.is_read_aside(command.op) => {
+            machine::Progress::New if ctx.rules.bypasses_log(command.op) => {
                 self.read(ctx, from, command);
             }
             // A retry that is on its way through the log already will be answered when it is
             // applied.
-            machine::Progress::New if self.is_under_way(ctx, &command) => {}
+            machine::Progress::New if self.is_pending(ctx, &command) => {}
             machine::Progress::New => self.replicate(ctx, command),
         }
     }
@@ -234,9 +234,9 @@ impl Server {
             (self.config, self.config_index) = (config, index);
         }
         for peer in self.peers(ctx.cx.me()) {
-            self.append_to(ctx, peer, BATCH);
+            self.send_append(ctx, peer, BATCH);
         }
-        self.count_copies(ctx);
+        self.advance_commit(ctx);
     }
 
     /// A follower answers.
@@ -245,7 +245,7 @@ impl Server {
         ctx: &mut Context,
         from: NodeId,
         result: AppendResult,
-        round: Rider<Round>,
+        round: Extension<Round>,
     ) {
         let Role::Leader(leader) = &mut self.role else { return };
         let Some(progress) = leader.progress.get_mut(from.index()) else {
@@ -254,10 +254,10 @@ impl Server {
         leader.heard.insert(from);
         if let Some(round) = round.0 {
             progress.round = progress.round.max(round.number);
-            progress.spoke = progress.spoke.max(round.sent);
+            progress.acked_send_time = progress.acked_send_time.max(round.sent);
             if ctx.rules.tunes() {
-                progress.took = ctx.cx.monotonic().since(round.sent);
-                progress.wish = round.span;
+                progress.rtt = ctx.cx.monotonic().since(round.sent);
+                progress.wanted_interval = round.span;
             }
         }
         match result {
@@ -265,19 +265,19 @@ impl Server {
                 if matches!(result, AppendResult::Installed { .. }) {
                     progress.installing = false;
                 }
-                let news = index > progress.matched;
-                if news && index > self.commit && !leader.ranking.is_empty() {
+                let advanced = index > progress.matched;
+                if advanced && index > self.commit && !leader.ranking.is_empty() {
                     leader.first.push(from);
                 }
                 progress.matched = progress.matched.max(index);
                 progress.next = progress.next.max(index + 1);
                 if progress.sent < ctx.disk.log.last_index() {
-                    self.append_to(ctx, from, BATCH);
+                    self.send_append(ctx, from, BATCH);
                 }
-                if news {
-                    self.count_copies(ctx);
-                    self.urge(ctx);
-                    self.admit(ctx);
+                if advanced {
+                    self.advance_commit(ctx);
+                    self.advance_transfer(ctx);
+                    self.promote_learners(ctx);
                 }
             }
             AppendResult::Rejected { prev_index, conflict } => {
@@ -289,8 +289,8 @@ impl Server {
                 let known = conflict.term.and_then(|term| ctx.disk.log.last_of(term));
                 let next = known.map_or(conflict.first, |last| last + 1);
                 progress.next = next.clamp(progress.matched + 1, prev_index);
-                progress.forget_what_was_sent();
-                self.append_to(ctx, from, BATCH);
+                progress.reset_inflight();
+                self.send_append(ctx, from, BATCH);
             }
             // Its term was higher, and this server has stepped down before it came here.
             AppendResult::Deposed => {}
@@ -303,13 +303,14 @@ impl Server {
         let Role::Leader(leader) = &mut self.role else {
             return ctx.cx.bug("it is not the leader");
         };
-        let wishes = leader.progress.iter().map(|it| it.wish).filter(|it| *it > Span::ZERO);
-        leader.every = wishes.min().unwrap_or(ctx.rules.heartbeat);
+        let intervals =
+            leader.progress.iter().map(|it| it.wanted_interval).filter(|it| *it > Span::ZERO);
+        leader.every = intervals.min().unwrap_or(ctx.rules.heartbeat);
         ctx.cx.set_timer(Timer::Heartbeat, leader.every);
     }
 
     /// Looks how far a quorum has come, and commits up to there.
-    fn count_copies(&mut self, ctx: &mut Context) {
+    fn advance_commit(&mut self, ctx: &mut Context) {
         let Role::Leader(leader) = &mut self.role else {
             return ctx.cx.bug("it is not the leader");
         };
@@ -340,7 +341,7 @@ impl Server {
 
     /// Sends a follower so many entries from its next on; what was sent and is not answered yet
     /// is among them, which does no harm. Where they are gone it gets the snapshot.
-    pub(super) fn append_to(&mut self, ctx: &mut Context, peer: NodeId, most: usize) {
+    pub(super) fn send_append(&mut self, ctx: &mut Context, peer: NodeId, most: usize) {
         let Role::Leader(leader) = &mut self.role else {
             return ctx.cx.bug("it is not the leader");
         };
@@ -375,19 +376,19 @@ impl Server {
                 number: leader.round,
                 sent: ctx.cx.monotonic(),
                 serial: progress.serial,
-                span: progress.took,
+                span: progress.rtt,
                 every: leader.every,
             })
         });
         progress.serial += u64::from(numbered);
-        let (commit, round) = (self.commit, Rider(round));
+        let (commit, round) = (self.commit, Extension(round));
         ctx.cx.send(peer, Message::AppendEntries { term, prev, commit, entries, round });
     }
 
     /// Whether this term's part of the log holds the command already. One of an earlier term
     /// does not count: it may wait for ever, and a second copy of the command, which is applied
     /// only once, is what commits it.
-    fn is_under_way(&self, ctx: &Context, command: &Command) -> bool {
+    fn is_pending(&self, ctx: &Context, command: &Command) -> bool {
         let waiting = ctx.disk.log.from(self.applied + 1, usize::MAX).rev();
         let mut own = waiting.take_while(|it| it.term == ctx.disk.term).map(|it| it.command);
         own.any(|it| (it.session, it.serial) == (command.session, command.serial))

@@ -1,5 +1,6 @@
 //! The messages of Raft: their kinds and their words.
 
+pub use crate::compat::raft_message::*;
 use std::hash::{Hash, Hasher};
 
 use super::Raft;
@@ -14,7 +15,7 @@ use pattern::prelude::*;
 #[allow(missing_docs)]
 pub enum Message {
     /// With the candidate's last entry, and whether the leader has asked it to stand.
-    RequestVote { term: Term, last: Position, by_transfer: Rider<bool> },
+    RequestVote { term: Term, last: Position, by_transfer: Extension<bool> },
     /// Whether the candidate has the vote.
     RequestVoteResponse { term: Term, granted: bool },
     /// With the entry just before the new ones, which the follower must have too, and up to where
@@ -24,10 +25,10 @@ pub enum Message {
         prev: Position,
         commit: Index,
         entries: Vec<Entry>,
-        round: Rider<Round>,
+        round: Extension<Round>,
     },
     /// With the round of the message that it answers.
-    AppendEntriesResponse { term: Term, result: AppendResult, round: Rider<Round> },
+    AppendEntriesResponse { term: Term, result: AppendResult, round: Extension<Round> },
     /// Of a client, or passed on by a server that was given the command.
     ClientRequest(Command),
     /// To the command of this number within its session.
@@ -100,9 +101,9 @@ kinds! {
 /// Something that a message carries only where a parameter or an input asks for it. Without it the
 /// message has the same digest as before there was such a thing.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Rider<T>(pub Option<Box<T>>);
+pub struct Extension<T>(pub Option<Box<T>>);
 
-impl<T: Hash> Hash for Rider<T> {
+impl<T: Hash> Hash for Extension<T> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.0.iter().for_each(|rider| rider.hash(state));
     }

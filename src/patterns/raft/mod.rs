@@ -308,7 +308,7 @@ impl Pattern for Raft {
 
     fn adjust(&mut self) -> Vec<String> {
         let Raft { nodes, voters, cabinet, .. } = *self;
-        (self.voters, self.cabinet) = (voters.min(nodes), self.spare(nodes));
+        (self.voters, self.cabinet) = (voters.min(nodes), self.failure_threshold(nodes));
         let members = self.first_config().members.len();
         let mut remarks = Vec::new();
         if voters > nodes {
@@ -316,8 +316,8 @@ impl Pattern for Raft {
                 "voters={voters} runs as voters={nodes}, because there are only {nodes} servers"
             ));
         }
-        if cabinet > self.spare(members) {
-            let spare = self.spare(members);
+        if cabinet > self.failure_threshold(members) {
+            let spare = self.failure_threshold(members);
             remarks.push(format!(
                 "cabinet={cabinet} runs as cabinet={spare} while the number of members is {members}, \
                  because only a minority may fail"

@@ -29,13 +29,13 @@ impl Server {
         let (me, number) = (ctx.cx.me(), ctx.disk.serial);
         let command = Command { session: Session { client: me, number }, serial: 1, op };
         let id = ctx.cx.invoke(call);
-        let hands_over = self.leading().is_some_and(|leader| leader.successor.is_some());
+        let hands_over = self.leading().is_some_and(|leader| leader.transferee.is_some());
         let Some(leader) = self.leader(me).filter(|_| !hands_over) else {
             let why = if hands_over { "hands over its leadership" } else { "knows no leader" };
             ctx.cx.note(format_args!("{why}: {op} refused"));
             return ctx.cx.complete(id, Outcome::Failed);
         };
-        let logged = leader == me && !ctx.rules.is_read_aside(op);
+        let logged = leader == me && !ctx.rules.bypasses_log(op);
         let index = logged.then(|| ctx.disk.log.last_index() + 1);
         self.proposals.insert(number, Proposal { command, op: id, index });
         if logged {
@@ -52,8 +52,8 @@ impl Server {
     /// leader, or overwritten, or stay as it is until somebody asks for something more: one waits
     /// for that no longer than for any answer.
     pub(super) fn on_deposed(&mut self, ctx: &mut Context) {
-        for (number, _) in self.proposals.iter() {
-            ctx.cx.set_timer(Timer::Request(*number), ctx.rules.request_timeout);
+        for (session, _) in self.proposals.iter() {
+            ctx.cx.set_timer(Timer::Request(*session), ctx.rules.request_timeout);
         }
     }
 
@@ -61,8 +61,8 @@ impl Server {
     /// entry and become leader with it, so that its fate is unknown for good.
     pub(super) fn on_overwritten(&mut self, ctx: &mut Context, from: Index) {
         let lost = |it: &Proposal| it.index.is_some_and(|index| index >= from);
-        while let Some(&(number, _)) = self.proposals.iter().find(|(_, it)| lost(it)) {
-            self.settle(ctx, number, Outcome::Unknown);
+        while let Some(&(session, _)) = self.proposals.iter().find(|(_, it)| lost(it)) {
+            self.complete_proposal(ctx, session, Outcome::Unknown);
         }
     }
 
@@ -73,22 +73,22 @@ impl Server {
             Reply::Done(answer) => Outcome::Done(answer),
             Reply::NotLeader(_) => Outcome::Unknown,
         };
-        self.settle(ctx, session.number, outcome);
+        self.complete_proposal(ctx, session.number, outcome);
     }
 
     /// A command that was passed on was not answered in time.
-    pub(super) fn give_up(&mut self, ctx: &mut Context, number: u32) {
-        if let Some(proposal) = self.proposals.get(&number) {
+    pub(super) fn give_up(&mut self, ctx: &mut Context, session: u32) {
+        if let Some(proposal) = self.proposals.get(&session) {
             let op = proposal.command.op;
             ctx.cx.note(format_args!("no answer to {op}: nobody knows whether it took effect"));
         }
-        self.settle(ctx, number, Outcome::Unknown);
+        self.complete_proposal(ctx, session, Outcome::Unknown);
     }
 
     /// Tells whoever gave the command of this number what became of it, once.
-    pub(super) fn settle(&mut self, ctx: &mut Context, number: u32, outcome: Outcome) {
-        let Some(proposal) = self.proposals.remove(&number) else { return };
-        ctx.cx.cancel_timer(Timer::Request(number));
+    pub(super) fn complete_proposal(&mut self, ctx: &mut Context, session: u32, outcome: Outcome) {
+        let Some(proposal) = self.proposals.remove(&session) else { return };
+        ctx.cx.cancel_timer(Timer::Request(session));
         ctx.cx.complete(proposal.op, outcome);
     }
 }

@@ -31,7 +31,7 @@ impl Raft {
     }
 
     /// How many of so many members may fail where quorums are weighted; 0 where they are not.
-    pub(super) fn spare(&self, members: u16) -> u16 {
+    pub(super) fn failure_threshold(&self, members: u16) -> u16 {
         self.cabinet.min(members.saturating_sub(1) / 2)
     }
 
@@ -39,7 +39,7 @@ impl Raft {
     /// commit an entry, all but those who may fail: every entry that was committed is known to one
     /// of them.
     pub(super) fn votes_needed(&self, members: u16) -> u16 {
-        match self.spare(members) {
+        match self.failure_threshold(members) {
             0 => self.majority_of(members),
             spare => members - spare,
         }
@@ -111,7 +111,7 @@ impl fmt::Display for Config {
 
 /// Whether enough of a set are among these.
 fn half_commits(rules: &Raft, half: NodeSet, ranking: &[NodeId], having: NodeSet) -> bool {
-    let spare = rules.spare(half.len());
+    let spare = rules.failure_threshold(half.len());
     if spare == 0 || ranking.is_empty() {
         return having.and(half).len() >= rules.majority_of(half.len());
     }
@@ -125,8 +125,8 @@ fn half_commits(rules: &Raft, half: NodeSet, ranking: &[NodeId], having: NodeSet
 }
 
 /// What the servers of Cabinet weigh, the first of the ranking most: each by the same ratio more
-/// than the next, so that the first `spare + 1` outweigh all others, and `spare` of them do not.
-/// So any set that commits has more than `spare` servers, and any `spare` may fail.
+/// than the next, so that the first `spare + 1` outweigh all others, and `failure_threshold` of them do not.
+/// So any set that commits has more than `failure_threshold` servers, and any `failure_threshold` may fail.
 ///
 /// The ratio is looked for in hundredths; there is one for any minority of up to nine servers.
 fn weights(servers: u16, spare: u16) -> [u64; MAX_SERVERS] {

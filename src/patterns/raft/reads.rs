@@ -37,7 +37,7 @@ pub struct Read {
 
 impl Raft {
     /// Whether a command is answered without going through the log.
-    pub(super) fn is_read_aside(&self, op: Op) -> bool {
+    pub(super) fn bypasses_log(&self, op: Op) -> bool {
         matches!(op, Op::Get(_)) && (self.reads != Reads::Log || !self.confirms_reads)
     }
 
@@ -73,7 +73,7 @@ impl Server {
         let index = self.commit.max(leader.first_index);
         leader.reads.push(Read { command, from, index, round: leader.round });
         for peer in self.peers(ctx.cx.me()) {
-            self.append_to(ctx, peer, 0);
+            self.send_append(ctx, peer, 0);
         }
         self.answer_reads(ctx);
     }
@@ -100,7 +100,7 @@ impl Server {
         let Op::Get(key) = command.op else { return ctx.cx.bug("the command is not a read") };
         let answer = self.machine.get(key);
         if from == ctx.cx.me() {
-            self.settle(ctx, command.session.number, Outcome::Done(answer));
+            self.complete_proposal(ctx, command.session.number, Outcome::Done(answer));
         } else {
             reply(ctx, from, command, Reply::Done(answer));
         }
@@ -117,9 +117,10 @@ impl Server {
             return false;
         }
         let (me, now) = (ctx.cx.me(), ctx.cx.monotonic());
-        let spoke =
-            |node: NodeId| if node == me { now.0 } else { leader.progress[node.index()].spoke.0 };
-        let since = self.config.reached(ctx.rules, &leader.ranking, &spoke);
+        let acked_send_time = |node: NodeId| {
+            if node == me { now.0 } else { leader.progress[node.index()].acked_send_time.0 }
+        };
+        let since = self.config.reached(ctx.rules, &leader.ranking, &acked_send_time);
         since > 0 && now.0 < since + ctx.rules.lease().0
     }
 }

@@ -54,25 +54,25 @@ impl Server {
             ctx.cx.note(format_args!("brings {} up to date", ctx.rules.names(new.iter())));
         }
         if let Role::Leader(leader) = &mut self.role {
-            leader.candidates = Some(members);
-            new.iter().for_each(|server| leader.progress[server.index()].forget_its_log());
+            leader.pending_members = Some(members);
+            new.iter().for_each(|server| leader.progress[server.index()].reset());
         }
         for server in new.iter() {
-            self.append_to(ctx, server, BATCH);
+            self.send_append(ctx, server, BATCH);
         }
-        self.admit(ctx);
+        self.promote_learners(ctx);
     }
 
     /// Begins the transition when no new member is behind what is committed. Until then they have no
     /// say, so that they keep nobody waiting who has nothing to do with them.
-    pub(super) fn admit(&mut self, ctx: &mut Context) {
+    pub(super) fn promote_learners(&mut self, ctx: &mut Context) {
         let Role::Leader(leader) = &mut self.role else { return };
-        let Some(members) = leader.candidates else { return };
+        let Some(members) = leader.pending_members else { return };
         let new = members.without(self.config.members);
         if new.iter().any(|it| leader.progress[it.index()].matched < self.commit) {
             return;
         }
-        leader.candidates = None;
+        leader.pending_members = None;
         let config = if ctx.rules.joint_consensus {
             Config { members: self.config.members, next: members }
         } else {
@@ -90,15 +90,15 @@ impl Server {
         }
         if self.config.is_joint() {
             self.propose_config(ctx, Config::of(self.config.next));
-        } else if self.leading().is_some_and(|leader| leader.successor.is_none()) {
+        } else if self.leading().is_some_and(|leader| leader.transferee.is_none()) {
             // Otherwise it retires when it has asked its successor to stand.
-            self.retire(ctx);
+            self.step_down_if_removed(ctx);
         }
     }
 
     /// Leads no longer if it is known that the others decide without it.
-    pub(super) fn retire(&mut self, ctx: &mut Context) {
-        if self.leads() && !self.may_stand(ctx.cx.me()) {
+    pub(super) fn step_down_if_removed(&mut self, ctx: &mut Context) {
+        if self.leads() && !self.is_promotable(ctx.cx.me()) {
             ctx.cx.note("steps down: is no member any more");
             self.step_down(ctx);
         }
@@ -112,7 +112,7 @@ impl Server {
     /// Whether it stands for election when it hears from nobody. Those who have no say wait; but one
     /// that is to leave may be needed until it is known that the others decide without it
     /// (dissertation 4.2.2).
-    pub(super) fn may_stand(&self, me: NodeId) -> bool {
+    pub(super) fn is_promotable(&self, me: NodeId) -> bool {
         self.config.voters().contains(me) || self.config_index > self.commit
     }
 }

@@ -7,7 +7,7 @@ use std::hash::Hash;
 use super::leader::Leader;
 use super::log::{Base, Entry, Index, Position, Term};
 use super::machine::{Command, Machine, Op};
-use super::message::{AppendResult, Message, Reply, Rider, Round};
+use super::message::{AppendResult, Extension, Message, Reply, Round};
 use super::proposal::Proposal;
 use super::quorum::Config;
 use super::reads::Reads;
@@ -51,7 +51,7 @@ pub struct Server {
     pub role: Role,
     /// Whether it has heard from the leader within the minimum election timeout. Kept only where
     /// something rests on it.
-    pub(super) hears: bool,
+    pub(super) leader_seen: bool,
     /// Who decides, as far as this server knows: the latest configuration in its log.
     pub(super) config: Config,
     /// Where that stands in its log; 0 if it is the one of the start.
@@ -96,7 +96,7 @@ impl Server {
         let (config, config_index) = ctx.disk.config_at(ctx.rules, ctx.disk.log.last_index());
         let mut server = Server {
             role: Role::Follower(None),
-            hears: false,
+            leader_seen: false,
             config,
             config_index,
             tuning: Tuning::default(),
@@ -107,7 +107,7 @@ impl Server {
         };
         if ctx.rules.reads == Reads::Lease && ctx.disk.term > 0 {
             // It may have promised a leader to wait, and have forgotten that in a crash.
-            server.hear(ctx);
+            server.mark_leader_seen(ctx);
         }
         server.restart_election_timeout(ctx);
         server
@@ -126,7 +126,7 @@ impl Server {
     pub(super) fn fingerprint(&self, disk: &Disk) -> Digest {
         let follows = if let Role::Follower(leader) = self.role { leader } else { None };
         let follows = follows.map_or(0, |leader| u32::from(leader.0) + 1);
-        let role = follows << 8 | (self.state() as u32) << 1 | u32::from(self.hears);
+        let role = follows << 8 | (self.state() as u32) << 1 | u32::from(self.leader_seen);
         let mut all = Digest::EMPTY;
         (disk.term, disk.log.last_chain(), self.commit, self.applied, role).hash(&mut all);
         all
@@ -152,8 +152,9 @@ impl Server {
 
     /// All servers that this one has to do with, but for itself.
     pub(super) fn peers(&self, me: NodeId) -> impl Iterator<Item = NodeId> + use<> {
-        let candidates = self.leading().and_then(|leader| leader.candidates).unwrap_or_default();
-        self.config.voters().or(candidates).without(NodeSet::of(me)).iter()
+        let pending_members =
+            self.leading().and_then(|leader| leader.pending_members).unwrap_or_default();
+        self.config.voters().or(pending_members).without(NodeSet::of(me)).iter()
     }
 
     /// Starts the election timeout anew, with a length drawn from the range: servers that time
@@ -166,13 +167,13 @@ impl Server {
 
     pub(super) fn on_message(&mut self, ctx: &mut Context, from: NodeId, message: Message) {
         self.compact(ctx);
-        if self.disregards(ctx, &message) {
+        if self.ignores_vote_request(ctx, &message) {
             return;
         }
         if let Some(term) = message.term()
             && term > ctx.disk.term
         {
-            self.adopt(ctx, term);
+            self.adopt_term(ctx, term);
         }
         let now = ctx.disk.term;
         match message {
@@ -185,7 +186,7 @@ impl Server {
                 answer_leader(ctx, from, AppendResult::Deposed, round);
             }
             Message::InstallSnapshot { term, .. } if term < now => {
-                answer_leader(ctx, from, AppendResult::Deposed, Rider(None));
+                answer_leader(ctx, from, AppendResult::Deposed, Extension(None));
             }
             Message::PreVote { term, last } => self.on_pre_vote(ctx, from, term, last),
             Message::PreVoteResponse { asked, granted, .. } => {
@@ -199,7 +200,7 @@ impl Server {
                 {
                     self.tuning.measure(from, round);
                 }
-                self.follow(ctx, from);
+                self.become_follower(ctx, from);
                 let result = self.append(ctx, prev, commit, &entries);
                 answer_leader(ctx, from, result, round);
             }
@@ -207,11 +208,11 @@ impl Server {
                 self.on_append_response(ctx, from, result, round);
             }
             Message::InstallSnapshot { snapshot, .. } => {
-                self.follow(ctx, from);
+                self.become_follower(ctx, from);
                 let result = self.on_install_snapshot(ctx, snapshot);
-                answer_leader(ctx, from, result, Rider(None));
+                answer_leader(ctx, from, result, Extension(None));
             }
-            Message::TimeoutNow { .. } => self.take_over(ctx),
+            Message::TimeoutNow { .. } => self.on_timeout_now(ctx),
             Message::ClientRequest(command) => self.on_client_request(ctx, from, command),
             Message::ClientResponse { session, reply, .. } => self.on_reply(ctx, session, reply),
         }
@@ -225,11 +226,11 @@ impl Server {
                 self.tuning = Tuning::default();
                 self.campaign(ctx);
             }
-            Timer::Silence => self.hears = false,
+            Timer::Silence => self.leader_seen = false,
             Timer::Heartbeat => self.on_heartbeat_due(ctx),
             Timer::Quorum => self.check_quorum(ctx),
-            Timer::Transfer => self.keep_on(ctx),
-            Timer::Request(number) => self.give_up(ctx, number),
+            Timer::Transfer => self.abort_transfer(ctx),
+            Timer::Request(session) => self.give_up(ctx, session),
             Timer::Workload => ctx.cx.bug("a timer of another role expired"),
         }
     }
@@ -242,13 +243,13 @@ impl Server {
                 ctx.cx.note("leads: it waits for no election timeout");
             }
             Input::Timeout => self.campaign(ctx),
-            Input::Transfer(to) => self.hand_over(ctx, to),
+            Input::Transfer(to) => self.transfer_leadership(ctx, to),
             Input::Reconfigure(members) => self.reconfigure(ctx, members),
         }
     }
 
     /// Takes over a higher term that it has seen, and forgets what belonged to the old one (5.1).
-    fn adopt(&mut self, ctx: &mut Context, term: Term) {
+    fn adopt_term(&mut self, ctx: &mut Context, term: Term) {
         (ctx.disk.term, ctx.disk.vote) = (term, None);
         if self.leads() {
             ctx.cx.note(format_args!("steps down: term {term} seen"));
@@ -268,23 +269,23 @@ impl Server {
     /// Follows the sender of an AppendEntries of the current term: only that term's leader sends
     /// them. A candidate learns here that it has lost. A leader comes here only when majorities
     /// are switched off and its term has another leader.
-    pub(super) fn follow(&mut self, ctx: &mut Context, leader: NodeId) {
+    pub(super) fn become_follower(&mut self, ctx: &mut Context, leader: NodeId) {
         if self.leads() {
             ctx.cx.note("gives way to another leader of its own term");
             cancel_timers(ctx);
             self.on_deposed(ctx);
         }
         self.role = Role::Follower(Some(leader));
-        if ctx.rules.pre_vote == Switch::On || self.is_loyal(ctx.rules) {
+        if ctx.rules.pre_vote == Switch::On || self.in_lease(ctx.rules) {
             // Set first, so that it expires first should the election timeout be as short.
-            self.hear(ctx);
+            self.mark_leader_seen(ctx);
         }
         self.restart_election_timeout(ctx);
     }
 
     /// For the minimum election timeout nobody else is to be elected.
-    fn hear(&mut self, ctx: &mut Context) {
-        self.hears = true;
+    fn mark_leader_seen(&mut self, ctx: &mut Context) {
+        self.leader_seen = true;
         ctx.cx.set_timer(Timer::Silence, ctx.rules.timeouts(&self.tuning).0);
     }
 
@@ -328,7 +329,7 @@ impl Server {
             let (client, answer) = (command.session.client, self.machine.apply(&command));
             if client == ctx.cx.me() {
                 let outcome = answer.map_or(Outcome::Unknown, Outcome::Done);
-                self.settle(ctx, command.session.number, outcome);
+                self.complete_proposal(ctx, command.session.number, outcome);
             } else if let Some(answer) = answer
                 && self.leads()
                 && term == ctx.disk.term
@@ -387,7 +388,7 @@ impl Disk {
 }
 
 /// Tells a leader what became of its message.
-fn answer_leader(ctx: &mut Context, to: NodeId, result: AppendResult, round: Rider<Round>) {
+fn answer_leader(ctx: &mut Context, to: NodeId, result: AppendResult, round: Extension<Round>) {
     let term = ctx.disk.term;
     ctx.cx.send(to, Message::AppendEntriesResponse { term, result, round });
 }

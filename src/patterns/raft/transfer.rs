@@ -9,7 +9,7 @@ use pattern::prelude::*;
 
 impl Server {
     /// This server is asked to hand its leadership over.
-    pub(super) fn hand_over(&mut self, ctx: &mut Context, to: NodeId) {
+    pub(super) fn transfer_leadership(&mut self, ctx: &mut Context, to: NodeId) {
         let name = ctx.rules.name(to);
         let Role::Leader(leader) = &mut self.role else {
             return ctx.cx.note("does not lead: it has nothing to hand over");
@@ -18,42 +18,42 @@ impl Server {
             return ctx.cx.note(format_args!("cannot hand over to {name}"));
         }
         ctx.cx.note(format_args!("hands over to {name}, and takes no more commands"));
-        leader.successor = Some(to);
+        leader.transferee = Some(to);
         // Its followers are free to vote for the successor whatever they have promised.
         leader.has_handed_over = true;
         ctx.cx.set_timer(Timer::Transfer, ctx.rules.election_timeout.1);
-        self.urge(ctx);
+        self.advance_transfer(ctx);
     }
 
     /// Asks the successor to stand as soon as it has all that this server has.
-    pub(super) fn urge(&mut self, ctx: &mut Context) {
+    pub(super) fn advance_transfer(&mut self, ctx: &mut Context) {
         let Some(leader) = self.leading() else { return };
-        let Some(to) = leader.successor else { return };
+        let Some(to) = leader.transferee else { return };
         if leader.progress[to.index()].matched == ctx.disk.log.last_index() {
             ctx.cx.send(to, Message::TimeoutNow { term: ctx.disk.term });
-            self.retire(ctx);
+            self.step_down_if_removed(ctx);
         } else {
-            self.append_to(ctx, to, BATCH);
+            self.send_append(ctx, to, BATCH);
         }
     }
 
     /// The successor has not been elected within an election timeout: the leader leads on.
-    pub(super) fn keep_on(&mut self, ctx: &mut Context) {
+    pub(super) fn abort_transfer(&mut self, ctx: &mut Context) {
         if let Role::Leader(leader) = &mut self.role
-            && let Some(to) = leader.successor.take()
+            && let Some(to) = leader.transferee.take()
         {
             let name = ctx.rules.name(to);
             ctx.cx.note(format_args!("leads on: {name} has not taken over"));
-            self.retire(ctx);
+            self.step_down_if_removed(ctx);
         }
     }
 
     /// The leader asks this server to take over. It does not ask whether it could win: everybody
     /// hears the leader, and would say no.
-    pub(super) fn take_over(&mut self, ctx: &mut Context) {
+    pub(super) fn on_timeout_now(&mut self, ctx: &mut Context) {
         let follows = !matches!(self.role, Role::Leader(_) | Role::Candidate(..));
-        if follows && self.may_stand(ctx.cx.me()) {
-            self.stand(ctx, true);
+        if follows && self.is_promotable(ctx.cx.me()) {
+            self.become_candidate(ctx, true);
         }
     }
 }

@@ -147,7 +147,7 @@ pub fn answer_awaited(
 /// How many a leader needs: `3 acknowledgements`.
 fn acknowledgements(rules: &Raft, config: Config) -> String {
     let [old, new] = [config.members, config.next].map(|half| rules.majority_of(half.len()));
-    match rules.spare(config.members.len()) {
+    match rules.failure_threshold(config.members.len()) {
         _ if config.is_joint() => {
             format!("{old} acknowledgements of the old members and {new} of the new")
         }

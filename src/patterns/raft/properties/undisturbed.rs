@@ -23,12 +23,12 @@ pub struct Memory {
     /// For each server the leader that it hears or is, and its term.
     hears: PerServer<Option<(NodeId, Term)>>,
     /// What each server has asked for last.
-    asked: PerServer<Asked>,
+    asked: PerServer<Campaign>,
 }
 
 /// A server's wish to lead a term.
 #[derive(Clone, Copy, Debug, Default, Hash)]
-struct Asked {
+struct Campaign {
     term: Term,
     /// The leader that a majority heard when it first asked; none any more once it stands.
     leader: Option<NodeId>,
@@ -41,7 +41,7 @@ struct Asked {
 pub fn check(rules: &Raft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let memory = &mut audit.hearing;
     let Some((server, disk)) = server(cluster, id) else { return Ok(()) };
-    let followed = server.leader(id).filter(|leader| *leader == id || server.hears);
+    let followed = server.leader(id).filter(|leader| *leader == id || server.leader_seen);
     let hears = followed.map(|leader| (leader, disk.term));
     if memory.hears[id.index()] != hears {
         memory.hears[id.index()] = hears;
@@ -55,12 +55,12 @@ pub fn check(rules: &Raft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> 
         Role::Follower(_) | Role::Leader(_) => return Ok(()),
     };
     if memory.asked[id.index()].term != term {
-        memory.asked[id.index()] = memory.wish(rules, cluster, server.config, term);
+        memory.asked[id.index()] = memory.record_campaign(rules, cluster, server.config, term);
     }
     if !stands {
         return Ok(());
     }
-    let Asked { leader, steady, .. } = &mut memory.asked[id.index()];
+    let Campaign { leader, steady, .. } = &mut memory.asked[id.index()];
     let (leader, steady) = (leader.take(), *steady);
     let is_heard = |leader: &NodeId| is_enough(rules, cluster, server.config, *leader, steady);
     cluster.refute(leader.filter(is_heard), |leader| {
@@ -77,15 +77,21 @@ pub fn is_tempted(_: &Raft, audit: &Audit, _: &Cluster, id: NodeId) -> bool {
 
 impl Memory {
     /// Somebody wants to lead a term: who hears a leader at this moment, if they are a majority.
-    fn wish(&self, rules: &Raft, cluster: &Cluster, config: Config, term: Term) -> Asked {
+    fn record_campaign(
+        &self,
+        rules: &Raft,
+        cluster: &Cluster,
+        config: Config,
+        term: Term,
+    ) -> Campaign {
         let heard = |leader: NodeId| {
             let of = self.hears.get(leader.index()).copied().flatten()?;
             let hears = |id: &NodeId| self.hears.get(id.index()) == Some(&Some(of));
             let steady: NodeSet = cluster.ids().filter(hears).collect();
             let enough = is_enough(rules, cluster, config, leader, steady);
-            enough.then_some(Asked { term, leader: Some(leader), steady })
+            enough.then_some(Campaign { term, leader: Some(leader), steady })
         };
-        let nobody = Asked { term, ..Asked::default() };
+        let nobody = Campaign { term, ..Campaign::default() };
         cluster.ids().find_map(heard).unwrap_or(nobody)
     }
 }

@@ -8,8 +8,8 @@ use pattern::bugs::{Bug, Mutation, Planted};
 const CONFIRMS_ONLY: Mutation<Design> =
     Mutation::<Design>::Message(|design, node, disk, (from, message), cx| match message {
         Message::Request(it) if it.target.operation == 1 => {
-            node.news.0 = Default::default();
-            cx.send(from, Message::Answer { call: it.call, attempt: it.attempt, failure: None });
+            node.last_event.0 = Default::default();
+            cx.send(from, Message::Response { call: it.call, attempt: it.attempt, failure: None });
         }
         message => design.on_message(node, disk, from, message, cx),
     });
@@ -72,7 +72,7 @@ impl Planted for Design {
             scenario: "pattern design\nload users open 20/s\n  do bank.pay; fact shipped\nservice bank\n  \
                        on pay: fact declined for 20%; fail for 20%\npromise never declined and shipped\nuntil 2s",
             mutation: Mutation::<Design>::Message(|design, node, disk, (from, mut message), cx| {
-                if let Message::Answer { failure, .. } = &mut message {
+                if let Message::Response { failure, .. } = &mut message {
                     *failure = None;
                 }
                 design.on_message(node, disk, from, message, cx);
@@ -97,9 +97,9 @@ impl Planted for Design {
                        store posts replicas=3 mode=sync\npromise own writes are read from posts\nuntil 900ms",
             mutation: Mutation::<Design>::Message(|design, node, disk, (from, message), cx| {
                 match message {
-                    Message::Copy { term, at, rows } => {
-                        node.news.0 = Default::default();
-                        cx.send(from, Message::Copied { term, length: at + rows.len() as u32 });
+                    Message::Replicate { term, at, rows } => {
+                        node.last_event.0 = Default::default();
+                        cx.send(from, Message::Replicated { term, length: at + rows.len() as u32 });
                     }
                     message => design.on_message(node, disk, from, message, cx),
                 }

@@ -21,7 +21,7 @@ use patterns::common::window::Outcome;
 const RESERVE: u16 = 10;
 
 /// The pause in a loop that would otherwise take no time, and never let the clock advance.
-pub const MOMENT: Span = Span::millis(1);
+pub const MIN_DELAY: Span = Span::millis(1);
 
 /// A request to a node.
 #[derive(Clone, Debug, Hash)]
@@ -126,12 +126,12 @@ fn breaker_of(trip: Trip) -> breaker::Config {
 
 impl Handler<'_, '_> {
     /// Calls other blocks at the same time on behalf of a request.
-    pub fn call(&mut self, number: u32, targets: &[Target]) {
+    pub fn call(&mut self, id: u32, targets: &[Target]) {
         for (nth, target) in targets.iter().enumerate() {
-            let Some(task) = self.node.tasks.get(&number) else {
+            let Some(task) = self.node.tasks.get(&id) else {
                 return self.cx.bug("the task does not exist");
             };
-            self.call_for(Owner::Task(number), *target, Origin::of_call(task, *target, nth));
+            self.call_for(Owner::Task(id), *target, Origin::of_call(task, *target, nth));
         }
     }
 
@@ -158,9 +158,9 @@ impl Handler<'_, '_> {
             waited: policy.backoff.base,
             permit: None,
         };
-        let number = self.node.number();
-        self.node.calls.insert(number, call);
-        self.attempt(number);
+        let id = self.node.next_id();
+        self.node.calls.insert(id, call);
+        self.attempt(id);
     }
 
     /// What is remembered of the block at the end of an edge.
@@ -181,45 +181,45 @@ impl Handler<'_, '_> {
     }
 
     /// Begins the health checks of all edges that have them.
-    pub fn check_all(&mut self) {
+    pub fn start_health_checks(&mut self) {
         let (design, role) = (self.design, self.cx.role());
         let edges = (0..).zip(&design.edges).filter(|(_, edge)| edge.from == role);
-        edges.for_each(|(edge, _)| self.check(edge));
+        edges.for_each(|(edge, _)| self.health_check(edge));
     }
 
     /// Asks each node at the end of an edge whether it is well.
-    pub fn check(&mut self, edge: u8) {
+    pub fn health_check(&mut self, edge: u8) {
         let Edge { to, policy, .. } = &self.design.edges[usize::from(edge)];
         let Some(every) = policy.check else { return };
         self.caller(edge).missed.iter_mut().for_each(|missed| *missed = missed.saturating_add(1));
         for node in self.cx.nodes(*to) {
-            self.cx.send(node, Message::Check(edge));
+            self.cx.send(node, Message::HealthCheck(edge));
         }
-        self.cx.set_timer(Timer::Check(edge), every);
+        self.cx.set_timer(Timer::HealthCheck(edge), every);
     }
 
     /// A node has answered its health check.
-    pub fn is_well(&mut self, edge: u8, node: NodeId) {
-        let place = self.place(edge, node);
+    pub fn on_healthy(&mut self, edge: u8, node: NodeId) {
+        let place = self.replica_index(edge, node);
         let slow_start = self.design.edges[usize::from(edge)].policy.slow_start;
         let now = self.now;
         let caller = self.caller(edge);
-        if let Some(time) = slow_start.filter(|_| caller.is_silent(place)) {
+        if let Some(time) = slow_start.filter(|_| caller.is_unhealthy(place)) {
             caller.slow[place] = now + time;
         }
         caller.missed[place] = 0;
     }
 
     /// The index of a node among those at the end of an edge.
-    fn place(&self, edge: u8, node: NodeId) -> usize {
+    fn replica_index(&self, edge: u8, node: NodeId) -> usize {
         let mut nodes = self.cx.nodes(self.design.edges[usize::from(edge)].to);
         nodes.position(|it| it == node).unwrap_or_default()
     }
 
     /// Makes an attempt, unless the circuit breaker is open.
-    pub fn attempt(&mut self, number: u32) {
+    pub fn attempt(&mut self, id: u32) {
         let now = self.now;
-        let Some(call) = self.node.calls.get_mut(&number) else {
+        let Some(call) = self.node.calls.get_mut(&id) else {
             return self.cx.bug("the call is not open");
         };
         let policy = &self.design.edges[usize::from(call.target.edge)].policy;
@@ -227,32 +227,32 @@ impl Handler<'_, '_> {
             return self.cx.bug("the edge has no caller");
         };
         call.attempt = call.attempt.saturating_add(1);
-        let mut held_back =
-            policy.throttle.is_some_and(|most| caller.holds_back(most, now, self.cx.rng()));
+        let mut rejected =
+            policy.throttle.is_some_and(|most| caller.throttles(most, now, self.cx.rng()));
         if let (Some(trip), Some(breaker)) = (policy.breaker, &mut caller.breaker) {
             call.permit = breaker.ask(&breaker_of(trip), now).ok();
-            held_back |= call.permit.is_none();
+            rejected |= call.permit.is_none();
         }
-        if held_back {
+        if rejected {
             // The failure is an event of its own, so that no call ends before it has begun.
-            return self.cx.set_timer(Timer::Refusal(number), Span::ZERO);
+            return self.cx.set_timer(Timer::Rejection(id), Span::ZERO);
         }
-        self.ask(number, 0);
-        self.cx.add_timer(Timer::Attempt(number), policy.timeout);
+        self.send_request(id, 0);
+        self.cx.add_timer(Timer::Attempt(id), policy.timeout);
         if let Some(hedge) = policy.hedge {
-            self.cx.add_timer(Timer::Hedge(number), hedge);
+            self.cx.add_timer(Timer::Hedge(id), hedge);
         }
     }
 
     /// Asks a second node, because the first has not answered for long.
-    pub fn hedge(&mut self, number: u32) {
-        self.ask(number, 1);
+    pub fn hedge(&mut self, id: u32) {
+        self.send_request(id, 1);
     }
 
     /// Sends the request to one of the nodes. Only the primary of a store takes writes, and only the leader of a
     /// service takes anything.
-    fn ask(&mut self, number: u32, nth: usize) {
-        let Some(call) = self.node.calls.get_mut(&number) else {
+    fn send_request(&mut self, id: u32, nth: usize) {
+        let Some(call) = self.node.calls.get_mut(&id) else {
             return self.cx.bug("the call is not open");
         };
         let Call { target, attempt, origin, .. } = *call;
@@ -270,40 +270,39 @@ impl Handler<'_, '_> {
         let to = self.cx.nodes(target.block).nth(place);
         call.asked[nth] = to;
         let Some(to) = to else { return self.cx.bug("the chosen replica does not exist") };
-        let request =
-            Request { call: number, attempt, target, origin, idempotent: policy.idempotent };
+        let request = Request { call: id, attempt, target, origin, idempotent: policy.idempotent };
         self.cx.send(to, Message::Request(request));
     }
 
     /// A replica names the primary. Two replicas may each take the other for it, so an attempt is redirected
     /// only once.
-    pub fn redirect(&mut self, number: u32, attempt: u8, to: NodeId) {
-        let Some(call) = self.node.calls.get(&number) else { return };
+    pub fn redirect(&mut self, id: u32, attempt: u8, to: NodeId) {
+        let Some(call) = self.node.calls.get(&id) else { return };
         let Call { target, asked, .. } = *call;
         if attempt != call.attempt {
             return;
         }
         if asked[1].is_some() {
-            return self.settle(number, Some(Failure::Error));
+            return self.settle(id, Some(Failure::Error));
         }
-        let place = self.place(target.edge, to);
+        let place = self.replica_index(target.edge, to);
         self.caller(target.edge).primary = place;
-        self.ask(number, 1);
+        self.send_request(id, 1);
     }
 
     /// An answer arrives, maybe to an attempt that the caller has given up.
-    pub fn answer(&mut self, number: u32, attempt: u8, failure: Option<Failure>) {
+    pub fn on_response(&mut self, id: u32, attempt: u8, failure: Option<Failure>) {
         // This way it is found at once when it is settled.
-        let call = self.node.calls.get_mut(&number);
+        let call = self.node.calls.get_mut(&id);
         if call.is_some_and(|call| failure.is_none() || attempt == call.attempt) {
-            self.settle(number, failure);
+            self.settle(id, failure);
         }
     }
 
     /// An attempt has ended: successfully, with a failure, or without an answer.
-    pub fn settle(&mut self, number: u32, failure: Option<Failure>) {
+    pub fn settle(&mut self, id: u32, failure: Option<Failure>) {
         let now = self.now;
-        let Some(call) = self.node.calls.get_mut(&number) else { return };
+        let Some(call) = self.node.calls.get_mut(&id) else { return };
         let policy = &self.design.edges[usize::from(call.target.edge)].policy;
         let Some(caller) = self.node.callers.get_mut(&call.target.edge) else {
             return self.cx.bug("the edge has no caller");
@@ -327,31 +326,31 @@ impl Handler<'_, '_> {
             breaker.report(&breaker_of(trip), permit, outcome, now);
         }
         // Events are delivered until somebody acknowledges them, unless the edge says how often.
-        let for_ever = matches!(call.owner, Owner::Event(_)) && policy.retries == 0;
-        self.cx.cancel_timer(Timer::Attempt(number));
+        let forever = matches!(call.owner, Owner::Event(_)) && policy.retries == 0;
+        self.cx.cancel_timer(Timer::Attempt(id));
         if policy.hedge.is_some() {
-            self.cx.cancel_timer(Timer::Hedge(number));
+            self.cx.cancel_timer(Timer::Hedge(id));
         }
-        if for_ever || policy.retries > 0 {
-            self.cx.cancel_timer(Timer::Retry(number));
+        if forever || policy.retries > 0 {
+            self.cx.cancel_timer(Timer::Retry(id));
         }
         let again = !answered
-            && (for_ever || call.attempt <= policy.retries)
+            && (forever || call.attempt <= policy.retries)
             && (policy.budget.is_none() || caller.budget.withdraw());
         if again {
             let wait = policy.backoff.wait(call.attempt.into(), call.waited, self.cx.rng());
-            let wait = if for_ever && wait == Span::ZERO { MOMENT } else { wait };
+            let wait = if forever && wait == Span::ZERO { MIN_DELAY } else { wait };
             call.waited = wait;
             if failure == Some(Failure::Timeout) && self.block.is_load() {
                 self.node.outcomes.0.attempt(now, policy.timeout, false);
             }
             self.cx.measure(Metric::Retries, 1);
-            return self.cx.set_timer(Timer::Retry(number), wait);
+            return self.cx.set_timer(Timer::Retry(id), wait);
         }
         let owner = call.owner;
-        self.node.calls.remove(&number);
+        self.node.calls.remove(&id);
         match owner {
-            Owner::Task(task) => self.called(task, failure.map_or(Ok(()), Err)),
+            Owner::Task(task) => self.on_call_ended(task, failure.map_or(Ok(()), Err)),
             Owner::Event(event) => {
                 self.disk.events.remove(&event);
                 self.disk.dead += u32::from(!answered);
@@ -363,7 +362,7 @@ impl Handler<'_, '_> {
 impl Caller {
     /// Whether a call is held back, because the called block refuses too many: adaptive throttling, *Site
     /// Reliability Engineering* (2016), chapter 21. The counts are halved every minute.
-    fn holds_back(&mut self, most: u8, now: Time, rng: &mut Rng) -> bool {
+    fn throttles(&mut self, most: u8, now: Time, rng: &mut Rng) -> bool {
         let (made, accepted, since) = &mut self.accepted;
         if now.since(*since) > Span::secs(60) {
             (*made, *accepted, *since) = (*made / 2, *accepted / 2, now);
@@ -374,7 +373,7 @@ impl Caller {
     }
 
     /// Whether a node has not answered its last health check.
-    fn is_silent(&self, node: usize) -> bool {
+    fn is_unhealthy(&self, node: usize) -> bool {
         self.missed[node] > 1
     }
 
@@ -382,7 +381,7 @@ impl Caller {
     fn find_primary(&self) -> usize {
         let nodes = self.open.len();
         let all = (self.primary..nodes).chain(0..self.primary);
-        all.into_iter().find(|node| !self.is_silent(*node)).unwrap_or(self.primary)
+        all.into_iter().find(|node| !self.is_unhealthy(*node)).unwrap_or(self.primary)
     }
 
     /// The index of the node that is called next: one that is well, if there is any.
@@ -391,8 +390,8 @@ impl Caller {
             return 0;
         }
         let nodes = 0..self.open.len();
-        let all_silent = nodes.clone().all(|node| self.is_silent(node));
-        let mut out: Vec<bool> = nodes.clone().map(|node| self.is_silent(node)).collect();
+        let all_silent = nodes.clone().all(|node| self.is_unhealthy(node));
+        let mut out: Vec<bool> = nodes.clone().map(|node| self.is_unhealthy(node)).collect();
         if let Some(time) = policy.slow_start.filter(|_| !all_silent) {
             // A node that was down takes part in a tenth of the choices at first, and then in more and more.
             let mut rests = |node: usize| {
@@ -400,7 +399,7 @@ impl Caller {
                 left > 0 && rng.below(time.0 * 10) < left * 9
             };
             loop {
-                out = nodes.clone().map(|node| self.is_silent(node) || rests(node)).collect();
+                out = nodes.clone().map(|node| self.is_unhealthy(node) || rests(node)).collect();
                 if out.contains(&false) {
                     break;
                 }

@@ -66,11 +66,10 @@ fn declare(design: &Blueprint, sentences: Vec<String>) -> Declared {
     let roles: Vec<Role> = design.blocks.iter().zip(tiers).map(role).collect();
     let links: Vec<(u8, u8)> = design.edges.iter().map(|edge| (edge.from, edge.to)).collect();
     let waiting = (0..).zip(&design.blocks).filter(|(_, block)| block.workers > 0);
-    let waiting = waiting.map(|(number, block)| Series {
+    let waiting = waiting.map(|(index, block)| Series {
         name: leak(&block.name),
-        tone: [Tone::Leading, Tone::Trying, Tone::Good, Tone::Quiet, Tone::Bad]
-            [number as usize % 5],
-        source: Source::Level(WAITING + number),
+        tone: [Tone::Leading, Tone::Trying, Tone::Good, Tone::Quiet, Tone::Bad][index as usize % 5],
+        source: Source::Level(WAITING + index),
     });
     let queues = Chart {
         title: "Waiting requests",
@@ -98,8 +97,8 @@ fn declare(design: &Blueprint, sentences: Vec<String>) -> Declared {
         design.recovery
     );
     let names = [recovery].into_iter().chain(sentences);
-    let heading = |(number, name): (usize, String)| Heading {
-        id: IDS[number],
+    let heading = |(index, name): (usize, String)| Heading {
+        id: IDS[index],
         name: leak(&name),
         source: "a promise of the design",
         limit: None,

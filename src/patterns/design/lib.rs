@@ -68,7 +68,7 @@ pub struct Design {
     /// Whether loads send requests by themselves.
     loads: Loads,
     /// The index of the block of each node.
-    places: Arc<Vec<u8>>,
+    node_blocks: Arc<Vec<u8>>,
 }
 
 choices! {
@@ -98,23 +98,23 @@ pub enum Message {
     /// A call to another block.
     Request(Request),
     /// Its answer; with the reason if it failed.
-    Answer { call: u32, attempt: u8, failure: Option<Failure> },
+    Response { call: u32, attempt: u8, failure: Option<Failure> },
     /// A replica does not take this write, because another one is the primary.
     Redirect { call: u32, attempt: u8, to: NodeId },
     /// The writes from a place on that a replica lacks.
-    Copy { term: u32, at: u32, rows: Vec<u32> },
+    Replicate { term: u32, at: u32, rows: Vec<u32> },
     /// How many writes a replica has.
-    Copied { term: u32, length: u32 },
+    Replicated { term: u32, length: u32 },
     /// A request writes, or looks for its write, and needs a majority.
-    Ask { task: u32, request: u32, writes: bool },
+    QuorumRequest { task: u32, request: u32, writes: bool },
     /// Whether a replica has that write.
-    Told { task: u32, has: bool },
+    QuorumResponse { task: u32, has: bool },
     /// Does this node answer? With the number of the edge.
-    Check(u8),
+    HealthCheck(u8),
     /// It does.
-    Well(u8),
+    Healthy(u8),
     /// The leader of a service works, in this term.
-    Lead(u32),
+    Heartbeat(u32),
 }
 
 kinds! {
@@ -123,25 +123,25 @@ kinds! {
         /// A block calls an operation of another one.
         Message::Request(_) => Request = "request", Wedge, Trying;
         /// The operation was successful.
-        Message::Answer { failure: None, .. } => Answer = "answer", Ring, Good;
+        Message::Response { failure: None, .. } => Response = "answer", Ring, Good;
         /// The operation failed, or was refused.
-        Message::Answer { .. } => Error = "error", BarredRing, Bad;
+        Message::Response { .. } => Error = "error", BarredRing, Bad;
         /// A replica names the primary, which takes the writes.
         Message::Redirect { .. } => Redirect = "redirect", BarredRing, Trying;
         /// The primary of a store sends the others what they lack, and shows that it runs.
-        Message::Copy { .. } => Copy = "copy", Dart, Leading;
+        Message::Replicate { .. } => Replicate = "copy", Dart, Leading;
         /// A replica tells the primary how much it has.
-        Message::Copied { .. } => Copied = "copied", Ring, Quiet;
+        Message::Replicated { .. } => Replicated = "copied", Ring, Quiet;
         /// A replica asks the others, because it needs a majority.
-        Message::Ask { .. } => Ask = "ask replica", Diamond, Leading;
+        Message::QuorumRequest { .. } => QuorumRequest = "ask replica", Diamond, Leading;
         /// A replica answers another one.
-        Message::Told { .. } => Told = "replica answer", Ring, Quiet;
+        Message::QuorumResponse { .. } => QuorumResponse = "replica answer", Ring, Quiet;
         /// A caller checks whether a node is well.
-        Message::Check(_) => Check = "health check", Dot, Quiet;
+        Message::HealthCheck(_) => HealthCheck = "health check", Dot, Quiet;
         /// The node is well.
-        Message::Well(_) => Well = "well", Dot, Good;
+        Message::Healthy(_) => Healthy = "well", Dot, Good;
         /// The leader of a service shows the others that it works.
-        Message::Lead(_) => Lead = "heartbeat", Dart, Leading;
+        Message::Heartbeat(_) => Heartbeat = "heartbeat", Dart, Leading;
     }
 }
 
@@ -160,19 +160,19 @@ timers! {
         /// A second node is asked.
         Hedge(u32) = "hedge";
         /// The circuit breaker has refused this call.
-        Refusal(u32) = "refusal";
+        Rejection(u32) = "refusal";
         /// The number of waiting requests is reported.
         Sample = "sample";
         /// The primary sends the other replicas what they lack.
-        Copies = "replication";
+        Replicate = "replication";
         /// The primary has been silent for too long.
         Takeover = "takeover";
         /// No majority of replicas has answered for this request.
         Majority(u32) = "majority timeout";
         /// The nodes at the end of this edge are checked.
-        Check(u8) = "next health check";
+        HealthCheck(u8) = "next health check";
         /// The leader of a service shows the others that it works.
-        Pulse = "next heartbeat";
+        Heartbeat = "next heartbeat";
     }
 }
 
@@ -283,30 +283,30 @@ impl Default for Design {
 
 impl Design {
     fn new(blueprint: Blueprint) -> Design {
-        let places = (0..).zip(&blueprint.blocks);
-        let places = places.flat_map(|(block, it)| (0..it.replicas).map(move |_| block));
-        let places = Arc::new(places.collect());
+        let node_blocks = (0..).zip(&blueprint.blocks);
+        let node_blocks = node_blocks.flat_map(|(block, it)| (0..it.replicas).map(move |_| block));
+        let node_blocks = Arc::new(node_blocks.collect());
         Design {
             declared: declared(&blueprint),
             blueprint: Arc::new(blueprint),
             loads: Loads::On,
-            places,
+            node_blocks,
         }
     }
 
     /// The index of a node's block.
-    fn place(&self, node: NodeId) -> u8 {
-        self.places.get(node.index()).copied().unwrap_or_default()
+    fn block_index(&self, node: NodeId) -> u8 {
+        self.node_blocks.get(node.index()).copied().unwrap_or_default()
     }
 
     /// The first node of the block with this index.
     fn first_node(&self, block: u8) -> NodeId {
-        NodeId(self.places.partition_point(|it| *it < block) as u16)
+        NodeId(self.node_blocks.partition_point(|it| *it < block) as u16)
     }
 
     /// The block of a node.
     pub fn block(&self, node: NodeId) -> &Block {
-        &self.blueprint.blocks[usize::from(self.place(node))]
+        &self.blueprint.blocks[usize::from(self.block_index(node))]
     }
 
     fn handler<'a, 'w>(
@@ -315,11 +315,11 @@ impl Design {
         disk: &'a mut Disk,
         cx: &'a mut Cx<'w, Design>,
     ) -> Handler<'a, 'w> {
-        node.news.0.facts.clear();
-        node.news.0.answers.clear();
-        node.news.0.rows.clear();
-        node.news.0.leaders.clear();
-        node.news.0.accesses.clear();
+        node.last_event.0.facts.clear();
+        node.last_event.0.answers.clear();
+        node.last_event.0.rows.clear();
+        node.last_event.0.leaders.clear();
+        node.last_event.0.accesses.clear();
         let now = cx.monotonic();
         Handler { design: &self.blueprint, block: self.block(cx.me()), node, disk, now, cx }
     }
@@ -382,7 +382,7 @@ impl Pattern for Design {
         }
         handler.deliver_all();
         handler.join();
-        handler.check_all();
+        handler.start_health_checks();
         node
     }
 
@@ -397,18 +397,20 @@ impl Pattern for Design {
         let mut handler = self.handler(node, disk, cx);
         match message {
             Message::Request(request) => handler.receive(from, request),
-            Message::Answer { call, attempt, failure } => handler.answer(call, attempt, failure),
-            Message::Redirect { call, attempt, to } => handler.redirect(call, attempt, to),
-            Message::Copy { term, at, rows } => handler.copy(from, term, at, &rows),
-            Message::Copied { term, length } => handler.copied(from, term, length),
-            Message::Ask { task, request, writes } => {
-                let has = handler.has_row(request, writes);
-                cx.send(from, Message::Told { task, has });
+            Message::Response { call, attempt, failure } => {
+                handler.on_response(call, attempt, failure)
             }
-            Message::Told { task, has } => handler.told(from, task, has),
-            Message::Check(edge) => cx.send(from, Message::Well(edge)),
-            Message::Well(edge) => handler.is_well(edge, from),
-            Message::Lead(term) => handler.hear(from, term),
+            Message::Redirect { call, attempt, to } => handler.redirect(call, attempt, to),
+            Message::Replicate { term, at, rows } => handler.on_replicate(from, term, at, &rows),
+            Message::Replicated { term, length } => handler.on_replicated(from, term, length),
+            Message::QuorumRequest { task, request, writes } => {
+                let has = handler.has_row(request, writes);
+                cx.send(from, Message::QuorumResponse { task, has });
+            }
+            Message::QuorumResponse { task, has } => handler.on_quorum_response(from, task, has),
+            Message::HealthCheck(edge) => cx.send(from, Message::Healthy(edge)),
+            Message::Healthy(edge) => handler.on_healthy(edge, from),
+            Message::Heartbeat(term) => handler.on_heartbeat(from, term),
         }
     }
 
@@ -416,17 +418,17 @@ impl Pattern for Design {
         let mut handler = self.handler(node, disk, cx);
         match timer {
             Timer::Arrival => handler.arrive(),
-            Timer::Think(user) => handler.ask_as(user),
-            Timer::Work(task) => handler.worked(task),
+            Timer::Think(user) => handler.request_as(user),
+            Timer::Work(task) => handler.on_work_done(task),
             Timer::Attempt(call) => handler.settle(call, Some(Failure::Timeout)),
             Timer::Retry(call) => handler.attempt(call),
             Timer::Hedge(call) => handler.hedge(call),
-            Timer::Refusal(call) => handler.settle(call, Some(Failure::Open)),
+            Timer::Rejection(call) => handler.settle(call, Some(Failure::Open)),
             Timer::Sample => handler.sample(),
-            Timer::Copies | Timer::Pulse => handler.publish(),
+            Timer::Replicate | Timer::Heartbeat => handler.publish(),
             Timer::Takeover => handler.take_over(),
-            Timer::Majority(task) => handler.give_up(task),
-            Timer::Check(edge) => handler.check(edge),
+            Timer::Majority(task) => handler.on_quorum_timeout(task),
+            Timer::HealthCheck(edge) => handler.health_check(edge),
         }
     }
 
@@ -466,7 +468,7 @@ impl Pattern for Design {
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Design>) {
         let mut handler = self.handler(node, disk, cx);
         match *input {
-            Input::Request => handler.ask_once(),
+            Input::Request => handler.request_once(),
             Input::Rate(rate) => {
                 handler.node.set_rate(rate, handler.now);
                 if self.loads == Loads::On {
@@ -510,8 +512,10 @@ impl Pattern for Design {
                 let leader = leader.unwrap_or_default();
                 MessageView::new(format_args!("{call} {}{leader}", origin.request), &fields)
             }
-            Message::Answer { failure: Some(failure), .. } => MessageView::labelled(failure.word()),
-            Message::Copy { rows, .. } if !rows.is_empty() => {
+            Message::Response { failure: Some(failure), .. } => {
+                MessageView::labelled(failure.word())
+            }
+            Message::Replicate { rows, .. } if !rows.is_empty() => {
                 MessageView::labelled(format_args!("+{}", rows.len()))
             }
             _ => MessageView::default(),

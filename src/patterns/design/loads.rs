@@ -1,7 +1,7 @@
 //! Where requests come from: at a rate, or from users who wait for their answers.
 
 use crate::blueprint::{Arrivals, Block, BlockKind, Target};
-use crate::calls::{MOMENT, Origin};
+use crate::calls::{MIN_DELAY, Origin};
 use crate::delay::Delay;
 use crate::node::{Failure, Handler, LoadState, Task};
 use crate::promises::recovery::Outcomes;
@@ -44,7 +44,7 @@ impl Handler<'_, '_> {
     /// A user waits before the next request; the last one took so long.
     fn think(&mut self, user: u16, think: Delay, took: Option<Span>) {
         let wait = think.draw(self.cx.rng());
-        let wait = if (took, wait) == (Some(Span::ZERO), Span::ZERO) { MOMENT } else { wait };
+        let wait = if (took, wait) == (Some(Span::ZERO), Span::ZERO) { MIN_DELAY } else { wait };
         self.cx.add_timer(Timer::Think(user), wait);
     }
 
@@ -56,13 +56,13 @@ impl Handler<'_, '_> {
     }
 
     /// A user sends a request.
-    pub fn ask_as(&mut self, user: u16) {
+    pub fn request_as(&mut self, user: u16) {
         self.cx.workload("request");
         self.request(user);
     }
 
     /// A request that an input asks for.
-    pub fn ask_once(&mut self) {
+    pub fn request_once(&mut self) {
         self.request(NOBODY);
     }
 
@@ -86,14 +86,14 @@ impl Handler<'_, '_> {
         let target = Target { block: role, operation: 0, edge: u8::MAX };
         let from = (self.cx.me(), u32::from(user), 0);
         let origin = Origin { request, key, trace, leader: None, path: Unhashed(0) };
-        let number = self.begin(Task::new(from, target, origin, now));
-        self.go_on(number);
+        let id = self.begin(Task::new(from, target, origin, now));
+        self.resume(id);
     }
 
     /// A request of a load has ended.
     pub fn answered(&mut self, user: u16, took: Span, outcome: Result<(), Failure>) {
         let ok = outcome.is_ok();
-        self.node.news.0.answers.push((took, ok));
+        self.node.last_event.0.answers.push((took, ok));
         self.node.answered.0 += u32::from(ok);
         self.node.answered.1 += u32::from(!ok);
         Outcomes::record(self.node, self.now, took, ok);

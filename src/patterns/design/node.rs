@@ -132,7 +132,7 @@ pub struct Node {
     /// When the last traced request began.
     pub traced: Option<Time>,
     /// What the last event did, for the promises.
-    pub news: Unhashed<News>,
+    pub last_event: Unhashed<LastEvent>,
     /// If it is a load: how its requests have ended, for the property of recovery.
     pub(crate) outcomes: Unhashed<Outcomes>,
     /// What it has done so far.
@@ -188,7 +188,7 @@ pub enum Phase {
 
 /// What an event did.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct News {
+pub struct LastEvent {
     /// Facts, each with its request and its amount.
     pub facts: Vec<(u8, u32, i32)>,
     /// Requests of a load that ended: how long they took, and whether they were answered.
@@ -316,7 +316,7 @@ impl Node {
             latency: None,
             errors,
             traced: None,
-            news: Unhashed::default(),
+            last_event: Unhashed::default(),
             outcomes: Unhashed::default(),
             totals: Unhashed(Totals { at: now, ..Totals::default() }),
         }
@@ -328,7 +328,7 @@ impl Node {
     }
 
     /// A number for a task or a call.
-    pub fn number(&mut self) -> u32 {
+    pub fn next_id(&mut self) -> u32 {
         self.next += 1;
         self.next
     }
@@ -366,7 +366,7 @@ impl Node {
                 format_args!("lead {term}"),
                 "it takes all requests, until a newer leader does",
             );
-        } else if !self.peers.heard.is_empty() {
+        } else if !self.peers.matched.is_empty() {
             view.badge("primary", "it takes all writes");
         } else if writes > 0 {
             view.badge(format_args!("#{writes}"), "writes that it has");

@@ -23,7 +23,7 @@ use kernel::time::Span;
 use patterns::common::quorum::{NodeSet, majority};
 
 /// How long a replica waits for a majority.
-const PATIENCE: Span = Span::secs(1);
+const QUORUM_TIMEOUT: Span = Span::secs(1);
 
 /// The writes that a replica has, on its disk.
 #[derive(Clone, Debug, Default, Hash)]
@@ -40,13 +40,13 @@ pub struct Log {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Peers {
     /// If it is the primary: how many writes each of the others has.
-    pub heard: Vec<(NodeId, u32)>,
+    pub matched: Vec<(NodeId, u32)>,
     /// If it is the leader of a service: the number of its term, from 1.
     pub leads: Option<u32>,
     /// The requests that wait until all others have so many writes.
     writes: Table<u32, u32>,
     /// The requests that wait for a majority: who has answered, and whether somebody has their write.
-    asked: Table<u32, (NodeSet, bool)>,
+    pending: Table<u32, (NodeSet, bool)>,
 }
 
 impl Handler<'_, '_> {
@@ -69,28 +69,28 @@ impl Handler<'_, '_> {
     fn lead(&mut self) {
         self.disk.log.shared = self.disk.log.rows.len() as u32;
         self.node.peers.leads = self.block.leader.map(|_| self.disk.log.term + 1);
-        self.node.peers.heard = self.cx.peers().map(|peer| (peer, 0)).collect();
+        self.node.peers.matched = self.cx.peers().map(|peer| (peer, 0)).collect();
         self.publish();
     }
 
     /// Waits for the primary: the next replica for the shortest time.
     fn follow(&mut self) {
-        if !self.node.peers.heard.is_empty() {
-            self.node.peers.heard.clear();
+        if !self.node.peers.matched.is_empty() {
+            self.node.peers.matched.clear();
             self.node.peers.leads = None;
-            self.cx.cancel_timer(self.pulse());
+            self.cx.cancel_timer(self.heartbeat_timer());
             for (task, _) in std::mem::take(&mut self.node.peers.writes) {
-                self.called(task, Err(Failure::Timeout));
+                self.on_call_ended(task, Err(Failure::Timeout));
             }
         }
         let replicas = u32::from(self.block.replicas);
         let distance = u32::from(self.cx.index()) + replicas - self.disk.log.term % replicas;
-        let patience = self.block.pulse() * u64::from(3 + 2 * (distance % replicas));
-        self.cx.set_timer(Timer::Takeover, patience);
+        let timeout = self.block.pulse() * u64::from(3 + 2 * (distance % replicas));
+        self.cx.set_timer(Timer::Takeover, timeout);
     }
 
-    fn pulse(&self) -> Timer {
-        if self.block.leader.is_some() { Timer::Pulse } else { Timer::Copies }
+    fn heartbeat_timer(&self) -> Timer {
+        if self.block.leader.is_some() { Timer::Heartbeat } else { Timer::Replicate }
     }
 
     /// Becomes the primary, in the next term that is its own.
@@ -105,29 +105,29 @@ impl Handler<'_, '_> {
     /// The primary sends the others what they lack. This is also how they know that it runs.
     pub fn publish(&mut self) {
         let term = self.disk.log.term;
-        for (peer, at) in &self.node.peers.heard {
+        for (peer, at) in &self.node.peers.matched {
             if self.block.leader.is_some() {
-                self.cx.send(*peer, Message::Lead(term));
+                self.cx.send(*peer, Message::Heartbeat(term));
                 continue;
             }
             let rows = self.disk.log.rows.get(*at as usize..).unwrap_or_default().to_vec();
-            self.cx.send(*peer, Message::Copy { term, at: *at, rows });
+            self.cx.send(*peer, Message::Replicate { term, at: *at, rows });
         }
-        self.cx.set_timer(self.pulse(), self.block.pulse());
+        self.cx.set_timer(self.heartbeat_timer(), self.block.pulse());
     }
 
     /// A replica of a service says which term it is. An old leader learns from the answer that there is a newer one.
-    pub fn hear(&mut self, from: NodeId, term: u32) {
+    pub fn on_heartbeat(&mut self, from: NodeId, term: u32) {
         let known = self.disk.log.term;
         if term < known {
-            return self.cx.send(from, Message::Lead(known));
+            return self.cx.send(from, Message::Heartbeat(known));
         }
         self.disk.log.term = term;
         self.join();
     }
 
     /// A replica gets writes of a primary.
-    pub fn copy(&mut self, from: NodeId, term: u32, at: u32, rows: &[u32]) {
+    pub fn on_replicate(&mut self, from: NodeId, term: u32, at: u32, rows: &[u32]) {
         let log = &mut self.disk.log;
         if term >= log.term {
             if term > log.term {
@@ -143,18 +143,18 @@ impl Handler<'_, '_> {
         }
         // An old primary learns from this that there is another one.
         let Log { term, shared, .. } = self.disk.log;
-        self.cx.send(from, Message::Copied { term, length: shared });
+        self.cx.send(from, Message::Replicated { term, length: shared });
     }
 
     /// A replica has said how much it has.
-    pub fn copied(&mut self, from: NodeId, term: u32, length: u32) {
+    pub fn on_replicated(&mut self, from: NodeId, term: u32, length: u32) {
         let log = &mut self.disk.log;
         let peers = &mut self.node.peers;
         if term > log.term {
             (log.term, log.shared) = (term, 0);
             return self.follow();
         }
-        let Some(peer) = peers.heard.iter_mut().find(|peer| peer.0 == from && term == log.term)
+        let Some(peer) = peers.matched.iter_mut().find(|peer| peer.0 == from && term == log.term)
         else {
             return;
         };
@@ -163,7 +163,7 @@ impl Handler<'_, '_> {
             return self.take_over();
         }
         peer.1 = length;
-        let least = peers.heard.iter().map(|peer| peer.1).min().unwrap_or_default();
+        let least = peers.matched.iter().map(|peer| peer.1).min().unwrap_or_default();
         let ready = peers.writes.iter().filter(|(_, length)| *length <= least);
         for task in ready.map(|(task, _)| *task).collect::<Vec<u32>>() {
             self.node.peers.writes.remove(&task);
@@ -176,16 +176,16 @@ impl Handler<'_, '_> {
         if self.block.mode == Mode::Quorum {
             let has = self.has_row(request, writes);
             let me = NodeSet::of(NodeId(self.cx.index()));
-            self.node.peers.asked.insert(task, (me, has));
+            self.node.peers.pending.insert(task, (me, has));
             for peer in self.cx.peers() {
-                self.cx.send(peer, Message::Ask { task, request, writes });
+                self.cx.send(peer, Message::QuorumRequest { task, request, writes });
             }
-            return self.cx.set_timer(Timer::Majority(task), PATIENCE);
+            return self.cx.set_timer(Timer::Majority(task), QUORUM_TIMEOUT);
         }
         if writes {
             if self.primary().is_some() {
                 // Another replica has taken over since the request arrived.
-                return self.called(task, Err(Failure::Timeout));
+                return self.on_call_ended(task, Err(Failure::Timeout));
             }
             self.disk.log.rows.push(request);
             self.disk.log.shared += 1;
@@ -209,29 +209,29 @@ impl Handler<'_, '_> {
     }
 
     /// A replica has answered a question for a majority.
-    pub fn told(&mut self, from: NodeId, task: u32, has: bool) {
+    pub fn on_quorum_response(&mut self, from: NodeId, task: u32, has: bool) {
         let place = NodeId(from.0 + self.cx.index() - self.cx.me().0);
-        let Some((answered, found)) = self.node.peers.asked.get_mut(&task) else { return };
+        let Some((answered, found)) = self.node.peers.pending.get_mut(&task) else { return };
         answered.insert(place);
         *found |= has;
         if answered.len() >= majority(self.block.replicas) {
             let found = *found;
-            self.node.peers.asked.remove(&task);
+            self.node.peers.pending.remove(&task);
             self.cx.cancel_timer(Timer::Majority(task));
             self.found(task, found);
         }
     }
 
     /// No majority has answered.
-    pub fn give_up(&mut self, task: u32) {
-        self.node.peers.asked.remove(&task);
-        self.called(task, Err(Failure::Timeout));
+    pub fn on_quorum_timeout(&mut self, task: u32) {
+        self.node.peers.pending.remove(&task);
+        self.on_call_ended(task, Err(Failure::Timeout));
     }
 
     /// The replicas have done their part of a request, which has written or not.
     fn found(&mut self, task: u32, has: bool) {
         let request = self.node.tasks.get(&task).map(|task| task.origin.request);
-        self.node.news.0.rows.extend(request.map(|request| (request, has)));
-        self.called(task, Ok(()));
+        self.node.last_event.0.rows.extend(request.map(|request| (request, has)));
+        self.on_call_ended(task, Ok(()));
     }
 }

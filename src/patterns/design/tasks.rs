@@ -19,7 +19,7 @@ const COLD: u64 = 5;
 
 /// Controlled delay: how long a request may wait while the queue is empty now and then, and while it is
 /// not. After B. Maurer, *Fail at Scale* (ACM Queue 2015).
-const CONTROLLED: (Span, Span) = (Span::millis(100), Span::millis(5));
+const CODEL: (Span, Span) = (Span::millis(100), Span::millis(5));
 
 impl Handler<'_, '_> {
     /// A request arrives from another node.
@@ -37,7 +37,7 @@ impl Handler<'_, '_> {
         if idempotent {
             if self.disk.done.get(&origin.idempotency_key()).is_some() {
                 self.node.repeated += 1;
-                return self.cx.send(from, Message::Answer { call, attempt, failure: None });
+                return self.cx.send(from, Message::Response { call, attempt, failure: None });
             }
             let same = |task: &Task| task.origin.idempotency_key() == origin.idempotency_key();
             if self.node.tasks.iter().any(|(_, task)| same(task)) {
@@ -48,50 +48,50 @@ impl Handler<'_, '_> {
         }
         origin.trace =
             origin.trace.open(self.cx, &self.block.operations[usize::from(operation)].name);
-        let number = self.begin(Task::new((from, call, attempt), target, origin, self.now));
+        let id = self.begin(Task::new((from, call, attempt), target, origin, self.now));
         let unlocks = operation == UNLOCK && matches!(self.block.kind, BlockKind::Store(..));
         if unlocks || self.node.locks.has_asked((from, origin.request)) {
             // Its transaction has a worker.
-            self.go_on(number);
+            self.resume(id);
         } else if !self.is_within_limit() {
-            self.refuse(number);
+            self.reject(id);
         } else if self.has_free_worker() {
-            self.start(number);
-        } else if !self.has_room(number) {
-            self.refuse(number);
+            self.start(id);
+        } else if !self.has_room(id) {
+            self.reject(id);
         } else if self.block.asynchronous {
-            self.go_on(number);
+            self.resume(id);
         } else {
-            self.node.queue.push_back(number);
+            self.node.queue.push_back(id);
         }
         self.watch_queue();
     }
 
     /// Whether a request can wait. With priorities, it takes the place of a less important one.
-    fn has_room(&mut self, number: u32) -> bool {
+    fn has_room(&mut self, id: u32) -> bool {
         if self.node.queue.len() < usize::from(self.block.queue) {
             return true;
         }
-        if self.block.order != Order::Priority || self.is_minor(&number) {
+        if self.block.order != Order::Priority || self.is_minor(&id) {
             return false;
         }
         let last = self.node.queue.iter().rposition(|other| self.is_minor(other));
         let other = last.and_then(|place| self.node.queue.remove(place));
-        other.map(|other| self.refuse(other)).is_some()
+        other.map(|other| self.reject(other)).is_some()
     }
 
     /// Whether a request has a low priority.
-    fn is_minor(&self, number: &u32) -> bool {
-        let request = self.node.tasks.get(number).map(|task| task.origin.request);
+    fn is_minor(&self, id: &u32) -> bool {
+        let request = self.node.tasks.get(id).map(|task| task.origin.request);
         request.is_some_and(|request| self.design.is_minor(request))
     }
 
     /// Adds a request to those that the node handles.
     pub fn begin(&mut self, task: Task) -> u32 {
         self.node.tally(task.since);
-        let number = self.node.number();
-        self.node.tasks.insert(number, task);
-        number
+        let id = self.node.next_id();
+        self.node.tasks.insert(id, task);
+        id
     }
 
     fn has_free_worker(&self) -> bool {
@@ -109,32 +109,32 @@ impl Handler<'_, '_> {
     }
 
     /// A worker begins with a request. One of an asynchronous block is only busy while a step is work.
-    fn start(&mut self, number: u32) {
+    fn start(&mut self, id: u32) {
         let now = self.now;
-        let Some(task) = self.node.tasks.get_mut(&number) else { return };
+        let Some(task) = self.node.tasks.get_mut(&id) else { return };
         let waited = now.since(task.since).0;
         if self.block.asynchronous {
-            return self.go_on(number);
+            return self.resume(id);
         }
         task.worker = true;
         let totals = self.node.tally(now);
         totals.waited.0 += waited;
         totals.waited.1 += u64::from(waited > 0);
         self.node.busy += 1;
-        self.go_on(number);
+        self.resume(id);
     }
 
     /// Carries out the next steps of a request, up to one that takes time.
-    pub fn go_on(&mut self, number: u32) {
+    pub fn resume(&mut self, id: u32) {
         let design = self.design;
         loop {
-            let Some(task) = self.node.tasks.get_mut(&number) else { return };
+            let Some(task) = self.node.tasks.get_mut(&id) else { return };
             if task.undoing {
-                return self.undo(number);
+                return self.undo(id);
             }
             let Some(step) = design.steps(task.target).get(usize::from(task.step)) else {
                 let failed = self.node.errors > Ppm(0) && self.cx.rng().chance(self.node.errors);
-                return self.end(number, if failed { Err(Failure::Error) } else { Ok(()) });
+                return self.end(id, if failed { Err(Failure::Error) } else { Ok(()) });
             };
             task.step += 1;
             if !step.applies(task.origin.request, self.cx.rng()) {
@@ -145,23 +145,23 @@ impl Handler<'_, '_> {
             match &step.act {
                 Act::Work(_) if self.block.asynchronous => {
                     if self.has_free_worker() {
-                        self.work(number);
+                        self.work(id);
                     } else {
-                        self.node.queue.push_back(number);
+                        self.node.queue.push_back(id);
                     }
                     return;
                 }
-                Act::Work(_) => return self.work(number),
+                Act::Work(_) => return self.work(id),
                 Act::Call(targets) => {
                     if let Some((get, _)) = step.cache {
                         (task.open, task.phase) = (1, Phase::Asking);
-                        return self.call(number, &[get]);
+                        return self.call(id, &[get]);
                     }
                     task.open = targets.len() as u8;
-                    return self.call(number, targets);
+                    return self.call(id, targets);
                 }
                 Act::Fact(fact, amount) => {
-                    self.node.news.0.facts.push((*fact, origin.request, *amount));
+                    self.node.last_event.0.facts.push((*fact, origin.request, *amount));
                     self.node.sums.resize(design.facts.len(), 0);
                     self.node.sums[usize::from(*fact)] += i64::from(*amount);
                 }
@@ -171,7 +171,7 @@ impl Handler<'_, '_> {
                         false => self.disk.rows.insert(origin.request, ()).is_some(),
                     };
                     if known {
-                        return self.fail(number, Failure::Duplicate);
+                        return self.fail(id, Failure::Duplicate);
                     }
                 }
                 Act::Fence => {
@@ -179,14 +179,14 @@ impl Handler<'_, '_> {
                         let newest = self.disk.leaders.get_or_insert_with(block, || term);
                         if self.block.fencing && term < *newest {
                             self.disk.fenced += 1;
-                            return self.fail(number, Failure::Replaced);
+                            return self.fail(id, Failure::Replaced);
                         }
                         *newest = term.max(*newest);
-                        self.node.news.0.leaders.push((block, term));
+                        self.node.last_event.0.leaders.push((block, term));
                     }
                 }
                 Act::Replicate(writes) => {
-                    return self.replicate(number, origin.request, *writes);
+                    return self.replicate(id, origin.request, *writes);
                 }
                 Act::Lock => {
                     let (transaction, left) = (task.transaction(), task.left(self.now));
@@ -196,21 +196,21 @@ impl Handler<'_, '_> {
                     }
                     if self.node.locks.waiting().any(|(it, _)| it == transaction) {
                         (task.step, task.phase) = (task.step - 1, Phase::Locking);
-                        return self.cx.set_timer(Timer::Work(number), left);
+                        return self.cx.set_timer(Timer::Work(id), left);
                     }
                     task.phase = Phase::Plain;
                 }
                 Act::Hold => {
                     task.phase = Phase::Holding;
                     let ((from, call, attempt), left) = (task.from, task.left(self.now));
-                    self.cx.send(from, Message::Answer { call, attempt, failure: None });
-                    return self.cx.set_timer(Timer::Work(number), left);
+                    self.cx.send(from, Message::Response { call, attempt, failure: None });
+                    return self.cx.set_timer(Timer::Work(id), left);
                 }
                 Act::Unlock => {
                     let transaction = task.transaction();
-                    self.unlock(Some(number), transaction);
+                    self.unlock(Some(id), transaction);
                 }
-                Act::Post(targets) => targets.iter().for_each(|target| self.post(number, *target)),
+                Act::Post(targets) => targets.iter().for_each(|target| self.post(id, *target)),
                 Act::Lookup => match self.look_up(origin.key) {
                     Ok(()) => {
                         self.node.hits.0 += 1;
@@ -218,25 +218,25 @@ impl Handler<'_, '_> {
                     }
                     Err(None) => {
                         self.node.hits.1 += 1;
-                        return self.fail(number, Failure::Miss);
+                        return self.fail(id, Failure::Miss);
                     }
                     Err(Some(wait)) => {
-                        if let Some(task) = self.node.tasks.get_mut(&number) {
+                        if let Some(task) = self.node.tasks.get_mut(&id) {
                             (task.step, task.phase) = (task.step - 1, Phase::Asking);
                         }
-                        return self.cx.set_timer(Timer::Work(number), wait);
+                        return self.cx.set_timer(Timer::Work(id), wait);
                     }
                 },
                 Act::Fill => self.fill(origin.key),
-                Act::Fail => return self.fail(number, Failure::Error),
+                Act::Fail => return self.fail(id, Failure::Error),
             }
         }
     }
 
     /// A worker begins with the step of a request that is work.
-    fn work(&mut self, number: u32) {
+    fn work(&mut self, id: u32) {
         let slower = self.node.tasks.len() as u64 * u64::from(self.block.slowdown.0);
-        let Some(task) = self.node.tasks.get_mut(&number) else { return };
+        let Some(task) = self.node.tasks.get_mut(&id) else { return };
         let step = &self.design.steps(task.target)[usize::from(task.step - 1)];
         let Act::Work(delay) = step.act else { return };
         let time = self.node.latency.unwrap_or(delay).draw(self.cx.rng());
@@ -251,32 +251,32 @@ impl Handler<'_, '_> {
             self.node.tally(self.now);
             self.node.busy += 1;
         }
-        self.cx.add_timer(Timer::Work(number), time);
+        self.cx.add_timer(Timer::Work(id), time);
     }
 
     /// A step that takes time has ended.
-    pub fn worked(&mut self, number: u32) {
+    pub fn on_work_done(&mut self, id: u32) {
         if self.block.asynchronous {
             self.node.tally(self.now);
             self.node.busy -= 1;
-            if let Some(task) = self.node.tasks.get_mut(&number) {
+            if let Some(task) = self.node.tasks.get_mut(&id) {
                 task.worker = false;
             }
             if let Some(next) = self.next() {
                 self.work(next);
             }
         }
-        self.go_on(number);
+        self.resume(id);
         self.watch_queue();
     }
 
     /// A call of a request has ended.
-    pub fn called(&mut self, number: u32, outcome: Result<(), Failure>) {
+    pub fn on_call_ended(&mut self, id: u32, outcome: Result<(), Failure>) {
         let design = self.design;
-        let Some(task) = self.node.tasks.get_mut(&number) else { return };
+        let Some(task) = self.node.tasks.get_mut(&id) else { return };
         task.open = task.open.saturating_sub(1);
         let step = design.steps(task.target).get(usize::from(task.step).saturating_sub(1));
-        let (origin, accesses) = (task.origin, &mut self.node.news.0.accesses);
+        let (origin, accesses) = (task.origin, &mut self.node.last_event.0.accesses);
         let entry = || step.and_then(|step| cache_entry(step, origin.key));
         if task.phase == Phase::Asking {
             let hit = entry().filter(|_| outcome.is_ok());
@@ -287,11 +287,11 @@ impl Handler<'_, '_> {
                 // It is not cached, or the cache does not answer.
                 let Act::Call(targets) = &step.act else { return };
                 (task.open, task.phase) = (targets.len() as u8, Phase::Calling);
-                return self.call(number, targets);
+                return self.call(id, targets);
             }
             (Phase::Asking | Phase::Filling, _) => {
                 task.phase = Phase::Plain;
-                return self.go_on(number);
+                return self.resume(id);
             }
             (Phase::Calling | Phase::Plain | Phase::Locking | Phase::Holding, _) => {}
         }
@@ -308,52 +308,52 @@ impl Handler<'_, '_> {
                 if failure != Failure::Timeout {
                     task.begun &= !(1 << (task.step - 1));
                 }
-                self.fail(number, failure);
+                self.fail(id, failure);
             }
             (None, Some(step)) if phase == Phase::Calling => {
                 let Some((_, put)) = step.cache else { return };
                 accesses.extend(entry().map(|entry| (origin.request, Access::Fill(entry))));
                 (task.open, task.phase) = (1, Phase::Filling);
-                self.call(number, &[put]);
+                self.call(id, &[put]);
             }
-            _ => self.go_on(number),
+            _ => self.resume(id),
         }
     }
 
     /// A request fails: what it has done so far is undone, the last step first.
-    fn fail(&mut self, number: u32, failure: Failure) {
-        if let Some(task) = self.node.tasks.get_mut(&number) {
+    fn fail(&mut self, id: u32, failure: Failure) {
+        if let Some(task) = self.node.tasks.get_mut(&id) {
             (task.failure, task.undoing) = (Some(failure), true);
-            self.undo(number);
+            self.undo(id);
         }
     }
 
-    fn undo(&mut self, number: u32) {
+    fn undo(&mut self, id: u32) {
         let design = self.design;
-        while let Some(task) = self.node.tasks.get_mut(&number) {
+        while let Some(task) = self.node.tasks.get_mut(&id) {
             let Some(step) = task.step.checked_sub(1) else {
                 let failure = task.failure.unwrap_or(Failure::Error);
-                return self.end(number, Err(failure));
+                return self.end(id, Err(failure));
             };
             task.step = step;
             let undo = design.steps(task.target)[usize::from(step)].undo;
             if let Some(target) = undo.filter(|_| task.begun & (1 << step) > 0) {
                 task.open = 1;
-                return self.call(number, &[target]);
+                return self.call(id, &[target]);
             }
         }
     }
 
     /// Answers a request with an error, before a worker has begun with it.
-    fn refuse(&mut self, number: u32) {
+    fn reject(&mut self, id: u32) {
         self.node.totals.0.refused += 1;
         self.node.state = ServerState::Refusing as u8;
-        self.answer_request(number, Err(Failure::Refused));
+        self.answer_request(id, Err(Failure::Refused));
     }
 
     /// Answers a request, and begins with the next one.
-    fn end(&mut self, number: u32, outcome: Result<(), Failure>) {
-        let Some(task) = self.answer_request(number, outcome) else { return };
+    fn end(&mut self, id: u32, outcome: Result<(), Failure>) {
+        let Some(task) = self.answer_request(id, outcome) else { return };
         self.node.totals.0.finished += 1;
         self.node.totals.0.spent += self.now.since(task.since).0;
         if task.worker {
@@ -365,9 +365,9 @@ impl Handler<'_, '_> {
         }
     }
 
-    fn answer_request(&mut self, number: u32, outcome: Result<(), Failure>) -> Option<Task> {
+    fn answer_request(&mut self, id: u32, outcome: Result<(), Failure>) -> Option<Task> {
         self.node.tally(self.now);
-        let task = self.node.tasks.remove(&number)?;
+        let task = self.node.tasks.remove(&id)?;
         let Task { from: (from, call, attempt), target, origin, since, phase, .. } = task;
         origin.trace.close(self.cx, if outcome.is_ok() { Tone::Good } else { Tone::Bad });
         if self.block.is_load() {
@@ -382,10 +382,10 @@ impl Handler<'_, '_> {
             (self.block.kind, target.operation, outcome)
         {
             let access = if target.operation == READ { Access::Read } else { Access::Write };
-            self.node.news.0.accesses.push((origin.request, access));
+            self.node.last_event.0.accesses.push((origin.request, access));
         }
         if phase != Phase::Holding {
-            self.cx.send(from, Message::Answer { call, attempt, failure: outcome.err() });
+            self.cx.send(from, Message::Response { call, attempt, failure: outcome.err() });
         }
         Some(task)
     }
@@ -395,7 +395,7 @@ impl Handler<'_, '_> {
     fn next(&mut self) -> Option<u32> {
         let now = self.now;
         loop {
-            let crowded = now.since(self.node.drained) > CONTROLLED.0;
+            let crowded = now.since(self.node.drained) > CODEL.0;
             let next = match self.block.order {
                 Order::Fifo => return self.node.queue.pop_front(),
                 Order::Lifo => return self.node.queue.pop_back(),
@@ -407,10 +407,10 @@ impl Handler<'_, '_> {
                 Order::Adaptive => self.node.queue.pop_front()?,
             };
             let since = self.node.tasks.get(&next).map_or(now, |task| task.since);
-            if now.since(since) <= if crowded { CONTROLLED.1 } else { CONTROLLED.0 } {
+            if now.since(since) <= if crowded { CODEL.1 } else { CODEL.0 } {
                 return Some(next);
             }
-            self.refuse(next);
+            self.reject(next);
         }
     }
 
@@ -484,9 +484,9 @@ impl Handler<'_, '_> {
         if self.node.leases.remove(&key).is_none() {
             return;
         }
-        for (number, task) in self.node.tasks.iter() {
+        for (id, task) in self.node.tasks.iter() {
             if task.phase == Phase::Asking && task.origin.key == key {
-                self.cx.set_timer(Timer::Work(*number), Span::ZERO);
+                self.cx.set_timer(Timer::Work(*id), Span::ZERO);
             }
         }
     }
@@ -497,19 +497,19 @@ impl Handler<'_, '_> {
         self.node.locks.release(transaction);
         let next: Vec<Transaction> = self.node.locks.held().map(|(it, _)| it).collect();
         let mut ended = Vec::new();
-        for (number, task) in self.node.tasks.iter() {
+        for (id, task) in self.node.tasks.iter() {
             if task.transaction() == transaction && task.target.operation == LOCK {
                 // If it is not answered, the caller has given up waiting.
                 let answered = task.phase == Phase::Holding;
-                ended.push((*number, if answered { Ok(()) } else { Err(Failure::Timeout) }));
+                ended.push((*id, if answered { Ok(()) } else { Err(Failure::Timeout) }));
             } else if task.phase == Phase::Locking && next.contains(&task.transaction()) {
-                self.cx.set_timer(Timer::Work(*number), Span::ZERO);
+                self.cx.set_timer(Timer::Work(*id), Span::ZERO);
             }
         }
-        for (number, outcome) in ended.into_iter().filter(|(number, _)| Some(*number) != by) {
-            self.node.queue.retain(|waiting| *waiting != number);
-            self.cx.cancel_timer(Timer::Work(number));
-            self.end(number, outcome);
+        for (id, outcome) in ended.into_iter().filter(|(id, _)| Some(*id) != by) {
+            self.node.queue.retain(|waiting| *waiting != id);
+            self.cx.cancel_timer(Timer::Work(id));
+            self.end(id, outcome);
         }
     }
 
@@ -520,16 +520,16 @@ impl Handler<'_, '_> {
         };
         // What is done because of an event is not done by the leader.
         let origin = Origin { leader: None, ..Origin::of_call(task, target, 0) };
-        let number = self.disk.posted;
+        let id = self.disk.posted;
         self.disk.posted += 1;
-        self.disk.events.insert(number, (target, origin));
-        self.deliver(number);
+        self.disk.events.insert(id, (target, origin));
+        self.deliver(id);
     }
 
     /// After a crash, delivers the events that were not acknowledged.
     pub fn deliver_all(&mut self) {
-        let numbers: Vec<u32> = self.disk.events.iter().map(|(number, _)| *number).collect();
-        numbers.into_iter().for_each(|number| self.deliver(number));
+        let ids: Vec<u32> = self.disk.events.iter().map(|(id, _)| *id).collect();
+        ids.into_iter().for_each(|id| self.deliver(id));
     }
 }
 
@@ -543,7 +543,7 @@ fn cache_entry(step: &Step, key: u16) -> Option<CacheEntry> {
 const LEASE: Span = Span::secs(10);
 
 /// How long a transaction can last, with the time that it waits for its row. Its caller may have crashed.
-const LONGEST: Span = Span::secs(5);
+const TRANSACTION_TIMEOUT: Span = Span::secs(5);
 
 impl Task {
     /// A request that has just arrived.
@@ -570,6 +570,6 @@ impl Task {
 
     /// How much longer its transaction can last.
     fn left(&self, now: Time) -> Span {
-        (self.since + LONGEST).since(now)
+        (self.since + TRANSACTION_TIMEOUT).since(now)
     }
 }

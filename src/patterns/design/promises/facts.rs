@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use super::news;
+use super::last_event;
 use crate::Design;
 use crate::blueprint::{Blueprint, Promise};
 use kernel::ids::{NodeId, RecordId};
@@ -58,7 +58,8 @@ impl Facts {
         if cluster.is_deadline() {
             return self.expire(promise, names(), cluster, id);
         }
-        for &(fact, request, amount) in news(cluster, id).into_iter().flat_map(|it| &it.facts) {
+        for &(fact, request, amount) in last_event(cluster, id).into_iter().flat_map(|it| &it.facts)
+        {
             if !facts.contains(&fact) || amount == 0 {
                 continue;
             }

@@ -7,7 +7,7 @@
 
 use std::collections::VecDeque;
 
-use super::news;
+use super::last_event;
 use crate::Design;
 use kernel::action::Ppm;
 use kernel::ids::NodeId;
@@ -91,7 +91,7 @@ impl ErrorBudget {
             self.begin(cluster);
         }
         let mut misses = if cluster.is_deadline() { self.expire(cluster) } else { 0 };
-        for &(took, ok) in news(cluster, id).into_iter().flat_map(|it| &it.answers) {
+        for &(took, ok) in last_event(cluster, id).into_iter().flat_map(|it| &it.answers) {
             misses += u64::from(self.end(cluster.monotonic(id) - took) && !ok);
         }
         if misses == 0 {

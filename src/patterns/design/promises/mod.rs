@@ -1,4 +1,4 @@
-//! Checks what a design promises, from the [`News`] that each event brings.
+//! Checks what a design promises, from the [`LastEvent`] that each event brings.
 //!
 //! The first property is `recovery`. Each of the others stands for one promise of the scenario: about `facts`,
 //! about the `latency` of requests, or about `stores`.
@@ -11,7 +11,7 @@ mod stores;
 use crate::Design;
 use crate::blueprint::Promise;
 use crate::declared::IDS;
-use crate::node::News;
+use crate::node::LastEvent;
 use kernel::ids::NodeId;
 use kernel::plan::Heading;
 use kernel::verdicts::Verdict;
@@ -94,8 +94,8 @@ impl Memory {
 }
 
 /// What the checked event did. A deadline or a crash does nothing.
-fn news<'a>(cluster: &'a Cluster<Design>, id: NodeId) -> Option<&'a News> {
-    cluster.node(id).filter(|_| !cluster.is_deadline()).map(|node| &node.news.0)
+fn last_event<'a>(cluster: &'a Cluster<Design>, id: NodeId) -> Option<&'a LastEvent> {
+    cluster.node(id).filter(|_| !cluster.is_deadline()).map(|node| &node.last_event.0)
 }
 
 fn check(
@@ -103,14 +103,14 @@ fn check(
     audit: &mut Audit,
     cluster: &Cluster<Design>,
     id: NodeId,
-    number: usize,
+    index: usize,
 ) -> Verdict {
     let promises = &design.blueprint.promises;
     if audit.0.is_empty() {
         audit.0 = promises.iter().map(|promise| Memory::new(design, promise)).collect();
     }
-    match audit.0.get_mut(number) {
-        Some(Memory::Facts(it)) => it.check(&design.blueprint, &promises[number], cluster, id),
+    match audit.0.get_mut(index) {
+        Some(Memory::Facts(it)) => it.check(&design.blueprint, &promises[index], cluster, id),
         Some(Memory::Latency(it)) => it.check(cluster, id),
         Some(Memory::OwnWrites(it)) => it.check(design, cluster, id),
         Some(Memory::Leaders(it)) => it.check(design, cluster, id),

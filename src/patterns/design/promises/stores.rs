@@ -1,6 +1,6 @@
 //! Promises about stores: requests read their own writes, and no old leader overwrites a newer one.
 
-use super::news;
+use super::last_event;
 use crate::Design;
 use crate::node::{Access, CacheEntry};
 use kernel::ids::{NodeId, RecordId};
@@ -29,14 +29,14 @@ impl OwnWrites {
     }
 
     pub fn check(&mut self, design: &Design, cluster: &Cluster<Design>, id: NodeId) -> Verdict {
-        let is_store = design.place(id) == self.store;
-        let Some(news) = news(cluster, id) else {
+        let is_store = design.block_index(id) == self.store;
+        let Some(last_event) = last_event(cluster, id) else {
             if is_store && design.block(id).replicas == 1 && cluster.disk(id).boots == 0 {
                 self.wiped = Some(cluster.record);
             }
             return Ok(());
         };
-        for &(request, access) in &news.accesses {
+        for &(request, access) in &last_event.accesses {
             let written = self.written.get(&request).copied();
             match access {
                 Access::Write if is_store => {
@@ -47,7 +47,8 @@ impl OwnWrites {
                         *read = Some(cluster.record);
                     }
                     self.is_exercised |= written.is_some();
-                    let is_missing = news.rows.contains(&(request, false)) || written < self.wiped;
+                    let is_missing =
+                        last_event.rows.contains(&(request, false)) || written < self.wiped;
                     if written.is_some() && is_missing {
                         let node = cluster.name(id);
                         let why = format!("request {request} did not find its own write at {node}");
@@ -100,8 +101,8 @@ impl Leaders {
     }
 
     pub fn check(&mut self, design: &Design, cluster: &Cluster<Design>, id: NodeId) -> Verdict {
-        let news = news(cluster, id).filter(|_| design.place(id) == self.store);
-        for &(block, term) in news.into_iter().flat_map(|it| &it.leaders) {
+        let last_event = last_event(cluster, id).filter(|_| design.block_index(id) == self.store);
+        for &(block, term) in last_event.into_iter().flat_map(|it| &it.leaders) {
             let Some((newest, record)) = self.newest.insert(block, (term, cluster.record)) else {
                 continue;
             };

@@ -69,7 +69,7 @@ fn a_replica_takes_over_from_the_primary() {
         let (_, run) = run(&posts(&format!("mode={mode}")), 1, actions, 20);
         let cluster = run.cluster::<Design>().expect("it is a design");
         let leads =
-            |id: u16| cluster.node(NodeId(id)).is_some_and(|node| !node.peers.heard.is_empty());
+            |id: u16| cluster.node(NodeId(id)).is_some_and(|node| !node.peers.matched.is_empty());
         assert_eq!([2, 3, 4].map(leads), [false, true, false], "{mode}");
         let rows = |id: u16| &cluster.disk(NodeId(id)).log.rows;
         assert!(rows(2) == rows(3) && rows(3) == rows(4), "{mode}");

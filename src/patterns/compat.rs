@@ -65,3 +65,43 @@ pub(crate) mod raft_message {
     #[deprecated(note = "use `Extension`")]
     pub use crate::raft::message::Extension as Rider;
 }
+
+pub(crate) mod swim {
+    /// The former name of `MemberState`.
+    #[deprecated(note = "use `MemberState`")]
+    pub use crate::swim::MemberState as Knows;
+}
+
+pub(crate) mod connection {
+    /// The former name of `SessionEvent`.
+    #[deprecated(note = "use `SessionEvent`")]
+    pub use crate::common::connection::SessionEvent as News;
+}
+
+pub(crate) mod service {
+    /// The former name of `SessionConfig`.
+    #[deprecated(note = "use `SessionConfig`")]
+    pub type Terms = crate::common::service::SessionConfig;
+}
+
+pub(crate) mod blocking {
+    /// The former name of `RequestPolicy`.
+    #[deprecated(note = "use `RequestPolicy`")]
+    pub type Terms = crate::common::blocking::RequestPolicy;
+
+    /// The former name of `LastEvent`.
+    #[deprecated(note = "use `LastEvent`")]
+    pub type Trail = crate::common::blocking::LastEvent;
+}
+
+pub(crate) mod caller {
+    /// The former name of `LastEvent`.
+    #[deprecated(note = "use `LastEvent`")]
+    pub type Trail = crate::circuit_breaker::caller::LastEvent;
+}
+
+pub(crate) mod replicated {
+    /// The former name of `Timeout`.
+    #[deprecated(note = "use `Timeout`")]
+    pub use crate::common::replicated::Timeout as Due;
+}

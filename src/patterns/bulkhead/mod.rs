@@ -22,7 +22,7 @@ use crate::common::blocking::liveness::{
     users_connected,
 };
 use crate::common::blocking::{
-    Blocking, Kind, Metric, Outcome, Service, Terms, Threads, Timer, handlers,
+    Blocking, Kind, Metric, Outcome, RequestPolicy, Service, Threads, Timer, handlers,
 };
 use crate::common::goodput::idle;
 use pattern::prelude::*;
@@ -227,9 +227,9 @@ impl Blocking for Bulkhead {
         }
     }
 
-    fn terms(&self, service: NodeId, wanted: u8) -> Terms {
+    fn terms(&self, service: NodeId, wanted: u8) -> RequestPolicy {
         let shop = service == NodeId(0);
-        Terms {
+        RequestPolicy {
             pool: if shop && self.isolation { wanted.into() } else { 0 },
             work: if shop { (ms(1), ms(2)) } else { self.service },
             slow: self.hang,

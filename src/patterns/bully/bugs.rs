@@ -21,7 +21,7 @@ impl Planted for Bully {
             what: "A candidate that gets no answer starts over instead of leading.",
             scenario: "pattern bully\nat 1s crash n4\nuntil 6s",
             mutation: Mutation::<Self>::Timer(|it, node, disk, timer, cx| match timer {
-                Timer::Answer => it.stand(node, cx),
+                Timer::Answer => it.start_election(node, cx),
                 _ => it.on_timer(node, disk, timer, cx),
             }),
         },

@@ -176,7 +176,7 @@ impl Pattern for Bully {
         cx.set_timer(Timer::Leader, self.leader_timeout);
         let returning = std::mem::replace(&mut disk.returning, true);
         if returning || cx.me() == self.highest() {
-            self.stand(&mut node, cx);
+            self.start_election(&mut node, cx);
         }
         node
     }
@@ -194,7 +194,7 @@ impl Pattern for Bully {
                 send_counted(node, from, Message::Answer, cx);
                 // A node that is standing or waiting has asked the higher nodes already.
                 if matches!(node.state, State::Follower | State::Leader) {
-                    self.stand(node, cx);
+                    self.start_election(node, cx);
                 }
             }
             Message::Answer => match node.state {
@@ -204,7 +204,7 @@ impl Pattern for Bully {
                     cx.set_timer(Timer::Coordinator, self.coordinator_timeout);
                 }
                 // The answer came too late: a higher node is running after all.
-                State::Leader if self.yields => self.stand(node, cx),
+                State::Leader if self.yields => self.start_election(node, cx),
                 // A second answer, or one to an earlier election.
                 State::Follower | State::Waiting | State::Leader => {}
             },
@@ -228,11 +228,11 @@ impl Pattern for Bully {
         match timer {
             Timer::Leader => {
                 cx.note("misses its leader");
-                self.stand(node, cx);
+                self.start_election(node, cx);
             }
-            Timer::Coordinator => self.stand(node, cx),
-            Timer::Answer => self.lead(node, cx),
-            Timer::Heartbeat => self.beat(cx),
+            Timer::Coordinator => self.start_election(node, cx),
+            Timer::Answer => self.become_leader(node, cx),
+            Timer::Heartbeat => self.send_heartbeat(cx),
         }
     }
 
@@ -242,7 +242,7 @@ impl Pattern for Bully {
 
     fn on_input(&self, node: &mut Node, _: &mut Disk, input: &Input, cx: &mut Cx<Bully>) {
         match input {
-            Input::Stand => self.stand(node, cx),
+            Input::Stand => self.start_election(node, cx),
         }
     }
 
@@ -276,29 +276,29 @@ impl Bully {
     }
 
     /// Asks all higher nodes whether they are running. If there are none, it leads immediately.
-    fn stand(&self, node: &mut Node, cx: &mut Cx<Bully>) {
+    fn start_election(&self, node: &mut Node, cx: &mut Cx<Bully>) {
         enter(node, State::Standing, cx);
         let me = cx.me();
         for higher in cx.nodes(NODE).filter(|other| *other > me) {
             send_counted(node, higher, Message::Election, cx);
         }
         if me == self.highest() {
-            self.lead(node, cx);
+            self.become_leader(node, cx);
         } else {
             cx.set_timer(Timer::Answer, self.answer_timeout);
         }
     }
 
-    fn lead(&self, node: &mut Node, cx: &mut Cx<Bully>) {
+    fn become_leader(&self, node: &mut Node, cx: &mut Cx<Bully>) {
         enter(node, State::Leader, cx);
         let me = cx.me();
         for lower in cx.nodes(NODE).filter(|other| *other < me) {
             send_counted(node, lower, Message::Coordinator, cx);
         }
-        self.beat(cx);
+        self.send_heartbeat(cx);
     }
 
-    fn beat(&self, cx: &mut Cx<Bully>) {
+    fn send_heartbeat(&self, cx: &mut Cx<Bully>) {
         let me = cx.me();
         for lower in cx.nodes(NODE).filter(|other| *other < me) {
             cx.send(lower, Message::Heartbeat);

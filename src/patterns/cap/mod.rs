@@ -296,7 +296,7 @@ impl Pattern for Cap {
             (Node::Replica(_), Timer::Gossip) => {
                 ctx.cx.set_timer(Timer::Gossip, self.gossip_every);
                 if self.gossip {
-                    ctx.tell(Message::Store(0, ctx.disk.copy));
+                    ctx.broadcast(Message::Store(0, ctx.disk.copy));
                 }
             }
             (Node::Replica(replica), Timer::Majority) => replica.refuse(ctx),

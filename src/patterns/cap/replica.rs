@@ -17,13 +17,13 @@ type Context<'a, 'w> = context::Context<'a, 'w, Cap>;
 /// A node with a copy of the register.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Replica {
-    pub(super) requests: Requests<Asked, Job>,
+    pub(super) requests: Requests<ClientRequest, Job>,
     /// Whether it has rejected its last request.
     pub(super) refused: bool,
 }
 
 /// A request: the client, its number, and what it asks for.
-type Asked = (NodeId, Serial, Input);
+type ClientRequest = (NodeId, Serial, Input);
 
 /// A compare-and-set that is proposed as the successor of a version.
 #[derive(Clone, Copy, Debug, Hash)]
@@ -43,7 +43,7 @@ pub(super) struct Acceptor {
 /// A request that waits for a majority.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Job {
-    asked: Asked,
+    asked: ClientRequest,
     phase: Phase,
     question: Question,
     /// The nodes that have responded in this phase, and this one.
@@ -68,7 +68,7 @@ enum Phase {
 
 impl Context<'_, '_> {
     /// Sends a message to all other nodes with a copy.
-    pub(super) fn tell(&mut self, message: Message) {
+    pub(super) fn broadcast(&mut self, message: Message) {
         for node in self.cx.peers() {
             self.cx.send(node, message);
         }
@@ -125,7 +125,7 @@ impl Replica {
         }
     }
 
-    fn on_request(&mut self, ctx: &mut Context, asked @ (client, serial, _): Asked) {
+    fn on_request(&mut self, ctx: &mut Context, asked @ (client, serial, _): ClientRequest) {
         let served = ctx.disk.served.get_or_insert_with(client, || 0);
         if serial > *served {
             *served = serial;
@@ -164,8 +164,8 @@ impl Replica {
             (_, Phase::BackOff(_)) => return,
             (Message::Outbid(_, ballot), _) => return job.back_off(ctx, ballot),
             (Message::State(_, copy), _) => job.newest = job.newest.max(copy),
-            (Message::Promise(_, Some(told)), Phase::Prepare(_, found)) => {
-                *found = found.filter(|it| it.ballot > told.ballot).or(Some(told));
+            (Message::Promise(_, Some(accepted)), Phase::Prepare(_, found)) => {
+                *found = found.filter(|it| it.ballot > accepted.ballot).or(Some(accepted));
             }
             _ => {}
         }
@@ -226,7 +226,7 @@ impl Job {
         ctx.disk.questions += 1;
         (self.phase, self.question) = (phase, ctx.disk.questions);
         self.answered = NodeSet::of(ctx.cx.me());
-        ctx.tell(message(self.question));
+        ctx.broadcast(message(self.question));
     }
 
     /// Applies the request to the newest copy.

@@ -25,7 +25,7 @@ use crate::common::blocking::liveness::{
     timers_work, users_connected,
 };
 use crate::common::blocking::{
-    Blocking, Kind, Metric, Outcome, Service, Terms, Threads, Timer, awaited, handlers,
+    Blocking, Kind, Metric, Outcome, RequestPolicy, Service, Threads, Timer, awaited, handlers,
 };
 use crate::common::breaker::{Breaker, Config, OpenPeriod, State, Trip};
 use crate::common::goodput::idle;
@@ -214,7 +214,7 @@ impl Blocking for CascadingFailure {
         vec![("threads", threads, self.queue)]
     }
 
-    fn terms(&self, service: NodeId, wanted: u8) -> Terms {
+    fn terms(&self, service: NodeId, wanted: u8) -> RequestPolicy {
         let next = (wanted != PAGE && service.0 < 2).then_some(NodeId(service.0 + 1));
         let config = Config {
             trip: Trip::Consecutive(self.failures.into()),
@@ -224,7 +224,7 @@ impl Blocking for CascadingFailure {
             probe_limit: true,
             generations: true,
         };
-        Terms {
+        RequestPolicy {
             pool: if service == NodeId(0) && self.bulkhead { wanted.into() } else { 0 },
             work: self.work,
             slow: self.slow,

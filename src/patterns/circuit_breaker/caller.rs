@@ -8,6 +8,7 @@ use crate::common::breaker::{Breaker, Permit, State};
 use crate::common::pool::{Admission, Pool};
 use crate::common::spans::SpanContext;
 use crate::common::window::Outcome;
+pub use crate::compat::caller::*;
 use kernel::history;
 use kernel::history::Key;
 use kernel::ids::OpId;
@@ -22,7 +23,7 @@ pub struct Caller {
     /// Its threads, and the requests that wait for one.
     pub(super) pool: Pool<Job>,
     /// What it did in the current event, for the checks.
-    pub(super) trail: Trail,
+    pub(super) trail: LastEvent,
 }
 
 /// A user's request that has a thread, or waits for one.
@@ -53,7 +54,7 @@ pub struct Call {
 
 /// What the checks need to know of an event.
 #[derive(Clone, Debug, Default, Hash)]
-pub struct Trail {
+pub struct LastEvent {
     /// The number of the call that has ended.
     pub(super) ended: Option<u32>,
 }
@@ -71,7 +72,7 @@ impl Caller {
         Caller {
             breaker: Breaker::new(&ctx.rules.config(), ctx.cx.monotonic()),
             pool: Pool::new(ctx.rules.threads, ctx.rules.queue),
-            trail: Trail::default(),
+            trail: LastEvent::default(),
         }
     }
 
@@ -103,7 +104,7 @@ impl Caller {
                 if let Some(job) = self.pool.finish(thread) {
                     ctx.cx.send(job.user, Message::Response(job.number, Answer::Served));
                 }
-                self.go_on(ctx, thread);
+                self.dispatch(ctx, thread);
             }
             Timer::Call(number) => self.end_call(ctx, number, None),
             Timer::Reset => {
@@ -127,7 +128,7 @@ impl Caller {
         let permit = self.breaker.ask(&ctx.rules.config(), ctx.cx.monotonic()).ok();
         if permit.is_none() && ctx.rules.breaker {
             ctx.cx.measure(Metric::CallsRefused, 1);
-            ctx.cx.send(job.user, Message::Response(job.number, ctx.rules.instead()));
+            ctx.cx.send(job.user, Message::Response(job.number, ctx.rules.fallback_response()));
             return;
         }
         let state = self.breaker.last_state();
@@ -172,16 +173,16 @@ impl Caller {
         }
         let (answer, tone) = match result {
             Outcome::Success | Outcome::Slow => (Answer::Served, Tone::Good),
-            Outcome::Failure => (ctx.rules.instead(), Tone::Bad),
+            Outcome::Failure => (ctx.rules.fallback_response(), Tone::Bad),
         };
         call.context.close(ctx.cx, tone);
         ctx.cx.complete(call.op, outcome);
         ctx.cx.send(user, Message::Response(number, answer));
-        self.go_on(ctx, thread);
+        self.dispatch(ctx, thread);
     }
 
     /// Lets a free thread take waiting requests, until one needs time.
-    fn go_on(&mut self, ctx: &mut Context, thread: u16) {
+    fn dispatch(&mut self, ctx: &mut Context, thread: u16) {
         while self.pool.is_free(thread) {
             let Some(job) = self.pool.dequeue() else { break };
             self.start(ctx, thread, job);
@@ -199,7 +200,7 @@ impl Caller {
 
     /// An event begins.
     fn begin(&mut self) -> Levels {
-        self.trail = Trail::default();
+        self.trail = LastEvent::default();
         self.levels()
     }
 

@@ -403,7 +403,7 @@ impl CircuitBreaker {
     }
 
     /// The answer to a user if the dependency cannot serve the request.
-    fn instead(&self) -> Answer {
+    fn fallback_response(&self) -> Answer {
         match self.fallback {
             Fallback::No => Answer::Failed,
             Fallback::Yes => Answer::Fallback,

@@ -1,7 +1,8 @@
 //! A client of a [service](super::service) with sessions. It keeps its session alive, moves to the next server
 //! when its own does not respond, and repeats what got no response.
 
-use super::service::{Answer, Command, Message, Request, Session, Terms, Timer};
+use super::service::{Answer, Command, Message, Request, Session, SessionConfig, Timer};
+pub use crate::compat::connection::*;
 use kernel::action::Action;
 use kernel::ids::NodeId;
 use kernel::time::{Span, Time};
@@ -14,7 +15,7 @@ use pattern::{Cx, Pattern};
 pub struct Connection<C, Q> {
     /// Its session.
     pub session: Session,
-    terms: Terms,
+    terms: SessionConfig,
     /// The server that it asks.
     pub server: NodeId,
     /// Whether that has answered.
@@ -28,7 +29,7 @@ pub struct Connection<C, Q> {
 
 /// What an answer means for the client.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum News<R> {
+pub enum SessionEvent<R> {
     /// The session is open.
     Opened,
     /// A reply to its request, or to an earlier one.
@@ -43,7 +44,7 @@ impl<C: Clone, Q: Clone> Connection<C, Q> {
         number: u32,
         server: NodeId,
         after: Span,
-        terms: Terms,
+        terms: SessionConfig,
         cx: &mut Cx<P>,
     ) -> Connection<C, Q> {
         let session = Session { client: cx.me(), number };
@@ -104,7 +105,7 @@ impl<C: Clone, Q: Clone> Connection<C, Q> {
         session: Session,
         answer: Answer<R>,
         cx: &mut Cx<P>,
-    ) -> Option<News<R>> {
+    ) -> Option<SessionEvent<R>> {
         if session != self.session {
             return None;
         }
@@ -115,7 +116,7 @@ impl<C: Clone, Q: Clone> Connection<C, Q> {
         match answer {
             Answer::Opened => {
                 let first = !std::mem::replace(&mut self.is_open, true);
-                first.then_some(News::Opened)
+                first.then_some(SessionEvent::Opened)
             }
             Answer::Alive(asked, waits) => {
                 // Its time counts from when it has asked: the answer may have been on its way for long.
@@ -129,8 +130,8 @@ impl<C: Clone, Q: Clone> Connection<C, Q> {
                 None
             }
             // A client that has lost its disk uses the numbers of earlier sessions again.
-            Answer::Reply(reply) => self.is_open.then_some(News::Reply(reply)),
-            Answer::Expired => Some(News::Expired),
+            Answer::Reply(reply) => self.is_open.then_some(SessionEvent::Reply(reply)),
+            Answer::Expired => Some(SessionEvent::Expired),
             Answer::Redirect(leader) => {
                 self.server = leader;
                 self.on_request_due(cx);

@@ -10,6 +10,7 @@
 
 use super::quorum::{NodeSet, majority};
 use super::voting::{Candidacy, Voter};
+pub use crate::compat::replicated::*;
 use kernel::action::Ppm;
 use kernel::ids::NodeId;
 use kernel::time::{Span, Time};
@@ -130,7 +131,7 @@ impl<C> Message<C> {
 
 /// What a server waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Due {
+pub enum Timeout {
     /// The leader has to send a heartbeat.
     Heartbeat,
     /// The others have heard nothing from a leader for some heartbeats.
@@ -142,7 +143,7 @@ pub trait Port<C> {
     /// Sends a message to another server.
     fn post(&mut self, to: NodeId, message: Message<C>);
     /// Waits for this from now on, and for nothing else.
-    fn wait(&mut self, due: Due, heartbeat: Span);
+    fn wait(&mut self, due: Timeout, heartbeat: Span);
     /// The server's monotonic clock. If it stands still, a follower grants no pre-vote before its own election
     /// timeout has expired.
     fn clock(&self) -> Time {
@@ -150,16 +151,16 @@ pub trait Port<C> {
     }
 }
 
-impl<C, P: Pattern<Msg: From<Message<C>>, Timer: From<Due>>> Port<C> for Cx<'_, P> {
+impl<C, P: Pattern<Msg: From<Message<C>>, Timer: From<Timeout>>> Port<C> for Cx<'_, P> {
     fn post(&mut self, to: NodeId, message: Message<C>) {
         self.send(to, message.into());
     }
 
-    fn wait(&mut self, due: Due, heartbeat: Span) {
+    fn wait(&mut self, due: Timeout, heartbeat: Span) {
         let (shortest, longest) = (heartbeat * ELECTION_TIMEOUT.0, heartbeat * ELECTION_TIMEOUT.1);
         let (other, after) = match due {
-            Due::Heartbeat => (Due::Election, heartbeat),
-            Due::Election => (Due::Heartbeat, self.rng().between(shortest, longest)),
+            Timeout::Heartbeat => (Timeout::Election, heartbeat),
+            Timeout::Election => (Timeout::Heartbeat, self.rng().between(shortest, longest)),
         };
         self.cancel_timer(other.into());
         self.set_timer(due.into(), after);
@@ -231,7 +232,7 @@ impl Replica {
             commit: 0,
             applied: 0,
         };
-        port.wait(Due::Election, heartbeat);
+        port.wait(Timeout::Election, heartbeat);
         if me == NodeId(0) && (disk.term == 0 || servers == 1) {
             replica.become_candidate(disk, port);
         }
@@ -253,7 +254,7 @@ impl Replica {
             self.others().for_each(|peer| port.post(peer, Message::PreVote { term, end }));
         } else if self.active.1 < UNANSWERED_MAX {
             self.active.1 += 1;
-            port.wait(Due::Heartbeat, self.heartbeat);
+            port.wait(Timeout::Heartbeat, self.heartbeat);
             self.ask_all(disk, port);
         } else {
             // It can commit nothing, and its heartbeats would keep the others from electing one that can.
@@ -284,7 +285,7 @@ impl Replica {
         match message {
             Message::PreVote { end, .. } => {
                 let asked = candidacy(from, term + 1, end);
-                if disk.voter().grants_pre_vote(asked, self.hears_a_leader(port)) {
+                if disk.voter().grants_pre_vote(asked, self.has_live_leader(port)) {
                     port.post(from, Message::PreVoteGranted { term });
                 }
             }
@@ -375,21 +376,21 @@ impl Replica {
     }
 
     /// Whether it leads, or has heard from the leader within the minimum election timeout.
-    fn hears_a_leader<C>(&self, port: &impl Port<C>) -> bool {
+    fn has_live_leader<C>(&self, port: &impl Port<C>) -> bool {
         let lease = self.heartbeat * ELECTION_TIMEOUT.0;
         self.leads() || self.leader.is_some() && port.clock().since(self.leader_seen) < lease
     }
 
     fn follow<C>(&mut self, leader: Option<NodeId>, port: &mut impl Port<C>) {
         (self.role, self.leader, self.votes) = (Role::Follower, leader, NodeSet::default());
-        port.wait(Due::Election, self.heartbeat);
+        port.wait(Timeout::Election, self.heartbeat);
     }
 
     fn become_candidate<C: Clone>(&mut self, disk: &mut Disk<C>, port: &mut impl Port<C>) {
         disk.term += 1;
         disk.vote = Some(self.me);
         (self.role, self.leader, self.votes) = (Role::Candidate, None, NodeSet::of(self.me));
-        port.wait(Due::Election, self.heartbeat);
+        port.wait(Timeout::Election, self.heartbeat);
         let (term, end) = (disk.term, end(&disk.log));
         self.others().for_each(|peer| port.post(peer, Message::RequestVote { term, end }));
         self.lead_if_elected(disk, port);
@@ -403,7 +404,7 @@ impl Replica {
             self.confirmed.fill((0, 0));
             self.active = (NodeSet::default(), 0);
             disk.log.push(Entry { term: disk.term, command: None });
-            port.wait(Due::Heartbeat, self.heartbeat);
+            port.wait(Timeout::Heartbeat, self.heartbeat);
             self.ask_all(disk, port);
         }
     }
@@ -441,7 +442,7 @@ mod tests {
             self.push((to, message));
         }
 
-        fn wait(&mut self, _: Due, _: Span) {}
+        fn wait(&mut self, _: Timeout, _: Span) {}
     }
 
     /// Servers whose timers expire at any time, and whose messages arrive in any order or never.

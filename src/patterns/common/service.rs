@@ -12,12 +12,13 @@
 //! leads. A question that has no answer yet waits until a change gives it one. This is a watch, which
 //! fires once.
 
+pub use crate::compat::service::*;
 use std::fmt::Debug;
 use std::hash::Hash;
 use std::mem::{discriminant, take};
 
 use super::lease::Lease;
-use super::replicated::{self, Due, Replica};
+use super::replicated::{self, Replica, Timeout};
 use kernel::ids::NodeId;
 use kernel::table::Table;
 use kernel::time::{Span, Time};
@@ -37,7 +38,7 @@ pub struct Session {
 
 /// What clients and servers agree on.
 #[derive(Clone, Copy, Debug, Hash)]
-pub struct Terms {
+pub struct SessionConfig {
     /// How many servers there are. They are the first nodes of the pattern.
     pub servers: u16,
     /// How often the leading server is heard by the others.
@@ -46,7 +47,7 @@ pub struct Terms {
     pub length: Span,
 }
 
-impl Terms {
+impl SessionConfig {
     /// What progress assumes of the parameters with these keys. A request takes three round trips if it is
     /// forwarded, and two requests have to fit into the third of a session that is left to renew it.
     pub(crate) fn suit(
@@ -145,11 +146,11 @@ timers! {
     }
 }
 
-impl From<Due> for Timer {
-    fn from(due: Due) -> Timer {
+impl From<Timeout> for Timer {
+    fn from(due: Timeout) -> Timer {
         match due {
-            Due::Election => Timer::Election,
-            Due::Heartbeat => Timer::Heartbeat,
+            Timeout::Election => Timer::Election,
+            Timeout::Heartbeat => Timer::Heartbeat,
         }
     }
 }
@@ -183,7 +184,7 @@ pub type DiskOf<S> = replicated::Disk<(Session, Command<<S as Store>::Change>)>;
 /// A running server.
 #[derive(Clone, Debug, Hash)]
 pub struct Server<S: Store> {
-    terms: Terms,
+    terms: SessionConfig,
     /// Its part in the replication of the log.
     pub replica: Replica,
     /// What it stores.
@@ -202,7 +203,7 @@ pub struct Server<S: Store> {
 impl<S: Store> Server<S> {
     /// A server boots.
     pub fn boot<P: Pattern<Msg = MessageOf<S>, Timer = Timer>>(
-        terms: Terms,
+        terms: SessionConfig,
         disk: &mut DiskOf<S>,
         cx: &mut Cx<P>,
     ) -> Server<S> {

@@ -1,9 +1,9 @@
 //! Tests the service and its clients with a small pattern: a counter that clients increase once, and
 //! wait for.
 
-use super::connection::{Connection, News};
+use super::connection::{Connection, SessionEvent};
 use super::service::{
-    Answer, Command, DiskOf, MessageOf, Request, Server, Session, Store, Terms, Timer,
+    Answer, Command, DiskOf, MessageOf, Request, Server, Session, SessionConfig, Store, Timer,
 };
 use kernel::action::{Action, Link, LinkChange, Timed};
 use kernel::dist::Latency;
@@ -98,7 +98,7 @@ fn stops_in_time(
 const INFO: Info =
     Info { id: "counting", roles: ROLES, messages: Kind::ALL, timers: Timer::ALL, ..Info::EMPTY };
 
-const TERMS: Terms = Terms { servers: 3, heartbeat: ms(50), length: secs(1) };
+const TERMS: SessionConfig = SessionConfig { servers: 3, heartbeat: ms(50), length: secs(1) };
 
 /// A node.
 #[derive(Clone, Debug, Hash)]
@@ -148,17 +148,17 @@ impl Pattern for Counting {
             (Node::Server(server), message) => server.on_message(disk, from, message, cx),
             (Node::Client(connection, told), Message::Answer(session, answer)) => {
                 match connection.on_answer(from, session, answer, cx) {
-                    Some(News::Opened) => {
+                    Some(SessionEvent::Opened) => {
                         connection.request(Request::Command(Command::Change(())), cx)
                     }
-                    Some(News::Reply(count)) => {
+                    Some(SessionEvent::Reply(count)) => {
                         told.push(count);
                         connection.settle();
                         if count == 1 {
                             connection.request(Request::Question(2), cx);
                         }
                     }
-                    Some(News::Expired) | None => {}
+                    Some(SessionEvent::Expired) | None => {}
                 }
             }
             (Node::Client(..), _) => {}

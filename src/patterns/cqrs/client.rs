@@ -22,7 +22,7 @@ states! {
 /// What a client keeps in memory.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Client {
-    requests: Requests<Wish, Waiting>,
+    requests: Requests<QueuedRequest, Waiting>,
     /// The product of its last command, and the position of that in the log.
     own: Option<(Key, u32)>,
     /// What its last query has shown: the product, how many there are, and the last event in the rows.
@@ -33,7 +33,7 @@ pub struct Client {
 
 /// What a client wants: to see a product, or to let something happen to it.
 #[derive(Clone, Copy, Debug, Hash)]
-struct Wish {
+struct QueuedRequest {
     product: Key,
     event: Option<Event>,
     since: Unhashed<Time>,
@@ -88,12 +88,14 @@ impl Client {
 
     /// Makes a request after those before it: a command, or a query if there is no event.
     pub(super) fn handle(&mut self, ctx: &mut Context<Cqrs>, product: Key, event: Option<Event>) {
-        self.requests.push(Wish { product, event, since: Unhashed(ctx.cx.monotonic()) });
+        self.requests.push(QueuedRequest { product, event, since: Unhashed(ctx.cx.monotonic()) });
         self.start_next(ctx);
     }
 
     fn start_next(&mut self, ctx: &mut Context<Cqrs>) {
-        let Some(Wish { product, event, since }) = self.requests.start_next() else { return };
+        let Some(QueuedRequest { product, event, since }) = self.requests.start_next() else {
+            return;
+        };
         let op = Unhashed(ctx.cx.invoke(match event {
             None => Call::Read(product),
             Some(Event::Delivered(count) | Event::Sold(count)) => Call::Add(product, count),

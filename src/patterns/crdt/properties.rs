@@ -85,14 +85,14 @@ impl Audit {
         }
     }
 
-    fn lacking(&self) -> impl Iterator<Item = Flaw> {
-        self.spread.outstanding().map(|(id, change)| Flaw::Lacks(id, change))
+    fn lacking(&self) -> impl Iterator<Item = Divergence> {
+        self.spread.outstanding().map(|(id, change)| Divergence::Lacks(id, change))
     }
 }
 
 /// What has to end before the replicas have converged.
 #[derive(Hash)]
-enum Flaw {
+enum Divergence {
     /// A change has not reached a replica.
     Lacks(NodeId, WriteId),
     /// Two replicas would show different values even if each had the other's changes.
@@ -101,7 +101,7 @@ enum Flaw {
     Wrong(NodeId, Unhashed<String>),
 }
 
-fn divergences(it: &Crdt, audit: &Audit, cluster: &Cluster) -> Vec<Flaw> {
+fn divergences(it: &Crdt, audit: &Audit, cluster: &Cluster) -> Vec<Divergence> {
     let merged_value = |own: NodeId, other: NodeId| {
         let (mut own, other) = (cluster.disk(own).contents.clone(), &cluster.disk(other).contents);
         if !own.known.covers(&other.known) {
@@ -111,31 +111,31 @@ fn divergences(it: &Crdt, audit: &Audit, cluster: &Cluster) -> Vec<Flaw> {
     };
     let pairs = cluster.ids().zip(cluster.ids().skip(1));
     let diverged = pairs.filter(|(a, b)| merged_value(*a, *b) != merged_value(*b, *a));
-    gathered(diverged.map(|(a, b)| Flaw::Diverged(a, b)).chain(audit.lacking()))
+    gathered(diverged.map(|(a, b)| Divergence::Diverged(a, b)).chain(audit.lacking()))
 }
 
-fn losses(it: &Crdt, audit: &Audit, cluster: &Cluster) -> Vec<Flaw> {
+fn losses(it: &Crdt, audit: &Audit, cluster: &Cluster) -> Vec<Divergence> {
     let wrong = audit.replicas.iter().filter_map(|(id, Expected { count, items, .. })| {
         let right: String = match it.data_type {
             Type::OrSet => in_order(items.iter().map(|it| it.1).collect()).into_iter().collect(),
             _ => count.to_string(),
         };
         let is_wrong = cluster.disk(*id).contents.value(it.data_type) != right;
-        is_wrong.then_some(Flaw::Wrong(*id, Unhashed(right)))
+        is_wrong.then_some(Divergence::Wrong(*id, Unhashed(right)))
     });
     gathered(wrong.chain(audit.lacking()))
 }
 
-fn awaited(it: &Crdt, cluster: &Cluster, flaw: Flaw) -> String {
+fn awaited(it: &Crdt, cluster: &Cluster, flaw: Divergence) -> String {
     let shows = |id: NodeId| {
         format!("{} shows “{}”", cluster.name(id), cluster.disk(id).contents.value(it.data_type))
     };
     match flaw {
-        Flaw::Lacks(id, (origin, position)) => {
+        Divergence::Lacks(id, (origin, position)) => {
             format!("{} lacks change {position} of {}", cluster.name(id), cluster.name(origin))
         }
-        Flaw::Diverged(one, other) => format!("{}, and {}", shows(one), shows(other)),
-        Flaw::Wrong(id, Unhashed(right)) => {
+        Divergence::Diverged(one, other) => format!("{}, and {}", shows(one), shows(other)),
+        Divergence::Wrong(id, Unhashed(right)) => {
             format!("{}, but the changes that it has merged amount to “{right}”", shows(id))
         }
     }

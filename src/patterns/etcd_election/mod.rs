@@ -19,10 +19,10 @@
 mod bugs;
 mod properties;
 
-use crate::common::connection::{Connection, News, excessive_drift};
+use crate::common::connection::{Connection, SessionEvent, excessive_drift};
 use crate::common::replicated::{Message as Replication, Role as ServerRole};
 use crate::common::service::{Answer, Command, DiskOf, MessageOf, Request, Server};
-use crate::common::service::{Session, Store, Terms, Timer};
+use crate::common::service::{Session, SessionConfig, Store, Timer};
 use kernel::action::Action;
 use pattern::prelude::*;
 use pattern::widget::{Cell, QueueView};
@@ -308,12 +308,12 @@ impl Pattern for EtcdElection {
             (Node::Candidate(it), Message::Answer(session, answer)) => {
                 self.check_lease(it, disk, cx);
                 match it.connection.on_answer(from, session, answer, cx) {
-                    Some(News::Opened) => self.campaign(it, cx),
-                    Some(News::Reply(reply)) if !it.connection.is_over(cx) => {
+                    Some(SessionEvent::Opened) => self.campaign(it, cx),
+                    Some(SessionEvent::Reply(reply)) if !it.connection.is_over(cx) => {
                         self.on_reply(it, reply, cx);
                     }
-                    Some(News::Expired) => self.lose_lease(it, disk, Span::ZERO, cx),
-                    Some(News::Reply(_)) | None => {}
+                    Some(SessionEvent::Expired) => self.lose_lease(it, disk, Span::ZERO, cx),
+                    Some(SessionEvent::Reply(_)) | None => {}
                 }
             }
             // These messages are for servers.
@@ -416,9 +416,9 @@ impl Pattern for EtcdElection {
 }
 
 impl EtcdElection {
-    fn terms(&self) -> Terms {
+    fn terms(&self) -> SessionConfig {
         let EtcdElection { servers, heartbeat, ttl, .. } = *self;
-        Terms { servers, heartbeat, length: ttl }
+        SessionConfig { servers, heartbeat, length: ttl }
     }
 
     /// Candidate: asks for a lease after some time.

@@ -248,7 +248,7 @@ impl Pattern for Heartbeat {
             (Node::Registry(registry), Timer::Round) => registry.on_round(self, cx),
             (Node::Registry(registry), Timer::Served) => registry.on_served(self, cx),
             (Node::Worker(started, sent), Timer::Beat) => {
-                beat(*started, sent, cx);
+                send_heartbeat(*started, sent, cx);
                 cx.set_timer(Timer::Beat, self.interval);
             }
             // These timers belong to the other role.
@@ -263,7 +263,7 @@ impl Pattern for Heartbeat {
 
     fn on_input(&self, node: &mut Node, (): &mut (), input: &Input, cx: &mut Cx<Heartbeat>) {
         match (node, input) {
-            (Node::Worker(started, sent), Input::Beat) => beat(*started, sent, cx),
+            (Node::Worker(started, sent), Input::Beat) => send_heartbeat(*started, sent, cx),
             // The registry sends no heartbeats.
             (Node::Registry(_), Input::Beat) => {}
         }
@@ -290,7 +290,7 @@ impl Pattern for Heartbeat {
 }
 
 /// A worker tells the registry that it runs.
-fn beat(started: Time, sent: &mut u32, cx: &mut Cx<Heartbeat>) {
+fn send_heartbeat(started: Time, sent: &mut u32, cx: &mut Cx<Heartbeat>) {
     *sent += 1;
     cx.send(THE_REGISTRY, Message::Heartbeat(Unhashed(started)));
 }

@@ -119,7 +119,7 @@ impl Registry {
     pub fn on_sign(&mut self, it: &Heartbeat, sign: (NodeId, Time), cx: &mut Cx<Heartbeat>) {
         self.verdicts.clear();
         if it.service == Span::ZERO {
-            self.take_in(sign);
+            self.receive(sign);
             return;
         }
         if self.line.len() >= it.line.into() {
@@ -130,7 +130,7 @@ impl Registry {
         let idle = self.line.is_empty() && !self.sends;
         self.line.push_back(sign);
         if idle {
-            self.go_on(it, cx);
+            self.process_next(it, cx);
         }
     }
 
@@ -145,13 +145,13 @@ impl Registry {
             self.next = (self.next + 1) % self.list.len() as u16;
         } else if let Some(sign) = self.line.pop_front() {
             self.busy = self.busy + it.service;
-            self.take_in(sign);
+            self.receive(sign);
         }
-        self.go_on(it, cx);
+        self.process_next(it, cx);
     }
 
     /// Begins with the next message in line. It sends a probe only when none waits.
-    fn go_on(&mut self, it: &Heartbeat, cx: &mut Cx<Heartbeat>) {
+    fn process_next(&mut self, it: &Heartbeat, cx: &mut Cx<Heartbeat>) {
         if !self.line.is_empty() {
             cx.set_timer(Timer::Served, it.service);
         } else if self.due > 0 {
@@ -160,7 +160,7 @@ impl Registry {
         }
     }
 
-    fn take_in(&mut self, (worker, started): (NodeId, Time)) {
+    fn receive(&mut self, (worker, started): (NodeId, Time)) {
         self.served += 1;
         if let Some(opinion) = self.list.get_mut(worker.index() - 1) {
             (opinion.heard, opinion.started) = (2.min(opinion.heard + 1), Some(started));
@@ -229,7 +229,7 @@ impl Registry {
             self.is_behind = self.due > 0;
             self.due = self.list.len() as u16;
             if idle {
-                self.go_on(it, cx);
+                self.process_next(it, cx);
             }
             return;
         }

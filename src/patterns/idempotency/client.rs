@@ -51,7 +51,7 @@ pub struct Waiting {
     /// The version of the account to be charged, once it was read.
     version: Option<u32>,
     /// Whether it waits before the next attempt, instead of for an answer.
-    resting: bool,
+    backing_off: bool,
     began: Time,
     spans: Spans,
 }
@@ -75,7 +75,7 @@ impl Client {
     pub(super) fn state(&self) -> State {
         match self.requests.waiting() {
             None => State::Idle,
-            Some(waiting) if waiting.resting => State::Resting,
+            Some(waiting) if waiting.backing_off => State::Resting,
             Some(_) => State::Waiting,
         }
     }
@@ -108,7 +108,7 @@ impl Client {
             op: ctx.cx.invoke(Call::Add(Key(b'p'), payment.into())),
             attempt: 0,
             version: None,
-            resting: false,
+            backing_off: false,
             began: ctx.cx.now(),
             spans: Spans::begin(ctx.cx, Some(payment.into()), format_args!("pay {payment}")),
         });
@@ -121,7 +121,7 @@ impl Client {
             return ctx.cx.bug("no request is in flight");
         };
         waiting.attempt += 1;
-        waiting.resting = false;
+        waiting.backing_off = false;
         let Waiting { payment, amount, attempt, version: if_match, .. } = *waiting;
         let (serial, keyed) = (ctx.disk.serial, ctx.rules.keyed());
         let method = match ctx.rules.method() {
@@ -145,7 +145,7 @@ impl Client {
             // A late answer to an earlier payment.
             return;
         }
-        let current = response.attempt == waiting.attempt && !waiting.resting;
+        let current = response.attempt == waiting.attempt && !waiting.backing_off;
         match response.status {
             // The answer to any attempt counts.
             Status::Paid(charge) => self.finish(ctx, Some(charge)),
@@ -169,16 +169,16 @@ impl Client {
                 waiting.version = None;
                 self.send(ctx);
             }
-            Status::InProgress | Status::Failed => self.rest(ctx),
+            Status::InProgress | Status::Failed => self.back_off(ctx),
         }
     }
 
     /// Waits a little before it asks again.
-    pub(super) fn rest(&mut self, ctx: &mut Context) {
+    pub(super) fn back_off(&mut self, ctx: &mut Context) {
         let Some(waiting) = self.requests.waiting_mut() else {
             return ctx.cx.bug("no request is in flight");
         };
-        waiting.resting = true;
+        waiting.backing_off = true;
         waiting.spans.end_step(ctx.cx, Tone::Bad);
         ctx.cx.cancel_timer(Timer::Request);
         ctx.cx.set_timer(Timer::Retry, ctx.rules.retry_after);

@@ -385,7 +385,7 @@ impl Pattern for Idempotency {
         let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
             (Node::Client(it), Timer::Workload) => it.on_workload(ctx),
-            (Node::Client(it), Timer::Request) => it.rest(ctx),
+            (Node::Client(it), Timer::Request) => it.back_off(ctx),
             (Node::Client(it), Timer::Retry) => it.send(ctx),
             // The store may or may not have carried out the query.
             (Node::Server(it), Timer::Store) => it.respond(ctx, Status::Failed),

@@ -21,7 +21,7 @@ pub struct Balancer {
     /// The number of the last health checks.
     checks: u32,
     /// What it did in the current event, for the checks of properties.
-    pub(super) trail: Unhashed<Trail>,
+    pub(super) last_event: Unhashed<LastEvent>,
 }
 
 /// What the balancer knows of a server.
@@ -40,7 +40,7 @@ pub(super) struct Backend {
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(super) struct Trail {
+pub(super) struct LastEvent {
     /// The server that got a request.
     pub(super) chosen: Option<u16>,
     /// Whether health checks were sent.
@@ -59,7 +59,7 @@ impl Balancer {
             open: Table::default(),
             next: 0,
             checks: 0,
-            trail: Unhashed::default(),
+            last_event: Unhashed::default(),
         };
         balancer.check(ctx);
         balancer
@@ -71,7 +71,7 @@ impl Balancer {
         from: NodeId,
         message: Message,
     ) {
-        self.trail = Unhashed::default();
+        self.last_event = Unhashed::default();
         match message {
             Message::Request(key, sent) => self.forward(ctx, from, key, sent),
             Message::Done(number) => self.answer(ctx, number, Message::Response),
@@ -80,11 +80,11 @@ impl Balancer {
             Message::Healthy(number) if number == self.checks => {
                 let server = from.0 - 1;
                 let backend = &mut self.backends[usize::from(server)];
-                (backend.answered, self.trail.0.passed) = (true, Some(server));
+                (backend.answered, self.last_event.0.passed) = (true, Some(server));
                 if !backend.alive {
                     (backend.alive, backend.fresh) = (true, true);
                     ctx.cx.set_timer(Timer::SlowStart(server), ctx.rules.warm_up);
-                    self.share_anew();
+                    self.reset_weights();
                 }
             }
             // Late answers to health checks, and messages for others.
@@ -93,7 +93,7 @@ impl Balancer {
     }
 
     pub(super) fn on_timer(&mut self, ctx: &mut Context<LoadBalancer>, timer: Timer) {
-        self.trail = Unhashed::default();
+        self.last_event = Unhashed::default();
         match timer {
             Timer::Answer(number) => self.answer(ctx, number, Message::Error),
             Timer::SlowStart(server) => self.backends[usize::from(server)].fresh = false,
@@ -108,13 +108,13 @@ impl Balancer {
             let answered = std::mem::replace(&mut backend.answered, false);
             if backend.alive && !answered && ctx.rules.health_check {
                 backend.alive = false;
-                self.share_anew();
+                self.reset_weights();
             }
         }
         // The number is new after a crash too, so that a late answer to an earlier check says nothing.
         ctx.disk.counter += 1;
         self.checks = ctx.disk.counter;
-        self.trail.0.checked = true;
+        self.last_event.0.checked = true;
         for server in ctx.cx.nodes(SERVER) {
             ctx.cx.send(server, Message::HealthCheck(self.checks));
         }
@@ -122,7 +122,7 @@ impl Balancer {
     }
 
     /// Shares begin anew when a server goes or comes.
-    fn share_anew(&mut self) {
+    fn reset_weights(&mut self) {
         self.backends.iter_mut().for_each(|it| it.credit = 0);
     }
 
@@ -132,7 +132,7 @@ impl Balancer {
             return ctx.cx.send(client, Message::Error(sent));
         };
         self.backends[usize::from(server)].open += 1;
-        (self.next, self.trail.0.chosen) = (server + 1, Some(server));
+        (self.next, self.last_event.0.chosen) = (server + 1, Some(server));
         ctx.disk.counter += 1;
         let number = ctx.disk.counter;
         self.open.insert(number, (client, sent, server));
@@ -162,7 +162,7 @@ impl Balancer {
             _ if count < 2 => 0,
             Balancing::RoundRobin => next,
             Balancing::Random => ctx.cx.rng().below(count as u64) as usize,
-            Balancing::Weighted => return self.lacking_most(ctx.rules, &servers),
+            Balancing::Weighted => return self.weighted_round_robin(ctx.rules, &servers),
             Balancing::Least => balance::least(count, next, open),
             Balancing::TwoChoices => {
                 let open = |place| open(place).try_into().unwrap_or(u16::MAX);
@@ -181,7 +181,7 @@ impl Balancer {
     }
 
     /// With weights: every server earns its weight, and the one with the most pays for all.
-    fn lacking_most(&mut self, rules: &LoadBalancer, servers: &[u16]) -> Option<u16> {
+    fn weighted_round_robin(&mut self, rules: &LoadBalancer, servers: &[u16]) -> Option<u16> {
         let mut all = 0;
         for server in servers {
             let weight = if rules.weights { rules.weight(*server) } else { 1 };

@@ -14,7 +14,7 @@ properties! {
     /// A server that has missed two health checks gets no requests
     "dead-left-alone" from "Bourke 2001, chapter 3": always(dead_left_alone)
         .subject("no request has arrived while a server was missing its checks", |_, audit, cluster, id| {
-            choice(cluster, id).is_some() && audit.servers.iter().any(Watched::is_dead)
+            choice(cluster, id).is_some() && audit.servers.iter().any(ServerAudit::is_dead)
         });
 
     /// No server gets more than its weight's share, rounded up
@@ -59,12 +59,12 @@ const NO_CHOICE: &str = "the balancer has had no choice between servers";
 /// What the checks remember of the balancer since it started.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
-    servers: Vec<Watched>,
+    servers: Vec<ServerAudit>,
 }
 
 /// What the checks remember of a server.
 #[derive(Clone, Debug, Default, Hash)]
-struct Watched {
+struct ServerAudit {
     /// How many health checks were sent since it last passed one, and the event of the first.
     unanswered: (u8, Option<RecordId>),
     is_ejected: bool,
@@ -74,7 +74,7 @@ struct Watched {
     given: u32,
 }
 
-impl Watched {
+impl ServerAudit {
     /// Whether it has missed two checks. The latest may still be under way.
     fn is_dead(&self) -> bool {
         self.unanswered.0 > 2
@@ -86,13 +86,13 @@ impl Audit {
         if id != THE_BALANCER {
             return;
         }
-        let Some(Balancer { backends, trail, .. }) = balancer(cluster) else {
+        let Some(Balancer { backends, last_event, .. }) = balancer(cluster) else {
             return self.servers.clear();
         };
-        self.servers.resize(backends.len(), Watched::default());
+        self.servers.resize(backends.len(), ServerAudit::default());
         let mut has_changed = false;
         for (server, backend) in self.servers.iter_mut().zip(backends) {
-            if trail.0.checked && !server.is_dead() {
+            if last_event.0.checked && !server.is_dead() {
                 let (checks, first) = server.unanswered;
                 server.unanswered = (checks + 1, first.or(Some(cluster.record)));
             }
@@ -105,10 +105,10 @@ impl Audit {
         if has_changed {
             self.servers.iter_mut().for_each(|server| server.given = 0);
         }
-        if let Some(server) = trail.0.passed {
+        if let Some(server) = last_event.0.passed {
             self.servers[usize::from(server)].unanswered = (0, None);
         }
-        if let Some(server) = trail.0.chosen {
+        if let Some(server) = last_event.0.chosen {
             self.servers[usize::from(server)].given += 1;
         }
     }
@@ -124,7 +124,7 @@ fn balancer<'a>(cluster: &'a Cluster) -> Option<&'a Balancer> {
 /// The balancer, and the index of the server that it has chosen in this event.
 fn choice<'a>(cluster: &'a Cluster, id: NodeId) -> Option<(&'a Balancer, usize)> {
     let balancer = balancer(cluster).filter(|_| id == THE_BALANCER)?;
-    Some((balancer, balancer.trail.0.chosen?.into()))
+    Some((balancer, balancer.last_event.0.chosen?.into()))
 }
 
 /// Whether the balancer has chosen among several servers, and has done so before.

@@ -239,7 +239,7 @@ fn in_order(_: &Outbox, audit: &mut Audit, all: &Cluster, id: NodeId) -> Verdict
 
 /// What has yet to become of a change.
 #[derive(Clone, Copy, Hash)]
-enum Lack {
+enum Outstanding {
     /// An import has not committed it.
     Commit,
     /// It has not taken effect at this consumer.
@@ -249,25 +249,28 @@ enum Lack {
 }
 
 /// Committed changes that consumers lack, an import, and an event without a change.
-fn unfinished(p: &Outbox, audit: &Audit, all: &Cluster) -> Vec<(Change, Lack)> {
+fn unfinished(p: &Outbox, audit: &Audit, all: &Cluster) -> Vec<(Change, Outstanding)> {
     let lacking = |(id, settled)| {
         let changes =
             milestones(settled..audit.commits.len() as u32).map(|at| audit.commits[at as usize]);
-        changes.filter(move |it| !all.disk(id).inbox.has(*it)).map(move |it| (it, Lack::Effect(id)))
+        changes
+            .filter(move |it| !all.disk(id).inbox.has(*it))
+            .map(move |it| (it, Outstanding::Effect(id)))
     };
-    let import = database(p, all).and_then(|it| it.importing).map(|it| (it.0.change, Lack::Commit));
-    let ghost = audit.ghost.map(|change| (change, Lack::Ghost));
+    let import =
+        database(p, all).and_then(|it| it.importing).map(|it| (it.0.change, Outstanding::Commit));
+    let ghost = audit.ghost.map(|change| (change, Outstanding::Ghost));
     gathered(consumers(p).zip(audit.settled).flat_map(lacking).chain(import).chain(ghost))
 }
 
 /// Describes the progress of a change.
-fn awaited(p: &Outbox, all: &Cluster, (change, lack): (Change, Lack)) -> String {
+fn awaited(p: &Outbox, all: &Cluster, (change, lack): (Change, Outstanding)) -> String {
     let consumer = match lack {
-        Lack::Effect(consumer) => consumer,
-        Lack::Commit => {
+        Outstanding::Effect(consumer) => consumer,
+        Outstanding::Commit => {
             return format!("“{change}” is not committed at {}", all.name(p.database()));
         }
-        Lack::Ghost => {
+        Outstanding::Ghost => {
             let (broker, database) = names(p, all);
             return format!("“{change}” is published at {broker}, and not committed at {database}");
         }

@@ -40,13 +40,13 @@ struct Work {
     client: NodeId,
     command: Command,
     transaction: TransactionId,
-    waits: Waits,
+    waits: Awaited,
     span: SpanContext,
 }
 
 /// What a command is waiting for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-enum Waits {
+enum Awaited {
     /// The database, for the outcome of the transaction.
     Database,
     /// The broker, for the acknowledgement of the event.
@@ -57,8 +57,8 @@ impl Service {
     pub(super) fn state(&self) -> State {
         match self.requests.waiting().map(|work| work.waits) {
             None => State::Idle,
-            Some(Waits::Database) => State::Committing,
-            Some(Waits::Broker) => State::Publishing,
+            Some(Awaited::Database) => State::Committing,
+            Some(Awaited::Broker) => State::Publishing,
         }
     }
 
@@ -72,12 +72,12 @@ impl Service {
                     self.on_stored(ctx);
                 }
             }
-            Message::HalfResponse(id) if self.is_at(id) => self.on_stored(ctx),
+            Message::HalfResponse(id) if self.is_current(id) => self.on_stored(ctx),
             // A duplicated answer, or one from before a crash.
             Message::HalfResponse(_) => {}
             // While the transaction is in progress, its outcome is unknown. The broker will ask
             // again.
-            Message::CheckTransaction(id) if self.is_at(id) => {}
+            Message::CheckTransaction(id) if self.is_current(id) => {}
             Message::CheckTransaction(id) => {
                 ctx.cx.send(ctx.rules.database(), Message::QueryTransaction(id));
             }
@@ -94,7 +94,7 @@ impl Service {
         self.requests.queue().len()
     }
 
-    fn is_at(&self, id: TransactionId) -> bool {
+    fn is_current(&self, id: TransactionId) -> bool {
         self.requests.waiting().is_some_and(|work| work.transaction == id)
     }
 
@@ -115,8 +115,8 @@ impl Service {
         ctx.disk.serial += 1;
         let transaction = ctx.disk.serial;
         let waits = match ctx.rules.path() {
-            Path::Outbox | Path::CommitFirst => Waits::Database,
-            Path::PublishFirst | Path::Transactional => Waits::Broker,
+            Path::Outbox | Path::CommitFirst => Awaited::Database,
+            Path::PublishFirst | Path::Transactional => Awaited::Broker,
         };
         let span = command.span.open(ctx.cx, "handle command");
         self.requests.wait(Work { client, command, transaction, waits, span });
@@ -131,22 +131,22 @@ impl Service {
         let Work { command, transaction: id, waits, .. } = *work;
         let event = command.event(ctx.cx.now());
         let (to, message, timer) = match waits {
-            Waits::Database => {
+            Awaited::Database => {
                 let with_event = ctx.rules.path() == Path::Outbox;
                 let message = Message::Transaction { id, command, with_event };
                 (ctx.rules.database(), message, Timer::Database)
             }
-            Waits::Broker if ctx.rules.path() == Path::Transactional => {
+            Awaited::Broker if ctx.rules.path() == Path::Transactional => {
                 (ctx.rules.broker(), Message::Half { id, event }, Timer::Broker)
             }
-            Waits::Broker => (ctx.rules.broker(), Message::Publish(event), Timer::Broker),
+            Awaited::Broker => (ctx.rules.broker(), Message::Publish(event), Timer::Broker),
         };
         ctx.cx.send(to, message);
         ctx.cx.set_timer(timer, ctx.rules.request_timeout);
     }
 
     /// Continues with the database or the broker.
-    fn turn_to(&mut self, ctx: &mut Context, whom: Waits) {
+    fn continue_with(&mut self, ctx: &mut Context, whom: Awaited) {
         let Some(work) = self.requests.waiting_mut() else {
             return ctx.cx.bug("no request is being handled");
         };
@@ -158,13 +158,13 @@ impl Service {
 
     /// The database has answered.
     fn on_outcome(&mut self, ctx: &mut Context, id: TransactionId, outcome: Outcome) {
-        if !self.is_at(id) || self.state() != State::Committing {
+        if !self.is_current(id) || self.state() != State::Committing {
             // A duplicated answer, or one from before a crash.
             return;
         }
         match (ctx.rules.path(), outcome) {
             // The event still has to be published. If the service crashes before that, it is lost.
-            (Path::CommitFirst, Outcome::Committed) => self.turn_to(ctx, Waits::Broker),
+            (Path::CommitFirst, Outcome::Committed) => self.continue_with(ctx, Awaited::Broker),
             (Path::Transactional, _) => {
                 let end = Message::EndTransaction { id, commit: outcome != Outcome::Refused };
                 ctx.cx.send(ctx.rules.broker(), end);
@@ -182,7 +182,7 @@ impl Service {
         match (ctx.rules.path(), self.state()) {
             (Path::CommitFirst, State::Publishing) => self.finish(ctx, Outcome::Committed),
             (Path::PublishFirst | Path::Transactional, State::Publishing) => {
-                self.turn_to(ctx, Waits::Database);
+                self.continue_with(ctx, Awaited::Database);
             }
             // A duplicated answer; with the outbox, the service does not use the broker.
             (_, State::Committing | State::Idle) | (Path::Outbox, _) => {}
@@ -210,8 +210,8 @@ impl Service {
             view.field(
                 "waits for",
                 rules.name(match waits {
-                    Waits::Database => rules.database(),
-                    Waits::Broker => rules.broker(),
+                    Awaited::Database => rules.database(),
+                    Awaited::Broker => rules.broker(),
                 }),
             );
         }

@@ -225,7 +225,7 @@ impl Pattern for PhiAccrual {
         cx: &mut Cx<PhiAccrual>,
     ) {
         if let Node::Monitor(monitor) = node {
-            monitor.hear(self, from, cx);
+            monitor.on_heartbeat(self, from, cx);
         }
     }
 
@@ -233,7 +233,7 @@ impl Pattern for PhiAccrual {
         match (node, timer) {
             (Node::Monitor(monitor), Timer::Look) => {
                 cx.set_timer(Timer::Look, self.pause());
-                monitor.look(self, cx);
+                monitor.evaluate(self, cx);
             }
             (Node::Node(sent), Timer::Beat) => {
                 cx.set_timer(Timer::Beat, self.interval);
@@ -300,7 +300,7 @@ impl Monitor {
     }
 
     /// A heartbeat arrives: both detectors trust the node.
-    fn hear(&mut self, it: &PhiAccrual, from: NodeId, cx: &mut Cx<PhiAccrual>) {
+    fn on_heartbeat(&mut self, it: &PhiAccrual, from: NodeId, cx: &mut Cx<PhiAccrual>) {
         // Nodes come after the monitor.
         let Some(watch) = self.list.get_mut(from.index() - 1) else {
             return cx.bug("the sender is not monitored");
@@ -319,7 +319,7 @@ impl Monitor {
     }
 
     /// Both detectors judge the silence of all nodes.
-    fn look(&mut self, it: &PhiAccrual, cx: &mut Cx<PhiAccrual>) {
+    fn evaluate(&mut self, it: &PhiAccrual, cx: &mut Cx<PhiAccrual>) {
         let alarms = self.alarms;
         for (watch, node) in self.list.iter_mut().zip(cx.nodes(NODE)) {
             let silence = cx.monotonic().since(watch.heard);

@@ -144,7 +144,7 @@ impl Audit {
             self.has_read_after_read |= !before.read.is_empty();
             let missed = |due: Vec<Witnessed>| {
                 let is_returned =
-                    |due: &Witnessed| found.0.iter().any(|new| stands_for(it, new, &due.version));
+                    |due: &Witnessed| found.0.iter().any(|new| supersedes(it, new, &due.version));
                 due.into_iter().find(|due| !is_returned(due)).map(|due| (key, due))
             };
             (self.missed_write, self.missed_read) = (missed(before.written), missed(before.read));
@@ -155,7 +155,7 @@ impl Audit {
 
 /// Whether a read may return one version in place of another. A later timestamp only wins over a concurrent
 /// write, not over one that replaces it.
-fn stands_for(it: &Quorum, found: &Version, due: &Version) -> bool {
+fn supersedes(it: &Quorum, found: &Version, due: &Version) -> bool {
     found.vector.covers(&due.vector) || found.replaces(due, it) && !due.vector.covers(&found.vector)
 }
 

@@ -64,7 +64,7 @@ impl Replica {
             Message::Found(client, serial, versions) => {
                 let asked = |it: &Coordinated| (it.client, it.serial) == (client, serial);
                 if let Some(place) = self.requests.iter().position(asked) {
-                    self.hear(ctx, place, from, versions);
+                    self.on_response(ctx, place, from, versions);
                 }
             }
             // This is for clients.
@@ -94,7 +94,7 @@ impl Replica {
         self.requests.push(request);
         if rules.owners(key).any(|it| it == me) {
             own.iter().for_each(|copy| keep(ctx, copy));
-            self.hear(ctx, place, me, known(ctx, key));
+            self.on_response(ctx, place, me, known(ctx, key));
         }
     }
 
@@ -110,13 +110,13 @@ impl Replica {
                 && written == key
                 && versions.has(version, ctx.rules)
             {
-                self.hear(ctx, place, from, versions.clone());
+                self.on_response(ctx, place, from, versions.clone());
             }
         }
     }
 
     /// A node has answered. If there are enough answers, the client gets them together.
-    fn hear(&mut self, ctx: &mut Context, place: usize, from: NodeId, versions: Siblings) {
+    fn on_response(&mut self, ctx: &mut Context, place: usize, from: NodeId, versions: Siblings) {
         let request = &mut self.requests[place];
         request.answers.insert(from, versions);
         if request.given.is_none() && request.answers.len() >= ctx.rules.enough(&request.op) {
@@ -163,7 +163,7 @@ impl Replica {
             }
         }
         if own {
-            self.hear(ctx, place, ctx.cx.me(), known(ctx, key));
+            self.on_response(ctx, place, ctx.cx.me(), known(ctx, key));
         }
     }
 

@@ -20,12 +20,12 @@ states! {
 }
 
 /// What it is asked to do: append a value to the list of a shard, or read it.
-type Asked = (Shard, Option<u32>);
+type Operation = (Shard, Option<u32>);
 
 /// A client. The number of its last request is on its disk, so that none is used twice.
 #[derive(Clone, Debug, Hash)]
 pub struct Client {
-    pub(super) requests: Requests<Asked, (Asked, OpId)>,
+    pub(super) requests: Requests<Operation, (Operation, OpId)>,
     config: Config,
     contacts: Contacts,
     /// The list that it has read last.
@@ -57,7 +57,7 @@ impl Client {
         }
     }
 
-    pub(super) fn ask(&mut self, ctx: &mut Context, asked: Asked) {
+    pub(super) fn ask(&mut self, ctx: &mut Context, asked: Operation) {
         self.requests.push(asked);
         self.start_next(ctx);
     }
@@ -146,6 +146,6 @@ impl Client {
 }
 
 /// A request as the history has it.
-fn call((shard, append): Asked) -> Call {
+fn call((shard, append): Operation) -> Call {
     append.map_or(Call::Read(key(shard)), |value| Call::Append(key(shard), value))
 }

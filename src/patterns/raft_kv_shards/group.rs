@@ -4,7 +4,7 @@
 use std::fmt;
 
 use super::{Context, Disk, Entry, Message, Metric, RaftKvShards, Shard, key};
-use crate::common::replicated::{self, Due, Port, Replica};
+use crate::common::replicated::{self, Port, Replica, Timeout};
 use kernel::table::Table;
 use pattern::prelude::*;
 use pattern::widget::{Cell, QueueView};
@@ -92,7 +92,7 @@ impl Port<Entry> for Peers<'_, '_> {
         self.cx.send(NodeId(self.first + to.0), Message::Server(message));
     }
 
-    fn wait(&mut self, due: Due, heartbeat: Span) {
+    fn wait(&mut self, due: Timeout, heartbeat: Span) {
         Port::<Entry>::wait(self.cx, due, heartbeat);
     }
 

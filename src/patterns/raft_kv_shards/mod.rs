@@ -27,7 +27,7 @@ mod group;
 mod properties;
 
 use crate::common::client::{Workload, parse_call};
-use crate::common::replicated::{self, Due, Role as ServerRole};
+use crate::common::replicated::{self, Role as ServerRole, Timeout};
 use client::Client;
 use controller::Controller;
 use group::{Command, Reply, Server};
@@ -162,11 +162,11 @@ timers! {
     }
 }
 
-impl From<Due> for Timer {
-    fn from(due: Due) -> Timer {
+impl From<Timeout> for Timer {
+    fn from(due: Timeout) -> Timer {
         match due {
-            Due::Election => Timer::Election,
-            Due::Heartbeat => Timer::Heartbeat,
+            Timeout::Election => Timer::Election,
+            Timeout::Heartbeat => Timer::Heartbeat,
         }
     }
 }

@@ -12,7 +12,7 @@ use pattern::prelude::*;
 #[derive(Clone, Debug, Hash)]
 pub struct Gateway {
     /// The requests that wait for the store's answer.
-    asking: Vec<Asking>,
+    asking: Vec<PendingRequest>,
     pub(super) state: State,
     /// For the checks: the window in which the last event admitted a request. The inner `None`
     /// means that the store did not count it.
@@ -23,7 +23,7 @@ pub struct Gateway {
 
 /// A request that waits for the store's answer.
 #[derive(Clone, Copy, Debug, Hash)]
-struct Asking {
+struct PendingRequest {
     question: u32,
     client: NodeId,
     number: u32,
@@ -39,7 +39,7 @@ impl Gateway {
         self.admits = None;
         ctx.disk.counter += 1;
         let question = ctx.disk.counter;
-        self.asking.push(Asking { question, client, number });
+        self.asking.push(PendingRequest { question, client, number });
         ctx.cx.set_timer(Timer::Store(question), ctx.rules.store_timeout);
         let ask = if ctx.rules.atomic { Message::Increment } else { Message::Get };
         for store in ctx.cx.nodes(STORE) {
@@ -76,14 +76,20 @@ impl Gateway {
         }
     }
 
-    fn end(&mut self, ctx: &mut Context, question: u32) -> Option<Asking> {
+    fn end(&mut self, ctx: &mut Context, question: u32) -> Option<PendingRequest> {
         let place = self.asking.iter().position(|asking| asking.question == question)?;
         ctx.cx.cancel_timer(Timer::Store(question));
         Some(self.asking.remove(place))
     }
 
-    fn decide(&mut self, ctx: &mut Context, asking: Asking, admits: bool, window: Option<u64>) {
-        let Asking { client, number, .. } = asking;
+    fn decide(
+        &mut self,
+        ctx: &mut Context,
+        asking: PendingRequest,
+        admits: bool,
+        window: Option<u64>,
+    ) {
+        let PendingRequest { client, number, .. } = asking;
         if admits {
             self.state = State::Admitting;
             self.admits = Some(window);

@@ -198,12 +198,12 @@ impl Client {
                 self.call(ctx, valid);
             }
             Timer::Attempt(number) => {
-                if let Some(place) = self.place(number) {
+                if let Some(place) = self.position(number) {
                     self.fail(ctx, place, Failure::Timeout);
                 }
             }
             Timer::Backoff(number) => {
-                if let Some(place) = self.place(number) {
+                if let Some(place) = self.position(number) {
                     self.calls[place].spans.end_step(ctx.cx, Tone::Good);
                     self.calls[place].retry(ctx);
                 }
@@ -263,7 +263,7 @@ impl Client {
         self.calls.iter().position(|call| (call.attempt, call.stage) == (attempt, stage))
     }
 
-    fn place(&self, number: u32) -> Option<usize> {
+    fn position(&self, number: u32) -> Option<usize> {
         self.calls.iter().position(|call| call.attempt.call == number)
     }
 

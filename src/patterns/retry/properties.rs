@@ -81,7 +81,7 @@ fn retries(retry: &Retry) -> bool {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
     herd: Herd,
-    budgets: Table<NodeId, Spending>,
+    budgets: Table<NodeId, BudgetUse>,
     executed: Table<NodeId, Executed>,
     /// The first call that was executed twice.
     repeated: Unhashed<Option<(NodeId, u32)>>,
@@ -89,7 +89,7 @@ pub struct Audit {
 
 /// What a client has spent of its budget.
 #[derive(Clone, Copy, Debug, Default, Hash)]
-struct Spending {
+struct BudgetUse {
     /// The number of its last call when it last failed.
     calls: u32,
     /// Retries that later calls have not made up for, in millionths.
@@ -208,11 +208,11 @@ fn retries_budgeted(
         return Ok(());
     }
     let Retry { reserve, share, .. } = *retry;
-    let spending = audit.budgets.get_or_insert_with(id, Spending::default);
+    let spending = audit.budgets.get_or_insert_with(id, BudgetUse::default);
     let calls = cluster.disk(id).counter;
     let earned = u64::from(calls - spending.calls) * u64::from(share.0);
     let debt = spending.debt.saturating_sub(earned) + waits(cluster, id).count() as u64 * TOKEN;
-    *spending = Spending { calls, debt };
+    *spending = BudgetUse { calls, debt };
     cluster.refute((debt > u64::from(reserve) * TOKEN).then_some(id), |id| {
         format!("{} makes more retries than {reserve} plus {share} of its calls", cluster.name(id))
     })

@@ -70,7 +70,7 @@ enum Task {
     Take,
     Undo,
     /// The first service takes note that another step was taken.
-    Hear(u16),
+    Track(u16),
 }
 
 impl Service {
@@ -84,7 +84,7 @@ impl Service {
         match self.jobs.waiting().map(|job| job.task) {
             None => State::Idle,
             Some(Task::Undo) => State::Undoing,
-            Some(Task::Take | Task::Hear(_)) => State::Working,
+            Some(Task::Take | Task::Track(_)) => State::Working,
         }
     }
 
@@ -111,7 +111,7 @@ impl Service {
             Message::Deliver(event, of, offset) => {
                 let task = match event.what {
                     What::Done if event.step + 1 == self.step => Task::Take,
-                    What::Done => Task::Hear(event.step),
+                    What::Done => Task::Track(event.step),
                     What::Refused | What::Undone => Task::Undo,
                 };
                 self.start(ctx, event.id, task, Some((of, offset)));
@@ -166,7 +166,7 @@ impl Service {
         match task {
             Task::Take => self.take(ctx, id),
             Task::Undo => self.undo(ctx, id),
-            Task::Hear(step) => self.hear(ctx, id, step),
+            Task::Track(step) => self.on_step_done(ctx, id, step),
         }
         if let Some((of, offset)) = event {
             ctx.cx.send(ctx.rules.bus(), Message::Ack(of, offset));
@@ -184,7 +184,7 @@ impl Service {
         let unlucky = ctx.cx.rng().chance(ctx.rules.refusals);
         let effect = ctx.disk.effects.get_or_insert_with(id, Effect::default);
         if ctx.rules.idempotence && *effect != Effect::default() {
-            return recognise(ctx, id);
+            return skip_duplicate(ctx, id);
         }
         let fails = self.step + 1 == ctx.rules.failing_step;
         if std::mem::take(&mut self.refuses) || fails || unlucky {
@@ -207,7 +207,7 @@ impl Service {
         }
         let effect = ctx.disk.effects.get_or_insert_with(id, Effect::default);
         if ctx.rules.idempotence && effect.undone > 0 {
-            return recognise(ctx, id);
+            return skip_duplicate(ctx, id);
         }
         effect.undone = effect.undone.saturating_add(1);
         self.emit(ctx, id, What::Undone);
@@ -223,7 +223,7 @@ impl Service {
     }
 
     /// The first service hears of another step. Events come in any order, so it counts them all.
-    fn hear(&mut self, ctx: &mut Context<SagaChoreography>, id: Id, step: u16) {
+    fn on_step_done(&mut self, ctx: &mut Context<SagaChoreography>, id: Id, step: u16) {
         let heard = ctx.disk.heard.get_or_insert_with(id, || 1);
         *heard |= 1 << step;
         if heard.count_ones() == u32::from(ctx.rules.services) {
@@ -283,7 +283,7 @@ pub fn publish(ctx: &mut Context<SagaChoreography>) {
 }
 
 /// A service has dealt with the event before.
-fn recognise(ctx: &mut Context<SagaChoreography>, id: Id) {
+fn skip_duplicate(ctx: &mut Context<SagaChoreography>, id: Id) {
     ctx.cx.measure(Metric::Recognised, 1);
     ctx.cx.note(format_args!("has dealt with {id} before"));
 }

@@ -87,7 +87,7 @@ properties! {
 /// What the checks remember of the run. A lost disk takes none of it away.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
-    sagas: Table<Saga, Whole>,
+    sagas: Table<Saga, SagaAudit>,
     /// The sagas that have begun and have not ended.
     open: Table<Saga, ()>,
     /// How much of each service's ledger was read.
@@ -102,7 +102,7 @@ pub struct Audit {
 
 /// A saga as a whole. Sets of steps are bits.
 #[derive(Clone, Copy, Debug, Default, Hash)]
-struct Whole {
+struct SagaAudit {
     /// The steps in effect.
     there: u8,
     /// The steps that were ever taken, and those that were ever undone.
@@ -179,11 +179,11 @@ impl Audit {
         }
     }
 
-    fn whole(&mut self, saga: Saga) -> &mut Whole {
-        self.sagas.get_or_insert_with(saga, Whole::default)
+    fn whole(&mut self, saga: Saga) -> &mut SagaAudit {
+        self.sagas.get_or_insert_with(saga, SagaAudit::default)
     }
 
-    fn of(&self, saga: Saga) -> Whole {
+    fn of(&self, saga: Saga) -> SagaAudit {
         self.sagas.get(&saga).copied().unwrap_or_default()
     }
 }
@@ -230,7 +230,7 @@ fn all_or_nothing(
 ) -> Verdict {
     let changed = audit.entries.iter().map(|it| it.saga).chain(audit.lost.iter().copied());
     for saga in changed.chain(ended(cluster, id)) {
-        let Whole { there, ended: Some((completed, record)), .. } = audit.of(saga) else {
+        let SagaAudit { there, ended: Some((completed, record)), .. } = audit.of(saga) else {
             continue;
         };
         let wrong = if completed { there ^ ((1 << p.length()) - 1) } else { there };
@@ -323,7 +323,7 @@ fn open(_: &SagaOrchestration, audit: &Audit, _: &Cluster) -> Vec<Saga> {
 }
 
 fn awaited(p: &SagaOrchestration, all: &Cluster, saga: Saga) -> String {
-    let stands = |id: &NodeId| all.disk(*id).effects.get(&saga).is_some_and(Effect::stands);
+    let stands = |id: &NodeId| all.disk(*id).effects.get(&saga).is_some_and(Effect::is_visible);
     let done = (0..p.length()).map(|step| p.service(step)).filter(stands);
     let done = joined(done.map(|id| all.name(id)), ", ");
     let done = if done.is_empty() { "nothing is done".into() } else { format!("done: {done}") };

@@ -42,7 +42,7 @@ pub struct Effect {
 
 impl Effect {
     /// Whether the effect of the step is visible.
-    pub(super) fn stands(&self) -> bool {
+    pub(super) fn is_visible(&self) -> bool {
         self.done > self.undone
     }
 }
@@ -51,7 +51,7 @@ impl Effect {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Service {
     /// Its place among the services: that of its step, from 0.
-    place: u8,
+    index: u8,
     /// The jobs that it works on, by number.
     jobs: Table<u32, Job>,
     /// The number of the last job.
@@ -75,7 +75,7 @@ struct Job {
 
 impl Service {
     pub(super) fn boot(ctx: &mut Context) -> Service {
-        Service { place: ctx.cx.index() as u8, ..Service::default() }
+        Service { index: ctx.cx.index() as u8, ..Service::default() }
     }
 
     pub(super) fn state(&self) -> State {
@@ -91,7 +91,7 @@ impl Service {
             Message::Execute(saga, span) => self.on_execute(ctx, saga, span),
             Message::Compensate(saga, span) => self.on_compensate(ctx, saga, span),
             Message::Look(saga) => {
-                let there = ctx.disk.effects.get(&saga).is_some_and(Effect::stands);
+                let there = ctx.disk.effects.get(&saga).is_some_and(Effect::is_visible);
                 ctx.cx.send(from, Message::StepState { saga, there });
             }
             // These messages are for other roles.
@@ -113,7 +113,7 @@ impl Service {
             return answer(ctx, Message::Refused(saga));
         }
         if ctx.rules.idempotence {
-            let final_refusal = known.refused && !ctx.rules.is_retriable(self.place);
+            let final_refusal = known.refused && !ctx.rules.is_retriable(self.index);
             match known {
                 _ if final_refusal => return answer(ctx, Message::Refused(saga)),
                 Effect { done: 1.., .. } => return answer(ctx, Message::Executed(saga)),
@@ -179,7 +179,7 @@ impl Service {
     }
 
     fn execute(&mut self, ctx: &mut Context, saga: Saga) -> Tone {
-        let fails = u16::from(self.place) + 1 == ctx.rules.failing_step;
+        let fails = u16::from(self.index) + 1 == ctx.rules.failing_step;
         let unlucky = ctx.cx.rng().chance(ctx.rules.refusals);
         let effect = ctx.disk.effects.get_or_insert_with(saga, Effect::default);
         if std::mem::take(&mut self.refuses) || fails || unlucky {
@@ -201,7 +201,7 @@ impl Service {
         }
         let effect = ctx.disk.effects.get_or_insert_with(saga, Effect::default);
         // Without an effect there is nothing to undo; without idempotence this is not checked.
-        let undoes = effect.stands() || (!ctx.rules.idempotence && effect.done > 0);
+        let undoes = effect.is_visible() || (!ctx.rules.idempotence && effect.done > 0);
         if undoes {
             effect.undone = effect.undone.saturating_add(1);
             ctx.disk.ledger.push((saga, true));
@@ -212,7 +212,7 @@ impl Service {
     }
 
     pub(super) fn show(&self, rules: &SagaOrchestration, disk: &Disk, view: &mut NodeView) {
-        let service = &rules.services()[usize::from(self.place)];
+        let service = &rules.services()[usize::from(self.index)];
         let (step, undo) = (service.step, service.undo);
         view.field("step", step);
         view.field("compensation", undo);
@@ -258,7 +258,7 @@ fn ledger(service: &model::Service, disk: &Disk) -> LedgerView {
 /// Shows what a service has done, the latest sagas last.
 pub fn show_effects(disk: &Disk, view: &mut NodeView) {
     let first = disk.effects.len().saturating_sub(12);
-    let words = disk.effects.iter().skip(first).map(|(saga, it)| match it.stands() {
+    let words = disk.effects.iter().skip(first).map(|(saga, it)| match it.is_visible() {
         true => format!("{saga} done"),
         false if it.done > 0 => format!("{saga} undone"),
         false if it.refused => format!("{saga} refused"),

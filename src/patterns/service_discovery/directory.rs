@@ -36,7 +36,7 @@ impl Directory {
     }
 
     /// Each event begins with this: a list that is too old must not be used.
-    pub(super) fn look_at_clock(&mut self, ctx: &mut Context) {
+    pub(super) fn expire_cache(&mut self, ctx: &mut Context) {
         self.called = Unhashed::default();
         watch(&mut self.copy, ctx.cx.monotonic(), Timer::Expiry, ctx.cx);
     }

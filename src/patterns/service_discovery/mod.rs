@@ -90,7 +90,7 @@ pub struct Call {
 }
 
 /// The number of a request to the registry among those of its instance.
-type Number = u32;
+type RequestId = u32;
 
 messages! {
     /// A message.
@@ -98,12 +98,12 @@ messages! {
     #[allow(missing_docs)]
     pub enum Message as Kind {
         /// An instance starts, or was not checked for long, and wants to be listed.
-        Register(Number), Diamond, Leading;
+        Register(RequestId), Diamond, Leading;
         /// An instance is about to stop, and gives the id that it has registered with; or no id, but the name of the
         /// service.
-        Deregister(Number, Option<NodeId>), Diamond, Bad;
+        Deregister(RequestId, Option<NodeId>), Diamond, Bad;
         /// Nobody is registered under the given name any more.
-        Deregistered(Number), Ring, Quiet;
+        Deregistered(RequestId), Ring, Quiet;
         /// The registry asks an instance whether it works, and says when it asks.
         Check(Time) = "GET /health", Dot, Quiet;
         /// The instance works.
@@ -292,7 +292,7 @@ pub struct Disk {
     /// Registry: how often the list has changed.
     revision: u32,
     /// Instance: the number of its last request to the registry. Client: the number of its last call.
-    number: Number,
+    number: RequestId,
     /// Client: how many calls have succeeded, for the checks.
     successes: Unhashed<u32>,
 }
@@ -381,7 +381,7 @@ impl Pattern for ServiceDiscovery {
             (Node::Registry(registry), message) => registry.on_message(ctx, from, message),
             (Node::Instance(instance), message) => instance.on_message(ctx, from, message),
             (Node::Proxy(it), message) => {
-                it.look_at_clock(ctx);
+                it.expire_cache(ctx);
                 match message {
                     Message::Request(call) => it.call(ctx, call),
                     Message::Response(call) => ctx.cx.send(call.client, message),
@@ -395,7 +395,7 @@ impl Pattern for ServiceDiscovery {
                 }
             }
             (Node::Client(state, it), message) => {
-                it.look_at_clock(ctx);
+                it.expire_cache(ctx);
                 let open = |call: Call| call.number == ctx.disk.number;
                 match message {
                     Message::Response(call) if open(call) => end(state, ctx, Calling::Idle),
@@ -426,13 +426,13 @@ impl Pattern for ServiceDiscovery {
             Node::Proxy(it) | Node::Client(_, it)
                 if matches!(timer, Timer::Refresh | Timer::Expiry) =>
             {
-                it.look_at_clock(ctx);
+                it.expire_cache(ctx);
                 if timer == Timer::Refresh {
                     it.on_refresh_due(ctx);
                 }
             }
             Node::Client(state, it) => {
-                it.look_at_clock(ctx);
+                it.expire_cache(ctx);
                 match timer {
                     Timer::Call => {
                         it.forget_calls();
@@ -467,11 +467,11 @@ impl Pattern for ServiceDiscovery {
         match node {
             Node::Instance(instance) => instance.on_input(ctx, *input),
             Node::Client(Calling::Waiting, it) => {
-                it.look_at_clock(ctx);
+                it.expire_cache(ctx);
                 ctx.cx.note("waits for the answer to its last call");
             }
             Node::Client(state, it) => {
-                it.look_at_clock(ctx);
+                it.expire_cache(ctx);
                 begin(state, it, ctx);
             }
             // The other roles have no inputs.

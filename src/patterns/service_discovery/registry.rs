@@ -1,6 +1,6 @@
 //! The registry: which instances there are, and which of them have passed their last check.
 
-use super::{Context, Disk, INSTANCE, Message, Metric, Mode, Number, ServiceDiscovery, Timer};
+use super::{Context, Disk, INSTANCE, Message, Metric, Mode, RequestId, ServiceDiscovery, Timer};
 use crate::common::quorum::NodeSet;
 use kernel::table::Table;
 use pattern::prelude::*;
@@ -16,7 +16,7 @@ pub struct Registry {
 #[derive(Clone, Copy, Debug, Default, Hash)]
 pub struct Entry {
     /// The number of its last request. An earlier one may come later, and changes nothing.
-    last: Number,
+    last: RequestId,
     /// If it is registered: until when its last successful check counts.
     passing: Option<Time>,
 }
@@ -77,7 +77,7 @@ impl Registry {
                 if ctx.rules.mode == Mode::Mesh {
                     self.subscribers.insert(from, asked);
                 }
-                ctx.tell(from, asked);
+                ctx.send_list(from, asked);
             }
             // These messages are for other roles.
             _ => {}
@@ -99,14 +99,16 @@ impl Registry {
             ctx.disk.listed = listed;
             ctx.disk.revision += 1;
             ctx.cx.measure(Metric::Listed, listed.len().into());
-            self.subscribers.iter().for_each(|(subscriber, asked)| ctx.tell(*subscriber, *asked));
+            self.subscribers
+                .iter()
+                .for_each(|(subscriber, asked)| ctx.send_list(*subscriber, *asked));
         }
     }
 }
 
 impl Context<'_, '_> {
     /// Sends the list to somebody who has asked for it then.
-    fn tell(&mut self, to: NodeId, asked: Time) {
+    fn send_list(&mut self, to: NodeId, asked: Time) {
         let Disk { revision, listed, .. } = *self.disk;
         self.cx.send(to, Message::Instances { asked, revision, listed });
     }

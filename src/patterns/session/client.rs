@@ -140,7 +140,7 @@ impl Client {
     }
 
     /// The client gives up a read. With a cache, it shows what the cache has.
-    pub(super) fn on_impatience(&mut self, ctx: &mut Context) {
+    pub(super) fn on_read_deadline(&mut self, ctx: &mut Context) {
         let Some(&Waiting { request: Request::Get(key), since, .. }) = self.requests.waiting()
         else {
             return ctx.cx.bug("no read is in flight");

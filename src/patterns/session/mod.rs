@@ -299,7 +299,7 @@ impl Pattern for SessionGuarantees {
             (Node::Primary(it), Timer::Resend) => it.on_resend(ctx),
             (Node::Replica(it), Timer::Replay) => it.on_replay(ctx),
             (Node::Client(it), Timer::Request(_)) => it.on_timeout(ctx),
-            (Node::Client(it), Timer::Patience(_)) => it.on_impatience(ctx),
+            (Node::Client(it), Timer::Patience(_)) => it.on_read_deadline(ctx),
             (Node::Client(it), Timer::Workload) => it.on_workload(ctx),
             (Node::Primary(_) | Node::Replica(_) | Node::Client(_), _) => {
                 ctx.cx.bug("a timer of another role expired")

@@ -23,14 +23,14 @@ states! {
 #[derive(Clone, Debug, Hash)]
 pub struct Primary {
     /// What it knows of the replicas, by their index.
-    replicas: Vec<Known>,
+    replicas: Vec<ReplicaStatus>,
     /// Whether the retransmission timeout is running.
     resending: bool,
 }
 
 /// What the primary knows of a replica.
 #[derive(Clone, Copy, Debug, Default, Hash)]
-struct Known {
+struct ReplicaStatus {
     /// The last log position that was sent to it.
     sent: Lsn,
     /// The progress that it has reported.
@@ -53,7 +53,7 @@ impl Primary {
     /// Starts with the log on the disk, and asks the replicas to subscribe again.
     pub(super) fn boot(ctx: &mut Context) -> Primary {
         let last = ctx.disk.log.gapless();
-        let known = Known { sent: last, ..Known::default() };
+        let known = ReplicaStatus { sent: last, ..ReplicaStatus::default() };
         let replicas = vec![known; ctx.rules.replicas.into()];
         ctx.cx.measure(Metric::Behind, last * Lsn::from(ctx.rules.replicas));
         if last > 0 {
@@ -145,7 +145,7 @@ impl Primary {
     /// A replica reports its progress. If reports overtake each other, the older one only causes
     /// entries to be sent twice.
     fn on_progress(&mut self, ctx: &mut Context, replica: NodeId, has: Progress, sent: Lsn) {
-        *self.known(replica) = Known { sent, has };
+        *self.known(replica) = ReplicaStatus { sent, has };
         self.ship(ctx, replica);
         self.await_replicas(ctx);
     }
@@ -166,14 +166,14 @@ impl Primary {
     }
 
     /// What it knows of a replica. The replicas follow the primary in the order of nodes.
-    fn known(&mut self, replica: NodeId) -> &mut Known {
+    fn known(&mut self, replica: NodeId) -> &mut ReplicaStatus {
         &mut self.replicas[replica.index() - 1]
     }
 
     pub(super) fn show(&self, rules: &SessionGuarantees, disk: &Disk, view: &mut NodeView) {
         let everywhere = self.replicas.iter().map(|it| it.has.replayed).min().unwrap_or_default();
         disk.log.show(view, &|lsn| lsn <= everywhere);
-        let mut each = |name, value: fn(&Known) -> Lsn| {
+        let mut each = |name, value: fn(&ReplicaStatus) -> Lsn| {
             let all = (0..).map(|place| rules.name(rules.replica(place))).zip(&self.replicas);
             let words = all.map(|(name, known)| format!("{name}: {}", value(known)));
             view.field(name, joined(words, ", "));

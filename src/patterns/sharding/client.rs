@@ -62,7 +62,7 @@ impl Client {
         let op = own_request(ctx);
         if self.requests.is_idle() {
             ctx.cx.workload(op.to_string());
-            self.give(ctx, op);
+            self.submit(ctx, op);
         }
     }
 
@@ -73,7 +73,7 @@ impl Client {
     }
 
     /// A request of the user, or of the workload.
-    pub(super) fn give(&mut self, ctx: &mut Context, op: Op) {
+    pub(super) fn submit(&mut self, ctx: &mut Context, op: Op) {
         self.requests.push(op);
         self.start_next(ctx);
     }

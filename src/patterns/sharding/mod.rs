@@ -348,7 +348,7 @@ impl Pattern for Sharding {
                 it.take_over(ctx, from, epoch, items);
             }
             (Node::Shard(it), Message::TransferResponse(epoch, keys)) => {
-                it.let_go(ctx, epoch, &keys);
+                it.release_keys(ctx, epoch, &keys);
             }
 
             (Node::Client(it), Message::Response(_, serial, value)) => {
@@ -397,9 +397,9 @@ impl Pattern for Sharding {
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Sharding>) {
         let ctx = &mut Context::new(self, disk, cx);
         match (node, *input) {
-            (Node::Client(it), Input::Put(key, value)) => it.give(ctx, Op::Put(key, value)),
-            (Node::Client(it), Input::Get(key)) => it.give(ctx, Op::Get(key)),
-            (Node::Client(it), Input::Scan) => it.give(ctx, Op::Scan),
+            (Node::Client(it), Input::Put(key, value)) => it.submit(ctx, Op::Put(key, value)),
+            (Node::Client(it), Input::Get(key)) => it.submit(ctx, Op::Get(key)),
+            (Node::Client(it), Input::Scan) => it.submit(ctx, Op::Scan),
             (Node::Controller(it), Input::Add(shard)) => it.change(ctx, Change::Add(shard)),
             (Node::Controller(it), Input::Remove(shard)) => it.change(ctx, Change::Remove(shard)),
             (Node::Controller(it), Input::Move(key, to)) => it.change(ctx, Change::Move(key, to)),

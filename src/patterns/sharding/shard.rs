@@ -56,7 +56,7 @@ impl Shard {
         }
         let mut server = Shard { id, owned, state: State::Steady, parked: Parked::default() };
         server.hand_over(ctx);
-        server.take_stock(ctx);
+        server.refresh_state(ctx);
         server
     }
 
@@ -134,7 +134,7 @@ impl Shard {
             ctx.disk.map = map;
             self.hand_over(ctx);
             self.unpark(ctx);
-            self.take_stock(ctx);
+            self.refresh_state(ctx);
         }
         self.report(ctx);
     }
@@ -189,12 +189,12 @@ impl Shard {
         }
         ctx.cx.send(from, Message::TransferResponse(epoch, keys));
         self.unpark(ctx);
-        self.take_stock(ctx);
+        self.refresh_state(ctx);
         self.report(ctx);
     }
 
     /// The new owner has the keys, so they can be deleted here.
-    pub(super) fn let_go(&mut self, ctx: &mut Context, epoch: Epoch, keys: &[KeyId]) {
+    pub(super) fn release_keys(&mut self, ctx: &mut Context, epoch: Epoch, keys: &[KeyId]) {
         if ctx.rules.ownership_check && epoch != ctx.disk.map.epoch {
             // Of an earlier handover: the key may have come back since.
             return;
@@ -203,7 +203,7 @@ impl Shard {
         if self.leaving(ctx.disk) == 0 {
             ctx.cx.cancel_timer(Timer::Handover);
         }
-        self.take_stock(ctx);
+        self.refresh_state(ctx);
         self.report(ctx);
     }
 
@@ -229,7 +229,7 @@ impl Shard {
     }
 
     /// Updates everything that depends on its keys and its map.
-    fn take_stock(&mut self, ctx: &mut Context) {
+    fn refresh_state(&mut self, ctx: &mut Context) {
         self.state = if self.awaited(ctx.disk) != 0 {
             State::AwaitingKeys
         } else if self.leaving(ctx.disk) != 0 {

@@ -248,7 +248,7 @@ impl Pattern for SplitBrain {
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<SplitBrain>) {
         match timer {
-            Timer::Beat => self.beat(node, disk, cx),
+            Timer::Beat => self.send_heartbeat(node, disk, cx),
             Timer::Write => {
                 cx.set_every(Timer::Write, self.every);
                 if self.write(node, disk, cx) {
@@ -311,12 +311,12 @@ impl Pattern for SplitBrain {
 
 impl SplitBrain {
     /// The number of nodes that must store a write, if so many are reachable.
-    fn needed(&self, reachable: u16) -> u16 {
+    fn write_quorum(&self, reachable: u16) -> u16 {
         if self.quorum { majority(self.nodes) } else { reachable }
     }
 
     /// Sends a heartbeat to the others, and finds out which of them are running.
-    fn beat(&self, node: &mut Node, disk: &mut Disk, cx: &mut Cx<SplitBrain>) {
+    fn send_heartbeat(&self, node: &mut Node, disk: &mut Disk, cx: &mut Cx<SplitBrain>) {
         cx.set_timer(Timer::Beat, self.beat);
         let (me, now) = (cx.me(), cx.monotonic());
         let fresh = |at: &Option<Time>| at.is_some_and(|at| now.since(at) < self.timeout);
@@ -327,7 +327,7 @@ impl SplitBrain {
         }
         node.reachable = node.last_heard.iter().flatten().count() as u16;
         let first = node.last_heard.iter().position(Option::is_some) == Some(me.index());
-        let state = match (node.reachable < self.needed(node.reachable), first) {
+        let state = match (node.reachable < self.write_quorum(node.reachable), first) {
             (true, _) => State::Stalled,
             (false, true) => State::Primary,
             (false, false) => State::Standby,
@@ -366,7 +366,7 @@ impl SplitBrain {
 
     /// Commits if enough have stored the write; otherwise waits for the next answer.
     fn commit(&self, node: &mut Node, disk: &mut Disk, cx: &mut Cx<SplitBrain>) {
-        let needed = self.needed(node.reachable);
+        let needed = self.write_quorum(node.reachable);
         if let Some((write, stored)) = node.pending.take_if(|(_, stored)| stored.len() >= needed) {
             cx.note(format_args!("commits {write} with {} nodes", stored.len()));
             disk.committed = write;

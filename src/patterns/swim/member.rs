@@ -1,6 +1,6 @@
 //! A running member: its probes, and what it knows of the others.
 
-use super::{Knows, Message, Metric, Opinion, Status, Swim, Target, Timer, Update, Verb};
+use super::{MemberState, Message, Metric, Opinion, Status, Swim, Target, Timer, Update, Verb};
 use kernel::rng::Rng;
 use kernel::table::Table;
 use pattern::prelude::*;
@@ -8,7 +8,7 @@ use pattern::prelude::*;
 /// A running member.
 #[derive(Clone, Debug, Hash)]
 pub struct Member {
-    pub state: Knows,
+    pub state: MemberState,
     pub incarnation: u16,
     /// Members of which it has heard something, and when. All others are alive with incarnation 0.
     pub known: Table<NodeId, (Opinion, Time)>,
@@ -32,7 +32,7 @@ impl Member {
     /// A member that starts takes all others for alive.
     pub fn new(it: &Swim, cx: &mut Cx<Swim>) -> Member {
         Member {
-            state: Knows::AllAlive,
+            state: MemberState::AllAlive,
             incarnation: 0,
             known: Table::default(),
             news: Vec::new(),
@@ -91,7 +91,7 @@ impl Member {
             if status != Status::Alive && incarnation >= self.incarnation {
                 self.incarnation = incarnation.saturating_add(1);
                 cx.note(format_args!("refutes that it is {}", status.word()));
-                self.pass_on(about);
+                self.disseminate(about);
             }
             return;
         }
@@ -100,7 +100,7 @@ impl Member {
             return;
         }
         self.known.insert(about, (opinion, cx.monotonic()));
-        self.pass_on(about);
+        self.disseminate(about);
         if before.status == Status::Suspect {
             cx.cancel_timer(Timer::Suspicion(about));
         }
@@ -110,7 +110,7 @@ impl Member {
         self.update_state(cx);
     }
 
-    fn pass_on(&mut self, about: NodeId) {
+    fn disseminate(&mut self, about: NodeId) {
         self.news.retain(|(it, _)| *it != about);
         self.news.insert(0, (about, 0));
     }
@@ -118,14 +118,14 @@ impl Member {
     fn update_state(&mut self, cx: &mut Cx<Swim>) {
         let knows = |status| self.known.iter().any(|(_, (it, _))| it.status == status);
         let state = match (knows(Status::Suspect), knows(Status::Dead)) {
-            (true, _) => Knows::Suspicion,
-            (false, true) => Knows::Death,
-            (false, false) => Knows::AllAlive,
+            (true, _) => MemberState::Suspicion,
+            (false, true) => MemberState::Death,
+            (false, false) => MemberState::AllAlive,
         };
         if state != self.state {
             self.state = state;
-            cx.measure(Metric::Suspicion, (state == Knows::Suspicion).into());
-            cx.measure(Metric::Death, (state == Knows::Death).into());
+            cx.measure(Metric::Suspicion, (state == MemberState::Suspicion).into());
+            cx.measure(Metric::Death, (state == MemberState::Death).into());
         }
     }
 

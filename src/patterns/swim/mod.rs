@@ -27,6 +27,7 @@ mod bugs;
 mod member;
 mod properties;
 
+pub use crate::compat::swim::*;
 use member::Member;
 use pattern::prelude::*;
 use properties::{Audit, PROPERTIES};
@@ -155,7 +156,7 @@ timers! {
 
 states! {
     /// What a member knows of the others.
-    pub enum Knows {
+    pub enum MemberState {
         AllAlive = "All alive": Quiet at (15, 80);
         /// At least one member is suspected.
         Suspicion = "Some suspect": Trying at (50, 15);
@@ -177,7 +178,7 @@ metrics! {
 }
 
 roles! {
-    MEMBER = Role { name: "member", diagram: Knows::DIAGRAM, ..Role::NODE };
+    MEMBER = Role { name: "member", diagram: MemberState::DIAGRAM, ..Role::NODE };
 }
 
 const INFO: Info = Info {

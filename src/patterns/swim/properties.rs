@@ -1,7 +1,7 @@
 //! The properties of SWIM: a suspected member has time to refute, and all learn who is down. A running member
 //! can still be declared dead.
 
-use super::{Knows, Opinion, Status, Swim};
+use super::{MemberState, Opinion, Status, Swim};
 use kernel::ids::RecordId;
 use kernel::table::Table;
 use pattern::prelude::*;
@@ -42,7 +42,7 @@ properties! {
 }
 
 fn has_doubts(_: &Swim, _: &Audit, all: &Cluster<Swim>, id: NodeId) -> bool {
-    all.node(id).is_some_and(|member| member.state != Knows::AllAlive)
+    all.node(id).is_some_and(|member| member.state != MemberState::AllAlive)
 }
 
 /// The member that another has declared dead in its last event.

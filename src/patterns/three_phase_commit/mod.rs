@@ -252,7 +252,7 @@ impl Pattern for ThreePhaseCommit {
         process.decided = Unhashed(None);
         match timer {
             Timer::Answer => process.proceed(ctx),
-            Timer::Silence => process.end_silence(ctx),
+            Timer::Silence => process.on_leader_timeout(ctx),
             Timer::Workload => {
                 self.workload().due(ctx.cx);
                 if process.is_idle() {

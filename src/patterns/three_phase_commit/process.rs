@@ -119,7 +119,7 @@ impl Process {
             (Message::CanCommit(_, op), None) if votes_yes => {
                 self.vote(tid, op, ctx);
                 ctx.cx.send(from, Message::Yes(tid));
-                self.listen(ctx);
+                self.await_leader(ctx);
             }
             (Message::CanCommit(..), None) => {
                 self.refuses = false;
@@ -225,7 +225,7 @@ impl Process {
             Step::Decision => Message::DecisionRequest(tid),
         };
         self.lead = Some(Lead { step, answered: NodeSet::of(ctx.cx.me()) });
-        ctx.tell(request);
+        ctx.broadcast(request);
         ctx.cx.cancel_timer(Timer::Silence);
         ctx.cx.set_timer(Timer::Answer, ctx.rules.timeout);
     }
@@ -236,25 +236,25 @@ impl Process {
         if !recovering {
             self.lead = None;
             ctx.cx.cancel_timer(Timer::Answer);
-            self.listen(ctx);
+            self.await_leader(ctx);
         }
     }
 
     /// Waits for the one that leads. The first participant loses patience first, so that two seldom begin to
     /// lead at the same time.
-    fn listen(&self, ctx: &mut Context) {
-        let patience = ctx.rules.timeout * (2 + u64::from(ctx.cx.me().0));
-        ctx.cx.set_timer(Timer::Silence, patience);
+    fn await_leader(&self, ctx: &mut Context) {
+        let timeout = ctx.rules.timeout * (2 + u64::from(ctx.cx.me().0));
+        ctx.cx.set_timer(Timer::Silence, timeout);
     }
 
     /// It has heard nothing for too long.
-    pub(super) fn end_silence(&mut self, ctx: &mut Context) {
+    pub(super) fn on_leader_timeout(&mut self, ctx: &mut Context) {
         let Some(open) = &self.open else { return ctx.cx.bug("no transaction is open") };
         if ctx.rules.termination {
             self.terminate(ctx);
         } else {
             ctx.cx.send(THE_COORDINATOR, Message::DecisionRequest(open.tid));
-            self.listen(ctx);
+            self.await_leader(ctx);
         }
     }
 
@@ -263,7 +263,7 @@ impl Process {
         let Some(Open { tid, .. }) = self.open else {
             return ctx.cx.bug("no transaction is open");
         };
-        ctx.tell(Message::decision(tid, commit));
+        ctx.broadcast(Message::decision(tid, commit));
         self.learn(tid, commit, ctx);
         self.decided = Unhashed(Some((tid, missing)));
     }
@@ -330,7 +330,7 @@ impl Context<'_, '_> {
     }
 
     /// Sends a message to all other processes.
-    fn tell(&mut self, message: Message) {
+    fn broadcast(&mut self, message: Message) {
         for other in self.all().without(NodeSet::of(self.cx.me())).iter() {
             self.cx.send(other, message);
         }

@@ -23,7 +23,8 @@ use crate::common::blocking::liveness::{
     timers_work, users_connected,
 };
 use crate::common::blocking::{
-    Blocking, Kind, Metric, Origin, Outcome, Service, Terms, Threads, Timer, awaited, handlers,
+    Blocking, Kind, Metric, Origin, Outcome, RequestPolicy, Service, Threads, Timer, awaited,
+    handlers,
 };
 use crate::common::goodput::idle;
 use pattern::prelude::*;
@@ -174,9 +175,9 @@ impl Blocking for Timeout {
         vec![("threads", self.threads, self.queue)]
     }
 
-    fn terms(&self, service: NodeId, _: u8) -> Terms {
+    fn terms(&self, service: NodeId, _: u8) -> RequestPolicy {
         let next = service.0 + 1;
-        Terms {
+        RequestPolicy {
             pool: 0,
             work: self.work,
             slow: self.slow,

@@ -116,7 +116,7 @@ impl Service {
                 if let Some(at) = self.waiting(job) {
                     self.jobs[at].missed = !hit;
                     self.call_ended(ctx, at, Tone::Good);
-                    self.go_on(ctx, at);
+                    self.resume(ctx, at);
                 }
             }
             Message::Failure { job } => self.call_failed(ctx, job),
@@ -127,7 +127,7 @@ impl Service {
     pub(super) fn on_work(&mut self, ctx: &mut Context, job: u32) {
         self.ended.clear();
         if let Some(at) = self.jobs.iter().position(|it| it.number == job) {
-            self.go_on(ctx, at);
+            self.resume(ctx, at);
         }
     }
 
@@ -202,7 +202,7 @@ impl Service {
     }
 
     /// Takes the next step of a job.
-    fn go_on(&mut self, ctx: &mut Context, at: usize) {
+    fn resume(&mut self, ctx: &mut Context, at: usize) {
         let job = &mut self.jobs[at];
         job.step += 1;
         match steps(self.role).get(job.step).copied() {

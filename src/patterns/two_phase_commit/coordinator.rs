@@ -86,7 +86,7 @@ impl Coordinator {
             if let Some(open) = coordinator.open.get_mut(&tid) {
                 open.span = open.root.open(ctx.cx, "commit, recovered");
             }
-            coordinator.tell_commit(ctx, tid);
+            coordinator.send_commit(ctx, tid);
         }
         coordinator
     }
@@ -150,7 +150,7 @@ impl Coordinator {
     /// A vote arrives. One No is enough to abort; it takes all to commit. Without that safeguard it
     /// takes more than half of them, as if this were consensus.
     fn on_vote(&mut self, ctx: &mut Context, from: NodeId, tid: Tid, vote: bool) {
-        let Some(place) = ctx.rules.place(from) else {
+        let Some(place) = ctx.rules.participant_index(from) else {
             return ctx.cx.bug("the sender is not a participant");
         };
         let Some(open) = self.open.get_mut(&tid) else {
@@ -202,7 +202,7 @@ impl Coordinator {
         let committing = Phase::Committing { acked: Members::default() };
         let collecting = std::mem::replace(&mut open.phase, committing);
         answer(ctx, collecting, Decision::Commit);
-        self.tell_commit(ctx, tid);
+        self.send_commit(ctx, tid);
     }
 
     /// Decides to abort, tells all that have not aborted already, and forgets the transaction. This
@@ -221,7 +221,7 @@ impl Coordinator {
     }
 
     /// Second phase: tells those who have not acknowledged a commit, and tells them again later.
-    pub(super) fn tell_commit(&mut self, ctx: &mut Context, tid: Tid) {
+    pub(super) fn send_commit(&mut self, ctx: &mut Context, tid: Tid) {
         let Some(open) = self.open.get(&tid) else {
             return ctx.cx.bug("the transaction is not open");
         };
@@ -235,7 +235,7 @@ impl Coordinator {
     /// An acknowledgement arrives. After the last one, the transaction is forgotten. If a crash
     /// loses the end record, the commit is only sent once more.
     fn on_ack(&mut self, ctx: &mut Context, from: NodeId, tid: Tid) {
-        let Some(place) = ctx.rules.place(from) else {
+        let Some(place) = ctx.rules.participant_index(from) else {
             return ctx.cx.bug("the sender is not a participant");
         };
         // Without the transaction it is a second copy, after the last.

@@ -292,7 +292,7 @@ impl TwoPhaseCommit {
     }
 
     /// A participant's place among them; none if the node is none.
-    fn place(&self, node: NodeId) -> Option<u8> {
+    fn participant_index(&self, node: NodeId) -> Option<u8> {
         let place = node.0.checked_sub(self.coordinators)?;
         (place < self.participants).then_some(place as u8)
     }
@@ -379,7 +379,7 @@ impl Pattern for TwoPhaseCommit {
         let ctx = &mut Context::new(self, disk, cx);
         match (&mut node.role, timer) {
             (RoleState::Coordinator(it), Timer::Vote(tid)) => it.give_up(ctx, tid),
-            (RoleState::Coordinator(it), Timer::Ack(tid)) => it.tell_commit(ctx, tid),
+            (RoleState::Coordinator(it), Timer::Ack(tid)) => it.send_commit(ctx, tid),
             (RoleState::Participant(it), Timer::Lock(tid)) => it.give_up(ctx, tid),
             (RoleState::Participant(it), Timer::Decision(tid)) => it.inquire(ctx, tid),
             (RoleState::Client(it), Timer::Request(number)) => it.give_up(ctx, number),

@@ -34,7 +34,7 @@ states! {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Participant {
     /// Its place among the participants.
-    place: u8,
+    index: u8,
     /// What is in its rows.
     pub(super) values: Vec<u32>,
     /// The transactions that are not decided here.
@@ -96,10 +96,10 @@ impl Participant {
     /// anything else can happen to them. What it had voted on without a record is forgotten.
     pub(super) fn boot(ctx: &mut Context) -> Participant {
         let values = vec![0; usize::from(ctx.rules.rows)];
-        let place = ctx.cx.index() as u8;
+        let index = ctx.cx.index() as u8;
         // What was reported before a crash may no longer be so.
         let reported = [u32::MAX; 2];
-        let mut participant = Participant { place, values, reported, ..Participant::default() };
+        let mut participant = Participant { index, values, reported, ..Participant::default() };
         for record in &ctx.disk.log {
             match *record {
                 Record::Prepared(tid, work) => {
@@ -298,8 +298,8 @@ impl Participant {
         }
         ctx.cx.send(ctx.rules.coordinator(tid), Message::DecisionRequest(tid));
         if job.stage != Stage::Inquiring {
-            for place in job.work.members.iter().filter(|place| *place != self.place) {
-                ctx.cx.send(ctx.rules.participant(place), Message::DecisionRequest(tid));
+            for index in job.work.members.iter().filter(|index| *index != self.index) {
+                ctx.cx.send(ctx.rules.participant(index), Message::DecisionRequest(tid));
             }
         }
     }
@@ -323,9 +323,9 @@ impl Participant {
     fn on_undecided(&mut self, ctx: &mut Context, from: NodeId, tid: Tid) {
         // It may have been decided meanwhile.
         let Some(job) = self.open.get_mut(&tid) else { return };
-        match (&mut job.stage, ctx.rules.place(from)) {
-            (Stage::Asking(undecided) | Stage::Blocked(undecided), Some(place)) => {
-                *undecided = undecided.with(place);
+        match (&mut job.stage, ctx.rules.participant_index(from)) {
+            (Stage::Asking(undecided) | Stage::Blocked(undecided), Some(index)) => {
+                *undecided = undecided.with(index);
             }
             // The coordinator is there, and will decide.
             (Stage::Inquiring | Stage::Asking(_) | Stage::Blocked(_), None) => {
@@ -339,7 +339,7 @@ impl Participant {
     /// Carries out a commit.
     fn write(&mut self, rules: &TwoPhaseCommit, work: Work) {
         for (slot, value) in (0..).zip(&mut self.values) {
-            if Rows::one(rules, self.place, slot).meets(work.rows) {
+            if Rows::one(rules, self.index, slot).meets(work.rows) {
                 *value = work.value;
             }
         }
@@ -375,7 +375,7 @@ impl Participant {
             view.badge("No", "votes No the next time");
         }
         let rows = (0..).zip(&self.values).map(|(slot, value)| {
-            let row = Rows::one(rules, self.place, slot);
+            let row = Rows::one(rules, self.index, slot);
             let holds = |job: &Job| job.in_doubt() && job.work.rows.meets(row);
             let holder = self.open.iter().find(|(_, job)| holds(job));
             let tone = if holder.is_some() { Tone::Trying } else { Tone::Quiet };

@@ -112,7 +112,7 @@ impl Audit {
     pub(super) fn observe(&mut self, p: &TwoPhaseCommit, cluster: &Cluster, id: NodeId) {
         for step in steps(cluster, id) {
             self.count_votes(p, id, *step);
-            match (*step, p.place(id)) {
+            match (*step, p.participant_index(id)) {
                 (Step::Began(tid, _, request), _) => {
                     self.begun.get_or_insert_with(request, || (tid, cluster.record));
                 }
@@ -152,7 +152,9 @@ impl Audit {
                 self.sound.insert(tid, ());
             }
             Step::Voted(tid, true) => {
-                if let (Some(missing), Some(place)) = (self.missing.get_mut(&tid), p.place(id)) {
+                if let (Some(missing), Some(place)) =
+                    (self.missing.get_mut(&tid), p.participant_index(id))
+                {
                     *missing = missing.without(Members::of(place));
                 }
             }
@@ -200,7 +202,7 @@ fn decisions<'a>(cluster: &'a Cluster, id: NodeId) -> impl Iterator<Item = (Tid,
 }
 
 fn has_decided(p: &TwoPhaseCommit, _: &Audit, cluster: &Cluster, id: NodeId) -> bool {
-    p.place(id).is_some() && decisions(cluster, id).next().is_some()
+    p.participant_index(id).is_some() && decisions(cluster, id).next().is_some()
 }
 
 /// AC1, after an event of a machine: its decisions are the same as those of the others.
@@ -300,7 +302,7 @@ fn non_blocking(p: &TwoPhaseCommit, _: &mut Audit, cluster: &Cluster, id: NodeId
 /// After an event of a participant: its rows have their committed values, unless a transaction in doubt hides
 /// them. If it is down, it has a log to recover them from.
 fn durable(p: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let Some(place) = p.place(id) else { return Ok(()) };
+    let Some(place) = p.participant_index(id) else { return Ok(()) };
     for slot in 0..p.rows {
         let Some(&(value, record)) = audit.rows.get(&(id, slot)) else { continue };
         let row = Rows::one(p, place, slot);

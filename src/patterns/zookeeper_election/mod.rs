@@ -23,10 +23,10 @@
 mod bugs;
 mod properties;
 
-use crate::common::connection::{Connection, News, excessive_drift};
+use crate::common::connection::{Connection, SessionEvent, excessive_drift};
 use crate::common::replicated::{Message as Replication, Role as ServerRole};
 use crate::common::service::{Answer, Command, DiskOf, MessageOf, Request, Server};
-use crate::common::service::{Session, Store, Terms, Timer};
+use crate::common::service::{Session, SessionConfig, Store, Timer};
 use kernel::action::Action;
 use pattern::prelude::*;
 use pattern::widget::{Cell, QueueView};
@@ -319,11 +319,11 @@ impl Pattern for ZookeeperElection {
             (Node::Candidate(it), Message::Answer(session, answer)) => {
                 self.rejoin_if_over(it, disk, cx);
                 match it.connection.on_answer(from, session, answer, cx) {
-                    Some(News::Opened) => {
+                    Some(SessionEvent::Opened) => {
                         it.connection.request(Request::Command(Command::Change(Create)), cx)
                     }
-                    Some(News::Reply(reply)) => self.on_reply(it, reply, cx),
-                    Some(News::Expired) => self.rejoin(it, disk, Span::ZERO, cx),
+                    Some(SessionEvent::Reply(reply)) => self.on_reply(it, reply, cx),
+                    Some(SessionEvent::Expired) => self.rejoin(it, disk, Span::ZERO, cx),
                     None => {}
                 }
             }
@@ -431,9 +431,9 @@ impl Pattern for ZookeeperElection {
 }
 
 impl ZookeeperElection {
-    fn terms(&self) -> Terms {
+    fn terms(&self) -> SessionConfig {
         let ZookeeperElection { servers, tick, session_timeout, .. } = *self;
-        Terms { servers, heartbeat: tick, length: session_timeout }
+        SessionConfig { servers, heartbeat: tick, length: session_timeout }
     }
 
     /// Candidate: begins a session after some time.
@@ -481,7 +481,7 @@ impl ZookeeperElection {
         match (it.state, reply) {
             (Electing::Joining, Reply::Created(znode)) => {
                 it.znode = znode;
-                look(it, cx);
+                check_lowest(it, cx);
             }
             (Electing::Looking, Reply::Children(znodes)) => {
                 let lower = || znodes.iter().copied().filter(|znode| *znode < it.znode);
@@ -494,7 +494,7 @@ impl ZookeeperElection {
                 }
             }
             (Electing::Watching, Reply::Deleted(znode)) if znode == it.watched => {
-                if self.looks_again { look(it, cx) } else { lead(it, cx) }
+                if self.looks_again { check_lowest(it, cx) } else { lead(it, cx) }
             }
             (_, Reply::Created(_) | Reply::Children(_) | Reply::Deleted(_)) => {}
         }
@@ -502,7 +502,7 @@ impl ZookeeperElection {
 }
 
 /// Candidate: asks whether its znode is the lowest.
-fn look(it: &mut Candidate, cx: &mut Cx<ZookeeperElection>) {
+fn check_lowest(it: &mut Candidate, cx: &mut Cx<ZookeeperElection>) {
     it.state = Electing::Looking;
     it.connection.request(Request::Question(Question::GetChildren), cx);
 }

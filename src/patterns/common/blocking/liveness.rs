@@ -1,6 +1,6 @@
 //! The liveness properties of these services: every thread comes back, and users get what they want.
 
-use super::{Blocking, FIRST, Node, Service, Terms};
+use super::{Blocking, FIRST, Node, RequestPolicy, Service};
 use crate::common::goodput::{Capacity, Load};
 use crate::common::pool::Pool;
 use pattern::prelude::*;
@@ -32,7 +32,7 @@ pub(crate) fn timers_work<P: Blocking>(rules: &P, _: &P::Audit, cluster: &Cluste
 }
 
 /// The services that a request for something passes.
-fn path<P: Blocking>(rules: &P, wanted: u8) -> Vec<(NodeId, Terms)> {
+fn path<P: Blocking>(rules: &P, wanted: u8) -> Vec<(NodeId, RequestPolicy)> {
     let step = |id| (id, rules.terms(id, wanted));
     gathered(std::iter::successors(Some(step(FIRST)), |(_, terms)| terms.next.map(step)))
 }
@@ -67,7 +67,7 @@ pub(crate) fn next_responses<P: Blocking>(
     _: &P::Audit,
     cluster: &Cluster<P>,
 ) -> Vec<(u8, u32)> {
-    let works = |(id, terms): &(NodeId, Terms)| {
+    let works = |(id, terms): &(NodeId, RequestPolicy)| {
         Service::of(cluster, *id).is_some_and(|it| !it.slow)
             && terms.next.is_none_or(|next| cluster.are_connected(*id, next))
     };
@@ -97,7 +97,7 @@ pub(crate) fn users_connected<P: Blocking>(rules: &P, _: &P::Audit, cluster: &Cl
 /// A service on the path of a request, whose threads also wait for the services behind it.
 struct Hop {
     service: NodeId,
-    terms: Terms,
+    terms: RequestPolicy,
     threads: Capacity,
     queue: u16,
 }
@@ -105,7 +105,7 @@ struct Hop {
 fn hops<P: Blocking>(rules: &P, wanted: u8, network: Network) -> Vec<Hop> {
     let path = path(rules, wanted);
     let mut load = Load::of(users(rules, wanted).count() as u16, rules.users().0);
-    let hop = |(index, (service, terms)): (usize, &(NodeId, Terms))| {
+    let hop = |(index, (service, terms)): (usize, &(NodeId, RequestPolicy))| {
         let later = path[index + 1..].iter();
         let time = later.fold(terms.work.1, |sum, (_, it)| sum + network.round_trip() + it.work.1);
         let (_, workers, queue) = rules.pools(*service)[terms.pool];

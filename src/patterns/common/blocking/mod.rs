@@ -24,6 +24,7 @@ use super::pool::{Admission, Pool};
 use super::spans::SpanContext;
 use super::unhashed::Unhashed;
 use super::window;
+pub use crate::compat::blocking::*;
 use kernel::ids::OpId;
 use pattern::prelude::*;
 use pattern::widget::{Cell, PoolView, Row, TableView};
@@ -40,12 +41,12 @@ pub trait Blocking: Pattern<Node = Node, Disk = Disk, Msg = Message, Timer = Tim
     fn pools(&self, service: NodeId) -> Vec<(&'static str, u16, u16)>;
 
     /// How a service handles the requests for one of [`Blocking::WANTED`].
-    fn terms(&self, service: NodeId, wanted: u8) -> Terms;
+    fn terms(&self, service: NodeId, wanted: u8) -> RequestPolicy;
 }
 
 /// How a service handles a request.
 #[derive(Clone, Copy, Debug)]
-pub struct Terms {
+pub struct RequestPolicy {
     /// The pool whose threads it needs.
     pub pool: usize,
     /// How long a thread works on it.
@@ -182,7 +183,7 @@ pub struct Service {
     /// The busy threads that were reported last.
     busy: Unhashed<[u32; 4]>,
     /// What it did in the current event, for checks.
-    pub trail: Unhashed<Trail>,
+    pub trail: Unhashed<LastEvent>,
     /// The request that a thread has begun in the current event.
     pub(crate) begun: Unhashed<Option<Origin>>,
     /// What was wanted by the request that it has rejected in the current event.
@@ -208,7 +209,7 @@ pub struct Job {
 
 /// What checks have to know of an event.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Trail {
+pub struct LastEvent {
     /// A thread has begun with a request whose caller had given up.
     pub late: bool,
     /// A thread has begun with a request that was answered with an error before.
@@ -277,7 +278,7 @@ impl Node {
             (Node::Service(service), timer) => {
                 service.begin_event();
                 match timer {
-                    Timer::Work(number) => service.go_on(ctx, number),
+                    Timer::Work(number) => service.resume(ctx, number),
                     Timer::Timeout(number) => service.give_up(ctx, number),
                     Timer::Workload => ctx.cx.bug("a timer of another role expired"),
                 }
@@ -427,7 +428,8 @@ impl Service {
 
     /// A thread works on a request from now on.
     fn work<P: Blocking>(&self, ctx: &mut Context<P>, number: u32, wanted: u8) {
-        let Terms { work: (shortest, longest), slow, .. } = ctx.rules.terms(ctx.cx.me(), wanted);
+        let RequestPolicy { work: (shortest, longest), slow, .. } =
+            ctx.rules.terms(ctx.cx.me(), wanted);
         let usual = ctx.cx.rng().between(shortest, longest);
         ctx.cx.set_timer(Timer::Work(number), if self.slow { slow } else { usual });
     }
@@ -441,7 +443,7 @@ impl Service {
     }
 
     /// A thread has done its own part of a request, and calls the next service, if there is one.
-    fn go_on<P: Blocking>(&mut self, ctx: &mut Context<P>, number: u32) {
+    fn resume<P: Blocking>(&mut self, ctx: &mut Context<P>, number: u32) {
         let Some((pool, thread, mut job)) = self.release(number) else { return };
         let terms = ctx.rules.terms(ctx.cx.me(), job.request.wanted);
         let now = ctx.cx.monotonic();

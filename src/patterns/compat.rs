@@ -19,7 +19,7 @@ impl Service {
     pub fn open<P: Blocking>(&self, cluster: &Cluster<P>) -> Option<u32> {
         let mut busy = self.pools.iter().flat_map(Pool::busy);
         let counts = |job: &Job| cluster.counts(job.request.origin.0.op);
-        busy.find(|(_, job)| counts(job)).map(|(_, job)| job.number)
+        busy.find(|(_, job)| counts(job)).map(|(_, job)| job.id)
     }
 }
 

@@ -30,7 +30,7 @@ impl Planted for Bulkhead {
             mutation: Mutation::Timer(|it, node, disk, timer, cx| {
                 let expired = match (&*node, timer) {
                     (Node::Service(shop), Timer::Timeout(number)) => {
-                        shop.pools.iter().flat_map(Pool::busy).find(|(_, job)| job.number == number)
+                        shop.pools.iter().flat_map(Pool::busy).find(|(_, job)| job.id == number)
                     }
                     _ => None,
                 };

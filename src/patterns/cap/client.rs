@@ -136,13 +136,13 @@ impl Client {
     }
 
     /// Ends a request without an answer. A write may have reached some nodes, and take effect later.
-    fn end(&mut self, ctx: &mut Context<Cap>, waiting: Waiting, why: &'static str) {
+    fn end(&mut self, ctx: &mut Context<Cap>, waiting: Waiting, reason: &'static str) {
         let outcome =
             if waiting.request == Input::Get { Outcome::Failed } else { Outcome::Unknown };
         ctx.cx.complete(waiting.op, outcome);
         ctx.cx.measure(Metric::Refused, 1);
         ctx.cx.cancel_timer(Timer::Request);
-        self.refused = Some(why);
+        self.refused = Some(reason);
         self.start_next(ctx);
     }
 

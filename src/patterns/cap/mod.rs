@@ -392,7 +392,7 @@ impl Cap {
 
     /// The node that a client asks. Clients are spread over the nodes, from the first to the last.
     fn node_of(&self, client: NodeId) -> NodeId {
-        let place = client.0.saturating_sub(self.nodes);
-        NodeId(place * (self.nodes - 1) / (self.clients - 1).max(1))
+        let index = client.0.saturating_sub(self.nodes);
+        NodeId(index * (self.nodes - 1) / (self.clients - 1).max(1))
     }
 }

@@ -78,7 +78,8 @@ fn gossip_time(it: &Cap) -> Span {
 
 /// After a client's event: its node has not rejected its request.
 fn available(it: &Cap, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let refused = client(cluster, id).and_then(|it| it.refused).filter(|why| *why == NO_MAJORITY);
+    let refused =
+        client(cluster, id).and_then(|it| it.refused).filter(|reason| *reason == NO_MAJORITY);
     cluster.refute(refused, |_| {
         let (node, client) = (cluster.name(it.node_of(id)), cluster.name(id));
         format!("{node} rejects the request of {client}: no majority has confirmed it in time")

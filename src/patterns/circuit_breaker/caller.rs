@@ -106,7 +106,7 @@ impl Caller {
                 }
                 self.dispatch(ctx, thread);
             }
-            Timer::Call(number) => self.end_call(ctx, number, None),
+            Timer::Call(id) => self.end_call(ctx, id, None),
             Timer::Reset => {
                 self.breaker.state(&ctx.rules.config(), ctx.cx.monotonic());
                 self.await_reset(ctx);

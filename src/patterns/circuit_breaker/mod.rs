@@ -321,7 +321,7 @@ impl Pattern for CircuitBreaker {
         match (node, timer) {
             (Node::Caller(it), timer) => it.on_timer(ctx, timer),
             (Node::Dependency(it), Timer::Service(worker)) => it.finish(ctx, worker),
-            (Node::User(it), Timer::Patience(number)) => it.give_up(ctx, number),
+            (Node::User(it), Timer::Patience(id)) => it.give_up(ctx, id),
             (Node::User(it), Timer::Workload) => it.on_workload(ctx),
             (Node::Dependency(_) | Node::User(_), _) => {
                 ctx.cx.bug("a timer of another role expired")

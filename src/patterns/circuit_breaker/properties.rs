@@ -128,8 +128,8 @@ fn open_lets_nothing_pass(
         return Ok(());
     }
     let [name, dependency] = [id, THE_DEPENDENCY].map(|id| cluster.name(id));
-    let why = format!("{name} calls {dependency} through an open circuit");
-    cluster.suspect_since(why, audit.entered.0)
+    let reason = format!("{name} calls {dependency} through an open circuit");
+    cluster.suspect_since(reason, audit.entered.0)
 }
 
 fn probes_limited(
@@ -143,9 +143,9 @@ fn probes_limited(
         return Ok(());
     }
     let name = cluster.name(id);
-    let why =
+    let reason =
         format!("the half-open circuit of {name} lets {passed} calls pass; the limit is {probes}");
-    cluster.suspect_since(why, audit.entered.0)
+    cluster.suspect_since(reason, audit.entered.0)
 }
 
 fn generations_apart(

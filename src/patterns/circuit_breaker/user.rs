@@ -67,14 +67,14 @@ impl User {
     }
 
     /// The caller answers. If the user has given up, the answer is ignored.
-    pub(super) fn on_response(&mut self, ctx: &mut Context, number: u32, answer: Answer) {
+    pub(super) fn on_response(&mut self, ctx: &mut Context, id: u32, answer: Answer) {
         let (metric, tone) = match answer {
             Answer::Served => (Metric::Served, Tone::Good),
             Answer::Fallback => (Metric::Fallback, Tone::Bad),
             Answer::Failed => (Metric::Failed, Tone::Bad),
             Answer::TurnedAway => (Metric::TurnedAway, Tone::Bad),
         };
-        if let Some(order) = self.end(ctx, number, tone) {
+        if let Some(order) = self.end(ctx, id, tone) {
             self.orders_served.0 += u32::from(order && answer == Answer::Served);
             self.answers[answer as usize] += 1;
             ctx.cx.measure(metric, 1);
@@ -82,18 +82,18 @@ impl User {
     }
 
     /// The user gives up.
-    pub(super) fn give_up(&mut self, ctx: &mut Context, number: u32) {
-        if self.end(ctx, number, Tone::Bad).is_some() {
+    pub(super) fn give_up(&mut self, ctx: &mut Context, id: u32) {
+        if self.end(ctx, id, Tone::Bad).is_some() {
             self.lost += 1;
             ctx.cx.measure(Metric::Lost, 1);
         }
     }
 
     /// Ends a request, and returns whether it was an order; `None` if it has ended before.
-    fn end(&mut self, ctx: &mut Context, number: u32, tone: Tone) -> Option<bool> {
-        let place = self.open.iter().position(|(open, ..)| *open == number)?;
-        ctx.cx.cancel_timer(Timer::Patience(number));
-        let (_, context, order) = self.open.remove(place);
+    fn end(&mut self, ctx: &mut Context, id: u32, tone: Tone) -> Option<bool> {
+        let index = self.open.iter().position(|(open, ..)| *open == id)?;
+        ctx.cx.cancel_timer(Timer::Patience(id));
+        let (_, context, order) = self.open.remove(index);
         context.close(ctx.cx, tone);
         Some(order)
     }

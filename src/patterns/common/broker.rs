@@ -149,7 +149,7 @@ impl<M: Clone> Topic<M> {
     /// How many messages some group has not acknowledged.
     pub fn lag(&self) -> u32 {
         let partitions = (0..).zip(&self.partitions);
-        partitions.map(|(number, messages)| messages.len() as u32 - self.first(number)).sum()
+        partitions.map(|(index, messages)| messages.len() as u32 - self.first(index)).sum()
     }
 
     /// These messages, partition after partition. With each comes how often it was delivered to the group that
@@ -190,8 +190,8 @@ mod tests {
     fn topic(partitions: u16, messages: &str) -> Topic<char> {
         let mut topic = Topic::default();
         topic.boot(partitions, 1);
-        for (number, message) in (0..).zip(messages.chars()) {
-            topic.publish(number % partitions, message);
+        for (index, message) in (0..).zip(messages.chars()) {
+            topic.publish(index % partitions, message);
         }
         topic
     }

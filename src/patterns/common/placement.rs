@@ -20,13 +20,13 @@ pub fn modulo(hash: u64, shards: usize) -> usize {
 /// shard more, a hash stays or goes to the new one. The paper computes with floating-point numbers;
 /// whole ones give the same.
 pub fn jump(mut hash: u64, shards: usize) -> usize {
-    let (mut place, mut next) = (0, 0u64);
+    let (mut index, mut next) = (0, 0u64);
     while next < shards as u64 {
-        place = next;
+        index = next;
         hash = hash.wrapping_mul(2_862_933_555_777_941_757).wrapping_add(1);
-        next = ((place + 1) << 31) / ((hash >> 33) + 1);
+        next = ((index + 1) << 31) / ((hash >> 33) + 1);
     }
-    place as usize
+    index as usize
 }
 
 /// A position on the ring, which is 2³² around.

@@ -50,8 +50,8 @@ impl<J> Pool<J> {
 
     /// A worker begins with a job.
     pub fn start(&mut self, worker: u16, job: J) {
-        if let Some(place) = self.workers.get_mut(usize::from(worker)) {
-            *place = Some(job);
+        if let Some(index) = self.workers.get_mut(usize::from(worker)) {
+            *index = Some(job);
         }
     }
 
@@ -67,8 +67,8 @@ impl<J> Pool<J> {
 
     /// Removes a matching job that waits.
     pub fn withdraw(&mut self, wanted: impl Fn(&J) -> bool) -> Option<J> {
-        let place = self.queue.iter().position(wanted)?;
-        self.queue.remove(place)
+        let index = self.queue.iter().position(wanted)?;
+        self.queue.remove(index)
     }
 
     /// All jobs, to be changed: those of the workers, and those that wait.

@@ -30,8 +30,8 @@ impl<T> Queue<T> {
     }
 
     /// Removes the entry at a place.
-    pub fn remove(&mut self, place: usize) -> Option<T> {
-        (place < self.0.len()).then(|| self.0.remove(place))
+    pub fn remove(&mut self, index: usize) -> Option<T> {
+        (index < self.0.len()).then(|| self.0.remove(index))
     }
 
     /// Removes all entries for which the function returns false.

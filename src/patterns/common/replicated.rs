@@ -512,10 +512,10 @@ mod tests {
                     self.asked.push(question);
                 }
                 chance if !self.flying.is_empty() => {
-                    let place = rng.below(self.flying.len() as u64) as usize;
+                    let index = rng.below(self.flying.len() as u64) as usize;
                     let (from, to, message) = match chance {
-                        ..30 => self.flying[place].clone(),
-                        _ => self.flying.swap_remove(place),
+                        ..30 => self.flying[index].clone(),
+                        _ => self.flying.swap_remove(index),
                     };
                     if chance < 70 {
                         self.act(to, |it, disk, sent| it.on_message(disk, from, message, sent));
@@ -544,8 +544,8 @@ mod tests {
     fn a_command_is_committed_as_soon_as_a_majority_has_it() {
         let mut world = World::new(3);
         let deliver = |world: &mut World, to: fn(NodeId) -> bool| {
-            while let Some(place) = world.flying.iter().position(|it| to(it.1)) {
-                let (from, to, message) = world.flying.remove(place);
+            while let Some(index) = world.flying.iter().position(|it| to(it.1)) {
+                let (from, to, message) = world.flying.remove(index);
                 world.act(to, |it, disk, sent| it.on_message(disk, from, message, sent));
             }
         };

@@ -60,8 +60,8 @@ impl<T: Copy + PartialEq, R: Rows> RowLocks<T, R> {
 
     /// All that have asked, and whether they wait.
     fn all(&self) -> impl Iterator<Item = ((T, R), bool)> {
-        (0..).zip(&self.asked).map(|(place, it): (usize, _)| {
-            (*it, self.asked[..place].iter().any(|before| before.1.meets(it.1)))
+        (0..).zip(&self.asked).map(|(index, it): (usize, _)| {
+            (*it, self.asked[..index].iter().any(|before| before.1.meets(it.1)))
         })
     }
 }

@@ -9,8 +9,8 @@ pub struct Tid(pub u32);
 
 impl Tid {
     /// A transaction of one of several coordinators; `number` counts its transactions from 0.
-    pub fn of(coordinator: u16, coordinators: u16, number: u32) -> Tid {
-        Tid(number * u32::from(coordinators) + u32::from(coordinator) + 1)
+    pub fn of(coordinator: u16, coordinators: u16, serial: u32) -> Tid {
+        Tid(serial * u32::from(coordinators) + u32::from(coordinator) + 1)
     }
 
     /// The coordinator that gave the transaction its number, by its place among them.
@@ -31,7 +31,7 @@ mod tests {
 
     #[test]
     fn no_two_coordinators_give_the_same_number() {
-        let all = |number| (0..3).map(move |it| (Tid::of(it, 3, number), it));
+        let all = |serial| (0..3).map(move |it| (Tid::of(it, 3, serial), it));
         let mut seen: Vec<_> = (0..4).flat_map(all).collect();
         assert!(seen.iter().all(|(tid, it)| tid.coordinator(3) == *it));
         seen.dedup_by_key(|(tid, _)| *tid);

@@ -57,8 +57,8 @@ impl Planted for Cqrs {
             scenario: A_SALE,
             mutation: Mutation::<Self>::Message(
                 |it, node, disk, (from, message), cx| match message {
-                    Message::Request(Request { number, event: Some(_), .. }) => {
-                        cx.send(from, Message::Accepted(number, number));
+                    Message::Request(Request { id, event: Some(_), .. }) => {
+                        cx.send(from, Message::Accepted(id, id));
                     }
                     _ => it.on_message(node, disk, from, message, cx),
                 },
@@ -70,8 +70,8 @@ impl Planted for Cqrs {
             scenario: A_SALE,
             mutation: Mutation::<Self>::Message(
                 |it, node, disk, (from, message), cx| match message {
-                    Message::Request(Request { number, event: Some(Event::Sold(_)), .. }) => {
-                        cx.send(from, Message::Refused(number));
+                    Message::Request(Request { id, event: Some(Event::Sold(_)), .. }) => {
+                        cx.send(from, Message::Refused(id));
                     }
                     _ => it.on_message(node, disk, from, message, cx),
                 },

@@ -100,7 +100,7 @@ impl Client {
             None => Call::Read(product),
             Some(Event::Delivered(count) | Event::Sold(count)) => Call::Add(product, count),
         }));
-        let request = Request { number: ctx.disk.sent + 1, product, event, op };
+        let request = Request { id: ctx.disk.sent + 1, product, event, op };
         self.requests.wait(Waiting { request, since, attempts: 0 });
         self.ask(ctx);
     }
@@ -121,16 +121,14 @@ impl Client {
     }
 
     pub(super) fn on_message(&mut self, ctx: &mut Context<Cqrs>, message: Message) {
-        let number = match message {
-            Message::Accepted(number, _) | Message::Refused(number) | Message::Row(number, ..) => {
-                number
-            }
+        let id = match message {
+            Message::Accepted(id, _) | Message::Refused(id) | Message::Row(id, ..) => id,
             // These messages are for servers.
             _ => return,
         };
         self.decided.0 = None;
         // Otherwise the answer has come twice.
-        let waiting = self.requests.end_if(|it| it.request.number == number);
+        let waiting = self.requests.end_if(|it| it.request.id == id);
         let Some(Waiting { request, since, .. }) = waiting else { return };
         let product = request.product;
         let (metric, outcome) = match message {

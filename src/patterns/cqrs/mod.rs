@@ -93,7 +93,7 @@ messages! {
 #[derive(Clone, Copy, Debug, Hash)]
 pub struct Request {
     /// The client counts its requests.
-    number: u32,
+    id: u32,
     product: Key,
     /// What a command wants to happen; `None` for a query.
     event: Option<Event>,

@@ -176,10 +176,10 @@ fn durable(it: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdi
         return Ok(());
     }
     let [client, writer] = [client, it.writer()].map(|it| cluster.name(it));
-    let why = format!(
+    let reason = format!(
         "a command of {client} was accepted as event {position}, and is not in the log of {writer}"
     );
-    cluster.suspect_since(why, Some(record).filter(|it| *it != cluster.record))
+    cluster.suspect_since(reason, Some(record).filter(|it| *it != cluster.record))
 }
 
 /// After a response: an accepted sale has left no deficit, and a rejected one was too large at some time since it was sent.

@@ -77,7 +77,7 @@ impl Server {
     pub(super) fn on_message(&mut self, ctx: &mut Context<Cqrs>, from: NodeId, message: Message) {
         match message {
             Message::Request(request) => {
-                let same = |it: &(NodeId, Request)| (it.0, it.1.number) == (from, request.number);
+                let same = |it: &(NodeId, Request)| (it.0, it.1.id) == (from, request.id);
                 if self.requests.find(same).is_some() || self.requests.waiting().iter().any(same) {
                     return;
                 }
@@ -109,15 +109,15 @@ impl Server {
     /// The request is done.
     pub(super) fn finish(&mut self, ctx: &mut Context<Cqrs>) {
         if let Some((client, request)) = self.requests.finish(0) {
-            let Request { number, product, event, .. } = request;
+            let Request { id, product, event, .. } = request;
             let answer = match event {
                 None => {
                     let rows = &ctx.disk.rows;
-                    Message::Row(number, rows.last, rows.product(product))
+                    Message::Row(id, rows.last, rows.product(product))
                 }
                 Some(event) => match self.decide(ctx, client, request, event) {
-                    Some(position) => Message::Accepted(number, position),
-                    None => Message::Refused(number),
+                    Some(position) => Message::Accepted(id, position),
+                    None => Message::Refused(id),
                 },
             };
             ctx.cx.send(client, answer);
@@ -132,12 +132,12 @@ impl Server {
         &mut self,
         ctx: &mut Context<Cqrs>,
         client: NodeId,
-        Request { number, product, op, .. }: Request,
+        Request { id, product, op, .. }: Request,
         event: Event,
     ) -> Option<u32> {
         // The answer may have been lost, or the request was late.
         if let Some((last, result)) = ctx.disk.handled.get(&client)
-            && *last >= number
+            && *last >= id
         {
             return *result;
         }
@@ -149,7 +149,7 @@ impl Server {
             let _ = ctx.disk.log.append(product, None, entry);
             ctx.disk.log.position()
         });
-        ctx.disk.handled.insert(client, (number, position));
+        ctx.disk.handled.insert(client, (id, position));
         if let Some(position) = position {
             ctx.disk.rows.project(position, product, event);
             if !ctx.rules.follow {

@@ -95,9 +95,9 @@ impl Contents {
         let mut next = 0;
         for character in &theirs.text {
             match self.position(character.stamp, next) {
-                Some(place) => {
-                    self.text[place].deleted |= character.deleted;
-                    next = place + 1;
+                Some(index) => {
+                    self.text[index].deleted |= character.deleted;
+                    next = index + 1;
                 }
                 None => self.insert(rules, *character),
             }
@@ -115,8 +115,8 @@ impl Contents {
     /// Keeps characters in the order of their stamps, so that all replicas place them alike.
     fn insert(&mut self, rules: &Crdt, character: Character) {
         let sorted = self.text.partition_point(|it| it.stamp < character.stamp);
-        let place = if rules.stamps { sorted } else { self.text.len() };
-        self.text.insert(place, character);
+        let index = if rules.stamps { sorted } else { self.text.len() };
+        self.text.insert(index, character);
     }
 
     /// The text: each character follows the one after which it was typed. Of several, the latest comes first.

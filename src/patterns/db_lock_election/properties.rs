@@ -119,8 +119,8 @@ fn leases_disjoint(
     match last.left(cluster.clock(id)) {
         Some(left) if last.holder != row.holder => {
             let (owner, last) = (cluster.name(row.holder), cluster.name(last.holder));
-            let why = format!("{owner} got the row {left} before the lease of {last} expires");
-            cluster.suspect_since(why, Some(record))
+            let reason = format!("{owner} got the row {left} before the lease of {last} expires");
+            cluster.suspect_since(reason, Some(record))
         }
         _ => Ok(()),
     }
@@ -159,9 +159,9 @@ fn stored_once(
     for &(job, _, by) in results.iter().skip(std::mem::replace(&mut audit.results, results.len())) {
         if let Some((first, record)) = audit.stored.insert(job, (by, cluster.record)) {
             let (name, first, by) = (cluster.name(id), cluster.name(first), cluster.name(by));
-            let why =
+            let reason =
                 format!("{name} has stored two results of job {job}, from {first} and from {by}");
-            return cluster.suspect_since(why, Some(record));
+            return cluster.suspect_since(reason, Some(record));
         }
     }
     Ok(())
@@ -180,14 +180,14 @@ fn runs_once(
         return Ok(());
     };
     let name = cluster.name(id);
-    let why = match running(first) {
+    let reason = match running(first) {
         _ if first == id => format!("{name} runs job {job} twice"),
         Some(same) if same == job => {
             format!("{name} and {} both run job {job}", cluster.name(first))
         }
         _ => format!("job {job} runs twice: {name} starts it after {} did", cluster.name(first)),
     };
-    cluster.suspect_since(why, Some(record))
+    cluster.suspect_since(reason, Some(record))
 }
 
 fn one_leader(

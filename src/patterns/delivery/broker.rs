@@ -54,11 +54,11 @@ impl Broker {
                 ctx.cx.send(from, Message::Published(item.number));
             }
             Message::Receive => self.asking.insert(from),
-            Message::Ack(number, of, offset) => {
+            Message::Ack(id, of, offset) => {
                 let new = ctx.disk.topic.acknowledge(of, offset + 1);
                 if new {
                     ctx.cx.cancel_timer(Timer::Visibility(of));
-                    ctx.cx.send(from, Message::Acked(number));
+                    ctx.cx.send(from, Message::Acked(id));
                     count(ctx);
                 }
             }

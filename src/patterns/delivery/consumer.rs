@@ -58,19 +58,19 @@ impl Consumer {
     }
 
     pub(super) fn on_message(&mut self, ctx: &mut Context<Delivery>, message: Message) {
-        let awaits = |step, number| {
+        let awaits = |step, id| {
             let work = self.0.waiting();
-            work.is_some_and(|work| (work.step, work.request) == (step, number))
+            work.is_some_and(|work| (work.step, work.request) == (step, id))
         };
         match message {
             Message::Deliver(item, of, offset) => {
                 self.0.push((item, of, offset));
                 self.begin(ctx);
             }
-            Message::Acked(number) if awaits(Step::Acknowledging, number) => {
+            Message::Acked(id) if awaits(Step::Acknowledging, id) => {
                 self.enter(ctx, Step::Processing);
             }
-            Message::Committed(number) if awaits(Step::Writing, number) => {
+            Message::Committed(id) if awaits(Step::Writing, id) => {
                 if !ctx.rules.acks_first() {
                     self.acknowledge(ctx);
                 }

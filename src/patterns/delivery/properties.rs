@@ -190,8 +190,8 @@ fn durable(it: &Delivery, audit: &mut Audit, all: &Cluster, id: NodeId) -> Verdi
     };
     let Some(item) = lost else { return Ok(()) };
     let [producer, broker] = [THE_PRODUCER, THE_BROKER].map(|it| all.name(it));
-    let why = format!("{item} was confirmed to {producer}, and {broker} has lost it");
-    all.suspect_since(why, (id == THE_BROKER && item == last).then_some(record))
+    let reason = format!("{item} was confirmed to {producer}, and {broker} has lost it");
+    all.suspect_since(reason, (id == THE_BROKER && item == last).then_some(record))
 }
 
 /// Messages that groups lack, and the one that the producer waits for.
@@ -209,12 +209,12 @@ fn awaited(it: &Delivery, all: &Cluster, (item, group): (Item, Option<u16>)) -> 
     let Some(group) = group else { return format!("{item} is not confirmed by {broker}") };
     let database = all.name(it.database(group));
     let waits = all.disk(THE_BROKER).topic.waiting().any(|(_, other)| *other == item);
-    let place = match waits {
+    let index = match waits {
         true => "waits at",
         false if is_in_topic(it, all, &item) => "is acknowledged at",
         false => "was lost by",
     };
-    format!("{item} {place} {broker}, and has no effect at {database}")
+    format!("{item} {index} {broker}, and has no effect at {database}")
 }
 
 /// The groups in which nothing has taken effect since the producer began a message, with the message before.

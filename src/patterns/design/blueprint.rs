@@ -351,8 +351,8 @@ impl Step {
             Ppm::ONE => true,
             // Multiplying by the golden ratio distributes successive numbers evenly.
             share if self.steady => {
-                let place = u64::from(request.wrapping_add(1).wrapping_mul(2_654_435_769));
-                (place * 1_000_000) >> 32 < u64::from(share.0)
+                let index = u64::from(request.wrapping_add(1).wrapping_mul(2_654_435_769));
+                (index * 1_000_000) >> 32 < u64::from(share.0)
             }
             share => rng.chance(share),
         }

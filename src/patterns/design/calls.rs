@@ -200,14 +200,14 @@ impl Handler<'_, '_> {
 
     /// A node has answered its health check.
     pub fn on_healthy(&mut self, edge: u8, node: NodeId) {
-        let place = self.replica_index(edge, node);
+        let index = self.replica_index(edge, node);
         let slow_start = self.design.edges[usize::from(edge)].policy.slow_start;
         let now = self.now;
         let caller = self.caller(edge);
-        if let Some(time) = slow_start.filter(|_| caller.is_unhealthy(place)) {
-            caller.slow[place] = now + time;
+        if let Some(time) = slow_start.filter(|_| caller.is_unhealthy(index)) {
+            caller.slow[index] = now + time;
         }
-        caller.missed[place] = 0;
+        caller.missed[index] = 0;
     }
 
     /// The index of a node among those at the end of an edge.
@@ -261,13 +261,13 @@ impl Handler<'_, '_> {
             return self.cx.bug("the edge has no caller");
         };
         let block = &self.design.blocks[usize::from(target.block)];
-        let place = if block.is_led(target.operation) {
+        let index = if block.is_led(target.operation) {
             caller.find_primary()
         } else {
             caller.choose(policy, self.now, self.cx.rng())
         };
-        caller.open[place] = caller.open[place].saturating_add(1);
-        let to = self.cx.nodes(target.block).nth(place);
+        caller.open[index] = caller.open[index].saturating_add(1);
+        let to = self.cx.nodes(target.block).nth(index);
         call.asked[nth] = to;
         let Some(to) = to else { return self.cx.bug("the chosen replica does not exist") };
         let request = Request { call: id, attempt, target, origin, idempotent: policy.idempotent };
@@ -285,8 +285,8 @@ impl Handler<'_, '_> {
         if asked[1].is_some() {
             return self.settle(id, Some(Failure::Error));
         }
-        let place = self.replica_index(target.edge, to);
-        self.caller(target.edge).primary = place;
+        let index = self.replica_index(target.edge, to);
+        self.caller(target.edge).primary = index;
         self.send_request(id, 1);
     }
 
@@ -309,11 +309,11 @@ impl Handler<'_, '_> {
         };
         for asked in call.asked.iter_mut().filter_map(Option::take) {
             let first = self.cx.nodes(call.target.block).next().map_or(0, |node| node.0);
-            let place = usize::from(asked.0 - first);
-            caller.open[place] = caller.open[place].saturating_sub(1);
+            let index = usize::from(asked.0 - first);
+            caller.open[index] = caller.open[index].saturating_sub(1);
             let gone = matches!(failure, Some(Failure::Timeout | Failure::Replaced));
-            if gone && place == caller.primary {
-                caller.primary = (place + 1) % caller.open.len();
+            if gone && index == caller.primary {
+                caller.primary = (index + 1) % caller.open.len();
             }
         }
         // These are answers too.

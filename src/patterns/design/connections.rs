@@ -80,11 +80,11 @@ pub fn connect(design: &mut Blueprint, from: usize, to: usize) -> Result<(), Str
 /// written to.
 fn operation_of(design: &mut Blueprint, block: usize) -> Target {
     let Block { kind, operations, .. } = &mut design.blocks[block];
-    let place = match kind {
+    let index = match kind {
         BlockKind::Store(..) => Some(1),
         _ => operations.iter().position(|it| !it.name.contains('.')),
     };
-    let place = place.unwrap_or_else(|| {
+    let index = index.unwrap_or_else(|| {
         let name = match kind {
             BlockKind::Broker(_) => "sent",
             _ => "ask",
@@ -92,7 +92,7 @@ fn operation_of(design: &mut Blueprint, block: usize) -> Target {
         operations.push(Operation { name: name.into(), steps: vec![always(WORK)] });
         operations.len() - 1
     });
-    Target { block: block as u8, operation: place as u8, edge: 0 }
+    Target { block: block as u8, operation: index as u8, edge: 0 }
 }
 
 /// Removes all calls from a block to another.

@@ -294,9 +294,9 @@ fn steps(design: &Blueprint, part: &Part) -> Vec<String> {
         called && *part != Part::Block(it.name.clone())
     });
     let calls = others.flat_map(|(block, it)| {
-        let known = (0..).zip(&it.operations).filter(|(place, operation)| {
+        let known = (0..).zip(&it.operations).filter(|(index, operation)| {
             // A lock needs a write behind it.
-            let locks = matches!(it.kind, BlockKind::Store(..)) && *place > WRITE;
+            let locks = matches!(it.kind, BlockKind::Store(..)) && *index > WRITE;
             !locks && !operation.name.contains('.')
         });
         known.map(move |(operation, _)| call(design, Target { block, operation, edge: 0 }))

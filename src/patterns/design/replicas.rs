@@ -61,8 +61,8 @@ impl Handler<'_, '_> {
 
     /// The primary, if that is another replica.
     pub fn primary(&self) -> Option<NodeId> {
-        let place = self.disk.log.term % u32::from(self.block.replicas);
-        let primary = self.cx.nodes(self.cx.role()).nth(place as usize);
+        let index = self.disk.log.term % u32::from(self.block.replicas);
+        let primary = self.cx.nodes(self.cx.role()).nth(index as usize);
         primary.filter(|primary| *primary != self.cx.me() && self.block.has_primary())
     }
 
@@ -210,9 +210,9 @@ impl Handler<'_, '_> {
 
     /// A replica has answered a question for a majority.
     pub fn on_quorum_response(&mut self, from: NodeId, task: u32, has: bool) {
-        let place = NodeId(from.0 + self.cx.index() - self.cx.me().0);
+        let index = NodeId(from.0 + self.cx.index() - self.cx.me().0);
         let Some((answered, found)) = self.node.peers.pending.get_mut(&task) else { return };
-        answered.insert(place);
+        answered.insert(index);
         *found |= has;
         if answered.len() >= majority(self.block.replicas) {
             let found = *found;

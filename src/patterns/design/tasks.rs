@@ -76,7 +76,7 @@ impl Handler<'_, '_> {
             return false;
         }
         let last = self.node.queue.iter().rposition(|other| self.is_minor(other));
-        let other = last.and_then(|place| self.node.queue.remove(place));
+        let other = last.and_then(|index| self.node.queue.remove(index));
         other.map(|other| self.reject(other)).is_some()
     }
 

@@ -55,8 +55,8 @@ fn one_owner(_: &EtcdElection, audit: &mut Audit, cluster: &Cluster, _: NodeId) 
     match (before.state.owner, key.owner) {
         (Some((old, created)), Some((new, _))) if old != new && key.deleted < created => {
             let (name, other) = (cluster.name(new.client), cluster.name(old.client));
-            let why = format!("{name} has the key, which {other} had and nobody has deleted");
-            cluster.suspect_since(why, before.since)
+            let reason = format!("{name} has the key, which {other} had and nobody has deleted");
+            cluster.suspect_since(reason, before.since)
         }
         _ => Ok(()),
     }

@@ -154,10 +154,10 @@ fn durable(it: &EventSourcing, audit: &mut Audit, cluster: &Cluster, id: NodeId)
     match audit.succeeded {
         Some((service, number, record)) if audit.stored.get(&(service, number)).is_none() => {
             let [service, store] = [service, it.store()].map(|it| cluster.name(it));
-            let why = format!(
+            let reason = format!(
                 "a command of {service} has succeeded, and {store} does not have its event"
             );
-            cluster.suspect_since(why, Some(record).filter(|it| *it != cluster.record))
+            cluster.suspect_since(reason, Some(record).filter(|it| *it != cluster.record))
         }
         _ => Ok(()),
     }

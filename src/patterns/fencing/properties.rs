@@ -81,9 +81,9 @@ fn tokens_never_fall(
     match (cluster.disk(id).storage.latest.last(), audit.newest) {
         (Some(&(token, _)), Some((newer, record))) if newer > token => {
             let name = cluster.name(id);
-            let why =
+            let reason =
                 format!("{name} accepted a write with token {token} after one with token {newer}");
-            cluster.suspect_since(why, Some(record))
+            cluster.suspect_since(reason, Some(record))
         }
         _ => Ok(()),
     }

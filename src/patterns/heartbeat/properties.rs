@@ -178,8 +178,8 @@ fn found_in_time(
         all.check_at(since + limit);
         return Ok(());
     }
-    let why = format!("{} has been down since {since}, and is not declared dead", all.name(id));
-    all.suspect_since(why, Some(crash).filter(|crash| *crash != all.record))
+    let reason = format!("{} has been down since {since}, and is not declared dead", all.name(id));
+    all.suspect_since(reason, Some(crash).filter(|crash| *crash != all.record))
 }
 
 /// The workers that have joined, and whose status the registry has wrong.

@@ -93,7 +93,7 @@ impl Registry {
 
     /// Whether it has declared a worker dead, and not heard enough of it since.
     pub fn buried(&self, worker: NodeId) -> bool {
-        let opinion = worker.index().checked_sub(1).and_then(|place| self.list.get(place));
+        let opinion = worker.index().checked_sub(1).and_then(|index| self.list.get(index));
         opinion.is_some_and(|it| !it.alive)
     }
 

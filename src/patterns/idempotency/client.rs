@@ -238,8 +238,8 @@ impl Client {
 
 /// The payments that a client makes by itself, with different numbers for each client. Numbers
 /// below 100 are reserved for inputs.
-fn own_payment(rules: &Idempotency, index: u16, number: u32) -> Option<Payment> {
-    let nth = number * u32::from(rules.clients) + u32::from(index);
+fn own_payment(rules: &Idempotency, index: u16, serial: u32) -> Option<Payment> {
+    let nth = serial * u32::from(rules.clients) + u32::from(index);
     Payment::try_from(nth + 100).ok()
 }
 
@@ -250,7 +250,7 @@ mod tests {
     #[test]
     fn clients_make_payments_of_their_own() {
         let rules = Idempotency { clients: 2, ..Idempotency::default() };
-        let own = |index| [0, 1, 2].map(|number| own_payment(&rules, index, number));
+        let own = |index| [0, 1, 2].map(|serial| own_payment(&rules, index, serial));
         assert_eq!(own(0), [100, 102, 104].map(Some));
         assert_eq!(own(1), [101, 103, 105].map(Some));
         assert_eq!(own_payment(&rules, 0, 40_000), None, "no number is used twice");

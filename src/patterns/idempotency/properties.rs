@@ -187,8 +187,8 @@ fn once_forever(_: &Idempotency, audit: &mut Audit, all: &Cluster, id: NodeId) -
         return Ok(());
     };
     all.blame(id);
-    let why = format!("payment {payment} was charged again: its key was forgotten");
-    all.suspect_since(why, Some(earlier.record))
+    let reason = format!("payment {payment} was charged again: its key was forgotten");
+    all.suspect_since(reason, Some(earlier.record))
 }
 
 /// After events of a client: its receipt names the charge that the first request with this key made.
@@ -198,9 +198,9 @@ fn same_response(_: &Idempotency, audit: &mut Audit, all: &Cluster, id: NodeId) 
     let is_original = charges.iter().any(|it| it.is_fresh && it.number == charge);
     let Some(first) = charges.first().filter(|_| !is_original) else { return Ok(()) };
     let got = if charge == 0 { "no charge number".into() } else { format!("charge {charge}") };
-    let why =
+    let reason =
         format!("{} gets {got} for {payment}, which was charge {}", all.name(id), first.number);
-    all.suspect_since(why, Some(first.record))
+    all.suspect_since(reason, Some(first.record))
 }
 
 /// After events of a client: what was confirmed is what it asked for, and what was rejected is not.
@@ -217,8 +217,9 @@ fn one_request(_: &Idempotency, audit: &mut Audit, all: &Cluster, id: NodeId) ->
     match meant.clone().next() {
         Some(other) if !meant.any(|it| it.amount == amount) => {
             let (name, charged) = (all.name(id), other.amount);
-            let why = format!("{name} gets a receipt for ${amount}, but ${charged} were charged");
-            all.suspect_since(why, Some(other.record))
+            let reason =
+                format!("{name} gets a receipt for ${amount}, but ${charged} were charged");
+            all.suspect_since(reason, Some(other.record))
         }
         _ => Ok(()),
     }

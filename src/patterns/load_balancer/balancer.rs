@@ -74,10 +74,10 @@ impl Balancer {
         self.last_event = Unhashed::default();
         match message {
             Message::Request(key, sent) => self.forward(ctx, from, key, sent),
-            Message::Done(number) => self.answer(ctx, number, Message::Response),
-            Message::Failed(number) => self.answer(ctx, number, Message::Error),
+            Message::Done(id) => self.answer(ctx, id, Message::Response),
+            Message::Failed(id) => self.answer(ctx, id, Message::Error),
             // Answers to earlier checks say how the server was then.
-            Message::Healthy(number) if number == self.checks => {
+            Message::Healthy(id) if id == self.checks => {
                 let server = from.0 - 1;
                 let backend = &mut self.backends[usize::from(server)];
                 (backend.answered, self.last_event.0.passed) = (true, Some(server));
@@ -95,7 +95,7 @@ impl Balancer {
     pub(super) fn on_timer(&mut self, ctx: &mut Context<LoadBalancer>, timer: Timer) {
         self.last_event = Unhashed::default();
         match timer {
-            Timer::Answer(number) => self.answer(ctx, number, Message::Error),
+            Timer::Answer(id) => self.answer(ctx, id, Message::Error),
             Timer::SlowStart(server) => self.backends[usize::from(server)].fresh = false,
             _ => self.check(ctx),
         }
@@ -134,10 +134,10 @@ impl Balancer {
         self.backends[usize::from(server)].open += 1;
         (self.next, self.last_event.0.chosen) = (server + 1, Some(server));
         ctx.disk.counter += 1;
-        let number = ctx.disk.counter;
-        self.open.insert(number, (client, sent, server));
-        ctx.cx.add_timer(Timer::Answer(number), ctx.rules.timeout);
-        ctx.cx.send(NodeId(1 + server), Message::Forward(number));
+        let id = ctx.disk.counter;
+        self.open.insert(id, (client, sent, server));
+        ctx.cx.add_timer(Timer::Answer(id), ctx.rules.timeout);
+        ctx.cx.send(NodeId(1 + server), Message::Forward(id));
     }
 
     /// Chooses among the servers that are alive.
@@ -157,15 +157,15 @@ impl Balancer {
         }
         let count = servers.len();
         let next = servers.iter().position(|it| *it >= self.next).unwrap_or(0);
-        let open = |place: usize| self.backends[usize::from(servers[place])].open;
-        let place = match balancing {
+        let open = |index: usize| self.backends[usize::from(servers[index])].open;
+        let index = match balancing {
             _ if count < 2 => 0,
             Balancing::RoundRobin => next,
             Balancing::Random => ctx.cx.rng().below(count as u64) as usize,
             Balancing::Weighted => return self.weighted_round_robin(ctx.rules, &servers),
             Balancing::Least => balance::least(count, next, open),
             Balancing::TwoChoices => {
-                let open = |place| open(place).try_into().unwrap_or(u16::MAX);
+                let open = |index| open(index).try_into().unwrap_or(u16::MAX);
                 balance::two_choices(count, ctx.cx.rng(), open)
             }
             Balancing::Hashing => {
@@ -177,7 +177,7 @@ impl Balancer {
                 (0..count).filter(fits).max_by_key(rank).unwrap_or(next)
             }
         };
-        servers.get(place).copied()
+        servers.get(index).copied()
     }
 
     /// With weights: every server earns its weight, and the one with the most pays for all.
@@ -195,16 +195,11 @@ impl Balancer {
     }
 
     /// A server has answered, or not in time: answers the client.
-    fn answer(
-        &mut self,
-        ctx: &mut Context<LoadBalancer>,
-        number: u32,
-        answer: fn(Sent) -> Message,
-    ) {
+    fn answer(&mut self, ctx: &mut Context<LoadBalancer>, id: u32, answer: fn(Sent) -> Message) {
         // The client may have its answer already.
-        let Some((client, sent, server)) = self.open.remove(&number) else { return };
+        let Some((client, sent, server)) = self.open.remove(&id) else { return };
         self.backends[usize::from(server)].open -= 1;
-        ctx.cx.cancel_timer(Timer::Answer(number));
+        ctx.cx.cancel_timer(Timer::Answer(id));
         ctx.cx.send(client, answer(sent));
     }
 

@@ -362,9 +362,9 @@ impl Pattern for LoadBalancer {
         let ctx = &mut Context::new(self, disk, cx);
         match (node, message) {
             (Node::Balancer(it), message) => it.on_message(ctx, from, message),
-            (Node::Server(it), Message::Forward(number)) => it.take(ctx, number),
-            (Node::Server(it), Message::HealthCheck(number)) if !it.failing => {
-                ctx.cx.send(from, Message::Healthy(number));
+            (Node::Server(it), Message::Forward(id)) => it.take(ctx, id),
+            (Node::Server(it), Message::HealthCheck(id)) if !it.failing => {
+                ctx.cx.send(from, Message::Healthy(id));
             }
             (Node::Client(it), Message::Response(sent)) => {
                 (it.served, it.failing) = (it.served + 1, false);
@@ -430,9 +430,7 @@ impl Pattern for LoadBalancer {
         match node {
             Node::Balancer(it) => it.show(self, &mut view),
             Node::Server(it) => {
-                let pool = it
-                    .pool
-                    .view("workers", |number| Cell::new(number % 10_000, number, Tone::Quiet));
+                let pool = it.pool.view("workers", |id| Cell::new(id % 10_000, id, Tone::Quiet));
                 view.field("busy workers", pool.busy);
                 view.field("requests waiting", pool.waiting);
                 view.field("caches", if it.cold { "cold" } else { "warm" });
@@ -457,11 +455,11 @@ impl Pattern for LoadBalancer {
         match message {
             Message::Request(key, _) => MessageView::labelled(format_args!("key {key}")),
             Message::Response(_) | Message::Error(_) => MessageView::default(),
-            Message::Forward(number) | Message::Done(number) | Message::Failed(number) => {
-                MessageView::labelled(format_args!("request {number}"))
+            Message::Forward(id) | Message::Done(id) | Message::Failed(id) => {
+                MessageView::labelled(format_args!("request {id}"))
             }
-            Message::HealthCheck(number) | Message::Healthy(number) => {
-                MessageView::labelled(format_args!("check {number}"))
+            Message::HealthCheck(id) | Message::Healthy(id) => {
+                MessageView::labelled(format_args!("check {id}"))
             }
         }
     }
@@ -495,40 +493,40 @@ impl LoadBalancer {
 
 impl Server {
     /// A request arrives.
-    fn take(&mut self, ctx: &mut Context<LoadBalancer>, number: u32) {
+    fn take(&mut self, ctx: &mut Context<LoadBalancer>, id: u32) {
         if self.failing {
-            return ctx.cx.send(THE_BALANCER, Message::Failed(number));
+            return ctx.cx.send(THE_BALANCER, Message::Failed(id));
         }
-        match self.pool.admit(number) {
-            Admission::Free(worker, number) => self.start(ctx, worker, number),
+        match self.pool.admit(id) {
+            Admission::Free(worker, id) => self.start(ctx, worker, id),
             Admission::Queued => {}
-            Admission::Full(number) => ctx.cx.send(THE_BALANCER, Message::Failed(number)),
+            Admission::Full(id) => ctx.cx.send(THE_BALANCER, Message::Failed(id)),
         }
     }
 
-    fn start(&mut self, ctx: &mut Context<LoadBalancer>, worker: u16, number: u32) {
+    fn start(&mut self, ctx: &mut Context<LoadBalancer>, worker: u16, id: u32) {
         let LoadBalancer { service: (shortest, longest), slow, servers, factor, .. } = *ctx.rules;
         let slow = self.cold || ctx.cx.index() >= servers - slow;
         let time = ctx.cx.rng().between(shortest, longest);
-        self.pool.start(worker, number);
+        self.pool.start(worker, id);
         ctx.cx.set_timer(Timer::Service(worker), time * if slow { factor.into() } else { 1 });
     }
 
     /// A worker is done, and takes what waits.
     fn finish(&mut self, ctx: &mut Context<LoadBalancer>, worker: u16) {
-        if let Some(number) = self.pool.finish(worker) {
-            ctx.cx.send(THE_BALANCER, Message::Done(number));
+        if let Some(id) = self.pool.finish(worker) {
+            ctx.cx.send(THE_BALANCER, Message::Done(id));
         }
-        if let Some(number) = self.pool.dequeue() {
-            self.start(ctx, worker, number);
+        if let Some(id) = self.pool.dequeue() {
+            self.start(ctx, worker, id);
         }
     }
 
     /// Everything that it works on fails, and so will what comes.
     fn fail(&mut self, ctx: &mut Context<LoadBalancer>) {
         let pool = std::mem::replace(&mut self.pool, ctx.rules.pool());
-        for number in pool.busy().map(|(_, number)| number).chain(pool.waiting()) {
-            ctx.cx.send(THE_BALANCER, Message::Failed(*number));
+        for id in pool.busy().map(|(_, id)| id).chain(pool.waiting()) {
+            ctx.cx.send(THE_BALANCER, Message::Failed(*id));
         }
         self.failing = true;
     }

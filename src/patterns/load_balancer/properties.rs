@@ -152,8 +152,8 @@ fn dead_left_alone(_: &LoadBalancer, audit: &mut Audit, cluster: &Cluster, id: N
         return Ok(());
     };
     let [name, dead] = [id, node(server)].map(|it| cluster.name(it));
-    let why = format!("{name} gives a request to {dead}, which has missed two health checks");
-    cluster.suspect_since(why, audit.servers[server].unanswered.1)
+    let reason = format!("{name} gives a request to {dead}, which has missed two health checks");
+    cluster.suspect_since(reason, audit.servers[server].unanswered.1)
 }
 
 fn shares_by_weight(
@@ -194,9 +194,9 @@ fn newcomer(audit: &Audit, cluster: &Cluster, id: NodeId) -> Option<(NodeId, u32
 
 fn newcomers_spared(_: &LoadBalancer, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let Some((server, open @ 2.., since)) = newcomer(audit, cluster, id) else { return Ok(()) };
-    let why =
+    let reason =
         format!("{} has just come back, and has {open} requests already", cluster.name(server));
-    cluster.suspect_since(why, Some(since))
+    cluster.suspect_since(reason, Some(since))
 }
 
 fn loads_bounded(it: &LoadBalancer, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {

@@ -204,8 +204,8 @@ impl Server {
     /// Executes the commands that a majority has accepted, in the order of their slots.
     fn on_accepted(&mut self, ctx: &mut Context, from: NodeId, slot: Slot) {
         // Other servers accept decided commands later.
-        let Some(place) = slot.checked_sub(ctx.disk.decided) else { return };
-        if let Some(by) = self.accepted.get_mut(place as usize) {
+        let Some(index) = slot.checked_sub(ctx.disk.decided) else { return };
+        if let Some(by) = self.accepted.get_mut(index as usize) {
             by.insert(from);
         }
         let enough = if ctx.rules.majorities { majority(ctx.rules.servers) } else { 1 };
@@ -302,12 +302,12 @@ fn wait(ctx: &mut Context) {
 
 /// Keeps a proposal of the current leader. What is decided stays.
 fn accept(ctx: &mut Context, slot: Slot, command: Command) {
-    let (place, log) = (slot as usize, &mut ctx.disk.log);
-    if log.len() <= place {
-        log.resize(place + 1, None);
+    let (index, log) = (slot as usize, &mut ctx.disk.log);
+    if log.len() <= index {
+        log.resize(index + 1, None);
     }
     if slot >= ctx.disk.decided {
-        log[place] = Some(Proposal { ballot: ctx.disk.promised, command });
+        log[index] = Some(Proposal { ballot: ctx.disk.promised, command });
     }
 }
 

@@ -115,9 +115,9 @@ impl Client {
 
 /// The commands that a client sends by itself: it takes orders through all their steps. Each client
 /// has its own orders.
-fn own_change(outbox: &Outbox, index: u16, number: u32) -> Option<Change> {
-    let round = number / 3 * u32::from(outbox.clients) + u32::from(index);
-    Some(Change { order: (round + 1).try_into().ok()?, step: Step::ALL[(number % 3) as usize] })
+fn own_change(outbox: &Outbox, index: u16, serial: u32) -> Option<Change> {
+    let round = serial / 3 * u32::from(outbox.clients) + u32::from(index);
+    Some(Change { order: (round + 1).try_into().ok()?, step: Step::ALL[(serial % 3) as usize] })
 }
 
 #[cfg(test)]
@@ -127,8 +127,8 @@ mod tests {
     #[test]
     fn clients_take_orders_of_their_own_through_all_steps() {
         let outbox = Outbox { clients: 2, ..Outbox::default() };
-        let command = |index, number| own_change(&outbox, index, number).expect("a number is left");
-        let words = |index| [0, 1, 2, 3].map(|number| command(index, number).command());
+        let command = |index, serial| own_change(&outbox, index, serial).expect("a number is left");
+        let words = |index| [0, 1, 2, 3].map(|serial| command(index, serial).command());
         assert_eq!(words(0), ["place 1", "pay 1", "ship 1", "place 3"]);
         assert_eq!(words(1), ["place 2", "pay 2", "ship 2", "place 4"]);
     }

@@ -351,8 +351,8 @@ impl Outbox {
     }
 
     /// A consumer, by its number.
-    fn consumer(&self, number: u16) -> NodeId {
-        NodeId(self.clients + 3 + number)
+    fn consumer(&self, index: u16) -> NodeId {
+        NodeId(self.clients + 3 + index)
     }
 
     /// The first relay, where there is one.
@@ -450,7 +450,7 @@ impl Pattern for Outbox {
             (Node::Broker(_), Timer::CheckBack) => broker::check_back(ctx),
             (Node::Consumer(it), Timer::Processing) => it.finish(ctx),
             (Node::Relay(it), Timer::Poll) => it.ask_for_rows(ctx),
-            (Node::Relay(it), Timer::Row(number)) => it.repeat(ctx, number),
+            (Node::Relay(it), Timer::Row(index)) => it.repeat(ctx, index),
             _ => ctx.cx.bug("a timer of another role expired"),
         }
     }

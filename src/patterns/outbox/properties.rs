@@ -127,7 +127,7 @@ impl Audit {
 }
 
 fn consumers(p: &Outbox) -> impl Iterator<Item = NodeId> {
-    (0..p.consumers).map(|number| p.consumer(number))
+    (0..p.consumers).map(|index| p.consumer(index))
 }
 
 fn client<'a>(all: &'a Cluster, id: NodeId) -> Option<&'a Client> {
@@ -174,10 +174,10 @@ fn confirmed_has_event(p: &Outbox, audit: &mut Audit, all: &Cluster, id: NodeId)
     };
     let Some((change, client, earlier)) = lost else { return Ok(()) };
     let (client, (broker, database)) = (all.name(client), names(p, all));
-    let why = format!(
+    let reason = format!(
         "“{change}” is confirmed to {client}, and neither {database} nor {broker} has its event"
     );
-    all.suspect_since(why, earlier)
+    all.suspect_since(reason, earlier)
 }
 
 /// Where the event of a change is.
@@ -210,8 +210,8 @@ fn effect_once(_: &Outbox, audit: &mut Audit, all: &Cluster, id: NodeId) -> Verd
     let checked = audit.inboxes.get_or_insert_with(id, Checked::default);
     for change in checked.new_items(&all.disk(id).inbox.effects) {
         if let Some(first) = audit.effects.insert((id, change.id()), all.record) {
-            let why = format!("“{change}” took effect a second time at {}", all.name(id));
-            return all.suspect_since(why, Some(first));
+            let reason = format!("“{change}” took effect a second time at {}", all.name(id));
+            return all.suspect_since(reason, Some(first));
         }
     }
     Ok(())
@@ -315,7 +315,7 @@ fn backlog(p: &Outbox, all: &Cluster) -> Span {
 
 /// Relays stand in for each other.
 fn a_relay_works(p: &Outbox, _: &Audit, all: &Cluster) -> bool {
-    let relays = (0..p.relays).map(|number| NodeId(p.relay().0 + number));
+    let relays = (0..p.relays).map(|index| NodeId(p.relay().0 + index));
     p.path() == Path::Outbox
         && fails_over(all, relays, &[p.database(), p.broker()])
         && consumers(p).all(|id| all.are_connected(id, p.broker()))

@@ -145,8 +145,8 @@ fn as_fast_as_before(
     };
     let (name, from, to) =
         (all.name(before.node), whole_millis(before.mean), whole_millis(after.mean));
-    let why = format!("the outage of {name} has raised its mean interval from {from} to {to}");
-    all.suspect_since(why, Some(before.record))
+    let reason = format!("the outage of {name} has raised its mean interval from {from} to {to}");
+    all.suspect_since(reason, Some(before.record))
 }
 
 fn right_timeout(
@@ -174,8 +174,8 @@ fn suspects_rightly(
     let Some((seen, _)) = suspected.find(|(seen, _)| all.node(seen.node).is_some()) else {
         return Ok(());
     };
-    let why = format!("{} runs and is suspected by {detector}", all.name(seen.node));
-    all.suspect_since(why, Some(seen.record))
+    let reason = format!("{} runs and is suspected by {detector}", all.name(seen.node));
+    all.suspect_since(reason, Some(seen.record))
 }
 
 fn late_are_down(_: &PhiAccrual, _: &mut Audit, all: &Cluster<PhiAccrual>, id: NodeId) -> Verdict {

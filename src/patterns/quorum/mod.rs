@@ -235,7 +235,7 @@ impl Quorum {
     /// All nodes in the order of the ring, from the first replica of a key on.
     fn ring(&self, key: Key) -> impl Iterator<Item = NodeId> + use<> {
         let (nodes, first) = (self.nodes, u16::from(key.0));
-        (first..first + nodes).map(move |place| NodeId(place % nodes))
+        (first..first + nodes).map(move |index| NodeId(index % nodes))
     }
 
     /// The replicas of a key.

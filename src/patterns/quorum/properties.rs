@@ -200,8 +200,8 @@ fn stale_read(
     let found =
         found.filter(|it| !it.0.is_empty()).map_or("nothing".into(), |it| format!("{key}={it}"));
     let (reader, witness, value) = (cluster.name(id), cluster.name(*witness), version.value);
-    let why = format!("stale read: {reader} reads {found} after {witness} {verb} {key}={value}");
-    cluster.suspect_since(why, Some(record.0))
+    let reason = format!("stale read: {reader} reads {found} after {witness} {verb} {key}={value}");
+    cluster.suspect_since(reason, Some(record.0))
 }
 
 /// No version is gone from a node unless the new ones cover it.

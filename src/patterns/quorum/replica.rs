@@ -63,8 +63,8 @@ impl Replica {
             }
             Message::Found(client, serial, versions) => {
                 let asked = |it: &Coordinated| (it.client, it.serial) == (client, serial);
-                if let Some(place) = self.requests.iter().position(asked) {
-                    self.on_response(ctx, place, from, versions);
+                if let Some(index) = self.requests.iter().position(asked) {
+                    self.on_response(ctx, index, from, versions);
                 }
             }
             // This is for clients.
@@ -77,7 +77,7 @@ impl Replica {
     fn coordinate(&mut self, ctx: &mut Context, client: NodeId, serial: u32, op: Op) {
         // The client has given up what this node could not answer.
         self.requests.retain(|it| it.client != client || it.given.is_some() && it.serial != serial);
-        let place = self.requests.len();
+        let index = self.requests.len();
         ctx.cx.set_timer(Timer::Answers(client, serial), ctx.rules.answer_timeout);
         let (answers, key) = (Table::default(), op.key());
         let request = Coordinated { client, serial, op, answers, others: 0, given: None };
@@ -94,7 +94,7 @@ impl Replica {
         self.requests.push(request);
         if rules.owners(key).any(|it| it == me) {
             own.iter().for_each(|copy| keep(ctx, copy));
-            self.on_response(ctx, place, me, known(ctx, key));
+            self.on_response(ctx, index, me, known(ctx, key));
         }
     }
 
@@ -105,19 +105,19 @@ impl Replica {
         if ctx.disk.hints.get(&owed).is_some_and(|it| versions.has_all(it, ctx.rules)) {
             ctx.disk.hints.remove(&owed);
         }
-        for place in (0..self.requests.len()).rev() {
-            if let Op::Put(written, version) = &self.requests[place].op
+        for index in (0..self.requests.len()).rev() {
+            if let Op::Put(written, version) = &self.requests[index].op
                 && written == key
                 && versions.has(version, ctx.rules)
             {
-                self.on_response(ctx, place, from, versions.clone());
+                self.on_response(ctx, index, from, versions.clone());
             }
         }
     }
 
     /// A node has answered. If there are enough answers, the client gets them together.
-    fn on_response(&mut self, ctx: &mut Context, place: usize, from: NodeId, versions: Siblings) {
-        let request = &mut self.requests[place];
+    fn on_response(&mut self, ctx: &mut Context, index: usize, from: NodeId, versions: Siblings) {
+        let request = &mut self.requests[index];
         request.answers.insert(from, versions);
         if request.given.is_none() && request.answers.len() >= ctx.rules.enough(&request.op) {
             let all = request.all(ctx.rules);
@@ -126,15 +126,15 @@ impl Replica {
         }
         if request.answers.len() >= ctx.rules.replicas.into() {
             ctx.cx.cancel_timer(Timer::Answers(request.client, request.serial));
-            self.requests.remove(place).end(ctx);
+            self.requests.remove(index).end(ctx);
         }
     }
 
     /// Some replicas have not answered. With sloppy quorums, the next nodes stand in for them.
     pub(super) fn on_timeout(&mut self, ctx: &mut Context, client: NodeId, serial: u32) {
         let late = |it: &Coordinated| (it.client, it.serial) == (client, serial);
-        let Some(place) = self.requests.iter().position(late) else { return };
-        let request = &mut self.requests[place];
+        let Some(index) = self.requests.iter().position(late) else { return };
+        let request = &mut self.requests[index];
         let (rules, key) = (ctx.rules, request.op.key());
         let others = rules.ring(key).skip((rules.replicas + request.others).into());
         let silent = rules.owners(key).filter(|it| request.answers.get(it).is_none());
@@ -146,7 +146,7 @@ impl Replica {
         if pairs.is_empty() {
             // Without a quorum, late answers still help.
             if request.given.is_some() {
-                self.requests.remove(place).end(ctx);
+                self.requests.remove(index).end(ctx);
                 self.state = state(ctx.disk);
             }
             return;
@@ -163,7 +163,7 @@ impl Replica {
             }
         }
         if own {
-            self.on_response(ctx, place, ctx.cx.me(), known(ctx, key));
+            self.on_response(ctx, index, ctx.cx.me(), known(ctx, key));
         }
     }
 

@@ -48,8 +48,8 @@ impl Siblings {
         for new in &others.0 {
             if !self.has(new, rules) {
                 self.0.retain(|it| !new.replaces(it, rules));
-                let place = self.0.partition_point(|it| it.value < new.value);
-                self.0.insert(place, new.clone());
+                let index = self.0.partition_point(|it| it.value < new.value);
+                self.0.insert(index, new.clone());
             }
         }
     }

@@ -328,9 +328,9 @@ impl Pattern for Raft {
 
     fn validate(&self) -> Result<(), String> {
         if self.reads == Reads::Lease && self.tunes() {
-            let why = "A lease rests on election timeouts that stay as they are: reads=lease and \
+            let reason = "A lease rests on election timeouts that stay as they are: reads=lease and \
                        dynatune=on do not go together";
-            return Err(why.into());
+            return Err(reason.into());
         }
         Ok(())
     }

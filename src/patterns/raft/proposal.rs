@@ -31,8 +31,8 @@ impl Server {
         let id = ctx.cx.invoke(call);
         let hands_over = self.leading().is_some_and(|leader| leader.transferee.is_some());
         let Some(leader) = self.leader(me).filter(|_| !hands_over) else {
-            let why = if hands_over { "hands over its leadership" } else { "knows no leader" };
-            ctx.cx.note(format_args!("{why}: {op} refused"));
+            let reason = if hands_over { "hands over its leadership" } else { "knows no leader" };
+            ctx.cx.note(format_args!("{reason}: {op} refused"));
             return ctx.cx.complete(id, Outcome::Failed);
         };
         let logged = leader == me && !ctx.rules.bypasses_log(op);

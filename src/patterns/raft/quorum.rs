@@ -132,8 +132,8 @@ fn half_commits(rules: &Raft, half: NodeSet, ranking: &[NodeId], having: NodeSet
 fn weights(servers: u16, spare: u16) -> [u64; MAX_SERVERS] {
     let by = |ratio: u64| {
         let mut weights = [0; MAX_SERVERS];
-        for (place, weight) in (0..servers).zip(&mut weights) {
-            *weight = ratio.pow((servers - 1 - place).into()) * 100_u64.pow(place.into());
+        for (index, weight) in (0..servers).zip(&mut weights) {
+            *weight = ratio.pow((servers - 1 - index).into()) * 100_u64.pow(index.into());
         }
         weights
     };

@@ -116,14 +116,14 @@ impl Controller {
             // These answers are for clients.
             Reply::Done(..) | Reply::WrongGroup(_) => return,
         };
-        let place = self.moves.iter().position(|it| it.0 == shard);
-        let Some(place) = place.filter(|_| number == ctx.disk.config.number + 1) else { return };
-        let step = &mut self.moves[place].1;
+        let index = self.moves.iter().position(|it| it.0 == shard);
+        let Some(index) = index.filter(|_| number == ctx.disk.config.number + 1) else { return };
+        let step = &mut self.moves[index].1;
         match (&*step, reply) {
             (Step::Freeze, Reply::Frozen(_, _, contents)) => *step = Step::Install(contents),
             (Step::Install(_), Reply::Installed(..)) => *step = Step::Delete,
             (Step::Delete, Reply::Deleted(..)) => {
-                self.moves.remove(place);
+                self.moves.remove(index);
             }
             // An answer that comes twice.
             _ => return,

@@ -300,10 +300,10 @@ impl Pattern for RaftKvShards {
     }
 
     fn label(&self, node: NodeId) -> Option<&'static str> {
-        let place = node.0.checked_sub(1)?;
-        let group = NAMES.get(usize::from(place / self.servers))?;
-        let exists = place < self.groups * self.servers;
-        exists.then_some(group[usize::from(place % self.servers)])
+        let index = node.0.checked_sub(1)?;
+        let group = NAMES.get(usize::from(index / self.servers))?;
+        let exists = index < self.groups * self.servers;
+        exists.then_some(group[usize::from(index % self.servers)])
     }
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<RaftKvShards>) -> Node {

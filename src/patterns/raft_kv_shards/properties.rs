@@ -62,8 +62,9 @@ fn one_owner(_: &RaftKvShards, audit: &mut Audit, cluster: &Cluster, id: NodeId)
             && let Some(shard) = own.iter().find(|shard| other.state.contains(shard))
         {
             let (name, rival, key) = (cluster.name(id), cluster.name(witness), key(*shard));
-            let why = format!("{name} and {rival} are of different groups, and both serve {key}");
-            return cluster.suspect_since(why, other.since);
+            let reason =
+                format!("{name} and {rival} are of different groups, and both serve {key}");
+            return cluster.suspect_since(reason, other.since);
         }
     }
     Ok(())

@@ -77,9 +77,9 @@ impl Gateway {
     }
 
     fn end(&mut self, ctx: &mut Context, question: u32) -> Option<PendingRequest> {
-        let place = self.asking.iter().position(|asking| asking.question == question)?;
+        let index = self.asking.iter().position(|asking| asking.question == question)?;
         ctx.cx.cancel_timer(Timer::Store(question));
-        Some(self.asking.remove(place))
+        Some(self.asking.remove(index))
     }
 
     fn decide(

@@ -123,7 +123,7 @@ impl Limiter {
     }
 
     /// A request comes.
-    pub(super) fn on_request(&mut self, ctx: &mut Context, from: NodeId, number: u32, sent: Time) {
+    pub(super) fn on_request(&mut self, ctx: &mut Context, from: NodeId, id: u32, sent: Time) {
         self.leak(ctx);
         ctx.cx.set_timer(Timer::Quiet, ctx.rules.window);
         // The leaky bucket always uses its own clock, whatever time a request contains.
@@ -132,13 +132,13 @@ impl Limiter {
         let Some(passes) = self.algorithm.take(ctx.rules, now) else {
             self.state = State::Limiting;
             self.rejected += 1;
-            return ctx.cx.send(from, Message::Rejected(number));
+            return ctx.cx.send(from, Message::Rejected(id));
         };
         self.state = State::Admitting;
         if passes <= ctx.cx.now() {
-            return self.admit(ctx, from, number);
+            return self.admit(ctx, from, id);
         }
-        self.waiting.push((from, number, passes));
+        self.waiting.push((from, id, passes));
         ctx.cx.measure(Metric::Waiting, self.waiting.len() as u32);
         self.await_leak(ctx);
     }
@@ -163,14 +163,14 @@ impl Limiter {
         let now = ctx.cx.now();
         self.seen = now;
         let due = |(_, _, passes): &(NodeId, u32, Time)| *passes <= now;
-        let Some((from, number, passes)) = self.waiting.pop_if(due) else { return };
+        let Some((from, id, passes)) = self.waiting.pop_if(due) else { return };
         let late = now.since(passes);
         self.waiting.iter_mut().for_each(|(_, _, passes)| *passes += late);
         if let Algorithm::LeakyBucket(bucket) = &mut self.algorithm {
             bucket.postpone(late);
         }
         ctx.cx.measure(Metric::Waiting, self.waiting.len() as u32);
-        self.admit(ctx, from, number);
+        self.admit(ctx, from, id);
     }
 
     fn await_leak(&self, ctx: &mut Context) {
@@ -183,13 +183,13 @@ impl Limiter {
         while self.latest.0.pop_if(|at| now.since(*at) >= window).is_some() {}
     }
 
-    fn admit(&mut self, ctx: &mut Context, from: NodeId, number: u32) {
+    fn admit(&mut self, ctx: &mut Context, from: NodeId, id: u32) {
         self.admitted += 1;
         let now = ctx.cx.now();
         self.forget_old(ctx.rules.window, now);
         self.latest.0.push(now);
         ctx.cx.measure(Metric::TokenBucket as u8 + ctx.cx.role(), 1);
-        ctx.cx.send(from, Message::Admitted(number));
+        ctx.cx.send(from, Message::Admitted(id));
     }
 
     /// Shows how much of the limit is left or used.

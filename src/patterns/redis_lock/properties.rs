@@ -134,11 +134,11 @@ fn tokens_rise(_: &RedisLock, audit: &mut Audit, all: &Cluster<RedisLock>, id: N
     match audit.accepted {
         Some((higher, first, record)) if higher > fence => {
             let (storage, late, first) = (all.name(id), all.name(token.client), all.name(first));
-            let why = format!(
+            let reason = format!(
                 "{storage} accepted the write of {late} with fencing token {fence} after that of {first} \
                  with {higher}"
             );
-            return all.suspect_since(why, Some(record));
+            return all.suspect_since(reason, Some(record));
         }
         Some((same, ..)) if same == fence => {}
         _ => audit.accepted = Some((fence, token.client, all.record)),
@@ -158,11 +158,11 @@ fn own_release(_: &RedisLock, audit: &mut Audit, all: &Cluster<RedisLock>, id: N
             if held.holder != *by && !held.is_over(all.clock(id)) =>
         {
             let (by, holder) = (all.name(by.client), all.name(held.holder.client));
-            let why = match by == holder {
+            let reason = match by == holder {
                 true => format!("a late release of {by} has deleted its next lock"),
                 false => format!("{by} has deleted the lock of {holder}"),
             };
-            all.suspect_since(why, Some(record))
+            all.suspect_since(reason, Some(record))
         }
         _ => Ok(()),
     }

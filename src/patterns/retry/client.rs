@@ -161,21 +161,21 @@ impl Client {
         match message {
             Message::Row { attempt, version } => {
                 // The row is for an attempt that was given up.
-                if let Some(place) = self.awaits(attempt, Stage::Reading) {
-                    let call = &mut self.calls[place];
+                if let Some(index) = self.awaits(attempt, Stage::Reading) {
+                    let call = &mut self.calls[index];
                     call.stage = Stage::Requesting;
                     call.request(ctx, Some(version));
                 }
             }
             Message::Response(attempt) => match self.awaits(attempt, Stage::Requesting) {
-                Some(place) => self.succeed(ctx, place),
+                Some(index) => self.succeed(ctx, index),
                 // The call was given up, so the work was useless.
                 None => ctx.cx.measure(Metric::Late, 1),
             },
             Message::Failure(attempt, error) => {
-                let place = self.awaits(attempt, Stage::Requesting);
-                if let Some(place) = place.or_else(|| self.awaits(attempt, Stage::Reading)) {
-                    self.fail(ctx, place, Failure::Error(error));
+                let index = self.awaits(attempt, Stage::Requesting);
+                if let Some(index) = index.or_else(|| self.awaits(attempt, Stage::Reading)) {
+                    self.fail(ctx, index, Failure::Error(error));
                 }
             }
             Message::Reset => self.reset(ctx),
@@ -197,15 +197,15 @@ impl Client {
                 ctx.cx.workload(if valid { "call" } else { "call invalid" });
                 self.call(ctx, valid);
             }
-            Timer::Attempt(number) => {
-                if let Some(place) = self.position(number) {
-                    self.fail(ctx, place, Failure::Timeout);
+            Timer::Attempt(id) => {
+                if let Some(index) = self.position(id) {
+                    self.fail(ctx, index, Failure::Timeout);
                 }
             }
-            Timer::Backoff(number) => {
-                if let Some(place) = self.position(number) {
-                    self.calls[place].spans.end_step(ctx.cx, Tone::Good);
-                    self.calls[place].retry(ctx);
+            Timer::Backoff(id) => {
+                if let Some(index) = self.position(id) {
+                    self.calls[index].spans.end_step(ctx.cx, Tone::Good);
+                    self.calls[index].retry(ctx);
                 }
             }
             Timer::Service(_) | Timer::Restart => ctx.cx.bug("a timer of another role expired"),
@@ -263,22 +263,22 @@ impl Client {
         self.calls.iter().position(|call| (call.attempt, call.stage) == (attempt, stage))
     }
 
-    fn position(&self, number: u32) -> Option<usize> {
-        self.calls.iter().position(|call| call.attempt.call == number)
+    fn position(&self, id: u32) -> Option<usize> {
+        self.calls.iter().position(|call| call.attempt.call == id)
     }
 
     fn call(&mut self, ctx: &mut Context, valid: bool) {
         ctx.disk.counter += 1;
         self.made += 1;
         self.budget.deposit(ctx.rules.share);
-        let number = ctx.disk.counter;
+        let id = ctx.disk.counter;
         // Each call of each client appends a different value to one list.
-        let value = number.saturating_mul(ctx.rules.clients.into()) + u32::from(ctx.cx.index());
+        let value = id.saturating_mul(ctx.rules.clients.into()) + u32::from(ctx.cx.index());
         let op = ctx.cx.invoke(history::Call::Append(Key(b'x'), value));
         let trace = (ctx.cx.index() < SAMPLED).then_some(op.0);
-        let spans = Spans::begin(ctx.cx, trace, format_args!("call {number}"));
+        let spans = Spans::begin(ctx.cx, trace, format_args!("call {id}"));
         let mut call = Call {
-            attempt: Attempt { call: number, nth: 1 },
+            attempt: Attempt { call: id, nth: 1 },
             stage: Stage::Requesting,
             op,
             previous: ctx.rules.base,
@@ -291,13 +291,13 @@ impl Client {
         self.calls.push(call);
     }
 
-    fn succeed(&mut self, ctx: &mut Context, place: usize) {
+    fn succeed(&mut self, ctx: &mut Context, index: usize) {
         self.successes.0 += 1;
-        let call = &mut self.calls[place];
+        let call = &mut self.calls[index];
         ctx.cx.measure(Metric::Done, 1);
         ctx.cx.measure_since(Metric::Took, call.began);
         call.spans.end_step(ctx.cx, Tone::Good);
-        self.end(ctx, place, Outcome::Done(None));
+        self.end(ctx, index, Outcome::Done(None));
     }
 
     /// Every connection is reset. A client without a call in progress reconnects immediately and
@@ -308,31 +308,31 @@ impl Client {
             return;
         }
         // In reverse order, because calls that are given up are removed.
-        for place in (0..self.calls.len()).rev() {
-            if self.calls[place].stage != Stage::BackingOff {
-                self.fail(ctx, place, Failure::Reset);
+        for index in (0..self.calls.len()).rev() {
+            if self.calls[index].stage != Stage::BackingOff {
+                self.fail(ctx, index, Failure::Reset);
             }
         }
     }
 
     /// An attempt has failed: decides what to do about it.
-    fn fail(&mut self, ctx: &mut Context, place: usize, failure: Failure) {
-        let call = &mut self.calls[place];
+    fn fail(&mut self, ctx: &mut Context, index: usize, failure: Failure) {
+        let call = &mut self.calls[index];
         call.doubtful |= matches!(failure, Failure::Timeout | Failure::Reset);
         call.spans.end_step(ctx.cx, Tone::Bad);
         ctx.cx.cancel_timer(Timer::Attempt(call.attempt.call));
         let Call { attempt: failed, previous, .. } = *call;
-        let wait = self.wait(ctx, place, failure);
+        let wait = self.wait(ctx, index, failure);
         self.decided.push(Decision { failed, failure, previous, wait });
         let Some(wait) = wait else {
             ctx.cx.measure(Metric::GivenUp, 1);
-            let Call { doubtful, began, .. } = self.calls[place];
+            let Call { doubtful, began, .. } = self.calls[index];
             ctx.cx.measure_since(Metric::Took, began);
-            self.end(ctx, place, if doubtful { Outcome::Unknown } else { Outcome::Failed });
+            self.end(ctx, index, if doubtful { Outcome::Unknown } else { Outcome::Failed });
             return;
         };
         self.retries += 1;
-        let call = &mut self.calls[place];
+        let call = &mut self.calls[index];
         call.previous = wait;
         if wait == Span::ZERO {
             call.retry(ctx);
@@ -344,8 +344,8 @@ impl Client {
     }
 
     /// How long to wait before the next attempt; `None` to give up.
-    fn wait(&mut self, ctx: &mut Context, place: usize, failure: Failure) -> Option<Span> {
-        let call = &self.calls[place];
+    fn wait(&mut self, ctx: &mut Context, index: usize, failure: Failure) -> Option<Span> {
+        let call = &self.calls[index];
         let backoff = ctx.rules.backoff();
         let wait = backoff.wait(call.attempt.nth, call.previous, ctx.cx.rng());
         let exhausted = ctx.rules.attempt_limit && call.attempt.nth >= ctx.rules.max_attempts;
@@ -360,8 +360,8 @@ impl Client {
         Some(wait)
     }
 
-    fn end(&mut self, ctx: &mut Context, place: usize, outcome: Outcome) {
-        let mut call = self.calls.remove(place);
+    fn end(&mut self, ctx: &mut Context, index: usize, outcome: Outcome) {
+        let mut call = self.calls.remove(index);
         ctx.cx.cancel_timer(Timer::Attempt(call.attempt.call));
         let good = matches!(outcome, Outcome::Done(_));
         call.spans.end(ctx.cx, if good { Tone::Good } else { Tone::Bad });

@@ -173,11 +173,11 @@ fn retries_spread(
     for (_, wait) in waits(cluster, id) {
         if let Some(together) = audit.herd.add((cluster.now, cluster.record), length, wait) {
             let (name, others) = (cluster.name(id), together - 1);
-            let why = format!(
+            let reason = format!(
                 "{name} retries together with {others} other calls: all failed within {length}, and wait for \
                  about {wait}"
             );
-            return cluster.suspect_since(why, audit.herd.first());
+            return cluster.suspect_since(reason, audit.herd.first());
         }
     }
     Ok(())
@@ -231,7 +231,8 @@ fn effect_once(_: &Retry, audit: &mut Audit, cluster: &Cluster<Retry>, id: NodeI
         if all[word] & bit > 0 {
             audit.repeated = Unhashed(Some((*client, *call)));
             let [server, client] = [id, *client].map(|it| cluster.name(it));
-            let first = latest.0.iter().find(|(number, _)| number == call).map(|(_, first)| *first);
+            let first =
+                latest.0.iter().find(|(request_id, _)| request_id == call).map(|(_, first)| *first);
             return cluster
                 .suspect_since(format!("{server} executes call {call} of {client} twice"), first);
         }

@@ -117,10 +117,10 @@ impl Client {
 
     /// Asks every service for the effects of its latest saga.
     pub(super) fn look(&mut self, ctx: &mut Context) {
-        let Some(number) = ctx.disk.serial.checked_sub(1) else {
+        let Some(serial) = ctx.disk.serial.checked_sub(1) else {
             return ctx.cx.note("has asked for nothing yet");
         };
-        let saga = saga(ctx, number);
+        let saga = saga(ctx, serial);
         self.look = Some(Look { saga, answered: 0, there: 0 });
         for step in 0..ctx.rules.length() {
             ctx.cx.send(ctx.rules.service(step), Message::Look(saga));
@@ -158,12 +158,12 @@ impl Client {
 
 /// The number of a client's `number`th saga. Each client uses every n-th number, where n is the
 /// number of clients.
-fn saga(ctx: &Context, number: u32) -> Saga {
-    Saga(number * u32::from(ctx.rules.clients) + u32::from(ctx.cx.index()) + 1)
+fn saga(ctx: &Context, serial: u32) -> Saga {
+    Saga(serial * u32::from(ctx.rules.clients) + u32::from(ctx.cx.index()) + 1)
 }
 
 /// The visible steps as text.
 pub fn in_words(rules: &SagaOrchestration, there: u8) -> String {
-    let seen = rules.services().iter().enumerate().filter(|(place, _)| there >> place & 1 == 1);
+    let seen = rules.services().iter().enumerate().filter(|(index, _)| there >> index & 1 == 1);
     if there == 0 { "nothing".into() } else { joined(seen.map(|(_, service)| service.word), ", ") }
 }

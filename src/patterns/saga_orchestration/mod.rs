@@ -353,8 +353,8 @@ impl Pattern for SagaOrchestration {
     }
 
     fn label(&self, node: NodeId) -> Option<&'static str> {
-        let place = node.0.checked_sub(1)?;
-        self.services().get(usize::from(place)).map(|service| service.word)
+        let index = node.0.checked_sub(1)?;
+        self.services().get(usize::from(index)).map(|service| service.word)
     }
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<SagaOrchestration>) -> Node {

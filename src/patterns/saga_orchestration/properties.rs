@@ -126,8 +126,8 @@ impl Audit {
     pub(super) fn observe(&mut self, p: &SagaOrchestration, cluster: &Cluster, id: NodeId) {
         self.entries.clear();
         self.lost.clear();
-        if let Some(place) = p.step(id) {
-            self.read_ledger(cluster, id, 1 << place);
+        if let Some(index) = p.step(id) {
+            self.read_ledger(cluster, id, 1 << index);
         }
         for step in steps(cluster, id) {
             match *step {
@@ -236,11 +236,11 @@ fn all_or_nothing(
         let wrong = if completed { there ^ ((1 << p.length()) - 1) } else { there };
         if wrong != 0 {
             let wrong = blamed(p, cluster, wrong);
-            let why = match completed {
+            let reason = match completed {
                 true => format!("{saga} has ended as completed, and lacks: {wrong}"),
                 false => format!("{saga} has ended as compensated, and has not undone: {wrong}"),
             };
-            return cluster.suspect_since(why, Some(record));
+            return cluster.suspect_since(reason, Some(record));
         }
     }
     Ok(())
@@ -255,8 +255,8 @@ fn exactly_once(
 ) -> Verdict {
     cluster.refute(
         audit.entries.iter().find(|it| it.is_repeated).zip(p.step(id)),
-        |(entry, place)| {
-            let service = &p.services()[usize::from(place)];
+        |(entry, index)| {
+            let service = &p.services()[usize::from(index)];
             let what = if entry.undoes { service.undo } else { service.step };
             format!("{} had “{what}” of {} twice", cluster.name(id), entry.saga)
         },
@@ -270,10 +270,10 @@ fn reverse_order(
     cluster: &Cluster,
     id: NodeId,
 ) -> Verdict {
-    let Some(place) = p.step(id) else { return Ok(()) };
+    let Some(index) = p.step(id) else { return Ok(()) };
     let undone = audit.entries.iter().filter(|it| it.undoes);
     let mut later =
-        undone.map(|it| (it.saga, audit.of(it.saga).there >> (place + 1) << (place + 1)));
+        undone.map(|it| (it.saga, audit.of(it.saga).there >> (index + 1) << (index + 1)));
     cluster.refute(later.find(|(_, later)| *later != 0), |(saga, later)| {
         let (name, later) = (cluster.name(id), blamed(p, cluster, later));
         format!("{name} has undone its step of {saga} before {later}")
@@ -292,8 +292,9 @@ fn no_late_step(
     else {
         return Ok(());
     };
-    let why = format!("{} took its step of {saga}, which is being compensated", cluster.name(id));
-    cluster.suspect_since(why, Some(turned))
+    let reason =
+        format!("{} took its step of {saga}, which is being compensated", cluster.name(id));
+    cluster.suspect_since(reason, Some(turned))
 }
 
 /// After events of the pivot's service.

@@ -150,8 +150,8 @@ impl Service {
     /// Cancels a step that is no longer wanted.
     fn drop_step(&mut self, ctx: &mut Context, saga: Saga) {
         let dropped = |job: &Job| job.saga == saga && !job.undo;
-        for (number, job) in self.jobs.iter().filter(|(_, job)| dropped(job)) {
-            ctx.cx.cancel_timer(Timer::Work(*number));
+        for (id, job) in self.jobs.iter().filter(|(_, job)| dropped(job)) {
+            ctx.cx.cancel_timer(Timer::Work(*id));
             job.span.close(ctx.cx, Tone::Bad);
         }
         self.jobs.retain(|_, job| !dropped(job));
@@ -167,8 +167,8 @@ impl Service {
     }
 
     /// The work is done: its transaction commits, or not.
-    pub(super) fn finish(&mut self, ctx: &mut Context, number: u32) {
-        let Some(job) = self.jobs.remove(&number) else {
+    pub(super) fn finish(&mut self, ctx: &mut Context, id: u32) {
+        let Some(job) = self.jobs.remove(&id) else {
             return ctx.cx.bug("the job is not running");
         };
         let tone = match job.undo {

@@ -57,10 +57,10 @@ impl Instance {
                 ctx.cx.send(from, Message::Healthy(asked));
                 self.expect_check(ctx);
             }
-            Message::Deregistered(number)
+            Message::Deregistered(id)
                 if self.state == Phase::Draining
                     && self.drain.is_none()
-                    && number == ctx.disk.number =>
+                    && id == ctx.disk.number =>
             {
                 ctx.cx.cancel_timer(Timer::Registration);
                 // Half as long again as lists are used, because clocks do not run alike.
@@ -87,13 +87,13 @@ impl Instance {
 
     /// Registers, or deregisters, until the registry reacts.
     fn ask_registry(&self, ctx: &mut Context) {
-        let number = ctx.disk.number;
+        let request_id = ctx.disk.number;
         if self.state == Phase::Serving {
-            ctx.cx.send(THE_REGISTRY, Message::Register(number));
+            ctx.cx.send(THE_REGISTRY, Message::Register(request_id));
             return self.expect_check(ctx);
         }
         let id = ctx.rules.own_id.then_some(ctx.cx.me());
-        ctx.cx.send(THE_REGISTRY, Message::Deregister(number, id));
+        ctx.cx.send(THE_REGISTRY, Message::Deregister(request_id, id));
         ctx.cx.set_timer(Timer::Registration, ctx.rules.check_timeout);
     }
 

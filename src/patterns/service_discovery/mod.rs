@@ -343,10 +343,10 @@ impl Pattern for ServiceDiscovery {
     }
 
     fn label(&self, node: NodeId) -> Option<&'static str> {
-        let place = usize::from(node.0.checked_sub(1 + self.instances)?);
+        let index = usize::from(node.0.checked_sub(1 + self.instances)?);
         match self.mode {
-            Mode::ServerSide if place == 0 => Some("load balancer"),
-            Mode::Mesh => SIDECARS[..usize::from(self.clients)].get(place).copied(),
+            Mode::ServerSide if index == 0 => Some("load balancer"),
+            Mode::Mesh => SIDECARS[..usize::from(self.clients)].get(index).copied(),
             _ => None,
         }
     }

@@ -47,30 +47,30 @@ impl Registry {
         self.update(ctx);
         let (now, checks) = (ctx.cx.monotonic(), ctx.rules.health_check);
         // Instances come after the registry.
-        let place = |id: NodeId| usize::from(id.0 - 1);
+        let index = |id: NodeId| usize::from(id.0 - 1);
         match message {
-            Message::Register(number) => {
-                let entry = &mut ctx.disk.entries[place(from)];
-                if number > entry.last {
+            Message::Register(request_id) => {
+                let entry = &mut ctx.disk.entries[index(from)];
+                if request_id > entry.last {
                     // It is listed when it has passed its first check.
                     let first = if checks { now } else { Time::NEVER };
-                    *entry = Entry { last: number, passing: entry.passing.or(Some(first)) };
+                    *entry = Entry { last: request_id, passing: entry.passing.or(Some(first)) };
                     if checks {
                         ctx.cx.send(from, Message::Check(now));
                     }
                 }
             }
-            Message::Deregister(number, id) => {
-                let entry = id.map(|id| &mut ctx.disk.entries[place(id)]);
-                if let Some(entry) = entry.filter(|entry| number > entry.last) {
-                    *entry = Entry { last: number, passing: None };
+            Message::Deregister(request_id, id) => {
+                let entry = id.map(|id| &mut ctx.disk.entries[index(id)]);
+                if let Some(entry) = entry.filter(|entry| request_id > entry.last) {
+                    *entry = Entry { last: request_id, passing: None };
                 }
-                ctx.cx.send(from, Message::Deregistered(number));
+                ctx.cx.send(from, Message::Deregistered(request_id));
             }
             Message::Healthy(asked) => {
                 // The time counts from the question: the answer may have been on its way for long.
                 let until = asked + ctx.rules.check_interval + ctx.rules.check_timeout;
-                let passing = &mut ctx.disk.entries[place(from)].passing;
+                let passing = &mut ctx.disk.entries[index(from)].passing;
                 *passing = passing.map(|old| old.max(until));
             }
             Message::Query(asked) => {

@@ -82,10 +82,10 @@ impl Log {
     }
 
     /// The list that results from the entries at these positions.
-    pub(super) fn list(&self, key: Key, places: impl Iterator<Item = Lsn>) -> Vec<Post> {
+    pub(super) fn list(&self, key: Key, indexes: impl Iterator<Item = Lsn>) -> Vec<Post> {
         // Long lists are made for every read, so there is room for all entries from the start.
-        let mut list = Vec::with_capacity(places.size_hint().0);
-        let entries = places.filter_map(|lsn| Some((lsn, self.entry(lsn)?)));
+        let mut list = Vec::with_capacity(indexes.size_hint().0);
+        let entries = indexes.filter_map(|lsn| Some((lsn, self.entry(lsn)?)));
         let posts = entries.filter(|(_, entry)| entry.key == key);
         posts.for_each(|(lsn, entry)| list.push(Post { lsn, value: entry.value }));
         list
@@ -144,8 +144,8 @@ mod tests {
     fn a_session_is_known_by_its_last_write() {
         let mut log = Log::default();
         let other = Entry { client: NodeId(4), ..ENTRY };
-        let places = [ENTRY, Entry { serial: 3, ..ENTRY }, other].map(|entry| log.append(entry));
-        assert_eq!(places, [1, 2, 3]);
+        let indexes = [ENTRY, Entry { serial: 3, ..ENTRY }, other].map(|entry| log.append(entry));
+        assert_eq!(indexes, [1, 2, 3]);
         assert_eq!(log.last_of(NodeId(3)), Some((3, 2)));
         assert_eq!(log.last_of(NodeId(4)), Some((1, 3)));
         assert_eq!(log.last_of(NodeId(5)), None);

@@ -105,8 +105,8 @@ impl Memory {
 fn merge(list: &mut Vec<Post>, other: &[Post]) {
     for post in other {
         if !list.contains(post) {
-            let place = list.iter().position(|it| it.lsn > post.lsn).unwrap_or(list.len());
-            list.insert(place, *post);
+            let index = list.iter().position(|it| it.lsn > post.lsn).unwrap_or(list.len());
+            list.insert(index, *post);
         }
     }
 }

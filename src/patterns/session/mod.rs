@@ -234,8 +234,8 @@ impl SessionGuarantees {
     }
 
     /// The replica with this index.
-    fn replica(&self, place: u16) -> NodeId {
-        NodeId(1 + place)
+    fn replica(&self, index: u16) -> NodeId {
+        NodeId(1 + index)
     }
 
     fn workload(&self) -> Workload<Timer> {
@@ -309,9 +309,9 @@ impl Pattern for SessionGuarantees {
 
     fn parse_input(&self, text: &str) -> Result<Input, String> {
         if let Some(word) = text.strip_prefix("take over from ") {
-            let name = |place| self.name(self.replica(place));
-            let place = numbered("replica", word, self.replicas, &name)?;
-            return Ok(Input::TakeOver(self.replica(place)));
+            let name = |index| self.name(self.replica(index));
+            let index = numbered("replica", word, self.replicas, &name)?;
+            return Ok(Input::TakeOver(self.replica(index)));
         }
         match parse_call(text) {
             Some(Call::Append(key, value)) => Ok(Input::Append(Request::Append(key, value))),

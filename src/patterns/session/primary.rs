@@ -174,7 +174,7 @@ impl Primary {
         let everywhere = self.replicas.iter().map(|it| it.has.replayed).min().unwrap_or_default();
         disk.log.show(view, &|lsn| lsn <= everywhere);
         let mut each = |name, value: fn(&ReplicaStatus) -> Lsn| {
-            let all = (0..).map(|place| rules.name(rules.replica(place))).zip(&self.replicas);
+            let all = (0..).map(|index| rules.name(rules.replica(index))).zip(&self.replicas);
             let words = all.map(|(name, known)| format!("{name}: {}", value(known)));
             view.field(name, joined(words, ", "));
         };

@@ -170,15 +170,15 @@ fn prefix(it: &SessionGuarantees, audit: &mut Audit, cluster: &Cluster, id: Node
     let new = audit.checked.insert(id, end).unwrap_or_default() + 1..=end;
     let wrong = replicas.map(NodeId).find_map(|replica| {
         let disk = cluster.disk(replica);
-        new.clone().find_map(|place| {
-            let lsn = *disk.replayed.get(place as usize - 1)?;
-            (lsn != place || disk.log.entry(lsn) != log.entry(place))
-                .then_some((replica, place, lsn))
+        new.clone().find_map(|index| {
+            let lsn = *disk.replayed.get(index as usize - 1)?;
+            (lsn != index || disk.log.entry(lsn) != log.entry(index))
+                .then_some((replica, index, lsn))
         })
     });
-    cluster.refute(wrong, |(replica, place, lsn)| match cluster.name(replica) {
-        name if lsn != place => {
-            format!("{name} has replayed entry {lsn} where the log has entry {place}")
+    cluster.refute(wrong, |(replica, index, lsn)| match cluster.name(replica) {
+        name if lsn != index => {
+            format!("{name} has replayed entry {lsn} where the log has entry {index}")
         }
         name => format!(
             "{name} has replayed an entry {lsn} that is not in the log of {}",

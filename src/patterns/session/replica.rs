@@ -113,8 +113,8 @@ impl Replica {
     /// The replay delay has passed: from now on, clients can read what was received.
     pub(super) fn on_replay(&mut self, ctx: &mut Context) {
         self.replaying = false;
-        while let Some(place) = self.next(ctx) {
-            ctx.disk.replayed.push(self.waiting.remove(place));
+        while let Some(index) = self.next(ctx) {
+            ctx.disk.replayed.push(self.waiting.remove(index));
         }
         report_progress(ctx, Message::ReplicateResponse);
         self.answer(ctx);

@@ -70,7 +70,7 @@ impl Controller {
     fn start_next(&mut self, ctx: &mut Context) {
         while let Some(change) = ctx.disk.changes.pop() {
             match ctx.disk.map.changed(ctx.rules, change) {
-                Err(why) => ctx.cx.note(format_args!("does not {change}: {why}")),
+                Err(reason) => ctx.cx.note(format_args!("does not {change}: {reason}")),
                 Ok(next) => {
                     let before = ctx.disk.map.owned(ctx.rules);
                     let moving = moved(&before, &next.owned(ctx.rules)).count_ones();

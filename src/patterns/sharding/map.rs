@@ -117,7 +117,7 @@ impl Map {
     pub fn owned_at(&self, pattern: &Sharding, process: NodeId) -> Owned {
         let seed = if pattern.same_hash { 0 } else { u64::from(process.0) << 32 };
         let hash = |key: KeyId| hash(seed | u64::from(key));
-        let member = |place: usize| self.members.get(place).copied().unwrap_or_default();
+        let member = |index: usize| self.members.get(index).copied().unwrap_or_default();
         let (count, mut nodes) = (self.members.len(), Vec::new());
         if pattern.strategy == Strategy::Ring {
             nodes = ring(&self.members, pattern.virtual_nodes);
@@ -150,16 +150,16 @@ impl Map {
             Strategy::Range => {
                 // The widest range, and of equally wide ones the first: its width, its end, and the next place.
                 let (mut widest, mut end) = ((0, 0, 0), pattern.keys as KeyId);
-                for place in (0..self.lines.len()).rev() {
-                    let first = self.lines[place].key;
+                for index in (0..self.lines.len()).rev() {
+                    let first = self.lines[index].key;
                     if end - first >= widest.0 {
-                        widest = (end - first, end, place + 1);
+                        widest = (end - first, end, index + 1);
                     }
                     end = first;
                 }
-                let (width, end, place) = widest;
+                let (width, end, index) = widest;
                 if width > 1 {
-                    self.lines.insert(place, Line { key: end - width / 2, shard });
+                    self.lines.insert(index, Line { key: end - width / 2, shard });
                 }
             }
             Strategy::Directory => {
@@ -176,18 +176,18 @@ impl Map {
     /// What a shard had goes to the neighbour before it, or behind the first range to the one after;
     /// in a directory key by key to the shard that has least.
     fn remove(&mut self, pattern: &Sharding, shard: ShardId) {
-        let Some(place) = self.members.iter().position(|it| *it == shard) else { return };
+        let Some(index) = self.members.iter().position(|it| *it == shard) else { return };
         // Jump hash knows shards by their places: the last one takes the place that becomes free.
         match pattern.strategy {
-            Strategy::Jump => self.members.swap_remove(place),
-            _ => self.members.remove(place),
+            Strategy::Jump => self.members.swap_remove(index),
+            _ => self.members.remove(index),
         };
         match pattern.strategy {
             // Computed from the members.
             Strategy::Ring | Strategy::Modulo | Strategy::Jump => {}
             Strategy::Range => {
-                if let Some(place) = self.lines.iter().position(|line| line.shard == shard) {
-                    self.lines.remove(place);
+                if let Some(index) = self.lines.iter().position(|line| line.shard == shard) {
+                    self.lines.remove(index);
                 }
                 match self.lines.first_mut() {
                     Some(first) => first.key = 0,
@@ -196,9 +196,9 @@ impl Map {
                 }
             }
             Strategy::Directory => {
-                for place in 0..self.lines.len() {
-                    if self.lines[place].shard == shard {
-                        self.lines[place].shard = self.member_with(Ordering::Less);
+                for index in 0..self.lines.len() {
+                    if self.lines[index].shard == shard {
+                        self.lines[index].shard = self.member_with(Ordering::Less);
                     }
                 }
             }

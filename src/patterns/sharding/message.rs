@@ -40,8 +40,8 @@ pub struct Parked(Vec<(NodeId, Request)>);
 impl Parked {
     /// A request has to wait. A client has one at a time.
     pub fn push(&mut self, from: NodeId, request: Request) {
-        if let Some(place) = self.0.iter().position(|(_, other)| other.client == request.client) {
-            self.0.remove(place);
+        if let Some(index) = self.0.iter().position(|(_, other)| other.client == request.client) {
+            self.0.remove(index);
         }
         self.0.push((from, request));
     }

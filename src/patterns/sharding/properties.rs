@@ -76,10 +76,10 @@ fn has_moved(_: &Sharding, audit: &Audit, _: &Cluster, _: NodeId) -> bool {
 /// After events of a shard: no other shard serves the same keys.
 fn one_owner(it: &Sharding, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let Some(Node::Shard(shard)) = cluster.node(id) else { return Ok(()) };
-    let place = usize::from(shard.id);
+    let index = usize::from(shard.id);
     let serving = shard.serving(it, cluster.disk(id));
-    if serving != audit.serving[place].0 {
-        audit.serving[place] = (serving, Some(cluster.record));
+    if serving != audit.serving[index].0 {
+        audit.serving[index] = (serving, Some(cluster.record));
     }
     for other in (0..it.all_shards()).filter(|other| *other != shard.id) {
         let (served, since) = audit.serving[usize::from(other)];
@@ -88,9 +88,9 @@ fn one_owner(it: &Sharding, audit: &mut Audit, cluster: &Cluster, id: NodeId) ->
         if both != 0 && cluster.node(it.shard_node(other)).is_some() {
             let (name, rival) = (cluster.name(id), cluster.name(it.shard_node(other)));
             let key = letter(both.trailing_zeros() as KeyId);
-            let why = format!("{name} and {rival} both answer for {key}");
-            let last = audit.serving[place].1.unwrap_or(cluster.record);
-            return Err(Suspicion::of(why, since, last));
+            let reason = format!("{name} and {rival} both answer for {key}");
+            let last = audit.serving[index].1.unwrap_or(cluster.record);
+            return Err(Suspicion::of(reason, since, last));
         }
     }
     Ok(())

@@ -87,8 +87,8 @@ impl Router {
 
     /// Asks all members for their parts of a scan. A repeated scan starts again.
     fn scatter(&mut self, ctx: &mut Context, request: Request) {
-        if let Some(place) = self.scans.iter().position(|it| it.request.client == request.client) {
-            self.scans.remove(place);
+        if let Some(index) = self.scans.iter().position(|it| it.request.client == request.client) {
+            self.scans.remove(index);
         }
         for shard in &self.map.members {
             ctx.cx.send(ctx.rules.shard_node(*shard), Message::Gather(request));
@@ -104,11 +104,11 @@ impl Router {
         request: Request,
         keys: &[KeyId],
     ) {
-        let Some(place) = self.scans.iter().position(|scan| scan.request == request) else {
+        let Some(index) = self.scans.iter().position(|scan| scan.request == request) else {
             // Of a scan that was answered or begun anew.
             return;
         };
-        let scan = &mut self.scans[place];
+        let scan = &mut self.scans[index];
         let shard = ctx.rules.shard_id(from);
         let Some(missing) = scan.missing.iter().position(|it| *it == shard) else { return };
         scan.missing.remove(missing);
@@ -116,7 +116,7 @@ impl Router {
             scan.keys.insert(scan.keys.iter().filter(|other| *other < key).count(), *key);
         }
         if scan.missing.is_empty() {
-            let Scan { request, keys, .. } = self.scans.remove(place);
+            let Scan { request, keys, .. } = self.scans.remove(index);
             let serial = request.serial;
             ctx.cx.send(request.client, Message::ScanResponse(serial, keys));
         }

@@ -94,11 +94,11 @@ fn one_side(
         return Ok(());
     }
     let (name, other) = (cluster.name(id), cluster.name(first.node));
-    let why = format!(
+    let reason = format!(
         "version {version} is committed with {value} at {name}, and with {} at {other}",
         first.value
     );
-    cluster.suspect_since(why, Some(first.record))
+    cluster.suspect_since(reason, Some(first.record))
 }
 
 fn always_writable(

@@ -77,7 +77,7 @@ impl Client {
             self.state = State::Locking;
             let backwards = ctx.rules.ordered && from > to;
             let order = if backwards { [(to, 1), (from, 0)] } else { [(from, 0), (to, 1)] };
-            let next = order.into_iter().find(|(_, place)| transfer.balances[*place].is_none());
+            let next = order.into_iter().find(|(_, index)| transfer.balances[*index].is_none());
             if let Some((account, _)) = next {
                 ctx.cx.send(NodeId(account), Message::Lock(tid));
             }
@@ -89,9 +89,9 @@ impl Client {
         let Some(transfer) = &mut ctx.disk.open else { return };
         match message {
             Message::Locked(tid, balance) if tid == transfer.tid => {
-                let place = usize::from(from.0 == transfer.order.to);
+                let index = usize::from(from.0 == transfer.order.to);
                 // A copy of the answer may come after the balance was written.
-                if transfer.balances[place].replace(balance).is_none() {
+                if transfer.balances[index].replace(balance).is_none() {
                     self.ask(ctx);
                 }
             }

@@ -69,8 +69,8 @@ impl Member {
         }
         // The newest come first, and then one after the other.
         let count = self.news.len().min(it.piggyback.into());
-        for place in 0..count {
-            let (member, sent) = &mut self.news[place];
+        for index in 0..count {
+            let (member, sent) = &mut self.news[index];
             *sent += 1;
             let member = *member;
             let opinion = if member == cx.me() { own } else { self.opinion(member) };
@@ -188,7 +188,7 @@ impl Member {
         let rest = if it.target == Target::Random { Round::default() } else { self.round };
         let fresh = Round::random(it.members - 1, cx.rng());
         [rest, fresh].into_iter().find_map(|mut round| {
-            let mut others = round.by_ref().map(|place| it.other(cx.me(), place));
+            let mut others = round.by_ref().map(|index| it.other(cx.me(), index));
             let target = others.find(|id| self.opinion(*id).status != Status::Dead);
             self.round = round;
             target
@@ -199,7 +199,7 @@ impl Member {
     pub fn ask_others(&mut self, it: &Swim, cx: &mut Cx<Swim>) {
         let Some(target) = self.awaited else { return };
         let (me, period) = (cx.me(), self.period);
-        let others = Round::random(it.members - 1, cx.rng()).map(|place| it.other(me, place));
+        let others = Round::random(it.members - 1, cx.rng()).map(|index| it.other(me, index));
         let able = |id: &NodeId| *id != target && self.opinion(*id).status == Status::Alive;
         let relays = gathered(others.filter(able).take(it.relays.into()));
         self.asks = !relays.is_empty();
@@ -247,7 +247,7 @@ fn divisor(a: u16, b: u16) -> u16 {
 
 impl Swim {
     /// The member at a place in a round.
-    fn other(&self, me: NodeId, place: u16) -> NodeId {
-        NodeId((me.0 + 1 + place) % self.members)
+    fn other(&self, me: NodeId, index: u16) -> NodeId {
+        NodeId((me.0 + 1 + index) % self.members)
     }
 }

@@ -61,8 +61,8 @@ fn time_to_refute(it: &Swim, audit: &mut Audit, all: &Cluster<Swim>, id: NodeId)
             let how = lasted.map_or("without suspecting it first".into(), |lasted| {
                 format!("after a suspicion of only {lasted}")
             });
-            let why = format!("{} declared {} dead {how}", all.name(id), all.name(dead));
-            return all.suspect_since(why, suspicion.map(|it| it.record));
+            let reason = format!("{} declared {} dead {how}", all.name(id), all.name(dead));
+            return all.suspect_since(reason, suspicion.map(|it| it.record));
         }
     }
     suspicions.retain(|about, suspicion| member.opinion(*about) == suspicion.opinion);

@@ -147,8 +147,8 @@ fn divided(it: &Tcc, audit: &Audit, cluster: &Cluster, id: NodeId, other: Bookin
     let Some((tid, (seller, record), dissenter)) = found else { return Ok(()) };
     let word = if other == Booking::Expired { "expired" } else { "been cancelled" };
     let [booked, other] = [seller, dissenter].map(|id| cluster.name(id));
-    let why = format!("{tid} is confirmed at {booked}, and has {word} at {other}");
-    cluster.suspect_since(why, (seller != id).then_some(record))
+    let reason = format!("{tid} is confirmed at {booked}, and has {word} at {other}");
+    cluster.suspect_since(reason, (seller != id).then_some(record))
 }
 
 fn one_outcome(it: &Tcc, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
@@ -172,8 +172,8 @@ fn reported(it: &Tcc, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdi
     let [coordinator, service] = [coordinator, service].map(|id| cluster.name(id));
     let (report, fact) =
         if booked { ("booked", "has no booking for") } else { ("failed", "has booked") };
-    let why = format!("{coordinator} has reported {tid} as {report}, and {service} {fact} it");
-    cluster.suspect_since(why, earlier)
+    let reason = format!("{coordinator} has reported {tid} as {report}, and {service} {fact} it");
+    cluster.suspect_since(reason, earlier)
 }
 
 fn open(_: &Tcc, _: &Audit, cluster: &Cluster) -> Vec<(NodeId, Tid)> {

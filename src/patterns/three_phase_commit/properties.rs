@@ -128,8 +128,8 @@ fn atomicity(_: &ThreePhaseCommit, audit: &mut Audit, cluster: &All, id: NodeId)
         return Ok(());
     };
     let [one, other] = if commit { [id, other] } else { [other, id] }.map(|it| cluster.name(it));
-    let why = format!("{one} has committed {tid}, and {other} has aborted it");
-    cluster.suspect_since(why, Some(record))
+    let reason = format!("{one} has committed {tid}, and {other} has aborted it");
+    cluster.suspect_since(reason, Some(record))
 }
 
 fn agreement(it: &ThreePhaseCommit, audit: &mut Audit, cluster: &All, id: NodeId) -> Verdict {
@@ -151,8 +151,8 @@ fn commit_validity(_: &ThreePhaseCommit, audit: &mut Audit, cluster: &All, id: N
 fn durable(_: &ThreePhaseCommit, audit: &mut Audit, cluster: &All, id: NodeId) -> Verdict {
     match audit.commits.get(&id) {
         Some((tid, record)) if cluster.disk(id).decisions.get(tid) != Some(&true) => {
-            let why = format!("{} has committed {tid}, and has lost that", cluster.name(id));
-            cluster.suspect_since(why, Some(*record))
+            let reason = format!("{} has committed {tid}, and has lost that", cluster.name(id));
+            cluster.suspect_since(reason, Some(*record))
         }
         _ => Ok(()),
     }

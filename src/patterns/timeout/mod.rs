@@ -159,7 +159,7 @@ impl Pattern for Timeout {
     handlers!();
 
     fn topology(&self) -> Vec<u16> {
-        let service = |number| u16::from(number < self.services);
+        let service = |index| u16::from(index < self.services);
         vec![1, 1, service(2), service(3), self.users]
     }
 }

@@ -72,7 +72,7 @@ impl Client {
             // Clients are not called.
             Message::Call { .. } => return,
         };
-        if self.waiting.is_some_and(|(number, _)| number == job) {
+        if self.waiting.is_some_and(|(id, _)| id == job) {
             self.took = self.end(how, cx);
         }
     }

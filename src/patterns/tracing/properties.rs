@@ -82,15 +82,15 @@ const REMEMBERED: usize = 32;
 impl Audit {
     /// What the gateway made of the request of a job; the job itself, if it is the gateway's.
     fn known(&mut self, id: NodeId, job: &Job) -> Option<&Known> {
-        let place = self.requests.iter().position(|it| it.request == job.request);
-        if place.is_none() && id == Tracing::service(GATEWAY) {
+        let index = self.requests.iter().position(|it| it.request == job.request);
+        if index.is_none() && id == Tracing::service(GATEWAY) {
             if self.requests.len() == REMEMBERED {
                 self.requests.remove(0);
             }
             let (trace, sampled) = (job.context.trace, job.span.is_some());
             self.requests.push(Known { request: job.request, trace, sampled });
         }
-        place.map(|place| &self.requests[place])
+        index.map(|index| &self.requests[index])
     }
 }
 

@@ -258,14 +258,14 @@ impl Service {
     fn answer(&mut self, ctx: &mut Context, at: usize, how: Tone) {
         let job = &mut self.jobs[at];
         job.answered = true;
-        let (span, work, (to, number)) = (job.span.take(), job.work, job.caller);
+        let (span, work, (to, id)) = (job.span.take(), job.work, job.caller);
         self.close(ctx, span.map(|(span, _)| span), how);
         let hit = work != Work::Look || ctx.cx.rng().chance(ctx.rules.cache_hits);
         ctx.cx.send(
             to,
             match how {
-                Tone::Bad => Message::Failure { job: number },
-                _ => Message::Response { job: number, hit },
+                Tone::Bad => Message::Failure { job: id },
+                _ => Message::Response { job: id, hit },
             },
         );
     }

@@ -37,7 +37,7 @@ pub struct Client {
 /// A request that waits for its outcome.
 #[derive(Clone, Debug, Hash)]
 struct Waiting {
-    number: u32,
+    serial: u32,
     rows: Rows,
     /// What it writes into all of them.
     value: u32,
@@ -57,8 +57,8 @@ impl Client {
 
     pub(super) fn on_message(&mut self, ctx: &mut Context, message: Message) {
         // Everything else is between coordinators and participants.
-        let Message::Outcome(number, decision) = message else { return };
-        self.end(ctx, number, Some(decision));
+        let Message::Outcome(serial, decision) = message else { return };
+        self.end(ctx, serial, Some(decision));
     }
 
     /// Its next own transaction is due: it writes one row at every participant. A client that waits
@@ -66,9 +66,9 @@ impl Client {
     pub(super) fn on_workload(&mut self, ctx: &mut Context) {
         ctx.rules.workload().due(ctx.cx);
         let mut rows = Rows::default();
-        for place in 0..ctx.rules.participants as u8 {
+        for index in 0..ctx.rules.participants as u8 {
             let slot = ctx.cx.rng().below(ctx.rules.rows.into()) as u16;
-            rows = rows.with(Rows::one(ctx.rules, place, slot));
+            rows = rows.with(Rows::one(ctx.rules, index, slot));
         }
         if self.requests.is_idle() {
             ctx.cx.workload(format!("begin {rows}"));
@@ -77,9 +77,9 @@ impl Client {
     }
 
     /// It has waited long enough.
-    pub(super) fn give_up(&mut self, ctx: &mut Context, number: u32) {
+    pub(super) fn give_up(&mut self, ctx: &mut Context, serial: u32) {
         ctx.cx.note("gives up: the transaction may be committed or not");
-        self.end(ctx, number, None);
+        self.end(ctx, serial, None);
     }
 
     /// It is to begin a transaction.
@@ -89,11 +89,11 @@ impl Client {
     }
 
     /// A request is over, as far as the client knows.
-    fn end(&mut self, ctx: &mut Context, number: u32, decision: Option<Decision>) {
+    fn end(&mut self, ctx: &mut Context, serial: u32, decision: Option<Decision>) {
         // It may have given up on this one.
-        let Some(waiting) = self.requests.end_if(|it| it.number == number) else { return };
-        ctx.cx.cancel_timer(Timer::Request(number));
-        self.ended = Unhashed(Some((number, decision)));
+        let Some(waiting) = self.requests.end_if(|it| it.serial == serial) else { return };
+        ctx.cx.cancel_timer(Timer::Request(serial));
+        self.ended = Unhashed(Some((serial, decision)));
         let outcome = match decision {
             Some(Decision::Commit) => Outcome::Done(None),
             Some(Decision::Abort) => Outcome::Failed,
@@ -109,22 +109,22 @@ impl Client {
     fn begin_next(&mut self, ctx: &mut Context) {
         let Some(rows) = self.requests.start_next() else { return };
         ctx.disk.serial += 1;
-        let (number, me) = (ctx.disk.serial, ctx.cx.index());
-        let value = (number - 1) * u32::from(ctx.rules.clients) + u32::from(me) + 1;
+        let (serial, me) = (ctx.disk.serial, ctx.cx.index());
+        let value = (serial - 1) * u32::from(ctx.rules.clients) + u32::from(me) + 1;
         let writes = rows.keys().map(|key| ctx.cx.invoke(Call::Write(key, value)));
         let ops = gathered(writes);
         let Some(op) = ops.first().copied() else { return };
         let coordinator = NodeId(me % ctx.rules.coordinators);
-        ctx.cx.send(coordinator, Message::Begin { request: number, op, rows, value });
+        ctx.cx.send(coordinator, Message::Begin { request: serial, op, rows, value });
         // With everything in order the outcome comes within the time for votes.
-        ctx.cx.set_timer(Timer::Request(number), ctx.rules.vote_timeout * 2);
-        self.requests.wait(Waiting { number, rows, value, ops });
+        ctx.cx.set_timer(Timer::Request(serial), ctx.rules.vote_timeout * 2);
+        self.requests.wait(Waiting { serial, rows, value, ops });
     }
 
     pub(super) fn show(&self, disk: &Disk, view: &mut NodeView) {
-        if let Some(Waiting { number, rows, value, .. }) = self.requests.waiting() {
-            let meaning = format_args!("waits for the outcome of request {number}");
-            view.badge(format_args!("r{number}"), meaning);
+        if let Some(Waiting { serial, rows, value, .. }) = self.requests.waiting() {
+            let meaning = format_args!("waits for the outcome of request {serial}");
+            view.badge(format_args!("r{serial}"), meaning);
             view.field("writes", format_args!("{value} to {rows}"));
         }
         view.field("last request", disk.serial);

@@ -132,15 +132,15 @@ impl Coordinator {
             return;
         }
         *served = request;
-        let (number, members) = (ctx.disk.serial, work.members);
+        let (serial, members) = (ctx.disk.serial, work.members);
         ctx.disk.serial += 1;
-        let tid = Tid::of(ctx.cx.index(), ctx.rules.coordinators, number);
+        let tid = Tid::of(ctx.cx.index(), ctx.rules.coordinators, serial);
         self.steps.0.push(Step::Began(tid, members, (client, request)));
         let root = SpanContext::begin(ctx.cx, tid.0, format_args!("{tid} writes {}", work.rows));
         let span = root.open(ctx.cx, "collect votes");
-        for place in members.iter() {
-            let work = Work { rows: work.rows.at(ctx.rules, place), root, ..work };
-            ctx.cx.send(ctx.rules.participant(place), Message::Prepare(tid, work));
+        for index in members.iter() {
+            let work = Work { rows: work.rows.at(ctx.rules, index), root, ..work };
+            ctx.cx.send(ctx.rules.participant(index), Message::Prepare(tid, work));
         }
         ctx.cx.set_timer(Timer::Vote(tid), ctx.rules.vote_timeout);
         let phase = Phase::Collecting { yes: Members::default(), client, request };
@@ -150,7 +150,7 @@ impl Coordinator {
     /// A vote arrives. One No is enough to abort; it takes all to commit. Without that safeguard it
     /// takes more than half of them, as if this were consensus.
     fn on_vote(&mut self, ctx: &mut Context, from: NodeId, tid: Tid, vote: bool) {
-        let Some(place) = ctx.rules.participant_index(from) else {
+        let Some(index) = ctx.rules.participant_index(from) else {
             return ctx.cx.bug("the sender is not a participant");
         };
         let Some(open) = self.open.get_mut(&tid) else {
@@ -166,13 +166,13 @@ impl Coordinator {
         };
         let (all, unanimity) = (open.members.count(), ctx.rules.unanimity);
         if vote {
-            *yes = yes.with(place);
+            *yes = yes.with(index);
             if yes.count() >= if unanimity { all } else { all / 2 + 1 } {
                 self.commit(ctx, tid);
             }
         } else if unanimity {
             ctx.cx.note(format_args!("{tid}: {} votes No", ctx.rules.name(from)));
-            self.abort(ctx, tid, Members::of(place));
+            self.abort(ctx, tid, Members::of(index));
         }
     }
 
@@ -235,13 +235,13 @@ impl Coordinator {
     /// An acknowledgement arrives. After the last one, the transaction is forgotten. If a crash
     /// loses the end record, the commit is only sent once more.
     fn on_ack(&mut self, ctx: &mut Context, from: NodeId, tid: Tid) {
-        let Some(place) = ctx.rules.participant_index(from) else {
+        let Some(index) = ctx.rules.participant_index(from) else {
             return ctx.cx.bug("the sender is not a participant");
         };
         // Without the transaction it is a second copy, after the last.
         let Some(open) = self.open.get_mut(&tid) else { return };
         let Phase::Committing { acked } = &mut open.phase else { return };
-        *acked = acked.with(place);
+        *acked = acked.with(index);
         if !open.members.without(*acked).is_empty() {
             return;
         }
@@ -287,8 +287,8 @@ impl Coordinator {
 
 /// Tells participants how a transaction ends.
 fn send_decision(ctx: &mut Context, members: Members, tid: Tid, decision: Decision) {
-    for place in members.iter() {
-        ctx.cx.send(ctx.rules.participant(place), Message::Decision(tid, decision));
+    for index in members.iter() {
+        ctx.cx.send(ctx.rules.participant(index), Message::Decision(tid, decision));
     }
 }
 

@@ -287,14 +287,14 @@ type Context<'a, 'w> = crate::common::context::Context<'a, 'w, TwoPhaseCommit>;
 
 impl TwoPhaseCommit {
     /// A participant by its place among them.
-    fn participant(&self, place: u8) -> NodeId {
-        NodeId(self.coordinators + u16::from(place))
+    fn participant(&self, index: u8) -> NodeId {
+        NodeId(self.coordinators + u16::from(index))
     }
 
     /// A participant's place among them; none if the node is none.
     fn participant_index(&self, node: NodeId) -> Option<u8> {
-        let place = node.0.checked_sub(self.coordinators)?;
-        (place < self.participants).then_some(place as u8)
+        let index = node.0.checked_sub(self.coordinators)?;
+        (index < self.participants).then_some(index as u8)
     }
 
     /// The coordinator that gave a transaction its number.
@@ -304,7 +304,7 @@ impl TwoPhaseCommit {
 
     /// Participants in a list: `p0 p2`.
     fn names(&self, members: Members) -> String {
-        joined(members.iter().map(|place| self.name(self.participant(place))), " ")
+        joined(members.iter().map(|index| self.name(self.participant(index))), " ")
     }
 
     fn workload(&self) -> Workload<Timer> {
@@ -382,7 +382,7 @@ impl Pattern for TwoPhaseCommit {
             (RoleState::Coordinator(it), Timer::Ack(tid)) => it.send_commit(ctx, tid),
             (RoleState::Participant(it), Timer::Lock(tid)) => it.give_up(ctx, tid),
             (RoleState::Participant(it), Timer::Decision(tid)) => it.inquire(ctx, tid),
-            (RoleState::Client(it), Timer::Request(number)) => it.give_up(ctx, number),
+            (RoleState::Client(it), Timer::Request(serial)) => it.give_up(ctx, serial),
             (RoleState::Client(it), Timer::Workload) => it.on_workload(ctx),
             (RoleState::Coordinator(_) | RoleState::Participant(_) | RoleState::Client(_), _) => {
                 ctx.cx.bug("a timer of another role expired")

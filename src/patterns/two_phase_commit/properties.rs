@@ -119,8 +119,8 @@ impl Audit {
                 (Step::Voted(tid, false), _) if p.no_votes.0 > 0 => {
                     self.hindered.insert(tid, ());
                 }
-                (Step::Decided(tid, Decision::Commit), Some(place)) => {
-                    self.write(p, cluster, place, tid)
+                (Step::Decided(tid, Decision::Commit), Some(index)) => {
+                    self.write(p, cluster, index, tid)
                 }
                 (Step::Decided(tid, decision), None) => {
                     let is_hindered = self.hindered.remove(&tid).is_some();
@@ -152,10 +152,10 @@ impl Audit {
                 self.sound.insert(tid, ());
             }
             Step::Voted(tid, true) => {
-                if let (Some(missing), Some(place)) =
+                if let (Some(missing), Some(index)) =
                     (self.missing.get_mut(&tid), p.participant_index(id))
                 {
-                    *missing = missing.without(Members::of(place));
+                    *missing = missing.without(Members::of(index));
                 }
             }
             Step::Voted(tid, false) | Step::GaveUp(tid) => drop(self.sound.remove(&tid)),
@@ -164,8 +164,8 @@ impl Audit {
     }
 
     /// A participant has committed what it had prepared.
-    fn write(&mut self, p: &TwoPhaseCommit, cluster: &Cluster, place: u8, tid: Tid) {
-        let id = p.participant(place);
+    fn write(&mut self, p: &TwoPhaseCommit, cluster: &Cluster, index: u8, tid: Tid) {
+        let id = p.participant(index);
         let unforced = cluster.node(id).into_iter().flat_map(|node| node.unforced());
         let work =
             cluster.disk(id).log.iter().chain(unforced).rev().find_map(|record| match record {
@@ -173,7 +173,7 @@ impl Audit {
                 _ => None,
             });
         let Some(work) = work else { return };
-        for slot in (0..p.rows).filter(|slot| Rows::one(p, place, *slot).meets(work.rows)) {
+        for slot in (0..p.rows).filter(|slot| Rows::one(p, index, *slot).meets(work.rows)) {
             self.rows.insert((id, slot), (work.value, cluster.record));
         }
     }
@@ -222,13 +222,13 @@ fn unchanged(audit: &Audit, cluster: &Cluster, id: NodeId, of: Option<NodeId>) -
         if first.decision != now.decision {
             let (name, other) = (cluster.name(id), cluster.name(first.node));
             let (now, then) = (now.decision.verb(), first.decision.verb());
-            let why = match of {
+            let reason = match of {
                 None => format!("{name} decided to {now} {tid}, {other} had decided to {then} it"),
                 Some(_) => {
                     format!("{name} decided to {now} {tid} after it had decided to {then} it")
                 }
             };
-            return cluster.suspect_since(why, Some(first.record));
+            return cluster.suspect_since(reason, Some(first.record));
         }
     }
     Ok(())
@@ -248,7 +248,7 @@ fn commit_validity(
     });
     cluster.refute(lacking, |(tid, missing)| {
         let name = cluster.name(id);
-        let without = joined(missing.iter().map(|place| cluster.name(p.participant(place))), " ");
+        let without = joined(missing.iter().map(|index| cluster.name(p.participant(index))), " ");
         format!("{name} committed {tid} without a Yes from {without}")
     })
 }
@@ -276,10 +276,10 @@ fn begun_once(_: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: Node
         let Some(&(first, record)) = audit.begun.get(&(client, request)) else { continue };
         if tid != first {
             let (name, client) = (cluster.name(id), cluster.name(client));
-            let why = format!(
+            let reason = format!(
                 "{name} began {tid} for request {request} of {client}, which had begun {first}"
             );
-            return cluster.suspect_since(why, Some(record));
+            return cluster.suspect_since(reason, Some(record));
         }
     }
     Ok(())
@@ -302,19 +302,19 @@ fn non_blocking(p: &TwoPhaseCommit, _: &mut Audit, cluster: &Cluster, id: NodeId
 /// After an event of a participant: its rows have their committed values, unless a transaction in doubt hides
 /// them. If it is down, it has a log to recover them from.
 fn durable(p: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let Some(place) = p.participant_index(id) else { return Ok(()) };
+    let Some(index) = p.participant_index(id) else { return Ok(()) };
     for slot in 0..p.rows {
         let Some(&(value, record)) = audit.rows.get(&(id, slot)) else { continue };
-        let row = Rows::one(p, place, slot);
+        let row = Rows::one(p, index, slot);
         let is_lost = participant(cluster, id).map_or(cluster.disk(id).log.is_empty(), |it| {
             let is_locked =
                 it.open.iter().any(|(_, job)| job.in_doubt() && job.work.rows.meets(row));
             it.values[usize::from(slot)] != value && !is_locked
         });
         if is_lost {
-            let why =
+            let reason =
                 format!("{} has committed {value} to {row}, and has lost it", cluster.name(id));
-            return cluster.suspect_since(why, Some(record).filter(|it| *it != cluster.record));
+            return cluster.suspect_since(reason, Some(record).filter(|it| *it != cluster.record));
         }
     }
     Ok(())
@@ -338,8 +338,8 @@ fn reported(p: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId
     }
     let (name, told) =
         (cluster.name(id), if told == Decision::Commit { "committed" } else { "aborted" });
-    let why = format!("{name} is told that request {request} is {told}, which it is not");
-    cluster.suspect_since(why, first.map(|it| it.record))
+    let reason = format!("{name} is told that request {request} is {told}, which it is not");
+    cluster.suspect_since(reason, first.map(|it| it.record))
 }
 
 /// The transactions that coordinators and participants have not decided.

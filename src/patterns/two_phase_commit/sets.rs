@@ -20,8 +20,8 @@ pub struct Rows(u32);
 
 impl Rows {
     /// The row with this slot at a participant.
-    pub fn one(p: &TwoPhaseCommit, place: u8, slot: u16) -> Rows {
-        Rows(1 << (u32::from(place) + u32::from(slot) * u32::from(p.participants)))
+    pub fn one(p: &TwoPhaseCommit, index: u8, slot: u16) -> Rows {
+        Rows(1 << (u32::from(index) + u32::from(slot) * u32::from(p.participants)))
     }
 
     /// Reads `a b c`; the error lists the existing rows.
@@ -29,29 +29,29 @@ impl Rows {
         let count = p.participants * p.rows;
         let mut rows = Rows::default();
         for word in text.split(' ') {
-            let place = match word.as_bytes() {
+            let index = match word.as_bytes() {
                 [letter] => u32::from(letter.wrapping_sub(b'a')),
                 _ => u32::MAX,
             };
-            if place >= u32::from(count) {
+            if index >= u32::from(count) {
                 let last = Rows(1 << (count - 1));
                 return Err(format!("“{word}” is not a row: there are a to {last}"));
             }
-            rows.0 |= 1 << place;
+            rows.0 |= 1 << index;
         }
         Ok(rows)
     }
 
     /// The rows of a participant.
-    pub fn at(self, p: &TwoPhaseCommit, place: u8) -> Rows {
-        let own = (0..p.rows).fold(0, |bits, slot| bits | Rows::one(p, place, slot).0);
+    pub fn at(self, p: &TwoPhaseCommit, index: u8) -> Rows {
+        let own = (0..p.rows).fold(0, |bits, slot| bits | Rows::one(p, index, slot).0);
         Rows(self.0 & own)
     }
 
     /// The participants that have some of the rows.
     pub fn members(self, p: &TwoPhaseCommit) -> Members {
-        let places = 0..p.participants as u8;
-        Members(places.filter(|place| self.at(p, *place).0 != 0).fold(0, |m, it| m | 1 << it))
+        let indexes = 0..p.participants as u8;
+        Members(indexes.filter(|index| self.at(p, *index).0 != 0).fold(0, |m, it| m | 1 << it))
     }
 
     /// The union of both sets.
@@ -66,7 +66,7 @@ impl Rows {
 
     /// Their letters, in order.
     pub fn keys(self) -> impl Iterator<Item = Key> {
-        (0..26u8).filter(move |place| self.0 >> place & 1 == 1).map(|place| Key(b'a' + place))
+        (0..26u8).filter(move |index| self.0 >> index & 1 == 1).map(|index| Key(b'a' + index))
     }
 }
 
@@ -89,13 +89,13 @@ pub struct Members(u8);
 
 impl Members {
     /// The set of one participant.
-    pub fn of(place: u8) -> Members {
-        Members(1 << place)
+    pub fn of(index: u8) -> Members {
+        Members(1 << index)
     }
 
     /// The set with one more participant.
-    pub fn with(self, place: u8) -> Members {
-        Members(self.0 | 1 << place)
+    pub fn with(self, index: u8) -> Members {
+        Members(self.0 | 1 << index)
     }
 
     /// The set without these participants.
@@ -104,8 +104,8 @@ impl Members {
     }
 
     /// Whether a participant is in the set.
-    pub fn has(self, place: u8) -> bool {
-        self.0 >> place & 1 == 1
+    pub fn has(self, index: u8) -> bool {
+        self.0 >> index & 1 == 1
     }
 
     /// The number of participants.
@@ -120,7 +120,7 @@ impl Members {
 
     /// Their places, in order.
     pub fn iter(self) -> impl Iterator<Item = u8> {
-        (0..8).filter(move |place| self.has(*place))
+        (0..8).filter(move |index| self.has(*index))
     }
 }
 

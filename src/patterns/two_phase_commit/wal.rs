@@ -59,8 +59,8 @@ pub fn draw(forced: &[Record], unforced: &[Record], view: &mut NodeView) {
             Some(at) => (&unforced[at], false),
         };
         let (name, tid) = record.words();
-        let place = if committed { "on the disk" } else { "in memory, not forced" };
-        let (text, full) = (name[..3].into(), format!("{name} {tid}, {place}"));
+        let index = if committed { "on the disk" } else { "in memory, not forced" };
+        let (text, full) = (name[..3].into(), format!("{name} {tid}, {index}"));
         LogCell { term: tid.0.into(), text, full, committed }
     });
     view.widget(LogView::new(first as u64 + 1, cells));

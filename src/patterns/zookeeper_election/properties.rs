@@ -93,8 +93,8 @@ fn one_notified(
         return Ok(());
     }
     let (other, name) = (cluster.name(first), cluster.name(id));
-    let why = format!("the deletion of znode {znode} has woken both {other} and {name}");
-    cluster.suspect_since(why, Some(record))
+    let reason = format!("the deletion of znode {znode} has woken both {other} and {name}");
+    cluster.suspect_since(reason, Some(record))
 }
 
 /// The znode of a candidate that leads.
@@ -112,8 +112,8 @@ fn lowest_leads(
     match (leads_with(cluster, id), lowest.state) {
         (Some(own), (lower, Some(owner))) if lower < own => {
             let (name, other) = (cluster.name(id), cluster.name(owner));
-            let why = format!("{name} leads with znode {own}, and {other} has znode {lower}");
-            cluster.suspect_since(why, lowest.since)
+            let reason = format!("{name} leads with znode {own}, and {other} has znode {lower}");
+            cluster.suspect_since(reason, lowest.since)
         }
         _ => Ok(()),
     }
@@ -130,8 +130,8 @@ fn stops_in_time(
     let Some(own) = leads_with(cluster, id).filter(|own| *own < lowest.state.0) else {
         return Ok(());
     };
-    let why = format!("{} still leads, and its znode {own} is deleted", cluster.name(id));
-    cluster.suspect_since(why, lowest.since)
+    let reason = format!("{} still leads, and its znode {own} is deleted", cluster.name(id));
+    cluster.suspect_since(reason, lowest.since)
 }
 
 fn has_successor(_: &ZookeeperElection, audit: &Audit, _: &Cluster, _: NodeId) -> bool {

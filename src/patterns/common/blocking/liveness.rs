@@ -17,7 +17,7 @@ pub(crate) fn busy_threads<P: Blocking>(
     cluster: &Cluster<P>,
 ) -> Vec<(NodeId, u32)> {
     let pools = |id| Service::of(cluster, id).into_iter().flat_map(|it| &it.pools);
-    let busy = |id| pools(id).flat_map(Pool::busy).map(move |(_, job)| (id, job.number));
+    let busy = |id| pools(id).flat_map(Pool::busy).map(move |(_, job)| (id, job.id));
     gathered((0..services(rules)).map(NodeId).flat_map(busy))
 }
 

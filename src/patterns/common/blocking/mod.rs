@@ -84,7 +84,7 @@ messages! {
 #[derive(Clone, Copy, Debug, Hash)]
 pub struct Request {
     /// Its number at the sender.
-    number: u32,
+    id: u32,
     /// What the user wants: an index into [`Blocking::WANTED`].
     wanted: u8,
     /// How much longer the sender waits.
@@ -193,7 +193,7 @@ pub struct Service {
 /// A request at a service.
 #[derive(Clone, Debug, Hash)]
 pub struct Job {
-    pub(crate) number: u32,
+    pub(crate) id: u32,
     from: NodeId,
     pub(crate) request: Request,
     /// When it arrived, by the service's clock.
@@ -258,14 +258,14 @@ impl Node {
                 service.begin_event();
                 match message {
                     Message::Request(request) => service.take(ctx, from, request),
-                    Message::Response(number) => service.end(ctx, number, true),
-                    Message::Error(number) => service.end(ctx, number, false),
+                    Message::Response(id) => service.end(ctx, id, true),
+                    Message::Error(id) => service.end(ctx, id, false),
                 }
                 service.measure(ctx);
             }
             Node::User(user) => match message {
-                Message::Response(number) => user.end(ctx, number, Some(true)),
-                Message::Error(number) => user.end(ctx, number, Some(false)),
+                Message::Response(id) => user.end(ctx, id, Some(true)),
+                Message::Error(id) => user.end(ctx, id, Some(false)),
                 // Nobody asks a user.
                 Message::Request(_) => {}
             },
@@ -278,14 +278,14 @@ impl Node {
             (Node::Service(service), timer) => {
                 service.begin_event();
                 match timer {
-                    Timer::Work(number) => service.resume(ctx, number),
-                    Timer::Timeout(number) => service.give_up(ctx, number),
+                    Timer::Work(id) => service.resume(ctx, id),
+                    Timer::Timeout(id) => service.give_up(ctx, id),
                     Timer::Workload => ctx.cx.bug("a timer of another role expired"),
                 }
                 service.measure(ctx);
             }
-            (Node::User(user), Timer::Timeout(number)) => {
-                user.end(ctx, number, None);
+            (Node::User(user), Timer::Timeout(id)) => {
+                user.end(ctx, id, None);
             }
             (Node::User(user), _) => {
                 workload(ctx.rules).due(ctx.cx);
@@ -308,10 +308,10 @@ impl Node {
         service.begin_event();
         service.slow = slow;
         let busy = service.pools.iter().flat_map(Pool::busy).map(|(_, job)| job);
-        let own = busy.filter(|job| !job.waits).map(|job| (job.number, job.request.wanted));
+        let own = busy.filter(|job| !job.waits).map(|job| (job.id, job.request.wanted));
         let own = gathered(own);
-        for (number, wanted) in own {
-            service.work(ctx, number, wanted);
+        for (id, wanted) in own {
+            service.work(ctx, id, wanted);
         }
     }
 
@@ -341,10 +341,9 @@ impl Node {
 impl Message {
     /// The message in words.
     pub fn describe(&self) -> MessageView {
-        let (Message::Request(Request { number, .. })
-        | Message::Response(number)
-        | Message::Error(number)) = self;
-        MessageView::labelled(format_args!("request {number}"))
+        let (Message::Request(Request { id, .. }) | Message::Response(id) | Message::Error(id)) =
+            self;
+        MessageView::labelled(format_args!("request {id}"))
     }
 }
 
@@ -380,23 +379,15 @@ impl Service {
     fn take<P: Blocking>(&mut self, ctx: &mut Context<P>, from: NodeId, mut request: Request) {
         let terms = ctx.rules.terms(ctx.cx.me(), request.wanted);
         ctx.disk.counter += 1;
-        let number = ctx.disk.counter;
+        let id = ctx.disk.counter;
         let left = request.left.0;
         let arrived = Unhashed(ctx.cx.monotonic());
         let until = Unhashed(arrived.0 + left);
         request.trace = request.trace.open(ctx.cx, "request");
-        let job = Job {
-            number,
-            from,
-            request,
-            arrived,
-            until,
-            waits: false,
-            permit: None,
-            answered: false,
-        };
+        let job =
+            Job { id, from, request, arrived, until, waits: false, permit: None, answered: false };
         if let Some(timeout) = if terms.deadline { Some(left) } else { terms.timeout } {
-            ctx.cx.set_timer(Timer::Timeout(number), timeout);
+            ctx.cx.set_timer(Timer::Timeout(id), timeout);
         }
         match self.pools[terms.pool].admit(job) {
             Admission::Free(thread, job) => self.start(ctx, thread, job),
@@ -412,7 +403,7 @@ impl Service {
 
     /// A thread begins with a request, unless its time is over.
     fn start<P: Blocking>(&mut self, ctx: &mut Context<P>, thread: u16, job: Job) {
-        let (number, wanted) = (job.number, job.request.wanted);
+        let (id, wanted) = (job.id, job.request.wanted);
         let terms = ctx.rules.terms(ctx.cx.me(), wanted);
         let now = ctx.cx.monotonic();
         let late = job.until.0 <= now;
@@ -423,28 +414,28 @@ impl Service {
         self.trail.0.in_vain |= job.answered;
         self.begun.0 = Some(job.origin(now));
         self.pools[terms.pool].start(thread, job);
-        self.work(ctx, number, wanted);
+        self.work(ctx, id, wanted);
     }
 
     /// A thread works on a request from now on.
-    fn work<P: Blocking>(&self, ctx: &mut Context<P>, number: u32, wanted: u8) {
+    fn work<P: Blocking>(&self, ctx: &mut Context<P>, id: u32, wanted: u8) {
         let RequestPolicy { work: (shortest, longest), slow, .. } =
             ctx.rules.terms(ctx.cx.me(), wanted);
         let usual = ctx.cx.rng().between(shortest, longest);
-        ctx.cx.set_timer(Timer::Work(number), if self.slow { slow } else { usual });
+        ctx.cx.set_timer(Timer::Work(id), if self.slow { slow } else { usual });
     }
 
     /// Takes a request from its thread. Returns the pool and the thread too.
-    fn release(&mut self, number: u32) -> Option<(usize, u16, Job)> {
-        self.pools.iter_mut().enumerate().find_map(|(place, pool)| {
-            let thread = pool.find(|job| job.number == number)?;
-            Some((place, thread, pool.finish(thread)?))
+    fn release(&mut self, id: u32) -> Option<(usize, u16, Job)> {
+        self.pools.iter_mut().enumerate().find_map(|(index, pool)| {
+            let thread = pool.find(|job| job.id == id)?;
+            Some((index, thread, pool.finish(thread)?))
         })
     }
 
     /// A thread has done its own part of a request, and calls the next service, if there is one.
-    fn resume<P: Blocking>(&mut self, ctx: &mut Context<P>, number: u32) {
-        let Some((pool, thread, mut job)) = self.release(number) else { return };
+    fn resume<P: Blocking>(&mut self, ctx: &mut Context<P>, id: u32) {
+        let Some((pool, thread, mut job)) = self.release(id) else { return };
         let terms = ctx.rules.terms(ctx.cx.me(), job.request.wanted);
         let now = ctx.cx.monotonic();
         let refused = terms.breaker.is_some_and(|(config, obeys)| {
@@ -457,8 +448,7 @@ impl Service {
             Some(next) if !refused => {
                 job.waits = true;
                 let (left, origin) = (Unhashed(job.until.0.since(now)), Unhashed(job.origin(now)));
-                ctx.cx
-                    .send(next, Message::Request(Request { number, left, origin, ..job.request }));
+                ctx.cx.send(next, Message::Request(Request { id, left, origin, ..job.request }));
                 self.pools[pool].start(thread, job);
             }
             next => {
@@ -469,9 +459,9 @@ impl Service {
     }
 
     /// A request is done, or has failed: its thread is free.
-    fn end<P: Blocking>(&mut self, ctx: &mut Context<P>, number: u32, done: bool) {
+    fn end<P: Blocking>(&mut self, ctx: &mut Context<P>, id: u32, done: bool) {
         // A request that was given up has no thread any more.
-        let Some((pool, thread, job)) = self.release(number) else { return };
+        let Some((pool, thread, job)) = self.release(id) else { return };
         let terms = ctx.rules.terms(ctx.cx.me(), job.request.wanted);
         if let (Some((config, _)), Some(breaker), Some(permit)) =
             (terms.breaker, &mut self.breaker, job.permit)
@@ -493,8 +483,8 @@ impl Service {
     }
 
     /// A request has taken too long. Its caller gets an error; and unless the timeout cancels nothing, the work ends.
-    fn give_up<P: Blocking>(&mut self, ctx: &mut Context<P>, number: u32) {
-        let is = |job: &Job| job.number == number;
+    fn give_up<P: Blocking>(&mut self, ctx: &mut Context<P>, id: u32) {
+        let is = |job: &Job| job.id == id;
         for pool in &mut self.pools {
             let Some(job) = pool.jobs_mut().find(|job| is(job)) else { continue };
             if !ctx.rules.terms(ctx.cx.me(), job.request.wanted).cancels {
@@ -504,7 +494,7 @@ impl Service {
                 return job.leave(ctx, false);
             }
         }
-        self.end(ctx, number, false);
+        self.end(ctx, id, false);
     }
 
     /// Reports how many threads are busy, if that has changed.
@@ -562,20 +552,20 @@ impl Job {
     }
 
     fn cell(&self) -> Cell {
-        let Job { number, waits, answered, .. } = self;
+        let Job { id, waits, answered, .. } = self;
         let (words, tone) = match (answered, waits) {
             (true, _) => ("nobody waits for it any more", Tone::Bad),
             (false, true) => ("waits for the next service", Tone::Trying),
             (false, false) => ("in work", Tone::Quiet),
         };
-        Cell::new(number % 10_000, format_args!("request {number}: {words}"), tone)
+        Cell::new(id % 10_000, format_args!("request {id}: {words}"), tone)
     }
 
     /// Answers the caller, unless it has an answer.
     fn answer<P: Blocking>(&mut self, ctx: &mut Context<P>, done: bool) {
         if !std::mem::replace(&mut self.answered, true) {
             let answer = if done { Message::Response } else { Message::Error };
-            ctx.cx.send(self.from, answer(self.request.number));
+            ctx.cx.send(self.from, answer(self.request.id));
         }
     }
 
@@ -583,7 +573,7 @@ impl Job {
     fn leave<P: Blocking>(mut self, ctx: &mut Context<P>, done: bool) {
         self.answer(ctx, done);
         self.request.trace.close(ctx.cx, if done { Tone::Good } else { Tone::Bad });
-        ctx.cx.cancel_timer(Timer::Timeout(self.number));
-        ctx.cx.cancel_timer(Timer::Work(self.number));
+        ctx.cx.cancel_timer(Timer::Timeout(self.id));
+        ctx.cx.cancel_timer(Timer::Work(self.id));
     }
 }

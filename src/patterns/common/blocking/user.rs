@@ -32,35 +32,30 @@ impl User {
 
     pub(super) fn ask<P: Blocking>(&mut self, ctx: &mut Context<P>) {
         ctx.disk.counter += 1;
-        let (number, index) = (ctx.disk.counter, ctx.cx.index());
+        let (id, index) = (ctx.disk.counter, ctx.cx.index());
         let wanted = index % P::WANTED.len() as u16;
         let (_, patience) = ctx.rules.users();
         let op = ctx.cx.invoke(history::Call::Read(Key(b'a' + wanted as u8)));
         let mut trace = SpanContext::default();
         if index < TRACED {
-            let count = number * u32::from(TRACED) + u32::from(index);
+            let count = id * u32::from(TRACED) + u32::from(index);
             trace = SpanContext::begin(ctx.cx, count, P::WANTED[usize::from(wanted)]);
         }
         let now = ctx.cx.monotonic();
-        self.open.insert(number, (Unhashed(now), Unhashed(op), trace));
-        ctx.cx.set_timer(Timer::Timeout(number), patience);
+        self.open.insert(id, (Unhashed(now), Unhashed(op), trace));
+        ctx.cx.set_timer(Timer::Timeout(id), patience);
         let origin = Origin { op, user: ctx.cx.me(), due: now + patience, spent: Span::ZERO };
         let (left, origin) = (Unhashed(patience), Unhashed(origin));
         ctx.cx.send(
             FIRST,
-            Message::Request(Request { number, wanted: wanted as u8, left, origin, trace }),
+            Message::Request(Request { id, wanted: wanted as u8, left, origin, trace }),
         );
     }
 
     /// A request has ended: it was answered, or the user has given up.
-    pub(super) fn end<P: Blocking>(
-        &mut self,
-        ctx: &mut Context<P>,
-        number: u32,
-        done: Option<bool>,
-    ) {
+    pub(super) fn end<P: Blocking>(&mut self, ctx: &mut Context<P>, id: u32, done: Option<bool>) {
         // The answer may come after the user has given up.
-        let Some((began, op, trace)) = self.open.remove(&number) else { return };
+        let Some((began, op, trace)) = self.open.remove(&id) else { return };
         let wanted = (ctx.cx.index() % P::WANTED.len() as u16) as u8;
         let (metric, outcome) = match done {
             Some(true) => (Metric::Served0 as u8 + wanted, history::Outcome::Done(None)),
@@ -73,7 +68,7 @@ impl User {
         let took = ctx.cx.monotonic().since(began.0).0 / 1_000;
         ctx.cx.measure(Metric::Took, took as u32);
         ctx.cx.measure(metric, 1);
-        ctx.cx.cancel_timer(Timer::Timeout(number));
+        ctx.cx.cancel_timer(Timer::Timeout(id));
         ctx.cx.complete(op.0, outcome);
         trace.close(ctx.cx, if self.failing { Tone::Bad } else { Tone::Good });
     }

@@ -291,11 +291,11 @@ impl Reader {
                 .mistake("The row stays locked until it is written: add a write behind the lock"));
         }
         let block = &mut self.design.blocks[from];
-        let place = block.operations.iter().position(|it| it.name == name).unwrap_or_default();
-        block.operations[place].steps = steps;
-        self.operations.push((from as u8, place as u8, nth));
+        let index = block.operations.iter().position(|it| it.name == name).unwrap_or_default();
+        block.operations[index].steps = steps;
+        self.operations.push((from as u8, index as u8, nth));
         match (Token { text: name, ..last }).split('.') {
-            Some((broker, event)) => self.subscribe(broker, event, (from, place)),
+            Some((broker, event)) => self.subscribe(broker, event, (from, index)),
             None => Ok(()),
         }
     }
@@ -361,25 +361,25 @@ impl Reader {
         }
         let cache = match words.iter().position(|word| word.text == "via") {
             None => None,
-            Some(place) => {
-                let name = words.get(place + 1).copied();
+            Some(index) => {
+                let name = words.get(index + 1).copied();
                 let name =
-                    name.ok_or_else(|| words[place].mistake("Expected a cache after via"))?;
+                    name.ok_or_else(|| words[index].mistake("Expected a cache after via"))?;
                 let cache = self.find_block(name)?;
                 if !matches!(self.design.blocks[cache].kind, BlockKind::Cache { .. }) {
                     return Err(name.mistake(format!("{} is no cache", name.text)));
                 }
                 let (block, edge) = (cache as u8, self.edge(from, cache));
                 let get = Target { block, operation: 0, edge };
-                words.drain(place..place + 2);
+                words.drain(index..index + 2);
                 Some((get, Target { operation: 1, ..get }))
             }
         };
         let mut undo = match words.iter().position(|word| word.text == "undo") {
             None => None,
-            Some(place) => {
-                let undo = self.read_call(from, &words[place + 1..], words[place])?;
-                words.truncate(place);
+            Some(index) => {
+                let undo = self.read_call(from, &words[index + 1..], words[index])?;
+                words.truncate(index);
                 Some(undo)
             }
         };
@@ -441,13 +441,13 @@ impl Reader {
         let to = self.find_block(block)?;
         let called = &mut self.design.blocks[to];
         let known = called.operations.iter().position(|it| it.name == operation.text);
-        let place = match (known, called.kind) {
+        let index = match (known, called.kind) {
             (_, BlockKind::Load(_)) => {
                 return Err(block.mistake(format!("{} is a load, and takes no calls", called.name)));
             }
-            (Some(place), _) => place,
+            (Some(index), _) => index,
             (None, BlockKind::Broker(latency)) => self.topic(to, operation, latency)?,
-            // What somebody else's service can do is not declared.
+            // The operations of an external service are not declared.
             (None, BlockKind::External(latency, _)) => {
                 within(called.operations.len(), "operations", operation)?;
                 let name = valid_name(operation)?;
@@ -463,7 +463,7 @@ impl Reader {
         if to == from {
             return Err(block.mistake(format!("{} cannot call itself", block.text)));
         }
-        Ok(Target { block: to as u8, operation: place as u8, edge: self.edge(from, to) })
+        Ok(Target { block: to as u8, operation: index as u8, edge: self.edge(from, to) })
     }
 
     fn find_block(&self, word: Token) -> Read<usize> {

@@ -71,12 +71,12 @@ impl Reader {
             all.push(words.word("a word")?);
         }
         let texts: Vec<&str> = all.iter().map(|word| word.text).collect();
-        let fact = |place: usize| {
+        let fact = |index: usize| {
             let facts = &self.design.facts;
-            let found = facts.iter().position(|fact| fact == texts[place]);
+            let found = facts.iter().position(|fact| fact == texts[index]);
             found
                 .map(|fact| fact as u8)
-                .ok_or_else(|| unknown(all[place], "fact", facts.iter().map(String::as_str)))
+                .ok_or_else(|| unknown(all[index], "fact", facts.iter().map(String::as_str)))
         };
         let promise = match texts[..] {
             ["recovers", "within", _] => {

@@ -79,7 +79,7 @@ impl Facts {
             let before = *amounts;
             amounts.sums = [0, 1].map(|side| before.sums[side] + added[side]);
             let [a, b] = amounts.sums;
-            let why = match *promise {
+            let reason = match *promise {
                 // An amount of the other sign takes a fact back.
                 Promise::Once(_) if before.sums[0].signum() == added[0].signum() => {
                     format!("request {request} was {} twice", names()[0])
@@ -99,11 +99,13 @@ impl Facts {
                 }
                 _ => continue,
             };
-            let why = match before.node {
-                first if first == id => format!("{why} at {}", cluster.name(id)),
-                first => format!("{why}, at {} and at {}", cluster.name(first), cluster.name(id)),
+            let reason = match before.node {
+                first if first == id => format!("{reason} at {}", cluster.name(id)),
+                first => {
+                    format!("{reason}, at {} and at {}", cluster.name(first), cluster.name(id))
+                }
             };
-            return cluster.suspect_since(why, Some(before.record));
+            return cluster.suspect_since(reason, Some(before.record));
         }
         Ok(())
     }

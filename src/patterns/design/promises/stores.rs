@@ -51,8 +51,9 @@ impl OwnWrites {
                         last_event.rows.contains(&(request, false)) || written < self.wiped;
                     if written.is_some() && is_missing {
                         let node = cluster.name(id);
-                        let why = format!("request {request} did not find its own write at {node}");
-                        return cluster.suspect_since(why, written);
+                        let reason =
+                            format!("request {request} did not find its own write at {node}");
+                        return cluster.suspect_since(reason, written);
                     }
                 }
                 Access::Read | Access::Write => {}
@@ -72,11 +73,11 @@ impl OwnWrites {
                     self.is_exercised = true;
                     if *read < written {
                         cluster.blame(id);
-                        let why = format!(
+                        let reason = format!(
                             "stale read: request {request} got an entry from {} that is older than its own write",
                             cluster.name(design.first_node(entry.cache))
                         );
-                        return cluster.suspect_since(why, Some(written));
+                        return cluster.suspect_since(reason, Some(written));
                     }
                 }
             }
@@ -110,10 +111,10 @@ impl Leaders {
             if newest > term {
                 let service = &design.blueprint.blocks[usize::from(block)].name;
                 let store = cluster.name(id);
-                let why = format!(
+                let reason = format!(
                     "leader {term} of {service} has written to {store} after leader {newest}"
                 );
-                return cluster.suspect_since(why, Some(record));
+                return cluster.suspect_since(reason, Some(record));
             }
         }
         Ok(())

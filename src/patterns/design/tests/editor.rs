@@ -238,8 +238,8 @@ fn any_changes_in_any_order_leave_a_design() {
             let lines: Vec<&str> = text.lines().collect();
             let blocks = parse::parse(&lines).expect("a design").blocks;
             let mut any = || {
-                let place = rng.below(blocks.len() as u64) as usize;
-                blocks[place].name.clone()
+                let index = rng.below(blocks.len() as u64) as usize;
+                blocks[index].name.clone()
             };
             let (one, other) = (any(), any());
             let kind = EDITOR.kinds[rng.below(EDITOR.kinds.len() as u64) as usize].0;

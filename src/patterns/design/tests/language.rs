@@ -87,10 +87,10 @@ fn mistakes_are_told_with_their_place() {
         ("service api\n  on ask: work 5ms".into(), 0, 0, "needs a load"),
         ("load users often".into(), 0, 11, "expected one of open"),
     ] {
-        let (found, place, message) = statements(&text).expect_err(&text);
+        let (found, index, message) = statements(&text).expect_err(&text);
         assert!(
-            (found, place) == (statement, at) && message.contains(words),
-            "{text}\n{found} {place} {message}"
+            (found, index) == (statement, at) && message.contains(words),
+            "{text}\n{found} {index} {message}"
         );
     }
 }
@@ -105,12 +105,12 @@ fn damaged_designs_are_refused_or_run() {
     for _ in 0..10_000 {
         let mut words: Vec<&str> = CHECKOUT.split_inclusive([' ', '\n', ';', '.']).collect();
         for _ in 0..=pick(3) {
-            let (place, other) = (pick(words.len()), pick(words.len()));
+            let (index, other) = (pick(words.len()), pick(words.len()));
             match pick(4) {
-                0 => drop(words.remove(place)),
-                1 => words.insert(place, words[other]),
-                2 => words[place] = words[other],
-                _ => words.truncate(place.max(20)),
+                0 => drop(words.remove(index)),
+                1 => words.insert(index, words[other]),
+                2 => words[index] = words[other],
+                _ => words.truncate(index.max(20)),
             }
         }
         let Ok(written) = statements(&words.concat()) else {

@@ -69,8 +69,8 @@ pub fn election_safety(_: &Raft, audit: &mut Audit, cluster: &Cluster, id: NodeI
         return Ok(());
     }
     let (name, other) = (cluster.name(id), cluster.name(first));
-    let why = format!("{name} was elected leader of term {term}, as {other} was before");
-    cluster.suspect_since(why, Some(record))
+    let reason = format!("{name} was elected leader of term {term}, as {other} was before");
+    cluster.suspect_since(reason, Some(record))
 }
 
 /// Leader Append-Only (5.3): a leader never overwrites or deletes entries in its log; it only
@@ -86,11 +86,11 @@ pub fn leader_append_only(_: &Raft, audit: &mut Audit, cluster: &Cluster, id: No
     let gone = seen.last < log.base().index;
     if seen.term == *term && !gone && log.chain(seen.last) != Some(seen.chain) {
         let (name, last) = (cluster.name(id), seen.last);
-        let why = format!(
+        let reason = format!(
             "{name} has led term {term} with a log of {last} entries, and in the same term gave some \
              of them up"
         );
-        return cluster.suspect_since(why, seen.record);
+        return cluster.suspect_since(reason, seen.record);
     }
     let last = log.last_index();
     if server.leads() && (seen.term, seen.last) != (*term, last) {
@@ -148,7 +148,7 @@ fn mismatch(cluster: &Cluster, id: NodeId, index: Index, known: &First<Term>) ->
     let (name, other, term) = (cluster.name(id), cluster.name(known.node), known.what);
     let (mine, theirs) = (&cluster.disk(id).log, &cluster.disk(known.node).log);
     let what = format!("stored an entry of term {term} at index {index}");
-    let mut why = match id == known.node {
+    let mut reason = match id == known.node {
         true => format!("{name} has twice {what}, with logs that differ up to there"),
         false => format!("{name} and {other} both {what}, but their logs differ up to there"),
     };
@@ -156,9 +156,9 @@ fn mismatch(cluster: &Cluster, id: NodeId, index: Index, known: &First<Term>) ->
     let both = mine.base().index.max(theirs.base().index) + 1;
     if let Some(at) = (both..=index).find(|at| mine.entry(*at) != theirs.entry(*at)) {
         let (mine, theirs) = (in_words(mine, at), in_words(theirs, at));
-        why += &format!(": at index {at} {name} has {mine}, {other} has {theirs}");
+        reason += &format!(": at index {at} {name} has {mine}, {other} has {theirs}");
     }
-    cluster.suspect_since(why, Some(known.record))
+    cluster.suspect_since(reason, Some(known.record))
 }
 
 /// Leader Completeness (5.4): if a log entry is committed in a given term, then that entry will be
@@ -207,11 +207,11 @@ fn has_committed(
         return Ok(());
     };
     let (name, by, (entry, earlier)) = (cluster.name(id), cluster.name(lost.node), lost.what);
-    let why = format!(
+    let reason = format!(
         "{name} leads term {term} without “{entry}”, which {by} committed at index {index} in term \
          {earlier}"
     );
-    cluster.suspect_since(why, Some(lost.record))
+    cluster.suspect_since(reason, Some(lost.record))
 }
 
 /// State Machine Safety (5.4.3): if a server has applied a log entry at a given index to its state
@@ -231,10 +231,10 @@ pub fn state_machine_safety(_: &Raft, audit: &mut Audit, cluster: &Cluster, id: 
         && last.chain != base.chain
     {
         let (name, index, other) = (cluster.name(id), base.index, cluster.name(last.node));
-        let why = format!(
+        let reason = format!(
             "{name} has a snapshot up to index {index} that differs from what {other} applied"
         );
-        return cluster.suspect_since(why, Some(last.record));
+        return cluster.suspect_since(reason, Some(last.record));
     }
     for index in before.max(base.index) + 1..=server.applied {
         let (Some(entry), Some(chain)) = (log.entry(index), log.chain(index)) else { break };
@@ -247,10 +247,10 @@ pub fn state_machine_safety(_: &Raft, audit: &mut Audit, cluster: &Cluster, id: 
             Some(first) if first.what.0 == *entry => {}
             Some(First { what: (what, _), node, record, .. }) => {
                 let (name, other) = (cluster.name(id), cluster.name(*node));
-                let why = format!(
+                let reason = format!(
                     "{name} applied “{entry}” at index {index}, where {other} had applied “{what}”"
                 );
-                return cluster.suspect_since(why, Some(*record));
+                return cluster.suspect_since(reason, Some(*record));
             }
         }
     }
@@ -259,10 +259,10 @@ pub fn state_machine_safety(_: &Raft, audit: &mut Audit, cluster: &Cluster, id: 
     match index.checked_sub(1).and_then(|last| applied.get(last as usize)) {
         Some(first) if first.what.1 != server.machine.history.0 => {
             let (name, other) = (cluster.name(id), cluster.name(first.node));
-            let why = format!(
+            let reason = format!(
                 "up to index {index}, {name} applied other commands than the log of {other} had"
             );
-            cluster.suspect_since(why, Some(first.record))
+            cluster.suspect_since(reason, Some(first.record))
         }
         _ => Ok(()),
     }

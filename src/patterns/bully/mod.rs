@@ -169,8 +169,8 @@ impl Pattern for Bully {
         vec![self.nodes]
     }
 
-    /// At the first start all wait for the highest node to come forward. A node that comes back
-    /// stands at once.
+    /// At the first start, all nodes wait for the highest one to announce itself. A restarted node starts an
+    /// election immediately.
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<Bully>) -> Node {
         let mut node = Node { state: State::Follower, leader: None, sent: 0 };
         cx.set_timer(Timer::Leader, self.leader_timeout);

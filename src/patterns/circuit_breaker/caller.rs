@@ -118,7 +118,7 @@ impl Caller {
         self.end(ctx, before);
     }
 
-    /// A thread takes a request. An order that the circuit refuses is answered at once.
+    /// A thread takes a request. An order that the circuit refuses is answered immediately.
     fn start(&mut self, ctx: &mut Context, thread: u16, job: Job) {
         if !job.order {
             self.pool.start(thread, job);

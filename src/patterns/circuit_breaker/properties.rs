@@ -247,7 +247,7 @@ fn orders_succeed(it: &CircuitBreaker, network: Network) -> Result<(), String> {
 /// lost messages may spoil.
 fn closes_within(it: &CircuitBreaker, cluster: &Cluster) -> Span {
     let network = cluster.network();
-    // So many requests get a thread in every period, however many pages there are.
+    // The number of requests that get a thread in every period, however many pages there are.
     let (period, started) = (it.every + it.page, it.users.min(it.threads));
     let order =
         period * odds::attempts(both(it.orders, network.all_arrive(1))).div_ceil(started.into());

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use pattern::prelude::*;
 
-/// One in so many pieces of a backlog is waited for.
+/// Only every n-th item of a backlog is waited for.
 const STRIDE: u32 = 16;
 
 /// Which of the numbered pieces of a backlog to wait for: the first, which shows if it is stuck, and some later

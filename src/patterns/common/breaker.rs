@@ -30,11 +30,11 @@ pub struct Config {
 /// What opens a closed circuit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Trip {
-    /// So many failures in a row; a slow call is a failure.
+    /// This many consecutive failures; a slow call is a failure.
     Consecutive(u32),
-    /// At least this share of failures among at least so many calls since the counts began.
+    /// At least this share of failures among at least this many calls since the counts began.
     Ratio(u32, Ppm),
-    /// At least this share of failures, or of slow calls, among the last so many calls.
+    /// At least this share of failures, or of slow calls, among the last this many calls.
     Window(u16, Ppm),
 }
 

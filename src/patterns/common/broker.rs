@@ -2,7 +2,7 @@
 //!
 //! Every group gets each message, and the messages of a partition one after the other. What was delivered
 //! stays hidden from the group until it is acknowledged, or until its visibility timeout expires. Then it is
-//! delivered again. After so many deliveries, a message can become a dead letter, so that those behind it
+//! delivered again. After too many deliveries, a message can become a dead letter, so that those behind it
 //! go on.
 //!
 //! A topic is plain data for the disk of a broker. It knows neither nodes nor time: its owner decides which
@@ -62,7 +62,7 @@ impl<M> Default for Topic<M> {
 }
 
 impl<M: Clone> Topic<M> {
-    /// The broker boots, with so many partitions and groups. After a crash it delivers again what was not
+    /// The broker boots, with this many partitions and groups. After a crash it delivers again what was not
     /// acknowledged.
     pub fn boot(&mut self, partitions: u16, groups: u16) {
         self.partitions.resize(partitions.into(), Vec::new());
@@ -79,8 +79,8 @@ impl<M: Clone> Topic<M> {
         self.partitions[usize::from(partition)].push(message);
     }
 
-    /// The next messages for a consumer of a group, at most so many. They come from the partition in which
-    /// the group has come least far, and are hidden from then on.
+    /// A limited batch of messages for a consumer of a group. They come from the partition with the group's
+    /// lowest offset, and are invisible to other consumers from then on.
     pub fn deliver(&mut self, group: u16, most: usize) -> Option<Delivery<M>> {
         let visible = |(of, it): &&(Subscription, Progress)| {
             let length = self.partitions[usize::from(of.partition)].len();
@@ -107,7 +107,7 @@ impl<M: Clone> Topic<M> {
     }
 
     /// A visibility timeout expires: the messages can be delivered again. If `most` is given, the first one
-    /// becomes a dead letter after so many deliveries, and is returned.
+    /// becomes a dead letter after this many deliveries, and is returned.
     pub fn expire(&mut self, of: Subscription, most: Option<u16>) -> Option<M> {
         let it = self.progress.get_mut(&of)?;
         it.hidden = 0;
@@ -223,7 +223,7 @@ mod tests {
             ("a".into(), Some('a'))
         );
         assert_eq!((topic.dead(), topic.lag()), (&[(0, 'a')][..], 1));
-        // Without a limit, it is delivered for ever.
+        // Without a limit, it is delivered forever.
         for _ in 0..9 {
             assert_eq!((delivered(&mut topic, 1), topic.expire(FIRST, None)), ("b".into(), None));
         }

@@ -19,7 +19,7 @@ pub struct Budget {
 const TOKEN: u64 = Ppm::ONE.0 as u64;
 
 impl Budget {
-    /// A full bucket for so many tokens.
+    /// A full bucket for this many tokens.
     pub fn full(reserve: u16) -> Budget {
         let room = u64::from(reserve) * TOKEN;
         Budget { level: room, room }

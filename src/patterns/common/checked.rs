@@ -76,7 +76,7 @@ pub(crate) struct Committed<T> {
 }
 
 impl<T: PartialEq> Committed<T> {
-    /// A server has applied so many entries. If that changes the state, returns what was known before.
+    /// A server has applied this many entries. If that changes the state, returns what was known before.
     pub(crate) fn learn(
         &mut self,
         applied: u32,

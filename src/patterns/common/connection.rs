@@ -27,7 +27,7 @@ pub struct Connection<C, Q> {
     pub until: Time,
 }
 
-/// What an answer means for the client.
+/// What a response means for the client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SessionEvent<R> {
     /// The session is open.
@@ -147,9 +147,9 @@ pub(crate) fn excessive_drift(fault: &Action) -> Option<String> {
     drift_above("", percent(20), fault).map(|_| reason.into())
 }
 
-/// How long a client counts on its session: two thirds, like the clients of ZooKeeper. So it stops
-/// before the service gives its place to another one, even if one clock is a fifth too slow and the
-/// other a fifth too fast.
+/// How long a client relies on its session: two thirds of its length, like the clients of ZooKeeper. So it
+/// stops before the service expires the session, even if one clock is a fifth too slow and the other a fifth
+/// too fast.
 pub(super) fn usable(length: Span) -> Span {
     Span(length.0 * 2 / 3)
 }

@@ -11,14 +11,14 @@ pub const fn hash(number: u64) -> u64 {
     z ^ (z >> 31)
 }
 
-/// Hash mod N: the place of a hash among so many shards.
+/// Hash mod N: the index of the shard that owns a hash.
 pub fn modulo(hash: u64, shards: usize) -> usize {
     (hash % (shards.max(1) as u64)) as usize
 }
 
-/// Jump consistent hash (Lamping and Veach 2014): the place of a hash among so many shards. With a
-/// shard more, a hash stays or goes to the new one. The paper computes with floating-point numbers;
-/// whole ones give the same.
+/// Jump consistent hash (Lamping and Veach 2014): the index of the shard that owns a hash. When a shard is
+/// added, a hash stays or moves to the new one. The paper uses floating-point numbers; integers give the same
+/// result.
 pub fn jump(mut hash: u64, shards: usize) -> usize {
     let (mut index, mut next) = (0, 0u64);
     while next < shards as u64 {

@@ -30,7 +30,7 @@ pub enum Admission<J> {
 }
 
 impl<J> Pool<J> {
-    /// A pool of so many idle workers, with room for so many jobs to wait.
+    /// A pool of this many idle workers, with room for this many jobs to wait.
     pub fn new(workers: u16, room: u16) -> Pool<J> {
         let workers = (0..workers).map(|_| None).collect();
         Pool { workers, queue: Queue::default(), room }

@@ -23,7 +23,7 @@ pub type Term = u32;
 
 /// The shortest and the longest election timeout, in heartbeats.
 const ELECTION_TIMEOUT: (u64, u64) = (2, 4);
-/// A leader steps down after so many heartbeats in a row to which no majority has responded.
+/// A leader steps down after this many heartbeats in a row to which no majority has responded.
 const UNANSWERED_MAX: u8 = 3;
 
 /// How long it may take until a majority has a working leader again: the old one steps down, and several
@@ -129,7 +129,7 @@ impl<C> Message<C> {
     }
 }
 
-/// What a server waits for.
+/// The timeout that a server has set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Timeout {
     /// The leader has to send a heartbeat.
@@ -239,7 +239,7 @@ impl Replica {
         replica
     }
 
-    /// Whether it takes itself for the leader. [`Replica::ask_all`] finds out whether that is so.
+    /// Whether it believes it is the leader. [`Replica::ask_all`] confirms that.
     pub fn leads(&self) -> bool {
         self.role == Role::Leader
     }
@@ -409,7 +409,7 @@ impl Replica {
         }
     }
 
-    /// Leader: a server has so many of its entries. Those that a majority has are committed. An entry of
+    /// Leader: a server has this many of its entries. Those that a majority has are committed. An entry of
     /// this term is always among them, because a server gets the whole log at once (5.4.2).
     fn confirm(&mut self, server: NodeId, length: u32, round: u32) {
         self.confirmed[server.index()] = (length, round);

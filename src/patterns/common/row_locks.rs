@@ -1,7 +1,7 @@
 //! The row locks of a database, and who waits for them.
 //!
 //! A transaction asks for all its rows at once. It gets them together, as soon as nobody who asked before it
-//! has or wants one of them. So no two transactions wait for each other, and nobody waits for ever behind
+//! has or wants one of them. So no two transactions wait for each other, and nobody waits forever behind
 //! others that came later.
 
 /// What can be locked: a row, or a set of rows.

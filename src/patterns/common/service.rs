@@ -36,7 +36,7 @@ pub struct Session {
     pub number: u32,
 }
 
-/// What clients and servers agree on.
+/// The settings that clients and servers share.
 #[derive(Clone, Copy, Debug, Hash)]
 pub struct SessionConfig {
     /// How many servers there are. They are the first nodes of the pattern.

@@ -196,7 +196,7 @@ impl Pattern for Counting {
     }
 }
 
-/// What a node shows after so many seconds, if these actions happen.
+/// What a node shows after this many seconds, if these actions happen.
 fn shown(node: u16, seconds: u64, actions: &[(u64, Action)]) -> String {
     let at =
         |(at, action): &(u64, Action)| Timed { at: Time::ZERO + ms(*at), action: action.clone() };

@@ -23,7 +23,7 @@ pub(crate) struct Spread {
 }
 
 impl Spread {
-    /// One of so many replicas has accepted a write.
+    /// One of this many replicas has accepted a write.
     pub(crate) fn write(&mut self, id: OperationId, replicas: u16) -> WriteId {
         let numbers = self.numbers.get_or_insert_with(id.node, Vec::new);
         numbers.push(id.number);
@@ -49,7 +49,7 @@ impl Spread {
         }
     }
 
-    /// Observes the log of one of so many replicas after an event, and returns the writes that are new to it.
+    /// Observes the log of one of this many replicas after an event, and returns the writes that are new to it.
     /// `received` says whether that event was a message; in any other, new operations are new writes.
     pub(crate) fn observe_log<'a, T>(
         &mut self,

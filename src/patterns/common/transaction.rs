@@ -13,7 +13,7 @@ impl Tid {
         Tid(serial * u32::from(coordinators) + u32::from(coordinator) + 1)
     }
 
-    /// The coordinator that gave the transaction its number, by its place among them.
+    /// The index of the coordinator that began the transaction.
     pub fn coordinator(self, coordinators: u16) -> u16 {
         (self.0.saturating_sub(1) % u32::from(coordinators)) as u16
     }

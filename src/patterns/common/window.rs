@@ -27,7 +27,7 @@ pub struct Window {
 }
 
 impl Window {
-    /// An empty window for so many results.
+    /// An empty window for this many results.
     pub fn new(size: u16) -> Window {
         Window { results: Vec::new(), next: 0, size: usize::from(size.max(1)), counts: [0; 3] }
     }

@@ -31,7 +31,7 @@ pub struct Client {
     pub(super) decided: Unhashed<Option<(Request, Option<u32>)>>,
 }
 
-/// What a client wants: to see a product, or to let something happen to it.
+/// A request in the queue: a query for a product, or a command with an event.
 #[derive(Clone, Copy, Debug, Hash)]
 struct QueuedRequest {
     product: Key,

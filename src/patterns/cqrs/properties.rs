@@ -93,7 +93,7 @@ impl Audit {
         &rows[rows.partition_point(|(at, _)| *at <= position).saturating_sub(1)..]
     }
 
-    /// The row of a product after so many events.
+    /// The row of a product after this many events.
     fn row(&self, product: Key, position: u32) -> Product {
         let row = self.rows_since(product, position).first().filter(|(at, _)| *at <= position);
         row.map(|(_, row)| *row).unwrap_or_default()

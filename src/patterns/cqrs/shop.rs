@@ -13,9 +13,9 @@ use pattern::widget::{Row, TableView};
 /// What has happened to a product, or what a command wants to happen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Event {
-    /// So many came into the store.
+    /// This many items were delivered.
     Delivered(u32),
-    /// So many were sold.
+    /// This many items were sold.
     Sold(u32),
 }
 

@@ -18,7 +18,7 @@ states! {
     }
 }
 
-/// A message with its place in the topic.
+/// A message with its subscription and offset.
 type Delivered = (Item, Subscription, u32);
 
 /// The volatile state of a consumer: what it works on. If the broker gives it more, that waits.

@@ -74,7 +74,7 @@ pub enum BlockKind {
     Load(Arrivals),
     /// A service with operations that the user defines.
     Service,
-    /// A dependency that belongs to somebody else: only its latency and its errors are known.
+    /// A third-party dependency: only its latency and its error rate are known.
     External(Delay, Ppm),
     /// A database: how long a read and a write take, and whether it has a unique constraint, so that a
     /// request can write only once.
@@ -102,9 +102,9 @@ pub enum BlockKind {
 /// The keys of requests, which decide what a cache has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Keys {
-    /// So many, all equally frequent.
+    /// This many keys, uniformly distributed.
     Uniform(u16),
-    /// So many, the second half as frequent as the first, the third a third as frequent, and so on.
+    /// This many keys with a Zipf distribution: the n-th is 1/n as frequent as the first.
     Zipf(u16),
 }
 
@@ -146,7 +146,7 @@ pub enum Arrivals {
     Open(Rate),
     /// Independently of the answers, at regular intervals.
     Every(Span),
-    /// From so many users, each of whom waits for the answer, and then for some time.
+    /// A closed loop: this many users, each of whom waits for the response and then for a think time.
     Closed(u16, Delay),
 }
 
@@ -300,7 +300,7 @@ pub struct Policy {
     pub idempotent: bool,
 }
 
-/// When a circuit breaker opens: at a share of failures among so many calls. And for how long.
+/// The failure rate and the window of calls at which a circuit breaker opens, and how long it stays open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Trip {
     /// The share of failures.

@@ -1,4 +1,4 @@
-//! Calls to other blocks, with the policy of their edge: time limit, retries, budget, circuit breaker,
+//! Calls to other blocks, with the policy of their edge: timeout, retries, budget, circuit breaker,
 //! hedging and balancing.
 
 use std::hash::{Hash, Hasher};
@@ -30,7 +30,7 @@ pub struct Request {
     pub call: u32,
     /// The number of the attempt.
     pub attempt: u8,
-    /// What is to be done.
+    /// The operation to call.
     pub target: Target,
     /// The request of the load on whose behalf it is made.
     pub origin: Origin,
@@ -106,7 +106,7 @@ pub struct Caller {
     missed: Vec<u8>,
     /// Until when each node gets fewer calls, because it was down.
     slow: Vec<Time>,
-    /// The index of the node that is taken for the primary of a store, or the leader of a service.
+    /// The index of the presumed primary of a store, or leader of a service.
     primary: usize,
     /// Calls that were made and accepted, for throttling, and when these counts were halved.
     accepted: (u64, u64, Time),
@@ -187,7 +187,7 @@ impl Handler<'_, '_> {
         edges.for_each(|(edge, _)| self.health_check(edge));
     }
 
-    /// Asks each node at the end of an edge whether it is well.
+    /// Sends a health check to each node at the end of an edge.
     pub fn health_check(&mut self, edge: u8) {
         let Edge { to, policy, .. } = &self.design.edges[usize::from(edge)];
         let Some(every) = policy.check else { return };
@@ -292,7 +292,7 @@ impl Handler<'_, '_> {
 
     /// An answer arrives, maybe to an attempt that the caller has given up.
     pub fn on_response(&mut self, id: u32, attempt: u8, failure: Option<Failure>) {
-        // This way it is found at once when it is settled.
+        // `get_mut` moves the table's cursor to the call, which `settle` looks up next.
         let call = self.node.calls.get_mut(&id);
         if call.is_some_and(|call| failure.is_none() || attempt == call.attempt) {
             self.settle(id, failure);
@@ -325,7 +325,7 @@ impl Handler<'_, '_> {
         {
             breaker.report(&breaker_of(trip), permit, outcome, now);
         }
-        // Events are delivered until somebody acknowledges them, unless the edge says how often.
+        // Events are retried until they are acknowledged, unless the edge limits the retries.
         let forever = matches!(call.owner, Owner::Event(_)) && policy.retries == 0;
         self.cx.cancel_timer(Timer::Attempt(id));
         if policy.hedge.is_some() {
@@ -360,7 +360,7 @@ impl Handler<'_, '_> {
 }
 
 impl Caller {
-    /// Whether a call is held back, because the called block refuses too many: adaptive throttling, *Site
+    /// Whether a call is dropped locally, because the called block rejects too many: adaptive throttling, *Site
     /// Reliability Engineering* (2016), chapter 21. The counts are halved every minute.
     fn throttles(&mut self, most: u8, now: Time, rng: &mut Rng) -> bool {
         let (made, accepted, since) = &mut self.accepted;
@@ -377,14 +377,14 @@ impl Caller {
         self.missed[node] > 1
     }
 
-    /// The index of the node that is taken for the primary of a store.
+    /// The index of the presumed primary, or of the next healthy node after it.
     fn find_primary(&self) -> usize {
         let nodes = self.open.len();
         let all = (self.primary..nodes).chain(0..self.primary);
         all.into_iter().find(|node| !self.is_unhealthy(*node)).unwrap_or(self.primary)
     }
 
-    /// The index of the node that is called next: one that is well, if there is any.
+    /// The index of the node to call next: a healthy one, if there is any.
     fn choose(&mut self, policy: &Policy, now: Time, rng: &mut Rng) -> usize {
         if self.open.len() == 1 {
             return 0;

@@ -190,7 +190,7 @@ fn valid(name: &str) -> String {
     name.trim_end_matches('-').into()
 }
 
-/// Multiplies the requests of a load by so many per cent.
+/// Multiplies the requests of a load by this many per cent.
 fn multiply(block: &mut Block, percent: u32) {
     let BlockKind::Load(arrivals) = &mut block.kind else { return };
     let times = |number: u64| (number * u64::from(percent) / 100).max(1);

@@ -101,19 +101,19 @@ pub enum Message {
     Response { call: u32, attempt: u8, failure: Option<Failure> },
     /// A replica does not take this write, because another one is the primary.
     Redirect { call: u32, attempt: u8, to: NodeId },
-    /// The writes from a place on that a replica lacks.
+    /// The writes that a replica lacks, from an offset on.
     Replicate { term: u32, at: u32, rows: Vec<u32> },
     /// How many writes a replica has.
     Replicated { term: u32, length: u32 },
-    /// A request writes, or looks for its write, and needs a majority.
+    /// A quorum write, or a quorum read of a request's write.
     QuorumRequest { task: u32, request: u32, writes: bool },
     /// Whether a replica has that write.
     QuorumResponse { task: u32, has: bool },
-    /// Does this node answer? With the number of the edge.
+    /// A health check, with the index of the edge.
     HealthCheck(u8),
-    /// It does.
+    /// The response to a health check.
     Healthy(u8),
-    /// The leader of a service works, in this term.
+    /// A heartbeat of the leader of a service, with its term.
     Heartbeat(u32),
 }
 
@@ -199,7 +199,7 @@ pub enum Input {
     Latency(Delay),
     /// Another share of requests fails.
     Errors(Ppm),
-    /// A service accepts so many requests.
+    /// A service accepts this many requests.
     Limit(Rate),
     /// Rate, latency, errors and limit are as declared again.
     Reset,
@@ -372,7 +372,7 @@ impl Pattern for Design {
         if disk.boots > 0 {
             node.cold += block.warmup;
         }
-        // No answer from before a crash is taken for one to a later call.
+        // Ids are not reused, so that a response from before a crash matches no later call.
         node.next = disk.boots << 20;
         node.sent = disk.sent;
         disk.boots += 1;

@@ -41,7 +41,7 @@ impl Handler<'_, '_> {
         self.cx.add_timer(Timer::Arrival, wait);
     }
 
-    /// A user waits before the next request; the last one took so long.
+    /// Starts a user's think time. `took` is the latency of their last request.
     fn think(&mut self, user: u16, think: Delay, took: Option<Span>) {
         let wait = think.draw(self.cx.rng());
         let wait = if (took, wait) == (Some(Span::ZERO), Span::ZERO) { MIN_DELAY } else { wait };

@@ -147,7 +147,7 @@ pub type Transaction = (NodeId, u32);
 pub struct Task {
     /// Who sent it, with the number of the call and of the attempt.
     pub from: (NodeId, u32, u8),
-    /// What is to be done.
+    /// The operation that it asks for.
     pub target: Target,
     /// The request of the load on whose behalf it is made.
     pub origin: Origin,

@@ -5,7 +5,7 @@
 //! begins a new **term**, whose number says who is the primary. The others replace their log by its log, so
 //! writes that it does not have are lost.
 //!
-//! With `async`, a write is answered at once. With `sync`, it is answered when all replicas have it. So none
+//! With `async`, a write is answered immediately. With `sync`, it is answered when all replicas have it. So none
 //! can lack it, whoever takes over, but no write is answered while a replica is down.
 //!
 //! With `quorum`, any replica takes a read or a write, and asks the others until a majority has answered. So
@@ -43,9 +43,9 @@ pub struct Peers {
     pub matched: Vec<(NodeId, u32)>,
     /// If it is the leader of a service: the number of its term, from 1.
     pub leads: Option<u32>,
-    /// The requests that wait until all others have so many writes.
+    /// The synchronous writes, each with the log length that all replicas must reach.
     writes: Table<u32, u32>,
-    /// The requests that wait for a majority: who has answered, and whether somebody has their write.
+    /// The requests that wait for a quorum: who has responded, and whether any replica has their write.
     pending: Table<u32, (NodeSet, bool)>,
 }
 
@@ -73,7 +73,7 @@ impl Handler<'_, '_> {
         self.publish();
     }
 
-    /// Waits for the primary: the next replica for the shortest time.
+    /// Becomes a backup. The replica that is next in line has the shortest takeover timeout.
     fn follow(&mut self) {
         if !self.node.peers.matched.is_empty() {
             self.node.peers.matched.clear();
@@ -146,7 +146,7 @@ impl Handler<'_, '_> {
         self.cx.send(from, Message::Replicated { term, length: shared });
     }
 
-    /// A replica has said how much it has.
+    /// A backup has reported the length of its log.
     pub fn on_replicated(&mut self, from: NodeId, term: u32, length: u32) {
         let log = &mut self.disk.log;
         let peers = &mut self.node.peers;
@@ -208,7 +208,7 @@ impl Handler<'_, '_> {
         has || writes
     }
 
-    /// A replica has answered a question for a majority.
+    /// Counts a response towards a quorum.
     pub fn on_quorum_response(&mut self, from: NodeId, task: u32, has: bool) {
         let index = NodeId(from.0 + self.cx.index() - self.cx.me().0);
         let Some((answered, found)) = self.node.peers.pending.get_mut(&task) else { return };

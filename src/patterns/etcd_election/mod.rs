@@ -456,7 +456,7 @@ impl EtcdElection {
         if self.keeps_alive || after > Span::ZERO || it.state == Electing::Joining {
             *it = self.join(disk, it.connection.server, after, cx);
         } else {
-            // It made its only lease at the start, and uses it for ever.
+            // It made its only lease at the start, and uses it forever.
             it.state = Electing::Campaigning;
         }
     }

@@ -260,7 +260,7 @@ impl Pattern for Eventual {
         }
     }
 
-    /// The user is answered at once. The others get the change, if it is not lost.
+    /// The user is answered immediately. The others get the change, if it is not lost.
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Eventual>) {
         let change = match *input {
             Input::Like => Change::Like,

@@ -57,7 +57,7 @@ enum Stage {
     Checking,
     /// It is being worked on.
     Working,
-    /// The store is to make the charge.
+    /// It waits for the store to record the charge.
     Recording,
 }
 
@@ -159,7 +159,7 @@ impl Server {
         }
     }
 
-    /// The work is done: the charge is to be made.
+    /// The work is done: asks the store to record the charge.
     pub(super) fn finish(&mut self, ctx: &mut Context) {
         if std::mem::take(&mut self.failing) {
             return self.fail(ctx);

@@ -16,7 +16,7 @@ pub fn end(log: &[Entry]) -> End {
     (log.last().map_or(0, |it| it.epoch), log.len() as Offset)
 }
 
-/// Whoever keeps a copy of the log: a controller or a broker.
+/// A replica of the log: a controller or a broker.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Replica {
     /// The leader of the controllers.

@@ -121,7 +121,7 @@ impl Balancer {
         ctx.cx.set_timer(Timer::Check, ctx.rules.check);
     }
 
-    /// Shares begin anew when a server goes or comes.
+    /// Restarts the weighted round robin, because a server has joined or left.
     fn reset_weights(&mut self) {
         self.backends.iter_mut().for_each(|it| it.credit = 0);
     }
@@ -180,7 +180,8 @@ impl Balancer {
         servers.get(index).copied()
     }
 
-    /// With weights: every server earns its weight, and the one with the most pays for all.
+    /// Smooth weighted round robin: each server gains its weight, and the one with the most is chosen and loses
+    /// the total.
     fn weighted_round_robin(&mut self, rules: &LoadBalancer, servers: &[u16]) -> Option<u16> {
         let mut all = 0;
         for server in servers {
@@ -227,8 +228,7 @@ impl Balancer {
     }
 }
 
-/// How many requests a server may have open, if so many are open at all of them and one comes: its share, and
-/// by so much more.
+/// The load bound of a server: its share of all open requests, including a new one, plus the allowed excess.
 fn bound(open: u32, servers: u32, excess: Ppm) -> u32 {
     let share = u64::from(open + 1) * u64::from(Ppm::ONE.0 + excess.0);
     share.div_ceil(u64::from(servers) * u64::from(Ppm::ONE.0)) as u32

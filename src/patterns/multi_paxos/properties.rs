@@ -64,7 +64,7 @@ fn unanswered(_: &MultiPaxos, _: &Audit, cluster: &Cluster) -> Vec<Command> {
     }))
 }
 
-/// What a command waits for: that somebody leads, or that an empty slot is filled.
+/// What a command waits for: a leader, or a gap in the log to be filled.
 fn awaited(_: &MultiPaxos, cluster: &Cluster, command: Command) -> String {
     let waits = format!("{command} of {} waits", cluster.name(command.client));
     let leads = |id: &NodeId| matches!(cluster.node(*id), Some(Node::Server(it)) if it.leads());

@@ -46,7 +46,7 @@ pub struct Server {
 }
 
 impl Server {
-    /// The first server wants to lead at once when the cluster starts.
+    /// When the cluster starts, the first server begins phase 1 immediately.
     pub(super) fn boot(ctx: &mut Context) -> Server {
         if !ctx.rules.durable_promise {
             let accepted = ctx.disk.log.iter().flatten().map(|it| it.ballot);
@@ -99,7 +99,7 @@ impl Server {
                 self.on_accepted(ctx, from, slot);
             }
             Message::Missing(first) if self.leads() => {
-                // Not all at once: it asks for more after the next heartbeat.
+                // One batch at a time: it asks for more after the next heartbeat.
                 for slot in (first..ctx.disk.decided).take(16) {
                     send(ctx, from, slot);
                 }
@@ -125,7 +125,7 @@ impl Server {
         true
     }
 
-    /// Accepts what another server proposes, and wants to lead if it hears nothing for a while.
+    /// Becomes a follower, and restarts its election timeout.
     fn become_follower(&mut self, ctx: &mut Context) {
         self.state = State::Following;
         ctx.cx.cancel_timer(Timer::Heartbeat);
@@ -293,7 +293,7 @@ impl Server {
     }
 }
 
-/// Waits for a random time, so that two servers seldom want to lead at once.
+/// Sets a random election timeout, so that two servers seldom compete.
 fn wait(ctx: &mut Context) {
     let (low, high) = ctx.rules.leader_timeout;
     let wait = ctx.cx.rng().between(low, high);

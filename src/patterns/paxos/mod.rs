@@ -63,7 +63,7 @@ params! {
 /// What proposers want to be chosen: `A`, `B`, and so on.
 type Value = char;
 
-/// A value with the number of its proposal.
+/// A value with its ballot, which the paper calls the proposal number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Proposal {
     ballot: Ballot,
@@ -212,18 +212,18 @@ pub enum Node {
 #[derive(Clone, Debug, Hash)]
 pub struct Proposer {
     state: Proposing,
-    /// Its value, until acceptors tell of another; in the end the chosen one.
+    /// Its own value, until acceptors report another; in the end the chosen one.
     value: Value,
     /// The acceptors that have answered in this phase.
     responses: NodeSet,
-    /// The proposal with the highest number that the acceptors have told.
+    /// The accepted proposal with the highest ballot that the acceptors have reported.
     accepted: Option<Proposal>,
 }
 
 /// What survives a crash.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Disk {
-    /// Proposer: the last number that it has used. Acceptor: the highest one that it has promised.
+    /// Proposer: the last ballot that it has used. Acceptor: the highest one that it has promised.
     ballot: Ballot,
     /// Acceptor: the proposal that it has accepted last.
     accepted: Option<Proposal>,
@@ -388,7 +388,7 @@ impl Paxos {
         }
     }
 
-    /// Proposer: handles an answer of an acceptor, or the end of the search for a value.
+    /// Proposer: handles an acceptor's response, or another proposer's report of the chosen value.
     fn on_response(
         &self,
         proposer: &mut Proposer,
@@ -417,7 +417,7 @@ impl Paxos {
             (Message::Refused(ballot, promised), Proposing::Preparing | Proposing::Proposing)
                 if ballot == disk.ballot =>
             {
-                // Its next number will be higher than this one.
+                // Its next ballot will be higher than this one.
                 disk.ballot = promised;
                 self.back_off(proposer, cx);
             }
@@ -429,14 +429,14 @@ impl Paxos {
         }
     }
 
-    /// Counts an answer, and says whether there are enough.
+    /// Counts a response, and returns whether there is a quorum.
     fn reaches_quorum(&self, proposer: &mut Proposer, from: NodeId) -> bool {
         proposer.responses.insert(from);
         let enough = if self.majorities { majority(self.acceptors) } else { 1 };
         proposer.responses.len() >= enough
     }
 
-    /// Phase 1: asks for promises, with the next number of this proposer.
+    /// Phase 1: asks for promises, with the next ballot of this proposer.
     fn prepare(&self, proposer: &mut Proposer, disk: &mut Disk, cx: &mut Cx<Paxos>) {
         if proposer.state != Proposing::Waiting {
             return;
@@ -446,7 +446,7 @@ impl Paxos {
         self.broadcast(proposer, Proposing::Preparing, Message::Prepare(disk.ballot), cx);
     }
 
-    /// Phase 2: proposes the value with the highest number that a majority has told, or its own.
+    /// Phase 2: proposes the reported value with the highest ballot, or else its own.
     fn propose(&self, proposer: &mut Proposer, ballot: Ballot, cx: &mut Cx<Paxos>) {
         let adopted = proposer.accepted.filter(|_| self.adopts).map(|it| it.value);
         proposer.value = adopted.unwrap_or_else(|| self.own_value(cx.me()));
@@ -470,7 +470,7 @@ impl Paxos {
         cx.set_timer(Timer::Answers, self.answer_timeout);
     }
 
-    /// Waits before it tries a higher number, so that another proposer can finish.
+    /// Waits before it tries a higher ballot, so that another proposer can finish.
     fn back_off(&self, proposer: &mut Proposer, cx: &mut Cx<Paxos>) {
         proposer.state = Proposing::Waiting;
         let longest = if self.backs_off { self.back_off } else { Span::ZERO };

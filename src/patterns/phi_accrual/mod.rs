@@ -276,7 +276,7 @@ impl PhiAccrual {
         Span(self.interval.0 / 10)
     }
 
-    /// φ of a node that has been silent for so long.
+    /// φ after a silence of this length.
     fn phi(&self, silence: Span, intervals: &Intervals) -> Phi {
         let (mean, deviation) = (intervals.mean(), intervals.deviation());
         let least = if self.has_minimum { self.min_deviation } else { Span::ZERO };

@@ -1,4 +1,4 @@
-//! Quorum replication without a leader: reads and writes ask so many replicas that they meet.
+//! Quorum replication without a leader: read and write quorums are large enough to intersect.
 //!
 //! After G. DeCandia et al., *Dynamo: Amazon's Highly Available Key-value Store* (SOSP 2007).
 //!

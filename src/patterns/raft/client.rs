@@ -39,7 +39,7 @@ pub struct Waiting {
     pub(super) op: OpId,
     /// How often it was sent.
     sent: u32,
-    /// The servers that it was sent to, since it was last sent to all.
+    /// The servers that have been tried in this round.
     tried: NodeSet,
 }
 
@@ -73,8 +73,8 @@ impl Client {
                 self.target = leader;
                 self.send(ctx);
             }
-            // There may be no leader yet: it asks the next server when the timer expires. And a server
-            // that it has given up on says nothing new.
+            // There may be no leader yet, so the client tries the next server when the timer expires.
+            // Redirects from servers that it has already left are stale.
             Reply::NotLeader(_) => {}
         }
     }
@@ -107,7 +107,7 @@ impl Client {
         }
     }
 
-    /// It is to issue a command, when those before are answered.
+    /// Queues a command, and sends it once the earlier ones have their responses.
     fn issue(&mut self, ctx: &mut Context, op: Op) {
         self.requests.push(op);
         self.start_next(ctx);

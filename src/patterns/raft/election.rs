@@ -1,5 +1,4 @@
-//! Elections: asking whether one could be won, standing for it, voting, and counting (5.2, 5.4.1;
-//! the pre-vote of the dissertation's 9.6).
+//! Elections: pre-votes (dissertation 9.6), candidates, and votes (5.2, 5.4.1).
 
 use super::log::{Position, Term};
 use super::message::{Extension, Message};
@@ -11,12 +10,12 @@ use crate::common::voting::{Candidacy, Voter};
 use pattern::prelude::*;
 
 impl Server {
-    /// The election timeout has expired: asks whether it could win, where that is the rule, and
-    /// stands for election otherwise.
+    /// The election timeout has expired: starts a pre-vote if that is enabled, and an election otherwise.
     pub(super) fn campaign(&mut self, ctx: &mut Context) {
         let me = ctx.cx.me();
         if !self.is_promotable(me) {
-            // It goes on waiting, and sends nobody to a leader that it does not hear.
+            // It cannot be elected. It forgets the silent leader, so that it no longer redirects clients
+            // there.
             self.role = Role::Follower(None);
             return;
         }
@@ -37,7 +36,7 @@ impl Server {
         self.on_pre_vote_response(ctx, me, true);
     }
 
-    /// Stands for election in the next term; by transfer, if the leader has asked it to.
+    /// Starts an election in the next term. `by_transfer` says that the leader has asked for it.
     pub(super) fn become_candidate(&mut self, ctx: &mut Context, by_transfer: bool) {
         let me = ctx.cx.me();
         ctx.disk.term += 1;
@@ -51,13 +50,13 @@ impl Server {
             let by_transfer = Extension(by_transfer.then(|| Box::new(true)));
             ctx.cx.send(peer, Message::RequestVote { term, last, by_transfer });
         }
-        // A server that is alone has nobody to hear from.
+        // A single voter wins without any messages.
         if self.config.voters() == votes {
             self.become_leader(ctx, votes);
         }
     }
 
-    /// A server asks whether this one would vote for it. To say so promises nothing.
+    /// Handles a pre-vote request. Granting it changes no state.
     pub(super) fn on_pre_vote(&self, ctx: &mut Context, from: NodeId, asked: Term, last: Position) {
         let term = ctx.disk.term;
         let candidacy = candidacy(from, asked, last);
@@ -65,9 +64,9 @@ impl Server {
         ctx.cx.send(from, Message::PreVoteResponse { term, asked, granted });
     }
 
-    /// A server, at first this one itself, says whether it would vote for this one in the next term.
+    /// Counts a pre-vote, beginning with this server's own.
     pub(super) fn on_pre_vote_response(&mut self, ctx: &mut Context, from: NodeId, granted: bool) {
-        // Otherwise it stands already, or has heard from a leader.
+        // Otherwise it is a candidate already, or has heard from a leader.
         let Role::PreCandidate(votes) = &mut self.role else { return };
         if granted {
             votes.insert(from);
@@ -94,8 +93,8 @@ impl Server {
         ctx.cx.send(candidate, Message::RequestVoteResponse { term, granted });
     }
 
-    /// A vote comes in. A refusal is counted too, which changes nothing as long as a quorum is
-    /// more than the candidate alone.
+    /// Counts a vote. A rejection also triggers the quorum check, which only matters if the candidate alone is
+    /// a quorum.
     pub(super) fn on_vote(&mut self, ctx: &mut Context, from: NodeId, granted: bool) {
         // Otherwise it has won, or lost, already.
         let Role::Candidate(votes, _) = &mut self.role else { return };
@@ -108,17 +107,17 @@ impl Server {
         }
     }
 
-    /// Whether this server disregards a candidate, higher term and all: it has promised its leader
-    /// a minimum election timeout's time (dissertation 4.2.3 and 6.4.1). Only a candidate whom the
-    /// leader itself has asked to take over is heard.
+    /// Whether this server ignores a vote request, even of a higher term, because it has heard from its leader
+    /// within the minimum election timeout (dissertation 4.2.3 and 6.4.1). Requests of a leadership transfer
+    /// are never ignored.
     pub(super) fn ignores_vote_request(&self, ctx: &Context, message: &Message) -> bool {
         let by_itself =
             matches!(message, Message::RequestVote { by_transfer: Extension(None), .. });
         by_itself && self.in_lease(ctx.rules) && self.has_live_leader()
     }
 
-    /// Whether it disregards candidates while it hears a leader. Where members change it does: those
-    /// who have left and do not know it stand again and again (end of section 6).
+    /// Whether it honours the leader's lease by ignoring candidates. After a membership change it always does,
+    /// because removed servers would keep starting elections (end of section 6).
     pub(super) fn in_lease(&self, rules: &Raft) -> bool {
         rules.check_quorum == Switch::On || rules.reads == Reads::Lease || self.config_index > 0
     }

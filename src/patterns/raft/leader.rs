@@ -1,4 +1,4 @@
-//! The leader's work: taking commands, replicating them, counting who has them (5.3, 5.4.2).
+//! The leader: accepts commands, replicates them, and advances the commit index (5.3, 5.4.2).
 
 use super::log::{Entry, Index, Position};
 use super::machine::{self, Command, Op};
@@ -17,30 +17,30 @@ pub(super) const BATCH: usize = 16;
 pub struct Leader {
     /// The progress of every server by its number, its own included.
     pub progress: Vec<Progress>,
-    /// Who has answered since its followers were last counted, if it checks its quorum.
+    /// The servers that have responded since the last quorum check.
     heard: NodeSet,
-    /// The first entry of its term, if it has put in one to begin with; 0 otherwise.
+    /// The index of the no-op entry that begins its term; 0 if there is none.
     pub(super) first_index: Index,
-    /// The last round of messages, where they are numbered.
+    /// The latest round of messages, if rounds are numbered.
     pub(super) round: u64,
-    /// How often it speaks to its followers at present.
+    /// The current heartbeat interval.
     every: Span,
     /// The reads that wait for their answer.
     pub(super) reads: Vec<Read>,
-    /// Who are to be the members, while those of them are brought up to date that are none yet.
+    /// The members of the next configuration, while the new servers among them catch up.
     pub(super) pending_members: Option<NodeSet>,
-    /// Whom it hands its leadership over to. Until that is done, or given up, it takes no commands.
+    /// The target of a leadership transfer. The leader accepts no commands until that ends.
     pub(super) transferee: Option<NodeId>,
-    /// Whether it has ever asked somebody to take over. In this term no lease protects it any more.
+    /// Whether it has started a leadership transfer, which voids its lease for the rest of the term.
     pub(super) has_handed_over: bool,
     /// The servers in the order of their weights, the heaviest first; empty where all weigh alike.
     pub(super) ranking: Vec<NodeId>,
-    /// Who has stored what is not committed yet, in the order of their answers, where that decides
-    /// about weights.
+    /// The followers that have acknowledged uncommitted entries, in order of response. Only kept for weighted
+    /// quorums.
     first: Vec<NodeId>,
 }
 
-/// How far a leader knows a follower to be.
+/// The leader's view of a follower's log.
 #[derive(Clone, Copy, Debug, Default, Hash)]
 pub struct Progress {
     /// The first entry to send it next.
@@ -49,26 +49,27 @@ pub struct Progress {
     pub matched: Index,
     /// The highest index that was sent to it, answered or not.
     sent: Index,
-    /// What that was at the last heartbeat. What is not answered at the next is sent again.
+    /// `sent` at the last heartbeat. Entries up to it that are still unacknowledged at the next one are sent
+    /// again.
     due: Index,
-    /// Whether a snapshot is on its way to it. Until that is answered, or sent again, it gets
-    /// nothing but signs of life.
+    /// Whether a snapshot is in flight. Until that is acknowledged or resent, the follower only gets
+    /// heartbeats.
     installing: bool,
-    /// The latest round that it has answered, where they are numbered.
+    /// The latest round that it has acknowledged, if rounds are numbered.
     pub(super) round: u64,
-    /// When, by the leader's monotonic clock, the latest message was sent that it has answered.
+    /// When the latest acknowledged message was sent, by the leader's monotonic clock.
     pub(super) acked_send_time: Time,
-    /// How many messages it was sent, where they are numbered.
+    /// The number of messages sent to it, if rounds are numbered.
     serial: u64,
-    /// How long its last answer took, where that is measured.
+    /// The last round-trip time, if timeouts are tuned.
     rtt: Span,
-    /// How often it would like to hear from the leader; zero if it has no wish.
+    /// The heartbeat interval that it has asked for; zero if none.
     wanted_interval: Span,
 }
 
 impl Leader {
-    /// An entry is committed: whoever was first to store it weighs most from now on, after the
-    /// leader itself, and those who were not heard from keep their order behind them (Cabinet).
+    /// Reassigns the weights after a commit (Cabinet): the leader first, then the followers in order of
+    /// response, then the others in their previous order.
     fn rank(&mut self, me: NodeId) {
         if self.ranking.is_empty() {
             return;
@@ -109,7 +110,7 @@ impl Progress {
         self.reset_inflight();
     }
 
-    /// What it was sent has not come to it: everything from its next on is yet to be sent.
+    /// Treats everything from `next` on as not yet sent.
     fn reset_inflight(&mut self) {
         self.sent = self.next - 1;
         self.due = self.sent;
@@ -118,13 +119,10 @@ impl Progress {
 }
 
 impl Server {
-    /// Won: leads, and says so at once, so that nobody else stands for election.
-    ///
-    /// Where reads go through the log no empty entry is put at the start of the term: the entries
-    /// of earlier terms are committed by the first command of this one (5.4.2), which unanswered
-    /// clients bring soon enough, and nothing else needs one. Where they do not, the leader has to
-    /// know what is committed before it can answer any (dissertation 6.4); and so it has to where
-    /// a change of the members waits to be completed.
+    /// Becomes the leader, and sends heartbeats immediately so that no other server starts an election. It only
+    /// begins its term with a no-op entry if it has to learn what is committed: for reads that bypass the log
+    /// (dissertation 6.4), or to complete a membership change. Otherwise the first command of the term commits
+    /// the entries of earlier ones (5.4.2), and retrying clients soon send one.
     pub(super) fn become_leader(&mut self, ctx: &mut Context, votes: NodeSet) {
         let (me, last) = (ctx.cx.me(), ctx.disk.log.last_index());
         let unknown = Progress { next: last + 1, sent: last, due: last, ..Progress::default() };
@@ -158,8 +156,8 @@ impl Server {
         }
     }
 
-    /// Speaks to every follower: sends again what it should have answered since the last time, or
-    /// nothing, only to be heard from.
+    /// Sends each follower the entries that it has not acknowledged since the last heartbeat, or an empty
+    /// heartbeat.
     pub(super) fn on_heartbeat_due(&mut self, ctx: &mut Context) {
         self.set_heartbeat(ctx);
         for peer in self.peers(ctx.cx.me()) {
@@ -176,9 +174,8 @@ impl Server {
         }
     }
 
-    /// An election timeout has passed since the followers were last counted: a leader that has not
-    /// heard from enough of them steps down (dissertation 6.2). It could commit nothing, and keeps
-    /// those who hear it from electing somebody who can.
+    /// CheckQuorum (dissertation 6.2): a leader that has not heard from a quorum for an election timeout steps
+    /// down. It could commit nothing, and would keep its followers from electing a leader that can.
     pub(super) fn check_quorum(&mut self, ctx: &mut Context) {
         let Role::Leader(leader) = &mut self.role else {
             return ctx.cx.bug("it is not the leader");
@@ -282,10 +279,10 @@ impl Server {
             }
             AppendResult::Rejected { prev_index, conflict } => {
                 if prev_index + 1 != progress.next || prev_index <= progress.matched {
-                    // An old answer: the leader has stepped back, or been matched, since.
+                    // A stale response: `next` or `matched` has changed since.
                     return;
                 }
-                // Past the conflicting term if this log has it too, before it if not.
+                // Continue after the conflicting term if this log has it too, and before it otherwise.
                 let known = conflict.term.and_then(|term| ctx.disk.log.last_of(term));
                 let next = known.map_or(conflict.first, |last| last + 1);
                 progress.next = next.clamp(progress.matched + 1, prev_index);
@@ -298,7 +295,7 @@ impl Server {
         self.answer_reads(ctx);
     }
 
-    /// Is to be heard from again: as soon as the most demanding of the followers would like.
+    /// Sets the heartbeat timer to the shortest interval that a follower has asked for.
     fn set_heartbeat(&mut self, ctx: &mut Context) {
         let Role::Leader(leader) = &mut self.role else {
             return ctx.cx.bug("it is not the leader");
@@ -309,7 +306,7 @@ impl Server {
         ctx.cx.set_timer(Timer::Heartbeat, leader.every);
     }
 
-    /// Looks how far a quorum has come, and commits up to there.
+    /// Advances the commit index to the highest entry that a quorum has stored.
     fn advance_commit(&mut self, ctx: &mut Context) {
         let Role::Leader(leader) = &mut self.role else {
             return ctx.cx.bug("it is not the leader");
@@ -339,8 +336,8 @@ impl Server {
         }
     }
 
-    /// Sends a follower so many entries from its next on; what was sent and is not answered yet
-    /// is among them, which does no harm. Where they are gone it gets the snapshot.
+    /// Sends a follower at most `most` entries from its `next` index on, including those in flight. If they
+    /// have been compacted, it sends the snapshot.
     pub(super) fn send_append(&mut self, ctx: &mut Context, peer: NodeId, most: usize) {
         let Role::Leader(leader) = &mut self.role else {
             return ctx.cx.bug("it is not the leader");
@@ -353,10 +350,10 @@ impl Server {
             if most > 0 {
                 return;
             }
-            // Everybody has what is before the first entry.
+            // A heartbeat at index 0 passes every consistency check.
             index = 0;
         } else if index < base && progress.sent >= base {
-            // It was sent what is gone now, and has it if all goes well. It will say if not.
+            // The compacted entries are in flight. If they are lost, the follower rejects this message.
             progress.next = base + 1;
             index = base;
         } else if index < base {
@@ -385,9 +382,8 @@ impl Server {
         ctx.cx.send(peer, Message::AppendEntries { term, prev, commit, entries, round });
     }
 
-    /// Whether this term's part of the log holds the command already. One of an earlier term
-    /// does not count: it may wait for ever, and a second copy of the command, which is applied
-    /// only once, is what commits it.
+    /// Whether an unapplied entry of this term holds the command. One of an earlier term does not count: it may
+    /// never be committed without a new entry, and a second copy is applied only once.
     fn is_pending(&self, ctx: &Context, command: &Command) -> bool {
         let waiting = ctx.disk.log.from(self.applied + 1, usize::MAX).rev();
         let mut own = waiting.take_while(|it| it.term == ctx.disk.term).map(|it| it.command);

@@ -13,10 +13,10 @@ use pattern::widget::{LogCell, LogView};
 /// A term's number; 0 is before the first election.
 pub type Term = u64;
 
-/// A place in the log, counted from 1; 0 is before the first entry.
+/// A log index, counted from 1; 0 is before the first entry.
 pub type Index = u64;
 
-/// A place in a log, and the term of the entry there: together they name one entry for ever.
+/// An index and the term of the entry there, which together identify an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[allow(missing_docs)]
 pub struct Position {
@@ -47,7 +47,7 @@ impl fmt::Display for Entry {
     }
 }
 
-/// A server's log. Its beginning may be gone, and kept as a snapshot.
+/// A server's log. A prefix may have been compacted into a snapshot.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Log {
     base: Base,
@@ -56,7 +56,7 @@ pub struct Log {
     entries: Blocks<(Entry, u64)>,
 }
 
-/// The last entry that is gone; index 0 if all are there.
+/// The last compacted entry; index 0 if there is none.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Base {
     /// Its index.
@@ -67,12 +67,11 @@ pub struct Base {
     pub chain: u64,
 }
 
-/// What a follower tells of its log when the consistency check fails, so that the leader can
-/// step back over a whole term at once instead of entry by entry (end of 5.3).
+/// The hint with which a follower rejects entries, so that the leader can skip a whole term instead of one
+/// entry (end of 5.3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Conflict {
-    /// The term of the entry that stands in the place of the leader's; none if the log ends
-    /// before it.
+    /// The term of the conflicting entry; none if the log is too short.
     pub term: Option<Term>,
     /// The first index of that term, or the first that is missing.
     pub first: Index,
@@ -95,12 +94,12 @@ impl Log {
         self.base
     }
 
-    /// All entries that are there, the first just after [`Log::base`].
+    /// The entries after [`Log::base`].
     pub fn entries(&self) -> impl ExactSizeIterator<Item = &Entry> + DoubleEndedIterator {
         self.entries.iter().map(|(entry, _)| entry)
     }
 
-    /// The entry at an index; none where it is gone or yet to come.
+    /// The entry at an index; none if it is compacted or past the end.
     pub fn entry(&self, index: Index) -> Option<&Entry> {
         self.entries.get(self.slot(index)?).map(|(entry, _)| entry)
     }
@@ -127,7 +126,7 @@ impl Log {
         self.entries.last().map_or(self.base.chain, |(_, chain)| *chain)
     }
 
-    /// The entries from an index on, but at most so many.
+    /// A limited number of entries from an index on.
     pub fn from(
         &self,
         index: Index,
@@ -146,9 +145,8 @@ impl Log {
         self.last_index()
     }
 
-    /// The consistency check: whether an entry of that term stands at that index. If so, the
-    /// logs of everybody for whom it holds are equal up to it. What is gone was committed, so that
-    /// every leader has it.
+    /// The consistency check: whether the entry at an index has this term. Compacted entries pass, because they
+    /// are committed, and so every leader has them.
     pub fn holds(&self, index: Index, term: Term) -> bool {
         index < self.base.index || self.term(index) == Some(term)
     }
@@ -179,7 +177,7 @@ impl Log {
         let mut overwritten = None;
         for (index, entry) in (prev + 1..).zip(entries) {
             match self.term(index) {
-                // It is gone: it was committed, and is the same.
+                // It is compacted, so it is committed and equal.
                 _ if index <= self.base.index => {}
                 Some(term) if term == entry.term => {}
                 Some(term) => {
@@ -196,8 +194,8 @@ impl Log {
         overwritten
     }
 
-    /// What is left of [`Log::merge`] without the checks: the leader is believed to know the
-    /// length of this log, whatever it holds, and what is past its end goes to the end.
+    /// [`Log::merge`] without the consistency check: it appends the entries that would lie past the end of this
+    /// log, whatever the log holds.
     pub fn merge_unchecked(&mut self, prev: Index, entries: &[Entry]) {
         for (index, entry) in (prev + 1..).zip(entries) {
             if index > self.last_index() {
@@ -244,8 +242,8 @@ impl Log {
         self.entries.truncate(self.slot(from).unwrap_or(0));
     }
 
-    /// The place of an index in the list; none up to the base. A log past 2³² entries does not
-    /// occur: a run has fewer records.
+    /// The position of an index in the list; none up to the base. A log has fewer than 2³² entries, because a
+    /// run has fewer records.
     fn slot(&self, index: Index) -> Option<usize> {
         let slot = index.checked_sub(self.base.index + 1)?;
         usize::try_from(slot).ok()

@@ -51,12 +51,11 @@ pub struct Session {
 pub enum Op {
     /// Sets a key.
     Put(Key, u32),
-    /// Reads a key. Through the log like a write, which makes it linearizable without more ado; or
-    /// aside from it.
+    /// Reads a key, either through the log like a write, or by read index or lease.
     Get(Key),
-    /// Nothing: the first entry of a leader that must know what is committed.
+    /// A no-op: the first entry of a leader that must know what is committed.
     Blank,
-    /// Nothing, for the state machine: who decides from here on.
+    /// A new configuration. The state machine ignores it.
     Reconfigure(Config),
 }
 
@@ -149,7 +148,7 @@ impl Op {
     }
 }
 
-/// The operation as a sentence has it: `x=1`, `x?`.
+/// The operation for messages: `x=1`, `x?`.
 impl fmt::Display for Op {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -14,7 +14,7 @@ use pattern::prelude::*;
 #[derive(Clone, Debug, Hash)]
 #[allow(missing_docs)]
 pub enum Message {
-    /// With the candidate's last entry, and whether the leader has asked it to stand.
+    /// With the candidate's last entry, and whether this is a leadership transfer.
     RequestVote { term: Term, last: Position, by_transfer: Extension<bool> },
     /// Whether the candidate has the vote.
     RequestVoteResponse { term: Term, granted: bool },
@@ -98,8 +98,8 @@ kinds! {
     }
 }
 
-/// Something that a message carries only where a parameter or an input asks for it. Without it the
-/// message has the same digest as before there was such a thing.
+/// An optional field of a message, which only some parameters and inputs use. If it is absent, it does not
+/// affect the digest.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Extension<T>(pub Option<Box<T>>);
 
@@ -109,8 +109,8 @@ impl<T: Hash> Hash for Extension<T> {
     }
 }
 
-/// What a leader's message and its answer carry where they are numbered: whoever answers a round says
-/// that the leader led when it was sent.
+/// The round that an AppendEntries and its response carry. A response confirms that the sender was still the
+/// leader when the round began.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Round {
     /// Its number within the term.
@@ -119,25 +119,24 @@ pub struct Round {
     pub(super) sent: Time,
     /// The message's number among those to this follower.
     pub(super) serial: u64,
-    /// From the leader: how long its last answer took. From the follower: how often it would like to
-    /// hear from the leader. Zero if there is nothing to say.
+    /// From the leader: the last round-trip time. From the follower: the heartbeat interval that it asks for.
+    /// Zero if unknown.
     pub(super) span: Span,
-    /// How often the leader speaks to its followers at present.
+    /// The leader's current heartbeat interval.
     pub(super) every: Span,
 }
 
-/// What became of a leader's entries at a follower.
+/// A follower's response to entries or a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[allow(missing_docs)]
 pub enum AppendResult {
     /// The follower's log equals the leader's up to an index; with how many entries the message had.
     Matched { index: Index, entries: u32 },
-    /// The follower does not have the entry before them, at an index by which the leader tells an old
-    /// answer from a new one; and what it has there.
+    /// The consistency check has failed at this index, by which the leader recognises stale responses.
     Rejected { prev_index: Index, conflict: Conflict },
     /// The leader's term is over.
     Deposed,
-    /// The follower has taken over a snapshot up to an index, or has what is in it.
+    /// The follower has installed a snapshot up to this index, or had its content already.
     Installed { index: Index },
 }
 

@@ -227,7 +227,7 @@ at 250ms crash n2
 at 400ms restart n2
 at 2s heal",
         ),
-        // Whoever writes on the side that was left behind waits for ever, and reads no more.
+        // Whoever writes on the side that was left behind waits forever, and reads no more.
         (
             "drift-margin",
             "\

@@ -48,9 +48,8 @@ impl Server {
         }
     }
 
-    /// This server leads no longer. What it has put into its log may be committed by another
-    /// leader, or overwritten, or stay as it is until somebody asks for something more: one waits
-    /// for that no longer than for any answer.
+    /// This server has lost its leadership. Its uncommitted entries may be committed, overwritten or left
+    /// pending, so each proposal gets a request timeout.
     pub(super) fn on_deposed(&mut self, ctx: &mut Context) {
         for (session, _) in self.proposals.iter() {
             ctx.cx.set_timer(Timer::Request(*session), ctx.rules.request_timeout);
@@ -85,7 +84,7 @@ impl Server {
         self.complete_proposal(ctx, session, Outcome::Unknown);
     }
 
-    /// Tells whoever gave the command of this number what became of it, once.
+    /// Completes the operation of a proposal, at most once.
     pub(super) fn complete_proposal(&mut self, ctx: &mut Context, session: u32, outcome: Outcome) {
         let Some(proposal) = self.proposals.remove(&session) else { return };
         ctx.cx.cancel_timer(Timer::Request(session));

@@ -7,8 +7,8 @@ use super::{MAX_SERVERS, Raft};
 use crate::common::quorum::{NodeSet, majority};
 use pattern::prelude::*;
 
-/// The servers that elect leaders and commit entries. While one set of them gives way to another
-/// both have to agree: joint consensus (section 6).
+/// The voters. During a membership change both the old and the new ones have to agree: joint consensus (section
+/// 6).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Config {
     /// The members: Cold of the paper in a transition.
@@ -24,20 +24,19 @@ impl Raft {
         Config::of((0..members).map(NodeId).collect())
     }
 
-    /// How many of so many members it takes to elect a leader or to commit an entry. Without the
-    /// majority safeguard it is half of them, rounded down: two such quorums need not meet.
+    /// The quorum size for elections and commits. Without the majority safeguard it is half of the members,
+    /// rounded down, so two quorums need not intersect.
     pub(super) fn majority_of(&self, members: u16) -> u16 {
         if self.majority { majority(members) } else { (members / 2).max(1) }
     }
 
-    /// How many of so many members may fail where quorums are weighted; 0 where they are not.
+    /// The number of failures that weighted quorums tolerate; 0 if quorums are not weighted.
     pub(super) fn failure_threshold(&self, members: u16) -> u16 {
         self.cabinet.min(members.saturating_sub(1) / 2)
     }
 
-    /// How many votes of so many members it takes to be elected. Where fewer than a majority can
-    /// commit an entry, all but those who may fail: every entry that was committed is known to one
-    /// of them.
+    /// The number of votes that win an election. With weighted quorums it is all members but the tolerated
+    /// failures, so that some voter has each committed entry.
     pub(super) fn votes_needed(&self, members: u16) -> u16 {
         match self.failure_threshold(members) {
             0 => self.majority_of(members),
@@ -62,8 +61,8 @@ impl Config {
         self.members.or(self.next)
     }
 
-    /// Whether so many votes elect a leader: more than half of the members, and of those to come.
-    /// Where fewer than half can commit ([`Raft::cabinet`]), so many that no commit passes them by.
+    /// Whether these votes elect a leader: a majority of the old and of the new members. Weighted quorums
+    /// ([`Raft::cabinet`]) need enough votes to intersect every commit quorum.
     pub fn elects(self, rules: &Raft, votes: NodeSet) -> bool {
         self.halves().all(|half| votes.and(half).len() >= rules.votes_needed(half.len()))
     }
@@ -74,7 +73,7 @@ impl Config {
         self.halves().all(|half| half_commits(rules, half, ranking, having))
     }
 
-    /// The highest value that enough servers have reached; the highest there is without any.
+    /// The highest value that a quorum has reached.
     pub fn reached(self, rules: &Raft, ranking: &[NodeId], value: &dyn Fn(NodeId) -> u64) -> u64 {
         let halves = self.halves().map(|half| {
             let having = |least| half.iter().filter(|it| value(*it) >= least).collect();
@@ -178,7 +177,7 @@ mod tests {
                 assert!(!commits(servers(0..spare)), "{spare} of {nodes}");
                 let others = servers(spare..nodes);
                 assert!(commits(others), "{spare} of {nodes} have failed");
-                // Whoever is elected has the vote of somebody who has stored what was committed.
+                // Every election quorum intersects every commit quorum.
                 assert!(config.elects(&rules, others));
                 assert!(!config.elects(&rules, servers(spare..nodes - 1)));
             }

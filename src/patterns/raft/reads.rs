@@ -1,6 +1,6 @@
-//! Reads that do not go through the log (dissertation 6.4): the leader answers from its own state
-//! once it knows that it still leads. It asks a majority (read-index), or rests on their promise
-//! not to elect anybody else for a while (lease).
+//! Reads that bypass the log (dissertation 6.4): the leader responds from its own state once it knows that it
+//! is still the leader. It confirms that with a majority (read index), or relies on their promise not to elect
+//! another leader for a while (lease).
 
 use super::log::Index;
 use super::machine::{Command, Op};
@@ -41,9 +41,8 @@ impl Raft {
         matches!(op, Op::Get(_)) && (self.reads != Reads::Log || !self.confirms_reads)
     }
 
-    /// How long a lease lasts by the leader's clock, from the moment at which a majority was spoken
-    /// to: as long as they keep their promise, a minimum election timeout, even if this clock is as
-    /// slow and theirs as fast as the bound allows.
+    /// The length of a lease on the leader's clock, from the time when it sent a message that a majority has
+    /// acknowledged: the minimum election timeout, shortened by the worst clock drift.
     fn lease(&self) -> Span {
         let (promised, drift) = (self.election_timeout.0.0, u64::from(self.max_drift.0));
         if !self.drift_margin {
@@ -67,8 +66,8 @@ impl Server {
             // A retry of one that waits already.
             return;
         }
-        // Nobody has heard this round yet: whoever answers it has done so after the question. And a
-        // new leader does not know what is committed until it has committed an entry of its own.
+        // A response to a new round was sent after the read began. A new leader also has to commit an entry of
+        // its own before it knows what is committed.
         leader.round += 1;
         let index = self.commit.max(leader.first_index);
         leader.reads.push(Read { command, from, index, round: leader.round });
@@ -78,7 +77,7 @@ impl Server {
         self.answer_reads(ctx);
     }
 
-    /// Answers the reads that nothing stands in the way of any more.
+    /// Responds to the reads whose round is confirmed and whose index is applied.
     pub(super) fn answer_reads(&mut self, ctx: &mut Context) {
         let Role::Leader(leader) = &mut self.role else { return };
         if leader.reads.is_empty() {

@@ -14,7 +14,7 @@ use crate::common::quorum::NodeSet;
 use pattern::prelude::*;
 
 impl Disk {
-    /// The latest configuration up to an index, and where it stands; index 0 is that of the start.
+    /// The latest configuration up to an index, and its index; the initial one has index 0.
     pub(super) fn config_at(&self, rules: &Raft, index: Index) -> (Config, Index) {
         let first = self.log.base().index + 1;
         let found = (first..=index).rev().find_map(|at| match self.log.entry(at)?.command.op {
@@ -27,13 +27,13 @@ impl Disk {
 }
 
 impl Server {
-    /// The log has changed: so may have who decides.
+    /// Reads the current configuration from the log, which has changed.
     pub(super) fn refresh_config(&mut self, ctx: &Context) {
         let latest = ctx.disk.config_at(ctx.rules, ctx.disk.log.last_index());
         (self.config, self.config_index) = latest;
     }
 
-    /// The members are to be these. A server that does not lead passes it on, once.
+    /// Starts a membership change. A server that is not the leader forwards it once.
     pub(super) fn reconfigure(&mut self, ctx: &mut Context, members: NodeSet) {
         let me = ctx.cx.me();
         if !self.leads() {
@@ -63,8 +63,8 @@ impl Server {
         self.promote_learners(ctx);
     }
 
-    /// Begins the transition when no new member is behind what is committed. Until then they have no
-    /// say, so that they keep nobody waiting who has nothing to do with them.
+    /// Begins the transition once all new members have caught up with the commit index. Until then they are
+    /// learners, so that they delay no commit.
     pub(super) fn promote_learners(&mut self, ctx: &mut Context) {
         let Role::Leader(leader) = &mut self.role else { return };
         let Some(members) = leader.pending_members else { return };
@@ -81,9 +81,8 @@ impl Server {
         self.propose_config(ctx, config);
     }
 
-    /// More is committed: the transition may be, and the new members take over; or the end of it,
-    /// and a leader that is no member any more has nothing left to do but to hand over, if it was asked
-    /// to.
+    /// Continues a membership change after a commit. After the joint configuration comes the new one; after
+    /// that, a leader that was removed steps down.
     pub(super) fn on_config_committed(&mut self, ctx: &mut Context) {
         if !self.leads() || self.config_index > self.commit {
             return;
@@ -91,12 +90,12 @@ impl Server {
         if self.config.is_joint() {
             self.propose_config(ctx, Config::of(self.config.next));
         } else if self.leading().is_some_and(|leader| leader.transferee.is_none()) {
-            // Otherwise it retires when it has asked its successor to stand.
+            // Otherwise it steps down after it has sent TimeoutNow.
             self.step_down_if_removed(ctx);
         }
     }
 
-    /// Leads no longer if it is known that the others decide without it.
+    /// Steps down if a committed configuration has removed this server.
     pub(super) fn step_down_if_removed(&mut self, ctx: &mut Context) {
         if self.leads() && !self.is_promotable(ctx.cx.me()) {
             ctx.cx.note("steps down: is no member any more");
@@ -109,8 +108,7 @@ impl Server {
         self.replicate(ctx, Command::of_server(ctx.cx.me(), Op::Reconfigure(config)));
     }
 
-    /// Whether it stands for election when it hears from nobody. Those who have no say wait; but one
-    /// that is to leave may be needed until it is known that the others decide without it
+    /// Whether it may start an election. Non-voters may not, unless their removal is not committed yet
     /// (dissertation 4.2.2).
     pub(super) fn is_promotable(&self, me: NodeId) -> bool {
         self.config.voters().contains(me) || self.config_index > self.commit

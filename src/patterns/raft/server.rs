@@ -47,14 +47,14 @@ states! {
 /// What a server loses when it crashes; its term, vote and log are on its [`Disk`].
 #[derive(Clone, Debug, Hash)]
 pub struct Server {
-    /// What it is at the moment, with what only that role needs.
+    /// Its role, with the state of that role.
     pub role: Role,
-    /// Whether it has heard from the leader within the minimum election timeout. Kept only where
-    /// something rests on it.
+    /// Whether it has heard from the leader within the minimum election timeout. Only kept for pre-votes and
+    /// leases.
     pub(super) leader_seen: bool,
-    /// Who decides, as far as this server knows: the latest configuration in its log.
+    /// The latest configuration in its log.
     pub(super) config: Config,
-    /// Where that stands in its log; 0 if it is the one of the start.
+    /// The index of that configuration; 0 for the initial one.
     pub(super) config_index: Index,
     /// What it has measured of its leader's messages, where timeouts are tuned by that.
     pub(super) tuning: Tuning,
@@ -74,10 +74,9 @@ pub struct Server {
 pub enum Role {
     /// Knows the leader once it has heard from it.
     Follower(Option<NodeId>),
-    /// With those who have said that they would vote for it.
+    /// With the pre-votes that it has got.
     PreCandidate(NodeSet),
-    /// With those who have voted for it, itself included; and whether the leader has asked it to
-    /// stand.
+    /// With its votes, including its own, and whether this is a leadership transfer.
     Candidate(NodeSet, bool),
     /// With what it keeps as long as it leads.
     Leader(Box<Leader>),
@@ -150,7 +149,7 @@ impl Server {
         }
     }
 
-    /// All servers that this one has to do with, but for itself.
+    /// The other voters and, for a leader, the learners.
     pub(super) fn peers(&self, me: NodeId) -> impl Iterator<Item = NodeId> + use<> {
         let pending_members =
             self.leading().and_then(|leader| leader.pending_members).unwrap_or_default();
@@ -222,7 +221,7 @@ impl Server {
         self.compact(ctx);
         match timer {
             Timer::Election => {
-                // The network is not what it was, or the leader is gone.
+                // The measurements are outdated, or the leader is gone.
                 self.tuning = Tuning::default();
                 self.campaign(ctx);
             }
@@ -248,7 +247,7 @@ impl Server {
         }
     }
 
-    /// Takes over a higher term that it has seen, and forgets what belonged to the old one (5.1).
+    /// Moves to a higher term as a follower without a vote (5.1).
     fn adopt_term(&mut self, ctx: &mut Context, term: Term) {
         (ctx.disk.term, ctx.disk.vote) = (term, None);
         if self.leads() {
@@ -258,7 +257,7 @@ impl Server {
         self.role = Role::Follower(None);
     }
 
-    /// Leads no longer, and is a follower who knows no leader.
+    /// Becomes a follower without a known leader.
     pub(super) fn step_down(&mut self, ctx: &mut Context) {
         cancel_timers(ctx);
         self.role = Role::Follower(None);
@@ -283,13 +282,13 @@ impl Server {
         self.restart_election_timeout(ctx);
     }
 
-    /// For the minimum election timeout nobody else is to be elected.
+    /// Starts the minimum election timeout in which no other leader may be elected.
     fn mark_leader_seen(&mut self, ctx: &mut Context) {
         self.leader_seen = true;
         ctx.cx.set_timer(Timer::Silence, ctx.rules.timeouts(&self.tuning).0);
     }
 
-    /// Takes in a leader's entries if the consistency check allows it (5.3).
+    /// Appends a leader's entries if they pass the consistency check (5.3).
     fn append(
         &mut self,
         ctx: &mut Context,
@@ -334,7 +333,7 @@ impl Server {
                 && self.leads()
                 && term == ctx.disk.term
             {
-                // Whoever asked an earlier leader asks again, and is answered then.
+                // Clients of an earlier leader retry, and get their response then.
                 reply(ctx, client, &command, Reply::Done(answer));
             }
         }

@@ -1,5 +1,5 @@
-//! Log compaction (section 7): a server keeps the state that its log has led to, and drops the
-//! entries that led to it. A follower that still needs them is sent the snapshot.
+//! Log compaction (section 7): a server replaces applied entries by a snapshot of its state machine. A follower
+//! that still needs them is sent the snapshot.
 
 use super::Context;
 use super::log::{Base, Index};
@@ -8,21 +8,20 @@ use super::message::AppendResult;
 use super::quorum::Config;
 use super::server::Server;
 
-/// What a log has led to, up to an index.
+/// The state after applying a log up to an index.
 #[derive(Clone, Debug, Hash)]
 pub struct Snapshot {
-    /// Up to where.
+    /// The last entry that it includes.
     pub base: Base,
     /// The state machine.
     pub machine: Machine,
-    /// The configuration, and where it stood.
+    /// The configuration, and its index.
     pub config: (Config, Index),
 }
 
 impl Server {
-    /// Takes a snapshot of what is applied, if so many entries have come together. It is taken
-    /// before the next event, as one that is written in the background is there some time later;
-    /// so whoever looks after an event sees what was applied in it.
+    /// Takes a snapshot if `snapshot_every` entries have been applied since the last one. This runs before the
+    /// next event, so that the checks still see the entries that an event has applied.
     pub(super) fn compact(&mut self, ctx: &mut Context) {
         let base = ctx.disk.log.base().index;
         let every = u64::from(ctx.rules.snapshot_every);
@@ -36,22 +35,22 @@ impl Server {
         ctx.cx.note(format_args!("takes a snapshot up to index {}", base.index));
     }
 
-    /// The leader sends what its log has led to: this server's own has fallen too far behind.
+    /// Handles a snapshot from the leader, whose log no longer has the entries that this server needs.
     pub(super) fn on_install_snapshot(
         &mut self,
         ctx: &mut Context,
         it: Box<Snapshot>,
     ) -> AppendResult {
         let index = it.base.index;
-        // A late copy tells what this server has committed since.
+        // Otherwise it is stale: this server has committed as much already.
         if index > self.commit {
             self.install(ctx, it);
         }
         AppendResult::Installed { index }
     }
 
-    /// Takes over a snapshot in place of everything up to its index; and of everything after it as
-    /// well, unless the log has that index as the leader has it.
+    /// Replaces the log up to the snapshot's index. Later entries are kept only if the log agrees with the
+    /// snapshot at that index.
     fn install(&mut self, ctx: &mut Context, snapshot: Box<Snapshot>) {
         let Snapshot { base, machine, .. } = snapshot.as_ref();
         ctx.cx.note(format_args!("takes over a snapshot up to index {}", base.index));

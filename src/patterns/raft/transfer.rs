@@ -1,5 +1,5 @@
-//! Leadership transfer (dissertation 3.10): a leader brings a follower up to date and asks it to
-//! stand for election at once.
+//! Leadership transfer (dissertation 3.10): a leader brings a follower up to date and asks it to start an
+//! election immediately.
 
 use super::leader::BATCH;
 use super::message::Message;
@@ -8,7 +8,7 @@ use super::{Context, Timer};
 use pattern::prelude::*;
 
 impl Server {
-    /// This server is asked to hand its leadership over.
+    /// Starts a leadership transfer.
     pub(super) fn transfer_leadership(&mut self, ctx: &mut Context, to: NodeId) {
         let name = ctx.rules.name(to);
         let Role::Leader(leader) = &mut self.role else {
@@ -25,7 +25,7 @@ impl Server {
         self.advance_transfer(ctx);
     }
 
-    /// Asks the successor to stand as soon as it has all that this server has.
+    /// Sends the transferee TimeoutNow if its log is complete, and the missing entries otherwise.
     pub(super) fn advance_transfer(&mut self, ctx: &mut Context) {
         let Some(leader) = self.leading() else { return };
         let Some(to) = leader.transferee else { return };
@@ -37,7 +37,7 @@ impl Server {
         }
     }
 
-    /// The successor has not been elected within an election timeout: the leader leads on.
+    /// The transferee was not elected within an election timeout, so the leader accepts commands again.
     pub(super) fn abort_transfer(&mut self, ctx: &mut Context) {
         if let Role::Leader(leader) = &mut self.role
             && let Some(to) = leader.transferee.take()
@@ -48,8 +48,8 @@ impl Server {
         }
     }
 
-    /// The leader asks this server to take over. It does not ask whether it could win: everybody
-    /// hears the leader, and would say no.
+    /// Starts an election at the leader's request. It skips the pre-vote, which would fail while the leader is
+    /// alive.
     pub(super) fn on_timeout_now(&mut self, ctx: &mut Context) {
         let follows = !matches!(self.role, Role::Leader(_) | Role::Candidate(..));
         if follows && self.is_promotable(ctx.cx.me()) {

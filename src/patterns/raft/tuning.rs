@@ -18,7 +18,7 @@ use pattern::prelude::*;
 pub struct Tuning {
     /// Whose messages.
     leader: Option<NodeId>,
-    /// The latest messages: their numbers, and the round trips that they told of.
+    /// The latest messages: their serial numbers, and the round-trip times that they carried.
     seen: Vec<(u64, Span)>,
     /// How often the leader speaks at present.
     every: Span,
@@ -26,7 +26,7 @@ pub struct Tuning {
 
 /// How many messages are looked back on.
 const WINDOW: usize = 40;
-/// Before so many messages nothing is tuned.
+/// The number of messages before anything is tuned.
 const FEWEST: usize = 10;
 /// How many deviations a round trip may take longer than the mean before it is late.
 const DEVIATIONS: u64 = 2;
@@ -36,8 +36,8 @@ const MISSED: u64 = 1_000;
 const SHORTEST: Span = ms(5);
 
 impl Tuning {
-    /// Takes in what a message of the leader tells of the network, and puts into the answer how often
-    /// this server would like to hear from it.
+    /// Records the measurements in a message of the leader, and puts the wanted heartbeat interval into the
+    /// response.
     pub(super) fn measure(&mut self, leader: NodeId, round: &mut Round) {
         if self.leader != Some(leader) {
             *self = Tuning { leader: Some(leader), ..Tuning::default() };
@@ -66,8 +66,8 @@ impl Tuning {
         Some(Span(mean + DEVIATIONS * deviation).max(SHORTEST))
     }
 
-    /// How often the leader should be heard from: so often within a timeout that it is all but
-    /// certain that one heartbeat arrives, and at least twice, because they may take unequally long.
+    /// The heartbeat interval: short enough that one heartbeat per timeout almost certainly arrives, and at
+    /// most half the timeout, because latency varies.
     pub(super) fn heartbeat(&self) -> Option<Span> {
         let timeout = self.timeout()?;
         let lost = self.lost();
@@ -95,8 +95,8 @@ impl Raft {
         self.dynatune == Switch::On
     }
 
-    /// The range of a follower's election timeouts. It is not tuned before the leader speaks as often
-    /// as that takes.
+    /// The range of a follower's election timeouts. It is only tuned once the leader's heartbeats are frequent
+    /// enough.
     pub(super) fn timeouts(&self, tuning: &Tuning) -> (Span, Span) {
         match tuning.timeout() {
             Some(timeout) if self.tunes() && tuning.every.0 * 2 <= timeout.0 => {

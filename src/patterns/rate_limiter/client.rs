@@ -41,7 +41,7 @@ pub(super) fn on_workload(ctx: &mut Context) {
     ask(ctx, 1);
 }
 
-/// Sends so many requests at once.
+/// Sends this many requests at once.
 pub(super) fn ask(ctx: &mut Context, requests: u16) {
     for _ in 0..requests {
         ctx.disk.counter += 1;

@@ -170,7 +170,7 @@ impl Admissions {
         (self.meter - drained).max(0)
     }
 
-    /// How long ago the last so many began, if that is less than a span.
+    /// How long ago the n-th last one began, if that is less than a span.
     fn within(&self, requests: u16, length: Span, now: Time) -> Option<Span> {
         let first = self.times.get(self.times.len().checked_sub(requests.into())?)?;
         Some(now.since(*first)).filter(|ago| *ago < length)

@@ -207,7 +207,8 @@ fn overhang(it: &RedisLock, all: &Cluster<RedisLock>) -> Span {
     all.ids().filter_map(overhang).max().unwrap_or(Span::ZERO)
 }
 
-/// The number of stored increments, if the next is overdue: a worker is busy, or has had the lock in vain.
+/// The number of stored increments, if the next is overdue: a worker is busy, or has held the lock without
+/// storing one.
 fn unstored(it: &RedisLock, _: &Audit, all: &Cluster<RedisLock>) -> Option<u32> {
     let stored = last_stored(it, all);
     let tries =

@@ -224,8 +224,8 @@ impl Server {
         ctx.cx.set_timer(Timer::Silence, ctx.rules.failover);
     }
 
-    /// Leaves out fencing tokens that were given, but may be lost. It writes this to disk at once, because
-    /// after another crash it must not give the next ones again.
+    /// Skips fencing tokens that may have been issued and lost. It writes this to disk immediately, so that
+    /// another crash cannot reissue the next ones.
     fn skip_tokens(&mut self, ctx: &mut Context, some: Fence) {
         if ctx.rules.token_gap {
             self.data.fence = self.data.fence.saturating_add(some);

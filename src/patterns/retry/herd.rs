@@ -61,7 +61,7 @@ mod tests {
     use kernel::ids::Seed;
     use kernel::rng::{Purpose, Rng};
 
-    /// In how many of so many cohorts there is a herd. Their calls are at up to so many different attempts.
+    /// Counts the cohorts with a herd, for a given number of cohorts and of different attempts among their calls.
     fn herds(strategy: Strategy, cohorts: u64, size: u16, attempts: u16) -> usize {
         let mut rng = Rng::stream(Seed(1), Purpose::Faults);
         let has_herd = |_: &u64| {

@@ -107,7 +107,7 @@ struct Executed {
     latest: Unhashed<Queue<(u32, RecordId)>>,
 }
 
-/// For so many calls of a client, the event of their execution is remembered.
+/// For this many calls of a client, the event of their execution is remembered.
 const REMEMBERED: usize = 32;
 
 impl Audit {

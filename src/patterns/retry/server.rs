@@ -162,7 +162,7 @@ impl Server {
         }
     }
 
-    /// A worker starts a job. Jobs that need no time are finished at once.
+    /// A worker starts a job. Jobs that need no time are finished immediately.
     fn start(&mut self, ctx: &mut Context, worker: u16, job: Job) {
         let (shortest, longest) = ctx.rules.service;
         let time = ctx.cx.rng().between(shortest, longest);

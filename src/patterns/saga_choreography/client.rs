@@ -63,7 +63,7 @@ impl Client {
         }
     }
 
-    /// It is to ask for a saga.
+    /// Queues a saga.
     pub fn add(&mut self, ctx: &mut Context<SagaChoreography>) {
         self.sagas.push(());
         self.begin(ctx);

@@ -21,7 +21,7 @@ impl Model {
     }
 }
 
-/// What there is to say of a service.
+/// The description of a service.
 #[derive(Debug)]
 pub struct Service {
     /// Its name.

@@ -90,7 +90,7 @@ impl Client {
         self.end(ctx, saga, Outcome::Unknown);
     }
 
-    /// It is to ask for a saga.
+    /// Queues a saga.
     pub(super) fn ask(&mut self, ctx: &mut Context) {
         self.requests.push(());
         self.begin_next(ctx);

@@ -50,7 +50,7 @@ impl Effect {
 /// The volatile state of a service: its jobs in progress.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Service {
-    /// Its place among the services: that of its step, from 0.
+    /// Its index among the services, which is that of its step.
     index: u8,
     /// The jobs that it works on, by number.
     jobs: Table<u32, Job>,

@@ -64,7 +64,7 @@ impl Directory {
         }
     }
 
-    /// The list comes. Returns the calls that have waited in vain, because it is empty.
+    /// The list of instances arrives. If it is empty, returns the calls that were waiting for it.
     pub(super) fn learn(
         &mut self,
         ctx: &mut Context,

@@ -23,8 +23,7 @@ states! {
 #[derive(Clone, Debug, Hash)]
 pub struct Instance {
     pub(super) state: Phase,
-    /// While it drains: until when somebody may have an old list. That is not known before the registry has
-    /// answered.
+    /// While it drains: until when a caller may have a stale list. That is unknown until the registry responds.
     drain: Option<Lease<()>>,
 }
 

@@ -107,7 +107,7 @@ impl Registry {
 }
 
 impl Context<'_, '_> {
-    /// Sends the list to somebody who has asked for it then.
+    /// Sends the list of instances, with the time of the request.
     fn send_list(&mut self, to: NodeId, asked: Time) {
         let Disk { revision, listed, .. } = *self.disk;
         self.cx.send(to, Message::Instances { asked, revision, listed });

@@ -149,7 +149,7 @@ impl Client {
     }
 }
 
-/// So many of the first keys are the hot ones.
+/// The number of hot keys, which are the first ones.
 const HOT: u64 = 3;
 
 /// The requests that a client makes by itself: puts and gets in turn, and every eighth time a scan.

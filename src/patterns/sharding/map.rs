@@ -11,10 +11,10 @@ use pattern::prelude::*;
 /// The number of a map. Every change makes a new one; the first is 1.
 pub type Epoch = u32;
 
-/// A shard, by its place among the shards: 3 for `s3`.
+/// The index of a shard: 3 for `s3`.
 pub type ShardId = u16;
 
-/// A key, by its place in the order of the keys: 0 for `a`.
+/// The index of a key: 0 for `a`.
 pub type KeyId = u8;
 
 /// A set of keys, a bit for each.

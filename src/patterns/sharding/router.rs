@@ -105,7 +105,7 @@ impl Router {
         keys: &[KeyId],
     ) {
         let Some(index) = self.scans.iter().position(|scan| scan.request == request) else {
-            // Of a scan that was answered or begun anew.
+            // It belongs to a scan that has ended or was restarted.
             return;
         };
         let scan = &mut self.scans[index];

@@ -172,7 +172,7 @@ impl Process {
         }
     }
 
-    /// Leader: goes on with the answers that it has. Who has not answered is taken for crashed.
+    /// Leader: continues with the responses that it has. The other processes are presumed to have crashed.
     pub(super) fn proceed(&mut self, ctx: &mut Context) {
         let (Some(open), Some(lead)) = (&mut self.open, self.lead) else {
             return ctx.cx.bug("it leads no transaction");
@@ -240,8 +240,8 @@ impl Process {
         }
     }
 
-    /// Waits for the one that leads. The first participant loses patience first, so that two seldom begin to
-    /// lead at the same time.
+    /// Waits for the leader. Timeouts grow with the node's id, so that two processes seldom take over at the
+    /// same time.
     fn await_leader(&self, ctx: &mut Context) {
         let timeout = ctx.rules.timeout * (2 + u64::from(ctx.cx.me().0));
         ctx.cx.set_timer(Timer::Silence, timeout);

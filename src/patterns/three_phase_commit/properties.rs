@@ -158,7 +158,7 @@ fn durable(_: &ThreePhaseCommit, audit: &mut Audit, cluster: &All, id: NodeId) -
     }
 }
 
-/// After so many silences a process is blocked. With the termination protocol, it leads after the first one.
+/// After this many silences a process is blocked. With the termination protocol, it leads after the first one.
 const SILENCES: u32 = 10;
 
 fn non_blocking(_: &ThreePhaseCommit, audit: &mut Audit, cluster: &All, id: NodeId) -> Verdict {

@@ -252,8 +252,8 @@ pub enum Node {
     Client(Client),
 }
 
-/// What survives a crash: the number of a client's last request or a service's last job, so that a late response
-/// is not taken for that to a new one.
+/// What survives a crash: the number of a client's last request or a service's last job, so that a late
+/// response matches no new one.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Disk {
     requests: u32,

@@ -76,7 +76,7 @@ struct Known {
     sampled: bool,
 }
 
-/// So many requests are remembered: those before are over.
+/// The number of requests that are remembered; earlier ones have ended.
 const REMEMBERED: usize = 32;
 
 impl Audit {

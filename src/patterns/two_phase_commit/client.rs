@@ -26,7 +26,7 @@ states! {
 /// recognises new ones.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Client {
-    /// The rows of the transactions that it is to begin.
+    /// The rows of the queued transactions, and the request in flight.
     requests: Requests<Rows, Waiting>,
     /// For the checks: the request that has ended last, and its outcome unless the client gave up.
     pub(super) ended: Unhashed<Option<(u32, Option<Decision>)>>,
@@ -82,7 +82,7 @@ impl Client {
         self.end(ctx, serial, None);
     }
 
-    /// It is to begin a transaction.
+    /// Queues a transaction.
     pub(super) fn ask(&mut self, ctx: &mut Context, rows: Rows) {
         self.requests.push(rows);
         self.begin_next(ctx);

@@ -286,12 +286,12 @@ pub struct Disk {
 type Context<'a, 'w> = crate::common::context::Context<'a, 'w, TwoPhaseCommit>;
 
 impl TwoPhaseCommit {
-    /// A participant by its place among them.
+    /// The participant with an index.
     fn participant(&self, index: u8) -> NodeId {
         NodeId(self.coordinators + u16::from(index))
     }
 
-    /// A participant's place among them; none if the node is none.
+    /// The index of a participant; `None` for other nodes.
     fn participant_index(&self, node: NodeId) -> Option<u8> {
         let index = node.0.checked_sub(self.coordinators)?;
         (index < self.participants).then_some(index as u8)

@@ -33,7 +33,7 @@ states! {
 /// The volatile state of a participant. All of it except who waits follows from its log.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Participant {
-    /// Its place among the participants.
+    /// Its index among the participants.
     index: u8,
     /// What is in its rows.
     pub(super) values: Vec<u32>,

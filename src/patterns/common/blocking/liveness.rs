@@ -43,7 +43,7 @@ fn users<P: Blocking>(rules: &P, wanted: u8) -> impl Iterator<Item = NodeId> + u
     (first..rules.topology().iter().sum()).step_by(P::WANTED.len()).map(NodeId)
 }
 
-/// What somebody wants.
+/// The kinds of request that some user sends.
 fn all_wanted<P: Blocking>(rules: &P) -> impl Iterator<Item = u8> {
     (0..P::WANTED.len() as u8).filter(|wanted| users(rules, *wanted).next().is_some())
 }

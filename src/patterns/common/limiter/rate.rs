@@ -15,7 +15,7 @@ pub struct Rate {
 }
 
 impl Rate {
-    /// The units of so many tokens.
+    /// The units of this many tokens.
     pub fn units(&self, tokens: u32) -> i64 {
         i64::from(tokens) * self.per.0 as i64
     }
@@ -26,7 +26,7 @@ impl Rate {
         i64::from(self.count) * time.0.min(1_000_000_000_000) as i64
     }
 
-    /// How long it takes for so many units to come, rounded up.
+    /// How long it takes for this many units to come, rounded up.
     pub fn time_for(&self, units: i64) -> Span {
         Span((units.max(0) as u64).div_ceil(u64::from(self.count.max(1))))
     }

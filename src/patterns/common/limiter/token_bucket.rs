@@ -33,7 +33,7 @@ impl TokenBucket {
         TokenBucket { level: bucket.rate.units(bucket.burst), last: now }
     }
 
-    /// Takes so many tokens, if they are there.
+    /// Takes this many tokens, if they are there.
     pub fn take(&mut self, bucket: &Bucket, tokens: u32, now: Time) -> bool {
         self.fill(bucket, now);
         let wanted = bucket.rate.units(tokens);

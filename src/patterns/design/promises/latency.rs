@@ -15,7 +15,7 @@ use kernel::time::{Span, Time};
 use kernel::verdicts::Verdict;
 use pattern::declare::Cluster;
 
-/// Chance explains an excess of so many standard deviations, and so many requests more.
+/// The excess that chance can explain: this many standard deviations, plus this many requests.
 const CHANCE: (u128, u128) = (4, 2);
 
 /// The memory of one such promise.

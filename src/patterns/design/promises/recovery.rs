@@ -16,7 +16,7 @@ use pattern::scope::Scope;
 
 /// Of how many requests half have to fail.
 const RECENT: usize = 20;
-/// So many failures can be bad luck.
+/// The number of failures that can be bad luck.
 const FEW: usize = 2;
 /// The time over which the success rate is measured.
 const WINDOW: Span = Span::secs(1);

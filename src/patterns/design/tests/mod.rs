@@ -43,7 +43,7 @@ fn violated(run: &Run) -> Vec<String> {
     status.collect()
 }
 
-/// An action after so many milliseconds.
+/// An action after this many milliseconds.
 fn at(millis: u64, action: Action) -> Timed {
     Timed { at: Time(millis * 1_000), action }
 }

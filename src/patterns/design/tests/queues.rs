@@ -13,7 +13,7 @@ fn secs() -> u64 {
     percent.unwrap_or(25) * 4
 }
 
-/// A block whose requests arrive at random, with a load of so many thousandths of one worker.
+/// A block whose requests arrive at random, with a load of this many thousandths of one worker.
 fn block(rate: u64, work: &str, settings: &str) -> Totals {
     let statements = format!(
         "load users open {rate}/s\n do server.ask\nservice server {settings}\n on ask: work {work}"

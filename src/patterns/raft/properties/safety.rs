@@ -102,7 +102,7 @@ pub fn leader_append_only(_: &Raft, audit: &mut Audit, cluster: &Cluster, id: No
 
 /// Log Matching (5.3): if two logs contain an entry with the same index and term, then the logs are
 /// identical in all entries up through the given index. Every entry that was ever stored is held to
-/// it: an index and a term name one entry, with one history, for ever.
+/// it: an index and a term name one entry, with one history, forever.
 pub fn log_matching(_: &Raft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let Some((_, Disk { log, .. })) = server(cluster, id) else { return Ok(()) };
     let memory = &mut audit.safety;

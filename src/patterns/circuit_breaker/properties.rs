@@ -128,8 +128,8 @@ fn open_lets_nothing_pass(
         return Ok(());
     }
     let [name, dependency] = [id, THE_DEPENDENCY].map(|id| cluster.name(id));
-    let why = format!("{name} calls {dependency} through an open circuit");
-    cluster.suspect_since(why, audit.entered.0)
+    let reason = format!("{name} calls {dependency} through an open circuit");
+    cluster.suspect_since(reason, audit.entered.0)
 }
 
 fn probes_limited(
@@ -143,9 +143,9 @@ fn probes_limited(
         return Ok(());
     }
     let name = cluster.name(id);
-    let why =
+    let reason =
         format!("the half-open circuit of {name} lets {passed} calls pass; the limit is {probes}");
-    cluster.suspect_since(why, audit.entered.0)
+    cluster.suspect_since(reason, audit.entered.0)
 }
 
 fn generations_apart(
@@ -247,7 +247,7 @@ fn orders_succeed(it: &CircuitBreaker, network: Network) -> Result<(), String> {
 /// lost messages may spoil.
 fn closes_within(it: &CircuitBreaker, cluster: &Cluster) -> Span {
     let network = cluster.network();
-    // So many requests get a thread in every period, however many pages there are.
+    // The number of requests that get a thread in every period, however many pages there are.
     let (period, started) = (it.every + it.page, it.users.min(it.threads));
     let order =
         period * odds::attempts(both(it.orders, network.all_arrive(1))).div_ceil(started.into());

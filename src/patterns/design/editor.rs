@@ -190,7 +190,7 @@ fn valid(name: &str) -> String {
     name.trim_end_matches('-').into()
 }
 
-/// Multiplies the requests of a load by so many per cent.
+/// Multiplies the requests of a load by this many per cent.
 fn multiply(block: &mut Block, percent: u32) {
     let BlockKind::Load(arrivals) = &mut block.kind else { return };
     let times = |number: u64| (number * u64::from(percent) / 100).max(1);
@@ -294,9 +294,9 @@ fn steps(design: &Blueprint, part: &Part) -> Vec<String> {
         called && *part != Part::Block(it.name.clone())
     });
     let calls = others.flat_map(|(block, it)| {
-        let known = (0..).zip(&it.operations).filter(|(place, operation)| {
+        let known = (0..).zip(&it.operations).filter(|(index, operation)| {
             // A lock needs a write behind it.
-            let locks = matches!(it.kind, BlockKind::Store(..)) && *place > WRITE;
+            let locks = matches!(it.kind, BlockKind::Store(..)) && *index > WRITE;
             !locks && !operation.name.contains('.')
         });
         known.map(move |(operation, _)| call(design, Target { block, operation, edge: 0 }))

@@ -40,7 +40,7 @@ use declared::{Declared, declared};
 use delay::{Delay, Rate};
 use kernel::plan::Heading;
 use kernel::quantity::parse_share;
-use node::{Disk, Failure, Node, Turn};
+use node::{Disk, Failure, Handler, Node};
 use pattern::declare::{Param, StatementError, StatementSpec};
 use pattern::editor::Editor;
 use pattern::prelude::*;
@@ -68,7 +68,7 @@ pub struct Design {
     /// Whether loads send requests by themselves.
     loads: Loads,
     /// The index of the block of each node.
-    places: Arc<Vec<u8>>,
+    node_blocks: Arc<Vec<u8>>,
 }
 
 choices! {
@@ -98,23 +98,23 @@ pub enum Message {
     /// A call to another block.
     Request(Request),
     /// Its answer; with the reason if it failed.
-    Answer { call: u32, attempt: u8, failure: Option<Failure> },
+    Response { call: u32, attempt: u8, failure: Option<Failure> },
     /// A replica does not take this write, because another one is the primary.
     Redirect { call: u32, attempt: u8, to: NodeId },
-    /// The writes from a place on that a replica lacks.
-    Copy { term: u32, at: u32, rows: Vec<u32> },
+    /// The writes that a replica lacks, from an offset on.
+    Replicate { term: u32, at: u32, rows: Vec<u32> },
     /// How many writes a replica has.
-    Copied { term: u32, length: u32 },
-    /// A request writes, or looks for its write, and needs a majority.
-    Ask { task: u32, request: u32, writes: bool },
+    Replicated { term: u32, length: u32 },
+    /// A quorum write, or a quorum read of a request's write.
+    QuorumRequest { task: u32, request: u32, writes: bool },
     /// Whether a replica has that write.
-    Told { task: u32, has: bool },
-    /// Does this node answer? With the number of the edge.
-    Check(u8),
-    /// It does.
-    Well(u8),
-    /// The leader of a service works, in this term.
-    Lead(u32),
+    QuorumResponse { task: u32, has: bool },
+    /// A health check, with the index of the edge.
+    HealthCheck(u8),
+    /// The response to a health check.
+    Healthy(u8),
+    /// A heartbeat of the leader of a service, with its term.
+    Heartbeat(u32),
 }
 
 kinds! {
@@ -123,25 +123,25 @@ kinds! {
         /// A block calls an operation of another one.
         Message::Request(_) => Request = "request", Wedge, Trying;
         /// The operation was successful.
-        Message::Answer { failure: None, .. } => Answer = "answer", Ring, Good;
+        Message::Response { failure: None, .. } => Response = "answer", Ring, Good;
         /// The operation failed, or was refused.
-        Message::Answer { .. } => Error = "error", BarredRing, Bad;
+        Message::Response { .. } => Error = "error", BarredRing, Bad;
         /// A replica names the primary, which takes the writes.
         Message::Redirect { .. } => Redirect = "redirect", BarredRing, Trying;
         /// The primary of a store sends the others what they lack, and shows that it runs.
-        Message::Copy { .. } => Copy = "copy", Dart, Leading;
+        Message::Replicate { .. } => Replicate = "copy", Dart, Leading;
         /// A replica tells the primary how much it has.
-        Message::Copied { .. } => Copied = "copied", Ring, Quiet;
+        Message::Replicated { .. } => Replicated = "copied", Ring, Quiet;
         /// A replica asks the others, because it needs a majority.
-        Message::Ask { .. } => Ask = "ask replica", Diamond, Leading;
+        Message::QuorumRequest { .. } => QuorumRequest = "ask replica", Diamond, Leading;
         /// A replica answers another one.
-        Message::Told { .. } => Told = "replica answer", Ring, Quiet;
+        Message::QuorumResponse { .. } => QuorumResponse = "replica answer", Ring, Quiet;
         /// A caller checks whether a node is well.
-        Message::Check(_) => Check = "health check", Dot, Quiet;
+        Message::HealthCheck(_) => HealthCheck = "health check", Dot, Quiet;
         /// The node is well.
-        Message::Well(_) => Well = "well", Dot, Good;
+        Message::Healthy(_) => Healthy = "well", Dot, Good;
         /// The leader of a service shows the others that it works.
-        Message::Lead(_) => Lead = "heartbeat", Dart, Leading;
+        Message::Heartbeat(_) => Heartbeat = "heartbeat", Dart, Leading;
     }
 }
 
@@ -160,19 +160,19 @@ timers! {
         /// A second node is asked.
         Hedge(u32) = "hedge";
         /// The circuit breaker has refused this call.
-        Refusal(u32) = "refusal";
+        Rejection(u32) = "refusal";
         /// The number of waiting requests is reported.
         Sample = "sample";
         /// The primary sends the other replicas what they lack.
-        Copies = "replication";
+        Replicate = "replication";
         /// The primary has been silent for too long.
         Takeover = "takeover";
         /// No majority of replicas has answered for this request.
         Majority(u32) = "majority timeout";
         /// The nodes at the end of this edge are checked.
-        Check(u8) = "next health check";
+        HealthCheck(u8) = "next health check";
         /// The leader of a service shows the others that it works.
-        Pulse = "next heartbeat";
+        Heartbeat = "next heartbeat";
     }
 }
 
@@ -199,7 +199,7 @@ pub enum Input {
     Latency(Delay),
     /// Another share of requests fails.
     Errors(Ppm),
-    /// A service accepts so many requests.
+    /// A service accepts this many requests.
     Limit(Rate),
     /// Rate, latency, errors and limit are as declared again.
     Reset,
@@ -283,45 +283,45 @@ impl Default for Design {
 
 impl Design {
     fn new(blueprint: Blueprint) -> Design {
-        let places = (0..).zip(&blueprint.blocks);
-        let places = places.flat_map(|(block, it)| (0..it.replicas).map(move |_| block));
-        let places = Arc::new(places.collect());
+        let node_blocks = (0..).zip(&blueprint.blocks);
+        let node_blocks = node_blocks.flat_map(|(block, it)| (0..it.replicas).map(move |_| block));
+        let node_blocks = Arc::new(node_blocks.collect());
         Design {
             declared: declared(&blueprint),
             blueprint: Arc::new(blueprint),
             loads: Loads::On,
-            places,
+            node_blocks,
         }
     }
 
     /// The index of a node's block.
-    fn place(&self, node: NodeId) -> u8 {
-        self.places.get(node.index()).copied().unwrap_or_default()
+    fn block_index(&self, node: NodeId) -> u8 {
+        self.node_blocks.get(node.index()).copied().unwrap_or_default()
     }
 
     /// The first node of the block with this index.
     fn first_node(&self, block: u8) -> NodeId {
-        NodeId(self.places.partition_point(|it| *it < block) as u16)
+        NodeId(self.node_blocks.partition_point(|it| *it < block) as u16)
     }
 
     /// The block of a node.
     pub fn block(&self, node: NodeId) -> &Block {
-        &self.blueprint.blocks[usize::from(self.place(node))]
+        &self.blueprint.blocks[usize::from(self.block_index(node))]
     }
 
-    fn turn<'a, 'w>(
+    fn handler<'a, 'w>(
         &'a self,
         node: &'a mut Node,
         disk: &'a mut Disk,
         cx: &'a mut Cx<'w, Design>,
-    ) -> Turn<'a, 'w> {
-        node.news.0.facts.clear();
-        node.news.0.answers.clear();
-        node.news.0.rows.clear();
-        node.news.0.leaders.clear();
-        node.news.0.accesses.clear();
+    ) -> Handler<'a, 'w> {
+        node.last_event.0.facts.clear();
+        node.last_event.0.answers.clear();
+        node.last_event.0.rows.clear();
+        node.last_event.0.leaders.clear();
+        node.last_event.0.accesses.clear();
         let now = cx.monotonic();
-        Turn { design: &self.blueprint, block: self.block(cx.me()), node, disk, now, cx }
+        Handler { design: &self.blueprint, block: self.block(cx.me()), node, disk, now, cx }
     }
 }
 
@@ -372,17 +372,17 @@ impl Pattern for Design {
         if disk.boots > 0 {
             node.cold += block.warmup;
         }
-        // No answer from before a crash is taken for one to a later call.
+        // Ids are not reused, so that a response from before a crash matches no later call.
         node.next = disk.boots << 20;
         node.sent = disk.sent;
         disk.boots += 1;
-        let mut turn = self.turn(&mut node, disk, cx);
+        let mut handler = self.handler(&mut node, disk, cx);
         if self.loads == Loads::On {
-            turn.open();
+            handler.open();
         }
-        turn.deliver_all();
-        turn.join();
-        turn.check_all();
+        handler.deliver_all();
+        handler.join();
+        handler.start_health_checks();
         node
     }
 
@@ -394,39 +394,41 @@ impl Pattern for Design {
         message: Message,
         cx: &mut Cx<Design>,
     ) {
-        let mut turn = self.turn(node, disk, cx);
+        let mut handler = self.handler(node, disk, cx);
         match message {
-            Message::Request(request) => turn.receive(from, request),
-            Message::Answer { call, attempt, failure } => turn.answer(call, attempt, failure),
-            Message::Redirect { call, attempt, to } => turn.redirect(call, attempt, to),
-            Message::Copy { term, at, rows } => turn.copy(from, term, at, &rows),
-            Message::Copied { term, length } => turn.copied(from, term, length),
-            Message::Ask { task, request, writes } => {
-                let has = turn.has_row(request, writes);
-                cx.send(from, Message::Told { task, has });
+            Message::Request(request) => handler.receive(from, request),
+            Message::Response { call, attempt, failure } => {
+                handler.on_response(call, attempt, failure)
             }
-            Message::Told { task, has } => turn.told(from, task, has),
-            Message::Check(edge) => cx.send(from, Message::Well(edge)),
-            Message::Well(edge) => turn.is_well(edge, from),
-            Message::Lead(term) => turn.hear(from, term),
+            Message::Redirect { call, attempt, to } => handler.redirect(call, attempt, to),
+            Message::Replicate { term, at, rows } => handler.on_replicate(from, term, at, &rows),
+            Message::Replicated { term, length } => handler.on_replicated(from, term, length),
+            Message::QuorumRequest { task, request, writes } => {
+                let has = handler.has_row(request, writes);
+                cx.send(from, Message::QuorumResponse { task, has });
+            }
+            Message::QuorumResponse { task, has } => handler.on_quorum_response(from, task, has),
+            Message::HealthCheck(edge) => cx.send(from, Message::Healthy(edge)),
+            Message::Healthy(edge) => handler.on_healthy(edge, from),
+            Message::Heartbeat(term) => handler.on_heartbeat(from, term),
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Design>) {
-        let mut turn = self.turn(node, disk, cx);
+        let mut handler = self.handler(node, disk, cx);
         match timer {
-            Timer::Arrival => turn.arrive(),
-            Timer::Think(user) => turn.ask_as(user),
-            Timer::Work(task) => turn.worked(task),
-            Timer::Attempt(call) => turn.settle(call, Some(Failure::Timeout)),
-            Timer::Retry(call) => turn.attempt(call),
-            Timer::Hedge(call) => turn.hedge(call),
-            Timer::Refusal(call) => turn.settle(call, Some(Failure::Open)),
-            Timer::Sample => turn.sample(),
-            Timer::Copies | Timer::Pulse => turn.publish(),
-            Timer::Takeover => turn.take_over(),
-            Timer::Majority(task) => turn.give_up(task),
-            Timer::Check(edge) => turn.check(edge),
+            Timer::Arrival => handler.arrive(),
+            Timer::Think(user) => handler.request_as(user),
+            Timer::Work(task) => handler.on_work_done(task),
+            Timer::Attempt(call) => handler.settle(call, Some(Failure::Timeout)),
+            Timer::Retry(call) => handler.attempt(call),
+            Timer::Hedge(call) => handler.hedge(call),
+            Timer::Rejection(call) => handler.settle(call, Some(Failure::Open)),
+            Timer::Sample => handler.sample(),
+            Timer::Replicate | Timer::Heartbeat => handler.publish(),
+            Timer::Takeover => handler.take_over(),
+            Timer::Majority(task) => handler.on_quorum_timeout(task),
+            Timer::HealthCheck(edge) => handler.health_check(edge),
         }
     }
 
@@ -464,19 +466,19 @@ impl Pattern for Design {
     }
 
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Design>) {
-        let mut turn = self.turn(node, disk, cx);
+        let mut handler = self.handler(node, disk, cx);
         match *input {
-            Input::Request => turn.ask_once(),
+            Input::Request => handler.request_once(),
             Input::Rate(rate) => {
-                turn.node.set_rate(rate, turn.now);
+                handler.node.set_rate(rate, handler.now);
                 if self.loads == Loads::On {
-                    turn.cx.cancel_timer(Timer::Arrival);
-                    turn.schedule();
+                    handler.cx.cancel_timer(Timer::Arrival);
+                    handler.schedule();
                 }
             }
-            Input::Latency(delay) => turn.node.latency = Some(delay),
-            Input::Errors(share) => turn.node.errors = share,
-            Input::Limit(rate) => (turn.node.limit, turn.node.tokens) = (Some(rate), None),
+            Input::Latency(delay) => handler.node.latency = Some(delay),
+            Input::Errors(share) => handler.node.errors = share,
+            Input::Limit(rate) => (handler.node.limit, handler.node.tokens) = (Some(rate), None),
             Input::Reset => {
                 let block = self.block(cx.me());
                 (node.latency, node.errors) = (None, block.errors());
@@ -510,8 +512,10 @@ impl Pattern for Design {
                 let leader = leader.unwrap_or_default();
                 MessageView::new(format_args!("{call} {}{leader}", origin.request), &fields)
             }
-            Message::Answer { failure: Some(failure), .. } => MessageView::labelled(failure.word()),
-            Message::Copy { rows, .. } if !rows.is_empty() => {
+            Message::Response { failure: Some(failure), .. } => {
+                MessageView::labelled(failure.word())
+            }
+            Message::Replicate { rows, .. } if !rows.is_empty() => {
                 MessageView::labelled(format_args!("+{}", rows.len()))
             }
             _ => MessageView::default(),

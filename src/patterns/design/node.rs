@@ -132,7 +132,7 @@ pub struct Node {
     /// When the last traced request began.
     pub traced: Option<Time>,
     /// What the last event did, for the promises.
-    pub news: Unhashed<News>,
+    pub last_event: Unhashed<LastEvent>,
     /// If it is a load: how its requests have ended, for the property of recovery.
     pub(crate) outcomes: Unhashed<Outcomes>,
     /// What it has done so far.
@@ -147,7 +147,7 @@ pub type Transaction = (NodeId, u32);
 pub struct Task {
     /// Who sent it, with the number of the call and of the attempt.
     pub from: (NodeId, u32, u8),
-    /// What is to be done.
+    /// The operation that it asks for.
     pub target: Target,
     /// The request of the load on whose behalf it is made.
     pub origin: Origin,
@@ -188,7 +188,7 @@ pub enum Phase {
 
 /// What an event did.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct News {
+pub struct LastEvent {
     /// Facts, each with its request and its amount.
     pub facts: Vec<(u8, u32, i32)>,
     /// Requests of a load that ended: how long they took, and whether they were answered.
@@ -271,8 +271,8 @@ pub struct Disk {
     pub dead: u32,
 }
 
-/// The arguments of a handler.
-pub(crate) struct Turn<'a, 'w> {
+/// A node while it handles an event. The behaviour of all blocks is in its methods.
+pub(crate) struct Handler<'a, 'w> {
     pub design: &'a Blueprint,
     pub block: &'a Block,
     pub node: &'a mut Node,
@@ -316,7 +316,7 @@ impl Node {
             latency: None,
             errors,
             traced: None,
-            news: Unhashed::default(),
+            last_event: Unhashed::default(),
             outcomes: Unhashed::default(),
             totals: Unhashed(Totals { at: now, ..Totals::default() }),
         }
@@ -328,7 +328,7 @@ impl Node {
     }
 
     /// A number for a task or a call.
-    pub fn number(&mut self) -> u32 {
+    pub fn next_id(&mut self) -> u32 {
         self.next += 1;
         self.next
     }
@@ -366,7 +366,7 @@ impl Node {
                 format_args!("lead {term}"),
                 "it takes all requests, until a newer leader does",
             );
-        } else if !self.peers.heard.is_empty() {
+        } else if !self.peers.matched.is_empty() {
             view.badge("primary", "it takes all writes");
         } else if writes > 0 {
             view.badge(format_args!("#{writes}"), "writes that it has");

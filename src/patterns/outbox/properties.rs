@@ -127,7 +127,7 @@ impl Audit {
 }
 
 fn consumers(p: &Outbox) -> impl Iterator<Item = NodeId> {
-    (0..p.consumers).map(|number| p.consumer(number))
+    (0..p.consumers).map(|index| p.consumer(index))
 }
 
 fn client<'a>(all: &'a Cluster, id: NodeId) -> Option<&'a Client> {
@@ -174,10 +174,10 @@ fn confirmed_has_event(p: &Outbox, audit: &mut Audit, all: &Cluster, id: NodeId)
     };
     let Some((change, client, earlier)) = lost else { return Ok(()) };
     let (client, (broker, database)) = (all.name(client), names(p, all));
-    let why = format!(
+    let reason = format!(
         "“{change}” is confirmed to {client}, and neither {database} nor {broker} has its event"
     );
-    all.suspect_since(why, earlier)
+    all.suspect_since(reason, earlier)
 }
 
 /// Where the event of a change is.
@@ -210,8 +210,8 @@ fn effect_once(_: &Outbox, audit: &mut Audit, all: &Cluster, id: NodeId) -> Verd
     let checked = audit.inboxes.get_or_insert_with(id, Checked::default);
     for change in checked.new_items(&all.disk(id).inbox.effects) {
         if let Some(first) = audit.effects.insert((id, change.id()), all.record) {
-            let why = format!("“{change}” took effect a second time at {}", all.name(id));
-            return all.suspect_since(why, Some(first));
+            let reason = format!("“{change}” took effect a second time at {}", all.name(id));
+            return all.suspect_since(reason, Some(first));
         }
     }
     Ok(())
@@ -239,7 +239,7 @@ fn in_order(_: &Outbox, audit: &mut Audit, all: &Cluster, id: NodeId) -> Verdict
 
 /// What has yet to become of a change.
 #[derive(Clone, Copy, Hash)]
-enum Lack {
+enum Outstanding {
     /// An import has not committed it.
     Commit,
     /// It has not taken effect at this consumer.
@@ -249,25 +249,28 @@ enum Lack {
 }
 
 /// Committed changes that consumers lack, an import, and an event without a change.
-fn unfinished(p: &Outbox, audit: &Audit, all: &Cluster) -> Vec<(Change, Lack)> {
+fn unfinished(p: &Outbox, audit: &Audit, all: &Cluster) -> Vec<(Change, Outstanding)> {
     let lacking = |(id, settled)| {
         let changes =
             milestones(settled..audit.commits.len() as u32).map(|at| audit.commits[at as usize]);
-        changes.filter(move |it| !all.disk(id).inbox.has(*it)).map(move |it| (it, Lack::Effect(id)))
+        changes
+            .filter(move |it| !all.disk(id).inbox.has(*it))
+            .map(move |it| (it, Outstanding::Effect(id)))
     };
-    let import = database(p, all).and_then(|it| it.importing).map(|it| (it.0.change, Lack::Commit));
-    let ghost = audit.ghost.map(|change| (change, Lack::Ghost));
+    let import =
+        database(p, all).and_then(|it| it.importing).map(|it| (it.0.change, Outstanding::Commit));
+    let ghost = audit.ghost.map(|change| (change, Outstanding::Ghost));
     gathered(consumers(p).zip(audit.settled).flat_map(lacking).chain(import).chain(ghost))
 }
 
 /// Describes the progress of a change.
-fn awaited(p: &Outbox, all: &Cluster, (change, lack): (Change, Lack)) -> String {
+fn awaited(p: &Outbox, all: &Cluster, (change, lack): (Change, Outstanding)) -> String {
     let consumer = match lack {
-        Lack::Effect(consumer) => consumer,
-        Lack::Commit => {
+        Outstanding::Effect(consumer) => consumer,
+        Outstanding::Commit => {
             return format!("“{change}” is not committed at {}", all.name(p.database()));
         }
-        Lack::Ghost => {
+        Outstanding::Ghost => {
             let (broker, database) = names(p, all);
             return format!("“{change}” is published at {broker}, and not committed at {database}");
         }
@@ -312,7 +315,7 @@ fn backlog(p: &Outbox, all: &Cluster) -> Span {
 
 /// Relays stand in for each other.
 fn a_relay_works(p: &Outbox, _: &Audit, all: &Cluster) -> bool {
-    let relays = (0..p.relays).map(|number| NodeId(p.relay().0 + number));
+    let relays = (0..p.relays).map(|index| NodeId(p.relay().0 + index));
     p.path() == Path::Outbox
         && fails_over(all, relays, &[p.database(), p.broker()])
         && consumers(p).all(|id| all.are_connected(id, p.broker()))

@@ -25,6 +25,7 @@
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
+mod properties;
 
 use crate::common::ballot::{self, Ballot};
 use crate::common::quorum::{NodeSet, majority};
@@ -59,16 +60,13 @@ params! {
     }
 }
 
-/// A number that only one proposal has.
-type Number = Ballot;
-
 /// What proposers want to be chosen: `A`, `B`, and so on.
 type Value = char;
 
-/// A value with the number of its proposal.
+/// A value with its ballot, which the paper calls the proposal number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Proposal {
-    number: Number,
+    ballot: Ballot,
     value: Value,
 }
 
@@ -77,15 +75,15 @@ messages! {
     #[derive(Clone, Copy, Debug, Hash)]
     pub enum Message as Kind {
         /// Phase 1: a proposer asks all acceptors to accept nothing with a lower number.
-        Prepare(Number) = "Prepare", Wedge, Trying;
+        Prepare(Ballot) = "Prepare", Wedge, Trying;
         /// An acceptor promises that, and tells the proposal that it has accepted last.
-        Promise(Number, Option<Proposal>) = "Promise", Ring, Trying;
+        Promise(Ballot, Option<Proposal>) = "Promise", Ring, Trying;
         /// Phase 2: a proposer with the promises of a majority asks all acceptors to accept a value.
         Accept(Proposal) = "Accept", Dart, Leading;
         /// An acceptor has accepted the proposal.
-        Accepted(Number) = "Accepted", Ring, Good;
+        Accepted(Ballot) = "Accepted", Ring, Good;
         /// An acceptor has promised a higher number to another proposer, and tells it.
-        Refused(Number, Number) = "Refused", BarredRing, Bad;
+        Refused(Ballot, Ballot) = "Refused", BarredRing, Bad;
         /// A proposer whose proposal was accepted by a majority informs the other proposers.
         Chosen(Value) = "Chosen", Diamond, Good;
     }
@@ -214,19 +212,19 @@ pub enum Node {
 #[derive(Clone, Debug, Hash)]
 pub struct Proposer {
     state: Proposing,
-    /// Its value, until acceptors tell of another; in the end the chosen one.
+    /// Its own value, until acceptors report another; in the end the chosen one.
     value: Value,
     /// The acceptors that have answered in this phase.
-    answers: NodeSet,
-    /// The proposal with the highest number that the acceptors have told.
+    responses: NodeSet,
+    /// The accepted proposal with the highest ballot that the acceptors have reported.
     accepted: Option<Proposal>,
 }
 
 /// What survives a crash.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Disk {
-    /// Proposer: the last number that it has used. Acceptor: the highest one that it has promised.
-    number: Number,
+    /// Proposer: the last ballot that it has used. Acceptor: the highest one that it has promised.
+    ballot: Ballot,
     /// Acceptor: the proposal that it has accepted last.
     accepted: Option<Proposal>,
 }
@@ -235,7 +233,7 @@ impl Pattern for Paxos {
     const INFO: &'static Info = &INFO;
     const PARAMS: &'static [ParamSpec<Paxos>] = Paxos::PARAMS;
     const SAFEGUARDS: &'static [Safeguard<Paxos>] = Paxos::SAFEGUARDS;
-    const PROPERTIES: &'static [Property<Paxos>] = PROPERTIES;
+    const PROPERTIES: &'static [Property<Paxos>] = properties::ALL;
     const SCOPES: &'static [Scope<Paxos>] = Paxos::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
 
@@ -244,7 +242,7 @@ impl Pattern for Paxos {
     type Msg = Message;
     type Timer = Timer;
     type Input = Input;
-    type Audit = Audit;
+    type Audit = properties::Audit;
 
     fn topology(&self) -> Vec<u16> {
         vec![self.proposers, self.acceptors]
@@ -253,14 +251,14 @@ impl Pattern for Paxos {
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<Paxos>) -> Node {
         if cx.role() == ACCEPTOR {
             if !self.durable_promise {
-                disk.number = disk.accepted.map_or(0, |it| it.number);
+                disk.ballot = disk.accepted.map_or(0, |it| it.ballot);
             }
             return Node::Acceptor(disk.accepting());
         }
         cx.set_timer(Timer::Propose, self.stagger * cx.index().into());
         let value = self.own_value(cx.me());
-        let answers = NodeSet::default();
-        Node::Proposer(Proposer { state: Proposing::Waiting, value, answers, accepted: None })
+        let responses = NodeSet::default();
+        Node::Proposer(Proposer { state: Proposing::Waiting, value, responses, accepted: None })
     }
 
     fn on_message(
@@ -276,12 +274,14 @@ impl Pattern for Paxos {
                 self.accept(disk, from, message, cx);
                 *state = disk.accepting();
             }
-            Node::Proposer(proposer) => self.hear(proposer, disk, from, message, cx),
+            Node::Proposer(proposer) => self.on_response(proposer, disk, from, message, cx),
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Paxos>) {
-        let Node::Proposer(proposer) = node else { return };
+        let Node::Proposer(proposer) = node else {
+            return cx.bug("a timer of another role expired");
+        };
         match timer {
             Timer::Propose => self.prepare(proposer, disk, cx),
             Timer::Answers => self.back_off(proposer, cx),
@@ -316,39 +316,39 @@ impl Pattern for Paxos {
         };
         view.badge(value, format_args!("{value}, {meaning}"));
         view.field("value", format_args!("{value}, {meaning}"));
-        view.field("highest number", disk.number);
+        view.field("highest number", disk.ballot);
         view
     }
 
     fn view_disk(&self, disk: &Disk) -> NodeView {
         let mut view = NodeView::default();
-        if let Some(Proposal { number, value }) = disk.accepted {
-            let accepted = format_args!("{value}, with number {number}");
-            view.badge(format_args!("{value} #{number}"), format_args!("has accepted {accepted}"));
+        if let Some(Proposal { ballot, value }) = disk.accepted {
+            let accepted = format_args!("{value}, with number {ballot}");
+            view.badge(format_args!("{value} #{ballot}"), format_args!("has accepted {accepted}"));
             view.field("accepted", accepted);
-        } else if disk.number > 0 {
-            let promised = format_args!("has promised number {}", disk.number);
-            view.badge(format_args!("#{}", disk.number), promised);
+        } else if disk.ballot > 0 {
+            let promised = format_args!("has promised number {}", disk.ballot);
+            view.badge(format_args!("#{}", disk.ballot), promised);
         }
-        view.field("highest number", disk.number);
+        view.field("highest number", disk.ballot);
         view
     }
 
     fn describe(&self, message: &Message) -> MessageView {
-        let proposal = |it: Proposal| format!("{}, number {}", it.value, it.number);
+        let proposal = |it: Proposal| format!("{}, number {}", it.value, it.ballot);
         match *message {
-            Message::Prepare(number)
-            | Message::Accepted(number)
-            | Message::Promise(number, None) => {
-                MessageView::labelled(format_args!("number {number}"))
+            Message::Prepare(ballot)
+            | Message::Accepted(ballot)
+            | Message::Promise(ballot, None) => {
+                MessageView::labelled(format_args!("number {ballot}"))
             }
-            Message::Promise(number, Some(accepted)) => {
+            Message::Promise(ballot, Some(accepted)) => {
                 let accepted = proposal(accepted);
-                MessageView::labelled(format_args!("number {number}; has accepted {accepted}"))
+                MessageView::labelled(format_args!("number {ballot}; has accepted {accepted}"))
             }
             Message::Accept(it) => MessageView::labelled(proposal(it)),
-            Message::Refused(number, promised) => {
-                MessageView::labelled(format_args!("number {number}; has promised {promised}"))
+            Message::Refused(ballot, promised) => {
+                MessageView::labelled(format_args!("number {ballot}; has promised {promised}"))
             }
             Message::Chosen(value) => MessageView::labelled(value),
         }
@@ -359,8 +359,8 @@ impl Disk {
     /// The state of an acceptor with this disk.
     fn accepting(&self) -> Accepting {
         match self.accepted {
-            Some(proposal) if proposal.number == self.number => Accepting::Accepted,
-            _ if self.number > 0 => Accepting::Promised,
+            Some(proposal) if proposal.ballot == self.ballot => Accepting::Accepted,
+            _ if self.ballot > 0 => Accepting::Promised,
             _ => Accepting::Free,
         }
     }
@@ -369,27 +369,27 @@ impl Disk {
 impl Paxos {
     /// Acceptor: promises, accepts or refuses.
     fn accept(&self, disk: &mut Disk, from: NodeId, message: Message, cx: &mut Cx<Paxos>) {
-        let (Message::Prepare(number) | Message::Accept(Proposal { number, .. })) = message else {
+        let (Message::Prepare(ballot) | Message::Accept(Proposal { ballot, .. })) = message else {
             return;
         };
-        if number < disk.number {
-            cx.send(from, Message::Refused(number, disk.number));
+        if ballot < disk.ballot {
+            cx.send(from, Message::Refused(ballot, disk.ballot));
             return;
         }
-        let seen = std::mem::replace(&mut disk.number, number);
+        let seen = std::mem::replace(&mut disk.ballot, ballot);
         if let Message::Accept(proposal) = message {
             disk.accepted = Some(proposal);
-            cx.send(from, Message::Accepted(number));
+            cx.send(from, Message::Accepted(ballot));
         } else {
-            let told = |it: Proposal| {
-                if self.tells_accepted { it } else { Proposal { number: seen, ..it } }
+            let reported = |it: Proposal| {
+                if self.tells_accepted { it } else { Proposal { ballot: seen, ..it } }
             };
-            cx.send(from, Message::Promise(number, disk.accepted.map(told)));
+            cx.send(from, Message::Promise(ballot, disk.accepted.map(reported)));
         }
     }
 
-    /// Proposer: handles an answer of an acceptor, or the end of the search for a value.
-    fn hear(
+    /// Proposer: handles an acceptor's response, or another proposer's report of the chosen value.
+    fn on_response(
         &self,
         proposer: &mut Proposer,
         disk: &mut Disk,
@@ -398,27 +398,27 @@ impl Paxos {
         cx: &mut Cx<Paxos>,
     ) {
         match (message, proposer.state) {
-            (Message::Promise(number, accepted), Proposing::Preparing) if number == disk.number => {
-                if accepted.map(|it| it.number) > proposer.accepted.map(|it| it.number) {
+            (Message::Promise(ballot, accepted), Proposing::Preparing) if ballot == disk.ballot => {
+                if accepted.map(|it| it.ballot) > proposer.accepted.map(|it| it.ballot) {
                     proposer.accepted = accepted;
                 }
-                if self.is_enough(proposer, from) {
-                    self.propose(proposer, number, cx);
+                if self.reaches_quorum(proposer, from) {
+                    self.propose(proposer, ballot, cx);
                 }
             }
-            (Message::Accepted(number), Proposing::Proposing)
-                if number == disk.number && self.is_enough(proposer, from) =>
+            (Message::Accepted(ballot), Proposing::Proposing)
+                if ballot == disk.ballot && self.reaches_quorum(proposer, from) =>
             {
                 for other in cx.peers() {
                     cx.send(other, Message::Chosen(proposer.value));
                 }
                 learn(proposer, proposer.value, cx);
             }
-            (Message::Refused(number, promised), Proposing::Preparing | Proposing::Proposing)
-                if number == disk.number =>
+            (Message::Refused(ballot, promised), Proposing::Preparing | Proposing::Proposing)
+                if ballot == disk.ballot =>
             {
-                // Its next number will be higher than this one.
-                disk.number = promised;
+                // Its next ballot will be higher than this one.
+                disk.ballot = promised;
                 self.back_off(proposer, cx);
             }
             (Message::Chosen(value), _) if proposer.state != Proposing::Informed => {
@@ -429,34 +429,40 @@ impl Paxos {
         }
     }
 
-    /// Counts an answer, and says whether there are enough.
-    fn is_enough(&self, proposer: &mut Proposer, from: NodeId) -> bool {
-        proposer.answers.insert(from);
+    /// Counts a response, and returns whether there is a quorum.
+    fn reaches_quorum(&self, proposer: &mut Proposer, from: NodeId) -> bool {
+        proposer.responses.insert(from);
         let enough = if self.majorities { majority(self.acceptors) } else { 1 };
-        proposer.answers.len() >= enough
+        proposer.responses.len() >= enough
     }
 
-    /// Phase 1: asks for promises, with the next number of this proposer.
+    /// Phase 1: asks for promises, with the next ballot of this proposer.
     fn prepare(&self, proposer: &mut Proposer, disk: &mut Disk, cx: &mut Cx<Paxos>) {
         if proposer.state != Proposing::Waiting {
             return;
         }
-        disk.number = ballot::next(disk.number, cx.index(), self.proposers);
+        disk.ballot = ballot::next(disk.ballot, cx.index(), self.proposers);
         proposer.accepted = None;
-        self.ask(proposer, Proposing::Preparing, Message::Prepare(disk.number), cx);
+        self.broadcast(proposer, Proposing::Preparing, Message::Prepare(disk.ballot), cx);
     }
 
-    /// Phase 2: proposes the value with the highest number that a majority has told, or its own.
-    fn propose(&self, proposer: &mut Proposer, number: Number, cx: &mut Cx<Paxos>) {
+    /// Phase 2: proposes the reported value with the highest ballot, or else its own.
+    fn propose(&self, proposer: &mut Proposer, ballot: Ballot, cx: &mut Cx<Paxos>) {
         let adopted = proposer.accepted.filter(|_| self.adopts).map(|it| it.value);
         proposer.value = adopted.unwrap_or_else(|| self.own_value(cx.me()));
-        let proposal = Proposal { number, value: proposer.value };
-        self.ask(proposer, Proposing::Proposing, Message::Accept(proposal), cx);
+        let proposal = Proposal { ballot, value: proposer.value };
+        self.broadcast(proposer, Proposing::Proposing, Message::Accept(proposal), cx);
     }
 
     /// Begins a phase: sends its message to all acceptors, and waits for their answers.
-    fn ask(&self, proposer: &mut Proposer, phase: Proposing, message: Message, cx: &mut Cx<Paxos>) {
-        (proposer.state, proposer.answers) = (phase, NodeSet::default());
+    fn broadcast(
+        &self,
+        proposer: &mut Proposer,
+        phase: Proposing,
+        message: Message,
+        cx: &mut Cx<Paxos>,
+    ) {
+        (proposer.state, proposer.responses) = (phase, NodeSet::default());
         for acceptor in cx.nodes(ACCEPTOR) {
             cx.send(acceptor, message);
         }
@@ -464,7 +470,7 @@ impl Paxos {
         cx.set_timer(Timer::Answers, self.answer_timeout);
     }
 
-    /// Waits before it tries a higher number, so that another proposer can finish.
+    /// Waits before it tries a higher ballot, so that another proposer can finish.
     fn back_off(&self, proposer: &mut Proposer, cx: &mut Cx<Paxos>) {
         proposer.state = Proposing::Waiting;
         let longest = if self.backs_off { self.back_off } else { Span::ZERO };
@@ -485,116 +491,4 @@ fn learn(proposer: &mut Proposer, value: Value, cx: &mut Cx<Paxos>) {
     cx.cancel_timer(Timer::Answers);
     cx.cancel_timer(Timer::Propose);
     cx.measure(Metric::Informed, 1);
-}
-
-/// What the checks remember: all proposals with the acceptors that have accepted them.
-type Audit = Vec<(Proposal, NodeSet)>;
-
-properties! {
-    const PROPERTIES: [Property<Paxos>];
-
-    /// Agreement: at most one value is chosen
-    "one-value" from "Lamport 2001, section 2.1: a single value is chosen": always(one_value)
-        .subject("no value has been chosen", |it, audit, _, _| {
-            audit.iter().any(|(_, by)| by.len() >= majority(it.acceptors))
-        });
-
-    /// A proposer learns only a value that is chosen
-    "learned-chosen" from "Lamport 2001, section 2.1": always(learned_is_chosen)
-        .subject("no proposer has learned a value", |_, _, cluster, id| learned(cluster, id).is_some());
-
-    /// Every proposer that reaches a majority of the acceptors learns the chosen value
-    "value-learned" from "Lamport 2001, section 2.4": each(uninformed, awaited, within, retries)
-        .subject("no proposer has learned a value", |_, _, cluster, id| learned(cluster, id).is_some())
-        .despite(|it, _, cluster| (0..it.proposers).any(|id| reaches_majority(it, cluster, NodeId(id))))
-        .assumes(can_finish);
-}
-
-/// A proposal in words, with the proposer that made it.
-fn in_words(p: &Paxos, cluster: &Cluster<Paxos>, Proposal { number, value }: Proposal) -> String {
-    let proposer = NodeId(ballot::owner(number, p.proposers));
-    format!("{value}, proposal {number} of {}", cluster.name(proposer))
-}
-
-/// The proposals that a majority has accepted. First remembers what the node of this event has.
-fn chosen<'a>(
-    p: &Paxos,
-    audit: &'a mut Audit,
-    cluster: &Cluster<Paxos>,
-    id: NodeId,
-) -> impl Iterator<Item = Proposal> + use<'a> {
-    if let Some(accepted) = cluster.disk(id).accepted {
-        match audit.iter_mut().find(|(proposal, _)| *proposal == accepted) {
-            Some((_, by)) => by.insert(id),
-            None => audit.push((accepted, NodeSet::of(id))),
-        }
-    }
-    let enough = majority(p.acceptors);
-    audit.iter().filter(move |(_, by)| by.len() >= enough).map(|(proposal, _)| *proposal)
-}
-
-fn one_value(p: &Paxos, audit: &mut Audit, cluster: &Cluster<Paxos>, id: NodeId) -> Verdict {
-    let mut chosen = chosen(p, audit, cluster, id);
-    let first = chosen.next();
-    let both = first.and_then(|first| Some((first, chosen.find(|it| it.value != first.value)?)));
-    cluster.refute(both, |(first, second)| {
-        let [first, second] = [first, second].map(|it| in_words(p, cluster, it));
-        format!("majorities have accepted both {first}, and {second}")
-    })
-}
-
-/// The value that a proposer has learned.
-fn learned(cluster: &Cluster<Paxos>, id: NodeId) -> Option<Value> {
-    match cluster.node(id)? {
-        Node::Proposer(it) if it.state == Proposing::Informed => Some(it.value),
-        Node::Proposer(_) | Node::Acceptor(_) => None,
-    }
-}
-
-fn learned_is_chosen(
-    p: &Paxos,
-    audit: &mut Audit,
-    cluster: &Cluster<Paxos>,
-    id: NodeId,
-) -> Verdict {
-    let mut chosen = chosen(p, audit, cluster, id);
-    let rash = learned(cluster, id).filter(|value| chosen.all(|it| it.value != *value));
-    cluster.refute(rash, |value| {
-        format!("{} has learned {value}, which no majority has accepted", cluster.name(id))
-    })
-}
-
-fn reaches_majority(p: &Paxos, cluster: &Cluster<Paxos>, proposer: NodeId) -> bool {
-    let acceptors = cluster.ids().skip(p.proposers.into());
-    acceptors.filter(|it| cluster.are_connected(proposer, *it)).count()
-        >= majority(p.acceptors).into()
-}
-
-/// The proposers that reach a majority and know no value. While none reaches one, all are waited for.
-fn uninformed(p: &Paxos, _: &Audit, cluster: &Cluster<Paxos>) -> Vec<NodeId> {
-    let all = (0..p.proposers).map(NodeId);
-    let is_awaited = |id: &NodeId| {
-        reaches_majority(p, cluster, *id) || !all.clone().any(|it| reaches_majority(p, cluster, it))
-    };
-    gathered(all.clone().filter(|id| learned(cluster, *id).is_none()).filter(is_awaited))
-}
-
-fn awaited(_: &Paxos, cluster: &Cluster<Paxos>, id: NodeId) -> String {
-    format!("{} does not know a chosen value", cluster.name(id))
-}
-
-/// Each proposer may have to try several times until the others wait long enough.
-fn within(p: &Paxos) -> Span {
-    (p.stagger + (p.answer_timeout + p.back_off) * 4) * p.proposers.into() + secs(1)
-}
-
-/// Nothing is sent again within an attempt, so lost messages can make it fail.
-fn retries(p: &Paxos, cluster: &Cluster<Paxos>) -> Span {
-    (p.answer_timeout + p.back_off) * cluster.network().retries(4)
-}
-
-/// A phase has to fit into the timeout, and both phases into the back-off of the other proposers.
-fn can_finish(p: &Paxos, network: Network) -> Result<(), String> {
-    network.outlasts("answer_timeout", p.answer_timeout, 1)?;
-    if p.proposers == 1 { Ok(()) } else { network.outlasts("back_off", p.back_off, 2) }
 }

@@ -225,7 +225,7 @@ impl Pattern for PhiAccrual {
         cx: &mut Cx<PhiAccrual>,
     ) {
         if let Node::Monitor(monitor) = node {
-            monitor.hear(self, from, cx);
+            monitor.on_heartbeat(self, from, cx);
         }
     }
 
@@ -233,15 +233,16 @@ impl Pattern for PhiAccrual {
         match (node, timer) {
             (Node::Monitor(monitor), Timer::Look) => {
                 cx.set_timer(Timer::Look, self.pause());
-                monitor.look(self, cx);
+                monitor.evaluate(self, cx);
             }
             (Node::Node(sent), Timer::Beat) => {
                 cx.set_timer(Timer::Beat, self.interval);
                 *sent += 1;
                 cx.send(THE_MONITOR, Message::Heartbeat);
             }
-            // These timers belong to the other role.
-            (Node::Monitor(_), Timer::Beat) | (Node::Node(_), Timer::Look) => {}
+            (Node::Monitor(_), Timer::Beat) | (Node::Node(_), Timer::Look) => {
+                cx.bug("a timer of another role expired")
+            }
         }
     }
 
@@ -275,7 +276,7 @@ impl PhiAccrual {
         Span(self.interval.0 / 10)
     }
 
-    /// φ of a node that has been silent for so long.
+    /// φ after a silence of this length.
     fn phi(&self, silence: Span, intervals: &Intervals) -> Phi {
         let (mean, deviation) = (intervals.mean(), intervals.deviation());
         let least = if self.has_minimum { self.min_deviation } else { Span::ZERO };
@@ -299,9 +300,11 @@ impl Monitor {
     }
 
     /// A heartbeat arrives: both detectors trust the node.
-    fn hear(&mut self, it: &PhiAccrual, from: NodeId, cx: &mut Cx<PhiAccrual>) {
+    fn on_heartbeat(&mut self, it: &PhiAccrual, from: NodeId, cx: &mut Cx<PhiAccrual>) {
         // Nodes come after the monitor.
-        let Some(watch) = self.list.get_mut(from.index() - 1) else { return };
+        let Some(watch) = self.list.get_mut(from.index() - 1) else {
+            return cx.bug("the sender is not monitored");
+        };
         let silence = cx.monotonic().since(watch.heard);
         let is_failure = watch.unlikely && silence > it.interval * 2;
         if !is_failure || !it.skips_failures {
@@ -316,7 +319,7 @@ impl Monitor {
     }
 
     /// Both detectors judge the silence of all nodes.
-    fn look(&mut self, it: &PhiAccrual, cx: &mut Cx<PhiAccrual>) {
+    fn evaluate(&mut self, it: &PhiAccrual, cx: &mut Cx<PhiAccrual>) {
         let alarms = self.alarms;
         for (watch, node) in self.list.iter_mut().zip(cx.nodes(NODE)) {
             let silence = cx.monotonic().since(watch.heard);

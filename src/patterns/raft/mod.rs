@@ -60,8 +60,8 @@ use server::Server;
 use snapshot::Snapshot;
 
 use crate::common::client::{Workload, numbered, parse_call};
+use crate::common::context;
 use crate::common::quorum::NodeSet;
-use crate::common::turn;
 use kernel::action::Action;
 use kernel::digest::Digest;
 use kernel::history::{Call, Key};
@@ -227,7 +227,7 @@ at 250ms crash n2
 at 400ms restart n2
 at 2s heal",
         ),
-        // Whoever writes on the side that was left behind waits for ever, and reads no more.
+        // Whoever writes on the side that was left behind waits forever, and reads no more.
         (
             "drift-margin",
             "\
@@ -278,7 +278,7 @@ pub struct Disk {
     pub serial: u32,
 }
 
-type Turn<'a, 'w> = turn::Turn<'a, 'w, Raft>;
+type Context<'a, 'w> = context::Context<'a, 'w, Raft>;
 
 impl Raft {
     /// Nodes in a list: `n0 n2 n3`.
@@ -308,7 +308,7 @@ impl Pattern for Raft {
 
     fn adjust(&mut self) -> Vec<String> {
         let Raft { nodes, voters, cabinet, .. } = *self;
-        (self.voters, self.cabinet) = (voters.min(nodes), self.spare(nodes));
+        (self.voters, self.cabinet) = (voters.min(nodes), self.failure_threshold(nodes));
         let members = self.first_config().members.len();
         let mut remarks = Vec::new();
         if voters > nodes {
@@ -316,8 +316,8 @@ impl Pattern for Raft {
                 "voters={voters} runs as voters={nodes}, because there are only {nodes} servers"
             ));
         }
-        if cabinet > self.spare(members) {
-            let spare = self.spare(members);
+        if cabinet > self.failure_threshold(members) {
+            let spare = self.failure_threshold(members);
             remarks.push(format!(
                 "cabinet={cabinet} runs as cabinet={spare} while the number of members is {members}, \
                  because only a minority may fail"
@@ -328,9 +328,9 @@ impl Pattern for Raft {
 
     fn validate(&self) -> Result<(), String> {
         if self.reads == Reads::Lease && self.tunes() {
-            let why = "A lease rests on election timeouts that stay as they are: reads=lease and \
+            let reason = "A lease rests on election timeouts that stay as they are: reads=lease and \
                        dynatune=on do not go together";
-            return Err(why.into());
+            return Err(reason.into());
         }
         Ok(())
     }
@@ -372,10 +372,10 @@ impl Pattern for Raft {
     }
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<Raft>) -> Node {
-        let turn = &mut Turn::new(self, disk, cx);
-        match turn.cx.role() {
-            SERVER => Node::Server(Server::boot(turn)),
-            _ => Node::Client(Client::boot(turn)),
+        let ctx = &mut Context::new(self, disk, cx);
+        match ctx.cx.role() {
+            SERVER => Node::Server(Server::boot(ctx)),
+            _ => Node::Client(Client::boot(ctx)),
         }
     }
 
@@ -387,26 +387,26 @@ impl Pattern for Raft {
         message: Message,
         cx: &mut Cx<Raft>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Server(it) => it.on_message(turn, from, message),
-            Node::Client(it) => it.on_message(turn, from, message),
+            Node::Server(it) => it.on_message(ctx, from, message),
+            Node::Client(it) => it.on_message(ctx, from, message),
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Raft>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Server(it) => it.on_timer(turn, timer),
-            Node::Client(it) => it.on_timer(turn, timer),
+            Node::Server(it) => it.on_timer(ctx, timer),
+            Node::Client(it) => it.on_timer(ctx, timer),
         }
     }
 
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Raft>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Server(it) => it.on_input(turn, *input),
-            Node::Client(it) => it.on_input(turn, *input),
+            Node::Server(it) => it.on_input(ctx, *input),
+            Node::Client(it) => it.on_input(ctx, *input),
         }
     }
 

@@ -1,12 +1,12 @@
-//! Reads that do not go through the log (dissertation 6.4): the leader answers from its own state
-//! once it knows that it still leads. It asks a majority (read-index), or rests on their promise
-//! not to elect anybody else for a while (lease).
+//! Reads that bypass the log (dissertation 6.4): the leader responds from its own state once it knows that it
+//! is still the leader. It confirms that with a majority (read index), or relies on their promise not to elect
+//! another leader for a while (lease).
 
 use super::log::Index;
 use super::machine::{Command, Op};
 use super::message::Reply;
 use super::server::{Role, Server, reply};
-use super::{Raft, Turn};
+use super::{Context, Raft};
 use kernel::history::Outcome;
 use pattern::prelude::*;
 
@@ -37,13 +37,12 @@ pub struct Read {
 
 impl Raft {
     /// Whether a command is answered without going through the log.
-    pub(super) fn is_read_aside(&self, op: Op) -> bool {
+    pub(super) fn bypasses_log(&self, op: Op) -> bool {
         matches!(op, Op::Get(_)) && (self.reads != Reads::Log || !self.confirms_reads)
     }
 
-    /// How long a lease lasts by the leader's clock, from the moment at which a majority was spoken
-    /// to: as long as they keep their promise, a minimum election timeout, even if this clock is as
-    /// slow and theirs as fast as the bound allows.
+    /// The length of a lease on the leader's clock, from the time when it sent a message that a majority has
+    /// acknowledged: the minimum election timeout, shortened by the worst clock drift.
     fn lease(&self) -> Span {
         let (promised, drift) = (self.election_timeout.0.0, u64::from(self.max_drift.0));
         if !self.drift_margin {
@@ -56,69 +55,72 @@ impl Raft {
 
 impl Server {
     /// The leader is asked for a value.
-    pub(super) fn read(&mut self, turn: &mut Turn, from: NodeId, command: Command) {
-        if !turn.rules.confirms_reads || self.has_lease(turn) {
-            return self.answer_read(turn, from, &command);
+    pub(super) fn read(&mut self, ctx: &mut Context, from: NodeId, command: Command) {
+        if !ctx.rules.confirms_reads || self.has_lease(ctx) {
+            return self.answer_read(ctx, from, &command);
         }
-        let Role::Leader(leader) = &mut self.role else { return };
+        let Role::Leader(leader) = &mut self.role else {
+            return ctx.cx.bug("it is not the leader");
+        };
         if leader.reads.iter().any(|it| (it.from, it.command) == (from, command)) {
             // A retry of one that waits already.
             return;
         }
-        // Nobody has heard this round yet: whoever answers it has done so after the question. And a
-        // new leader does not know what is committed until it has committed an entry of its own.
+        // A response to a new round was sent after the read began. A new leader also has to commit an entry of
+        // its own before it knows what is committed.
         leader.round += 1;
         let index = self.commit.max(leader.first_index);
         leader.reads.push(Read { command, from, index, round: leader.round });
-        for peer in self.peers(turn.cx.me()) {
-            self.append_to(turn, peer, 0);
+        for peer in self.peers(ctx.cx.me()) {
+            self.send_append(ctx, peer, 0);
         }
-        self.answer_reads(turn);
+        self.answer_reads(ctx);
     }
 
-    /// Answers the reads that nothing stands in the way of any more.
-    pub(super) fn answer_reads(&mut self, turn: &mut Turn) {
+    /// Responds to the reads whose round is confirmed and whose index is applied.
+    pub(super) fn answer_reads(&mut self, ctx: &mut Context) {
         let Role::Leader(leader) = &mut self.role else { return };
         if leader.reads.is_empty() {
             return;
         }
-        let me = turn.cx.me();
+        let me = ctx.cx.me();
         let heard = |node: NodeId| {
             if node == me { leader.round } else { leader.progress[node.index()].round }
         };
-        let confirmed = self.config.reached(turn.rules, &leader.ranking, &heard);
+        let confirmed = self.config.reached(ctx.rules, &leader.ranking, &heard);
         let ready = |it: &Read| it.round <= confirmed && it.index <= self.applied;
         let answered = gathered(leader.reads.extract_if(.., |it| ready(it)));
         for Read { from, command, .. } in answered {
-            self.answer_read(turn, from, &command);
+            self.answer_read(ctx, from, &command);
         }
     }
 
-    fn answer_read(&mut self, turn: &mut Turn, from: NodeId, command: &Command) {
-        let Op::Get(key) = command.op else { return };
+    fn answer_read(&mut self, ctx: &mut Context, from: NodeId, command: &Command) {
+        let Op::Get(key) = command.op else { return ctx.cx.bug("the command is not a read") };
         let answer = self.machine.get(key);
-        if from == turn.cx.me() {
-            self.settle(turn, command.session.number, Outcome::Done(answer));
+        if from == ctx.cx.me() {
+            self.complete_proposal(ctx, command.session.number, Outcome::Done(answer));
         } else {
-            reply(turn, from, command, Reply::Done(answer));
+            reply(ctx, from, command, Reply::Done(answer));
         }
     }
 
     /// Whether a majority has promised not to elect anybody else before now, and this server knows
     /// what is committed.
-    fn has_lease(&self, turn: &Turn) -> bool {
+    fn has_lease(&self, ctx: &Context) -> bool {
         let Role::Leader(leader) = &self.role else { return false };
-        if turn.rules.reads != Reads::Lease
+        if ctx.rules.reads != Reads::Lease
             || leader.has_handed_over
             || self.applied < leader.first_index
         {
             return false;
         }
-        let (me, now) = (turn.cx.me(), turn.cx.monotonic());
-        let spoke =
-            |node: NodeId| if node == me { now.0 } else { leader.progress[node.index()].spoke.0 };
-        let since = self.config.reached(turn.rules, &leader.ranking, &spoke);
-        since > 0 && now.0 < since + turn.rules.lease().0
+        let (me, now) = (ctx.cx.me(), ctx.cx.monotonic());
+        let acked_send_time = |node: NodeId| {
+            if node == me { now.0 } else { leader.progress[node.index()].acked_send_time.0 }
+        };
+        let since = self.config.reached(ctx.rules, &leader.ranking, &acked_send_time);
+        since > 0 && now.0 < since + ctx.rules.lease().0
     }
 }
 

@@ -81,7 +81,7 @@ fn retries(retry: &Retry) -> bool {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
     herd: Herd,
-    budgets: Table<NodeId, Spending>,
+    budgets: Table<NodeId, BudgetUse>,
     executed: Table<NodeId, Executed>,
     /// The first call that was executed twice.
     repeated: Unhashed<Option<(NodeId, u32)>>,
@@ -89,7 +89,7 @@ pub struct Audit {
 
 /// What a client has spent of its budget.
 #[derive(Clone, Copy, Debug, Default, Hash)]
-struct Spending {
+struct BudgetUse {
     /// The number of its last call when it last failed.
     calls: u32,
     /// Retries that later calls have not made up for, in millionths.
@@ -107,7 +107,7 @@ struct Executed {
     latest: Unhashed<Queue<(u32, RecordId)>>,
 }
 
-/// For so many calls of a client, the event of their execution is remembered.
+/// For this many calls of a client, the event of their execution is remembered.
 const REMEMBERED: usize = 32;
 
 impl Audit {
@@ -173,11 +173,11 @@ fn retries_spread(
     for (_, wait) in waits(cluster, id) {
         if let Some(together) = audit.herd.add((cluster.now, cluster.record), length, wait) {
             let (name, others) = (cluster.name(id), together - 1);
-            let why = format!(
+            let reason = format!(
                 "{name} retries together with {others} other calls: all failed within {length}, and wait for \
                  about {wait}"
             );
-            return cluster.suspect_since(why, audit.herd.first());
+            return cluster.suspect_since(reason, audit.herd.first());
         }
     }
     Ok(())
@@ -208,11 +208,11 @@ fn retries_budgeted(
         return Ok(());
     }
     let Retry { reserve, share, .. } = *retry;
-    let spending = audit.budgets.get_or_insert_with(id, Spending::default);
+    let spending = audit.budgets.get_or_insert_with(id, BudgetUse::default);
     let calls = cluster.disk(id).counter;
     let earned = u64::from(calls - spending.calls) * u64::from(share.0);
     let debt = spending.debt.saturating_sub(earned) + waits(cluster, id).count() as u64 * TOKEN;
-    *spending = Spending { calls, debt };
+    *spending = BudgetUse { calls, debt };
     cluster.refute((debt > u64::from(reserve) * TOKEN).then_some(id), |id| {
         format!("{} makes more retries than {reserve} plus {share} of its calls", cluster.name(id))
     })
@@ -231,7 +231,8 @@ fn effect_once(_: &Retry, audit: &mut Audit, cluster: &Cluster<Retry>, id: NodeI
         if all[word] & bit > 0 {
             audit.repeated = Unhashed(Some((*client, *call)));
             let [server, client] = [id, *client].map(|it| cluster.name(it));
-            let first = latest.0.iter().find(|(number, _)| number == call).map(|(_, first)| *first);
+            let first =
+                latest.0.iter().find(|(request_id, _)| request_id == call).map(|(_, first)| *first);
             return cluster
                 .suspect_since(format!("{server} executes call {call} of {client} twice"), first);
         }

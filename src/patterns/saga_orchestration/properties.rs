@@ -8,7 +8,7 @@
 use super::client::in_words;
 use super::message::Kind;
 use super::service::Effect;
-use super::{Part, Saga, SagaOrchestration, THE_ORCHESTRATOR, Timer};
+use super::{RoleState, Saga, SagaOrchestration, THE_ORCHESTRATOR, Timer};
 use crate::common::checked::Checked;
 use kernel::ids::{OpId, RecordId};
 use kernel::table::Table;
@@ -87,7 +87,7 @@ properties! {
 /// What the checks remember of the run. A lost disk takes none of it away.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
-    sagas: Table<Saga, Whole>,
+    sagas: Table<Saga, SagaAudit>,
     /// The sagas that have begun and have not ended.
     open: Table<Saga, ()>,
     /// How much of each service's ledger was read.
@@ -102,7 +102,7 @@ pub struct Audit {
 
 /// A saga as a whole. Sets of steps are bits.
 #[derive(Clone, Copy, Debug, Default, Hash)]
-struct Whole {
+struct SagaAudit {
     /// The steps in effect.
     there: u8,
     /// The steps that were ever taken, and those that were ever undone.
@@ -126,8 +126,8 @@ impl Audit {
     pub(super) fn observe(&mut self, p: &SagaOrchestration, cluster: &Cluster, id: NodeId) {
         self.entries.clear();
         self.lost.clear();
-        if let Some(place) = p.step(id) {
-            self.read_ledger(cluster, id, 1 << place);
+        if let Some(index) = p.step(id) {
+            self.read_ledger(cluster, id, 1 << index);
         }
         for step in steps(cluster, id) {
             match *step {
@@ -152,7 +152,7 @@ impl Audit {
                 Step::Executed(_) | Step::Looked(..) => {}
             }
         }
-        if let Some(Part::Client(client)) = cluster.node(id).map(|node| &node.part)
+        if let Some(RoleState::Client(client)) = cluster.node(id).map(|node| &node.role)
             && cluster.expired(Timer::Request(Saga(0)))
         {
             self.failed = client.given_up.0;
@@ -179,18 +179,18 @@ impl Audit {
         }
     }
 
-    fn whole(&mut self, saga: Saga) -> &mut Whole {
-        self.sagas.get_or_insert_with(saga, Whole::default)
+    fn whole(&mut self, saga: Saga) -> &mut SagaAudit {
+        self.sagas.get_or_insert_with(saga, SagaAudit::default)
     }
 
-    fn of(&self, saga: Saga) -> Whole {
+    fn of(&self, saga: Saga) -> SagaAudit {
         self.sagas.get(&saga).copied().unwrap_or_default()
     }
 }
 
 /// What the event did.
 fn steps<'a>(cluster: &'a Cluster, id: NodeId) -> &'a [Step] {
-    cluster.node(id).map_or(&[], |node| &node.steps.0)
+    cluster.node(id).map_or(&[], |node| node.steps())
 }
 
 /// The sagas that the event has ended.
@@ -230,17 +230,17 @@ fn all_or_nothing(
 ) -> Verdict {
     let changed = audit.entries.iter().map(|it| it.saga).chain(audit.lost.iter().copied());
     for saga in changed.chain(ended(cluster, id)) {
-        let Whole { there, ended: Some((completed, record)), .. } = audit.of(saga) else {
+        let SagaAudit { there, ended: Some((completed, record)), .. } = audit.of(saga) else {
             continue;
         };
         let wrong = if completed { there ^ ((1 << p.length()) - 1) } else { there };
         if wrong != 0 {
             let wrong = blamed(p, cluster, wrong);
-            let why = match completed {
+            let reason = match completed {
                 true => format!("{saga} has ended as completed, and lacks: {wrong}"),
                 false => format!("{saga} has ended as compensated, and has not undone: {wrong}"),
             };
-            return cluster.suspect_since(why, Some(record));
+            return cluster.suspect_since(reason, Some(record));
         }
     }
     Ok(())
@@ -255,8 +255,8 @@ fn exactly_once(
 ) -> Verdict {
     cluster.refute(
         audit.entries.iter().find(|it| it.is_repeated).zip(p.step(id)),
-        |(entry, place)| {
-            let service = &p.services()[usize::from(place)];
+        |(entry, index)| {
+            let service = &p.services()[usize::from(index)];
             let what = if entry.undoes { service.undo } else { service.step };
             format!("{} had “{what}” of {} twice", cluster.name(id), entry.saga)
         },
@@ -270,10 +270,10 @@ fn reverse_order(
     cluster: &Cluster,
     id: NodeId,
 ) -> Verdict {
-    let Some(place) = p.step(id) else { return Ok(()) };
+    let Some(index) = p.step(id) else { return Ok(()) };
     let undone = audit.entries.iter().filter(|it| it.undoes);
     let mut later =
-        undone.map(|it| (it.saga, audit.of(it.saga).there >> (place + 1) << (place + 1)));
+        undone.map(|it| (it.saga, audit.of(it.saga).there >> (index + 1) << (index + 1)));
     cluster.refute(later.find(|(_, later)| *later != 0), |(saga, later)| {
         let (name, later) = (cluster.name(id), blamed(p, cluster, later));
         format!("{name} has undone its step of {saga} before {later}")
@@ -292,8 +292,9 @@ fn no_late_step(
     else {
         return Ok(());
     };
-    let why = format!("{} took its step of {saga}, which is being compensated", cluster.name(id));
-    cluster.suspect_since(why, Some(turned))
+    let reason =
+        format!("{} took its step of {saga}, which is being compensated", cluster.name(id));
+    cluster.suspect_since(reason, Some(turned))
 }
 
 /// After events of the pivot's service.
@@ -323,7 +324,7 @@ fn open(_: &SagaOrchestration, audit: &Audit, _: &Cluster) -> Vec<Saga> {
 }
 
 fn awaited(p: &SagaOrchestration, all: &Cluster, saga: Saga) -> String {
-    let stands = |id: &NodeId| all.disk(*id).effects.get(&saga).is_some_and(Effect::stands);
+    let stands = |id: &NodeId| all.disk(*id).effects.get(&saga).is_some_and(Effect::is_visible);
     let done = (0..p.length()).map(|step| p.service(step)).filter(stands);
     let done = joined(done.map(|id| all.name(id)), ", ");
     let done = if done.is_empty() { "nothing is done".into() } else { format!("done: {done}") };

@@ -1,6 +1,6 @@
 //! A running member: its probes, and what it knows of the others.
 
-use super::{Knows, Message, Metric, Opinion, Status, Swim, Target, Timer, Update, Verb};
+use super::{MemberState, Message, Metric, Opinion, Status, Swim, Target, Timer, Update, Verb};
 use kernel::rng::Rng;
 use kernel::table::Table;
 use pattern::prelude::*;
@@ -8,7 +8,7 @@ use pattern::prelude::*;
 /// A running member.
 #[derive(Clone, Debug, Hash)]
 pub struct Member {
-    pub state: Knows,
+    pub state: MemberState,
     pub incarnation: u16,
     /// Members of which it has heard something, and when. All others are alive with incarnation 0.
     pub known: Table<NodeId, (Opinion, Time)>,
@@ -32,7 +32,7 @@ impl Member {
     /// A member that starts takes all others for alive.
     pub fn new(it: &Swim, cx: &mut Cx<Swim>) -> Member {
         Member {
-            state: Knows::AllAlive,
+            state: MemberState::AllAlive,
             incarnation: 0,
             known: Table::default(),
             news: Vec::new(),
@@ -69,8 +69,8 @@ impl Member {
         }
         // The newest come first, and then one after the other.
         let count = self.news.len().min(it.piggyback.into());
-        for place in 0..count {
-            let (member, sent) = &mut self.news[place];
+        for index in 0..count {
+            let (member, sent) = &mut self.news[index];
             *sent += 1;
             let member = *member;
             let opinion = if member == cx.me() { own } else { self.opinion(member) };
@@ -91,7 +91,7 @@ impl Member {
             if status != Status::Alive && incarnation >= self.incarnation {
                 self.incarnation = incarnation.saturating_add(1);
                 cx.note(format_args!("refutes that it is {}", status.word()));
-                self.pass_on(about);
+                self.disseminate(about);
             }
             return;
         }
@@ -100,7 +100,7 @@ impl Member {
             return;
         }
         self.known.insert(about, (opinion, cx.monotonic()));
-        self.pass_on(about);
+        self.disseminate(about);
         if before.status == Status::Suspect {
             cx.cancel_timer(Timer::Suspicion(about));
         }
@@ -110,7 +110,7 @@ impl Member {
         self.update_state(cx);
     }
 
-    fn pass_on(&mut self, about: NodeId) {
+    fn disseminate(&mut self, about: NodeId) {
         self.news.retain(|(it, _)| *it != about);
         self.news.insert(0, (about, 0));
     }
@@ -118,14 +118,14 @@ impl Member {
     fn update_state(&mut self, cx: &mut Cx<Swim>) {
         let knows = |status| self.known.iter().any(|(_, (it, _))| it.status == status);
         let state = match (knows(Status::Suspect), knows(Status::Dead)) {
-            (true, _) => Knows::Suspicion,
-            (false, true) => Knows::Death,
-            (false, false) => Knows::AllAlive,
+            (true, _) => MemberState::Suspicion,
+            (false, true) => MemberState::Death,
+            (false, false) => MemberState::AllAlive,
         };
         if state != self.state {
             self.state = state;
-            cx.measure(Metric::Suspicion, (state == Knows::Suspicion).into());
-            cx.measure(Metric::Death, (state == Knows::Death).into());
+            cx.measure(Metric::Suspicion, (state == MemberState::Suspicion).into());
+            cx.measure(Metric::Death, (state == MemberState::Death).into());
         }
     }
 
@@ -188,7 +188,7 @@ impl Member {
         let rest = if it.target == Target::Random { Round::default() } else { self.round };
         let fresh = Round::random(it.members - 1, cx.rng());
         [rest, fresh].into_iter().find_map(|mut round| {
-            let mut others = round.by_ref().map(|place| it.other(cx.me(), place));
+            let mut others = round.by_ref().map(|index| it.other(cx.me(), index));
             let target = others.find(|id| self.opinion(*id).status != Status::Dead);
             self.round = round;
             target
@@ -199,7 +199,7 @@ impl Member {
     pub fn ask_others(&mut self, it: &Swim, cx: &mut Cx<Swim>) {
         let Some(target) = self.awaited else { return };
         let (me, period) = (cx.me(), self.period);
-        let others = Round::random(it.members - 1, cx.rng()).map(|place| it.other(me, place));
+        let others = Round::random(it.members - 1, cx.rng()).map(|index| it.other(me, index));
         let able = |id: &NodeId| *id != target && self.opinion(*id).status == Status::Alive;
         let relays = gathered(others.filter(able).take(it.relays.into()));
         self.asks = !relays.is_empty();
@@ -247,7 +247,7 @@ fn divisor(a: u16, b: u16) -> u16 {
 
 impl Swim {
     /// The member at a place in a round.
-    fn other(&self, me: NodeId, place: u16) -> NodeId {
-        NodeId((me.0 + 1 + place) % self.members)
+    fn other(&self, me: NodeId, index: u16) -> NodeId {
+        NodeId((me.0 + 1 + index) % self.members)
     }
 }

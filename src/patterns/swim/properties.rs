@@ -1,7 +1,7 @@
 //! The properties of SWIM: a suspected member has time to refute, and all learn who is down. A running member
 //! can still be declared dead.
 
-use super::{Knows, Opinion, Status, Swim};
+use super::{MemberState, Opinion, Status, Swim};
 use kernel::ids::RecordId;
 use kernel::table::Table;
 use pattern::prelude::*;
@@ -42,7 +42,7 @@ properties! {
 }
 
 fn has_doubts(_: &Swim, _: &Audit, all: &Cluster<Swim>, id: NodeId) -> bool {
-    all.node(id).is_some_and(|member| member.state != Knows::AllAlive)
+    all.node(id).is_some_and(|member| member.state != MemberState::AllAlive)
 }
 
 /// The member that another has declared dead in its last event.
@@ -61,8 +61,8 @@ fn time_to_refute(it: &Swim, audit: &mut Audit, all: &Cluster<Swim>, id: NodeId)
             let how = lasted.map_or("without suspecting it first".into(), |lasted| {
                 format!("after a suspicion of only {lasted}")
             });
-            let why = format!("{} declared {} dead {how}", all.name(id), all.name(dead));
-            return all.suspect_since(why, suspicion.map(|it| it.record));
+            let reason = format!("{} declared {} dead {how}", all.name(id), all.name(dead));
+            return all.suspect_since(reason, suspicion.map(|it| it.record));
         }
     }
     suspicions.retain(|about, suspicion| member.opinion(*about) == suspicion.opinion);

@@ -4,7 +4,7 @@
 use super::Tid;
 use super::message::Work;
 use super::sets::Members;
-use crate::common::spans::Context;
+use crate::common::spans::SpanContext;
 use pattern::prelude::*;
 use pattern::widget::{LogCell, LogView};
 
@@ -19,7 +19,7 @@ pub enum Record {
     Aborted(Tid),
     /// A coordinator has decided to commit, and these participants have to be told. The context is
     /// the transaction's span.
-    Commit(Tid, Members, Context),
+    Commit(Tid, Members, SpanContext),
     /// All participants have acknowledged a coordinator's commit.
     End(Tid),
 }
@@ -59,8 +59,8 @@ pub fn draw(forced: &[Record], unforced: &[Record], view: &mut NodeView) {
             Some(at) => (&unforced[at], false),
         };
         let (name, tid) = record.words();
-        let place = if committed { "on the disk" } else { "in memory, not forced" };
-        let (text, full) = (name[..3].into(), format!("{name} {tid}, {place}"));
+        let index = if committed { "on the disk" } else { "in memory, not forced" };
+        let (text, full) = (name[..3].into(), format!("{name} {tid}, {index}"));
         LogCell { term: tid.0.into(), text, full, committed }
     });
     view.widget(LogView::new(first as u64 + 1, cells));

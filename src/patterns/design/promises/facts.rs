@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use super::news;
+use super::last_event;
 use crate::Design;
 use crate::blueprint::{Blueprint, Promise};
 use kernel::ids::{NodeId, RecordId};
@@ -58,7 +58,8 @@ impl Facts {
         if cluster.is_deadline() {
             return self.expire(promise, names(), cluster, id);
         }
-        for &(fact, request, amount) in news(cluster, id).into_iter().flat_map(|it| &it.facts) {
+        for &(fact, request, amount) in last_event(cluster, id).into_iter().flat_map(|it| &it.facts)
+        {
             if !facts.contains(&fact) || amount == 0 {
                 continue;
             }
@@ -78,7 +79,7 @@ impl Facts {
             let before = *amounts;
             amounts.sums = [0, 1].map(|side| before.sums[side] + added[side]);
             let [a, b] = amounts.sums;
-            let why = match *promise {
+            let reason = match *promise {
                 // An amount of the other sign takes a fact back.
                 Promise::Once(_) if before.sums[0].signum() == added[0].signum() => {
                     format!("request {request} was {} twice", names()[0])
@@ -98,11 +99,13 @@ impl Facts {
                 }
                 _ => continue,
             };
-            let why = match before.node {
-                first if first == id => format!("{why} at {}", cluster.name(id)),
-                first => format!("{why}, at {} and at {}", cluster.name(first), cluster.name(id)),
+            let reason = match before.node {
+                first if first == id => format!("{reason} at {}", cluster.name(id)),
+                first => {
+                    format!("{reason}, at {} and at {}", cluster.name(first), cluster.name(id))
+                }
             };
-            return cluster.suspect_since(why, Some(before.record));
+            return cluster.suspect_since(reason, Some(before.record));
         }
         Ok(())
     }

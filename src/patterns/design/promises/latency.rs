@@ -7,7 +7,7 @@
 
 use std::collections::VecDeque;
 
-use super::news;
+use super::last_event;
 use crate::Design;
 use kernel::action::Ppm;
 use kernel::ids::NodeId;
@@ -15,7 +15,7 @@ use kernel::time::{Span, Time};
 use kernel::verdicts::Verdict;
 use pattern::declare::Cluster;
 
-/// Chance explains an excess of so many standard deviations, and so many requests more.
+/// The excess that chance can explain: this many standard deviations, plus this many requests.
 const CHANCE: (u128, u128) = (4, 2);
 
 /// The memory of one such promise.
@@ -91,7 +91,7 @@ impl ErrorBudget {
             self.begin(cluster);
         }
         let mut misses = if cluster.is_deadline() { self.expire(cluster) } else { 0 };
-        for &(took, ok) in news(cluster, id).into_iter().flat_map(|it| &it.answers) {
+        for &(took, ok) in last_event(cluster, id).into_iter().flat_map(|it| &it.answers) {
             misses += u64::from(self.end(cluster.monotonic(id) - took) && !ok);
         }
         if misses == 0 {

@@ -16,6 +16,25 @@ fn quoted<'a>(text: &'a str, before: &str) -> &'a str {
     rest.split('"').next().unwrap_or(rest)
 }
 
+/// Each engine, and the first version of the program that has it. Rows are only ever added.
+const ENGINES: [(u32, [u32; 3]); 2] = [(2, [0, 1, 0]), (3, [0, 2, 0])];
+
+#[test]
+fn the_version_changes_when_the_engine_does() {
+    assert!(
+        ENGINES.is_sorted_by(|a, b| a.0 < b.0 && a.1 < b.1),
+        "a new engine needs a new version"
+    );
+    let [.., (engine, first_version)] = ENGINES;
+    assert_eq!(
+        faultline::kernel::REVISION,
+        engine,
+        "add the engine to ENGINES, with a new version"
+    );
+    let version = env!("CARGO_PKG_VERSION").split('.').map(|it| it.parse::<u32>().unwrap());
+    assert!(version.ge(first_version), "raise the version in Cargo.toml to {first_version:?}");
+}
+
 #[test]
 fn wasm_bindgen_is_one_version() {
     let wanted = quoted(&read("Cargo.toml"), "\nwasm-bindgen = \"=").to_string();

@@ -1,9 +1,10 @@
 //! `cargo xtask release VERSION`: makes a commit and a tag for a release.
 //!
-//! It changes the version of the workspace, moves the unreleased entries of the changelog under the
+//! It sets the version of the workspace, moves the unreleased entries of the changelog under the
 //! new version, and records a link that later versions must open. It never pushes.
 
 use std::fs;
+use std::ops::Range;
 use std::path::Path;
 
 use crate::lock;
@@ -29,7 +30,7 @@ pub fn run(version: &str) -> Result<()> {
          Look at it:     git show v{version}\n\
          Test it:        cargo xtask test && cargo xtask soak\n\
          Publish it:     git push origin main v{version}\n\
-         The page:       cargo xtask build, then copy dist/ to the web server\n\
+         Then:           publish the draft of the release; see docs/releasing.md\n\
          Take it back:   git tag --delete v{version} && git reset --hard HEAD~1"
     );
     Ok(())
@@ -50,8 +51,7 @@ fn release(
     let scenario = scenario(&read(LANGUAGE)?)?;
     // This comes before any file is written, because it fails if the project does not compile.
     let link = format!(
-        "# {TITLE}, with the digest of its run in version {version}.\n# title {TITLE}\n\
-         https://faultline.example/{}\n",
+        "# {TITLE}, with the digest of its run in version {version}.\n# title {TITLE}\n{}\n",
         link(&scenario)?.trim()
     );
     let recorded = format!("{LINKS}/{tag}.txt");
@@ -101,17 +101,28 @@ fn git(root: &Path, args: &[&str]) -> Result<String> {
 }
 
 /// The three numbers of a version.
-fn numbers(version: &str) -> Option<[u32; 3]> {
+pub fn numbers(version: &str) -> Option<[u32; 3]> {
     let plain = |it: &str| it == "0" || !it.starts_with(['0', '+']);
     let parts: Option<Vec<u32>> =
         version.split('.').map(|it| it.parse().ok().filter(|_| plain(it))).collect();
     parts?.try_into().ok()
 }
 
-/// The manifest of the workspace with the new version.
+/// The manifest of the workspace with the new version. It may have that version already, because
+/// a change of the engine raises the version before the release.
 fn bumped(manifest: &str, version: &str) -> Result<String> {
     let wanted = numbers(version)
         .ok_or_else(|| format!("“{version}” is no version: write three numbers, like 0.2.0."))?;
+    let span = version_span(manifest)?;
+    let current = &manifest[span.clone()];
+    if numbers(current) > Some(wanted) {
+        return Err(format!("{version} is earlier than {current}, the version in {MANIFEST}."));
+    }
+    Ok(format!("{}{version}{}", &manifest[..span.start], &manifest[span.end..]))
+}
+
+/// Where the manifest of the workspace has its version.
+pub fn version_span(manifest: &str) -> Result<Range<usize>> {
     let section = "[workspace.package]\n";
     let missing = || format!("{MANIFEST} has no version below [workspace.package].");
     let start = manifest.find(section).ok_or_else(missing)? + section.len();
@@ -125,14 +136,14 @@ fn bumped(manifest: &str, version: &str) -> Result<String> {
     };
     let from = start + at.ok_or_else(missing)? + field.len();
     let current = manifest[from..].split('"').next().unwrap_or_default();
-    if numbers(current) >= Some(wanted) {
-        return Err(format!("{version} is not later than {current}, the version in {MANIFEST}."));
-    }
-    Ok(format!("{}{version}{}", &manifest[..from], &manifest[from + current.len()..]))
+    Ok(from..from + current.len())
 }
 
 /// The changelog with its unreleased entries under the version and the date.
 fn moved(changelog: &str, version: &str, date: &str) -> Result<String> {
+    if changelog.contains(&format!("\n## [{version}]")) {
+        return Err(format!("{version} is released already, as {CHANGELOG} says."));
+    }
     let (before, rest) = changelog
         .split_once(&format!("\n{UNRELEASED}\n"))
         .ok_or_else(|| format!("{CHANGELOG} has no section “{UNRELEASED}”."))?;
@@ -206,7 +217,7 @@ mod tests {
     }
 
     #[test]
-    fn a_version_is_three_numbers_and_later_than_the_last() {
+    fn a_version_is_three_numbers_and_not_earlier_than_the_current_one() {
         for version in
             ["", "1", "0.2", "v0.2.0", "0.2.0-rc.1", "0.2.x", "0.02.0", "0.+2.0", "1.2.3.4"]
         {
@@ -215,12 +226,7 @@ mod tests {
                 "{version}"
             );
         }
-        for version in ["0.0.9", "0.1.0"] {
-            assert!(
-                bumped(WORKSPACE, version).is_err_and(|it| it.contains("not later")),
-                "{version}"
-            );
-        }
+        assert!(bumped(WORKSPACE, "0.0.9").is_err_and(|it| it.contains("is earlier")));
     }
 
     #[test]
@@ -325,11 +331,19 @@ mod tests {
             lock::packages(&lock).iter().map(|it| format!("{} {}", it.name, it.version)).collect();
         assert_eq!(packages, ["part 0.2.0", "top 0.2.0"]);
         let link = repository.git(&["show", "HEAD:tests/links/v1/v0.2.0.txt"]);
-        assert!(link.ends_with(
-            "\n# title Every action of the language\nhttps://faultline.example/#1abcz&t=1s&e=1&d=0"
-        ));
-        assert!(repository.release("0.2.0").is_err_and(|it| it.contains("not later")));
+        assert!(link.ends_with("\n# title Every action of the language\n#1abcz&t=1s&e=1&d=0"));
+        assert!(repository.release("0.2.0").is_err_and(|it| it.contains("released already")));
         assert!(repository.release("0.3.0").is_err_and(|it| it.contains("lists nothing")));
+    }
+
+    #[test]
+    fn the_current_version_is_released_unless_the_changelog_has_it() {
+        let repository = Repository::new("current");
+        assert!(repository.release("0.1.0").is_err_and(|it| it.contains("released already")));
+        fs::write(repository.0.join(MANIFEST), WORKSPACE.replace("0.1.0", "0.2.0")).unwrap();
+        repository.git(&["commit", "--quiet", "--all", "--message", "Another engine"]);
+        repository.release("0.2.0").unwrap();
+        assert_eq!(repository.git(&["describe"]), "v0.2.0");
     }
 
     #[test]

@@ -8,16 +8,19 @@
 mod alike;
 mod browser;
 mod deny;
+mod dist;
 mod docs;
 mod fuzz;
 mod hashed;
 mod headers;
+mod installs;
 mod lock;
 mod page;
 mod pattern;
 mod ratios;
 mod release;
 mod sh;
+mod site;
 mod sizes;
 mod split;
 mod styles;
@@ -42,6 +45,12 @@ Usage: cargo xtask <command>
   new-pattern NAME --family FAMILY
                        write a pattern to begin with into src/patterns/NAME
   release VERSION      commit and tag a version: its number, the changelog, a link of it
+  dist [--page DIR] [--dev]
+                       pack the program, with the page inside, into target/dist; --page takes a
+                       page that is built already, --dev an unoptimised program
+  check-install archive [--page DIR] [--dev] | git
+                       install the program outside the checkout, and test it in a browser
+  site DIR [CHECKOUT]  add the built page of this or another checkout to the site in DIR
 
 What is missing is fetched into target/tools the first time.";
 
@@ -56,6 +65,13 @@ fn main() -> ExitCode {
         }),
         ["new-pattern", name, "--family", family] => pattern::create(name, family),
         ["release", version] => release::run(version),
+        ["dist", rest @ ..] => dist::Options::parse(rest).and_then(|it| dist::build(&it).map(drop)),
+        ["check-install", "archive", rest @ ..] => {
+            dist::Options::parse(rest).and_then(|options| installs::archive(&options))
+        }
+        ["check-install", "git"] => installs::git(),
+        ["site", folder] => site::run(folder.as_ref(), &sh::root()),
+        ["site", folder, checkout] => site::run(folder.as_ref(), checkout.as_ref()),
         // Trunk runs this while it builds the page.
         ["assets"] => page::add_assets(),
         ["test"] => return suites::test(suites::Extent::Everything),

@@ -13,7 +13,9 @@ use std::time::{Duration, Instant};
 
 use crate::browser;
 use crate::deny;
+use crate::dist;
 use crate::fuzz;
+use crate::installs;
 use crate::page;
 use crate::ratios::Measured;
 use crate::sh::{self, Result};
@@ -76,6 +78,8 @@ pub fn soak() -> ExitCode {
         report.check(&format!("Any {target}"), || fuzz::run(target));
     }
     report.page_and_browser_tests("soak");
+    report.check("Installation from the archive", || installs::archive(&dist::Options::default()));
+    report.check("Installation from a git URL", installs::git);
     report.benchmarks(Ratios::Compare);
     report.check("Sizes", sizes::print);
     report.check("Licences, sources, duplicates, with advisories left out", deny::thorough);

@@ -58,7 +58,7 @@ export async function start(port = 0, folder = DIST) {
 /** The file for an address, or nothing if the address is outside the page. */
 function fileFor(path, folder) {
   if (!path.startsWith(BELOW)) return null;
-  const inside = normalize(decodeURIComponent(path.slice(BELOW.length)) || "index.html");
+  const inside = normalize(decodeURIComponent(path.slice(BELOW.length)).replace(/(^|\/)$/, "$1index.html"));
   return inside.startsWith("..") ? null : join(folder, inside);
 }
 

@@ -35,7 +35,8 @@ self.addEventListener("fetch", (event) => {
   // Embedded pages are not cached, and are loaded normally.
   if (!ours || request.destination === "iframe") return;
   if (request.mode === "navigate") {
-    if (url.pathname === new URL(PAGE).pathname || url.pathname.endsWith("/index.html")) {
+    // Other releases are in folders below this one, and have service workers of their own.
+    if ([PAGE, inScope("index.html")].includes(url.origin + url.pathname)) {
       event.respondWith(page(event));
     }
   } else {

@@ -27,11 +27,7 @@ jobs:
     timeout-minutes: 240
     steps:
       - uses: actions/checkout@v4
-      - name: The oldest Rust that works
-        run: |
-          version=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
-          rustup toolchain install "$version" --profile minimal --component clippy,rustfmt --target wasm32-unknown-unknown
-          rustup default "$version"
+      - uses: ./.github/actions/rust
       - uses: actions/setup-node@v4
         with:
           node-version: 20

@@ -1,0 +1,85 @@
+# A tag becomes a draft release with archives for Linux, macOS and Windows. See docs/releasing.md.
+name: Release
+on:
+  push:
+    tags: ["v*"]
+
+permissions:
+  contents: read
+
+env:
+  CARGO_TERM_COLOR: always
+  CARGO_INCREMENTAL: 0
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  # The page is the same on all systems, so it is built and tested once.
+  page:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+      - name: The tag names the version
+        run: grep --fixed-strings --line-regexp "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
+      - uses: ./.github/actions/rust
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - run: .ci/run
+      - uses: actions/upload-artifact@v4
+        with:
+          name: page
+          path: dist
+
+  archive:
+    needs: page
+    strategy:
+      matrix:
+        # The Linux programs need the C library of the system that builds them, or a later one.
+        os: [ubuntu-22.04, ubuntu-22.04-arm, macos-latest, macos-15-intel, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    steps:
+      - name: Keep line endings, since the program contains text files
+        run: git config --global core.autocrlf false
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/rust
+      - uses: actions/download-artifact@v4
+        with:
+          name: page
+          path: dist
+      - run: cargo xtask dist --page dist
+      - name: The program serves its page
+        run: |
+          target/release/faultline open --no-browser --port 8357 &
+          server=$!
+          trap 'kill "$server"' EXIT
+          curl --fail --silent --show-error --retry 10 --retry-connrefused http://127.0.0.1:8357/ | cmp - dist/index.html
+      - uses: actions/upload-artifact@v4
+        with:
+          name: archive-${{ matrix.os }}
+          path: target/dist/faultline-*
+          if-no-files-found: error
+
+  draft:
+    needs: archive
+    runs-on: ubuntu-latest
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: archive-*
+          merge-multiple: true
+          path: archives
+      - name: Draft the release, with its section of the changelog
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          version=${GITHUB_REF_NAME#v}
+          awk -v heading="[$version]" '/^## / { inside = $2 == heading; next } inside' CHANGELOG.md > notes.md
+          gh release create "$GITHUB_REF_NAME" archives/* --draft --verify-tag --title "Faultline $version" --notes-file notes.md

@@ -9,8 +9,12 @@
 #[cfg_attr(target_arch = "wasm32", path = "parts.rs")]
 #[cfg_attr(not(target_arch = "wasm32"), path = "whole.rs")]
 mod loading;
+#[cfg(not(target_arch = "wasm32"))]
+mod value;
 
 pub use loading::{load, loaded};
+#[cfg(not(target_arch = "wasm32"))]
+pub use value::Catalogue;
 
 use pattern::Pattern;
 use pattern::declare::Info;

@@ -15,7 +15,8 @@ pub mod report;
 mod source;
 mod stamp;
 
-use std::io::{self, Read, Write};
+use std::io::{self, BufWriter, Read, Write};
+use std::process::ExitCode;
 
 use args::Args;
 use commands::{
@@ -26,6 +27,7 @@ pub use crash::silence_panics;
 use pipe::Pipe;
 
 use ::run::syntax::{shown, there_is_no};
+use catalogue::Catalogue;
 use kernel::REVISION;
 
 /// The streams that a command reads and writes.
@@ -36,6 +38,14 @@ pub struct Io<'a> {
     pub out: &'a mut dyn Write,
     /// The standard error.
     pub err: &'a mut dyn Write,
+}
+
+/// What a command works with: the patterns and the streams.
+struct Context<'a> {
+    catalogue: &'a Catalogue,
+    input: &'a mut dyn Read,
+    out: &'a mut dyn Write,
+    err: &'a mut dyn Write,
 }
 
 /// The result of a command that did not fail.
@@ -64,7 +74,7 @@ struct Command {
     help: &'static str,
     /// Its flags, and whether each has a value.
     flags: &'static [(&'static str, bool)],
-    run: fn(&Args, &mut Io) -> Result<Outcome, Failure>,
+    run: fn(&Args, &mut Context) -> Result<Outcome, Failure>,
 }
 
 /// The commands, grouped by purpose.
@@ -99,10 +109,30 @@ history cannot be; 2 a mistake in the command or in what it reads, or a bug in F
 one sentence.
 ";
 
-/// Carries out a command line, without the program's name, and returns the exit status.
+/// The whole program: runs the command in the arguments of the process on its standard streams.
+///
+/// A program with its own patterns calls this from `main`. It also calls [`silence_panics`].
+pub fn run(catalogue: &Catalogue) -> ExitCode {
+    silence_panics();
+    // An argument that is not UTF-8 matches no name, and is rejected like any other unknown one.
+    let args: Vec<String> =
+        std::env::args_os().skip(1).map(|arg| arg.to_string_lossy().into_owned()).collect();
+    let mut out = BufWriter::new(io::stdout().lock());
+    let mut io = Io { input: &mut io::stdin().lock(), out: &mut out, err: &mut io::stderr() };
+    ExitCode::from(main_with(catalogue, &args, &mut io))
+}
+
+/// Runs a command with the built-in patterns, like [`main_with`].
 pub fn main(args: &[String], io: &mut Io) -> u8 {
-    let io = &mut Io { input: io.input, out: &mut Pipe::new(io.out), err: &mut Pipe::new(io.err) };
-    let ended = dispatch(args, io).and_then(|verdict| pipe::is_closed(io.out).map(|_| verdict));
+    main_with(&Catalogue::builtin(), args, io)
+}
+
+/// Runs a command with the patterns of a catalogue, and returns the exit status. The arguments do not
+/// include the program's name.
+pub fn main_with(catalogue: &Catalogue, args: &[String], io: &mut Io) -> u8 {
+    let (out, err) = (&mut Pipe::new(io.out), &mut Pipe::new(io.err));
+    let cx = &mut Context { catalogue, input: io.input, out, err };
+    let ended = dispatch(args, cx).and_then(|verdict| pipe::is_closed(cx.out).map(|_| verdict));
     match ended {
         Ok(Outcome::Passed) => 0,
         Ok(Outcome::Failed) => 1,
@@ -110,41 +140,41 @@ pub fn main(args: &[String], io: &mut Io) -> u8 {
         Err(Failure::Output(error)) if error.kind() == io::ErrorKind::BrokenPipe => 0,
         Err(failure) => {
             // If this fails, there is still the exit status.
-            let _ = io.out.flush();
+            let _ = cx.out.flush();
             let _ = match failure {
-                Failure::Message(sentence) => writeln!(io.err, "{}", shown(&sentence)),
+                Failure::Message(sentence) => writeln!(cx.err, "{}", shown(&sentence)),
                 Failure::Reported => Ok(()),
-                Failure::Output(error) => writeln!(io.err, "The output cannot be written: {error}"),
+                Failure::Output(error) => writeln!(cx.err, "The output cannot be written: {error}"),
             };
             2
         }
     }
 }
 
-fn dispatch(args: &[String], io: &mut Io) -> Result<Outcome, Failure> {
+fn dispatch(args: &[String], cx: &mut Context) -> Result<Outcome, Failure> {
     let name = args.first().map(String::as_str).unwrap_or("--help");
     match name {
         "--help" | "-h" | "help" => {
             if let Some(name) = args.get(1) {
-                return help(find(name)?, io);
+                return help(find(name)?, cx);
             }
-            overview(io)
+            overview(cx)
         }
         "--version" | "-V" => {
-            writeln!(io.out, "faultline {}, engine {REVISION}", env!("CARGO_PKG_VERSION"))?;
+            writeln!(cx.out, "faultline {}, engine {REVISION}", env!("CARGO_PKG_VERSION"))?;
             Ok(Outcome::Passed)
         }
         _ => {
             let command = find(name)?;
             let args = Args::parse(&args[1..], command.flags)?;
             if args.has("--help") {
-                return help(command, io);
+                return help(command, cx);
             }
             let name = || match args.rest.as_slice() {
                 [] => command.name.into(),
                 given => given.iter().map(|it| source::name(it)).collect::<Vec<_>>().join(" and "),
             };
-            crash::guard(name, || (command.run)(&args, io))
+            crash::guard(name, || (command.run)(&args, cx))
         }
     }
 }
@@ -159,21 +189,21 @@ fn find(name: &str) -> Result<&'static Command, Failure> {
     })
 }
 
-fn overview(io: &mut Io) -> Result<Outcome, Failure> {
-    write!(io.out, "{INTRODUCTION}")?;
+fn overview(cx: &mut Context) -> Result<Outcome, Failure> {
+    write!(cx.out, "{INTRODUCTION}")?;
     for (purpose, commands) in COMMANDS {
-        writeln!(io.out, "\n{purpose}")?;
+        writeln!(cx.out, "\n{purpose}")?;
         for command in *commands {
-            writeln!(io.out, "  {:<13} {}", command.name, command.summary)?;
+            writeln!(cx.out, "  {:<13} {}", command.name, command.summary)?;
         }
     }
-    write!(io.out, "{SOURCES}")?;
+    write!(cx.out, "{SOURCES}")?;
     Ok(Outcome::Passed)
 }
 
-fn help(command: &Command, io: &mut Io) -> Result<Outcome, Failure> {
-    writeln!(io.out, "{}\n\nUsage: faultline {}", command.summary, command.usage)?;
-    write!(io.out, "\n{}", command.help)?;
+fn help(command: &Command, cx: &mut Context) -> Result<Outcome, Failure> {
+    writeln!(cx.out, "{}\n\nUsage: faultline {}", command.summary, command.usage)?;
+    write!(cx.out, "\n{}", command.help)?;
     Ok(Outcome::Passed)
 }
 

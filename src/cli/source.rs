@@ -4,12 +4,9 @@ use std::fs;
 use std::io::Read;
 
 use super::args::Args;
-use super::{Failure, Io, stamp};
+use super::{Context, Failure, stamp};
 
-#[cfg(test)]
-use crate::crash::tests::PATTERNS;
-#[cfg(not(test))]
-use catalogue::ALL as PATTERNS;
+use catalogue::Catalogue;
 use run::entry::Entry;
 use run::syntax::shown;
 use scenario::link::{Link, LinkTarget, fragment};
@@ -32,7 +29,7 @@ pub const BRANCH: (&str, bool) = ("--branch", true);
 impl Source {
     /// The branch that the flag selects, or else the link; the trunk if neither does. If the link
     /// selects a branch that does not exist, this prints a warning and returns the trunk.
-    pub fn branch(&self, args: &Args, io: &mut Io) -> Result<BranchId, Failure> {
+    pub fn branch(&self, args: &Args, cx: &mut Context) -> Result<BranchId, Failure> {
         if let Some(branch) = self.named(args, BRANCH.0)? {
             return Ok(branch);
         }
@@ -40,7 +37,7 @@ impl Source {
         match linked.map(|word| self.scenario.find(word)) {
             Some(Ok(branch)) => Ok(branch),
             Some(Err(sentence)) => {
-                writeln!(io.err, "{}: {sentence}", self.name)?;
+                writeln!(cx.err, "{}: {sentence}", self.name)?;
                 Ok(BranchId::Trunk)
             }
             None => Ok(BranchId::Trunk),
@@ -48,8 +45,8 @@ impl Source {
     }
 
     /// The scenario of the branch that the flag or the link selects, and its name in messages.
-    pub fn chosen(&self, args: &Args, io: &mut Io) -> Result<(String, Scenario), Failure> {
-        let (name, scenario) = self.scenario(self.branch(args, io)?);
+    pub fn chosen(&self, args: &Args, cx: &mut Context) -> Result<(String, Scenario), Failure> {
+        let (name, scenario) = self.scenario(self.branch(args, cx)?);
         Ok((name, scenario.clone()))
     }
 
@@ -72,24 +69,24 @@ impl Source {
 }
 
 /// Reads a scenario from a file, a link, or `-`.
-pub fn read(argument: &str, io: &mut Io) -> Result<Source, Failure> {
+pub fn read(argument: &str, cx: &mut Context) -> Result<Source, Failure> {
     if is_link(argument) {
-        return open(argument, io);
+        return open(argument, cx);
     }
-    let scenario = read_first(argument, io)?.parse(argument)?;
+    let scenario = read_first(argument, cx)?.parse(argument, cx.catalogue)?;
     Ok(Source { name: shown(argument), scenario, moment: None, differs: false })
 }
 
 /// The text of a scenario. Golden files have one above the line ---, and the expected output below.
-fn read_first(argument: &str, io: &mut Io) -> Result<Part, Failure> {
+fn read_first(argument: &str, cx: &mut Context) -> Result<Part, Failure> {
     let text =
-        read_text(argument, io, limits::TEXT_BYTES as u64, "256 KiB, the limit for scenarios")?;
+        read_text(argument, cx, limits::TEXT_BYTES as u64, "256 KiB, the limit for scenarios")?;
     Ok(parts(&text).swap_remove(0))
 }
 
 /// The text of a scenario, which may have names in place of values, and its name in messages.
-pub fn read_template(argument: &str, io: &mut Io) -> Result<(String, String), Failure> {
-    Ok((shown(argument), read_first(argument, io)?.text))
+pub fn read_template(argument: &str, cx: &mut Context) -> Result<(String, String), Failure> {
+    Ok((shown(argument), read_first(argument, cx)?.text))
 }
 
 /// The scenario for a search or an exploration: a given one, or one that is made for the pattern
@@ -97,16 +94,16 @@ pub fn read_template(argument: &str, io: &mut Io) -> Result<(String, String), Fa
 pub fn subject(
     given: &str,
     args: &Args,
-    io: &mut Io,
+    cx: &mut Context,
     of_pattern: impl FnOnce(&'static Entry) -> Result<Scenario, ScriptError>,
 ) -> Result<Scenario, Failure> {
-    let mut scenario = match PATTERNS.iter().find(|entry| entry.info.id == given) {
+    let mut scenario = match cx.catalogue.get(given) {
         // A pattern has no branches.
         Some(_) if args.has(BRANCH.0) => {
             return Err(format!("{given} is a pattern: {} needs a scenario", BRANCH.0).into());
         }
         Some(entry) => of_pattern(entry).map_err(|error| format!("{given}: {error}"))?,
-        None => read(given, io)?.chosen(args, io)?.1,
+        None => read(given, cx)?.chosen(args, cx)?.1,
     };
     for guard in args.value("--without").into_iter().flat_map(|list| list.split(',')) {
         scenario.set_safeguard(guard, false)?;
@@ -115,13 +112,13 @@ pub fn subject(
 }
 
 /// Opens a link, and warns of each of its runs that differs from the one that it was made with.
-pub fn open(address: &str, io: &mut Io) -> Result<Source, Failure> {
+pub fn open(address: &str, cx: &mut Context) -> Result<Source, Failure> {
     let fragment = fragment(address).unwrap_or(address);
     let Link { text, moment } = Link::decode(fragment).map_err(|error| error.to_string())?;
-    let scenario = parse(&text, "link", 0)?;
+    let scenario = parse(&text, "link", 0, cx.catalogue)?;
     let first = stamp::of_first(&scenario, moment.as_ref());
-    for warning in first.iter().chain(&stamp::of_second(fragment, moment.as_ref())) {
-        writeln!(io.err, "link: warning: {warning}")?;
+    for warning in first.iter().chain(&stamp::of_second(fragment, moment.as_ref(), cx.catalogue)) {
+        writeln!(cx.err, "link: warning: {warning}")?;
     }
     Ok(Source { name: "link".into(), scenario, moment, differs: first.is_some() })
 }
@@ -136,8 +133,8 @@ pub struct Part {
 const BATCH_BYTES: u64 = 64 << 20;
 
 /// Reads several scenarios from a file or `-`, with lines `---` between them.
-pub fn batch(argument: &str, io: &mut Io) -> Result<Vec<Part>, Failure> {
-    Ok(parts(&read_text(argument, io, BATCH_BYTES, "64 MiB, the limit for batches")?))
+pub fn batch(argument: &str, cx: &mut Context) -> Result<Vec<Part>, Failure> {
+    Ok(parts(&read_text(argument, cx, BATCH_BYTES, "64 MiB, the limit for batches")?))
 }
 
 /// The parts of a text between lines `---`; at least one.
@@ -156,14 +153,19 @@ fn parts(text: &str) -> Vec<Part> {
 
 impl Part {
     /// Reads the scenario.
-    pub fn parse(&self, name: &str) -> Result<Scenario, Failure> {
-        parse(&self.text, name, self.before)
+    pub fn parse(&self, name: &str, catalogue: &Catalogue) -> Result<Scenario, Failure> {
+        parse(&self.text, name, self.before, catalogue)
     }
 }
 
 /// Reads a scenario; errors have their position as `name:line:column`.
-pub fn parse(text: &str, name: &str, before: u32) -> Result<Scenario, Failure> {
-    Scenario::parse(text, PATTERNS).map_err(|error| {
+pub fn parse(
+    text: &str,
+    name: &str,
+    before: u32,
+    catalogue: &Catalogue,
+) -> Result<Scenario, Failure> {
+    Scenario::parse(text, catalogue.entries()).map_err(|error| {
         let (line, column) = (error.line + before, error.column);
         Failure::Message(format!("{name}:{line}:{column}: {}", error.message))
     })
@@ -173,21 +175,21 @@ pub fn parse(text: &str, name: &str, before: u32) -> Result<Scenario, Failure> {
 const HISTORY_BYTES: u64 = 256 << 20;
 
 /// Reads a history of another system's clients from a file or `-`.
-pub fn read_history(argument: &str, io: &mut Io) -> Result<String, Failure> {
-    read_text(argument, io, HISTORY_BYTES, "256 MiB, the limit for histories")
+pub fn read_history(argument: &str, cx: &mut Context) -> Result<String, Failure> {
+    read_text(argument, cx, HISTORY_BYTES, "256 MiB, the limit for histories")
 }
 
 /// Reads a diagram, a Compose file or a trace from a file or `-`.
-pub fn read_architecture(argument: &str, io: &mut Io) -> Result<String, Failure> {
+pub fn read_architecture(argument: &str, cx: &mut Context) -> Result<String, Failure> {
     let bytes = import::limits::TRACE_BYTES as u64;
-    read_text(argument, io, bytes, "16 MiB, the limit for traces")
+    read_text(argument, cx, bytes, "16 MiB, the limit for traces")
 }
 
 /// The text of a file or of `-`, of so many bytes at most; `limit` says in words what that is.
-fn read_text(argument: &str, io: &mut Io, bytes: u64, limit: &str) -> Result<String, Failure> {
+fn read_text(argument: &str, cx: &mut Context, bytes: u64, limit: &str) -> Result<String, Failure> {
     let mut text = Vec::new();
     let read = if argument == "-" {
-        io.input.take(bytes + 1).read_to_end(&mut text)
+        cx.input.take(bytes + 1).read_to_end(&mut text)
     } else {
         let file = fs::File::open(argument);
         let file = file.map_err(|error| format!("{argument} cannot be opened: {error}"))?;

@@ -1,5 +1,6 @@
 //! Compares the runs of a link with the digests that it recorded when it was made.
 
+use catalogue::Catalogue;
 use kernel::REVISION;
 use kernel::time::Time;
 use scenario::link::{ComparedScenario, LinkTarget, Stamp};
@@ -14,11 +15,15 @@ pub fn of_first(scenario: &Scenario, moment: Option<&LinkTarget>) -> Option<Stri
 }
 
 /// The same for the second scenario of a comparison in a fragment.
-pub fn of_second(fragment: &str, moment: Option<&LinkTarget>) -> Option<String> {
+pub fn of_second(
+    fragment: &str,
+    moment: Option<&LinkTarget>,
+    catalogue: &Catalogue,
+) -> Option<String> {
     let LinkTarget { at, stamp, .. } = moment?;
     let second = ComparedScenario::read(fragment).ok()??;
     let stamp = Stamp { engine: (*stamp)?.engine, digest: second.digest? };
-    let scenario = Scenario::parse(&second.text, catalogue::ALL).ok()?;
+    let scenario = Scenario::parse(&second.text, catalogue.entries()).ok()?;
     warning("the second run", &scenario, second.branch.as_deref(), *at, stamp)
 }
 

@@ -6,7 +6,7 @@ use super::run::{self, RECORDS, UNTIL};
 use crate::args::{Args, JSON};
 use crate::parallel::{self, Enough};
 use crate::source::{self, Part, Source};
-use crate::{Command, Failure, Io, Outcome, crash, report};
+use crate::{Command, Context, Failure, Outcome, crash, report};
 use ::run::Sim;
 use ::run::assessment::{Assessment, PropertyResult, count};
 use ::run::syntax::shown;
@@ -67,22 +67,22 @@ The digest covers all records up to the end of the run. It has 16 hexadecimal di
     run: digest,
 };
 
-fn check(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
+fn check(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     let (mut verdict, mut refused) = (Outcome::Passed, false);
     // After an error, the other scenarios are checked all the same, so that a build server reports all
     // errors at once.
-    let mut refuse = |failure: Failure, io: &mut Io| match failure {
+    let mut refuse = |failure: Failure, cx: &mut Context| match failure {
         Failure::Message(sentence) => {
             refused = true;
-            Ok(writeln!(io.err, "{}", shown(&sentence))?)
+            Ok(writeln!(cx.err, "{}", shown(&sentence))?)
         }
         failure => Err(failure),
     };
     let mut sources = Vec::new();
     for argument in args.some("a scenario to check")? {
-        match source::read(argument, io).and_then(|it| Ok((branches(&it, args)?, it))) {
+        match source::read(argument, cx).and_then(|it| Ok((branches(&it, args)?, it))) {
             Ok(source) => sources.push(source),
-            Err(failure) => refuse(failure, io)?,
+            Err(failure) => refuse(failure, cx)?,
         }
     }
     let runs = sources.iter().flat_map(|(ids, source)| ids.iter().map(move |id| (source, *id)));
@@ -93,14 +93,14 @@ fn check(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
         check.stopped.map_or(Ok(passed), |sentence| Err(sentence.into()))
     };
     in_parallel(&runs.collect::<Vec<_>>(), check, |out, passed| {
-        io.out.write_all(out)?;
+        cx.out.write_all(out)?;
         match passed {
             Ok(true) => Ok(()),
             Ok(false) => {
                 verdict = Outcome::Failed;
                 Ok(())
             }
-            Err(failure) => refuse(failure, io),
+            Err(failure) => refuse(failure, cx),
         }
     })?;
     if refused { Err(Failure::Reported) } else { Ok(verdict) }
@@ -232,40 +232,41 @@ impl<'a> Named<'a> {
     }
 }
 
-fn digest(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
+fn digest(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     if args.has("--batch") {
-        return batch(args, io);
+        return batch(args, cx);
     }
     let mut sources = Vec::new();
     for argument in args.some("a scenario")? {
-        let source = source::read(argument, io)?;
-        sources.push((source.branch(args, io)?, source));
+        let source = source::read(argument, cx)?;
+        sources.push((source.branch(args, cx)?, source));
     }
     let digest = |(branch, source): &(BranchId, Source), out: &mut Vec<u8>| {
         print_digest(&Named::of(source, *branch), args, out)
     };
-    in_parallel(&sources, digest, |out, result| result.and_then(|()| print_now(out, io)))?;
+    in_parallel(&sources, digest, |out, result| result.and_then(|()| print_now(out, cx)))?;
     Ok(Outcome::Passed)
 }
 
-fn batch(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
+fn batch(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     if args.has(source::BRANCH.0) {
         return Err("The flags --batch and --branch do not go together".to_string().into());
     }
     let file = args.one("a file with scenarios, or -")?;
+    let catalogue = cx.catalogue;
     let digest = |part: &Part, out: &mut Vec<u8>| {
-        let scenario = &part.parse(file)?;
+        let scenario = &part.parse(file, catalogue)?;
         print_digest(&Named { name: file.into(), file, branch: None, scenario }, args, out)
     };
-    let parts = source::batch(file, io)?;
-    in_parallel(&parts, digest, |out, result| result.and_then(|()| print_now(out, io)))?;
+    let parts = source::batch(file, cx)?;
+    in_parallel(&parts, digest, |out, result| result.and_then(|()| print_now(out, cx)))?;
     Ok(Outcome::Passed)
 }
 
 /// Prints a digest; fails if the reader has closed the output, so that no more are computed.
-fn print_now(digest: &[u8], io: &mut Io) -> Result<(), Failure> {
-    io.out.write_all(digest)?;
-    Ok(io.out.flush()?)
+fn print_now(digest: &[u8], cx: &mut Context) -> Result<(), Failure> {
+    cx.out.write_all(digest)?;
+    Ok(cx.out.flush()?)
 }
 
 fn print_digest(run: &Named, args: &Args, out: &mut dyn Write) -> Result<(), Failure> {

@@ -8,7 +8,7 @@ use std::fmt;
 use serde::Serialize;
 
 use crate::args::{Args, JSON};
-use crate::{Command, Failure, Io, Outcome, source};
+use crate::{Command, Context, Failure, Outcome, source};
 use check::history::Value;
 use check::import::edn;
 use check::import::pairing::Recorded;
@@ -87,7 +87,7 @@ const MODELS: &[(&str, Checker)] = &[
     ("long-fork", Checker::Other(|it, _| long_fork::judge(it))),
 ];
 
-fn check_history(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
+fn check_history(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     let file = args.one("a file with a history, or -")?;
     let (model, checker) = super::named(args, "--model", MODELS, |(name, _)| name)?;
     let total = args
@@ -103,7 +103,7 @@ fn check_history(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
         return Err(format!("{flag} is for the models list-append and rw-register").into());
     }
     let in_file = |reason| format!("{file}: {reason}");
-    let recorded = edn::recorded(&source::read_history(file, io)?).map_err(in_file)?;
+    let recorded = edn::recorded(&source::read_history(file, cx)?).map_err(in_file)?;
     let answer = match checker {
         _ if recorded.is_empty() => {
             let unknown = Some("there is no operation of a client in the history".into());
@@ -118,10 +118,10 @@ fn check_history(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
         }
     };
     if args.has(JSON.0) {
-        serde_json::to_writer(&mut *io.out, &answer).map_err(std::io::Error::from)?;
-        writeln!(io.out)?;
+        serde_json::to_writer(&mut *cx.out, &answer).map_err(std::io::Error::from)?;
+        writeln!(cx.out)?;
     } else {
-        write!(io.out, "{answer}")?;
+        write!(cx.out, "{answer}")?;
     }
     Ok(if answer.verdict == "valid" { Outcome::Passed } else { Outcome::Failed })
 }

@@ -7,7 +7,7 @@ use super::run::{self, RECORDS, time};
 use crate::args::Args;
 use crate::output::{OUTPUT, OutputFile};
 use crate::source::{self, Source};
-use crate::{Command, Failure, Io, Outcome, pipe};
+use crate::{Command, Context, Failure, Outcome, pipe};
 use ::run::syntax::there_is_no;
 use export::{BYTES_MAX, Counted, Excerpt, FORMATS, Format, Subject};
 use kernel::time::Time;
@@ -28,7 +28,7 @@ The output only depends on the scenario: it always has the same bytes.
                  mermaid   a sequence diagram for Markdown on GitHub, GitLab and in many wikis
                  plantuml  the same sequence diagram for PlantUML
                  perfetto  a timeline for https://ui.perfetto.dev, in the format of Chrome traces
-                 shiviz    a log with vector clocks for https://bestchai.bitbucket.io/shiviz
+                 shiviz    a log with vector clocks for https://bestchai.bitbucket.cx/shiviz
                  otlp      clients' operations, or the nodes' own spans, as OpenTelemetry traces
                  jepsen    clients' operations as a history for Knossos and other checkers
                  jsonl     all records, one JSON object per line, like `run --json`
@@ -62,22 +62,22 @@ In a history, keys that were never written have the value :absent:
     run: export,
 };
 
-fn export(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
+fn export(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     let argument = args.one("a scenario to export")?;
     let format = format(args)?;
     let file = args.value(OUTPUT.0).map(|path| OutputFile::new(path, argument)).transpose()?;
-    let source = source::read(argument, io)?;
-    let (name, scenario) = source.scenario(source.branch(args, io)?);
+    let source = source::read(argument, cx)?;
+    let (name, scenario) = source.scenario(source.branch(args, cx)?);
     let window = Window::of(args, format, &source, scenario)?;
     let mut sim = run::start(args, scenario, &name, false)?;
     let ending = window.end.reach(sim.as_mut()).map_err(|reason| run::stopped(&name, &reason))?;
-    let edited = stories::is_edited(scenario, catalogue::loaded());
+    let edited = stories::is_edited(scenario, cx.catalogue.entries());
     let excerpt = Excerpt::new(sim.as_mut(), scenario, window.from).edited(edited);
     let mut excerpt = excerpt.ending(&window.end, Some(&ending));
     if let Some(sentence) = excerpt.refusal(format) {
         return Err(format!("{name}: {sentence}").into());
     }
-    let Io { out, err, .. } = io;
+    let Context { out, err, .. } = cx;
     let mut warn = || match format.id {
         "shiviz" => writeln!(
             err,

@@ -2,7 +2,7 @@
 //! trace.
 
 use crate::args::Args;
-use crate::{Command, Failure, Io, Outcome, source};
+use crate::{Command, Context, Failure, Outcome, source};
 use ::compare::services::{Service, services};
 use ::import::Imported;
 use ::run::syntax::shown;
@@ -39,27 +39,27 @@ const COMPARE: (&str, bool) = ("--compare", false);
 /// How long the design of a trace runs for a comparison.
 const COMPARED: Time = Time(120_000_000);
 
-fn import(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
+fn import(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     let file = args.one("a diagram, a Compose file or a trace, or -")?;
-    let text = source::read_architecture(file, io)?;
+    let text = source::read_architecture(file, cx)?;
     if text.starts_with("faultline ") && args.has(COMPARE.0) {
-        return compare(file, &text, io);
+        return compare(file, &text, cx);
     }
     let Imported { scenario, remarks } =
         ::import::import(&text).map_err(|sentence| format!("{file}: {sentence}"))?;
     for sentence in &remarks {
-        writeln!(io.err, "{}", shown(sentence))?;
+        writeln!(cx.err, "{}", shown(sentence))?;
     }
     if args.has(COMPARE.0) {
-        return compare(file, &scenario, io);
+        return compare(file, &scenario, cx);
     }
-    write!(io.out, "{scenario}")?;
+    write!(cx.out, "{scenario}")?;
     Ok(Outcome::Passed)
 }
 
 /// Prints how long the services take in the trace and in a run of the design.
-fn compare(file: &str, text: &str, io: &mut Io) -> Result<Outcome, Failure> {
-    let scenario = source::parse(text, file, 0)?;
+fn compare(file: &str, text: &str, cx: &mut Context) -> Result<Outcome, Failure> {
+    let scenario = source::parse(text, file, 0, cx.catalogue)?;
     let mut sim = scenario.start().map_err(|reason| format!("{file}: {reason}"))?;
     // A busy design reaches the maximum number of records earlier, which is long enough too.
     let _ = sim.seek(COMPARED);
@@ -70,21 +70,21 @@ fn compare(file: &str, text: &str, io: &mut Io) -> Result<Outcome, Failure> {
         );
     }
     writeln!(
-        io.out,
+        cx.out,
         "{:<16}  {:>11}  {:>11}  {:>11}  {:>11}",
         "service", "trace: 50 %", "run", "trace: 95 %", "run"
     )?;
     for service in &services {
-        write!(io.out, "{:<16}", service.name)?;
+        write!(cx.out, "{:<16}", service.name)?;
         for time in service.times().into_iter().flatten() {
             // Tenths of milliseconds are enough.
             let time = time.map(|time| Span((time.0 + 50) / 100 * 100).to_string());
-            write!(io.out, "  {:>11}", time.as_deref().unwrap_or("-"))?;
+            write!(cx.out, "  {:>11}", time.as_deref().unwrap_or("-"))?;
         }
-        writeln!(io.out)?;
+        writeln!(cx.out)?;
     }
     for finding in services.iter().filter_map(Service::finding) {
-        writeln!(io.out, "{finding}.")?;
+        writeln!(cx.out, "{finding}.")?;
     }
     Ok(Outcome::Passed)
 }

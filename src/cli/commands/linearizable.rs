@@ -8,7 +8,7 @@ use std::io::IsTerminal;
 use serde::Serialize;
 
 use crate::args::{Args, JSON};
-use crate::{Command, Failure, Io, Outcome, source};
+use crate::{Command, Context, Failure, Outcome, source};
 use check::history::{self, Call, NEVER, Operation, Value};
 use check::import;
 use check::import::History;
@@ -153,7 +153,7 @@ fn verdict_of<M: check::model::Model + Clone>(
 /// The steps of a search if nothing is said.
 const STEPS: u64 = 5_000_000;
 
-fn linearizable(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
+fn linearizable(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     let file = args.one("a file with a history, or -")?;
     let model = super::named(args, "--model", MODELS, |model| model.name)?;
     let (format, read) = super::named(args, "--format", FORMATS, |(name, _)| name)?;
@@ -161,7 +161,7 @@ fn linearizable(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
         None => STEPS,
         Some(given) => given.parse().map_err(|_| format!("--steps: “{given}” is no number"))?,
     };
-    let text = source::read_history(file, io)?;
+    let text = source::read_history(file, cx)?;
     // Only in a history of many objects are pairs taken for keys with values.
     let keyed = model.name == "kv" && matches!(*format, "edn" | "json");
     let read = if keyed { import::edn::read_keyed } else { *read };
@@ -175,18 +175,18 @@ fn linearizable(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
     let mut written = Ok(());
     let verdict = (model.verdict_of)(&history, steps, &mut |reached| {
         if shown && written.is_ok() && reached.steps >= 1 << 20 {
-            written = writeln!(io.err, "{}", so_far(reached));
+            written = writeln!(cx.err, "{}", so_far(reached));
         }
     });
     written?;
     let notes = notes(&verdict, &history.operations);
     if args.has(JSON.0) {
         let row = Row::of(&verdict, &history.operations, notes);
-        serde_json::to_writer(&mut *io.out, &row).map_err(std::io::Error::from)?;
-        writeln!(io.out)?;
+        serde_json::to_writer(&mut *cx.out, &row).map_err(std::io::Error::from)?;
+        writeln!(cx.out)?;
     } else {
-        write!(io.out, "{}", in_text(&verdict, &history.operations))?;
-        notes.iter().try_for_each(|note| writeln!(io.out, "note: {note}"))?;
+        write!(cx.out, "{}", in_text(&verdict, &history.operations))?;
+        notes.iter().try_for_each(|note| writeln!(cx.out, "note: {note}"))?;
     }
     Ok(match verdict {
         CheckResult::Linearizable => Outcome::Passed,

@@ -3,7 +3,7 @@
 use super::run;
 use crate::args::Args;
 use crate::source::{self, Source};
-use crate::{Command, Failure, Io, Outcome};
+use crate::{Command, Context, Failure, Outcome};
 
 use kernel::REVISION;
 use kernel::time::Time;
@@ -50,22 +50,22 @@ const SAFE_CHARS: usize = 2_000;
 const RESTAMPED: &str =
     "link: warning: the new link does not keep the old digest, so it opens without that warning";
 
-fn link(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
-    let source = source::read(args.one("a scenario")?, io)?;
-    let branch = source.branch(args, io)?;
+fn link(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+    let source = source::read(args.one("a scenario")?, cx)?;
+    let branch = source.branch(args, cx)?;
     let at = run::time(args, "--at")?.or(source.moment.as_ref().map(|moment| moment.at));
     let moment = match (at, branch) {
         (None, BranchId::Trunk) => None,
         (at, branch) => Some(moment(&source, branch, at.unwrap_or_default())?),
     };
     if source.differs {
-        writeln!(io.err, "{RESTAMPED}")?;
+        writeln!(cx.err, "{RESTAMPED}")?;
     }
     let fragment = Link { text: source.scenario.to_text(), moment }.encode();
     let fragment = match args.value("--with") {
         None => fragment,
         Some(other) => {
-            let with = beside(source::read(other, io)?, at, io)?;
+            let with = beside(source::read(other, cx)?, at, cx)?;
             fragment.and_then(|fragment| with.add_to(&fragment))
         }
     };
@@ -77,11 +77,11 @@ fn link(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
     let length = base.len() + fragment.len();
     if length > SAFE_CHARS {
         writeln!(
-            io.err,
+            cx.err,
             "This link has {length} characters; some tools cut what is longer than {SAFE_CHARS}"
         )?;
     }
-    writeln!(io.out, "{base}{fragment}")?;
+    writeln!(cx.out, "{base}{fragment}")?;
     Ok(Outcome::Passed)
 }
 
@@ -100,11 +100,11 @@ fn moment(source: &Source, branch: BranchId, at: Time) -> Result<LinkTarget, Fai
 }
 
 /// The other scenario in a link, with the digest of its run at the link's time.
-fn beside(source: Source, at: Option<Time>, io: &mut Io) -> Result<ComparedScenario, Failure> {
+fn beside(source: Source, at: Option<Time>, cx: &mut Context) -> Result<ComparedScenario, Failure> {
     let linked = source.moment.as_ref().and_then(|moment| moment.branch.as_deref());
     let branch = match linked.map(|word| source.scenario.find(word)) {
         Some(Err(sentence)) => {
-            writeln!(io.err, "{}: {sentence}", source.name)?;
+            writeln!(cx.err, "{}: {sentence}", source.name)?;
             BranchId::Trunk
         }
         Some(Ok(branch)) => branch,
@@ -112,47 +112,48 @@ fn beside(source: Source, at: Option<Time>, io: &mut Io) -> Result<ComparedScena
     };
     let own = moment(&source, branch, at.unwrap_or_default())?;
     if source.differs {
-        writeln!(io.err, "{RESTAMPED}")?;
+        writeln!(cx.err, "{RESTAMPED}")?;
     }
     let digest = at.and(own.stamp).map(|stamp| stamp.digest);
     Ok(ComparedScenario { text: source.scenario.to_text(), branch: own.branch, digest })
 }
 
-fn unlink(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
+fn unlink(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     let address = args.one("a link")?;
-    let Source { scenario, moment, .. } = source::open(address, io)?;
+    let Source { scenario, moment, .. } = source::open(address, cx)?;
     let with = ComparedScenario::read(fragment(address).unwrap_or(address));
     let with = with.map_err(|error| format!("The scenario for comparison: {error}"))?;
     if args.has("--with") {
         let none = || "This link has no scenario for comparison".to_string();
         let with = with.ok_or_else(none)?;
-        let scenario = Scenario::parse(&with.text, catalogue::ALL).map_err(|it| it.to_string())?;
-        write!(io.out, "{scenario}")?;
+        let scenario =
+            Scenario::parse(&with.text, cx.catalogue.entries()).map_err(|it| it.to_string())?;
+        write!(cx.out, "{scenario}")?;
         return Ok(Outcome::Passed);
     }
     if let Some(LinkTarget { at, branch, selected, stamp }) = moment {
-        write!(io.out, "# Opens at {at}")?;
+        write!(cx.out, "# Opens at {at}")?;
         if let Some(branch) = branch {
-            write!(io.out, " of branch {}", branch.escape_debug())?;
+            write!(cx.out, " of branch {}", branch.escape_debug())?;
         }
         if let Some(selected) = selected {
-            write!(io.out, " with {} selected", selected.escape_debug())?;
+            write!(cx.out, " with {} selected", selected.escape_debug())?;
         }
         if let Some(Stamp { engine, digest }) = stamp {
-            write!(io.out, "; the digest of engine {engine} there is {digest:016x}")?;
+            write!(cx.out, "; the digest of engine {engine} there is {digest:016x}")?;
         }
-        writeln!(io.out)?;
+        writeln!(cx.out)?;
     }
     if let Some(ComparedScenario { branch, digest, .. }) = with {
-        write!(io.out, "# With a scenario for comparison, which --with prints")?;
+        write!(cx.out, "# With a scenario for comparison, which --with prints")?;
         if let Some(branch) = branch {
-            write!(io.out, "; of branch {}", branch.escape_debug())?;
+            write!(cx.out, "; of branch {}", branch.escape_debug())?;
         }
         if let Some(digest) = digest {
-            write!(io.out, "; its digest is {digest:016x}")?;
+            write!(cx.out, "; its digest is {digest:016x}")?;
         }
-        writeln!(io.out)?;
+        writeln!(cx.out)?;
     }
-    write!(io.out, "{scenario}")?;
+    write!(cx.out, "{scenario}")?;
     Ok(Outcome::Passed)
 }

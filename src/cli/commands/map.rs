@@ -5,7 +5,8 @@ use std::io::Write;
 use super::seeds::{self, SEEDS, THREADS};
 use crate::args::{Args, JSON, OVER};
 use crate::parallel::{self, Enough};
-use crate::{Command, Failure, Io, Outcome, crash, source};
+use crate::{Command, Context, Failure, Outcome, crash, source};
+use catalogue::Catalogue;
 use export::json;
 use kernel::ids::Seed;
 use run::syntax::there_is_no;
@@ -66,19 +67,19 @@ struct Cell<'a> {
     first: Option<u64>,
 }
 
-fn map(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
-    let (name, text) = source::read_template(args.one("a scenario with names like $load")?, io)?;
+fn map(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+    let (name, text) = source::read_template(args.one("a scenario with names like $load")?, cx)?;
     let axes = axes(args, &text)?;
     let (rows, columns) = (&axes[0], axes.get(1));
     let mut cells = Vec::new();
     for row in &rows.values {
         let first = (rows.name, *row);
         match columns {
-            None => cells.push(Cell::new(vec![first], &text, &name)?),
+            None => cells.push(Cell::new(vec![first], &text, &name, cx.catalogue)?),
             Some(columns) => {
                 for column in &columns.values {
                     let values = vec![first, (columns.name, *column)];
-                    cells.push(Cell::new(values, &text, &name)?);
+                    cells.push(Cell::new(values, &text, &name, cx.catalogue)?);
                 }
             }
         }
@@ -101,9 +102,9 @@ fn map(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
         Ok(Enough::No)
     })?;
     if args.has(JSON.0) {
-        cells.iter_mut().try_for_each(|cell| cell.write(io.out))?;
+        cells.iter_mut().try_for_each(|cell| cell.write(cx.out))?;
     } else {
-        print(rows, columns, &cells, io.out)?;
+        print(rows, columns, &cells, cx.out)?;
     }
     Ok(Outcome::Passed)
 }
@@ -143,9 +144,14 @@ fn list(values: &[(&str, &str)]) -> String {
 }
 
 impl<'a> Cell<'a> {
-    fn new(values: Vec<(&'a str, &'a str)>, text: &str, name: &str) -> Result<Cell<'a>, Failure> {
+    fn new(
+        values: Vec<(&'a str, &'a str)>,
+        text: &str,
+        name: &str,
+        catalogue: &Catalogue,
+    ) -> Result<Cell<'a>, Failure> {
         let filled = template::fill(text, &values);
-        let scenario = source::parse(&filled, name, 0).and_then(|scenario| {
+        let scenario = source::parse(&filled, name, 0, catalogue).and_then(|scenario| {
             scenario.start().map_err(|reason| format!("{name}: {reason}"))?;
             Ok(scenario)
         });

@@ -4,7 +4,7 @@ use std::io::{self, Write};
 
 use crate::args::{Args, JSON};
 use crate::parallel::{Enough, cores, for_each};
-use crate::{Command, Failure, Io, Outcome};
+use crate::{Command, Context, Failure, Outcome};
 use compare::measured::{Column, Measurement, RUNS, Summary, TABLES, Table, Unit};
 use export::json;
 use run::entry::Entry;
@@ -36,7 +36,7 @@ The page has the same tables in its gallery.
 /// The width of the text below the table.
 const WIDTH: usize = 100;
 
-fn measure(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
+fn measure(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     let id = args.one("elections, consensus, transactions or sagas")?;
     let Some(table) = TABLES.iter().find(|table| table.id == id) else {
         return Err(there_is_no("table", id, TABLES.iter().map(|table| table.id)).into());
@@ -45,7 +45,11 @@ fn measure(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
     if runs == 0 {
         return Err("A cell needs at least one run".to_string().into());
     }
-    let rows: Vec<&Entry> = catalogue::ALL.iter().copied().filter(|it| (table.has)(it)).collect();
+    let rows: Vec<&Entry> =
+        cx.catalogue.entries().iter().copied().filter(|it| (table.has)(it)).collect();
+    if rows.is_empty() {
+        return Err(format!("This program has no pattern for the table {}", table.id).into());
+    }
     let cells: Vec<(&Entry, &Column)> =
         rows.iter().flat_map(|row| table.columns.iter().map(move |it| (*row, it))).collect();
     let work = |cell: u64| {
@@ -62,23 +66,23 @@ fn measure(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
     let conclusion = table.conclusion(&rows, &summaries).unwrap_or_default();
     if args.has(JSON.0) {
         for (cell, measured) in cells.into_iter().zip(summaries.iter().zip(&measurements)) {
-            write_json(cell, measured, &conclusion, io.out)?;
+            write_json(cell, measured, &conclusion, cx.out)?;
         }
     } else {
-        writeln!(io.out, "{}\n\n{}\n", table.name, wrapped(table.summary, ""))?;
-        write_grid(table, &rows, &summaries, io.out)?;
+        writeln!(cx.out, "{}\n\n{}\n", table.name, wrapped(table.summary, ""))?;
+        write_grid(table, &rows, &summaries, cx.out)?;
         writeln!(
-            io.out,
+            cx.out,
             "\nTimes and numbers are medians of {runs} runs, with their range below them.\n"
         )?;
         for column in table.columns {
             writeln!(
-                io.out,
+                cx.out,
                 "{}",
                 wrapped(&format!("{}: {}.", column.title(), column.help), "  ")
             )?;
         }
-        writeln!(io.out, "\n{}", wrapped(&conclusion, ""))?;
+        writeln!(cx.out, "\n{}", wrapped(&conclusion, ""))?;
     }
     Ok(Outcome::Passed)
 }

@@ -4,7 +4,7 @@ use std::io::{self, Write};
 
 use super::seeds::{self, CHARTS, SEEDS, SHARD, THREADS};
 use crate::args::{Args, JSON};
-use crate::{Command, Failure, Io, Outcome, pipe, report, source};
+use crate::{Command, Context, Failure, Outcome, pipe, report, source};
 use export::{Excerpt, jsonl};
 use kernel::time::Time;
 use run::Sim;
@@ -68,12 +68,12 @@ pub const UNTIL: (&str, bool) = ("--until", true);
 /// The flag that sets the maximum number of records.
 pub const RECORDS: (&str, bool) = ("--records", true);
 
-fn run(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
-    let source = source::read(args.one("a scenario to run")?, io)?;
-    let (name, scenario) = source.scenario(source.branch(args, io)?);
+fn run(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+    let source = source::read(args.one("a scenario to run")?, cx)?;
+    let (name, scenario) = source.scenario(source.branch(args, cx)?);
     let end = end(args, UNTIL.0, scenario)?;
     if args.has(SEEDS.0) {
-        return seeds::run(args, &name, scenario, end, io);
+        return seeds::run(args, &name, scenario, end, cx);
     }
     if let Some((flag, _)) = [CHARTS, SHARD, THREADS].iter().find(|(flag, _)| args.has(flag)) {
         return Err(format!("The flag {flag} needs {}", SEEDS.0).into());
@@ -84,18 +84,18 @@ fn run(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
     let whole = Excerpt::new(sim.as_mut(), scenario, Time::ZERO);
     if args.has(JSON.0) {
         let mut whole = whole.ending(&end, ending.as_ref().ok());
-        pipe::until_closed(io.out, |out| jsonl::write(&mut whole, out))?;
+        pipe::until_closed(cx.out, |out| jsonl::write(&mut whole, out))?;
     } else {
-        pipe::until_closed(io.out, |out| report(whole, out))?;
+        pipe::until_closed(cx.out, |out| report(whole, out))?;
         if let Some(ending) = ending.as_ref().ok().and_then(|it| report::ending(scenario, &end, it))
         {
-            writeln!(io.out, "{ending} at {}", sim.now())?;
+            writeln!(cx.out, "{ending} at {}", sim.now())?;
         }
         for property in sim.assess() {
-            writeln!(io.out, "{}", report::named_result(&property, sim.as_ref(), scenario))?;
+            writeln!(cx.out, "{}", report::named_result(&property, sim.as_ref(), scenario))?;
         }
         for sentence in report::remarks(sim.as_ref()).chain(report::idle(sim.as_ref(), scenario)) {
-            writeln!(io.out, "{sentence}")?;
+            writeln!(cx.out, "{sentence}")?;
         }
     }
     match ending.map_err(|reason| stopped(&name, &reason))? {

@@ -7,7 +7,7 @@ use std::time::Instant;
 use super::{run, seeds, shrink};
 use crate::args::{Args, JSON};
 use crate::parallel::Enough;
-use crate::{Command, Failure, Io, Outcome, crash, json, parallel, pipe, source};
+use crate::{Command, Context, Failure, Outcome, crash, json, parallel, pipe, source};
 
 use ::run::entry::Entry;
 use kernel::time::Time;
@@ -74,11 +74,12 @@ with --json as {\"type\":\"crash\",\"seed\",\"why\",\"scenario\"}.
 /// The default for the number of seeds.
 const SEEDS: u64 = 1_000;
 
-fn search(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
+fn search(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     let given = args.one("the id of a pattern, or a scenario, to try to break")?;
     let without = args.value("--without").into_iter().flat_map(|list| list.split(','));
-    let of_pattern = |it: &Entry| search::trial(it, without, catalogue::ALL);
-    let scenario = source::subject(given, args, io, of_pattern)?;
+    let patterns = cx.catalogue.entries();
+    let of_pattern = |it: &Entry| search::trial(it, without, patterns);
+    let scenario = source::subject(given, args, cx, of_pattern)?;
     let options = Options {
         faults: faults(args, &scenario)?,
         property: args.value("--property").map(str::to_string),
@@ -94,34 +95,34 @@ fn search(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
         |seed| (seed, crash::catch(|| search.trial(seed))),
         |(seed, trial)| {
             let trial = trial.or_else(|reason| {
-                progress.clear(io)?;
-                print_crash(&search.scenario(seed), &reason, args, io)?;
+                progress.clear(cx)?;
+                print_crash(&search.scenario(seed), &reason, args, cx)?;
                 let name = format!("{}, seed {seed}", source::name(given));
                 Err(Failure::Message(crash::sentence(&name, &reason)))
             })?;
-            progress.count(&trial, io)?;
+            progress.count(&trial, cx)?;
             if !args.has("--all") {
                 first = trial.found.into_iter().next();
                 return Ok(if first.is_some() { Enough::Yes } else { Enough::No });
             }
-            progress.clear(io)?;
+            progress.clear(cx)?;
             for finding in trial.found {
                 if args.has(JSON.0) {
-                    json::finding(io.out, &finding, None)?;
+                    json::finding(cx.out, &finding, None)?;
                 } else {
                     let Finding { seed, property, at, why, .. } = finding;
-                    writeln!(io.out, "seed {seed}: {property} at {at}: {why}")?;
+                    writeln!(cx.out, "seed {seed}: {property} at {at}: {why}")?;
                 }
             }
             let is_decided = progress.findings > 0;
-            Ok(if is_decided && pipe::is_closed(io.out)? { Enough::Yes } else { Enough::No })
+            Ok(if is_decided && pipe::is_closed(cx.out)? { Enough::Yes } else { Enough::No })
         },
     )?;
-    progress.clear(io)?;
+    progress.clear(cx)?;
     if let Some(finding) = first {
-        report(&finding, &progress, args, io)?;
+        report(&finding, &progress, args, cx)?;
     } else if !args.has(JSON.0) {
-        writeln!(io.out, "{}", progress.summary())?;
+        writeln!(cx.out, "{}", progress.summary())?;
     }
     Ok(if progress.findings > 0 { Outcome::Failed } else { Outcome::Passed })
 }
@@ -131,41 +132,46 @@ fn report(
     finding: &Finding,
     progress: &SearchProgress,
     args: &Args,
-    io: &mut Io,
+    cx: &mut Context,
 ) -> Result<(), Failure> {
     let smallest = match args.has("--no-shrink") {
         true => None,
-        false => Some(shrink::of(&finding.scenario, finding.property, u32::MAX, io)?),
+        false => Some(shrink::of(&finding.scenario, finding.property, u32::MAX, cx)?),
     };
     if args.has(JSON.0) {
         let text = smallest.map(|it| it.scenario.to_text());
-        return json::finding(io.out, finding, text);
+        return json::finding(cx.out, finding, text);
     }
     let Finding { seed, property, .. } = finding;
     let written = finding.scenario.setup.seed;
     writeln!(
-        io.out,
+        cx.out,
         "# {property} is violated under seed {seed}, in scenarios written {written}."
     )?;
     writeln!(
-        io.out,
+        cx.out,
         "# It is schedule {} of {}.",
         grouped(progress.trials),
         grouped(progress.all)
     )?;
     match smallest {
-        None => shrink::print(&finding.scenario, args, io),
-        Some(smallest) => smallest.print(&finding.scenario, args, io),
+        None => shrink::print(&finding.scenario, args, cx),
+        Some(smallest) => smallest.print(&finding.scenario, args, cx),
     }
 }
 
 /// Prints the scenario of a trial that has panicked.
-fn print_crash(scenario: &Scenario, reason: &str, args: &Args, io: &mut Io) -> Result<(), Failure> {
+fn print_crash(
+    scenario: &Scenario,
+    reason: &str,
+    args: &Args,
+    cx: &mut Context,
+) -> Result<(), Failure> {
     if args.has(JSON.0) {
-        return json::crash(io.out, scenario, reason);
+        return json::crash(cx.out, scenario, reason);
     }
-    writeln!(io.out, "# Faultline stops on this scenario: {reason}.")?;
-    shrink::print(scenario, args, io)
+    writeln!(cx.out, "# Faultline stops on this scenario: {reason}.")?;
+    shrink::print(scenario, args, cx)
 }
 
 fn faults(args: &Args, scenario: &Scenario) -> Result<Vec<Fault>, Failure> {
@@ -214,7 +220,7 @@ impl SearchProgress {
         }
     }
 
-    fn count(&mut self, trial: &Trial, io: &mut Io) -> Result<(), Failure> {
+    fn count(&mut self, trial: &Trial, cx: &mut Context) -> Result<(), Failure> {
         self.trials += 1;
         self.findings += trial.found.len() as u64;
         self.beyond += u64::from(trial.beyond && trial.found.is_empty());
@@ -223,17 +229,17 @@ impl SearchProgress {
         if self.shown && self.shown_at.elapsed().as_millis() >= 100 {
             self.shown_at = Instant::now();
             let (trials, all) = (grouped(self.trials), grouped(self.all));
-            write!(io.err, "\r{trials} of {all} schedules, {} found", self.findings)?;
-            io.err.flush()?;
+            write!(cx.err, "\r{trials} of {all} schedules, {} found", self.findings)?;
+            cx.err.flush()?;
         }
         Ok(())
     }
 
     /// Removes the progress line from the terminal before other output.
-    fn clear(&self, io: &mut Io) -> Result<(), Failure> {
+    fn clear(&self, cx: &mut Context) -> Result<(), Failure> {
         if self.shown {
-            write!(io.err, "\r\u{1b}[K")?;
-            io.err.flush()?;
+            write!(cx.err, "\r\u{1b}[K")?;
+            cx.err.flush()?;
         }
         Ok(())
     }

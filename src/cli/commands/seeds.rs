@@ -8,7 +8,7 @@ use std::ops::Range;
 use super::run;
 use crate::args::{Args, JSON};
 use crate::parallel::{self, Enough};
-use crate::{Failure, Io, Outcome, crash, pipe};
+use crate::{Context, Failure, Outcome, crash, pipe};
 use ::run::assessment::PropertyResult;
 use compare::spread::{self, SeedRun, Spread, Standing, Tally};
 use compare::statistics::Unit;
@@ -79,14 +79,14 @@ pub fn run(
     name: &str,
     scenario: &Scenario,
     end: End,
-    io: &mut Io,
+    cx: &mut Context,
 ) -> Result<Outcome, Failure> {
     // A scenario that cannot start is refused here, so runs can only fail at a limit.
     run::start(args, scenario, name, false)?;
     let mut scenario = scenario.clone();
     scenario.end_at(end);
     if args.has(CHARTS.0) {
-        return charts(args, name, &scenario, io);
+        return charts(args, name, &scenario, cx);
     }
     let records = args.number(run::RECORDS.0)?;
     let run = |seed| with_seed(name, seed, || spread::run_with_results(&scenario, seed, records));
@@ -94,7 +94,7 @@ pub fn run(
     parallel::for_each(seeds(args, 0)?, threads(args)?, run, |run| {
         let (run, results) = run?;
         if args.has(JSON.0) {
-            write_run(&run, &results, io.out)?;
+            write_run(&run, &results, cx.out)?;
         }
         for (property, result) in run.properties.iter().zip(results) {
             *counts.entry(property.id).or_default().entry(result).or_default() += 1;
@@ -102,21 +102,26 @@ pub fn run(
         // Only a run that misses its condition fails the command.
         let is_decided = end.goal.is_none() || run.missed;
         runs.push(run);
-        Ok(if is_decided && pipe::is_closed(io.out)? { Enough::Yes } else { Enough::No })
+        Ok(if is_decided && pipe::is_closed(cx.out)? { Enough::Yes } else { Enough::No })
     })?;
     let (spreads, tallies) = (spread::spreads(&runs), spread::tallies(&runs));
     if args.has(JSON.0) {
-        spreads.iter().try_for_each(|it| write_spread(it, io.out))?;
-        tallies.iter().try_for_each(|it| write_tally(it, &counts, io.out))?;
+        spreads.iter().try_for_each(|it| write_spread(it, cx.out))?;
+        tallies.iter().try_for_each(|it| write_tally(it, &counts, cx.out))?;
     } else {
-        print(&runs, &spreads, io.out)?;
-        print_results(&tallies, &counts, io.out)?;
+        print(&runs, &spreads, cx.out)?;
+        print_results(&tallies, &counts, cx.out)?;
     }
     Ok(if runs.iter().any(|run| run.missed) { Outcome::Failed } else { Outcome::Passed })
 }
 
 /// Runs a scenario under all seeds, and prints where most runs are in its charts.
-fn charts(args: &Args, name: &str, scenario: &Scenario, io: &mut Io) -> Result<Outcome, Failure> {
+fn charts(
+    args: &Args,
+    name: &str,
+    scenario: &Scenario,
+    cx: &mut Context,
+) -> Result<Outcome, Failure> {
     if args.has(JSON.0) {
         return Err(format!("{} prints a table, not {}", CHARTS.0, JSON.0).into());
     }
@@ -131,7 +136,7 @@ fn charts(args: &Args, name: &str, scenario: &Scenario, io: &mut Io) -> Result<O
         runs.push(run?);
         Ok(Enough::No)
     })?;
-    write_charts(info, &Bands::of(info, scenario.until, runs.iter()), io.out)?;
+    write_charts(info, &Bands::of(info, scenario.until, runs.iter()), cx.out)?;
     Ok(Outcome::Passed)
 }
 

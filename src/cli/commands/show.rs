@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 
 use crate::args::{Args, JSON};
-use crate::{Command, Failure, Io, Outcome};
+use crate::{Command, Context, Failure, Outcome};
 use export::json;
 
 use pattern::value::ParamKind;
@@ -48,30 +48,30 @@ their own, inputs are timed lines, and conditions for the end use states and mes
     run: show,
 };
 
-fn list(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
+fn list(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     args.none()?;
-    for entry in catalogue::ALL {
+    for entry in cx.catalogue.entries() {
         if args.has(JSON.0) {
-            json::object(io.out, |it| head(it, entry))?;
-            writeln!(io.out)?;
+            json::object(cx.out, |it| head(it, entry))?;
+            writeln!(cx.out)?;
         } else {
-            writeln!(io.out, "{:<12} {}: {}", entry.info.id, entry.info.name, entry.info.summary)?;
+            writeln!(cx.out, "{:<12} {}: {}", entry.info.id, entry.info.name, entry.info.summary)?;
         }
     }
     Ok(Outcome::Passed)
 }
 
-fn show(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
+fn show(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     let id = args.one("the id of a pattern; `faultline list` lists them")?;
-    let Some(entry) = catalogue::ALL.iter().find(|entry| entry.info.id == id) else {
-        let ids = catalogue::ALL.iter().map(|entry| entry.info.id);
+    let Some(entry) = cx.catalogue.get(id) else {
+        let ids = cx.catalogue.entries().iter().map(|entry| entry.info.id);
         return Err(there_is_no("pattern", id, ids).into());
     };
     if args.has(JSON.0) {
-        json::object(io.out, |it| whole(it, entry))?;
-        writeln!(io.out)?;
+        json::object(cx.out, |it| whole(it, entry))?;
+        writeln!(cx.out)?;
     } else {
-        print(entry, io.out)?;
+        print(entry, cx.out)?;
     }
     Ok(Outcome::Passed)
 }

@@ -5,7 +5,7 @@ use std::io::IsTerminal;
 
 use crate::args::Args;
 use crate::source::{self, BRANCH};
-use crate::{Command, Failure, Io, Outcome, crash};
+use crate::{Command, Context, Failure, Outcome, crash};
 use scenario::Scenario;
 use scenario::link::Link;
 use search::shrink::Shrink;
@@ -41,7 +41,7 @@ pub fn of(
     scenario: &Scenario,
     property: &str,
     attempts: u32,
-    io: &mut Io,
+    cx: &mut Context,
 ) -> Result<Smallest, Failure> {
     let mut shrink = Shrink::new(scenario, property)?;
     if attempts != u32::MAX {
@@ -53,45 +53,45 @@ pub fn of(
     while let Some(progress) = crash::guard(name, || Ok::<_, Failure>(shrink.next()))? {
         attempts = progress.attempts;
         if shown && (progress.smaller || attempts.is_multiple_of(100)) {
-            write!(io.err, "\r\u{1b}[Kshrinking: {} actions left", progress.actions)?;
-            io.err.flush()?;
+            write!(cx.err, "\r\u{1b}[Kshrinking: {} actions left", progress.actions)?;
+            cx.err.flush()?;
         }
     }
     if shown {
-        write!(io.err, "\r\u{1b}[K")?;
+        write!(cx.err, "\r\u{1b}[K")?;
     }
     Ok(Smallest { scenario: shrink.best(), attempts })
 }
 
 impl Smallest {
     /// Prints the scenario, and how it differs from the original.
-    pub fn print(&self, of: &Scenario, args: &Args, io: &mut Io) -> Result<(), Failure> {
+    pub fn print(&self, of: &Scenario, args: &Args, cx: &mut Context) -> Result<(), Failure> {
         let (before, after) = (of.setup.actions.len(), self.scenario.setup.actions.len());
         let attempts = self.attempts;
-        writeln!(io.out, "# Shrunk from {before} actions to {after} in {attempts} attempts.")?;
-        print(&self.scenario, args, io)
+        writeln!(cx.out, "# Shrunk from {before} actions to {after} in {attempts} attempts.")?;
+        print(&self.scenario, args, cx)
     }
 }
 
 /// Prints a scenario and its link.
-pub fn print(scenario: &Scenario, args: &Args, io: &mut Io) -> Result<(), Failure> {
+pub fn print(scenario: &Scenario, args: &Args, cx: &mut Context) -> Result<(), Failure> {
     let text = scenario.to_text();
-    write!(io.out, "{text}")?;
+    write!(cx.out, "{text}")?;
     let fragment = Link { text, moment: None }.encode().map_err(|error| error.to_string())?;
     match args.value("--base") {
-        None => writeln!(io.out, "{fragment}")?,
-        Some(base) => writeln!(io.out, "# {base}{fragment}")?,
+        None => writeln!(cx.out, "{fragment}")?,
+        Some(base) => writeln!(cx.out, "# {base}{fragment}")?,
     }
     Ok(())
 }
 
-fn shrink(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
+fn shrink(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     let attempts = match args.value("--attempts") {
         None => u32::MAX,
         Some(text) => text.parse().map_err(|_| format!("--attempts: “{text}” is not a number"))?,
     };
-    let source = source::read(args.one("a scenario to shrink")?, io)?;
-    let (name, scenario) = source.chosen(args, io)?;
+    let source = source::read(args.one("a scenario to shrink")?, cx)?;
+    let (name, scenario) = source.chosen(args, cx)?;
     let property = match args.value("--property") {
         Some(id) => id.to_string(),
         None => {
@@ -109,8 +109,8 @@ fn shrink(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
             }
         }
     };
-    let smallest = of(&scenario, &property, attempts, io)?;
-    writeln!(io.out, "# {property} is violated.")?;
-    smallest.print(&scenario, args, io)?;
+    let smallest = of(&scenario, &property, attempts, cx)?;
+    writeln!(cx.out, "# {property} is violated.")?;
+    smallest.print(&scenario, args, cx)?;
     Ok(Outcome::Passed)
 }

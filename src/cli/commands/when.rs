@@ -6,7 +6,7 @@ use super::seeds::{self, SEEDS, THREADS};
 use crate::args::{Args, JSON};
 use crate::parallel::{self, Enough};
 use crate::source::{self, BRANCH};
-use crate::{Command, Failure, Io, Outcome};
+use crate::{Command, Context, Failure, Outcome};
 use export::{Excerpt, json};
 use kernel::time::{Span, Time};
 use run::syntax;
@@ -52,9 +52,9 @@ const LINES: u32 = 12;
 /// The length of the longest bar.
 const BAR: u64 = 40;
 
-fn when(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
-    let source = source::read(args.one("a scenario that violates a property")?, io)?;
-    let (name, scenario) = source.chosen(args, io)?;
+fn when(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+    let source = source::read(args.one("a scenario that violates a property")?, cx)?;
+    let (name, scenario) = source.chosen(args, cx)?;
     let property = args.value("--property");
     let known = (scenario.pattern.properties)(&scenario.setup);
     if let Some(id) = property.filter(|id| known.iter().all(|(known, _)| known != id)) {
@@ -90,24 +90,24 @@ fn when(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
     let (violation, each) = (&futures.violation, seeds.end - seeds.start);
     let is_json = args.has(JSON.0);
     if !is_json {
-        writeln!(io.out, "At {}: {}: {}", violation.at, violation.name, violation.why)?;
-        writeln!(io.out, "\nFrom each moment, the share of {each} other futures with that end:\n")?;
+        writeln!(cx.out, "At {}: {}: {}", violation.at, violation.name, violation.why)?;
+        writeln!(cx.out, "\nFrom each moment, the share of {each} other futures with that end:\n")?;
     }
     let report = if is_json { write_moment } else { print_moment };
-    let mut shares = look([Time::ZERO, violation.at], io.out, report)?;
+    let mut shares = look([Time::ZERO, violation.at], cx.out, report)?;
     shares.push(futures.end(each));
     let mut jump = search::futures::jump(&shares);
     if let Some([before, after]) = jump {
         // A closer look at what happens there.
         let report = if is_json { write_moment } else { |_: &Share, _: &mut dyn Write| Ok(()) };
-        let mut shares = look([before.at, after.at], io.out, report)?;
+        let mut shares = look([before.at, after.at], cx.out, report)?;
         shares.push(after);
         jump = search::futures::jump(&shares).or(jump);
     }
     if is_json {
-        write_violation(&futures, jump, io.out)?;
+        write_violation(&futures, jump, cx.out)?;
     } else {
-        conclude(&scenario, jump, io.out)?;
+        conclude(&scenario, jump, cx.out)?;
     }
     Ok(Outcome::Passed)
 }

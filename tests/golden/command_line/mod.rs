@@ -10,5 +10,6 @@ mod import;
 mod linearizable;
 mod many_runs;
 mod output;
+mod own_pattern;
 mod pipes;
 mod stamps;

@@ -6,7 +6,7 @@ mod text;
 use super::run::{self, RECORDS, UNTIL};
 use crate::args::{Args, JSON};
 use crate::source::{self, BRANCH, Source};
-use crate::{Command, Failure, Io, Outcome};
+use crate::{Command, Context, Failure, Outcome};
 use ::run::Sim;
 use ::run::assessment::Assessment;
 use compare::statistics::{RunStatistics, Statistic, statistics};
@@ -79,8 +79,8 @@ struct Findings {
     until: Time,
 }
 
-fn compare(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
-    let [a, b] = chosen(args, io)?.map(|(name, scenario)| ended(args, name, scenario));
+fn compare(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+    let [a, b] = chosen(args, cx)?.map(|(name, scenario)| ended(args, name, scenario));
     let ((a, mut first), (b, mut second)) = (a?, b?);
     let until = a.until.min(b.until);
     let runs = compare::compare(first.as_mut(), second.as_mut(), until)?;
@@ -94,9 +94,9 @@ fn compare(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
         until,
     };
     if args.has(JSON.0) {
-        json_rows::write([&a, &b], &findings, io.out)?;
+        json_rows::write([&a, &b], &findings, cx.out)?;
     } else {
-        text::write([&a, &b], &findings, io.out)?;
+        text::write([&a, &b], &findings, cx.out)?;
     }
     Ok(if findings.runs.first.is_none() { Outcome::Passed } else { Outcome::Failed })
 }
@@ -112,21 +112,21 @@ fn counted(sims: [&dyn Sim; 2]) -> Vec<Statistic> {
 }
 
 /// The two scenarios to compare, with their names in messages.
-fn chosen(args: &Args, io: &mut Io) -> Result<[(String, Scenario); 2], Failure> {
+fn chosen(args: &Args, cx: &mut Context) -> Result<[(String, Scenario); 2], Failure> {
     match args.rest.as_slice() {
         [a, b] if !args.has(BRANCH.0) && !args.has(AGAINST.0) => {
             if a == "-" && b == "-" {
                 return Err("The standard input is one scenario, not two".to_string().into());
             }
             let mut read = |argument: &str| -> Result<(String, Scenario), Failure> {
-                source::read(argument, io)?.chosen(args, io)
+                source::read(argument, cx)?.chosen(args, cx)
             };
             Ok([read(a)?, read(b)?])
         }
         [one] => {
-            let source = source::read(one, io)?;
+            let source = source::read(one, cx)?;
             // A link may name the branch.
-            let branch = source.branch(args, io)?;
+            let branch = source.branch(args, cx)?;
             let against = source.named(args, AGAINST.0)?.unwrap_or_default();
             if branch == BranchId::Trunk && !args.has(BRANCH.0) {
                 return Err(needs_branch(&source).into());

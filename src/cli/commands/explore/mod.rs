@@ -10,7 +10,7 @@ use super::search::grouped;
 use super::seeds::threads;
 use super::shrink;
 use crate::args::{Args, JSON};
-use crate::{Command, Failure, Io, Outcome, json, source};
+use crate::{Command, Context, Failure, Outcome, json, source};
 
 use ::explore::coverage::Coverage;
 pub use omissions::Omission;
@@ -87,9 +87,9 @@ threads. These examples take seconds:
 /// The default for the largest number of states: about a gigabyte with Raft.
 const STATES: u64 = 1_000_000;
 
-fn explore(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
-    let scenario = scenario(args, io)?;
-    let Some(explore) = catalogue::explorer(scenario.pattern.info.id) else {
+fn explore(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+    let scenario = scenario(args, cx)?;
+    let Some(explore) = cx.catalogue.explorer(scenario.pattern.info.id) else {
         return Err(format!("{} cannot be explored", scenario.pattern.info.id).into());
     };
     let question = question(args, &scenario)?;
@@ -98,12 +98,12 @@ fn explore(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
     let mut written = Ok(());
     let (answer, coverage) = explore(&scenario.setup, &question, &mut |progress| {
         if shown && written.is_ok() {
-            written = level(&progress, began, io);
+            written = level(&progress, began, cx);
         }
     })?;
     written?;
     let omitted = omissions::omissions(&scenario, question.budget, &answer, &coverage);
-    report(&Explored { answer, coverage, omitted }, &scenario, args, io)
+    report(&Explored { answer, coverage, omitted }, &scenario, args, cx)
 }
 
 /// The result of an exploration, and what it has left out.
@@ -129,11 +129,12 @@ impl Explored {
 }
 
 /// The scenario to explore: a given one, or the smallest cluster of a pattern.
-fn scenario(args: &Args, io: &mut Io) -> Result<Scenario, Failure> {
+fn scenario(args: &Args, cx: &mut Context) -> Result<Scenario, Failure> {
     let given = args.one("the id of a pattern, or a scenario, to explore")?;
-    let scenario = source::subject(given, args, io, |entry| {
+    let patterns = cx.catalogue.entries();
+    let scenario = source::subject(given, args, cx, |entry| {
         let text = format!("faultline 1\n{}\n", entry.info.miniature);
-        Scenario::parse(&text, catalogue::ALL)
+        Scenario::parse(&text, patterns)
     })?;
     let others = omissions::ignored_actions(&scenario);
     if others > 0 {
@@ -141,7 +142,7 @@ fn scenario(args: &Args, io: &mut Io) -> Result<Scenario, Failure> {
             1 => "1 action is not an input and is ignored".into(),
             _ => format!("{others} actions are not inputs and are ignored"),
         };
-        writeln!(io.err, "{}: {ignored}", source::name(given))?;
+        writeln!(cx.err, "{}: {ignored}", source::name(given))?;
     }
     Ok(scenario)
 }
@@ -170,11 +171,11 @@ fn question(args: &Args, scenario: &Scenario) -> Result<ExplorationOptions, Fail
 }
 
 /// Reports a completed level.
-fn level(progress: &Progress, began: Instant, io: &mut Io) -> std::io::Result<()> {
+fn level(progress: &Progress, began: Instant, cx: &mut Context) -> std::io::Result<()> {
     let Progress { distinct, generated, depth, waiting, .. } = *progress;
     let took = began.elapsed().as_secs_f64();
     writeln!(
-        io.err,
+        cx.err,
         "depth {depth}: {} states, {} generated, {} to continue from, {took:.1} s",
         grouped(distinct),
         grouped(generated),
@@ -186,7 +187,7 @@ fn report(
     explored: &Explored,
     scenario: &Scenario,
     args: &Args,
-    io: &mut Io,
+    cx: &mut Context,
 ) -> Result<Outcome, Failure> {
     let answer = &explored.answer;
     let violation = match &answer.verdict {
@@ -198,18 +199,18 @@ fn report(
     let broken = violation.map(|violation| written(violation, scenario));
     if args.has(JSON.0) {
         let text = broken.as_ref().map(Scenario::to_text);
-        json::explored(io.out, explored, text)?;
+        json::explored(cx.out, explored, text)?;
     } else if let (Some(violation), Some(broken)) = (violation, &broken) {
         let Violation { property, why, confirmed, .. } = &**violation;
         let steps = broken.setup.actions.len();
-        writeln!(io.out, "# {property} is violated after {steps} steps: {why}.")?;
-        writeln!(io.out, "# {}.", counts(answer))?;
+        writeln!(cx.out, "# {property} is violated after {steps} steps: {why}.")?;
+        writeln!(cx.out, "# {}.", counts(answer))?;
         if !confirmed {
-            writeln!(io.out, "# With real times, the run below does not violate the property.")?;
+            writeln!(cx.out, "# With real times, the run below does not violate the property.")?;
         }
-        shrink::print(broken, args, io)?;
+        shrink::print(broken, args, cx)?;
     } else {
-        writeln!(io.out, "{}", unbroken(explored))?;
+        writeln!(cx.out, "{}", unbroken(explored))?;
     }
     Ok(if violation.is_some() { Outcome::Failed } else { Outcome::Passed })
 }

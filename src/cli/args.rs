@@ -1,122 +1,162 @@
-//! Arguments: the flags that a command declares, and all others in order.
-//!
-//! An undeclared flag or a missing value is an error, and so is a repeated flag, unless it may be.
+//! Parses the command line with clap, and turns each of clap's errors into one sentence.
 
-use super::Failure;
+use std::error::Error as _;
 
-/// The flag that selects output for programs.
-pub const JSON: (&str, bool) = ("--json", false);
+use clap::error::{ContextKind, ContextValue, ErrorKind};
+use clap::{Arg, ArgAction, CommandFactory, FromArgMatches};
 
-/// The flag that gives the values of a name. It may stand several times.
-pub const OVER: (&str, bool) = ("--over", true);
+use crate::commands::Command;
+use crate::help;
+use kernel::REVISION;
+use run::syntax::{quoted, there_is_no};
 
-/// The arguments of one command.
-pub struct Args {
-    /// The arguments that are not flags.
-    pub rest: Vec<String>,
-    flags: Vec<(&'static str, String)>,
+/// What a command line asks for.
+pub enum Request {
+    /// To print a help text or the version.
+    Print(String),
+    /// To run a command. `operands` are its positional arguments, or its name if it has none.
+    Run { command: Box<Command>, operands: Vec<String> },
 }
 
-impl Args {
-    /// Reads arguments: `--flag value` and `--flag=value`. After `--` there are no flags.
-    pub fn parse(args: &[String], known: &[(&'static str, bool)]) -> Result<Args, Failure> {
-        let mut parsed = Args { rest: Vec::new(), flags: Vec::new() };
-        let mut args = args.iter();
-        while let Some(arg) = args.next() {
-            if arg == "--" {
-                parsed.rest.extend(args.cloned());
-                break;
-            }
-            if arg == "-h" || arg == "--help" {
-                parsed.flags.push(("--help", String::new()));
-            } else if arg.starts_with('-') && arg != "-" {
-                let flag = parsed.flag(arg, &mut args, known)?;
-                parsed.flags.push(flag);
-            } else {
-                parsed.rest.push(arg.clone());
-            }
-        }
-        Ok(parsed)
-    }
+/// The definition of all commands, from which help, completions and man pages are made.
+pub fn definition() -> clap::Command {
+    // A flag takes the next argument whatever it looks like, as in `--initial -1`.
+    let allow_hyphens = |arg: Arg| {
+        let has_value = !arg.is_positional() && arg.get_action().takes_values();
+        arg.allow_hyphen_values(has_value)
+    };
+    // There is one help for `-h` and `--help`. Clap's own flag would promise a longer one.
+    let help_flag = Arg::new("help").short('h').long("help").help("Prints this help");
+    let help_flag = help_flag.action(ArgAction::Help).display_order(usize::MAX);
+    help::tidy(Command::command())
+        .version(format!("{}, engine {REVISION}", env!("CARGO_PKG_VERSION")))
+        .mut_subcommands(|command| {
+            let command = help::tidy(command).mut_args(allow_hyphens);
+            command.disable_help_flag(true).arg(help_flag.clone())
+        })
+}
 
-    fn flag<'a>(
-        &self,
-        arg: &str,
-        args: &mut impl Iterator<Item = &'a String>,
-        known: &[(&'static str, bool)],
-    ) -> Result<(&'static str, String), Failure> {
-        let (name, value) = match arg.split_once('=') {
-            Some((name, value)) => (name, Some(value.to_string())),
-            None => (arg, None),
+/// Parses the arguments that follow the program's name.
+pub fn parse(args: &[String]) -> Result<Request, String> {
+    let mut root = definition().disable_help_subcommand(true);
+    root.build();
+    let is_help = |arg: &str| matches!(arg, "--help" | "-h");
+    let args: Vec<&str> = args.iter().map(String::as_str).collect();
+    let command = match args[..] {
+        [] | ["help" | "--help" | "-h"] => return Ok(Request::Print(help::overview(&root))),
+        ["help" | "--help" | "-h", name, ..] => {
+            return Ok(Request::Print(help::of_command(find(&root, name)?)));
+        }
+        ["--version" | "-V", ..] => return Ok(Request::Print(root.render_version())),
+        [name, ..] => find(&root, name)?.clone(),
+    };
+    let matches = match root.try_get_matches_from(["faultline"].iter().chain(&args)) {
+        Ok(matches) => matches,
+        // Help is printed even if other arguments are wrong.
+        Err(error)
+            if error.kind() == ErrorKind::DisplayHelp
+                || args.iter().take_while(|arg| **arg != "--").any(|arg| is_help(arg)) =>
+        {
+            return Ok(Request::Print(help::of_command(&command)));
+        }
+        Err(error) => return Err(sentence(&error, &command)),
+    };
+    let given = matches.subcommand_matches(command.get_name());
+    let operands = command.get_positionals().filter_map(|it| given?.get_raw(it.get_id().as_str()));
+    let mut operands: Vec<String> =
+        operands.flatten().map(|it| it.to_string_lossy().into_owned()).collect();
+    if operands.is_empty() {
+        operands.push(command.get_name().into());
+    }
+    let parsed = Command::from_arg_matches(&matches).map_err(|it| sentence(&it, &command))?;
+    Ok(Request::Run { command: Box::new(parsed), operands })
+}
+
+fn find<'a>(root: &'a clap::Command, name: &str) -> Result<&'a clap::Command, String> {
+    let names = root.get_subcommands().map(clap::Command::get_name);
+    root.find_subcommand(name).ok_or_else(|| there_is_no("command", name, names))
+}
+
+/// An error in the arguments of a command, as one sentence.
+fn sentence(error: &clap::Error, command: &clap::Command) -> String {
+    let context = |kind| match error.get(kind) {
+        Some(ContextValue::String(text)) => std::slice::from_ref(text),
+        Some(ContextValue::Strings(texts)) => texts.as_slice(),
+        _ => &[],
+    };
+    let text = |kind| context(kind).first().map_or("", String::as_str);
+    // Errors name an argument as the usage does: `--until <END>`.
+    let argument =
+        |kind| command.get_arguments().find(|arg| context(kind).contains(&arg.to_string()));
+    let Some(arg) = argument(ContextKind::InvalidArg) else {
+        return match error.kind() {
+            ErrorKind::UnknownArgument => unexpected(text(ContextKind::InvalidArg), command),
+            _ => fallback(error),
         };
-        let Some((flag, valued)) = known.iter().find(|(flag, _)| *flag == name) else {
-            let known: Vec<_> = known.iter().map(|(flag, _)| *flag).chain(["--help"]).collect();
-            let known = known.join(", ");
-            return Err(format!("There is no flag “{name}” here; there are {known}").into());
-        };
-        if self.has(flag) && *flag != OVER.0 {
-            return Err(format!("The flag {flag} stands twice").into());
+    };
+    let (flag, value) = (name(arg), text(ContextKind::InvalidValue));
+    match error.kind() {
+        ErrorKind::MissingRequiredArgument => missing(arg),
+        ErrorKind::InvalidValue if value.is_empty() && !arg.is_positional() => {
+            format!("The flag {flag} needs a value")
         }
-        match (valued, value) {
-            (true, Some(value)) => Ok((flag, value)),
-            (true, None) => match args.next() {
-                Some(value) => Ok((flag, value.clone())),
-                None => Err(format!("The flag {flag} needs a value").into()),
-            },
-            (false, None) => Ok((flag, String::new())),
-            (false, Some(_)) => Err(format!("The flag {flag} takes no value").into()),
+        ErrorKind::InvalidValue => {
+            let known = context(ContextKind::ValidValue).iter().map(String::as_str);
+            there_is_no(&value_name(arg).to_lowercase(), value, known)
         }
-    }
-
-    /// Whether a flag is present.
-    pub fn has(&self, flag: &str) -> bool {
-        self.value(flag).is_some()
-    }
-
-    /// A flag's value.
-    pub fn value(&self, flag: &str) -> Option<&str> {
-        self.values(flag).next()
-    }
-
-    /// The values of a flag that may stand several times.
-    pub fn values(&self, flag: &str) -> impl Iterator<Item = &str> {
-        self.flags.iter().filter(move |(name, _)| *name == flag).map(|(_, value)| value.as_str())
-    }
-
-    /// A flag's value as a whole number.
-    pub fn number(&self, flag: &str) -> Result<Option<u32>, Failure> {
-        let Some(text) = self.value(flag) else { return Ok(None) };
-        let plain = text.bytes().all(|b| b.is_ascii_digit());
-        match text.parse() {
-            Ok(number) if plain => Ok(Some(number)),
-            Ok(_) | Err(_) => {
-                Err(format!("{flag}: “{text}” is not a number up to {}", u32::MAX).into())
+        ErrorKind::ValueValidation => {
+            error.source().map_or_else(|| fallback(error), |reason| format!("{flag}: {reason}"))
+        }
+        ErrorKind::TooManyValues => format!("The flag {flag} takes no value"),
+        ErrorKind::ArgumentConflict => match argument(ContextKind::PriorArg).map(name) {
+            Some(other) if other != flag => {
+                format!("The flags {flag} and {other} do not go together")
             }
-        }
+            _ => format!("The flag {flag} is given twice"),
+        },
+        _ => fallback(error),
     }
+}
 
-    /// The only argument that is not a flag.
-    pub fn one(&self, what: &str) -> Result<&str, Failure> {
-        match self.rest.as_slice() {
-            [one] => Ok(one),
-            [] => Err(format!("Expected {what}").into()),
-            [_, more, ..] => Err(format!("Expected {what} alone, not also “{more}”").into()),
-        }
+/// The error for an unknown flag, or for a positional argument too many.
+fn unexpected(given: &str, command: &clap::Command) -> String {
+    if given.starts_with('-') && given != "-" {
+        let flags = command.get_arguments().filter(|arg| !arg.is_positional());
+        let flags: Vec<String> = flags.map(name).collect();
+        return there_is_no("flag", given, flags.iter().map(String::as_str));
     }
+    let count = if command.get_positionals().next().is_some() { "only one" } else { "none" };
+    format!("Unexpected argument {}: {} takes {count}", quoted(given), command.get_name())
+}
 
-    /// The arguments that are not flags; at least one is required.
-    pub fn some(&self, what: &str) -> Result<&[String], Failure> {
-        match self.rest.as_slice() {
-            [] => Err(format!("Expected {what}").into()),
-            some => Ok(some),
-        }
+/// The error for a missing argument. The help of a positional one is a noun phrase that fits in here.
+fn missing(arg: &Arg) -> String {
+    let values = arg.get_possible_values();
+    let values = values.iter().map(|it| it.get_name()).collect::<Vec<_>>().join(", ");
+    if !arg.is_positional() {
+        return format!("Expected {} and one of {values}", name(arg));
     }
+    let mut help = arg.get_help().map(ToString::to_string).unwrap_or_default();
+    if let Some(initial) = help.get_mut(..1) {
+        initial.make_ascii_lowercase();
+    }
+    if values.is_empty() {
+        format!("Expected {help}")
+    } else {
+        format!("Expected {help}: {values}")
+    }
+}
 
-    /// Checks that there are only flags.
-    pub fn none(&self) -> Result<(), Failure> {
-        match self.rest.first() {
-            None => Ok(()),
-            Some(more) => Err(format!("Nothing is expected here, but there is “{more}”").into()),
-        }
-    }
+/// The first line of clap's own message.
+fn fallback(error: &clap::Error) -> String {
+    let message = error.to_string();
+    message.lines().next().unwrap_or_default().trim_start_matches("error: ").into()
+}
+
+fn name(arg: &Arg) -> String {
+    arg.get_long().map_or_else(|| value_name(arg).into(), |long| format!("--{long}"))
+}
+
+fn value_name(arg: &Arg) -> &str {
+    arg.get_value_names().and_then(<[_]>::first).map_or("value", |name| name.as_str())
 }

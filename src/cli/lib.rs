@@ -7,6 +7,8 @@ mod args;
 mod commands;
 mod compat;
 mod crash;
+mod flags;
+mod help;
 mod json;
 mod output;
 mod parallel;
@@ -18,17 +20,12 @@ mod stamp;
 use std::io::{self, BufWriter, Read, Write};
 use std::process::ExitCode;
 
-use args::Args;
-use commands::{
-    check, check_history, compare, explore, export, import, linearizable, link, map, measure, run,
-    search, show, shrink, when,
-};
+use args::Request;
 pub use crash::silence_panics;
 use pipe::Pipe;
 
-use ::run::syntax::{shown, there_is_no};
+use ::run::syntax::shown;
 use catalogue::Catalogue;
-use kernel::REVISION;
 
 /// The streams that a command reads and writes.
 pub struct Io<'a> {
@@ -65,49 +62,6 @@ enum Failure {
     /// The output cannot be written, or was flushed after its reader had closed it: see [`pipe`].
     Output(io::Error),
 }
-
-/// A command of the command line.
-struct Command {
-    name: &'static str,
-    usage: &'static str,
-    summary: &'static str,
-    help: &'static str,
-    /// Its flags, and whether each has a value.
-    flags: &'static [(&'static str, bool)],
-    run: fn(&Args, &mut Context) -> Result<Outcome, Failure>,
-}
-
-/// The commands, grouped by purpose.
-const COMMANDS: &[(&str, &[Command])] = &[
-    ("Patterns", &[show::LIST, show::SHOW, measure::MEASURE]),
-    ("Runs", &[run::RUN, check::CHECK, compare::COMPARE, map::MAP, check::DIGEST]),
-    ("Searching for violations", &[search::SEARCH, explore::EXPLORE, shrink::SHRINK, when::WHEN]),
-    ("Sharing", &[link::LINK, link::UNLINK, export::EXPORT]),
-    ("Your own system", &[import::IMPORT]),
-    ("Histories of other systems", &[linearizable::LINEARIZABLE, check_history::CHECK_HISTORY]),
-];
-
-const INTRODUCTION: &str = "\
-faultline runs distributed-system patterns as real protocols on one deterministic simulator.
-
-Usage: faultline COMMAND [ARGUMENTS]
-";
-
-const SOURCES: &str = "
-A scenario is given as a FILE, as a LINK of the page (put it in quotation marks), or as - to read
-its text from the standard input. The shortest one is two lines:
-
-    faultline 1
-    pattern raft
-
-If a link's run differs from the one that it was made with, a warning on the standard error says so.
-
-`faultline show raft` lists the parameters; `faultline COMMAND --help` explains a command.
-
-Exit status: 0 all is well; 1 something was found: a property is violated, two runs differ, a
-history cannot be; 2 a mistake in the command or in what it reads, or a bug in Faultline, reported in
-one sentence.
-";
 
 /// The whole program: runs the command in the arguments of the process on its standard streams.
 ///
@@ -152,59 +106,16 @@ pub fn main_with(catalogue: &Catalogue, args: &[String], io: &mut Io) -> u8 {
 }
 
 fn dispatch(args: &[String], cx: &mut Context) -> Result<Outcome, Failure> {
-    let name = args.first().map(String::as_str).unwrap_or("--help");
-    match name {
-        "--help" | "-h" | "help" => {
-            if let Some(name) = args.get(1) {
-                return help(find(name)?, cx);
-            }
-            overview(cx)
-        }
-        "--version" | "-V" => {
-            writeln!(cx.out, "faultline {}, engine {REVISION}", env!("CARGO_PKG_VERSION"))?;
+    match args::parse(args)? {
+        Request::Print(text) => {
+            write!(cx.out, "{text}")?;
             Ok(Outcome::Passed)
         }
-        _ => {
-            let command = find(name)?;
-            let args = Args::parse(&args[1..], command.flags)?;
-            if args.has("--help") {
-                return help(command, cx);
-            }
-            let name = || match args.rest.as_slice() {
-                [] => command.name.into(),
-                given => given.iter().map(|it| source::name(it)).collect::<Vec<_>>().join(" and "),
-            };
-            crash::guard(name, || (command.run)(&args, cx))
+        Request::Run { command, operands } => {
+            let names = operands.iter().map(|operand| source::name(operand));
+            crash::guard(|| names.collect::<Vec<_>>().join(" and "), || command.run(cx))
         }
     }
-}
-
-fn commands() -> impl Iterator<Item = &'static Command> {
-    COMMANDS.iter().flat_map(|(_, commands)| *commands)
-}
-
-fn find(name: &str) -> Result<&'static Command, Failure> {
-    commands().find(|command| command.name == name).ok_or_else(|| {
-        Failure::Message(there_is_no("command", name, commands().map(|command| command.name)))
-    })
-}
-
-fn overview(cx: &mut Context) -> Result<Outcome, Failure> {
-    write!(cx.out, "{INTRODUCTION}")?;
-    for (purpose, commands) in COMMANDS {
-        writeln!(cx.out, "\n{purpose}")?;
-        for command in *commands {
-            writeln!(cx.out, "  {:<13} {}", command.name, command.summary)?;
-        }
-    }
-    write!(cx.out, "{SOURCES}")?;
-    Ok(Outcome::Passed)
-}
-
-fn help(command: &Command, cx: &mut Context) -> Result<Outcome, Failure> {
-    writeln!(cx.out, "{}\n\nUsage: faultline {}", command.summary, command.usage)?;
-    write!(cx.out, "\n{}", command.help)?;
-    Ok(Outcome::Passed)
 }
 
 impl From<io::Error> for Failure {

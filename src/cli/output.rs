@@ -9,9 +9,6 @@ use same_file::Handle;
 
 use super::Failure;
 
-/// The flag that names the file.
-pub const OUTPUT: (&str, bool) = ("--output", true);
-
 /// The most symbolic links that are followed, as in Linux.
 const SYMLINKS_MAX: usize = 40;
 

@@ -3,7 +3,6 @@
 use std::fs;
 use std::io::Read;
 
-use super::args::Args;
 use super::{Context, Failure, stamp};
 
 use catalogue::Catalogue;
@@ -23,14 +22,11 @@ pub struct Source {
     pub differs: bool,
 }
 
-/// The flag that selects a branch.
-pub const BRANCH: (&str, bool) = ("--branch", true);
-
 impl Source {
     /// The branch that the flag selects, or else the link; the trunk if neither does. If the link
     /// selects a branch that does not exist, this prints a warning and returns the trunk.
-    pub fn branch(&self, args: &Args, cx: &mut Context) -> Result<BranchId, Failure> {
-        if let Some(branch) = self.named(args, BRANCH.0)? {
+    pub fn branch(&self, flag: Option<&str>, cx: &mut Context) -> Result<BranchId, Failure> {
+        if let Some(branch) = self.named(flag)? {
             return Ok(branch);
         }
         let linked = self.moment.as_ref().and_then(|moment| moment.branch.as_deref());
@@ -45,14 +41,18 @@ impl Source {
     }
 
     /// The scenario of the branch that the flag or the link selects, and its name in messages.
-    pub fn chosen(&self, args: &Args, cx: &mut Context) -> Result<(String, Scenario), Failure> {
-        let (name, scenario) = self.scenario(self.branch(args, cx)?);
+    pub fn chosen(
+        &self,
+        flag: Option<&str>,
+        cx: &mut Context,
+    ) -> Result<(String, Scenario), Failure> {
+        let (name, scenario) = self.scenario(self.branch(flag, cx)?);
         Ok((name, scenario.clone()))
     }
 
     /// The branch that a flag selects.
-    pub fn named(&self, args: &Args, flag: &str) -> Result<Option<BranchId>, Failure> {
-        let Some(word) = args.value(flag) else { return Ok(None) };
+    pub fn named(&self, flag: Option<&str>) -> Result<Option<BranchId>, Failure> {
+        let Some(word) = flag else { return Ok(None) };
         let branch = self.scenario.find(word);
         Ok(Some(branch.map_err(|sentence| format!("{}: {sentence}", self.name))?))
     }
@@ -93,19 +93,20 @@ pub fn read_template(argument: &str, cx: &mut Context) -> Result<(String, String
 /// with this id. The safeguards in `--without` are off.
 pub fn subject(
     given: &str,
-    args: &Args,
+    branch: Option<&str>,
+    without: &[String],
     cx: &mut Context,
     of_pattern: impl FnOnce(&'static Entry) -> Result<Scenario, ScriptError>,
 ) -> Result<Scenario, Failure> {
     let mut scenario = match cx.catalogue.get(given) {
         // A pattern has no branches.
-        Some(_) if args.has(BRANCH.0) => {
-            return Err(format!("{given} is a pattern: {} needs a scenario", BRANCH.0).into());
+        Some(_) if branch.is_some() => {
+            return Err(format!("{given} is a pattern: --branch needs a scenario").into());
         }
         Some(entry) => of_pattern(entry).map_err(|error| format!("{given}: {error}"))?,
-        None => read(given, cx)?.chosen(args, cx)?.1,
+        None => read(given, cx)?.chosen(branch, cx)?.1,
     };
-    for guard in args.value("--without").into_iter().flat_map(|list| list.split(',')) {
+    for guard in without {
         scenario.set_safeguard(guard, false)?;
     }
     Ok(scenario)

@@ -2,72 +2,97 @@
 
 use std::io::Write;
 
-use super::run::{self, RECORDS, UNTIL};
-use crate::args::{Args, JSON};
+use super::run;
+use crate::flags::RecordLimit;
 use crate::parallel::{self, Enough};
 use crate::source::{self, Part, Source};
-use crate::{Command, Context, Failure, Outcome, crash, report};
+use crate::{Context, Failure, Outcome, crash, report};
 use ::run::Sim;
 use ::run::assessment::{Assessment, PropertyResult, count};
 use ::run::syntax::shown;
 use export::{Goal, json, jsonl};
 use scenario::{BranchId, Ending, Scenario};
 
-pub const CHECK: Command = Command {
-    name: "check",
-    usage: "check FILE|LINK|- ... [--live] [--strict] [--branch NAME] [--until END]\n       \
-            [--records N] [--json]",
-    summary: "Runs scenarios and prints which properties are violated, and why.",
-    help: "\
-Runs all scenarios with all their branches, on all cores, even if one of them fails. It prints each
-property that applies and does not hold, and then how many there are of each result. A property whose
-subject never occurred is not exercised, and does not count as holding.
+/// Runs scenarios and prints which properties are violated, and why
+#[derive(clap::Args)]
+#[command(long_about = CHECK_DESCRIPTION, after_help = CHECK_NOTES)]
+pub struct CheckArgs {
+    /// One or more scenarios to check
+    #[arg(value_name = "FILE|LINK|-", required = true)]
+    scenarios: Vec<String>,
+    /// Also fails if a liveness property is stuck: enough nodes and links work, and its time bound
+    /// has passed; or if the run does not end as the scenario expects. Without this flag, both are
+    /// only printed
+    #[arg(long)]
+    live: bool,
+    /// Also fails if a property is broken outside the fault model, or an action has no effect: a
+    /// restart of a node that is not down, a message that is not in flight, a time after the end;
+    /// or if a promise that the scenario itself declares is not exercised. Without this flag, they
+    /// are only printed
+    #[arg(long)]
+    strict: bool,
+    /// Checks only this branch; the name of the scenario itself is trunk
+    #[arg(long, value_name = "NAME")]
+    branch: Option<String>,
+    /// Ends the runs there, as in `faultline run`
+    #[arg(long, value_name = "END")]
+    until: Option<String>,
+    #[command(flatten)]
+    limit: RecordLimit,
+    /// Prints a JSON object per line for each run
+    #[arg(long)]
+    json: bool,
+}
 
-  --live         also fails if something that should happen is stuck: enough nodes and links work,
-                 and the time that it may take has passed; or if the run does not end as the scenario
-                 expects. Without this flag, both are only printed
-  --strict       also fails if a property is broken outside the fault model, or an action has no
-                 effect: a restart of a node that is not down, a message that is not in flight, a time
-                 after the end; or if a promise that the scenario itself declares is not exercised.
-                 Without this flag, they are only printed
-  --branch NAME  checks only this branch; the name of the scenario itself is trunk
-  --until END    ends the runs there, as in `faultline run`
-  --records N    stops the runs after so many records instead of at the usual limit
-  --json         prints an object per line for each run:
-                 {\"type\":\"check\",\"file\",\"branch\":name or null,\"passed\",\"at\",\"records\",\"engine\",
-                  \"digest\",\"awaited\":condition or null,\"reached\":id or null,
-                  \"remarks\":[text],\"idle\":[{\"at\",\"action\",\"why\"}],
-                  \"properties\":[{\"id\",\"name\",\"source\",\"standing\",\"why\",\"at\",\"record\",\"blame\",
-                                 \"result\",\"reason\",\"nodes\"}]}
-                 The result is holds, not exercised, not applicable, pending, known limitation,
-                 outside the fault model, stuck or violated
+const CHECK_DESCRIPTION: &str = "
+Runs all scenarios with all their branches, on all cores, even if one of them fails. It prints
+each property that applies and does not hold, and then how many there are of each result. A
+property whose subject never occurred is not exercised, and does not count as holding.";
 
-The exit status is 1 if a run fails, and 2 if a scenario cannot be run, or not to its end because of
-a limit of records or memory. Such a run is judged up to there.
-",
-    flags: &[("--live", false), ("--strict", false), source::BRANCH, UNTIL, RECORDS, JSON],
-    run: check,
-};
+const CHECK_NOTES: &str = r#"
+The exit status is 1 if a run fails, and 2 if a scenario cannot be run, or not to its end
+because of a limit of records or memory. Such a run is checked up to there.
 
-pub const DIGEST: Command = Command {
-    name: "digest",
-    usage: "digest FILE|LINK|- ... [--branch NAME] [--records N] [--json]\n       \
-            faultline digest --batch FILE|- [--records N] [--json]",
-    summary: "Prints a digest of each run, to find out whether runs are the same.",
-    help: "\
-The digest covers all records up to the end of the run. It has 16 hexadecimal digits.
+JSON output:
 
-  --branch NAME  runs this branch instead of the trunk
-  --batch        reads several scenarios from one file, with lines --- between them
-  --records N    stops the runs after so many records instead of at the usual limit
-  --json         prints an object per line for each run:
-                 {\"type\":\"digest\",\"file\",\"branch\":name or null,\"at\",\"records\",\"engine\",\"digest\"}
-",
-    flags: &[source::BRANCH, ("--batch", false), RECORDS, JSON],
-    run: digest,
-};
+    {"type":"check","file","branch":name or null,"passed","at","records","engine","digest",
+     "awaited":condition or null,"reached":id or null,"remarks":[text],
+     "idle":[{"at","action","why"}],
+     "properties":[{"id","name","source","standing","why","at","record","blame","result",
+                    "reason","nodes"}]}
 
-fn check(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+The result is holds, not exercised, not applicable, pending, known limitation, outside the fault
+model, stuck or violated."#;
+
+/// Prints a digest of each run, to find out whether runs are the same
+#[derive(clap::Args)]
+#[command(long_about = DIGEST_DESCRIPTION, after_help = DIGEST_NOTES)]
+pub struct DigestArgs {
+    /// One or more scenarios, or one file with --batch
+    #[arg(value_name = "FILE|LINK|-", required = true)]
+    scenarios: Vec<String>,
+    /// Runs this branch instead of the trunk
+    #[arg(long, value_name = "NAME")]
+    branch: Option<String>,
+    /// Reads several scenarios from one file, with lines --- between them
+    #[arg(long, conflicts_with = "branch")]
+    batch: bool,
+    #[command(flatten)]
+    limit: RecordLimit,
+    /// Prints a JSON object per line for each run
+    #[arg(long)]
+    json: bool,
+}
+
+const DIGEST_DESCRIPTION: &str = "
+The digest covers all records up to the end of the run. It has 16 hexadecimal digits.";
+
+const DIGEST_NOTES: &str = r#"
+JSON output:
+
+    {"type":"digest","file","branch":name or null,"at","records","engine","digest"}"#;
+
+pub fn check(args: &CheckArgs, cx: &mut Context) -> Result<Outcome, Failure> {
     let (mut verdict, mut refused) = (Outcome::Passed, false);
     // After an error, the other scenarios are checked all the same, so that a build server reports all
     // errors at once.
@@ -79,7 +104,7 @@ fn check(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
         failure => Err(failure),
     };
     let mut sources = Vec::new();
-    for argument in args.some("a scenario to check")? {
+    for argument in &args.scenarios {
         match source::read(argument, cx).and_then(|it| Ok((branches(&it, args)?, it))) {
             Ok(source) => sources.push(source),
             Err(failure) => refuse(failure, cx)?,
@@ -107,8 +132,8 @@ fn check(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
 }
 
 /// The branch that the flag selects, or else all branches.
-fn branches(source: &Source, args: &Args) -> Result<Vec<BranchId>, Failure> {
-    let named = source.named(args, source::BRANCH.0)?;
+fn branches(source: &Source, args: &CheckArgs) -> Result<Vec<BranchId>, Failure> {
+    let named = source.named(args.branch.as_deref())?;
     Ok(named.map_or_else(|| source.scenario.branch_ids().collect(), |branch| vec![branch]))
 }
 
@@ -143,11 +168,11 @@ struct Check<'a> {
 }
 
 impl<'a> Check<'a> {
-    fn of(source: &'a Source, branch: BranchId, args: &Args) -> Result<Check<'a>, Failure> {
+    fn of(source: &'a Source, branch: BranchId, args: &CheckArgs) -> Result<Check<'a>, Failure> {
         let run = Named::of(source, branch);
         let (name, scenario) = (&run.name, run.scenario);
-        let end = run::end(args, UNTIL.0, scenario)?;
-        let mut sim = run::start(args, scenario, name, end.goal.is_none())?;
+        let end = run::end("--until", args.until.as_deref(), scenario)?;
+        let mut sim = run::start(args.limit, scenario, name, end.goal.is_none())?;
         let ending = end.reach(sim.as_mut());
         let properties = sim.assess();
         let has = |result| count(&properties, result) > 0;
@@ -158,9 +183,7 @@ impl<'a> Check<'a> {
         let doubtful = has(PropertyResult::OutsideFaultModel)
             || promises.any(|it| it.result == PropertyResult::NotExercised)
             || !report::idle(sim.as_ref(), scenario).is_empty();
-        let fails = has(PropertyResult::Violated)
-            || late && args.has("--live")
-            || doubtful && args.has("--strict");
+        let fails = has(PropertyResult::Violated) || late && args.live || doubtful && args.strict;
         let goal = Goal::of(scenario, &end, ending.as_ref().ok());
         let stopped = ending.as_ref().err().map(|reason| run::stopped(name, reason));
         let ending = ending.ok().and_then(|ending| report::ending(scenario, &end, &ending));
@@ -168,8 +191,8 @@ impl<'a> Check<'a> {
     }
 
     /// Prints the result, and returns whether the run passed.
-    fn report(&self, args: &Args, out: &mut dyn Write) -> Result<bool, Failure> {
-        if args.has(JSON.0) {
+    fn report(&self, args: &CheckArgs, out: &mut dyn Write) -> Result<bool, Failure> {
+        if args.json {
             self.tell_json(out)?;
             return Ok(self.passed);
         }
@@ -232,14 +255,14 @@ impl<'a> Named<'a> {
     }
 }
 
-fn digest(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
-    if args.has("--batch") {
+pub fn digest(args: &DigestArgs, cx: &mut Context) -> Result<Outcome, Failure> {
+    if args.batch {
         return batch(args, cx);
     }
     let mut sources = Vec::new();
-    for argument in args.some("a scenario")? {
+    for argument in &args.scenarios {
         let source = source::read(argument, cx)?;
-        sources.push((source.branch(args, cx)?, source));
+        sources.push((source.branch(args.branch.as_deref(), cx)?, source));
     }
     let digest = |(branch, source): &(BranchId, Source), out: &mut Vec<u8>| {
         print_digest(&Named::of(source, *branch), args, out)
@@ -248,11 +271,10 @@ fn digest(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     Ok(Outcome::Passed)
 }
 
-fn batch(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
-    if args.has(source::BRANCH.0) {
-        return Err("The flags --batch and --branch do not go together".to_string().into());
-    }
-    let file = args.one("a file with scenarios, or -")?;
+fn batch(args: &DigestArgs, cx: &mut Context) -> Result<Outcome, Failure> {
+    let [file] = args.scenarios.as_slice() else {
+        return Err("--batch reads only one file".to_string().into());
+    };
     let catalogue = cx.catalogue;
     let digest = |part: &Part, out: &mut Vec<u8>| {
         let scenario = &part.parse(file, catalogue)?;
@@ -269,9 +291,10 @@ fn print_now(digest: &[u8], cx: &mut Context) -> Result<(), Failure> {
     Ok(cx.out.flush()?)
 }
 
-fn print_digest(run: &Named, args: &Args, out: &mut dyn Write) -> Result<(), Failure> {
-    let sim = crash::guard(|| run.name.clone(), || run::ended(args, run.scenario, &run.name))?;
-    if !args.has(JSON.0) {
+fn print_digest(run: &Named, args: &DigestArgs, out: &mut dyn Write) -> Result<(), Failure> {
+    let sim =
+        crash::guard(|| run.name.clone(), || run::ended(args.limit, run.scenario, &run.name))?;
+    if !args.json {
         return Ok(writeln!(out, "{:016x}", sim.digest())?);
     }
     json::object(out, |row| {

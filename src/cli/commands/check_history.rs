@@ -7,8 +7,8 @@ use std::fmt;
 
 use serde::Serialize;
 
-use crate::args::{Args, JSON};
-use crate::{Command, Context, Failure, Outcome, source};
+use crate::{Context, Failure, Outcome, flags, source};
+use ::run::syntax::there_is_no;
 use check::history::Value;
 use check::import::edn;
 use check::import::pairing::Recorded;
@@ -16,59 +16,78 @@ use check::workloads::bank::Bank;
 use check::workloads::isolation::{Analysis, ConsistencyModel, Evidence};
 use check::workloads::{Anomaly, Report, bank, counter, list_append, long_fork, rw_register, set};
 
-pub const CHECK_HISTORY: Command = Command {
-    name: "check-history",
-    usage: "check-history FILE|- --model MODEL [--consistency-models LIST] [--total NUMBER] \
-            [--overdraft] [--json]",
-    summary: "Checks transactions and other histories of Jepsen's tests.",
-    help: "\
-Reads Jepsen's events, in Clojure's notation or in JSON, and prints `valid` or `invalid`, how many
-operations were judged, and what is wrong, with the lines where it shows. For example
+/// Checks transactions and other histories of Jepsen's tests
+#[derive(clap::Args)]
+#[command(long_about = DESCRIPTION, after_help = NOTES)]
+pub struct Args {
+    /// A file with a history, or -
+    #[arg(value_name = "FILE|-")]
+    file: String,
+    /// What the clients did: one of the models below
+    #[arg(long, hide_possible_values = true, value_parser = flags::one_of(MODELS, |it| it.0))]
+    model: &'static (&'static str, Checker),
+    /// What the database promises of its transactions, separated by commas; default: serializable
+    #[arg(long, value_name = "LIST", value_parser = consistency_models)]
+    consistency_models: Option<ConsistencyModels>,
+    /// The sum of all accounts of a bank; default: that of the first read
+    #[arg(long, value_name = "NUMBER", value_parser = total)]
+    total: Option<i64>,
+    /// Lets the accounts of a bank be negative
+    #[arg(long)]
+    overdraft: bool,
+    /// Prints one JSON object
+    #[arg(long)]
+    json: bool,
+}
 
-    printf '%s\\n' '{:process 0 :type :invoke :f :txn :value [[:r :x nil] [:append :y 1]]}' \\
-        '{:process 1 :type :invoke :f :txn :value [[:r :y nil] [:append :x 1]]}' \\
-        '{:process 0 :type :ok :f :txn :value [[:r :x []] [:append :y 1]]}' \\
+const DESCRIPTION: &str = r"
+Reads Jepsen's events, in Clojure's notation or in JSON, and prints `valid` or `invalid`, how
+many operations were checked, and what is wrong, with the lines where it shows. For example
+
+    printf '%s\n' '{:process 0 :type :invoke :f :txn :value [[:r :x nil] [:append :y 1]]}' \
+        '{:process 1 :type :invoke :f :txn :value [[:r :y nil] [:append :x 1]]}' \
+        '{:process 0 :type :ok :f :txn :value [[:r :x []] [:append :y 1]]}' \
         '{:process 1 :type :ok :f :txn :value [[:r :y []] [:append :x 1]]}' |
         faultline check-history - --model list-append
 
-finds that neither transaction has seen the other, so that none of them can be the first.
+finds that neither transaction has seen the other, so that neither can be the first.";
 
-  --model MODEL     what the clients did:
-                      list-append  transactions that append to lists and read them
-                      rw-register  transactions that write registers and read them
-                      bank         transfers, and reads of all accounts: one total
-                      counter      additions, and reads that are not too low and not too high
-                      set          additions, and a last read that has them all
-                      set-full     additions, and reads that lose no element once it is known
-                      long-fork    writes of single keys, and reads that see them in one order
-  --consistency-models LIST
-                    what the database promises of its transactions, separated by commas;
-                    serializable by default. The names are those of Elle:
-                      read-uncommitted    forbids G0
-                      read-committed      also G1a, G1b and G1c
-                      snapshot-isolation  also G-single and G-nonadjacent
-                      repeatable-read     also G2-item
-                      serializable        the same, as there are no predicates
-                    With strong-session- before it, a model also respects the order of each
-                    process; with strong-, real time. repeatable-read has no such variants, and
-                    strict-serializable is strong-serializable. What only a variant forbids is
-                    reported as a remark, and does not make the history invalid.
-  --total NUMBER    what the accounts of a bank have together; without it, what the first read says
-  --overdraft       lets the accounts of a bank be negative
-  --json            prints one object:
-                    {\"verdict\",\"operations\",\"anomalies\":[ANOMALY],\"notes\":[SENTENCE]}
-                      ANOMALY: {\"name\",\"count\",\"why\",\"lines\"}, of each name the first one found
-                    For transactions also \"consistency_models\", and which of them are \"violated\"
-                    or \"unproven\"; \"violated_variants\" and their \"remarks\":[ANOMALY]; and in each
-                    ANOMALY the weakest model that it \"rules_out\"
+const NOTES: &str = r#"
+Models:
 
-Ends with status 1 if the history is invalid, or if that is unknown.
-",
-    flags: &[("--model", true), CONSISTENCY, ("--total", true), ("--overdraft", false), JSON],
-    run: check_history,
-};
+    list-append  transactions that append to lists and read them
+    rw-register  transactions that write registers and read them
+    bank         transfers, and reads of all accounts: one total
+    counter      additions, and reads that are not too low and not too high
+    set          additions, and a last read that has them all
+    set-full     additions, and reads that lose no element once it is known
+    long-fork    writes of single keys, and reads that see them in one order
 
-const CONSISTENCY: (&str, bool) = ("--consistency-models", true);
+Consistency models, with the names that Elle uses:
+
+    read-uncommitted    forbids G0
+    read-committed      also G1a, G1b and G1c
+    snapshot-isolation  also G-single and G-nonadjacent
+    repeatable-read     also G2-item
+    serializable        the same, as there are no predicates
+
+With strong-session- before it, a model also respects the order of each process; with strong-,
+real time. repeatable-read has no such variants, and strict-serializable is strong-serializable.
+What only a variant forbids is reported as a remark, and does not make the history invalid.
+
+The exit status is 1 if the history is invalid, or if that is unknown.
+
+JSON output:
+
+    {"verdict","operations","anomalies":[ANOMALY],"notes":[SENTENCE]}
+    ANOMALY: {"name","count","why","lines"}, of each name the first one found
+
+For transactions there are also "consistency_models", and which of them are "violated" or
+"unproven"; "violated_variants" and their "remarks":[ANOMALY]; and in each ANOMALY the weakest
+model that it "rules_out"."#;
+
+/// An alias, because clap would read a `Vec` as a flag that is repeated.
+type ConsistencyModels = Vec<ConsistencyModel>;
 
 type Check = fn(&[Recorded], Bank) -> Result<Report, String>;
 
@@ -87,20 +106,17 @@ const MODELS: &[(&str, Checker)] = &[
     ("long-fork", Checker::Other(|it, _| long_fork::judge(it))),
 ];
 
-fn check_history(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
-    let file = args.one("a file with a history, or -")?;
-    let (model, checker) = super::named(args, "--model", MODELS, |(name, _)| name)?;
-    let total = args
-        .value("--total")
-        .map(|given| given.parse().map_err(|_| format!("--total: “{given}” is no whole number")));
-    let bank = Bank { total: total.transpose()?, overdraft: args.has("--overdraft") };
+pub fn check_history(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+    let Args { ref file, model: (model, checker), total, overdraft, .. } = *args;
+    let bank = Bank { total, overdraft };
     if *model != "bank" && (bank.total.is_some() || bank.overdraft) {
         return Err("--total and --overdraft are for the model bank".to_string().into());
     }
-    let requested = args.value(CONSISTENCY.0).map(consistency_models).transpose()?;
+    let requested = args.consistency_models.clone();
     if requested.is_some() && matches!(checker, Checker::Other(_)) {
-        let flag = CONSISTENCY.0;
-        return Err(format!("{flag} is for the models list-append and rw-register").into());
+        return Err("--consistency-models is for the models list-append and rw-register"
+            .to_string()
+            .into());
     }
     let in_file = |reason| format!("{file}: {reason}");
     let recorded = edn::recorded(&source::read_history(file, cx)?).map_err(in_file)?;
@@ -117,7 +133,7 @@ fn check_history(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
             Answer::of_report(of_all_keys(recorded, *check, bank).map_err(in_file)?)
         }
     };
-    if args.has(JSON.0) {
+    if args.json {
         serde_json::to_writer(&mut *cx.out, &answer).map_err(std::io::Error::from)?;
         writeln!(cx.out)?;
     } else {
@@ -126,14 +142,16 @@ fn check_history(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     Ok(if answer.verdict == "valid" { Outcome::Passed } else { Outcome::Failed })
 }
 
+fn total(text: &str) -> Result<i64, String> {
+    text.parse().map_err(|_| format!("“{text}” is not a whole number"))
+}
+
 /// The models in a list like `read-committed,serializable`.
 fn consistency_models(list: &str) -> Result<Vec<ConsistencyModel>, String> {
     let mut models = Vec::new();
     for name in list.split(',').map(|name| name.trim().trim_start_matches(':')) {
-        let model = ConsistencyModel::named(name).ok_or_else(|| {
-            let (flag, known) = (CONSISTENCY.0, names(ConsistencyModel::ALL).join(", "));
-            format!("{flag}: there is no “{name}”; expected one of {known}")
-        })?;
+        let model = ConsistencyModel::named(name)
+            .ok_or_else(|| there_is_no("consistency model", name, names(ConsistencyModel::ALL)))?;
         if !models.contains(&model) {
             models.push(model);
         }

@@ -3,44 +3,47 @@
 
 use std::io::Write;
 
-use super::run::{self, RECORDS, time};
-use crate::args::Args;
-use crate::output::{OUTPUT, OutputFile};
+use super::run;
+use crate::flags::{self, RecordLimit};
+use crate::output::OutputFile;
 use crate::source::{self, Source};
-use crate::{Command, Context, Failure, Outcome, pipe};
-use ::run::syntax::there_is_no;
+use crate::{Context, Failure, Outcome, pipe};
 use export::{BYTES_MAX, Counted, Excerpt, FORMATS, Format, Subject};
 use kernel::time::Time;
 use scenario::{End, Scenario, stories};
 
-pub const EXPORT: Command = Command {
-    name: "export",
-    usage: "export FILE|LINK|- --as FORMAT [--from TIME] [--to END] [--records N]\n       \
-            [--output FILE]\n       \
-            faultline export FILE|LINK|- --as svg [--at TIME] [--output FILE]",
-    summary: "Converts a run for other tools: pictures, diagrams, traces, histories.",
-    help: "\
-The output only depends on the scenario: it always has the same bytes.
+/// Converts a run for other tools: pictures, diagrams, traces, histories
+#[derive(clap::Args)]
+#[command(after_help = NOTES, long_about = description())]
+pub struct Args {
+    /// A scenario to export
+    #[arg(value_name = "FILE|LINK|-")]
+    scenario: String,
+    /// One of the formats above
+    #[arg(long = "as", value_name = "FORMAT", hide_possible_values = true, value_parser = flags::one_of(FORMATS, |format| format.id))]
+    format: &'static Format,
+    /// Begins there instead of at the start of the run, for example 1.2s
+    #[arg(long, value_name = "TIME", value_parser = flags::time)]
+    from: Option<Time>,
+    /// Ends there instead of at the scenario's end: a time or a condition, as in `faultline run
+    /// --until`
+    #[arg(long, value_name = "END")]
+    to: Option<String>,
+    /// For svg, the time of the picture; default: the time in the link, or else the end of the run
+    #[arg(long, value_name = "TIME", value_parser = flags::time)]
+    at: Option<Time>,
+    /// Exports this branch instead of the trunk
+    #[arg(long, value_name = "NAME")]
+    branch: Option<String>,
+    #[command(flatten)]
+    limit: RecordLimit,
+    /// Writes to this file instead of the standard output. The file is replaced only once the
+    /// export is complete, and may not be the scenario itself
+    #[arg(long, value_name = "FILE")]
+    output: Option<String>,
+}
 
-  --as FORMAT    svg       a picture of the cluster at one time
-                 animated-svg an animated picture of a part of the run, for any browser
-                 spacetime-svg a space-time diagram: a line for each node, an arrow for each message
-                 mermaid   a sequence diagram for Markdown on GitHub, GitLab and in many wikis
-                 plantuml  the same sequence diagram for PlantUML
-                 perfetto  a timeline for https://ui.perfetto.dev, in the format of Chrome traces
-                 shiviz    a log with vector clocks for https://bestchai.bitbucket.cx/shiviz
-                 otlp      clients' operations, or the nodes' own spans, as OpenTelemetry traces
-                 jepsen    clients' operations as a history for Knossos and other checkers
-                 jsonl     all records, one JSON object per line, like `run --json`
-  --from TIME    begins there instead of at the start of the run, for example 1.2s
-  --to END       ends there instead of at the scenario's end: a time or a condition, as in
-                 `faultline run --until`
-  --at TIME      the time of the picture; default: the time in the link, or else the end of the run
-  --branch NAME  exports this branch instead of the trunk
-  --records N    stops the run after so many records instead of at the usual limit
-  --output FILE  writes to this file instead of the standard output. The file is replaced only once
-                 the export is complete, and may not be the scenario itself
-
+const NOTES: &str = "
 Sequence diagrams are readable with up to a few dozen messages, so select a part of the run:
 
     faultline export split-brain.faultline --as mermaid --from 1.2s --to 1.6s
@@ -48,28 +51,24 @@ Sequence diagrams are readable with up to a few dozen messages, so select a part
 In a history, keys that were never written have the value :absent:
 
     faultline export split-brain.faultline --as jepsen |
-        faultline linearizable - --model kv --format edn --initial absent
-",
-    flags: &[
-        ("--as", true),
-        ("--at", true),
-        ("--from", true),
-        ("--to", true),
-        OUTPUT,
-        source::BRANCH,
-        RECORDS,
-    ],
-    run: export,
-};
+        faultline linearizable - --model kv --format edn --initial absent";
 
-fn export(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
-    let argument = args.one("a scenario to export")?;
-    let format = format(args)?;
-    let file = args.value(OUTPUT.0).map(|path| OutputFile::new(path, argument)).transpose()?;
+fn description() -> String {
+    let rows =
+        FORMATS.iter().map(|Format { id, summary, .. }| format!("\n    {id:<13}  {summary}"));
+    let rows: String = rows.collect();
+    format!(
+        "The output depends only on the scenario: it always has the same bytes. Formats:\n{rows}"
+    )
+}
+
+pub fn export(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+    let (argument, format) = (&args.scenario, args.format);
+    let file = args.output.as_deref().map(|path| OutputFile::new(path, argument)).transpose()?;
     let source = source::read(argument, cx)?;
-    let (name, scenario) = source.scenario(source.branch(args, cx)?);
-    let window = Window::of(args, format, &source, scenario)?;
-    let mut sim = run::start(args, scenario, &name, false)?;
+    let (name, scenario) = source.scenario(source.branch(args.branch.as_deref(), cx)?);
+    let window = Window::of(args, &source, scenario)?;
+    let mut sim = run::start(args.limit, scenario, &name, false)?;
     let ending = window.end.reach(sim.as_mut()).map_err(|reason| run::stopped(&name, &reason))?;
     let edited = stories::is_edited(scenario, cx.catalogue.entries());
     let excerpt = Excerpt::new(sim.as_mut(), scenario, window.from).edited(edited);
@@ -97,16 +96,6 @@ fn export(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     Ok(Outcome::Passed)
 }
 
-fn format(args: &Args) -> Result<&'static Format, Failure> {
-    let ids = FORMATS.iter().map(|format| format.id);
-    let Some(id) = args.value("--as") else {
-        let ids: Vec<_> = ids.collect();
-        return Err(format!("Expected --as and one of {}", ids.join(", ")).into());
-    };
-    let format = FORMATS.iter().find(|format| format.id == id);
-    format.ok_or_else(|| there_is_no("format", id, ids).into())
-}
-
 /// The part of a run that is exported.
 struct Window {
     from: Time,
@@ -115,15 +104,10 @@ struct Window {
 
 impl Window {
     /// The part that the flags select. If the link has a time, the run ends there.
-    fn of(
-        args: &Args,
-        format: &Format,
-        source: &Source,
-        scenario: &Scenario,
-    ) -> Result<Window, Failure> {
-        let (from, at) = (time(args, "--from")?, time(args, "--at")?);
+    fn of(args: &Args, source: &Source, scenario: &Scenario) -> Result<Window, Failure> {
+        let Args { format, from, at, .. } = *args;
         if format.subject == Subject::Moment {
-            if args.has("--from") || args.has("--to") {
+            if from.is_some() || args.to.is_some() {
                 return Err(format!("{} shows a single time: use --at", format.id).into());
             }
             let at = at.or(source.moment.as_ref().map(|moment| moment.at));
@@ -136,7 +120,7 @@ impl Window {
             );
         }
         let from = from.unwrap_or(Time::ZERO);
-        let end = run::end(args, "--to", scenario)?;
+        let end = run::end("--to", args.to.as_deref(), scenario)?;
         if from > end.until {
             return Err(format!("{from} is after the end of the run at {}", end.until).into());
         }

@@ -1,48 +1,46 @@
 //! The command `import`: makes a design of a diagram, a Compose file or a trace, and compares its run with the
 //! trace.
 
-use crate::args::Args;
-use crate::{Command, Context, Failure, Outcome, source};
+use crate::{Context, Failure, Outcome, source};
 use ::compare::services::{Service, services};
 use ::import::Imported;
 use ::run::syntax::shown;
 use kernel::time::{Span, Time};
 
-pub const IMPORT: Command = Command {
-    name: "import",
-    usage: "import FILE|- [--compare]",
-    summary: "Makes a design of a diagram, a Compose file, or a trace.",
-    help: "\
-Reads one of these, and prints a scenario with the pattern design, which runs at once:
+/// Makes a design from a diagram, a Compose file, or a trace
+#[derive(clap::Args)]
+#[command(long_about = DESCRIPTION)]
+pub struct Args {
+    /// A diagram, a Compose file or a trace, or -
+    #[arg(value_name = "FILE|-")]
+    file: String,
+    /// Runs the design of a trace for two minutes instead of printing it, and prints the median and
+    /// p95 latency of each service, in the trace and in the run, and what the design lacks where
+    /// they differ. FILE can also be such a design that you have changed
+    #[arg(long)]
+    compare: bool,
+}
 
-  a Mermaid flowchart or architecture-beta, also within a Markdown document
-  a docker-compose.yml
-  a trace of OpenTelemetry in JSON, also with one object per line, or of Jaeger
+const DESCRIPTION: &str = "
+Reads one of these, and prints a scenario with the pattern design, which is ready to run:
 
-The standard error says what could not be read and what was assumed. A trace also gives the order of
-calls, the rate of requests, and how long the work of each service takes.
+    a Mermaid flowchart or architecture-beta, also within a Markdown document
+    a docker-compose.yml
+    a trace of OpenTelemetry in JSON, also with one object per line, or of Jaeger
+
+The standard error says what could not be read and what was assumed. A trace also gives the
+order of calls, the rate of requests, and how long the work of each service takes.
 
     faultline import docker-compose.yml > shop.faultline
-    faultline run shop.faultline
-
-  --compare  runs the design of a trace for two minutes instead of printing it, and prints how long each
-             service takes to answer: the median and the time that 95 of 100 answers do not exceed,
-             in the trace and in the run, and what the design lacks where they differ. FILE can also
-             be such a design that you have changed.
-",
-    flags: &[COMPARE],
-    run: import,
-};
-
-const COMPARE: (&str, bool) = ("--compare", false);
+    faultline run shop.faultline";
 
 /// How long the design of a trace runs for a comparison.
 const COMPARED: Time = Time(120_000_000);
 
-fn import(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
-    let file = args.one("a diagram, a Compose file or a trace, or -")?;
+pub fn import(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+    let file = &args.file;
     let text = source::read_architecture(file, cx)?;
-    if text.starts_with("faultline ") && args.has(COMPARE.0) {
+    if text.starts_with("faultline ") && args.compare {
         return compare(file, &text, cx);
     }
     let Imported { scenario, remarks } =
@@ -50,7 +48,7 @@ fn import(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     for sentence in &remarks {
         writeln!(cx.err, "{}", shown(sentence))?;
     }
-    if args.has(COMPARE.0) {
+    if args.compare {
         return compare(file, &scenario, cx);
     }
     write!(cx.out, "{scenario}")?;
@@ -66,7 +64,7 @@ fn compare(file: &str, text: &str, cx: &mut Context) -> Result<Outcome, Failure>
     let services = services(&scenario, &*sim);
     if services.is_empty() {
         return Err(
-            format!("{file}: {} needs a trace, because only traces have times", COMPARE.0).into()
+            format!("{file}: --compare needs a trace, because only traces have times").into()
         );
     }
     writeln!(

@@ -7,8 +7,7 @@ use std::io::IsTerminal;
 
 use serde::Serialize;
 
-use crate::args::{Args, JSON};
-use crate::{Command, Context, Failure, Outcome, source};
+use crate::{Context, Failure, Outcome, flags, source};
 use check::history::{self, Call, NEVER, Operation, Value};
 use check::import;
 use check::import::History;
@@ -17,63 +16,80 @@ use check::linear;
 use check::linear::{CheckResult, Counterexample, Reached};
 use check::model::{Mutex, Queue, Register, Registers, Set};
 
-pub const LINEARIZABLE: Command = Command {
-    name: "linearizable",
-    usage: "linearizable FILE|- --model MODEL --format FORMAT [--initial VALUE] [--steps NUMBER] \
-            [--json]",
-    summary: "Checks whether the history of a store's clients is linearizable.",
-    help: "\
-Prints `linearizable` and how many operations were judged, or the first operation that cannot be
-placed in any order that the model explains, with what comes before it in the longest order that
-can. For example
+/// Checks whether the history of a store's clients is linearizable
+#[derive(clap::Args)]
+#[command(long_about = DESCRIPTION, after_help = NOTES)]
+pub struct Args {
+    /// A file with a history, or -
+    #[arg(value_name = "FILE|-")]
+    file: String,
+    /// What the store is: one of the models below
+    #[arg(long, hide_possible_values = true, value_parser = flags::one_of(MODELS, |it| it.name))]
+    model: &'static Model,
+    /// How the history is written: one of the formats below
+    #[arg(long, hide_possible_values = true, value_parser = flags::one_of(FORMATS, |it| it.0))]
+    format: &'static (&'static str, Read),
+    /// The initial value of registers, if it is not the format's: a number, nil, or a text
+    #[arg(long, value_name = "VALUE")]
+    initial: Option<String>,
+    /// Stops the search after N steps; the default takes up to a minute and a gigabyte. The verdict
+    /// is then `unknown`, with the progress so far
+    #[arg(long, value_name = "N", value_parser = steps, default_value = "5000000")]
+    steps: u64,
+    /// Prints one JSON object
+    #[arg(long)]
+    json: bool,
+}
 
-    printf '%s\\n' '{:process 0 :type :invoke :f :write :value 1}' \\
-        '{:process 0 :type :ok :f :write :value 1}' \\
-        '{:process 1 :type :invoke :f :read :value nil}' \\
+const DESCRIPTION: &str = r"
+Prints `linearizable` and how many operations were checked, or the first operation that cannot
+be placed in any order that the model explains, with what comes before it in the longest order
+that can. For example
+
+    printf '%s\n' '{:process 0 :type :invoke :f :write :value 1}' \
+        '{:process 0 :type :ok :f :write :value 1}' \
+        '{:process 1 :type :invoke :f :read :value nil}' \
         '{:process 1 :type :ok :f :read :value 0}' |
         faultline linearizable - --model register --format edn
 
-finds that 0 is read after 1 was written.
+finds that 0 is read after 1 was written.";
 
-  --model MODEL     what the store is:
-                      register        read, write
-                      cas-register    read, write, compare-and-set
-                      kv              many keys: read, write, compare-and-set, append; the key
-                                      stands in :key, or in the value, as [key value]
-                      multi-register  transactions of reads and writes of many registers
-                      mutex           acquire, release
-                      queue           enqueue, dequeue: first in, first out; a dequeue of nil
-                                      found the queue empty
-                      set             add, read
-  --format FORMAT   how the history is written:
-                      edn, json   Jepsen's maps; a failed operation did not happen, a read of nil
-                                  saw anything in a register, registers begin with 0; keys of
-                                  jepsen.independent are checked one by one
-                      jepsen-log  lines of an early Jepsen's log; a failed compare-and-set saw
-                                  another value, a read of nil saw none, registers begin with none
-                      kv-log      Porcupine's maps with a :key; keys begin with an empty text
-  --initial VALUE   what registers begin with, where the format is not right about it: a number,
-                    nil, or a text
-  --steps NUMBER    ends a search that is too long: 5000000 if nothing is said, which takes up to a
-                    minute and a gigabyte. The answer is then `unknown`, and how far it has come.
-  --json            prints one object:
-                    {\"verdict\",\"operations\",\"judged\"}; \"judged\" leaves out what says nothing:
-                    failed operations, and reads without an answer. Where it is not linearizable also
-                    \"culprit\":OPERATION, \"after\":OPERATION or null, \"prefix\":[OPERATION]
-                      OPERATION: {\"process\",\"key\",\"operation\",\"invoked\",\"returned\"}; the
-                      last two are numbers of events, from 0 on, or null where none returned;
-                      the process is null if it has no number
-                    Where it is unknown also \"reached\":{\"steps\",\"answers\",\"explained\"}
-                    \"notes\":[SENTENCE] is there if there are any
+const NOTES: &str = r#"
+Models:
 
-Events of the process :nemesis are passed over. Anything else that cannot be read is a mistake, told
-with its line.
+    register        read, write
+    cas-register    read, write, compare-and-set
+    kv              many keys: read, write, compare-and-set, append; the key is in :key, or in
+                    the value, as [key value]
+    multi-register  transactions of reads and writes of many registers
+    mutex           acquire, release
+    queue           enqueue, dequeue: first in, first out; a dequeue of nil found the queue empty
+    set             add, read
 
-Ends with status 1 if the history is not linearizable, or if that is unknown.
-",
-    flags: &[("--model", true), ("--format", true), ("--initial", true), ("--steps", true), JSON],
-    run: linearizable,
-};
+Formats:
+
+    edn, json   Jepsen's maps; a failed operation did not happen, a read of nil saw anything in a
+                register, registers begin with 0; keys of jepsen.independent are checked one by one
+    jepsen-log  lines of an early Jepsen's log; a failed compare-and-set saw another value, a read
+                of nil saw none, registers begin with none
+    kv-log      Porcupine's maps with a :key; keys begin with an empty text
+
+Events of the process :nemesis are skipped. Anything else that cannot be read is an error,
+reported with its line. The exit status is 1 if the history is not linearizable, or if that is
+unknown.
+
+JSON output:
+
+    {"verdict","operations","judged"}
+    if it is not linearizable, also "culprit":OPERATION,"after":OPERATION or null,
+                                    "prefix":[OPERATION]
+    if that is unknown, also "reached":{"steps","answers","explained"}
+    if there are any, also "notes":[SENTENCE]
+    OPERATION: {"process","key","operation","invoked","returned"}
+
+"judged" leaves out failed operations, and reads without a response. "invoked" and "returned"
+are numbers of events, from 0 on; "returned" is null if it never did. The process is null if it
+has no number."#;
 
 type Read = fn(&str) -> Result<History, String>;
 
@@ -150,24 +166,19 @@ fn verdict_of<M: check::model::Model + Clone>(
     linear::watch_history(model, &history.operations, steps, watch)
 }
 
-/// The steps of a search if nothing is said.
-const STEPS: u64 = 5_000_000;
+fn steps(text: &str) -> Result<u64, String> {
+    text.parse().map_err(|_| format!("“{text}” is not a number"))
+}
 
-fn linearizable(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
-    let file = args.one("a file with a history, or -")?;
-    let model = super::named(args, "--model", MODELS, |model| model.name)?;
-    let (format, read) = super::named(args, "--format", FORMATS, |(name, _)| name)?;
-    let steps = match args.value("--steps") {
-        None => STEPS,
-        Some(given) => given.parse().map_err(|_| format!("--steps: “{given}” is no number"))?,
-    };
+pub fn linearizable(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+    let Args { ref file, model, format: (format, read), steps, .. } = *args;
     let text = source::read_history(file, cx)?;
     // Only in a history of many objects are pairs taken for keys with values.
     let keyed = model.name == "kv" && matches!(*format, "edn" | "json");
     let read = if keyed { import::edn::read_keyed } else { *read };
     let mut history = read(&text).map_err(|reason| format!("{file}: {reason}"))?;
     drop(text);
-    if let Some(initial) = args.value("--initial") {
+    if let Some(initial) = &args.initial {
         history.initial = value(initial);
     }
     understood(model, &history).map_err(|reason| format!("{file}: {reason}"))?;
@@ -180,7 +191,7 @@ fn linearizable(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     });
     written?;
     let notes = notes(&verdict, &history.operations);
-    if args.has(JSON.0) {
+    if args.json {
         let row = Row::of(&verdict, &history.operations, notes);
         serde_json::to_writer(&mut *cx.out, &row).map_err(std::io::Error::from)?;
         writeln!(cx.out)?;

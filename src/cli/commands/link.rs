@@ -1,47 +1,54 @@
 //! The commands `link` and `unlink`: convert scenarios to links and back.
 
-use super::run;
-use crate::args::Args;
+use crate::flags::{self, BaseUrl};
 use crate::source::{self, Source};
-use crate::{Command, Context, Failure, Outcome};
+use crate::{Context, Failure, Outcome};
 
 use kernel::REVISION;
 use kernel::time::Time;
 use scenario::link::{ComparedScenario, Link, LinkTarget, Stamp, fragment};
 use scenario::{BranchId, Scenario};
 
-pub const LINK: Command = Command {
-    name: "link",
-    usage: "link FILE|LINK|- [--branch NAME] [--at TIME] [--with FILE|LINK] [--base URL]",
-    summary: "Makes a link that opens the scenario on the page.",
-    help: "\
-The link contains the whole scenario; nothing is stored on a server. A link with a time records the
-digest of the run as this version computes it; if that differs from the digest in a given LINK, a
-warning says so.
+/// Makes a link that opens the scenario on the page
+#[derive(clap::Args)]
+#[command(long_about = LINK_DESCRIPTION)]
+pub struct LinkArgs {
+    /// A scenario
+    #[arg(value_name = "FILE|LINK|-")]
+    scenario: String,
+    /// Opens this branch, at its start if there is no --at
+    #[arg(long, value_name = "NAME")]
+    branch: Option<String>,
+    /// Opens the run at this time, and adds the digest of the run up to there
+    #[arg(long, value_name = "TIME", value_parser = flags::time)]
+    at: Option<Time>,
+    /// Also opens another scenario for comparison, at the same time; from a LINK, it opens the
+    /// link's branch
+    #[arg(long, value_name = "FILE|LINK")]
+    with: Option<String>,
+    #[command(flatten)]
+    base: BaseUrl,
+}
 
-  --branch NAME  opens this branch, at its start if there is no --at
-  --at TIME      opens the run at this time, and adds the digest of the run up to there
-  --with FILE    also opens another scenario for comparison, at the same time; from a LINK, it opens
-                 the link's branch
-  --base URL     the address of the page; without it, this only prints the fragment from # on
-",
-    flags: &[source::BRANCH, ("--at", true), ("--with", true), ("--base", true)],
-    run: link,
-};
+const LINK_DESCRIPTION: &str = "
+The link contains the whole scenario; nothing is stored on a server. A link with a time records
+the digest of the run as this version computes it; if that differs from the digest in a given
+LINK, a warning says so.";
 
-pub const UNLINK: Command = Command {
-    name: "unlink",
-    usage: "unlink LINK [--with]",
-    summary: "Prints the scenario in a link.",
-    help: "\
-LINK is the whole address or its fragment from # on, in quotation marks. If the link opens the run
-at a certain time, or has a second scenario for comparison, a comment says so.
+/// Prints the scenario in a link
+#[derive(clap::Args)]
+#[command(long_about = UNLINK_DESCRIPTION)]
+pub struct UnlinkArgs {
+    /// A link
+    link: String,
+    /// Prints the second scenario instead
+    #[arg(long)]
+    with: bool,
+}
 
-  --with  prints the second scenario instead
-",
-    flags: &[("--with", false)],
-    run: unlink,
-};
+const UNLINK_DESCRIPTION: &str = "
+LINK is the whole address or its fragment from # on, in quotation marks. If the link opens the
+run at a certain time, or has a second scenario for comparison, a comment says so.";
 
 /// Some tools cut longer addresses when they are pasted.
 const SAFE_CHARS: usize = 2_000;
@@ -50,10 +57,10 @@ const SAFE_CHARS: usize = 2_000;
 const RESTAMPED: &str =
     "link: warning: the new link does not keep the old digest, so it opens without that warning";
 
-fn link(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
-    let source = source::read(args.one("a scenario")?, cx)?;
-    let branch = source.branch(args, cx)?;
-    let at = run::time(args, "--at")?.or(source.moment.as_ref().map(|moment| moment.at));
+pub fn link(args: &LinkArgs, cx: &mut Context) -> Result<Outcome, Failure> {
+    let source = source::read(&args.scenario, cx)?;
+    let branch = source.branch(args.branch.as_deref(), cx)?;
+    let at = args.at.or(source.moment.as_ref().map(|moment| moment.at));
     let moment = match (at, branch) {
         (None, BranchId::Trunk) => None,
         (at, branch) => Some(moment(&source, branch, at.unwrap_or_default())?),
@@ -62,7 +69,7 @@ fn link(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
         writeln!(cx.err, "{RESTAMPED}")?;
     }
     let fragment = Link { text: source.scenario.to_text(), moment }.encode();
-    let fragment = match args.value("--with") {
+    let fragment = match &args.with {
         None => fragment,
         Some(other) => {
             let with = beside(source::read(other, cx)?, at, cx)?;
@@ -70,7 +77,7 @@ fn link(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
         }
     };
     let fragment = fragment.map_err(|error| error.to_string())?;
-    let base = args.value("--base").unwrap_or_default();
+    let base = args.base.base.as_deref().unwrap_or_default();
     if base.contains('#') {
         return Err(format!("The address {base} has a fragment already").into());
     }
@@ -101,15 +108,7 @@ fn moment(source: &Source, branch: BranchId, at: Time) -> Result<LinkTarget, Fai
 
 /// The other scenario in a link, with the digest of its run at the link's time.
 fn beside(source: Source, at: Option<Time>, cx: &mut Context) -> Result<ComparedScenario, Failure> {
-    let linked = source.moment.as_ref().and_then(|moment| moment.branch.as_deref());
-    let branch = match linked.map(|word| source.scenario.find(word)) {
-        Some(Err(sentence)) => {
-            writeln!(cx.err, "{}: {sentence}", source.name)?;
-            BranchId::Trunk
-        }
-        Some(Ok(branch)) => branch,
-        None => BranchId::Trunk,
-    };
+    let branch = source.branch(None, cx)?;
     let own = moment(&source, branch, at.unwrap_or_default())?;
     if source.differs {
         writeln!(cx.err, "{RESTAMPED}")?;
@@ -118,12 +117,12 @@ fn beside(source: Source, at: Option<Time>, cx: &mut Context) -> Result<Compared
     Ok(ComparedScenario { text: source.scenario.to_text(), branch: own.branch, digest })
 }
 
-fn unlink(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
-    let address = args.one("a link")?;
+pub fn unlink(args: &UnlinkArgs, cx: &mut Context) -> Result<Outcome, Failure> {
+    let address = &args.link;
     let Source { scenario, moment, .. } = source::open(address, cx)?;
     let with = ComparedScenario::read(fragment(address).unwrap_or(address));
     let with = with.map_err(|error| format!("The scenario for comparison: {error}"))?;
-    if args.has("--with") {
+    if args.with {
         let none = || "This link has no scenario for comparison".to_string();
         let with = with.ok_or_else(none)?;
         let scenario =

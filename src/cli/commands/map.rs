@@ -1,11 +1,11 @@
 //! The command `map`: whether a scenario recovers from its faults, for several values of its settings.
 
 use std::io::Write;
+use std::ops::Range;
 
-use super::seeds::{self, SEEDS, THREADS};
-use crate::args::{Args, JSON, OVER};
+use crate::flags::{self, Threads};
 use crate::parallel::{self, Enough};
-use crate::{Command, Context, Failure, Outcome, crash, source};
+use crate::{Context, Failure, Outcome, crash, source};
 use catalogue::Catalogue;
 use export::json;
 use kernel::ids::Seed;
@@ -13,12 +13,28 @@ use run::syntax::there_is_no;
 use scenario::{Scenario, template};
 use search::recovery::{Recoveries, Recovery, Stability, recovery};
 
-pub const MAP: Command = Command {
-    name: "map",
-    usage: "map FILE|- --over NAME=VALUE,VALUE... [--over NAME=VALUE,VALUE...] [--seeds N|A..B]\n       \
-            [--threads N] [--json]",
-    summary: "Shows for which loads and faults a system recovers, in a table.",
-    help: "\
+/// Shows for which loads and faults a system recovers, in a table
+#[derive(clap::Args)]
+#[command(long_about = DESCRIPTION, after_help = NOTES)]
+pub struct Args {
+    /// A scenario with names like $load
+    #[arg(value_name = "FILE|-")]
+    template: String,
+    /// The values of a name, with commas between them: the first flag gives the rows, the second
+    /// the columns. After a time and a plus sign, a value is added to the time
+    #[arg(long, value_name = "NAME=VALUES", value_parser = axis)]
+    over: Vec<Axis>,
+    /// The seeds from 0 to N-1, or from A to B-1
+    #[arg(long, value_name = "N|A..B", value_parser = flags::nonempty_seeds, default_value = "10")]
+    seeds: Range<u64>,
+    #[command(flatten)]
+    threads: Threads,
+    /// Prints a JSON object per cell
+    #[arg(long)]
+    json: bool,
+}
+
+const DESCRIPTION: &str = "
 The file is a scenario with names in place of values, such as $load and $pause:
 
     load users open $load
@@ -27,35 +43,35 @@ The file is a scenario with names in place of values, such as $load and $pause:
 
 Each cell of the table has a value for each name, and is run under several seeds:
 
-  stable          every property holds in all runs, from the start to the end
-  vulnerable N/M  a property is broken in some runs, and holds in N of M
-  metastable      no run recovers: after the last fault, something that has to happen does not happen
-                  any more, such as answers to requests. What the fault has left behind keeps the
-                  system down. If a cell without a fault is metastable, the load alone is too much
+    stable          every property holds in all runs, from the start to the end
+    vulnerable N/M  a property is broken in some runs, and holds in N of M
+    metastable      no run recovers: after the last fault, a liveness property stays stuck, for
+                    example because no request succeeds. What the fault has left behind keeps the
+                    system down. If a cell without a fault is metastable, the load alone is too much
 
-A run goes on after its end, for half a minute or a little longer, while something is still awaited. What
-the pattern does not guarantee does not count.
+A run continues after its end, for half a minute or a little longer, while a liveness property
+is pending. What the pattern does not guarantee does not count.";
 
-  --over NAME=VALUES  the values of a name, with commas between them: the first flag gives the rows, the
-                      second the columns. After a time and a plus sign, a value is added to the time
-  --seeds N|A..B      the seeds from 0 to N-1, or from A to B-1; default 10
-  --threads N         the number of threads, which changes no result; default: one per processor
-  --json              prints an object per cell:
-                      {\"values\":{name:value},\"verdict\",\"seeds\",\"unharmed\":runs in which every
-                       property holds,\"recovered\":runs that recover, with those,\"scenario\":text, with
-                       the first seed that breaks something, if there is one}
-",
-    flags: &[OVER, SEEDS, THREADS, JSON],
-    run: map,
-};
+const NOTES: &str = r#"
+JSON output:
 
-/// The default for the number of seeds.
-const RUNS: u64 = 10;
+    {"values":{name:value},"verdict","seeds","unharmed":runs in which every property holds,
+     "recovered":runs that recover, including those,
+     "scenario":text, with the first seed that breaks something, if there is one}"#;
 
 /// A name with its values.
-struct Axis<'a> {
-    name: &'a str,
-    values: Vec<&'a str>,
+#[derive(Clone)]
+struct Axis {
+    name: String,
+    values: Vec<String>,
+}
+
+/// Parses `load=20/s,40/s`.
+fn axis(text: &str) -> Result<Axis, String> {
+    let parts = text.split_once('=').filter(|(_, values)| !values.is_empty());
+    let (name, values) =
+        parts.ok_or_else(|| format!("“{text}” has no values: write it like load=20/s,40/s"))?;
+    Ok(Axis { name: name.into(), values: values.split(',').map(String::from).collect() })
 }
 
 /// A combination of values, and what becomes of its runs.
@@ -67,24 +83,25 @@ struct Cell<'a> {
     first: Option<u64>,
 }
 
-fn map(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
-    let (name, text) = source::read_template(args.one("a scenario with names like $load")?, cx)?;
-    let axes = axes(args, &text)?;
+pub fn map(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+    let (name, text) = source::read_template(&args.template, cx)?;
+    let axes = &args.over;
+    check_axes(axes, &text)?;
     let (rows, columns) = (&axes[0], axes.get(1));
     let mut cells = Vec::new();
     for row in &rows.values {
-        let first = (rows.name, *row);
+        let first = (rows.name.as_str(), row.as_str());
         match columns {
             None => cells.push(Cell::new(vec![first], &text, &name, cx.catalogue)?),
             Some(columns) => {
                 for column in &columns.values {
-                    let values = vec![first, (columns.name, *column)];
+                    let values = vec![first, (columns.name.as_str(), column.as_str())];
                     cells.push(Cell::new(values, &text, &name, cx.catalogue)?);
                 }
             }
         }
     }
-    let seeds = seeds::some_seeds(args, RUNS)?;
+    let seeds = &args.seeds;
     let each = seeds.end - seeds.start;
     let place = |number: u64| ((number / each) as usize, seeds.start + number % each);
     let scenarios: Vec<_> =
@@ -96,12 +113,12 @@ fn map(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
         (number, crash::guard(name, || recovery(scenario, seed)))
     };
     let all = cells.len() as u64 * each;
-    parallel::for_each(0..all, seeds::threads(args)?, work, |(number, run)| {
+    parallel::for_each(0..all, args.threads.count(), work, |(number, run)| {
         let (cell, seed) = place(number);
         cells[cell].count(seed, run?);
         Ok(Enough::No)
     })?;
-    if args.has(JSON.0) {
+    if args.json {
         cells.iter_mut().try_for_each(|cell| cell.write(cx.out))?;
     } else {
         print(rows, columns, &cells, cx.out)?;
@@ -109,29 +126,22 @@ fn map(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     Ok(Outcome::Passed)
 }
 
-/// The names in the flags, which are those in the text.
-fn axes<'a>(args: &'a Args, text: &str) -> Result<Vec<Axis<'a>>, Failure> {
+/// Checks that the names in the flags are those in the template.
+fn check_axes(axes: &[Axis], text: &str) -> Result<(), Failure> {
     let names = template::names(text);
-    let mut axes: Vec<Axis> = Vec::new();
-    for given in args.values(OVER.0) {
-        let Some((name, values)) = given.split_once('=').filter(|(_, values)| !values.is_empty())
-        else {
-            let sentence = format!("--over: “{given}” has no values: write it like load=20/s,40/s");
-            return Err(sentence.into());
-        };
-        if !names.contains(&name) {
+    for (index, Axis { name, .. }) in axes.iter().enumerate() {
+        if !names.contains(&name.as_str()) {
             return Err(format!("--over: {}", there_is_no("name", name, names)).into());
         }
-        if axes.iter().any(|axis| axis.name == name) {
-            return Err(format!("--over: {name} stands twice").into());
+        if axes[..index].iter().any(|axis| axis.name == *name) {
+            return Err(format!("--over: {name} is given twice").into());
         }
-        axes.push(Axis { name, values: values.split(',').collect() });
     }
     if let Some(missing) = names.iter().find(|name| axes.iter().all(|axis| axis.name != **name)) {
         return Err(format!("${missing} has no values: add --over {missing}=VALUE,VALUE").into());
     }
     match axes.len() {
-        1 | 2 => Ok(axes),
+        1 | 2 => Ok(()),
         0 => Err("The scenario has no name like $load in place of a value".to_string().into()),
         _ => Err("A table has two names at most".to_string().into()),
     }

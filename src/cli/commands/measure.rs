@@ -2,46 +2,49 @@
 
 use std::io::{self, Write};
 
-use crate::args::{Args, JSON};
 use crate::parallel::{Enough, cores, for_each};
-use crate::{Command, Context, Failure, Outcome};
+use crate::{Context, Failure, Outcome, flags};
 use compare::measured::{Column, Measurement, RUNS, Summary, TABLES, Table, Unit};
 use export::json;
 use run::entry::Entry;
-use run::syntax::there_is_no;
 
-pub const MEASURE: Command = Command {
-    name: "measure",
-    usage: "measure elections|consensus|transactions|sagas [--runs N] [--json]",
-    summary: "Compares patterns by measurements, in a table.",
-    help: "\
-All patterns of a table have the same cluster size and timeouts, and meet the same faults. A cell
-summarises runs with different seeds and fault times: it has their median and range, or says in how many
-of them something happened. Below the table, each column is explained, and a sentence sums up the cells.
-The page has the same tables in its gallery.
+/// Compares patterns by measurements, in a table
+#[derive(clap::Args)]
+#[command(long_about = DESCRIPTION, after_help = NOTES)]
+pub struct Args {
+    /// A table
+    #[arg(value_parser = flags::one_of(TABLES, |table| table.id))]
+    table: &'static Table,
+    /// The number of runs for each cell
+    #[arg(long, value_name = "N", value_parser = flags::number, default_value_t = RUNS)]
+    runs: u32,
+    /// Prints a JSON object per cell
+    #[arg(long)]
+    json: bool,
+}
 
-  --runs N  measures so many runs for each cell instead of 200
-  --json    prints an object per cell:
-            {\"pattern\",\"column\",\"value\",\"unit\",\"scenario\",\"title\",\"help\",\"text\",\"runs\",\"occurred\",
-             \"min\",\"max\",\"conclusion\"}
-            The column is a name that stays, and the title is what the table shows. Value, min and max
-            are of the runs in which what is measured occurred, and null if it never did. The value is
-            their median, and the scenario is that of its run. Times are in microseconds. The conclusion
-            is that of the whole table
-",
-    flags: &[("--runs", true), JSON],
-    run: measure,
-};
+const DESCRIPTION: &str = "
+All patterns of a table have the same cluster size and timeouts, and meet the same faults. A
+cell summarises runs with different seeds and fault times: it has their median and range, or
+says in how many of them something happened. Below the table, each column is explained, and a
+sentence sums up the cells. The page has the same tables in its gallery.";
+
+const NOTES: &str = r#"
+JSON output:
+
+    {"pattern","column","value","unit","scenario","title","help","text","runs","occurred",
+     "min","max","conclusion"}
+
+The column is a stable name, and the title is what the table shows. Value, min and max are of
+the runs in which the measured event occurred, and null if it never did. The value is their
+median, and the scenario is that of its run. Times are in microseconds. The conclusion is that
+of the whole table."#;
 
 /// The width of the text below the table.
 const WIDTH: usize = 100;
 
-fn measure(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
-    let id = args.one("elections, consensus, transactions or sagas")?;
-    let Some(table) = TABLES.iter().find(|table| table.id == id) else {
-        return Err(there_is_no("table", id, TABLES.iter().map(|table| table.id)).into());
-    };
-    let runs = args.number("--runs")?.unwrap_or(RUNS);
+pub fn measure(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+    let Args { table, runs, .. } = *args;
     if runs == 0 {
         return Err("A cell needs at least one run".to_string().into());
     }
@@ -64,7 +67,7 @@ fn measure(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
         Ok(Enough::No)
     })?;
     let conclusion = table.conclusion(&rows, &summaries).unwrap_or_default();
-    if args.has(JSON.0) {
+    if args.json {
         for (cell, measured) in cells.into_iter().zip(summaries.iter().zip(&measurements)) {
             write_json(cell, measured, &conclusion, cx.out)?;
         }

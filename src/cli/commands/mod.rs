@@ -1,37 +1,93 @@
 //! The commands, one file each: arguments, behaviour and output.
+//!
+//! The doc comments of a command's arguments are its help. `DESCRIPTION` is printed above them, and
+//! `NOTES` below.
 
-pub mod check;
-pub mod check_history;
-pub mod compare;
+mod check;
+mod check_history;
+mod compare;
 pub mod explore;
-pub mod export;
-pub mod import;
-pub mod linearizable;
-pub mod link;
-pub mod map;
-pub mod measure;
-pub mod run;
-pub mod search;
-pub mod seeds;
-pub mod show;
-pub mod shrink;
-pub mod when;
+mod export;
+mod import;
+mod linearizable;
+mod link;
+mod map;
+mod measure;
+mod run;
+mod search;
+mod seeds;
+mod setup;
+mod show;
+mod shrink;
+mod when;
 
-use crate::Failure;
-use crate::args::Args;
+use crate::{Context, Failure, Outcome};
 
-/// What a flag names.
-pub fn named<'a, T>(
-    args: &Args,
-    flag: &str,
-    all: &'a [T],
-    name: fn(&T) -> &'static str,
-) -> Result<&'a T, Failure> {
-    let names = || all.iter().map(name).collect::<Vec<_>>().join(", ");
-    let Some(given) = args.value(flag) else {
-        return Err(format!("Expected {flag} and one of {}", names()).into());
-    };
-    all.iter().find(|it| name(it) == given).ok_or_else(|| {
-        Failure::Message(format!("{flag}: there is no “{given}”; expected one of {}", names()))
-    })
+/// Faultline runs distributed-system patterns as real protocols on one deterministic simulator
+#[derive(clap::Parser)]
+#[command(name = "faultline", after_help = NOTES)]
+pub enum Command {
+    List(show::ListArgs),
+    Show(show::ShowArgs),
+    Measure(measure::Args),
+    Run(run::Args),
+    Check(check::CheckArgs),
+    Compare(compare::Args),
+    Map(map::Args),
+    Digest(check::DigestArgs),
+    Search(search::Args),
+    Explore(explore::Args),
+    Shrink(shrink::Args),
+    When(when::Args),
+    Link(link::LinkArgs),
+    Unlink(link::UnlinkArgs),
+    Export(export::Args),
+    Import(import::Args),
+    Linearizable(linearizable::Args),
+    CheckHistory(check_history::Args),
+    Completions(setup::CompletionsArgs),
+    Man(setup::ManArgs),
+}
+
+const NOTES: &str = "
+A scenario is given as a FILE, as a LINK of the page (put it in quotation marks), or as - to
+read its text from the standard input. The shortest one is two lines:
+
+    faultline 1
+    pattern raft
+
+If a link's run differs from the one that it was made with, a warning on the standard error says
+so.
+
+`faultline show raft` lists the parameters; `faultline COMMAND --help` explains a command.
+
+Exit status: 0 success; 1 something was found: a property is violated, two runs differ, a
+history is invalid; 2 a mistake in the command or in what it reads, or a bug in Faultline,
+reported in one sentence.";
+
+impl Command {
+    pub fn run(&self, cx: &mut Context) -> Result<Outcome, Failure> {
+        match self {
+            Command::List(args) => show::list(args, cx),
+            Command::Show(args) => show::show(args, cx),
+            Command::Measure(args) => measure::measure(args, cx),
+            Command::Run(args) => run::run(args, cx),
+            Command::Check(args) => check::check(args, cx),
+            Command::Compare(args) => compare::compare(args, cx),
+            Command::Map(args) => map::map(args, cx),
+            Command::Digest(args) => check::digest(args, cx),
+            Command::Search(args) => search::search(args, cx),
+            Command::Explore(args) => explore::explore(args, cx),
+            Command::Shrink(args) => shrink::shrink(args, cx),
+            Command::When(args) => when::when(args, cx),
+            Command::Link(args) => link::link(args, cx),
+            Command::Unlink(args) => link::unlink(args, cx),
+            Command::Export(args) => export::export(args, cx),
+            Command::Import(args) => import::import(args, cx),
+            Command::Linearizable(args) => linearizable::linearizable(args, cx),
+            Command::CheckHistory(args) => check_history::check_history(args, cx),
+            Command::Completions(args) => setup::completions(args, cx),
+            Command::Man(args) => setup::man(args, cx),
+        }
+    }
 }

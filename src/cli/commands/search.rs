@@ -2,12 +2,13 @@
 #![allow(clippy::disallowed_types, reason = "the output says how long it took")]
 
 use std::io::IsTerminal;
+use std::ops::Range;
 use std::time::Instant;
 
-use super::{run, seeds, shrink};
-use crate::args::{Args, JSON};
+use super::shrink;
+use crate::flags::{self, BaseUrl, Threads};
 use crate::parallel::Enough;
-use crate::{Command, Context, Failure, Outcome, crash, json, parallel, pipe, source};
+use crate::{Context, Failure, Outcome, crash, json, parallel, pipe, source};
 
 use ::run::entry::Entry;
 use kernel::time::Time;
@@ -15,83 +16,106 @@ use pattern::fault::Fault;
 use scenario::Scenario;
 use search::Finding;
 use search::random::{Options, RandomSearch, Trial};
+use search::shard::Shard;
 
-pub const SEARCH: Command = Command {
-    name: "search",
-    usage: "search ID|FILE|LINK|- [--branch NAME] [--seeds N|A..B] [--shard I/N]\n       \
-            [--without SAFEGUARDS] [--property ID] [--faults KINDS] [--for TIME] [--all]\n       \
-            [--threads N] [--json] [--no-shrink] [--base URL]",
-    summary: "Searches for violated properties with random faults.",
-    help: "\
+/// Searches for violated properties with random faults
+#[derive(clap::Args)]
+#[command(long_about = DESCRIPTION, after_help = NOTES)]
+pub struct Args {
+    /// The id of a pattern, or a scenario, to try to break
+    #[arg(value_name = "ID|FILE|LINK|-")]
+    subject: String,
+    /// Searches this branch of the scenario instead of the trunk
+    #[arg(long, value_name = "NAME")]
+    branch: Option<String>,
+    /// The seeds from 0 to N-1, or from A to B-1
+    #[arg(long, value_name = "N|A..B", value_parser = flags::seeds, default_value = "1000")]
+    seeds: Range<u64>,
+    /// Divides the seeds into N parts and tries only the I-th
+    #[arg(long, value_name = "I/N")]
+    shard: Option<Shard>,
+    /// Switches these safeguards off; separate them with commas
+    #[arg(long, value_name = "SAFEGUARDS", value_delimiter = ',', action = clap::ArgAction::Set)]
+    without: Vec<String>,
+    /// Checks only this property, which may be a known limitation
+    #[arg(long, value_name = "ID")]
+    property: Option<String>,
+    /// Uses these kinds of faults instead of those that the pattern tolerates; separate them with
+    /// commas; with + in front, in addition to those. What breaks outside the fault model is a
+    /// finding only if --property names it
+    #[arg(long, value_name = "KINDS", value_parser = fault_kinds)]
+    faults: Option<FaultKinds>,
+    /// The length of each run; default: the scenario's own, or 10s for an ID
+    #[arg(long = "for", value_name = "TIME", value_parser = flags::time)]
+    length: Option<Time>,
+    /// Continues after a finding, and prints a line for each
+    #[arg(long)]
+    all: bool,
+    #[command(flatten)]
+    threads: Threads,
+    /// Prints a JSON object per line for each finding, in the order of the seeds
+    #[arg(long)]
+    json: bool,
+    /// Prints the scenario of the finding without shrinking it
+    #[arg(long)]
+    no_shrink: bool,
+    #[command(flatten)]
+    base: BaseUrl,
+}
+
+const DESCRIPTION: &str = "
 Each seed makes a schedule of faults in the first half of the run, in addition to the scenario's
-actions. Then everything is repaired. If the pattern promises progress with a majority, every third
-schedule then has faults that last. The search finds violated properties, and things that should
-have happened but have not; a run goes on after its end until that is decided. It stops at the first
-finding, which is the one with the lowest seed, shrinks its scenario, and prints it with its link,
-as a file that can be run.
+actions. Then everything is repaired. If the pattern promises progress with a majority, every
+third schedule then has faults that last. The search finds violations of safety and of liveness;
+a run continues after its end until liveness is decided. It stops at the first finding, which is
+the one with the lowest seed, shrinks its scenario, and prints it with its link, as a file that
+can be run.";
 
-  --branch NAME         searches this branch of the scenario instead of the trunk
-  --seeds N|A..B        the seeds from 0 to N-1, or from A to B-1; default 1,000
-  --shard I/N           divides the seeds into N parts and tries only the I-th
-  --without SAFEGUARDS  switches these safeguards off; separate them with commas
-  --property ID         checks only this property, which may be a known limitation
-  --faults KINDS        uses these kinds of faults instead of those that the pattern tolerates;
-                        separate them with commas; with + in front, in addition to those. What
-                        breaks outside the fault model is a finding only if --property names it
-  --for TIME            the length of each run; default: the scenario's own, or 10s for an ID
-  --all                 continues after a finding, and prints a line for each
-  --threads N           the number of threads; default: one per processor
-  --json                prints an object per line for each finding, in the order of the seeds:
-                        {\"type\":\"finding\",\"seed\",\"property\",\"name\",\"at\",\"why\",\"scenario\",
-                         \"smallest\":text or null}
-  --no-shrink           prints the scenario of the finding without shrinking it
-  --base URL            the address of the page, for the link
-
+const NOTES: &str = r#"
 The exit status is 1 if there is a finding, else 0. The findings do not depend on the number of
 threads, and those of all shards together are those of the whole search. --all does not shrink
 scenarios; to shrink the one of seed 7, run `faultline search ID --seeds 7..8`.
 
-If a run stops on a bug in Faultline, the search ends with status 2 and prints that run's scenario;
-with --json as {\"type\":\"crash\",\"seed\",\"why\",\"scenario\"}.
-",
-    flags: &[
-        source::BRANCH,
-        seeds::SEEDS,
-        seeds::SHARD,
-        ("--without", true),
-        ("--property", true),
-        ("--faults", true),
-        ("--for", true),
-        ("--all", false),
-        seeds::THREADS,
-        JSON,
-        ("--no-shrink", false),
-        ("--base", true),
-    ],
-    run: search,
-};
+If a run stops on a bug in Faultline, the search ends with status 2 and prints that run's
+scenario.
 
-/// The default for the number of seeds.
-const SEEDS: u64 = 1_000;
+JSON output:
 
-fn search(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
-    let given = args.one("the id of a pattern, or a scenario, to try to break")?;
-    let without = args.value("--without").into_iter().flat_map(|list| list.split(','));
+    {"type":"finding","seed","property","name","at","why","scenario","smallest":text or null}
+    {"type":"crash","seed","why","scenario"}"#;
+
+/// The value of `--faults`.
+#[derive(Clone)]
+struct FaultKinds {
+    /// Whether they are added to those that the pattern tolerates.
+    is_addition: bool,
+    kinds: Vec<Fault>,
+}
+
+fn fault_kinds(text: &str) -> Result<FaultKinds, String> {
+    let names = text.strip_prefix('+').unwrap_or(text).split(',');
+    let kinds = names.map(str::parse).collect::<Result<Vec<Fault>, String>>()?;
+    Ok(FaultKinds { is_addition: text.starts_with('+'), kinds })
+}
+
+pub fn search(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+    let given = &args.subject;
+    let without = args.without.iter().map(String::as_str);
     let patterns = cx.catalogue.entries();
     let of_pattern = |it: &Entry| search::trial(it, without, patterns);
-    let scenario = source::subject(given, args, cx, of_pattern)?;
+    let scenario = source::subject(given, args.branch.as_deref(), &args.without, cx, of_pattern)?;
     let options = Options {
-        faults: faults(args, &scenario)?,
-        property: args.value("--property").map(str::to_string),
-        length: run::time(args, "--for")?,
+        faults: faults(args, &scenario),
+        property: args.property.clone(),
+        length: args.length,
     };
-    let seeds = seeds::seeds(args, SEEDS)?;
+    let seeds = args.shard.unwrap_or(Shard::WHOLE).of(args.seeds.clone());
     let search = RandomSearch::new(scenario, seeds.clone(), options)?;
     let mut progress = SearchProgress::new(seeds.end - seeds.start);
     let mut first = None;
     parallel::for_each(
         seeds,
-        seeds::threads(args)?,
+        args.threads.count(),
         |seed| (seed, crash::catch(|| search.trial(seed))),
         |(seed, trial)| {
             let trial = trial.or_else(|reason| {
@@ -101,13 +125,13 @@ fn search(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
                 Err(Failure::Message(crash::sentence(&name, &reason)))
             })?;
             progress.count(&trial, cx)?;
-            if !args.has("--all") {
+            if !args.all {
                 first = trial.found.into_iter().next();
                 return Ok(if first.is_some() { Enough::Yes } else { Enough::No });
             }
             progress.clear(cx)?;
             for finding in trial.found {
-                if args.has(JSON.0) {
+                if args.json {
                     json::finding(cx.out, &finding, None)?;
                 } else {
                     let Finding { seed, property, at, why, .. } = finding;
@@ -121,7 +145,7 @@ fn search(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     progress.clear(cx)?;
     if let Some(finding) = first {
         report(&finding, &progress, args, cx)?;
-    } else if !args.has(JSON.0) {
+    } else if !args.json {
         writeln!(cx.out, "{}", progress.summary())?;
     }
     Ok(if progress.findings > 0 { Outcome::Failed } else { Outcome::Passed })
@@ -134,11 +158,11 @@ fn report(
     args: &Args,
     cx: &mut Context,
 ) -> Result<(), Failure> {
-    let smallest = match args.has("--no-shrink") {
+    let smallest = match args.no_shrink {
         true => None,
-        false => Some(shrink::of(&finding.scenario, finding.property, u32::MAX, cx)?),
+        false => Some(shrink::of(&finding.scenario, finding.property, None, cx)?),
     };
-    if args.has(JSON.0) {
+    if args.json {
         let text = smallest.map(|it| it.scenario.to_text());
         return json::finding(cx.out, finding, text);
     }
@@ -155,8 +179,8 @@ fn report(
         grouped(progress.all)
     )?;
     match smallest {
-        None => shrink::print(&finding.scenario, args, cx),
-        Some(smallest) => smallest.print(&finding.scenario, args, cx),
+        None => shrink::print(&finding.scenario, &args.base, cx),
+        Some(smallest) => smallest.print(&finding.scenario, &args.base, cx),
     }
 }
 
@@ -167,24 +191,24 @@ fn print_crash(
     args: &Args,
     cx: &mut Context,
 ) -> Result<(), Failure> {
-    if args.has(JSON.0) {
+    if args.json {
         return json::crash(cx.out, scenario, reason);
     }
     writeln!(cx.out, "# Faultline stops on this scenario: {reason}.")?;
-    shrink::print(scenario, args, cx)
+    shrink::print(scenario, &args.base, cx)
 }
 
-fn faults(args: &Args, scenario: &Scenario) -> Result<Vec<Fault>, Failure> {
-    let Some(text) = args.value("--faults") else { return Ok(Vec::new()) };
-    let (more, text) = text.strip_prefix('+').map_or((false, text), |rest| (true, rest));
-    let mut faults = if more { scenario.pattern.info.tolerates.to_vec() } else { Vec::new() };
-    for name in text.split(',') {
-        let fault: Fault = name.parse().map_err(|message| format!("--faults: {message}"))?;
-        if !faults.contains(&fault) {
-            faults.push(fault);
+/// The kinds of faults to use; empty for the pattern's own.
+fn faults(args: &Args, scenario: &Scenario) -> Vec<Fault> {
+    let Some(FaultKinds { is_addition, kinds }) = &args.faults else { return Vec::new() };
+    let tolerated = scenario.pattern.info.tolerates;
+    let mut faults = if *is_addition { tolerated.to_vec() } else { Vec::new() };
+    for fault in kinds {
+        if !faults.contains(fault) {
+            faults.push(*fault);
         }
     }
-    Ok(faults)
+    faults
 }
 
 /// The progress of a search on the terminal.

@@ -1,12 +1,11 @@
-//! Many runs of one scenario, which differ only in their seeds: the flags that choose the seeds, and the
-//! statistics that `run --seeds` prints.
+//! Many runs of one scenario, which differ only in their seeds: the statistics that `run --seeds`
+//! prints.
 
 use std::collections::BTreeMap;
 use std::io::{self, Write};
 use std::ops::Range;
 
-use super::run;
-use crate::args::{Args, JSON};
+use super::run::{self, Args};
 use crate::parallel::{self, Enough};
 use crate::{Context, Failure, Outcome, crash, pipe};
 use ::run::assessment::PropertyResult;
@@ -17,83 +16,30 @@ use kernel::ids::Seed;
 use kernel::time::Span;
 use pattern::declare::Info;
 use scenario::{End, Scenario};
-use search::shard::Shard;
 use view::charts::bands::{Bands, ChartedRun};
-
-/// The flag that chooses the seeds.
-pub const SEEDS: (&str, bool) = ("--seeds", true);
-
-/// The flag that prints charts instead of statistics.
-pub const CHARTS: (&str, bool) = ("--charts", false);
-
-/// The flag that chooses a part of the seeds.
-pub const SHARD: (&str, bool) = ("--shard", true);
-
-/// The flag that sets the number of threads.
-pub const THREADS: (&str, bool) = ("--threads", true);
-
-/// The seeds in the flags, or so many.
-pub fn seeds(args: &Args, default: u64) -> Result<Range<u64>, Failure> {
-    let seeds = match args.value(SEEDS.0) {
-        None => 0..default,
-        Some(text) => read_seeds(text).ok_or_else(|| {
-            format!("--seeds: “{text}” is not a range of seeds: write 1000 or 500..1000")
-        })?,
-    };
-    let shard = match args.value(SHARD.0) {
-        None => Shard::WHOLE,
-        Some(text) => text.parse().map_err(|message| format!("--shard: {message}"))?,
-    };
-    Ok(shard.of(seeds))
-}
-
-/// The same for a command that needs at least one.
-pub fn some_seeds(args: &Args, default: u64) -> Result<Range<u64>, Failure> {
-    let seeds = seeds(args, default)?;
-    if seeds.is_empty() {
-        return Err("--seeds: at least one is needed".to_string().into());
-    }
-    Ok(seeds)
-}
-
-fn read_seeds(text: &str) -> Option<Range<u64>> {
-    let (start, end) = text.split_once("..").unwrap_or(("0", text));
-    let seeds = start.parse().ok()?..end.parse().ok()?;
-    (seeds.start <= seeds.end).then_some(seeds)
-}
-
-/// The number of threads in the flag, or one per processor.
-pub fn threads(args: &Args) -> Result<usize, Failure> {
-    let Some(text) = args.value(THREADS.0) else {
-        return Ok(parallel::cores());
-    };
-    match text.parse() {
-        Ok(threads @ 1..=1024) => Ok(threads),
-        Ok(_) | Err(_) => Err(format!("--threads: “{text}” is not a number from 1 to 1024").into()),
-    }
-}
 
 /// Runs a scenario under all seeds, and prints the statistics.
 pub fn run(
     args: &Args,
+    seeds: Range<u64>,
     name: &str,
     scenario: &Scenario,
     end: End,
     cx: &mut Context,
 ) -> Result<Outcome, Failure> {
     // A scenario that cannot start is refused here, so runs can only fail at a limit.
-    run::start(args, scenario, name, false)?;
+    run::start(args.limit, scenario, name, false)?;
     let mut scenario = scenario.clone();
     scenario.end_at(end);
-    if args.has(CHARTS.0) {
-        return charts(args, name, &scenario, cx);
+    if args.charts {
+        return charts(args, seeds, name, &scenario, cx);
     }
-    let records = args.number(run::RECORDS.0)?;
+    let records = args.limit.records;
     let run = |seed| with_seed(name, seed, || spread::run_with_results(&scenario, seed, records));
     let (mut runs, mut counts) = (Vec::new(), ResultCounts::new());
-    parallel::for_each(seeds(args, 0)?, threads(args)?, run, |run| {
+    parallel::for_each(seeds, args.threads.count(), run, |run| {
         let (run, results) = run?;
-        if args.has(JSON.0) {
+        if args.json {
             write_run(&run, &results, cx.out)?;
         }
         for (property, result) in run.properties.iter().zip(results) {
@@ -105,7 +51,7 @@ pub fn run(
         Ok(if is_decided && pipe::is_closed(cx.out)? { Enough::Yes } else { Enough::No })
     })?;
     let (spreads, tallies) = (spread::spreads(&runs), spread::tallies(&runs));
-    if args.has(JSON.0) {
+    if args.json {
         spreads.iter().try_for_each(|it| write_spread(it, cx.out))?;
         tallies.iter().try_for_each(|it| write_tally(it, &counts, cx.out))?;
     } else {
@@ -118,21 +64,25 @@ pub fn run(
 /// Runs a scenario under all seeds, and prints where most runs are in its charts.
 fn charts(
     args: &Args,
+    seeds: Range<u64>,
     name: &str,
     scenario: &Scenario,
     cx: &mut Context,
 ) -> Result<Outcome, Failure> {
-    if args.has(JSON.0) {
-        return Err(format!("{} prints a table, not {}", CHARTS.0, JSON.0).into());
+    if args.json {
+        return Err("--charts prints a table, not --json".to_string().into());
     }
     let info = scenario.info();
     if info.charts.is_empty() {
-        return Err(format!("{}: the pattern {} has no charts", CHARTS.0, info.id).into());
+        return Err(format!("--charts: the pattern {} has no charts", info.id).into());
     }
-    let records = args.number(run::RECORDS.0)?;
+    if seeds.is_empty() {
+        return Err("--seeds: at least one is needed".to_string().into());
+    }
+    let records = args.limit.records;
     let run = |seed| with_seed(name, seed, || ChartedRun::start(scenario, seed, records)?.finish());
     let mut runs = Vec::new();
-    parallel::for_each(some_seeds(args, 0)?, threads(args)?, run, |run| {
+    parallel::for_each(seeds, args.threads.count(), run, |run| {
         runs.push(run?);
         Ok(Enough::No)
     })?;

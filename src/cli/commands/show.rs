@@ -2,56 +2,59 @@
 
 use std::io::{self, Write};
 
-use crate::args::{Args, JSON};
-use crate::{Command, Context, Failure, Outcome};
+use crate::{Context, Failure, Outcome};
 use export::json;
 
 use pattern::value::ParamKind;
 use run::entry::{Entry, Setup};
 use run::syntax::there_is_no;
 
-pub const LIST: Command = Command {
-    name: "list",
-    usage: "list [--json]",
-    summary: "Lists the patterns.",
-    help: "\
-Each line has the id for scenarios, the name, and a summary.
+/// Lists the patterns
+#[derive(clap::Args)]
+#[command(long_about = LIST_DESCRIPTION)]
+pub struct ListArgs {
+    /// Prints an object per line: {"id","name","family","summary"}
+    #[arg(long)]
+    json: bool,
+}
 
-  --json  prints an object per line: {\"id\",\"name\",\"family\",\"summary\"}
-",
-    flags: &[JSON],
-    run: list,
-};
+const LIST_DESCRIPTION: &str = "
+Each line has the id for scenarios, the name, and a summary.";
 
-pub const SHOW: Command = Command {
-    name: "show",
-    usage: "show ID [--json]",
-    summary: "Prints a pattern's parameters, safeguards, properties and keywords.",
-    help: "\
-Parameters belong to the pattern line of a scenario. Safeguards that are switched off have a line of
-their own, inputs are timed lines, and conditions for the end use states and messages:
+/// Prints a pattern's parameters, safeguards, properties and keywords
+#[derive(clap::Args)]
+#[command(long_about = SHOW_DESCRIPTION, after_help = SHOW_NOTES)]
+pub struct ShowArgs {
+    /// The id of a pattern; `faultline list` lists them
+    id: String,
+    /// Prints one JSON object
+    #[arg(long)]
+    json: bool,
+}
+
+const SHOW_DESCRIPTION: &str = "
+Parameters belong to the pattern line of a scenario. Safeguards that are switched off have a
+line of their own, inputs are timed lines, and conditions for the end use states and messages:
 
     faultline 1
     pattern raft nodes=3
     without majority
     at 1s input n0 put x=1
-    until n0 is Leader or 5s
+    until n0 is Leader or 5s";
 
-  --json  prints one object: {\"id\",\"name\",\"family\",\"summary\",
-            \"parameters\":[{\"key\",\"default\",\"values\",\"help\"}],
-            \"safeguards\":[{\"id\",\"name\",\"lesson\",\"breaks\"}],
-            \"properties\":[{\"id\",\"name\"}], \"survives\":[names],
-            \"inputs\":[{\"example\",\"help\"}],
-            \"roles\":[{\"name\",\"prefix\",\"states\":[names]}], \"messages\":[{\"name\",\"help\"}]}
-",
-    flags: &[JSON],
-    run: show,
-};
+const SHOW_NOTES: &str = r#"
+JSON output:
 
-fn list(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
-    args.none()?;
+    {"id","name","family","summary",
+     "parameters":[{"key","default","values","help"}],
+     "safeguards":[{"id","name","lesson","breaks"}],
+     "properties":[{"id","name"}],"survives":[names],
+     "inputs":[{"example","help"}],
+     "roles":[{"name","prefix","states":[names]}],"messages":[{"name","help"}]}"#;
+
+pub fn list(args: &ListArgs, cx: &mut Context) -> Result<Outcome, Failure> {
     for entry in cx.catalogue.entries() {
-        if args.has(JSON.0) {
+        if args.json {
             json::object(cx.out, |it| head(it, entry))?;
             writeln!(cx.out)?;
         } else {
@@ -61,13 +64,13 @@ fn list(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     Ok(Outcome::Passed)
 }
 
-fn show(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
-    let id = args.one("the id of a pattern; `faultline list` lists them")?;
+pub fn show(args: &ShowArgs, cx: &mut Context) -> Result<Outcome, Failure> {
+    let id = &args.id;
     let Some(entry) = cx.catalogue.get(id) else {
         let ids = cx.catalogue.entries().iter().map(|entry| entry.info.id);
         return Err(there_is_no("pattern", id, ids).into());
     };
-    if args.has(JSON.0) {
+    if args.json {
         json::object(cx.out, |it| whole(it, entry))?;
         writeln!(cx.out)?;
     } else {

@@ -3,30 +3,36 @@
 
 use std::io::IsTerminal;
 
-use crate::args::Args;
-use crate::source::{self, BRANCH};
-use crate::{Command, Context, Failure, Outcome, crash};
+use crate::flags::{self, BaseUrl};
+use crate::{Context, Failure, Outcome, crash, source};
 use scenario::Scenario;
 use scenario::link::Link;
 use search::shrink::Shrink;
 use search::violation::{Judgement, judge};
 
-pub const SHRINK: Command = Command {
-    name: "shrink",
-    usage: "shrink FILE|LINK|- [--branch NAME] [--property ID] [--attempts N] [--base URL]",
-    summary: "Shrinks a scenario that violates a property.",
-    help: "\
-Removes actions, nodes and settings, rounds times, and tries other seeds, as long as the same
-property is violated. Prints the smallest scenario and its link, as a file that can be run.
+/// Shrinks a scenario that violates a property
+#[derive(clap::Args)]
+#[command(long_about = DESCRIPTION)]
+pub struct Args {
+    /// A scenario to shrink
+    #[arg(value_name = "FILE|LINK|-")]
+    scenario: String,
+    /// Shrinks this branch instead of the trunk
+    #[arg(long, value_name = "NAME")]
+    branch: Option<String>,
+    /// The property that has to be violated; default: the first one that is
+    #[arg(long, value_name = "ID")]
+    property: Option<String>,
+    /// Tries at most N scenarios
+    #[arg(long, value_name = "N", value_parser = flags::number)]
+    attempts: Option<u32>,
+    #[command(flatten)]
+    base: BaseUrl,
+}
 
-  --branch NAME  shrinks this branch instead of the trunk
-  --property ID  the property that has to be violated; default: the first one that is
-  --attempts N   tries at most N scenarios
-  --base URL     the address of the page, for the link
-",
-    flags: &[BRANCH, ("--property", true), ("--attempts", true), ("--base", true)],
-    run: shrink,
-};
+const DESCRIPTION: &str = "
+Removes actions, nodes and settings, rounds times, and tries other seeds, as long as the same
+property is violated. Prints the smallest scenario and its link, as a file that can be run.";
 
 /// A shrunk scenario.
 pub struct Smallest {
@@ -40,11 +46,11 @@ pub struct Smallest {
 pub fn of(
     scenario: &Scenario,
     property: &str,
-    attempts: u32,
+    attempts: Option<u32>,
     cx: &mut Context,
 ) -> Result<Smallest, Failure> {
     let mut shrink = Shrink::new(scenario, property)?;
-    if attempts != u32::MAX {
+    if let Some(attempts) = attempts.filter(|it| *it != u32::MAX) {
         shrink = shrink.limited_to(attempts);
     }
     let shown = std::io::stderr().is_terminal();
@@ -65,35 +71,31 @@ pub fn of(
 
 impl Smallest {
     /// Prints the scenario, and how it differs from the original.
-    pub fn print(&self, of: &Scenario, args: &Args, cx: &mut Context) -> Result<(), Failure> {
+    pub fn print(&self, of: &Scenario, base: &BaseUrl, cx: &mut Context) -> Result<(), Failure> {
         let (before, after) = (of.setup.actions.len(), self.scenario.setup.actions.len());
         let attempts = self.attempts;
         writeln!(cx.out, "# Shrunk from {before} actions to {after} in {attempts} attempts.")?;
-        print(&self.scenario, args, cx)
+        print(&self.scenario, base, cx)
     }
 }
 
 /// Prints a scenario and its link.
-pub fn print(scenario: &Scenario, args: &Args, cx: &mut Context) -> Result<(), Failure> {
+pub fn print(scenario: &Scenario, base: &BaseUrl, cx: &mut Context) -> Result<(), Failure> {
     let text = scenario.to_text();
     write!(cx.out, "{text}")?;
     let fragment = Link { text, moment: None }.encode().map_err(|error| error.to_string())?;
-    match args.value("--base") {
+    match &base.base {
         None => writeln!(cx.out, "{fragment}")?,
         Some(base) => writeln!(cx.out, "# {base}{fragment}")?,
     }
     Ok(())
 }
 
-fn shrink(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
-    let attempts = match args.value("--attempts") {
-        None => u32::MAX,
-        Some(text) => text.parse().map_err(|_| format!("--attempts: “{text}” is not a number"))?,
-    };
-    let source = source::read(args.one("a scenario to shrink")?, cx)?;
-    let (name, scenario) = source.chosen(args, cx)?;
-    let property = match args.value("--property") {
-        Some(id) => id.to_string(),
+pub fn shrink(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+    let source = source::read(&args.scenario, cx)?;
+    let (name, scenario) = source.chosen(args.branch.as_deref(), cx)?;
+    let property = match &args.property {
+        Some(id) => id.clone(),
         None => {
             let Judgement { violations, beyond, .. } = judge(&scenario, None);
             match violations.first() {
@@ -109,8 +111,8 @@ fn shrink(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
             }
         }
     };
-    let smallest = of(&scenario, &property, attempts, cx)?;
+    let smallest = of(&scenario, &property, args.attempts, cx)?;
     writeln!(cx.out, "# {property} is violated.")?;
-    smallest.print(&scenario, args, cx)?;
+    smallest.print(&scenario, &args.base, cx)?;
     Ok(Outcome::Passed)
 }

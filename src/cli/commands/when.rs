@@ -1,50 +1,59 @@
 //! The command `when`: the moment that decided a violation.
 
 use std::io::{self, Write};
+use std::ops::Range;
 
-use super::seeds::{self, SEEDS, THREADS};
-use crate::args::{Args, JSON};
+use crate::flags::{self, Threads};
 use crate::parallel::{self, Enough};
-use crate::source::{self, BRANCH};
-use crate::{Command, Context, Failure, Outcome};
+use crate::{Context, Failure, Outcome, source};
 use export::{Excerpt, json};
 use kernel::time::{Span, Time};
 use run::syntax;
 use scenario::Scenario;
 use search::futures::{Futures, Share};
 
-pub const WHEN: Command = Command {
-    name: "when",
-    usage: "when FILE|LINK|- [--branch NAME] [--property ID] [--moments K] [--seeds N|A..B]\n       \
-            [--threads N] [--json]",
-    summary: "Finds the moment from which on a violation can hardly be avoided.",
-    help: "\
-The scenario violates a property, or something that has to happen does not. From several moments before
-that, other futures are drawn: copies of the run with the same actions, but other random numbers from
-then on, such as latencies and timeouts. For each moment, this prints in how many of them the property
-is broken all the same. Where the share jumps, something has decided the run; there it looks again, more
-closely, and prints what happens.
+/// Finds the moment from which a violation can hardly be avoided
+#[derive(clap::Args)]
+#[command(long_about = DESCRIPTION, after_help = NOTES)]
+pub struct Args {
+    /// A scenario that violates a property
+    #[arg(value_name = "FILE|LINK|-")]
+    scenario: String,
+    /// Runs this branch instead of the trunk
+    #[arg(long, value_name = "NAME")]
+    branch: Option<String>,
+    /// The property, which may be a known limitation; default: the first that is broken
+    #[arg(long, value_name = "ID")]
+    property: Option<String>,
+    /// The number of moments, from 1 to 1000
+    #[arg(long, value_name = "K", value_parser = flags::number_in(1..=1000), default_value = "20")]
+    moments: u32,
+    /// The seeds of the reruns. With more, the shares are more exact
+    #[arg(long, value_name = "N|A..B", value_parser = flags::nonempty_seeds, default_value = "50")]
+    seeds: Range<u64>,
+    #[command(flatten)]
+    threads: Threads,
+    /// Prints a JSON object per line, with times in microseconds
+    #[arg(long)]
+    json: bool,
+}
 
-  --branch NAME   runs this branch instead of the trunk
-  --property ID   the property, which may be a known limitation; default: the first that is broken
-  --moments K     the number of moments, from 1 to 1000; default 20
-  --seeds N|A..B  the seeds of the futures; default 50. With more, the shares are more exact
-  --threads N     the number of threads, which changes no result; default: one per processor
-  --json          prints an object per line, with times in microseconds:
-                  {\"type\":\"moment\",\"at\",\"futures\",\"broken\"}
-                  {\"type\":\"violation\",\"property\",\"name\",\"at\",\"why\",\"from\",\"to\"}; the share jumps
-                  most between from and to, which are null if it never rises
+const DESCRIPTION: &str = "
+The scenario violates a safety or liveness property. From several moments before that, it is
+rerun with the same actions but other seeds, which change latencies and timeouts from then on;
+the output calls these reruns futures. For each moment, this prints in how many of them the
+property is still broken. Where the share jumps, something has decided the run; there it looks
+again, more closely, and prints what happens.
 
-Futures end with the scenario, but not earlier than 5 s after a violation.
-",
-    flags: &[BRANCH, ("--property", true), ("--moments", true), SEEDS, THREADS, JSON],
-    run: when,
-};
+Reruns end with the scenario, but not earlier than 5 s after a violation.";
 
-/// The default for the number of moments.
-const MOMENTS: u32 = 20;
-/// The default for the number of futures of each.
-const FUTURES: u64 = 50;
+const NOTES: &str = r#"
+JSON output:
+
+    {"type":"moment","at","futures","broken"}
+    {"type":"violation","property","name","at","why","from","to"}
+
+The share jumps most between from and to, which are null if it never rises."#;
 
 /// The most lines that tell what happens where the share jumps.
 const LINES: u32 = 12;
@@ -52,20 +61,16 @@ const LINES: u32 = 12;
 /// The length of the longest bar.
 const BAR: u64 = 40;
 
-fn when(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
-    let source = source::read(args.one("a scenario that violates a property")?, cx)?;
-    let (name, scenario) = source.chosen(args, cx)?;
-    let property = args.value("--property");
+pub fn when(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+    let source = source::read(&args.scenario, cx)?;
+    let (name, scenario) = source.chosen(args.branch.as_deref(), cx)?;
+    let property = args.property.as_deref();
     let known = (scenario.pattern.properties)(&scenario.setup);
     if let Some(id) = property.filter(|id| known.iter().all(|(known, _)| known != id)) {
         let known = known.iter().map(|(id, _)| *id);
         return Err(format!("--property: {}", syntax::there_is_no("property", id, known)).into());
     }
-    let moments = args.number("--moments")?.unwrap_or(MOMENTS);
-    if !(1..=1_000).contains(&moments) {
-        return Err(format!("--moments: {moments} is not a number from 1 to 1000").into());
-    }
-    let seeds = seeds::some_seeds(args, FUTURES)?;
+    let (moments, seeds) = (args.moments, &args.seeds);
     let futures =
         Futures::new(&scenario, property).map_err(|reason| format!("{name}: {reason}"))?;
     let Some(futures) = futures else {
@@ -74,7 +79,7 @@ fn when(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
             None => format!("{name}: no property is violated").into(),
         });
     };
-    let threads = seeds::threads(args)?;
+    let threads = args.threads.count();
     let look = |between, out: &mut dyn Write, report: fn(&Share, &mut dyn Write) -> _| {
         let moments = Futures::moments(between, moments);
         let draw = |nth: u64| futures.share(moments[nth as usize], seeds.clone());
@@ -88,7 +93,7 @@ fn when(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
         Ok::<_, Failure>(shares)
     };
     let (violation, each) = (&futures.violation, seeds.end - seeds.start);
-    let is_json = args.has(JSON.0);
+    let is_json = args.json;
     if !is_json {
         writeln!(cx.out, "At {}: {}: {}", violation.at, violation.name, violation.why)?;
         writeln!(cx.out, "\nFrom each moment, the share of {each} other futures with that end:\n")?;

@@ -63,7 +63,9 @@ fn each_consistency_model_of_a_list_has_its_result() {
     assert_eq!(with("strong-snapshot-isolation").0, Some(0));
     let (status, _, err) = with("serializable,acid");
     assert_eq!(status, Some(2));
-    assert!(err.starts_with("--consistency-models: there is no “acid”; expected one of read-unc"));
+    assert!(
+        err.starts_with("--consistency-models: There is no consistency model “acid”; expected")
+    );
 }
 
 /// A read misses an append that another process had completed.

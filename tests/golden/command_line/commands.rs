@@ -10,39 +10,6 @@ fn fixed() -> String {
 }
 
 #[test]
-fn help_teaches_every_command() {
-    let overview = out(&[], "");
-    assert_eq!(out(&["--help"], ""), overview);
-    let engine = format!(", engine {}\n", faultline::kernel::REVISION);
-    assert!(out(&["--version"], "").ends_with(&engine));
-    for command in [
-        "list",
-        "show",
-        "measure",
-        "run",
-        "check",
-        "compare",
-        "map",
-        "search",
-        "explore",
-        "shrink",
-        "when",
-        "digest",
-        "link",
-        "unlink",
-        "linearizable",
-        "check-history",
-        "export",
-        "import",
-    ] {
-        assert!(overview.contains(&format!("\n  {command} ")), "{overview}");
-        let help = out(&[command, "--help"], "");
-        assert!(help.contains(&format!("Usage: faultline {command}")), "{help}");
-        assert_eq!(out(&["help", command], ""), help);
-    }
-}
-
-#[test]
 fn patterns_are_listed_and_shown() {
     assert!(out(&["list"], "").lines().any(|line| line.starts_with("raft ")));
     let raft = out(&["show", "raft"], "");
@@ -325,16 +292,11 @@ fn flags_may_stand_anywhere_and_carry_values_in_two_ways() {
 fn mistakes_are_one_sentence_with_their_place() {
     for (args, input, sentence) in [
         (&["run"][..], "", "Expected a scenario to run"),
-        (&["run", "-", "-"], "", "Expected a scenario to run alone, not also “-”"),
-        (
-            &["run", "-", "--jsno"],
-            "",
-            "There is no flag “--jsno” here; there are --branch, --until, --records, --json, --seeds, \
-             --charts, --shard, --threads, --help",
-        ),
+        (&["run", "-", "-"], "", "Unexpected argument “-”: run takes only one"),
+        (&["run", "-", "--jsno"], "", "There is no flag “--jsno”; did you mean “--json”?"),
         (&["run", "-", "--until"], "", "The flag --until needs a value"),
         (&["run", "-", "--json=yes"], "", "The flag --json takes no value"),
-        (&["run", "-", "--json", "--json"], "", "The flag --json stands twice"),
+        (&["run", "-", "--json", "--json"], "", "The flag --json is given twice"),
         (
             &["run", "-", "--until", "5"],
             BROKEN,
@@ -346,7 +308,7 @@ fn mistakes_are_one_sentence_with_their_place() {
             BROKEN,
             "--until: There is no state “Leadr”; did you mean “Leader”?",
         ),
-        (&["list", "raft"], "", "Nothing is expected here, but there is “raft”"),
+        (&["list", "raft"], "", "Unexpected argument “raft”: list takes none"),
         (
             &["check", "-"],
             "faultline 1\npattern raft\nat 1s crash n7",

@@ -210,7 +210,7 @@ fn mistakes_are_one_sentence() {
         (
             &["-", "--model", "register", "--format", "xml"],
             "",
-            "--format: there is no “xml”; expected one of edn, json, jepsen-log, kv-log",
+            "There is no format “xml”; expected one of edn, json, jepsen-log, kv-log",
         ),
         (&REGISTER, "", "-: there is no event in it"),
         (&REGISTER, "{}", "-: line 1: its :type is none of invoke, ok, fail, info, but “nil”"),
@@ -227,7 +227,7 @@ fn mistakes_are_one_sentence() {
         (
             &["-", "--model", "register", "--format", "edn", "--steps", "x"],
             "",
-            "--steps: “x” is no number",
+            "--steps: “x” is not a number",
         ),
     ] {
         let printed = judged(args, input);
@@ -251,7 +251,7 @@ fn a_history_may_be_long_but_not_endless() {
 fn help_teaches_with_an_example() {
     let (status, out, _) = judged(&["--help"], "");
     assert_eq!(status, Some(0));
-    assert!(out.contains("Usage: faultline linearizable FILE|-"), "{out}");
+    assert!(out.contains("--model <MODEL> --format <FORMAT> <FILE|->"), "{out}");
     let example = "{:process 1 :type :ok :f :read :value 0}";
     assert!(out.contains(example), "{out}");
 }

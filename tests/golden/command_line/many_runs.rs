@@ -160,7 +160,7 @@ fn mistakes_in_a_map_are_one_sentence() {
         (&["load=1/s"][..], "$pause has no values: add --over pause=VALUE,VALUE"),
         (&["laod=1/s", "pause=1s"], "--over: There is no name “laod”; did you mean “load”?"),
         (&["load", "pause=1s"], "--over: “load” has no values: write it like load=20/s,40/s"),
-        (&["load=1/s", "load=2/s"], "--over: load stands twice"),
+        (&["load=1/s", "load=2/s"], "--over: load is given twice"),
     ] {
         let flags = over.iter().flat_map(|it| ["--over", it]);
         let args: Vec<&str> = ["map", "-"].into_iter().chain(flags).collect();

@@ -1,10 +1,12 @@
 //! The command line as users, scripts and build servers use it.
 
+mod arguments;
 mod check;
 mod check_history;
 mod commands;
 mod compare;
 mod explore;
+mod help;
 mod idle;
 mod import;
 mod linearizable;

@@ -3,10 +3,10 @@
 mod json_rows;
 mod text;
 
-use super::run::{self, RECORDS, UNTIL};
-use crate::args::{Args, JSON};
-use crate::source::{self, BRANCH, Source};
-use crate::{Command, Context, Failure, Outcome};
+use super::run;
+use crate::flags::RecordLimit;
+use crate::source::{self, Source};
+use crate::{Context, Failure, Outcome};
 use ::run::Sim;
 use ::run::assessment::Assessment;
 use compare::statistics::{RunStatistics, Statistic, statistics};
@@ -15,45 +15,54 @@ use kernel::ids::Names;
 use kernel::time::Time;
 use scenario::{BranchId, Difference, Scenario, differences};
 
-pub const COMPARE: Command = Command {
-    name: "compare",
-    usage: "compare A B [--until END] [--records N] [--json]\n       \
-            faultline compare FILE|LINK|- --branch NAME [--against NAME] [--until END]\n       \
-            [--records N] [--json]",
-    summary: "Compares two runs: their first differences, the causes, and the results.",
-    help: "\
-Compares two scenarios, A and B, or a branch B with its trunk A. Prints, in this order: the different
-settings (seed, parameters, safeguards, network); the actions that only one run has; the first
-difference of the runs; the first difference of each node, with its causes back to an action or to
-the start; different properties and answers to clients at the end; and the statistics of both runs.
-The comparison ends with the shorter run.
+/// Compares two runs: their first differences, the causes, and the results
+#[derive(clap::Args)]
+#[command(long_about = DESCRIPTION, after_help = NOTES, override_usage = USAGE)]
+pub struct Args {
+    /// Two scenarios, or one with --branch
+    #[arg(value_name = "FILE|LINK|-", required = true)]
+    scenarios: Vec<String>,
+    /// Compares this branch of a single scenario; its number works too
+    #[arg(long, value_name = "NAME")]
+    branch: Option<String>,
+    /// Compares it with that branch instead of the trunk
+    #[arg(long, value_name = "NAME")]
+    against: Option<String>,
+    /// Ends the runs there, as in `faultline run`
+    #[arg(long, value_name = "END")]
+    until: Option<String>,
+    #[command(flatten)]
+    limit: RecordLimit,
+    /// Prints one JSON object per line, with times in microseconds
+    #[arg(long)]
+    json: bool,
+}
 
-  --branch NAME   compares this branch of a single scenario; its number works too
-  --against NAME  compares it with that branch instead of the trunk
-  --until END     ends the runs there, as in `faultline run`
-  --records N     stops the runs after so many records instead of at the usual limit
-  --json          prints one JSON object per line, with times in microseconds; a and b are null if a
-                  side has no value, LINE is {\"at\",\"record\",\"place\",\"text\"}, and PROPERTY is as in
-                  `faultline run`:
-                  {\"type\":\"side\",\"side\":\"A\" or \"B\",\"name\",\"until\"}
-                  {\"type\":\"setting\",\"what\",\"a\",\"b\"}
-                  {\"type\":\"action\",\"side\",\"at\",\"text\"}
-                  {\"type\":\"parting\",\"at\",\"a\":LINE,\"b\":LINE}
-                  {\"type\":\"course\",\"node\",\"at\",\"a\":LINE,\"b\":LINE,
-                   \"chain\":[{\"side\",\"line\":LINE}]}
-                  {\"type\":\"standing\",\"id\",\"a\":PROPERTY,\"b\":PROPERTY}
-                  {\"type\":\"answer\",\"client\",\"number\",\"a\",\"b\"}
-                  {\"type\":\"figure\",\"what\",\"unit\":\"\", \"us\" or the pattern's own,\"a\",\"b\"}
-                  {\"type\":\"end\",\"at\",\"same\":true or false}
+const DESCRIPTION: &str = "
+Compares two scenarios, A and B, or a branch B with its trunk A. Prints, in this order: the
+different settings (seed, parameters, safeguards, network); the actions that only one run has;
+the first difference of the runs; the first difference of each node, with its causes back to an
+action or to the start; different properties and responses to clients at the end; and the
+statistics of both runs. The comparison ends with the shorter run.";
 
+const NOTES: &str = r#"
 The exit status is 1 if the runs differ. Notes and titles do not matter.
-",
-    flags: &[BRANCH, AGAINST, UNTIL, RECORDS, JSON],
-    run: compare,
-};
 
-/// The flag that names the other branch.
-const AGAINST: (&str, bool) = ("--against", true);
+In the JSON output, a and b are null if a side has no value, LINE is
+{"at","record","place","text"}, and PROPERTY is as in `faultline run`:
+
+    {"type":"side","side":"A" or "B","name","until"}
+    {"type":"setting","what","a","b"}
+    {"type":"action","side","at","text"}
+    {"type":"parting","at","a":LINE,"b":LINE}
+    {"type":"course","node","at","a":LINE,"b":LINE,"chain":[{"side","line":LINE}]}
+    {"type":"standing","id","a":PROPERTY,"b":PROPERTY}
+    {"type":"answer","client","number","a","b"}
+    {"type":"figure","what","unit":"", "us" or the pattern's own,"a","b"}
+    {"type":"end","at","same":true or false}"#;
+
+const USAGE: &str = "faultline compare [OPTIONS] <A> <B>
+       faultline compare [OPTIONS] --branch <NAME> <FILE|LINK|->";
 
 /// The names of the two sides.
 const LETTERS: [&str; 2] = ["A", "B"];
@@ -79,7 +88,7 @@ struct Findings {
     until: Time,
 }
 
-fn compare(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+pub fn compare(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     let [a, b] = chosen(args, cx)?.map(|(name, scenario)| ended(args, name, scenario));
     let ((a, mut first), (b, mut second)) = (a?, b?);
     let until = a.until.min(b.until);
@@ -93,7 +102,7 @@ fn compare(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
         figures: counted([first.as_ref(), second.as_ref()]),
         until,
     };
-    if args.has(JSON.0) {
+    if args.json {
         json_rows::write([&a, &b], &findings, cx.out)?;
     } else {
         text::write([&a, &b], &findings, cx.out)?;
@@ -113,22 +122,22 @@ fn counted(sims: [&dyn Sim; 2]) -> Vec<Statistic> {
 
 /// The two scenarios to compare, with their names in messages.
 fn chosen(args: &Args, cx: &mut Context) -> Result<[(String, Scenario); 2], Failure> {
-    match args.rest.as_slice() {
-        [a, b] if !args.has(BRANCH.0) && !args.has(AGAINST.0) => {
+    match args.scenarios.as_slice() {
+        [a, b] if args.branch.is_none() && args.against.is_none() => {
             if a == "-" && b == "-" {
                 return Err("The standard input is one scenario, not two".to_string().into());
             }
             let mut read = |argument: &str| -> Result<(String, Scenario), Failure> {
-                source::read(argument, cx)?.chosen(args, cx)
+                source::read(argument, cx)?.chosen(None, cx)
             };
             Ok([read(a)?, read(b)?])
         }
         [one] => {
             let source = source::read(one, cx)?;
             // A link may name the branch.
-            let branch = source.branch(args, cx)?;
-            let against = source.named(args, AGAINST.0)?.unwrap_or_default();
-            if branch == BranchId::Trunk && !args.has(BRANCH.0) {
+            let branch = source.branch(args.branch.as_deref(), cx)?;
+            let against = source.named(args.against.as_deref())?.unwrap_or_default();
+            if branch == BranchId::Trunk && args.branch.is_none() {
                 return Err(needs_branch(&source).into());
             }
             Ok([against, branch].map(|branch| {
@@ -156,8 +165,8 @@ fn ended(
     name: String,
     scenario: Scenario,
 ) -> Result<(Compared, Box<dyn Sim>), Failure> {
-    let mut sim = run::start(args, &scenario, &name, false)?;
-    let end = run::end(args, UNTIL.0, &scenario)?;
+    let mut sim = run::start(args.limit, &scenario, &name, false)?;
+    let end = run::end("--until", args.until.as_deref(), &scenario)?;
     end.reach(sim.as_mut()).map_err(|reason| run::stopped(&name, &reason))?;
     let until = sim.now();
     Ok((Compared { name, scenario, until }, sim))

@@ -7,10 +7,9 @@ use std::io::IsTerminal;
 use std::time::Instant;
 
 use super::search::grouped;
-use super::seeds::threads;
 use super::shrink;
-use crate::args::{Args, JSON};
-use crate::{Command, Context, Failure, Outcome, json, source};
+use crate::flags::{self, BaseUrl, Threads};
+use crate::{Context, Failure, Outcome, json, source};
 
 use ::explore::coverage::Coverage;
 pub use omissions::Omission;
@@ -18,76 +17,81 @@ use run::exploration;
 use run::exploration::{Bounds, Budget, Exploration, ExplorationOptions, Progress, Violation};
 use scenario::{Scenario, limits};
 
-pub const EXPLORE: Command = Command {
-    name: "explore",
-    usage: "explore ID|FILE|LINK|- [--branch NAME] [--depth N] [--states N] [--timers N]\n       \
-            [--crashes N] [--drops N] [--duplicates N] [--without SAFEGUARDS] [--property ID]\n       \
-            [--threads N] [--json] [--base URL]",
-    summary: "Tries every order of events in a small cluster.",
-    help: "\
-Tries every order in which messages arrive, timers expire and inputs are processed, up to a number
-of steps, with all faults that the options allow. A message may arrive at any moment or never, and a
-timer may expire at any moment after it was set. If a safety property is violated, this prints the
-shortest scenario with a violation and its link, as a file that can be run.
+/// Tries every order of events in a small cluster
+#[derive(clap::Args)]
+#[command(long_about = DESCRIPTION, after_help = NOTES)]
+pub struct Args {
+    /// The id of a pattern, or a scenario, to explore
+    #[arg(value_name = "ID|FILE|LINK|-")]
+    subject: String,
+    /// Explores this branch of the scenario instead of the trunk
+    #[arg(long, value_name = "NAME")]
+    branch: Option<String>,
+    /// The largest number of steps from the start
+    #[arg(long, value_name = "N", value_parser = flags::number)]
+    depth: Option<u32>,
+    /// Stops after N distinct states; a million take about a gigabyte with Raft
+    #[arg(long, value_name = "N", value_parser = flags::number, default_value = "1000000")]
+    states: u32,
+    /// Lets at most N timers expire on each path, so that the exploration can be complete
+    #[arg(long, value_name = "N", value_parser = flags::number)]
+    timers: Option<u32>,
+    /// Lets nodes crash N times, and restart
+    #[arg(long, value_name = "N", value_parser = flags::number, default_value = "0")]
+    crashes: u32,
+    /// Loses N messages; messages that never arrive are tried anyway
+    #[arg(long, value_name = "N", value_parser = flags::number, default_value = "0")]
+    drops: u32,
+    /// Duplicates N messages
+    #[arg(long, value_name = "N", value_parser = flags::number, default_value = "0")]
+    duplicates: u32,
+    /// Switches these safeguards off; separate them with commas
+    #[arg(long, value_name = "SAFEGUARDS", value_delimiter = ',', action = clap::ArgAction::Set)]
+    without: Vec<String>,
+    /// Checks only this property, which may be a known limitation
+    #[arg(long, value_name = "ID")]
+    property: Option<String>,
+    #[command(flatten)]
+    threads: Threads,
+    /// Prints one JSON object instead of text
+    #[arg(long)]
+    json: bool,
+    #[command(flatten)]
+    base: BaseUrl,
+}
+
+const DESCRIPTION: &str = "
+Tries every order in which messages arrive, timers expire and inputs are processed, up to a
+number of steps, with all faults that the options allow. A message may arrive at any moment or
+never, and a timer may expire at any moment after it was set. If a safety property is violated,
+this prints the shortest scenario with a violation and its link, as a file that can be run.
 
 Otherwise it lists what was checked and what was left out. Clocks stand still, so the result is
-inconclusive for a pattern that reads them, such as one with leases. Liveness and client histories
-are never checked; `faultline search` does both.
+inconclusive for a pattern that reads them, such as one with leases. Liveness and client
+histories are never checked; `faultline search` does both.
 
-For a pattern's ID, this explores its smallest cluster. Of a scenario, it uses the nodes, safeguards
-and inputs, with each node's inputs in their order, but not the other actions and the network.
+For a pattern's ID, this explores its smallest cluster. Of a scenario, it uses the nodes,
+safeguards and inputs, with each node's inputs in their order, but not the other actions and the
+network.";
 
-  --branch NAME         explores this branch of the scenario instead of the trunk
-  --depth N             the largest number of steps from the start
-  --states N            stops after N different states; default 1,000,000
-  --timers N            lets at most N timers expire on each path, so that the exploration can be
-                        complete
-  --crashes N           lets nodes crash N times, and restart; default 0
-  --drops N             loses N messages; default 0, because messages that never arrive are tried
-                        anyway
-  --duplicates N        duplicates N messages; default 0
-  --without SAFEGUARDS  switches these safeguards off; separate them with commas
-  --property ID         checks only this property, which may be a known limitation
-  --threads N           the number of threads; default: one per processor
-  --json                prints one object instead of text:
-                        {\"type\":\"explored\",\"verdict\",\"distinct\",\"generated\",\"depth\",\"property\",
-                         \"why\",\"steps\",\"scenario\":text or null,\"confirmed\":whether a run of it
-                         violates the property, or null,\"inconclusive\",\"depends_on_time\",
-                         \"checked\":[ids],\"unchecked\":[{\"id\",\"reason\"}],
-                         \"omitted\":[{\"id\",\"text\"}]}
-                          verdict: exhausted, depth, states, violated
-                          reason: liveness, history, known-limitation, not-selected, not-applicable
-                          omitted: time, steps, timers, faults, choices, scenario
-  --base URL            the address of the page, for the link
-
+const NOTES: &str = r#"
 States are counted as in TLC: distinct states, generated states, and levels from the start. The
-exit status is 1 if a property is violated, else 0. The result does not depend on the number of
-threads. These examples take seconds:
+exit status is 1 if a property is violated, else 0. These examples take seconds:
 
     faultline explore raft --depth 6 --crashes 1
     faultline explore raft --without up-to-date-check
-",
-    flags: &[
-        source::BRANCH,
-        ("--depth", true),
-        ("--states", true),
-        ("--timers", true),
-        ("--crashes", true),
-        ("--drops", true),
-        ("--duplicates", true),
-        ("--without", true),
-        ("--property", true),
-        ("--threads", true),
-        JSON,
-        ("--base", true),
-    ],
-    run: explore,
-};
 
-/// The default for the largest number of states: about a gigabyte with Raft.
-const STATES: u64 = 1_000_000;
+JSON output:
 
-fn explore(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+    {"type":"explored","verdict","distinct","generated","depth","property","why","steps",
+     "scenario":text or null,"confirmed":whether a run of it violates the property, or null,
+     "inconclusive","depends_on_time","checked":[ids],"unchecked":[{"id","reason"}],
+     "omitted":[{"id","text"}]}
+    verdict: exhausted, depth, states, violated
+    reason: liveness, history, known-limitation, not-selected, not-applicable
+    omitted: time, steps, timers, faults, choices, scenario"#;
+
+pub fn explore(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     let scenario = scenario(args, cx)?;
     let Some(explore) = cx.catalogue.explorer(scenario.pattern.info.id) else {
         return Err(format!("{} cannot be explored", scenario.pattern.info.id).into());
@@ -130,9 +134,9 @@ impl Explored {
 
 /// The scenario to explore: a given one, or the smallest cluster of a pattern.
 fn scenario(args: &Args, cx: &mut Context) -> Result<Scenario, Failure> {
-    let given = args.one("the id of a pattern, or a scenario, to explore")?;
+    let given = &args.subject;
     let patterns = cx.catalogue.entries();
-    let scenario = source::subject(given, args, cx, |entry| {
+    let scenario = source::subject(given, args.branch.as_deref(), &args.without, cx, |entry| {
         let text = format!("faultline 1\n{}\n", entry.info.miniature);
         Scenario::parse(&text, patterns)
     })?;
@@ -149,23 +153,19 @@ fn scenario(args: &Args, cx: &mut Context) -> Result<Scenario, Failure> {
 
 fn question(args: &Args, scenario: &Scenario) -> Result<ExplorationOptions, Failure> {
     let properties = (scenario.pattern.properties)(&scenario.setup);
-    let only = match args.value("--property") {
+    let only = match args.property.as_deref() {
         None => None,
         Some(id) => {
             let known = properties.iter().find(|(known, _)| *known == id);
             Some(known.ok_or_else(|| format!("There is no property “{id}”"))?.0)
         }
     };
-    let budget = Budget {
-        timers: args.number("--timers")?,
-        crashes: args.number("--crashes")?.unwrap_or(0),
-        drops: args.number("--drops")?.unwrap_or(0),
-        duplicates: args.number("--duplicates")?.unwrap_or(0),
-    };
+    let Args { timers, crashes, drops, duplicates, .. } = *args;
+    let budget = Budget { timers, crashes, drops, duplicates };
     let bounds = Bounds {
-        steps: args.number("--depth")?.unwrap_or(u32::MAX),
-        states: args.number("--states")?.map_or(STATES, u64::from),
-        threads: threads(args)?,
+        steps: args.depth.unwrap_or(u32::MAX),
+        states: args.states.into(),
+        threads: args.threads.count(),
     };
     Ok(ExplorationOptions { budget, bounds, only })
 }
@@ -197,7 +197,7 @@ fn report(
         | exploration::ExplorationEnd::StateLimit => None,
     };
     let broken = violation.map(|violation| written(violation, scenario));
-    if args.has(JSON.0) {
+    if args.json {
         let text = broken.as_ref().map(Scenario::to_text);
         json::explored(cx.out, explored, text)?;
     } else if let (Some(violation), Some(broken)) = (violation, &broken) {
@@ -208,7 +208,7 @@ fn report(
         if !confirmed {
             writeln!(cx.out, "# With real times, the run below does not violate the property.")?;
         }
-        shrink::print(broken, args, cx)?;
+        shrink::print(broken, &args.base, cx)?;
     } else {
         writeln!(cx.out, "{}", unbroken(explored))?;
     }

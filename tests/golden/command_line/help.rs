@@ -1,0 +1,89 @@
+//! What is generated from the definitions of the commands: help, docs/cli.md, completions, man pages.
+
+use std::fmt::Write;
+use std::fs;
+use std::path::Path;
+
+use crate::common::program::{out, refusal};
+
+/// The name and summary of each command in the overview.
+fn commands() -> Vec<(String, String)> {
+    let overview = out(&[], "");
+    let rows = overview.lines().filter_map(|line| line.strip_prefix("  ")?.split_once(' '));
+    let rows = rows.filter(|(name, _)| !name.is_empty());
+    rows.map(|(name, summary)| (name.into(), summary.trim().into())).collect()
+}
+
+#[test]
+fn help_and_version_have_several_spellings() {
+    for flag in ["--help", "-h", "help"] {
+        assert_eq!(out(&[flag], ""), out(&[], ""));
+        assert_eq!(out(&[flag, "run"], ""), out(&["run", "--help"], ""));
+    }
+    assert_eq!(out(&["run", "--records", "many", "-h"], ""), out(&["run", "--help"], ""));
+    let (version, engine) = (env!("CARGO_PKG_VERSION"), faultline::kernel::REVISION);
+    for flag in ["--version", "-V"] {
+        assert_eq!(out(&[flag], ""), format!("faultline {version}, engine {engine}\n"));
+    }
+}
+
+#[test]
+fn the_overview_has_every_command() {
+    let unknown = refusal(&["frob"], "");
+    let (_, known) = unknown.split_once("expected one of ").expect("a list");
+    let listed: Vec<String> = commands().into_iter().map(|(name, _)| name).collect();
+    assert_eq!(listed.join(", "), known);
+}
+
+#[test]
+fn the_reference_is_the_help_of_all_commands() {
+    let mut page = String::from(
+        "# Command line\n\n\
+         <!-- Generated from the definitions in src/cli by `UPDATE_GOLDEN=1 cargo test --test golden`. -->\n\n\
+         This page has the help of every command, as `faultline COMMAND --help` prints it.\n\n\
+         | command | what it does |\n|---|---|\n",
+    );
+    for (name, summary) in commands() {
+        writeln!(page, "| [`{name}`](#{name}) | {summary} |").expect("a string");
+    }
+    let overview = out(&[], "");
+    let (_, notes) = overview.split_once("\n\nA scenario ").expect("notes below the commands");
+    write!(page, "\n## All commands\n\nA scenario {notes}").expect("a string");
+    for (name, _) in commands() {
+        let help = out(&[&name, "--help"], "");
+        assert!(help.contains(&format!("Usage: faultline {name}")), "{help}");
+        write!(page, "\n## {name}\n\n```text\n{help}```\n").expect("a string");
+    }
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/cli.md");
+    if std::env::var_os("UPDATE_GOLDEN").is_some() {
+        fs::write(&path, &page).expect("docs/cli.md can be written");
+    }
+    let is_current = fs::read_to_string(path).is_ok_and(|it| it == page);
+    assert!(is_current, "docs/cli.md is outdated: UPDATE_GOLDEN=1 cargo test --test golden");
+}
+
+#[test]
+fn completions_have_commands_flags_and_values() {
+    for shell in ["bash", "elvish", "fish", "powershell", "zsh"] {
+        let script = out(&["completions", shell], "");
+        assert!(script.contains("check-history") && script.contains("no-shrink"), "{shell}");
+    }
+    let script = out(&["completions", "bash"], "");
+    assert!(script.contains("mermaid") && script.contains("two-phase-commit"));
+}
+
+#[test]
+fn every_command_has_a_man_page() {
+    let temporary = tempfile::tempdir().expect("a directory");
+    let dir = temporary.path().join("man/man1");
+    assert_eq!(out(&["man", "--dir", dir.to_str().expect("text")], ""), "");
+    let page = |name: &str| fs::read_to_string(dir.join(name)).expect("a page");
+    assert_eq!(page("faultline.1"), out(&["man"], ""));
+    for (name, _) in commands() {
+        assert!(page(&format!("faultline-{name}.1")).contains(".SH SYNOPSIS"), "{name}");
+    }
+    assert!(page("faultline-search.1").contains(r"\-\-no\-shrink"));
+    let file = dir.join("faultline.1");
+    let sentence = refusal(&["man", "--dir", file.to_str().expect("text")], "");
+    assert!(sentence.contains("faultline.1 cannot be written: "), "{sentence}");
+}

@@ -94,7 +94,7 @@ fn a_log_that_shiviz_cannot_draw_comes_with_a_warning() {
 fn the_help_lists_every_format() {
     let help = out(&["--help"]);
     for Format { id, summary, .. } in FORMATS {
-        assert!(help.contains(&format!(" {id:<9} {summary}")), "{id} in {help}");
+        assert!(help.contains(&format!(" {id:<13}  {summary}")), "{id} in {help}");
     }
 }
 

@@ -13,6 +13,7 @@ mod json;
 mod output;
 mod parallel;
 mod pipe;
+mod progress;
 pub mod report;
 mod source;
 mod stamp;
@@ -23,6 +24,7 @@ use std::process::ExitCode;
 use args::Request;
 pub use crash::silence_panics;
 use pipe::Pipe;
+use progress::Progress;
 
 use ::run::syntax::shown;
 use catalogue::Catalogue;
@@ -37,9 +39,10 @@ pub struct Io<'a> {
     pub err: &'a mut dyn Write,
 }
 
-/// What a command works with: the patterns and the streams.
+/// What a command works with: the patterns, the progress line and the streams.
 struct Context<'a> {
     catalogue: &'a Catalogue,
+    progress: Progress,
     input: &'a mut dyn Read,
     out: &'a mut dyn Write,
     err: &'a mut dyn Write,
@@ -65,15 +68,18 @@ enum Failure {
 
 /// The whole program: runs the command in the arguments of the process on its standard streams.
 ///
-/// A program with its own patterns calls this from `main`. It also calls [`silence_panics`].
+/// A program with its own patterns calls this from `main`. It also calls [`silence_panics`],
+/// and shows the progress of long commands if the standard error is a terminal.
 pub fn run(catalogue: &Catalogue) -> ExitCode {
     silence_panics();
     // An argument that is not UTF-8 matches no name, and is rejected like any other unknown one.
     let args: Vec<String> =
         std::env::args_os().skip(1).map(|arg| arg.to_string_lossy().into_owned()).collect();
-    let mut out = BufWriter::new(io::stdout().lock());
-    let mut io = Io { input: &mut io::stdin().lock(), out: &mut out, err: &mut io::stderr() };
-    ExitCode::from(main_with(catalogue, &args, &mut io))
+    let progress = Progress::on_stderr();
+    let out = &mut BufWriter::new(progress.guard_stdout());
+    let err = &mut progress.guard(io::stderr());
+    let mut io = Io { input: &mut io::stdin().lock(), out, err };
+    ExitCode::from(execute(catalogue, progress, &args, &mut io))
 }
 
 /// Runs a command with the built-in patterns, like [`main_with`].
@@ -82,10 +88,14 @@ pub fn main(args: &[String], io: &mut Io) -> u8 {
 }
 
 /// Runs a command with the patterns of a catalogue, and returns the exit status. The arguments do not
-/// include the program's name.
+/// include the program's name. It shows no progress.
 pub fn main_with(catalogue: &Catalogue, args: &[String], io: &mut Io) -> u8 {
+    execute(catalogue, Progress::default(), args, io)
+}
+
+fn execute(catalogue: &Catalogue, progress: Progress, args: &[String], io: &mut Io) -> u8 {
     let (out, err) = (&mut Pipe::new(io.out), &mut Pipe::new(io.err));
-    let cx = &mut Context { catalogue, input: io.input, out, err };
+    let cx = &mut Context { catalogue, progress, input: io.input, out, err };
     let ended = dispatch(args, cx).and_then(|verdict| pipe::is_closed(cx.out).map(|_| verdict));
     match ended {
         Ok(Outcome::Passed) => 0,

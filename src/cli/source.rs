@@ -117,6 +117,7 @@ pub fn open(address: &str, cx: &mut Context) -> Result<Source, Failure> {
     let fragment = fragment(address).unwrap_or(address);
     let Link { text, moment } = Link::decode(fragment).map_err(|error| error.to_string())?;
     let scenario = parse(&text, "link", 0, cx.catalogue)?;
+    let _task = cx.progress.spinner("verifying the link");
     let first = stamp::of_first(&scenario, moment.as_ref());
     for warning in first.iter().chain(&stamp::of_second(fragment, moment.as_ref(), cx.catalogue)) {
         writeln!(cx.err, "link: warning: {warning}")?;

@@ -5,6 +5,7 @@ use std::io::Write;
 use super::run;
 use crate::flags::RecordLimit;
 use crate::parallel::{self, Enough};
+use crate::progress::Task;
 use crate::source::{self, Part, Source};
 use crate::{Context, Failure, Outcome, crash, report};
 use ::run::Sim;
@@ -111,13 +112,15 @@ pub fn check(args: &CheckArgs, cx: &mut Context) -> Result<Outcome, Failure> {
         }
     }
     let runs = sources.iter().flat_map(|(ids, source)| ids.iter().map(move |id| (source, *id)));
+    let runs: Vec<_> = runs.collect();
+    let task = cx.progress.bar("checking", runs.len() as u64, "runs");
     let check = |(source, branch): &(&Source, BranchId), out: &mut Vec<u8>| {
         let name = || source.scenario(*branch).0;
-        let check = crash::guard(name, || Check::of(source, *branch, args))?;
+        let check = crash::guard(name, || Check::of(source, *branch, args, &task))?;
         let passed = crash::guard(name, || check.report(args, out))?;
         check.stopped.map_or(Ok(passed), |sentence| Err(sentence.into()))
     };
-    in_parallel(&runs.collect::<Vec<_>>(), check, |out, passed| {
+    in_parallel(&runs, &task, check, |out, passed| {
         cx.out.write_all(out)?;
         match passed {
             Ok(true) => Ok(()),
@@ -140,12 +143,14 @@ fn branches(source: &Source, args: &CheckArgs) -> Result<Vec<BranchId>, Failure>
 /// Runs scenarios on all cores. `report` gets what each has printed, and its result, in their order.
 fn in_parallel<S: Sync, T: Send>(
     scenarios: &[S],
+    task: &Task,
     run: impl Fn(&S, &mut Vec<u8>) -> Result<T, Failure> + Sync,
     mut report: impl FnMut(&[u8], Result<T, Failure>) -> Result<(), Failure>,
 ) -> Result<(), Failure> {
     let run = |number: u64| {
         let mut out = Vec::new();
         let result = run(&scenarios[number as usize], &mut out);
+        task.advance();
         (out, result)
     };
     parallel::for_each(0..scenarios.len() as u64, parallel::cores(), run, |(out, result)| {
@@ -168,12 +173,17 @@ struct Check<'a> {
 }
 
 impl<'a> Check<'a> {
-    fn of(source: &'a Source, branch: BranchId, args: &CheckArgs) -> Result<Check<'a>, Failure> {
+    fn of(
+        source: &'a Source,
+        branch: BranchId,
+        args: &CheckArgs,
+        task: &Task,
+    ) -> Result<Check<'a>, Failure> {
         let run = Named::of(source, branch);
         let (name, scenario) = (&run.name, run.scenario);
         let end = run::end("--until", args.until.as_deref(), scenario)?;
         let mut sim = run::start(args.limit, scenario, name, end.goal.is_none())?;
-        let ending = end.reach(sim.as_mut());
+        let ending = run::reach(&end, sim.as_mut(), task);
         let properties = sim.assess();
         let has = |result| count(&properties, result) > 0;
         let late = ending == Ok(Ending::Missed) || properties.iter().any(Assessment::is_stuck);
@@ -264,10 +274,11 @@ pub fn digest(args: &DigestArgs, cx: &mut Context) -> Result<Outcome, Failure> {
         let source = source::read(argument, cx)?;
         sources.push((source.branch(args.branch.as_deref(), cx)?, source));
     }
+    let task = cx.progress.bar("running", sources.len() as u64, "scenarios");
     let digest = |(branch, source): &(BranchId, Source), out: &mut Vec<u8>| {
-        print_digest(&Named::of(source, *branch), args, out)
+        print_digest(&Named::of(source, *branch), args, &task, out)
     };
-    in_parallel(&sources, digest, |out, result| result.and_then(|()| print_now(out, cx)))?;
+    in_parallel(&sources, &task, digest, |out, result| result.and_then(|()| print_now(out, cx)))?;
     Ok(Outcome::Passed)
 }
 
@@ -275,13 +286,14 @@ fn batch(args: &DigestArgs, cx: &mut Context) -> Result<Outcome, Failure> {
     let [file] = args.scenarios.as_slice() else {
         return Err("--batch reads only one file".to_string().into());
     };
+    let parts = source::batch(file, cx)?;
+    let task = cx.progress.bar("running", parts.len() as u64, "scenarios");
     let catalogue = cx.catalogue;
     let digest = |part: &Part, out: &mut Vec<u8>| {
         let scenario = &part.parse(file, catalogue)?;
-        print_digest(&Named { name: file.into(), file, branch: None, scenario }, args, out)
+        print_digest(&Named { name: file.into(), file, branch: None, scenario }, args, &task, out)
     };
-    let parts = source::batch(file, cx)?;
-    in_parallel(&parts, digest, |out, result| result.and_then(|()| print_now(out, cx)))?;
+    in_parallel(&parts, &task, digest, |out, result| result.and_then(|()| print_now(out, cx)))?;
     Ok(Outcome::Passed)
 }
 
@@ -291,9 +303,16 @@ fn print_now(digest: &[u8], cx: &mut Context) -> Result<(), Failure> {
     Ok(cx.out.flush()?)
 }
 
-fn print_digest(run: &Named, args: &DigestArgs, out: &mut dyn Write) -> Result<(), Failure> {
-    let sim =
-        crash::guard(|| run.name.clone(), || run::ended(args.limit, run.scenario, &run.name))?;
+fn print_digest(
+    run: &Named,
+    args: &DigestArgs,
+    task: &Task,
+    out: &mut dyn Write,
+) -> Result<(), Failure> {
+    let sim = crash::guard(
+        || run.name.clone(),
+        || run::ended(args.limit, run.scenario, &run.name, task),
+    )?;
     if !args.json {
         return Ok(writeln!(out, "{:016x}", sim.digest())?);
     }

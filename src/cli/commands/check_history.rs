@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use indicatif::HumanCount;
 use serde::Serialize;
 
 use crate::{Context, Failure, Outcome, flags, source};
@@ -119,7 +120,11 @@ pub fn check_history(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> 
             .into());
     }
     let in_file = |reason| format!("{file}: {reason}");
-    let recorded = edn::recorded(&source::read_history(file, cx)?).map_err(in_file)?;
+    let text = source::read_history(file, cx)?;
+    let task = cx.progress.spinner("checking");
+    let recorded = edn::recorded(&text).map_err(in_file)?;
+    drop(text);
+    task.detail(|| format!("{} operations", HumanCount(recorded.len() as u64)));
     let answer = match checker {
         _ if recorded.is_empty() => {
             let unknown = Some("there is no operation of a client in the history".into());

@@ -69,7 +69,9 @@ pub fn export(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     let (name, scenario) = source.scenario(source.branch(args.branch.as_deref(), cx)?);
     let window = Window::of(args, &source, scenario)?;
     let mut sim = run::start(args.limit, scenario, &name, false)?;
-    let ending = window.end.reach(sim.as_mut()).map_err(|reason| run::stopped(&name, &reason))?;
+    let task = cx.progress.spinner("exporting");
+    let ending = run::reach(&window.end, sim.as_mut(), &task);
+    let ending = ending.map_err(|reason| run::stopped(&name, &reason))?;
     let edited = stories::is_edited(scenario, cx.catalogue.entries());
     let excerpt = Excerpt::new(sim.as_mut(), scenario, window.from).edited(edited);
     let mut excerpt = excerpt.ending(&window.end, Some(&ending));

@@ -40,6 +40,7 @@ const COMPARED: Time = Time(120_000_000);
 pub fn import(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     let file = &args.file;
     let text = source::read_architecture(file, cx)?;
+    let _task = cx.progress.spinner("importing");
     if text.starts_with("faultline ") && args.compare {
         return compare(file, &text, cx);
     }

@@ -3,7 +3,6 @@
 //! The formats and models are in the crate `check`.
 
 use std::collections::BTreeSet;
-use std::io::IsTerminal;
 
 use serde::Serialize;
 
@@ -173,6 +172,7 @@ fn steps(text: &str) -> Result<u64, String> {
 pub fn linearizable(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     let Args { ref file, model, format: (format, read), steps, .. } = *args;
     let text = source::read_history(file, cx)?;
+    let task = cx.progress.spinner("checking");
     // Only in a history of many objects are pairs taken for keys with values.
     let keyed = model.name == "kv" && matches!(*format, "edn" | "json");
     let read = if keyed { import::edn::read_keyed } else { *read };
@@ -182,14 +182,8 @@ pub fn linearizable(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
         history.initial = value(initial);
     }
     understood(model, &history).map_err(|reason| format!("{file}: {reason}"))?;
-    let shown = std::io::stderr().is_terminal();
-    let mut written = Ok(());
-    let verdict = (model.verdict_of)(&history, steps, &mut |reached| {
-        if shown && written.is_ok() && reached.steps >= 1 << 20 {
-            written = writeln!(cx.err, "{}", so_far(reached));
-        }
-    });
-    written?;
+    let mut watch = |reached: &Reached| task.detail(|| so_far(reached));
+    let verdict = (model.verdict_of)(&history, steps, &mut watch);
     let notes = notes(&verdict, &history.operations);
     if args.json {
         let row = Row::of(&verdict, &history.operations, notes);

@@ -63,7 +63,7 @@ pub fn link(args: &LinkArgs, cx: &mut Context) -> Result<Outcome, Failure> {
     let at = args.at.or(source.moment.as_ref().map(|moment| moment.at));
     let moment = match (at, branch) {
         (None, BranchId::Trunk) => None,
-        (at, branch) => Some(moment(&source, branch, at.unwrap_or_default())?),
+        (at, branch) => Some(moment(&source, branch, at.unwrap_or_default(), cx)?),
     };
     if source.differs {
         writeln!(cx.err, "{RESTAMPED}")?;
@@ -93,9 +93,15 @@ pub fn link(args: &LinkArgs, cx: &mut Context) -> Result<Outcome, Failure> {
 }
 
 /// A time in a branch, with the digest of the run at that time.
-fn moment(source: &Source, branch: BranchId, at: Time) -> Result<LinkTarget, Failure> {
+fn moment(
+    source: &Source,
+    branch: BranchId,
+    at: Time,
+    cx: &Context,
+) -> Result<LinkTarget, Failure> {
     let (name, scenario) = source.scenario(branch);
     let mut sim = scenario.start().map_err(|reason| format!("{name}: {reason}"))?;
+    let _task = cx.progress.spinner("running");
     sim.seek(at).map_err(|reason| format!("{name}: {reason}"))?;
     let branch = match branch {
         BranchId::Trunk => None,
@@ -109,7 +115,7 @@ fn moment(source: &Source, branch: BranchId, at: Time) -> Result<LinkTarget, Fai
 /// The other scenario in a link, with the digest of its run at the link's time.
 fn beside(source: Source, at: Option<Time>, cx: &mut Context) -> Result<ComparedScenario, Failure> {
     let branch = source.branch(None, cx)?;
-    let own = moment(&source, branch, at.unwrap_or_default())?;
+    let own = moment(&source, branch, at.unwrap_or_default(), cx)?;
     if source.differs {
         writeln!(cx.err, "{RESTAMPED}")?;
     }

@@ -113,9 +113,11 @@ pub fn map(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
         (number, crash::guard(name, || recovery(scenario, seed)))
     };
     let all = cells.len() as u64 * each;
+    let task = cx.progress.bar("mapping", all, "runs");
     parallel::for_each(0..all, args.threads.count(), work, |(number, run)| {
         let (cell, seed) = place(number);
         cells[cell].count(seed, run?);
+        task.advance();
         Ok(Enough::No)
     })?;
     if args.json {

@@ -55,9 +55,17 @@ pub fn measure(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     }
     let cells: Vec<(&Entry, &Column)> =
         rows.iter().flat_map(|row| table.columns.iter().map(move |it| (*row, it))).collect();
+    let task = cx.progress.bar("measuring", cells.len() as u64 * u64::from(runs), "runs");
     let work = |cell: u64| {
         let (row, column) = cells[cell as usize];
-        column.begin(row).with_runs(runs).finish()
+        let mut cell = column.begin(row).with_runs(runs);
+        loop {
+            let measurement = cell.measure_next()?;
+            task.advance();
+            if let Some(measurement) = measurement {
+                return Ok::<_, String>((cell.summary(), measurement));
+            }
+        }
     };
     let (mut summaries, mut measurements) = (Vec::new(), Vec::new());
     for_each(0..cells.len() as u64, cores(), work, |measured| {

@@ -59,6 +59,9 @@ read its text from the standard input. The shortest one is two lines:
 If a link's run differs from the one that it was made with, a warning on the standard error says
 so.
 
+If the standard error is a terminal, a command that takes longer than half a second shows its
+progress there.
+
 `faultline show raft` lists the parameters; `faultline COMMAND --help` explains a command.
 
 Exit status: 0 success; 1 something was found: a property is violated, two runs differ, a

@@ -5,8 +5,10 @@ use std::ops::Range;
 
 use super::seeds;
 use crate::flags::{self, RecordLimit, Threads};
+use crate::progress::Task;
 use crate::{Context, Failure, Outcome, pipe, report, source};
 use export::{Excerpt, jsonl};
+use indicatif::HumanCount;
 use kernel::time::Time;
 use run::Sim;
 use scenario::{End, Ending, Scenario};
@@ -102,7 +104,10 @@ pub fn run(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     }
     let mut sim = start(args.limit, scenario, &name, end.goal.is_none())?;
     // A run that had to be stopped is printed up to that point.
-    let ending = end.reach(sim.as_mut());
+    let task = cx.progress.spinner("running");
+    let ending = reach(&end, sim.as_mut(), &task);
+    let records = sim.position();
+    task.detail(|| format!("printing {} records", HumanCount(records.into())));
     let whole = Excerpt::new(sim.as_mut(), scenario, Time::ZERO);
     if args.json {
         let mut whole = whole.ending(&end, ending.as_ref().ok());
@@ -150,10 +155,29 @@ pub fn start(
     Ok(sim)
 }
 
+/// Moves a run to its end like [`End::reach`], and reports the simulated time. A run that waits for a
+/// condition moves in one go.
+pub fn reach(end: &End, sim: &mut dyn Sim, task: &Task) -> Result<Ending, String> {
+    /// The number of records between two reports.
+    const BATCH: u32 = 50_000;
+    while end.goal.is_none() && !sim.seek_some(end.until, BATCH)? {
+        let seconds = sim.now().0 / 1_000_000;
+        task.unit_detail(|| format!("{seconds}s of {} simulated", end.until));
+    }
+    let ending = end.reach(sim);
+    task.unit_detail(String::new);
+    ending
+}
+
 /// Runs a scenario to its end, without keeping records if possible.
-pub fn ended(limit: RecordLimit, scenario: &Scenario, name: &str) -> Result<Box<dyn Sim>, Failure> {
+pub fn ended(
+    limit: RecordLimit,
+    scenario: &Scenario,
+    name: &str,
+    task: &Task,
+) -> Result<Box<dyn Sim>, Failure> {
     let mut sim = start(limit, scenario, name, scenario.end().goal.is_none())?;
-    scenario.end().reach(sim.as_mut()).map_err(|reason| stopped(name, &reason))?;
+    reach(&scenario.end(), sim.as_mut(), task).map_err(|reason| stopped(name, &reason))?;
     Ok(sim)
 }
 

@@ -1,7 +1,6 @@
 //! The command `search`: tries to violate the properties of a pattern or a scenario, on all cores.
 #![allow(clippy::disallowed_types, reason = "the output says how long it took")]
 
-use std::io::IsTerminal;
 use std::ops::Range;
 use std::time::Instant;
 
@@ -11,6 +10,7 @@ use crate::parallel::Enough;
 use crate::{Context, Failure, Outcome, crash, json, parallel, pipe, source};
 
 use ::run::entry::Entry;
+use indicatif::HumanCount;
 use kernel::time::Time;
 use pattern::fault::Fault;
 use scenario::Scenario;
@@ -111,7 +111,9 @@ pub fn search(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     };
     let seeds = args.shard.unwrap_or(Shard::WHOLE).of(args.seeds.clone());
     let search = RandomSearch::new(scenario, seeds.clone(), options)?;
-    let mut progress = SearchProgress::new(seeds.end - seeds.start);
+    let mut totals = SearchTotals { all: seeds.end - seeds.start, ..SearchTotals::default() };
+    let began = Instant::now();
+    let task = cx.progress.bar("searching", totals.all, "schedules");
     let mut first = None;
     parallel::for_each(
         seeds,
@@ -119,17 +121,17 @@ pub fn search(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
         |seed| (seed, crash::catch(|| search.trial(seed))),
         |(seed, trial)| {
             let trial = trial.or_else(|reason| {
-                progress.clear(cx)?;
                 print_crash(&search.scenario(seed), &reason, args, cx)?;
                 let name = format!("{}, seed {seed}", source::name(given));
                 Err(Failure::Message(crash::sentence(&name, &reason)))
             })?;
-            progress.count(&trial, cx)?;
+            totals.count(&trial);
+            task.advance();
             if !args.all {
                 first = trial.found.into_iter().next();
                 return Ok(if first.is_some() { Enough::Yes } else { Enough::No });
             }
-            progress.clear(cx)?;
+            task.detail(|| format!("{} found", totals.findings));
             for finding in trial.found {
                 if args.json {
                     json::finding(cx.out, &finding, None)?;
@@ -138,23 +140,23 @@ pub fn search(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
                     writeln!(cx.out, "seed {seed}: {property} at {at}: {why}")?;
                 }
             }
-            let is_decided = progress.findings > 0;
+            let is_decided = totals.findings > 0;
             Ok(if is_decided && pipe::is_closed(cx.out)? { Enough::Yes } else { Enough::No })
         },
     )?;
-    progress.clear(cx)?;
+    drop(task);
     if let Some(finding) = first {
-        report(&finding, &progress, args, cx)?;
+        report(&finding, &totals, args, cx)?;
     } else if !args.json {
-        writeln!(cx.out, "{}", progress.summary())?;
+        writeln!(cx.out, "{}", totals.summary(began))?;
     }
-    Ok(if progress.findings > 0 { Outcome::Failed } else { Outcome::Passed })
+    Ok(if totals.findings > 0 { Outcome::Failed } else { Outcome::Passed })
 }
 
 /// Prints the one finding of a search.
 fn report(
     finding: &Finding,
-    progress: &SearchProgress,
+    totals: &SearchTotals,
     args: &Args,
     cx: &mut Context,
 ) -> Result<(), Failure> {
@@ -175,8 +177,8 @@ fn report(
     writeln!(
         cx.out,
         "# It is schedule {} of {}.",
-        grouped(progress.trials),
-        grouped(progress.all)
+        HumanCount(totals.trials),
+        HumanCount(totals.all)
     )?;
     match smallest {
         None => shrink::print(&finding.scenario, &args.base, cx),
@@ -211,13 +213,9 @@ fn faults(args: &Args, scenario: &Scenario) -> Vec<Fault> {
     faults
 }
 
-/// The progress of a search on the terminal.
-struct SearchProgress {
-    began: Instant,
-    /// Whether the output is a terminal.
-    shown: bool,
-    /// When the progress was printed last.
-    shown_at: Instant,
+/// The counts of a search so far.
+#[derive(Default)]
+struct SearchTotals {
     all: u64,
     trials: u64,
     findings: u64,
@@ -228,83 +226,40 @@ struct SearchProgress {
     simulated: Time,
 }
 
-impl SearchProgress {
-    fn new(all: u64) -> SearchProgress {
-        let (began, shown) = (Instant::now(), std::io::stderr().is_terminal());
-        SearchProgress {
-            began,
-            shown,
-            shown_at: began,
-            all,
-            trials: 0,
-            findings: 0,
-            beyond: 0,
-            stopped: 0,
-            simulated: Time::ZERO,
-        }
-    }
-
-    fn count(&mut self, trial: &Trial, cx: &mut Context) -> Result<(), Failure> {
+impl SearchTotals {
+    fn count(&mut self, trial: &Trial) {
         self.trials += 1;
         self.findings += trial.found.len() as u64;
         self.beyond += u64::from(trial.beyond && trial.found.is_empty());
         self.stopped += u64::from(trial.stopped);
         self.simulated.0 += trial.simulated.0;
-        if self.shown && self.shown_at.elapsed().as_millis() >= 100 {
-            self.shown_at = Instant::now();
-            let (trials, all) = (grouped(self.trials), grouped(self.all));
-            write!(cx.err, "\r{trials} of {all} schedules, {} found", self.findings)?;
-            cx.err.flush()?;
-        }
-        Ok(())
     }
 
-    /// Removes the progress line from the terminal before other output.
-    fn clear(&self, cx: &mut Context) -> Result<(), Failure> {
-        if self.shown {
-            write!(cx.err, "\r\u{1b}[K")?;
-            cx.err.flush()?;
-        }
-        Ok(())
-    }
-
-    fn summary(&self) -> String {
+    fn summary(&self, began: Instant) -> String {
         let found = match self.findings {
             0 if self.beyond > 0 => "nothing broken inside the fault model".into(),
             0 => "no violation".into(),
             1 => "1 violation".into(),
-            more => format!("{} violations", grouped(more)),
+            more => format!("{} violations", HumanCount(more)),
         };
-        let (trials, simulated) = (grouped(self.trials), grouped(self.simulated.0 / 1_000_000));
-        let took = self.began.elapsed().as_secs_f64();
+        let (trials, simulated) =
+            (HumanCount(self.trials), HumanCount(self.simulated.0 / 1_000_000));
+        let took = began.elapsed().as_secs_f64();
         let mut text =
             format!("{found} in {trials} schedules, {simulated} s simulated in {took:.1} s");
         if self.beyond > 0 {
-            let beyond = grouped(self.beyond);
+            let beyond = HumanCount(self.beyond);
             text += &format!(
                 "\nIn {beyond} of them a property was broken outside the fault model; \
                  --property ID finds that"
             );
         }
         if self.stopped > 0 {
-            let stopped = grouped(self.stopped);
+            let stopped = HumanCount(self.stopped);
             text += &format!(
                 "\n{stopped} of them reached a limit of records or memory, and are judged up to there"
             );
         }
         text
     }
-}
-
-/// A number in groups of three digits: `1,000`.
-pub(super) fn grouped(number: u64) -> String {
-    let digits = number.to_string();
-    let mut grouped = String::new();
-    for (at, digit) in digits.chars().enumerate() {
-        if at > 0 && (digits.len() - at).is_multiple_of(3) {
-            grouped.push(',');
-        }
-        grouped.push(digit);
-    }
-    grouped
 }

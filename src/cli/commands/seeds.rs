@@ -37,7 +37,9 @@ pub fn run(
     let records = args.limit.records;
     let run = |seed| with_seed(name, seed, || spread::run_with_results(&scenario, seed, records));
     let (mut runs, mut counts) = (Vec::new(), ResultCounts::new());
+    let task = cx.progress.bar("running", seeds.end - seeds.start, "seeds");
     parallel::for_each(seeds, args.threads.count(), run, |run| {
+        task.advance();
         let (run, results) = run?;
         if args.json {
             write_run(&run, &results, cx.out)?;
@@ -82,7 +84,9 @@ fn charts(
     let records = args.limit.records;
     let run = |seed| with_seed(name, seed, || ChartedRun::start(scenario, seed, records)?.finish());
     let mut runs = Vec::new();
+    let task = cx.progress.bar("running", seeds.end - seeds.start, "seeds");
     parallel::for_each(seeds, args.threads.count(), run, |run| {
+        task.advance();
         runs.push(run?);
         Ok(Enough::No)
     })?;

@@ -1,8 +1,6 @@
 //! The command `shrink`, and the output of shrunk scenarios: a scenario file in which everything
 //! else is a comment. The link is a comment too, because its fragment begins with `#`.
 
-use std::io::IsTerminal;
-
 use crate::flags::{self, BaseUrl};
 use crate::{Context, Failure, Outcome, crash, source};
 use scenario::Scenario;
@@ -47,24 +45,18 @@ pub fn of(
     scenario: &Scenario,
     property: &str,
     attempts: Option<u32>,
-    cx: &mut Context,
+    cx: &Context,
 ) -> Result<Smallest, Failure> {
     let mut shrink = Shrink::new(scenario, property)?;
     if let Some(attempts) = attempts.filter(|it| *it != u32::MAX) {
         shrink = shrink.limited_to(attempts);
     }
-    let shown = std::io::stderr().is_terminal();
+    let task = cx.progress.spinner("shrinking");
     let mut attempts = 0;
     let name = || format!("{}, while shrinking a violation of {property}", scenario.info().id);
     while let Some(progress) = crash::guard(name, || Ok::<_, Failure>(shrink.next()))? {
         attempts = progress.attempts;
-        if shown && (progress.smaller || attempts.is_multiple_of(100)) {
-            write!(cx.err, "\r\u{1b}[Kshrinking: {} actions left", progress.actions)?;
-            cx.err.flush()?;
-        }
-    }
-    if shown {
-        write!(cx.err, "\r\u{1b}[K")?;
+        task.detail(|| format!("{attempts} attempts, {} actions left", progress.actions));
     }
     Ok(Smallest { scenario: shrink.best(), attempts })
 }
@@ -97,6 +89,7 @@ pub fn shrink(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     let property = match &args.property {
         Some(id) => id.clone(),
         None => {
+            let _task = cx.progress.spinner("running");
             let Judgement { violations, beyond, .. } = judge(&scenario, None);
             match violations.first() {
                 Some(first) => first.property.into(),

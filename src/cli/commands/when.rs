@@ -71,6 +71,7 @@ pub fn when(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
         return Err(format!("--property: {}", syntax::there_is_no("property", id, known)).into());
     }
     let (moments, seeds) = (args.moments, &args.seeds);
+    let task = cx.progress.spinner("running");
     let futures =
         Futures::new(&scenario, property).map_err(|reason| format!("{name}: {reason}"))?;
     let Some(futures) = futures else {
@@ -79,15 +80,18 @@ pub fn when(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
             None => format!("{name}: no property is violated").into(),
         });
     };
-    let threads = args.threads.count();
+    drop(task);
+    let (threads, progress) = (args.threads.count(), &cx.progress);
     let look = |between, out: &mut dyn Write, report: fn(&Share, &mut dyn Write) -> _| {
         let moments = Futures::moments(between, moments);
         let draw = |nth: u64| futures.share(moments[nth as usize], seeds.clone());
+        let task = progress.bar("rerunning", moments.len() as u64, "moments");
         let mut shares = Vec::new();
         parallel::for_each(0..moments.len() as u64, threads, draw, |share| {
             let share = share?;
             report(&share, out)?;
             shares.push(share);
+            task.advance();
             Ok(Enough::No)
         })?;
         Ok::<_, Failure>(shares)

@@ -5,6 +5,7 @@ mod text;
 
 use super::run;
 use crate::flags::RecordLimit;
+use crate::progress::Task;
 use crate::source::{self, Source};
 use crate::{Context, Failure, Outcome};
 use ::run::Sim;
@@ -89,7 +90,9 @@ struct Findings {
 }
 
 pub fn compare(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
-    let [a, b] = chosen(args, cx)?.map(|(name, scenario)| ended(args, name, scenario));
+    let scenarios = chosen(args, cx)?;
+    let task = cx.progress.spinner("comparing");
+    let [a, b] = scenarios.map(|(name, scenario)| ended(args, name, scenario, &task));
     let ((a, mut first), (b, mut second)) = (a?, b?);
     let until = a.until.min(b.until);
     let runs = compare::compare(first.as_mut(), second.as_mut(), until)?;
@@ -164,10 +167,11 @@ fn ended(
     args: &Args,
     name: String,
     scenario: Scenario,
+    task: &Task,
 ) -> Result<(Compared, Box<dyn Sim>), Failure> {
     let mut sim = run::start(args.limit, &scenario, &name, false)?;
     let end = run::end("--until", args.until.as_deref(), &scenario)?;
-    end.reach(sim.as_mut()).map_err(|reason| run::stopped(&name, &reason))?;
+    run::reach(&end, sim.as_mut(), task).map_err(|reason| run::stopped(&name, &reason))?;
     let until = sim.now();
     Ok((Compared { name, scenario, until }, sim))
 }

@@ -1,17 +1,13 @@
 //! The command `explore`: tries all branches of a small configuration, breadth first.
-#![allow(clippy::disallowed_types, reason = "the output says how long it took")]
 
 mod omissions;
 
-use std::io::IsTerminal;
-use std::time::Instant;
-
-use super::search::grouped;
 use super::shrink;
 use crate::flags::{self, BaseUrl, Threads};
 use crate::{Context, Failure, Outcome, json, source};
 
 use ::explore::coverage::Coverage;
+use indicatif::HumanCount;
 pub use omissions::Omission;
 use run::exploration;
 use run::exploration::{Bounds, Budget, Exploration, ExplorationOptions, Progress, Violation};
@@ -97,15 +93,9 @@ pub fn explore(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
         return Err(format!("{} cannot be explored", scenario.pattern.info.id).into());
     };
     let question = question(args, &scenario)?;
-    let began = Instant::now();
-    let shown = std::io::stderr().is_terminal();
-    let mut written = Ok(());
-    let (answer, coverage) = explore(&scenario.setup, &question, &mut |progress| {
-        if shown && written.is_ok() {
-            written = level(&progress, began, cx);
-        }
-    })?;
-    written?;
+    let task = cx.progress.spinner("exploring");
+    let (answer, coverage) =
+        explore(&scenario.setup, &question, &mut |progress| task.detail(|| level(progress)))?;
     let omitted = omissions::omissions(&scenario, question.budget, &answer, &coverage);
     report(&Explored { answer, coverage, omitted }, &scenario, args, cx)
 }
@@ -170,17 +160,10 @@ fn question(args: &Args, scenario: &Scenario) -> Result<ExplorationOptions, Fail
     Ok(ExplorationOptions { budget, bounds, only })
 }
 
-/// Reports a completed level.
-fn level(progress: &Progress, began: Instant, cx: &mut Context) -> std::io::Result<()> {
-    let Progress { distinct, generated, depth, waiting, .. } = *progress;
-    let took = began.elapsed().as_secs_f64();
-    writeln!(
-        cx.err,
-        "depth {depth}: {} states, {} generated, {} to continue from, {took:.1} s",
-        grouped(distinct),
-        grouped(generated),
-        grouped(waiting)
-    )
+/// The progress after a completed level.
+fn level(Progress { distinct, depth, waiting, .. }: Progress) -> String {
+    let (distinct, waiting) = (HumanCount(distinct), HumanCount(waiting));
+    format!("depth {depth}: {distinct} distinct states, {waiting} in the queue")
 }
 
 fn report(
@@ -232,7 +215,7 @@ fn written(violation: &Violation, explored: &Scenario) -> Scenario {
 
 fn counts(answer: &Exploration) -> String {
     let Progress { distinct, generated, depth, .. } = answer.progress;
-    let (distinct, generated) = (grouped(distinct), grouped(generated));
+    let (distinct, generated) = (HumanCount(distinct), HumanCount(generated));
     format!("{distinct} distinct states, {generated} generated, depth {depth}")
 }
 
@@ -251,7 +234,7 @@ fn unbroken(explored: &Explored) -> String {
     };
     let odds = match answer.odds {
         u64::MAX => "none".into(),
-        odds => format!("1 in {}", grouped(odds)),
+        odds => format!("1 in {}", HumanCount(odds)),
     };
     let mut lines = vec![
         match explored.inconclusive() {

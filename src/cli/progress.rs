@@ -1,0 +1,217 @@
+//! A line of progress on the standard error, if that is a terminal.
+//!
+//! A command starts a [`Task`] and updates it. A background thread draws it once the command has
+//! printed nothing for [`DELAY`]. The streams from [`Progress::guard`] erase the line before they
+//! write, so that commands need not think of it.
+#![allow(clippy::disallowed_types, reason = "progress is shown in real time")]
+
+use std::io::{self, IsTerminal, Write};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+
+/// How long a task runs without output before its progress appears.
+const DELAY: Duration = Duration::from_millis(500);
+
+/// The time between two drawings.
+const TICK: Duration = Duration::from_millis(100);
+
+/// Where progress is shown. By default, nowhere.
+#[derive(Clone, Default)]
+pub struct Progress(Option<Arc<Mutex<Screen>>>);
+
+/// The progress line of the terminal.
+struct Screen {
+    task: Option<TaskState>,
+    /// The bar that is visible now.
+    bar: Option<ProgressBar>,
+    /// When the task began, or something was last printed.
+    quiet_since: Instant,
+    /// Whether the last output did not end its line, which a bar would overwrite.
+    is_mid_line: bool,
+    target: Box<dyn Fn() -> ProgressDrawTarget + Send>,
+}
+
+struct TaskState {
+    label: &'static str,
+    began: Instant,
+    done: u64,
+    /// The amount of work and its unit, if it is known.
+    total: Option<(u64, &'static str)>,
+    detail: String,
+}
+
+/// Work in progress. Dropping it erases its line. There is one task at a time.
+pub struct Task(Progress);
+
+impl Progress {
+    /// Shows progress on the standard error if that is a terminal.
+    pub fn on_stderr() -> Progress {
+        if !io::stderr().is_terminal() {
+            return Progress::default();
+        }
+        let progress = Progress::on(Box::new(ProgressDrawTarget::stderr));
+        let screen = progress.0.as_ref().map(Arc::downgrade).unwrap_or_default();
+        thread::spawn(move || {
+            while let Some(screen) = screen.upgrade() {
+                lock(&screen).draw(Instant::now());
+                drop(screen);
+                thread::sleep(TICK);
+            }
+        });
+        progress
+    }
+
+    fn on(target: Box<dyn Fn() -> ProgressDrawTarget + Send>) -> Progress {
+        let quiet_since = Instant::now();
+        let screen = Screen { task: None, bar: None, quiet_since, is_mid_line: false, target };
+        Progress(Some(Arc::new(Mutex::new(screen))))
+    }
+
+    /// Starts a task of unknown length, which has a spinner.
+    pub fn spinner(&self, label: &'static str) -> Task {
+        self.start(label, None)
+    }
+
+    /// Starts a task of `total` units, which has a bar; a single unit has a spinner.
+    pub fn bar(&self, label: &'static str, total: u64, unit: &'static str) -> Task {
+        self.start(label, (total > 1).then_some((total, unit)))
+    }
+
+    fn start(&self, label: &'static str, total: Option<(u64, &'static str)>) -> Task {
+        if let Some(mut screen) = self.screen() {
+            let began = Instant::now();
+            screen.erase();
+            screen.quiet_since = began;
+            screen.task = Some(TaskState { label, began, done: 0, total, detail: String::new() });
+        }
+        Task(self.clone())
+    }
+
+    /// Wraps a stream that may write to the same terminal.
+    pub fn guard<W: Write>(&self, stream: W) -> Guarded<W> {
+        Guarded { stream, progress: self.clone() }
+    }
+
+    /// Wraps the standard output. Progress stays visible while it is redirected to a file.
+    pub fn guard_stdout(&self) -> Guarded<io::StdoutLock<'static>> {
+        let is_shared = self.0.is_some() && (io::stdout().is_terminal() || stdout_is_pipe());
+        let progress = if is_shared { self.clone() } else { Progress::default() };
+        progress.guard(io::stdout().lock())
+    }
+
+    fn screen(&self) -> Option<MutexGuard<'_, Screen>> {
+        self.0.as_deref().map(lock)
+    }
+}
+
+fn lock(screen: &Mutex<Screen>) -> MutexGuard<'_, Screen> {
+    screen.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Whether another program reads the output, and may print it on the terminal.
+fn stdout_is_pipe() -> bool {
+    let metadata = same_file::Handle::stdout().and_then(|it| it.as_file().metadata());
+    #[cfg(unix)]
+    let is_pipe = |it: std::fs::Metadata| std::os::unix::fs::FileTypeExt::is_fifo(&it.file_type());
+    #[cfg(not(unix))]
+    let is_pipe = |it: std::fs::Metadata| !it.is_file();
+    metadata.map_or(true, is_pipe)
+}
+
+impl Task {
+    /// Counts one unit of work.
+    pub fn advance(&self) {
+        self.update(|task| task.done += 1);
+    }
+
+    /// Sets the text at the end of the line. It is only computed if there is a terminal.
+    pub fn detail(&self, text: impl FnOnce() -> String) {
+        self.update(|task| task.detail = text());
+    }
+
+    /// Like [`Task::detail`], for one of the units. It is left out if there are several, because
+    /// they run at the same time.
+    pub fn unit_detail(&self, text: impl FnOnce() -> String) {
+        self.update(|task| {
+            if task.total.is_none() {
+                task.detail = text();
+            }
+        });
+    }
+
+    fn update(&self, change: impl FnOnce(&mut TaskState)) {
+        if let Some(task) = self.0.screen().as_mut().and_then(|screen| screen.task.as_mut()) {
+            change(task);
+        }
+    }
+}
+
+impl Drop for Task {
+    fn drop(&mut self) {
+        if let Some(mut screen) = self.0.screen() {
+            screen.erase();
+            screen.task = None;
+        }
+    }
+}
+
+impl Screen {
+    fn draw(&mut self, now: Instant) {
+        let Some(task) = &self.task else { return };
+        if self.is_mid_line || now < self.quiet_since + DELAY {
+            return;
+        }
+        let bar = self.bar.get_or_insert_with(|| task.new_bar((self.target)()));
+        bar.set_position(task.done);
+        bar.set_message(task.detail.clone());
+        bar.tick();
+    }
+
+    fn erase(&mut self) {
+        if let Some(bar) = self.bar.take() {
+            bar.finish_and_clear();
+        }
+    }
+}
+
+impl TaskState {
+    fn new_bar(&self, target: ProgressDrawTarget) -> ProgressBar {
+        let amount = match self.total {
+            Some((_, unit)) => format!("[{{bar:20}}] {{human_pos}} of {{human_len}} {unit}"),
+            None => "{spinner}".into(),
+        };
+        let template = format!("{} {amount} ({{elapsed}}) {{wide_msg}}", self.label);
+        let style = ProgressStyle::with_template(&template).expect("a valid template");
+        ProgressBar::with_draw_target(self.total.map(|(total, _)| total), target)
+            .with_style(style.progress_chars("=> ").tick_chars("-\\|/ "))
+            .with_position(self.done)
+            .with_elapsed(self.began.elapsed())
+    }
+}
+
+/// A stream that erases the progress line before it writes.
+pub struct Guarded<W> {
+    stream: W,
+    progress: Progress,
+}
+
+impl<W: Write> Write for Guarded<W> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        let Some(mut screen) = self.progress.screen() else { return self.stream.write(bytes) };
+        screen.erase();
+        let written = self.stream.write(bytes)?;
+        screen.quiet_since = Instant::now();
+        screen.is_mid_line = bytes[..written].last().map_or(screen.is_mid_line, |it| *it != b'\n');
+        Ok(written)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.stream.flush()
+    }
+}
+
+#[cfg(test)]
+mod tests;

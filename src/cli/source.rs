@@ -73,20 +73,29 @@ pub fn read(argument: &str, cx: &mut Context) -> Result<Source, Failure> {
     if is_link(argument) {
         return open(argument, cx);
     }
-    let scenario = read_first(argument, cx)?.parse(argument, cx.catalogue)?;
+    let scenario = read_file(argument, cx.input, cx.catalogue)?;
     Ok(Source { name: shown(argument), scenario, moment: None, differs: false })
 }
 
+/// Reads a scenario from a file, or from `input` for `-`.
+pub fn read_file(
+    name: &str,
+    input: &mut dyn Read,
+    catalogue: &Catalogue,
+) -> Result<Scenario, String> {
+    read_first(name, input)?.parse(name, catalogue)
+}
+
 /// The text of a scenario. Golden files have one above the line ---, and the expected output below.
-fn read_first(argument: &str, cx: &mut Context) -> Result<Part, Failure> {
+fn read_first(argument: &str, input: &mut dyn Read) -> Result<Part, String> {
     let text =
-        read_text(argument, cx, limits::TEXT_BYTES as u64, "256 KiB, the limit for scenarios")?;
+        read_text(argument, input, limits::TEXT_BYTES as u64, "256 KiB, the limit for scenarios")?;
     Ok(parts(&text).swap_remove(0))
 }
 
 /// The text of a scenario, which may have names in place of values, and its name in messages.
 pub fn read_template(argument: &str, cx: &mut Context) -> Result<(String, String), Failure> {
-    Ok((shown(argument), read_first(argument, cx)?.text))
+    Ok((shown(argument), read_first(argument, cx.input)?.text))
 }
 
 /// The scenario for a search or an exploration: a given one, or one that is made for the pattern
@@ -136,7 +145,7 @@ const BATCH_BYTES: u64 = 64 << 20;
 
 /// Reads several scenarios from a file or `-`, with lines `---` between them.
 pub fn batch(argument: &str, cx: &mut Context) -> Result<Vec<Part>, Failure> {
-    Ok(parts(&read_text(argument, cx, BATCH_BYTES, "64 MiB, the limit for batches")?))
+    Ok(parts(&read_text(argument, cx.input, BATCH_BYTES, "64 MiB, the limit for batches")?))
 }
 
 /// The parts of a text between lines `---`; at least one.
@@ -155,7 +164,7 @@ fn parts(text: &str) -> Vec<Part> {
 
 impl Part {
     /// Reads the scenario.
-    pub fn parse(&self, name: &str, catalogue: &Catalogue) -> Result<Scenario, Failure> {
+    pub fn parse(&self, name: &str, catalogue: &Catalogue) -> Result<Scenario, String> {
         parse(&self.text, name, self.before, catalogue)
     }
 }
@@ -166,10 +175,10 @@ pub fn parse(
     name: &str,
     before: u32,
     catalogue: &Catalogue,
-) -> Result<Scenario, Failure> {
+) -> Result<Scenario, String> {
     Scenario::parse(text, catalogue.entries()).map_err(|error| {
         let (line, column) = (error.line + before, error.column);
-        Failure::Message(format!("{name}:{line}:{column}: {}", error.message))
+        format!("{name}:{line}:{column}: {}", error.message)
     })
 }
 
@@ -177,21 +186,26 @@ pub fn parse(
 const HISTORY_BYTES: u64 = 256 << 20;
 
 /// Reads a history of another system's clients from a file or `-`.
-pub fn read_history(argument: &str, cx: &mut Context) -> Result<String, Failure> {
-    read_text(argument, cx, HISTORY_BYTES, "256 MiB, the limit for histories")
+pub fn read_history(argument: &str, cx: &mut Context) -> Result<String, String> {
+    read_text(argument, cx.input, HISTORY_BYTES, "256 MiB, the limit for histories")
 }
 
 /// Reads a diagram, a Compose file or a trace from a file or `-`.
-pub fn read_architecture(argument: &str, cx: &mut Context) -> Result<String, Failure> {
+pub fn read_architecture(argument: &str, cx: &mut Context) -> Result<String, String> {
     let bytes = import::limits::TRACE_BYTES as u64;
-    read_text(argument, cx, bytes, "16 MiB, the limit for traces")
+    read_text(argument, cx.input, bytes, "16 MiB, the limit for traces")
 }
 
 /// The text of a file or of `-`, of so many bytes at most; `limit` says in words what that is.
-fn read_text(argument: &str, cx: &mut Context, bytes: u64, limit: &str) -> Result<String, Failure> {
+fn read_text(
+    argument: &str,
+    input: &mut dyn Read,
+    bytes: u64,
+    limit: &str,
+) -> Result<String, String> {
     let mut text = Vec::new();
     let read = if argument == "-" {
-        cx.input.take(bytes + 1).read_to_end(&mut text)
+        input.take(bytes + 1).read_to_end(&mut text)
     } else {
         let file = fs::File::open(argument);
         let file = file.map_err(|error| format!("{argument} cannot be opened: {error}"))?;
@@ -199,9 +213,9 @@ fn read_text(argument: &str, cx: &mut Context, bytes: u64, limit: &str) -> Resul
     };
     read.map_err(|error| format!("{argument} cannot be read: {error}"))?;
     if text.len() as u64 > bytes {
-        return Err(format!("{argument} is longer than {limit}").into());
+        return Err(format!("{argument} is longer than {limit}"));
     }
-    String::from_utf8(text).map_err(|_| format!("{argument} is not text").into())
+    String::from_utf8(text).map_err(|_| format!("{argument} is not text"))
 }
 
 /// What messages call the scenario in an argument.
@@ -211,6 +225,6 @@ pub fn name(argument: &str) -> String {
 
 /// Whether the argument is an address or its fragment. For a file whose name looks like one, write
 /// `./#1`.
-fn is_link(argument: &str) -> bool {
+pub fn is_link(argument: &str) -> bool {
     argument.starts_with('#') || argument.contains("://")
 }

@@ -167,12 +167,7 @@ impl<'a> Cell<'a> {
             scenario.start().map_err(|reason| format!("{name}: {reason}"))?;
             Ok(scenario)
         });
-        let scenario = scenario.map_err(|failure| match failure {
-            Failure::Message(sentence) => {
-                Failure::Message(format!("With {}, {sentence}", list(&values)))
-            }
-            failure => failure,
-        })?;
+        let scenario = scenario.map_err(|error| format!("With {}, {error}", list(&values)))?;
         Ok(Cell { values, scenario, runs: Recoveries::default(), first: None })
     }
 

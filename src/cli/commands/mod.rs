@@ -13,6 +13,7 @@ mod linearizable;
 mod link;
 mod map;
 mod measure;
+mod open;
 mod run;
 mod search;
 mod seeds;
@@ -27,6 +28,7 @@ use crate::{Context, Failure, Outcome};
 #[derive(clap::Parser)]
 #[command(name = "faultline", after_help = NOTES)]
 pub enum Command {
+    Open(open::Args),
     List(show::ListArgs),
     Show(show::ShowArgs),
     Measure(measure::Args),
@@ -71,6 +73,7 @@ reported in one sentence.";
 impl Command {
     pub fn run(&self, cx: &mut Context) -> Result<Outcome, Failure> {
         match self {
+            Command::Open(args) => open::open(args, cx),
             Command::List(args) => show::list(args, cx),
             Command::Show(args) => show::show(args, cx),
             Command::Measure(args) => measure::measure(args, cx),

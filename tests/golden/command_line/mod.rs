@@ -11,6 +11,7 @@ mod idle;
 mod import;
 mod linearizable;
 mod many_runs;
+mod open;
 mod output;
 mod own_pattern;
 mod pipes;

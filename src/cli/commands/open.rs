@@ -1,0 +1,61 @@
+//! The command `open`: shows a scenario on the page. The crate [`open`] serves it.
+
+use std::io;
+use std::path::Path;
+
+use crate::{Context, Failure, Outcome, flags, source};
+use catalogue::Catalogue;
+use open::{Content, Options};
+use run::syntax::shown;
+use scenario::link::{Link, fragment};
+
+/// Opens the page in the browser, with a scenario if you name one
+#[derive(clap::Args)]
+#[command(long_about = DESCRIPTION)]
+pub struct Args {
+    /// A scenario to show
+    #[arg(value_name = "FILE|LINK|-")]
+    scenario: Option<String>,
+    /// The port, or 0 for any free one; default: 8357, or the next one that is free
+    #[arg(long, value_name = "N", value_parser = flags::number_in(0..=u16::MAX.into()))]
+    port: Option<u32>,
+    /// Only prints the address
+    #[arg(long)]
+    no_browser: bool,
+}
+
+const DESCRIPTION: &str = "
+Serves the page to this machine only, prints its address, and runs until Ctrl+C. With a FILE,
+the page reloads the scenario whenever the file changes; a mistake in it is printed and shown on
+the page, which keeps the last valid scenario. The page never writes the file.
+
+A program that was built without the page builds it at first use, which takes minutes and needs
+Cargo. The variable FAULTLINE_PAGE names the directory of a built page to serve instead.";
+
+pub fn open(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+    let port = args.port.and_then(|port| u16::try_from(port).ok());
+    let options = Options { port, browser: !args.no_browser };
+    let catalogue = cx.catalogue;
+    let serve = |content: Content, cx: &mut Context| {
+        let Err(error) = open::serve(content, &options, cx.out, cx.err);
+        Err(error.to_string().into())
+    };
+    match args.scenario.as_deref() {
+        None => serve(Content::Start, cx),
+        Some("-") => serve(Content::Link(&link_of("-", cx.input, catalogue)?), cx),
+        Some(link) if source::is_link(link) => {
+            source::open(link, cx)?;
+            serve(Content::Link(fragment(link).unwrap_or(link)), cx)
+        }
+        Some(file) => {
+            let link = &mut || link_of(file, &mut io::empty(), catalogue).map_err(|it| shown(&it));
+            serve(Content::File { path: Path::new(file), link }, cx)
+        }
+    }
+}
+
+/// The fragment of the link to the scenario in a file, or in `input` if the name is `-`.
+fn link_of(name: &str, input: &mut dyn io::Read, catalogue: &Catalogue) -> Result<String, String> {
+    let text = source::read_file(name, input, catalogue)?.to_text();
+    Link { text, moment: None }.encode().map_err(|error| format!("{name}: {error}"))
+}

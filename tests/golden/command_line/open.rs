@@ -1,0 +1,63 @@
+//! The command `open`, with a stand-in for the page. The crate `open` tests the server itself.
+
+use std::fs;
+use std::io::{BufRead, BufReader, Write};
+use std::net::TcpListener;
+use std::process::{Command, Stdio};
+
+use crate::common::program::{BROKEN, out, refusal};
+
+/// Starts the server, and returns the address that it prints and its first message.
+fn serve(args: &[&str], input: &str) -> (String, String) {
+    let page = tempfile::tempdir().expect("a directory");
+    fs::write(page.path().join("index.html"), "<head></head>").expect("a page");
+    let mut server = Command::new(env!("CARGO_BIN_EXE_faultline"))
+        .args(["open", "--no-browser", "--port", "0"])
+        .args(args)
+        .env("FAULTLINE_PAGE", page.path())
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .spawn()
+        .expect("the program is built");
+    server.stdin.take().expect("a pipe").write_all(input.as_bytes()).expect("it reads");
+    let address = BufReader::new(server.stdout.take().expect("a pipe")).lines().next();
+    let message = BufReader::new(server.stderr.take().expect("a pipe")).lines().next();
+    server.kill().and_then(|()| server.wait()).expect("it stops");
+    let [address, message] =
+        [address, message].map(|it| it.and_then(Result::ok).unwrap_or_default());
+    assert!(address.starts_with("http://127.0.0.1:"), "{message}");
+    (address, message)
+}
+
+#[test]
+fn the_address_has_the_scenario_of_a_link_or_the_input() {
+    assert!(serve(&[], "").0.ends_with('/'));
+    assert!(serve(&["-"], BROKEN).0.ends_with(out(&["link", "-"], BROKEN).trim_end()));
+    let fragment = out(&["link", "-", "--at", "0.5s"], BROKEN);
+    let (address, _) = serve(&[&format!("https://example.org/{}", fragment.trim_end())], "");
+    assert!(address.ends_with(&format!("/{}", fragment.trim_end())), "{address}");
+}
+
+#[test]
+fn a_mistake_in_a_file_is_reported_as_by_other_commands() {
+    let file = tempfile::NamedTempFile::new().expect("a file");
+    let name = file.path().to_str().expect("text");
+    fs::write(name, "faultline 1\npattern rift\n").expect("a file");
+    assert_eq!(serve(&[name], "").1, refusal(&["run", name], ""));
+    fs::write(name, BROKEN).expect("a file");
+    assert!(serve(&[name], "").1.contains("reloads when the file changes"));
+}
+
+#[test]
+fn nothing_is_served_after_a_mistake_in_the_arguments() {
+    let taken = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let port = taken.local_addr().expect("an address").port().to_string();
+    let open =
+        |args: &[&str]| refusal(&[&["open", "--no-browser", "--port", &port], args].concat(), "");
+    assert!(open(&[]).starts_with(&format!("Port {port} cannot be used: ")));
+    assert!(open(&["no/such/file"]).starts_with("no/such/file cannot be "));
+    assert!(open(&["#1eNoljkFu"]).starts_with("This link was cut off"));
+    let sentence = "--port: “65536” is not a number from 0 to 65535";
+    assert_eq!(refusal(&["open", "--port", "65536"], ""), sentence);
+}

@@ -7,7 +7,7 @@ use std::sync::Mutex;
 
 use super::Failure;
 
-/// Where in the source each message was raised. A panic may be caught on another thread than its own.
+/// The source location of each panic, by its message. A panic may be caught on another thread than its own.
 static LOCATIONS: Mutex<BTreeMap<String, String>> = Mutex::new(BTreeMap::new());
 
 /// Keeps Rust from printing panics, which [`main`](crate::main) reports in a sentence, unless the variable

@@ -58,16 +58,19 @@ struct Unchecked {
 pub fn finding(
     out: &mut dyn Write,
     finding: &Finding,
-    smallest: Option<String>,
+    shrunk: Option<String>,
 ) -> Result<(), Failure> {
     let Finding { seed, property, name, at, why, scenario } = finding;
     let scenario = scenario.to_text();
-    row(out, &Row::Finding { seed: *seed, property, name, at: at.0, why, scenario, smallest })
+    row(
+        out,
+        &Row::Finding { seed: *seed, property, name, at: at.0, why, scenario, smallest: shrunk },
+    )
 }
 
 /// Writes the scenario of a trial that has panicked.
-pub fn crash(out: &mut dyn Write, scenario: &Scenario, why: &str) -> Result<(), Failure> {
-    row(out, &Row::Crash { seed: scenario.setup.seed.0, why, scenario: scenario.to_text() })
+pub fn crash(out: &mut dyn Write, scenario: &Scenario, reason: &str) -> Result<(), Failure> {
+    row(out, &Row::Crash { seed: scenario.setup.seed.0, why: reason, scenario: scenario.to_text() })
 }
 
 /// Writes the result of an exploration, with the text of the scenario that violates a property.
@@ -76,14 +79,14 @@ pub fn explored(
     explored: &Explored,
     scenario: Option<String>,
 ) -> Result<(), Failure> {
-    let Explored { answer, coverage, omitted } = explored;
-    let (verdict, violation) = match &answer.verdict {
+    let Explored { exploration, coverage, omitted } = explored;
+    let (verdict, violation) = match &exploration.verdict {
         ExplorationEnd::Exhausted => ("exhausted", None),
         ExplorationEnd::StepLimit => ("depth", None),
         ExplorationEnd::StateLimit => ("states", None),
         ExplorationEnd::Violated(violation) => ("violated", Some(violation)),
     };
-    let Progress { distinct, generated, depth, .. } = answer.progress;
+    let Progress { distinct, generated, depth, .. } = exploration.progress;
     let property = violation.map(|it| it.property);
     let why = violation.map(|it| it.why.as_str());
     let steps = violation.map(|it| it.setup.actions.len());

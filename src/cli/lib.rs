@@ -1,5 +1,5 @@
-//! The command line: runs and checks scenarios and converts them to links without the page, so that
-//! a project can have scenarios among its tests.
+//! The command line: runs, checks, searches and exports scenarios without the page, so that a
+//! project can have scenarios among its tests. [`run()`] is the whole program.
 //!
 //! It is compiled natively only.
 
@@ -48,15 +48,15 @@ struct Context<'a> {
     err: &'a mut dyn Write,
 }
 
-/// The result of a command that did not fail.
-enum Outcome {
-    /// Everything is as it should be.
+/// How a command ends if there is no error.
+enum Exit {
+    /// Exit status 0.
     Passed,
-    /// A property is violated, or another check failed.
+    /// Exit status 1: a property is violated, or another check failed.
     Failed,
 }
 
-/// Why a command failed.
+/// An error that ends a command with exit status 2.
 enum Failure {
     /// An error message that is still to be printed.
     Message(String),
@@ -96,10 +96,10 @@ pub fn main_with(catalogue: &Catalogue, args: &[String], io: &mut Io) -> u8 {
 fn execute(catalogue: &Catalogue, progress: Progress, args: &[String], io: &mut Io) -> u8 {
     let (out, err) = (&mut Pipe::new(io.out), &mut Pipe::new(io.err));
     let cx = &mut Context { catalogue, progress, input: io.input, out, err };
-    let ended = dispatch(args, cx).and_then(|verdict| pipe::is_closed(cx.out).map(|_| verdict));
-    match ended {
-        Ok(Outcome::Passed) => 0,
-        Ok(Outcome::Failed) => 1,
+    let result = dispatch(args, cx).and_then(|exit| pipe::is_closed(cx.out).map(|_| exit));
+    match result {
+        Ok(Exit::Passed) => 0,
+        Ok(Exit::Failed) => 1,
         // A command without a verdict has stopped early, as in `faultline digest … | head`.
         Err(Failure::Output(error)) if error.kind() == io::ErrorKind::BrokenPipe => 0,
         Err(failure) => {
@@ -115,11 +115,11 @@ fn execute(catalogue: &Catalogue, progress: Progress, args: &[String], io: &mut 
     }
 }
 
-fn dispatch(args: &[String], cx: &mut Context) -> Result<Outcome, Failure> {
+fn dispatch(args: &[String], cx: &mut Context) -> Result<Exit, Failure> {
     match args::parse(args)? {
         Request::Print(text) => {
             write!(cx.out, "{text}")?;
-            Ok(Outcome::Passed)
+            Ok(Exit::Passed)
         }
         Request::Run { command, operands } => {
             let names = operands.iter().map(|operand| source::name(operand));

@@ -1,4 +1,4 @@
-//! The file that `--output` names. It is replaced in one step, so a command that fails or is killed leaves it as
+//! The file that `--output` names. It is replaced atomically, so a command that fails or is killed leaves it as
 //! it was.
 
 use std::fs::{self, File};
@@ -78,7 +78,7 @@ fn replace(target: &Path, fill: impl FnOnce(&File) -> io::Result<()>) -> io::Res
         Err(error) => return Err(error),
     };
     let folder = target.parent().unwrap_or(target);
-    // The library's own files could only be read by their owner.
+    // `NamedTempFile::new_in` would create a file that only its owner can read.
     let new = tempfile::Builder::new().make_in(folder, |path| File::create_new(path))?;
     permissions.map_or(Ok(()), |it| new.as_file().set_permissions(it))?;
     fill(new.as_file())?;

@@ -1,8 +1,8 @@
-//! Work on many threads. The threads take numbers as they become free, such as seeds, but results are
-//! reported in the order of the numbers.
+//! Parallel work on a range of indices, such as seeds. Each thread takes the next free index, but results are
+//! reported in order.
 
 use std::collections::BTreeMap;
-use std::ops::Range;
+use std::ops::{ControlFlow, Range};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::mpsc;
@@ -10,39 +10,39 @@ use std::thread;
 
 use super::Failure;
 
-/// Does the work for each number on so many threads. Calls `report` with each result, in the order of the
-/// numbers, until it returns [`Enough::Yes`]. A panic of the work continues on the calling thread, in its turn.
+/// Does the work for each index on `threads` threads. Calls `report` with each result, in order, until it breaks.
+/// If the work panics, the panic resumes on the calling thread after all earlier results were reported.
 pub fn for_each<T: Send>(
-    numbers: Range<u64>,
+    indices: Range<u64>,
     threads: usize,
     work: impl Fn(u64) -> T + Sync,
-    mut report: impl FnMut(T) -> Result<Enough, Failure>,
+    mut report: impl FnMut(T) -> Result<ControlFlow<()>, Failure>,
 ) -> Result<(), Failure> {
-    let next = AtomicU64::new(numbers.start);
+    let next = AtomicU64::new(indices.start);
     let (sender, results) = mpsc::channel();
     thread::scope(|scope| {
         for _ in 0..threads {
             let (sender, next, work) = (sender.clone(), &next, &work);
             scope.spawn(move || {
                 loop {
-                    let number = next.fetch_add(1, Relaxed);
-                    let result = || catch_unwind(AssertUnwindSafe(|| work(number)));
+                    let index = next.fetch_add(1, Relaxed);
+                    let result = || catch_unwind(AssertUnwindSafe(|| work(index)));
                     // The receiver is closed once there are enough results.
-                    if number >= numbers.end || sender.send((number, result())).is_err() {
+                    if index >= indices.end || sender.send((index, result())).is_err() {
                         return;
                     }
                 }
             });
         }
         drop(sender);
-        // Results that have to wait for those of earlier numbers.
-        let mut early = BTreeMap::new();
-        let mut turn = numbers.start;
-        for (number, result) in results {
-            early.insert(number, result);
-            while let Some(result) = early.remove(&turn) {
-                turn += 1;
-                if report(result.unwrap_or_else(|panic| resume_unwind(panic)))? == Enough::Yes {
+        // Results that have to wait for those of earlier indices.
+        let mut pending = BTreeMap::new();
+        let mut expected = indices.start;
+        for (index, result) in results {
+            pending.insert(index, result);
+            while let Some(result) = pending.remove(&expected) {
+                expected += 1;
+                if report(result.unwrap_or_else(|panic| resume_unwind(panic)))?.is_break() {
                     return Ok(());
                 }
             }
@@ -54,13 +54,4 @@ pub fn for_each<T: Send>(
 /// The number of threads that run at the same time on this machine.
 pub fn cores() -> usize {
     thread::available_parallelism().map_or(1, usize::from)
-}
-
-/// Whether there are enough results.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Enough {
-    /// The work ends.
-    Yes,
-    /// The work continues.
-    No,
 }

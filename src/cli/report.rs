@@ -30,8 +30,8 @@ pub fn result(assessment: &Assessment) -> String {
     };
     match (violation.as_ref().map(|it| &it.message), reason) {
         (None, None) => format!("{word}: {name} ({})", property.source),
-        (Some(why), None) | (None, Some(why)) => format!("{word}{when}: {name}: {why}"),
-        (Some(why), Some(reason)) => format!("{word}{when}: {name}: {why} ({reason})"),
+        (Some(text), None) | (None, Some(text)) => format!("{word}{when}: {name}: {text}"),
+        (Some(message), Some(reason)) => format!("{word}{when}: {name}: {message} ({reason})"),
     }
 }
 
@@ -69,7 +69,7 @@ pub(crate) fn summary(assessments: &[Assessment], now: Time) -> String {
     parts.join("; ")
 }
 
-/// The parameters that do not run as they are written, in a line for each.
+/// A line for each parameter that the pattern had to adjust.
 pub(crate) fn remarks(sim: &dyn Sim) -> impl Iterator<Item = String> {
     sim.remarks().iter().map(|remark| format!("changed: {remark}"))
 }

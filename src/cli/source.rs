@@ -26,7 +26,7 @@ impl Source {
     /// The branch that the flag selects, or else the link; the trunk if neither does. If the link
     /// selects a branch that does not exist, this prints a warning and returns the trunk.
     pub fn branch(&self, flag: Option<&str>, cx: &mut Context) -> Result<BranchId, Failure> {
-        if let Some(branch) = self.named(flag)? {
+        if let Some(branch) = self.find_branch(flag)? {
             return Ok(branch);
         }
         let linked = self.moment.as_ref().and_then(|moment| moment.branch.as_deref());
@@ -41,7 +41,7 @@ impl Source {
     }
 
     /// The scenario of the branch that the flag or the link selects, and its name in messages.
-    pub fn chosen(
+    pub fn selected(
         &self,
         flag: Option<&str>,
         cx: &mut Context,
@@ -51,7 +51,7 @@ impl Source {
     }
 
     /// The branch that a flag selects.
-    pub fn named(&self, flag: Option<&str>) -> Result<Option<BranchId>, Failure> {
+    pub fn find_branch(&self, flag: Option<&str>) -> Result<Option<BranchId>, Failure> {
         let Some(word) = flag else { return Ok(None) };
         let branch = self.scenario.find(word);
         Ok(Some(branch.map_err(|sentence| format!("{}: {sentence}", self.name))?))
@@ -87,10 +87,10 @@ pub fn read_file(
 }
 
 /// The text of a scenario. Golden files have one above the line ---, and the expected output below.
-fn read_first(argument: &str, input: &mut dyn Read) -> Result<Part, String> {
+fn read_first(argument: &str, input: &mut dyn Read) -> Result<Section, String> {
     let text =
         read_text(argument, input, limits::TEXT_BYTES as u64, "256 KiB, the limit for scenarios")?;
-    Ok(parts(&text).swap_remove(0))
+    Ok(sections(&text).swap_remove(0))
 }
 
 /// The text of a scenario, which may have names in place of values, and its name in messages.
@@ -113,10 +113,10 @@ pub fn subject(
             return Err(format!("{given} is a pattern: --branch needs a scenario").into());
         }
         Some(entry) => of_pattern(entry).map_err(|error| format!("{given}: {error}"))?,
-        None => read(given, cx)?.chosen(branch, cx)?.1,
+        None => read(given, cx)?.selected(branch, cx)?.1,
     };
-    for guard in without {
-        scenario.set_safeguard(guard, false)?;
+    for safeguard in without {
+        scenario.set_safeguard(safeguard, false)?;
     }
     Ok(scenario)
 }
@@ -127,45 +127,47 @@ pub fn open(address: &str, cx: &mut Context) -> Result<Source, Failure> {
     let Link { text, moment } = Link::decode(fragment).map_err(|error| error.to_string())?;
     let scenario = parse(&text, "link", 0, cx.catalogue)?;
     let _task = cx.progress.spinner("verifying the link");
-    let first = stamp::of_first(&scenario, moment.as_ref());
-    for warning in first.iter().chain(&stamp::of_second(fragment, moment.as_ref(), cx.catalogue)) {
+    let first = stamp::check_main_run(&scenario, moment.as_ref());
+    for warning in
+        first.iter().chain(&stamp::check_compared_run(fragment, moment.as_ref(), cx.catalogue))
+    {
         writeln!(cx.err, "link: warning: {warning}")?;
     }
     Ok(Source { name: "link".into(), scenario, moment, differs: first.is_some() })
 }
 
 /// One of several scenarios in a file, and how many lines precede it.
-pub struct Part {
+pub struct Section {
     text: String,
-    before: u32,
+    line_offset: u32,
 }
 
 /// The longest batch that is read: some hundred thousand scenarios.
 const BATCH_BYTES: u64 = 64 << 20;
 
 /// Reads several scenarios from a file or `-`, with lines `---` between them.
-pub fn batch(argument: &str, cx: &mut Context) -> Result<Vec<Part>, Failure> {
-    Ok(parts(&read_text(argument, cx.input, BATCH_BYTES, "64 MiB, the limit for batches")?))
+pub fn batch(argument: &str, cx: &mut Context) -> Result<Vec<Section>, Failure> {
+    Ok(sections(&read_text(argument, cx.input, BATCH_BYTES, "64 MiB, the limit for batches")?))
 }
 
-/// The parts of a text between lines `---`; at least one.
-fn parts(text: &str) -> Vec<Part> {
-    let mut parts = vec![Part { text: String::new(), before: 0 }];
-    for (line, number) in text.lines().zip(1..) {
+/// The sections of a text between lines `---`; at least one.
+fn sections(text: &str) -> Vec<Section> {
+    let mut sections = vec![Section { text: String::new(), line_offset: 0 }];
+    for (line, line_number) in text.lines().zip(1..) {
         if line.trim_end() == "---" {
-            parts.push(Part { text: String::new(), before: number });
-        } else if let Some(part) = parts.last_mut() {
-            part.text += line;
-            part.text.push('\n');
+            sections.push(Section { text: String::new(), line_offset: line_number });
+        } else if let Some(section) = sections.last_mut() {
+            section.text += line;
+            section.text.push('\n');
         }
     }
-    parts
+    sections
 }
 
-impl Part {
+impl Section {
     /// Reads the scenario.
     pub fn parse(&self, name: &str, catalogue: &Catalogue) -> Result<Scenario, String> {
-        parse(&self.text, name, self.before, catalogue)
+        parse(&self.text, name, self.line_offset, catalogue)
     }
 }
 
@@ -173,11 +175,11 @@ impl Part {
 pub fn parse(
     text: &str,
     name: &str,
-    before: u32,
+    line_offset: u32,
     catalogue: &Catalogue,
 ) -> Result<Scenario, String> {
     Scenario::parse(text, catalogue.entries()).map_err(|error| {
-        let (line, column) = (error.line + before, error.column);
+        let (line, column) = (error.line + line_offset, error.column);
         format!("{name}:{line}:{column}: {}", error.message)
     })
 }
@@ -196,7 +198,7 @@ pub fn read_architecture(argument: &str, cx: &mut Context) -> Result<String, Str
     read_text(argument, cx.input, bytes, "16 MiB, the limit for traces")
 }
 
-/// The text of a file or of `-`, of so many bytes at most; `limit` says in words what that is.
+/// The text of a file or of `-`, of at most `bytes` bytes; `limit` describes that size in the error.
 fn read_text(
     argument: &str,
     input: &mut dyn Read,

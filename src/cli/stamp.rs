@@ -9,13 +9,13 @@ use scenario::{BranchId, Scenario};
 use super::crash;
 
 /// A warning if the link's own scenario runs differently now.
-pub fn of_first(scenario: &Scenario, moment: Option<&LinkTarget>) -> Option<String> {
+pub fn check_main_run(scenario: &Scenario, moment: Option<&LinkTarget>) -> Option<String> {
     let LinkTarget { at, branch, stamp, .. } = moment?;
     warning("the run", scenario, branch.as_deref(), *at, (*stamp)?)
 }
 
 /// The same for the second scenario of a comparison in a fragment.
-pub fn of_second(
+pub fn check_compared_run(
     fragment: &str,
     moment: Option<&LinkTarget>,
     catalogue: &Catalogue,

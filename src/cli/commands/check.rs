@@ -1,13 +1,14 @@
 //! The commands `check` and `digest`: the results of runs, in a line or two for each.
 
 use std::io::Write;
+use std::ops::ControlFlow;
 
 use super::run;
 use crate::flags::RecordLimit;
-use crate::parallel::{self, Enough};
+use crate::parallel;
 use crate::progress::Task;
-use crate::source::{self, Part, Source};
-use crate::{Context, Failure, Outcome, crash, report};
+use crate::source::{self, Section, Source};
+use crate::{Context, Exit, Failure, crash, report};
 use ::run::Sim;
 use ::run::assessment::{Assessment, PropertyResult, count};
 use ::run::syntax::shown;
@@ -93,13 +94,12 @@ JSON output:
 
     {"type":"digest","file","branch":name or null,"at","records","engine","digest"}"#;
 
-pub fn check(args: &CheckArgs, cx: &mut Context) -> Result<Outcome, Failure> {
-    let (mut verdict, mut refused) = (Outcome::Passed, false);
-    // After an error, the other scenarios are checked all the same, so that a build server reports all
-    // errors at once.
-    let mut refuse = |failure: Failure, cx: &mut Context| match failure {
+pub fn check(args: &CheckArgs, cx: &mut Context) -> Result<Exit, Failure> {
+    let (mut exit, mut has_errors) = (Exit::Passed, false);
+    // After an error, the other scenarios are still checked, so that CI reports all errors in one run.
+    let mut report_error = |failure: Failure, cx: &mut Context| match failure {
         Failure::Message(sentence) => {
-            refused = true;
+            has_errors = true;
             Ok(writeln!(cx.err, "{}", shown(&sentence))?)
         }
         failure => Err(failure),
@@ -108,7 +108,7 @@ pub fn check(args: &CheckArgs, cx: &mut Context) -> Result<Outcome, Failure> {
     for argument in &args.scenarios {
         match source::read(argument, cx).and_then(|it| Ok((branches(&it, args)?, it))) {
             Ok(source) => sources.push(source),
-            Err(failure) => refuse(failure, cx)?,
+            Err(failure) => report_error(failure, cx)?,
         }
     }
     let runs = sources.iter().flat_map(|(ids, source)| ids.iter().map(move |id| (source, *id)));
@@ -125,18 +125,18 @@ pub fn check(args: &CheckArgs, cx: &mut Context) -> Result<Outcome, Failure> {
         match passed {
             Ok(true) => Ok(()),
             Ok(false) => {
-                verdict = Outcome::Failed;
+                exit = Exit::Failed;
                 Ok(())
             }
-            Err(failure) => refuse(failure, cx),
+            Err(failure) => report_error(failure, cx),
         }
     })?;
-    if refused { Err(Failure::Reported) } else { Ok(verdict) }
+    if has_errors { Err(Failure::Reported) } else { Ok(exit) }
 }
 
 /// The branch that the flag selects, or else all branches.
 fn branches(source: &Source, args: &CheckArgs) -> Result<Vec<BranchId>, Failure> {
-    let named = source.named(args.branch.as_deref())?;
+    let named = source.find_branch(args.branch.as_deref())?;
     Ok(named.map_or_else(|| source.scenario.branch_ids().collect(), |branch| vec![branch]))
 }
 
@@ -147,20 +147,20 @@ fn in_parallel<S: Sync, T: Send>(
     run: impl Fn(&S, &mut Vec<u8>) -> Result<T, Failure> + Sync,
     mut report: impl FnMut(&[u8], Result<T, Failure>) -> Result<(), Failure>,
 ) -> Result<(), Failure> {
-    let run = |number: u64| {
+    let run = |index: u64| {
         let mut out = Vec::new();
-        let result = run(&scenarios[number as usize], &mut out);
+        let result = run(&scenarios[index as usize], &mut out);
         task.advance();
         (out, result)
     };
     parallel::for_each(0..scenarios.len() as u64, parallel::cores(), run, |(out, result)| {
-        report(&out, result).map(|()| Enough::No)
+        report(&out, result).map(|()| ControlFlow::Continue(()))
     })
 }
 
 /// A run that was checked.
 struct Check<'a> {
-    run: Named<'a>,
+    run: NamedRun<'a>,
     sim: Box<dyn Sim>,
     properties: Vec<Assessment>,
     goal: Option<Goal>,
@@ -168,7 +168,7 @@ struct Check<'a> {
     ending: Option<String>,
     /// Why the run was stopped before its end, if it was.
     stopped: Option<String>,
-    /// Whether nothing fails in what was run.
+    /// Whether the run passed, as far as it got.
     passed: bool,
 }
 
@@ -179,23 +179,25 @@ impl<'a> Check<'a> {
         args: &CheckArgs,
         task: &Task,
     ) -> Result<Check<'a>, Failure> {
-        let run = Named::of(source, branch);
+        let run = NamedRun::of(source, branch);
         let (name, scenario) = (&run.name, run.scenario);
         let end = run::end("--until", args.until.as_deref(), scenario)?;
         let mut sim = run::start(args.limit, scenario, name, end.goal.is_none())?;
         let ending = run::reach(&end, sim.as_mut(), task);
         let properties = sim.assess();
         let has = |result| count(&properties, result) > 0;
-        let late = ending == Ok(Ending::Missed) || properties.iter().any(Assessment::is_stuck);
+        let fails_live =
+            ending == Ok(Ending::Missed) || properties.iter().any(Assessment::is_stuck);
         let built_in = (scenario.pattern.properties)(&Default::default());
         let is_declared = |it: &&Assessment| built_in.iter().all(|(id, _)| *id != it.property.id);
         let mut promises = properties.iter().filter(is_declared);
-        let doubtful = has(PropertyResult::OutsideFaultModel)
+        let fails_strict = has(PropertyResult::OutsideFaultModel)
             || promises.any(|it| it.result == PropertyResult::NotExercised)
             || !report::idle(sim.as_ref(), scenario).is_empty();
-        let fails = has(PropertyResult::Violated) || late && args.live || doubtful && args.strict;
+        let fails =
+            has(PropertyResult::Violated) || fails_live && args.live || fails_strict && args.strict;
         let goal = Goal::of(scenario, &end, ending.as_ref().ok());
-        let stopped = ending.as_ref().err().map(|reason| run::stopped(name, reason));
+        let stopped = ending.as_ref().err().map(|reason| run::limit_error(name, reason));
         let ending = ending.ok().and_then(|ending| report::ending(scenario, &end, &ending));
         Ok(Check { run, sim, properties, goal, ending, stopped, passed: !fails })
     }
@@ -203,7 +205,7 @@ impl<'a> Check<'a> {
     /// Prints the result, and returns whether the run passed.
     fn report(&self, args: &CheckArgs, out: &mut dyn Write) -> Result<bool, Failure> {
         if args.json {
-            self.tell_json(out)?;
+            self.write_json(out)?;
             return Ok(self.passed);
         }
         let (name, now) = (&self.run.name, self.sim.now());
@@ -211,8 +213,8 @@ impl<'a> Check<'a> {
             writeln!(out, "{name}: {ending} at {now}")?;
         }
         let (sim, scenario) = (self.sim.as_ref(), self.run.scenario);
-        let quiet = [PropertyResult::Holds, PropertyResult::NotApplicable];
-        let results = self.properties.iter().filter(|it| !quiet.contains(&it.result));
+        let unreported = [PropertyResult::Holds, PropertyResult::NotApplicable];
+        let results = self.properties.iter().filter(|it| !unreported.contains(&it.result));
         let results = results.map(|it| report::named_result(it, sim, scenario));
         for line in report::remarks(sim).chain(results).chain(report::idle(sim, scenario)) {
             writeln!(out, "{name}: {line}")?;
@@ -223,7 +225,7 @@ impl<'a> Check<'a> {
         Ok(self.passed)
     }
 
-    fn tell_json(&self, out: &mut dyn Write) -> Result<(), Failure> {
+    fn write_json(&self, out: &mut dyn Write) -> Result<(), Failure> {
         json::object(out, |row| {
             row.text("type", "check")?;
             self.run.write(row)?;
@@ -241,7 +243,7 @@ impl<'a> Check<'a> {
 }
 
 /// A branch of a scenario, and where it comes from.
-struct Named<'a> {
+struct NamedRun<'a> {
     /// Its name in messages.
     name: String,
     file: &'a str,
@@ -249,14 +251,14 @@ struct Named<'a> {
     scenario: &'a Scenario,
 }
 
-impl<'a> Named<'a> {
-    fn of(source: &'a Source, branch: BranchId) -> Named<'a> {
+impl<'a> NamedRun<'a> {
+    fn of(source: &'a Source, branch: BranchId) -> NamedRun<'a> {
         let (name, scenario) = source.scenario(branch);
         let branch = match branch {
             BranchId::Trunk => None,
             BranchId::Branch(_) => Some(source.scenario.branch_name(branch).to_string()),
         };
-        Named { name, file: &source.name, branch, scenario }
+        NamedRun { name, file: &source.name, branch, scenario }
     }
 
     fn write(&self, row: &mut json::Object) -> std::io::Result<()> {
@@ -265,7 +267,7 @@ impl<'a> Named<'a> {
     }
 }
 
-pub fn digest(args: &DigestArgs, cx: &mut Context) -> Result<Outcome, Failure> {
+pub fn digest(args: &DigestArgs, cx: &mut Context) -> Result<Exit, Failure> {
     if args.batch {
         return batch(args, cx);
     }
@@ -276,25 +278,30 @@ pub fn digest(args: &DigestArgs, cx: &mut Context) -> Result<Outcome, Failure> {
     }
     let task = cx.progress.bar("running", sources.len() as u64, "scenarios");
     let digest = |(branch, source): &(BranchId, Source), out: &mut Vec<u8>| {
-        print_digest(&Named::of(source, *branch), args, &task, out)
+        print_digest(&NamedRun::of(source, *branch), args, &task, out)
     };
     in_parallel(&sources, &task, digest, |out, result| result.and_then(|()| print_now(out, cx)))?;
-    Ok(Outcome::Passed)
+    Ok(Exit::Passed)
 }
 
-fn batch(args: &DigestArgs, cx: &mut Context) -> Result<Outcome, Failure> {
+fn batch(args: &DigestArgs, cx: &mut Context) -> Result<Exit, Failure> {
     let [file] = args.scenarios.as_slice() else {
         return Err("--batch reads only one file".to_string().into());
     };
-    let parts = source::batch(file, cx)?;
-    let task = cx.progress.bar("running", parts.len() as u64, "scenarios");
+    let sections = source::batch(file, cx)?;
+    let task = cx.progress.bar("running", sections.len() as u64, "scenarios");
     let catalogue = cx.catalogue;
-    let digest = |part: &Part, out: &mut Vec<u8>| {
-        let scenario = &part.parse(file, catalogue)?;
-        print_digest(&Named { name: file.into(), file, branch: None, scenario }, args, &task, out)
+    let digest = |section: &Section, out: &mut Vec<u8>| {
+        let scenario = &section.parse(file, catalogue)?;
+        print_digest(
+            &NamedRun { name: file.into(), file, branch: None, scenario },
+            args,
+            &task,
+            out,
+        )
     };
-    in_parallel(&parts, &task, digest, |out, result| result.and_then(|()| print_now(out, cx)))?;
-    Ok(Outcome::Passed)
+    in_parallel(&sections, &task, digest, |out, result| result.and_then(|()| print_now(out, cx)))?;
+    Ok(Exit::Passed)
 }
 
 /// Prints a digest; fails if the reader has closed the output, so that no more are computed.
@@ -304,14 +311,14 @@ fn print_now(digest: &[u8], cx: &mut Context) -> Result<(), Failure> {
 }
 
 fn print_digest(
-    run: &Named,
+    run: &NamedRun,
     args: &DigestArgs,
     task: &Task,
     out: &mut dyn Write,
 ) -> Result<(), Failure> {
     let sim = crash::guard(
         || run.name.clone(),
-        || run::ended(args.limit, run.scenario, &run.name, task),
+        || run::run_to_end(args.limit, run.scenario, &run.name, task),
     )?;
     if !args.json {
         return Ok(writeln!(out, "{:016x}", sim.digest())?);

@@ -1,6 +1,6 @@
 //! The command `check-history`: checks the history of a Jepsen workload.
 //!
-//! Knows the names of the models. What they promise is in `check::workloads`.
+//! The checkers of the models are in `check::workloads`.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -8,7 +8,7 @@ use std::fmt;
 use indicatif::HumanCount;
 use serde::Serialize;
 
-use crate::{Context, Failure, Outcome, flags, source};
+use crate::{Context, Exit, Failure, flags, source};
 use ::run::syntax::there_is_no;
 use check::history::Value;
 use check::import::edn;
@@ -107,7 +107,7 @@ const MODELS: &[(&str, Checker)] = &[
     ("long-fork", Checker::Other(|it, _| long_fork::judge(it))),
 ];
 
-pub fn check_history(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+pub fn check_history(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let Args { ref file, model: (model, checker), total, overdraft, .. } = *args;
     let bank = Bank { total, overdraft };
     if *model != "bank" && (bank.total.is_some() || bank.overdraft) {
@@ -125,26 +125,26 @@ pub fn check_history(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> 
     let recorded = edn::recorded(&text).map_err(in_file)?;
     drop(text);
     task.detail(|| format!("{} operations", HumanCount(recorded.len() as u64)));
-    let answer = match checker {
+    let summary = match checker {
         _ if recorded.is_empty() => {
             let unknown = Some("there is no operation of a client in the history".into());
-            Answer::of_report(Report { unknown, ..Report::default() })
+            CheckSummary::from_report(Report { unknown, ..Report::default() })
         }
         Checker::Transactions(analyze) => {
             let models = requested.unwrap_or_else(|| vec![ConsistencyModel::default()]);
-            Answer::of_analysis(analyze(&recorded, &models).map_err(in_file)?, &models)
+            CheckSummary::from_analysis(analyze(&recorded, &models).map_err(in_file)?, &models)
         }
         Checker::Other(check) => {
-            Answer::of_report(of_all_keys(recorded, *check, bank).map_err(in_file)?)
+            CheckSummary::from_report(check_each_key(recorded, *check, bank).map_err(in_file)?)
         }
     };
     if args.json {
-        serde_json::to_writer(&mut *cx.out, &answer).map_err(std::io::Error::from)?;
+        serde_json::to_writer(&mut *cx.out, &summary).map_err(std::io::Error::from)?;
         writeln!(cx.out)?;
     } else {
-        write!(cx.out, "{answer}")?;
+        write!(cx.out, "{summary}")?;
     }
-    Ok(if answer.verdict == "valid" { Outcome::Passed } else { Outcome::Failed })
+    Ok(if summary.verdict == "valid" { Exit::Passed } else { Exit::Failed })
 }
 
 fn total(text: &str) -> Result<i64, String> {
@@ -169,7 +169,7 @@ fn names(models: &[ConsistencyModel]) -> Vec<&'static str> {
 }
 
 /// Checks the history of each key by itself, where a test has several.
-fn of_all_keys(recorded: Vec<Recorded>, check: Check, bank: Bank) -> Result<Report, String> {
+fn check_each_key(recorded: Vec<Recorded>, check: Check, bank: Bank) -> Result<Report, String> {
     let mut keys: BTreeMap<Value, Vec<Recorded>> = BTreeMap::new();
     for it in recorded {
         keys.entry(it.key.clone()).or_default().push(it);
@@ -183,18 +183,18 @@ fn of_all_keys(recorded: Vec<Recorded>, check: Check, bank: Bank) -> Result<Repo
 
 /// The result, for text and JSON.
 #[derive(Serialize)]
-struct Answer {
+struct CheckSummary {
     verdict: &'static str,
     operations: usize,
     anomalies: Vec<AnomalyRow>,
     notes: Vec<String>,
     #[serde(flatten)]
-    models: Option<Models>,
+    models: Option<ModelResults>,
 }
 
 /// The results for the consistency models of transactions.
 #[derive(Serialize)]
-struct Models {
+struct ModelResults {
     consistency_models: Vec<&'static str>,
     violated: Vec<&'static str>,
     unproven: Vec<&'static str>,
@@ -217,20 +217,20 @@ impl AnomalyRow {
         AnomalyRow { name, count, why, lines, rules_out: None }
     }
 
-    fn of_evidence(evidence: Evidence) -> AnomalyRow {
+    fn from_evidence(evidence: Evidence) -> AnomalyRow {
         let rules_out = Some(evidence.rules_out.name());
         AnomalyRow { rules_out, ..AnomalyRow::of(evidence.anomaly) }
     }
 }
 
-impl Answer {
-    fn of_report(report: Report) -> Answer {
+impl CheckSummary {
+    fn from_report(report: Report) -> CheckSummary {
         let verdict = match (report.anomalies.as_slice(), &report.unknown) {
             ([], None) => "valid",
             ([], Some(_)) => "unknown",
             _ => "invalid",
         };
-        Answer {
+        CheckSummary {
             verdict,
             operations: report.judged,
             anomalies: report.anomalies.into_iter().map(AnomalyRow::of).collect(),
@@ -239,14 +239,14 @@ impl Answer {
         }
     }
 
-    fn of_analysis(analysis: Analysis, requested: &[ConsistencyModel]) -> Answer {
-        let rows = |all: Vec<Evidence>| all.into_iter().map(AnomalyRow::of_evidence).collect();
-        Answer {
+    fn from_analysis(analysis: Analysis, requested: &[ConsistencyModel]) -> CheckSummary {
+        let rows = |all: Vec<Evidence>| all.into_iter().map(AnomalyRow::from_evidence).collect();
+        CheckSummary {
             verdict: if analysis.violated.is_empty() { "valid" } else { "invalid" },
             operations: analysis.judged,
             anomalies: rows(analysis.anomalies),
             notes: analysis.notes,
-            models: Some(Models {
+            models: Some(ModelResults {
                 consistency_models: names(requested),
                 violated: names(&analysis.violated),
                 unproven: names(&analysis.unproven),
@@ -257,11 +257,11 @@ impl Answer {
     }
 }
 
-impl fmt::Display for Answer {
+impl fmt::Display for CheckSummary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let operations = if self.operations == 1 { "operation" } else { "operations" };
         writeln!(f, "{}: {} {operations} judged", self.verdict, self.operations)?;
-        if let Some(Models { consistency_models, violated, unproven, .. }) = &self.models {
+        if let Some(ModelResults { consistency_models, violated, unproven, .. }) = &self.models {
             for model in consistency_models {
                 let result = match (violated.contains(model), unproven.contains(model)) {
                     (true, _) => "violated",

@@ -7,7 +7,7 @@ use super::run;
 use crate::flags::{self, RecordLimit};
 use crate::output::OutputFile;
 use crate::source::{self, Source};
-use crate::{Context, Failure, Outcome, pipe};
+use crate::{Context, Exit, Failure, pipe};
 use export::{BYTES_MAX, Counted, Excerpt, FORMATS, Format, Subject};
 use kernel::time::Time;
 use scenario::{End, Scenario, stories};
@@ -62,7 +62,7 @@ fn description() -> String {
     )
 }
 
-pub fn export(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+pub fn export(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let (argument, format) = (&args.scenario, args.format);
     let file = args.output.as_deref().map(|path| OutputFile::new(path, argument)).transpose()?;
     let source = source::read(argument, cx)?;
@@ -71,7 +71,7 @@ pub fn export(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     let mut sim = run::start(args.limit, scenario, &name, false)?;
     let task = cx.progress.spinner("exporting");
     let ending = run::reach(&window.end, sim.as_mut(), &task);
-    let ending = ending.map_err(|reason| run::stopped(&name, &reason))?;
+    let ending = ending.map_err(|reason| run::limit_error(&name, &reason))?;
     let edited = stories::is_edited(scenario, cx.catalogue.entries());
     let excerpt = Excerpt::new(sim.as_mut(), scenario, window.from).edited(edited);
     let mut excerpt = excerpt.ending(&window.end, Some(&ending));
@@ -95,7 +95,7 @@ pub fn export(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
         None => pipe::until_closed(*out, write)?,
         Some(file) => file.write(write)?,
     }
-    Ok(Outcome::Passed)
+    Ok(Exit::Passed)
 }
 
 /// The part of a run that is exported.

@@ -1,7 +1,7 @@
-//! The command `import`: makes a design of a diagram, a Compose file or a trace, and compares its run with the
+//! The command `import`: makes a design from a diagram, a Compose file or a trace, and compares its run with the
 //! trace.
 
-use crate::{Context, Failure, Outcome, source};
+use crate::{Context, Exit, Failure, source};
 use ::compare::services::{Service, services};
 use ::import::Imported;
 use ::run::syntax::shown;
@@ -35,9 +35,9 @@ order of calls, the rate of requests, and how long the work of each service take
     faultline run shop.faultline";
 
 /// How long the design of a trace runs for a comparison.
-const COMPARED: Time = Time(120_000_000);
+const COMPARISON_LENGTH: Time = Time(120_000_000);
 
-pub fn import(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+pub fn import(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let file = &args.file;
     let text = source::read_architecture(file, cx)?;
     let _task = cx.progress.spinner("importing");
@@ -53,15 +53,15 @@ pub fn import(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
         return compare(file, &scenario, cx);
     }
     write!(cx.out, "{scenario}")?;
-    Ok(Outcome::Passed)
+    Ok(Exit::Passed)
 }
 
 /// Prints how long the services take in the trace and in a run of the design.
-fn compare(file: &str, text: &str, cx: &mut Context) -> Result<Outcome, Failure> {
+fn compare(file: &str, text: &str, cx: &mut Context) -> Result<Exit, Failure> {
     let scenario = source::parse(text, file, 0, cx.catalogue)?;
     let mut sim = scenario.start().map_err(|reason| format!("{file}: {reason}"))?;
     // A busy design reaches the maximum number of records earlier, which is long enough too.
-    let _ = sim.seek(COMPARED);
+    let _ = sim.seek(COMPARISON_LENGTH);
     let services = services(&scenario, &*sim);
     if services.is_empty() {
         return Err(
@@ -85,5 +85,5 @@ fn compare(file: &str, text: &str, cx: &mut Context) -> Result<Outcome, Failure>
     for finding in services.iter().filter_map(Service::finding) {
         writeln!(cx.out, "{finding}.")?;
     }
-    Ok(Outcome::Passed)
+    Ok(Exit::Passed)
 }

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use serde::Serialize;
 
-use crate::{Context, Failure, Outcome, flags, source};
+use crate::{Context, Exit, Failure, flags, source};
 use check::history::{self, Call, NEVER, Operation, Value};
 use check::import;
 use check::import::History;
@@ -102,78 +102,78 @@ const FORMATS: &[(&str, Read)] = &[
 /// A model with its name and its check.
 struct Model {
     name: &'static str,
-    knows: fn(&Call) -> bool,
-    verdict_of: fn(&History, u64, Watch) -> CheckResult,
+    supports: fn(&Call) -> bool,
+    check: fn(&History, u64, OnProgress) -> CheckResult,
 }
 
-/// Who is told how far a search has come.
-type Watch<'a> = &'a mut dyn FnMut(&Reached);
+/// A callback for the progress of a search.
+type OnProgress<'a> = &'a mut dyn FnMut(&Reached);
 
 const MODELS: &[Model] = &[
     Model {
         name: "register",
-        knows: |call| matches!(call, Call::Read | Call::Write(_)),
-        verdict_of: registers,
+        supports: |call| matches!(call, Call::Read | Call::Write(_)),
+        check: registers,
     },
     Model {
         name: "cas-register",
-        knows: |call| matches!(call, Call::Read | Call::Write(_) | Call::CompareAndSet(..)),
-        verdict_of: registers,
+        supports: |call| matches!(call, Call::Read | Call::Write(_) | Call::CompareAndSet(..)),
+        check: registers,
     },
     Model {
         name: "kv",
-        knows: |call| {
+        supports: |call| {
             let register = matches!(call, Call::Read | Call::Write(_) | Call::CompareAndSet(..));
             register || matches!(call, Call::Append(_))
         },
-        verdict_of: registers,
+        check: registers,
     },
     Model {
         name: "multi-register",
-        knows: |call| matches!(call, Call::Transaction(_)),
-        verdict_of: |it, steps, watch| {
-            verdict_of(&Registers { initial: it.initial.clone() }, it, steps, watch)
+        supports: |call| matches!(call, Call::Transaction(_)),
+        check: |it, steps, on_progress| {
+            check_with(&Registers { initial: it.initial.clone() }, it, steps, on_progress)
         },
     },
     Model {
         name: "mutex",
-        knows: |call| matches!(call, Call::Acquire | Call::Release),
-        verdict_of: |it, steps, watch| verdict_of(&Mutex, it, steps, watch),
+        supports: |call| matches!(call, Call::Acquire | Call::Release),
+        check: |it, steps, on_progress| check_with(&Mutex, it, steps, on_progress),
     },
     Model {
         name: "queue",
-        knows: |call| matches!(call, Call::Enqueue(_) | Call::Dequeue),
-        verdict_of: |it, steps, watch| verdict_of(&Queue, it, steps, watch),
+        supports: |call| matches!(call, Call::Enqueue(_) | Call::Dequeue),
+        check: |it, steps, on_progress| check_with(&Queue, it, steps, on_progress),
     },
     Model {
         name: "set",
-        knows: |call| matches!(call, Call::Add(_) | Call::Read),
-        verdict_of: |it, steps, watch| verdict_of(&Set, it, steps, watch),
+        supports: |call| matches!(call, Call::Add(_) | Call::Read),
+        check: |it, steps, on_progress| check_with(&Set, it, steps, on_progress),
     },
 ];
 
-fn registers(history: &History, steps: u64, watch: Watch) -> CheckResult {
-    verdict_of(&Register { initial: history.initial.clone() }, history, steps, watch)
+fn registers(history: &History, steps: u64, on_progress: OnProgress) -> CheckResult {
+    check_with(&Register { initial: history.initial.clone() }, history, steps, on_progress)
 }
 
-fn verdict_of<M: check::model::Model + Clone>(
+fn check_with<M: check::model::Model + Clone>(
     model: &M,
     history: &History,
     steps: u64,
-    watch: Watch,
+    on_progress: OnProgress,
 ) -> CheckResult {
-    linear::watch_history(model, &history.operations, steps, watch)
+    linear::watch_history(model, &history.operations, steps, on_progress)
 }
 
 fn steps(text: &str) -> Result<u64, String> {
     text.parse().map_err(|_| format!("“{text}” is not a number"))
 }
 
-pub fn linearizable(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+pub fn linearizable(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let Args { ref file, model, format: (format, read), steps, .. } = *args;
     let text = source::read_history(file, cx)?;
     let task = cx.progress.spinner("checking");
-    // Only in a history of many objects are pairs taken for keys with values.
+    // Only in a history of many objects is a pair read as [key value].
     let keyed = model.name == "kv" && matches!(*format, "edn" | "json");
     let read = if keyed { import::edn::read_keyed } else { *read };
     let mut history = read(&text).map_err(|reason| format!("{file}: {reason}"))?;
@@ -181,30 +181,30 @@ pub fn linearizable(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     if let Some(initial) = &args.initial {
         history.initial = value(initial);
     }
-    understood(model, &history).map_err(|reason| format!("{file}: {reason}"))?;
-    let mut watch = |reached: &Reached| task.detail(|| so_far(reached));
-    let verdict = (model.verdict_of)(&history, steps, &mut watch);
+    check_operations(model, &history).map_err(|reason| format!("{file}: {reason}"))?;
+    let mut on_progress = |reached: &Reached| task.detail(|| describe_progress(reached));
+    let verdict = (model.check)(&history, steps, &mut on_progress);
     let notes = notes(&verdict, &history.operations);
     if args.json {
         let row = Row::of(&verdict, &history.operations, notes);
         serde_json::to_writer(&mut *cx.out, &row).map_err(std::io::Error::from)?;
         writeln!(cx.out)?;
     } else {
-        write!(cx.out, "{}", in_text(&verdict, &history.operations))?;
+        write!(cx.out, "{}", to_text(&verdict, &history.operations))?;
         notes.iter().try_for_each(|note| writeln!(cx.out, "note: {note}"))?;
     }
     Ok(match verdict {
-        CheckResult::Linearizable => Outcome::Passed,
-        CheckResult::NotLinearizable(_) | CheckResult::GaveUp(_) => Outcome::Failed,
+        CheckResult::Linearizable => Exit::Passed,
+        CheckResult::NotLinearizable(_) | CheckResult::GaveUp(_) => Exit::Failed,
     })
 }
 
-/// That the model knows all operations.
-fn understood(model: &Model, history: &History) -> Result<(), String> {
+/// Fails if the history has an operation that the model does not support.
+fn check_operations(model: &Model, history: &History) -> Result<(), String> {
     let unknown = history.operations.iter().zip(&history.lines);
-    if let Some((unknown, line)) = unknown.into_iter().find(|(it, _)| !(model.knows)(&it.call)) {
+    if let Some((unknown, line)) = unknown.into_iter().find(|(it, _)| !(model.supports)(&it.call)) {
         let model = model.name;
-        let known: Vec<_> = MODELS.iter().filter(|it| (it.knows)(&unknown.call)).collect();
+        let known: Vec<_> = MODELS.iter().filter(|it| (it.supports)(&unknown.call)).collect();
         let known: Vec<_> = known.iter().map(|it| it.name).collect();
         let (asked, known) = (&unknown.call, known.join(", "));
         return Err(format!(
@@ -214,16 +214,16 @@ fn understood(model: &Model, history: &History) -> Result<(), String> {
     Ok(())
 }
 
-/// What a reader has to know beside the verdict.
+/// Explanations that go with the verdict.
 fn notes(verdict: &CheckResult, history: &[Operation]) -> Vec<String> {
     let note = match verdict {
         CheckResult::NotLinearizable(found) => match history[found.culprit].call {
-            Call::Dequeue => wrong_dequeue(found, history),
-            Call::Read => wrong_elements(found, history),
+            Call::Dequeue => explain_dequeue(found, history),
+            Call::Read => explain_set_read(found, history),
             _ => None,
         },
         _ if history.is_empty() => Some("there is no operation of a client in the history".into()),
-        _ if judged(history) == 0 => {
+        _ if count_checked(history) == 0 => {
             Some("no operation took effect or returned a value, so nothing could be wrong".into())
         }
         _ => None,
@@ -232,9 +232,9 @@ fn notes(verdict: &CheckResult, history: &[Operation]) -> Vec<String> {
 }
 
 /// Why a queue cannot have returned what it did.
-fn wrong_dequeue(found: &Counterexample, history: &[Operation]) -> Option<String> {
+fn explain_dequeue(found: &Counterexample, history: &[Operation]) -> Option<String> {
     let (mut enqueued, mut dequeued) = (Vec::new(), 0);
-    for operation in found.prefix.iter().map(|number| &history[*number]) {
+    for operation in found.prefix.iter().map(|index| &history[*index]) {
         match &operation.call {
             Call::Enqueue(value) => enqueued.push(value),
             _ => dequeued += usize::from(!operation.observes()),
@@ -260,7 +260,7 @@ fn wrong_dequeue(found: &Counterexample, history: &[Operation]) -> Option<String
 }
 
 /// An element that the read of a set should have seen, or cannot have seen.
-fn wrong_elements(found: &Counterexample, history: &[Operation]) -> Option<String> {
+fn explain_set_read(found: &Counterexample, history: &[Operation]) -> Option<String> {
     let read = &history[found.culprit];
     let history::Outcome::Done(Value::List(seen)) = &read.outcome else { return None };
     let mut unexplained: BTreeSet<&Value> = seen.iter().collect();
@@ -279,12 +279,12 @@ fn wrong_elements(found: &Counterexample, history: &[Operation]) -> Option<Strin
     Some(format!("the read contains {element}, which nobody had added"))
 }
 
-/// How many operations can tell a right history from a wrong one.
-fn judged(history: &[Operation]) -> usize {
+/// The number of operations that constrain the order: all but failed ones and unanswered reads.
+fn count_checked(history: &[Operation]) -> usize {
     history.iter().filter(|it| it.matters()).count()
 }
 
-fn so_far(reached: &Reached) -> String {
+fn describe_progress(reached: &Reached) -> String {
     let Reached { steps, objects, decided, returned, ordered } = reached;
     let keys = match objects {
         1 => String::new(),
@@ -296,14 +296,14 @@ fn so_far(reached: &Reached) -> String {
 fn value(text: &str) -> Value {
     match (text, text.parse::<i64>()) {
         ("nil", _) => Value::Nil,
-        (_, Ok(number)) => number.into(),
+        (_, Ok(index)) => index.into(),
         (text, Err(_)) => text.into(),
     }
 }
 
-/// How many operations were judged, and how many there was nothing to judge of.
-fn counted(history: &[Operation]) -> String {
-    let judged = judged(history);
+/// How many operations were checked, and how many were skipped.
+fn describe_counts(history: &[Operation]) -> String {
+    let judged = count_checked(history);
     let some = if judged == 1 { "1 operation".into() } else { format!("{judged} operations") };
     match history.len() - judged {
         0 => format!("{some} judged"),
@@ -312,31 +312,35 @@ fn counted(history: &[Operation]) -> String {
 }
 
 /// The result as text.
-fn in_text(verdict: &CheckResult, history: &[Operation]) -> String {
+fn to_text(verdict: &CheckResult, history: &[Operation]) -> String {
     let found = match verdict {
         CheckResult::Linearizable => {
-            return format!("linearizable: {}\n", counted(history));
+            return format!("linearizable: {}\n", describe_counts(history));
         }
         CheckResult::GaveUp(reached) => {
-            return format!("unknown after {}\n{}\n", so_far(reached), counted(history));
+            return format!(
+                "unknown after {}\n{}\n",
+                describe_progress(reached),
+                describe_counts(history)
+            );
         }
         CheckResult::NotLinearizable(found) => found,
     };
-    let culprit = in_words(&history[found.culprit]);
+    let culprit = describe(&history[found.culprit]);
     let mut text = format!("not linearizable: first operation that cannot be placed: {culprit}\n");
     let same_object = |it: &&Operation| it.matters() && it.key == history[found.culprit].key;
     let (count, all) = (found.prefix.len(), history.iter().filter(same_object).count());
     text += &format!("the longest order that the model explains takes {count} of {all} operations");
     text += &match found.last_change(history) {
-        Some(number) => {
-            format!("; the last that changes anything is {}\n", in_words(&history[number]))
+        Some(index) => {
+            format!("; the last that changes anything is {}\n", describe(&history[index]))
         }
         None => " and changes nothing\n".into(),
     };
-    text + &counted(history) + "\n"
+    text + &describe_counts(history) + "\n"
 }
 
-fn in_words(operation: &Operation) -> String {
+fn describe(operation: &Operation) -> String {
     let Operation { process, invoked, returned, .. } = operation;
     let key = match &operation.key {
         Value::Nil => String::new(),
@@ -359,7 +363,7 @@ struct Row {
     #[serde(skip_serializing_if = "Option::is_none")]
     reached: Option<ReachedRow>,
     #[serde(flatten)]
-    found: Option<Found>,
+    found: Option<CounterexampleRow>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     notes: Vec<String>,
 }
@@ -372,7 +376,7 @@ struct ReachedRow {
 }
 
 #[derive(Serialize)]
-struct Found {
+struct CounterexampleRow {
     culprit: OperationRow,
     after: Option<OperationRow>,
     prefix: Vec<OperationRow>,
@@ -390,8 +394,8 @@ struct OperationRow {
 
 impl Row {
     fn of(verdict: &CheckResult, history: &[Operation], notes: Vec<String>) -> Row {
-        let row = |number: usize| OperationRow::of(&history[number]);
-        let found = |it: &Counterexample| Found {
+        let row = |index: usize| OperationRow::of(&history[index]);
+        let found = |it: &Counterexample| CounterexampleRow {
             culprit: row(it.culprit),
             after: it.last_change(history).map(row),
             prefix: it.prefix.iter().copied().map(row).collect(),
@@ -407,7 +411,14 @@ impl Row {
             CheckResult::NotLinearizable(it) => ("not linearizable", Some(found(it))),
             CheckResult::GaveUp(_) => ("unknown", None),
         };
-        Row { verdict, operations: history.len(), judged: judged(history), reached, found, notes }
+        Row {
+            verdict,
+            operations: history.len(),
+            judged: count_checked(history),
+            reached,
+            found,
+            notes,
+        }
     }
 }
 

@@ -2,7 +2,7 @@
 
 use crate::flags::{self, BaseUrl};
 use crate::source::{self, Source};
-use crate::{Context, Failure, Outcome};
+use crate::{Context, Exit, Failure};
 
 use kernel::REVISION;
 use kernel::time::Time;
@@ -51,19 +51,19 @@ LINK is the whole address or its fragment from # on, in quotation marks. If the 
 run at a certain time, or has a second scenario for comparison, a comment says so.";
 
 /// Some tools cut longer addresses when they are pasted.
-const SAFE_CHARS: usize = 2_000;
+const SAFE_LENGTH: usize = 2_000;
 
-/// The warning for a link that is made of one whose run differs.
+/// The warning for a link that is made from one whose run now differs.
 const RESTAMPED: &str =
     "link: warning: the new link does not keep the old digest, so it opens without that warning";
 
-pub fn link(args: &LinkArgs, cx: &mut Context) -> Result<Outcome, Failure> {
+pub fn link(args: &LinkArgs, cx: &mut Context) -> Result<Exit, Failure> {
     let source = source::read(&args.scenario, cx)?;
     let branch = source.branch(args.branch.as_deref(), cx)?;
     let at = args.at.or(source.moment.as_ref().map(|moment| moment.at));
     let moment = match (at, branch) {
         (None, BranchId::Trunk) => None,
-        (at, branch) => Some(moment(&source, branch, at.unwrap_or_default(), cx)?),
+        (at, branch) => Some(link_target(&source, branch, at.unwrap_or_default(), cx)?),
     };
     if source.differs {
         writeln!(cx.err, "{RESTAMPED}")?;
@@ -72,7 +72,7 @@ pub fn link(args: &LinkArgs, cx: &mut Context) -> Result<Outcome, Failure> {
     let fragment = match &args.with {
         None => fragment,
         Some(other) => {
-            let with = beside(source::read(other, cx)?, at, cx)?;
+            let with = compared_scenario(source::read(other, cx)?, at, cx)?;
             fragment.and_then(|fragment| with.add_to(&fragment))
         }
     };
@@ -82,18 +82,18 @@ pub fn link(args: &LinkArgs, cx: &mut Context) -> Result<Outcome, Failure> {
         return Err(format!("The address {base} has a fragment already").into());
     }
     let length = base.len() + fragment.len();
-    if length > SAFE_CHARS {
+    if length > SAFE_LENGTH {
         writeln!(
             cx.err,
-            "This link has {length} characters; some tools cut what is longer than {SAFE_CHARS}"
+            "This link has {length} characters; some tools cut what is longer than {SAFE_LENGTH}"
         )?;
     }
     writeln!(cx.out, "{base}{fragment}")?;
-    Ok(Outcome::Passed)
+    Ok(Exit::Passed)
 }
 
 /// A time in a branch, with the digest of the run at that time.
-fn moment(
+fn link_target(
     source: &Source,
     branch: BranchId,
     at: Time,
@@ -113,17 +113,21 @@ fn moment(
 }
 
 /// The other scenario in a link, with the digest of its run at the link's time.
-fn beside(source: Source, at: Option<Time>, cx: &mut Context) -> Result<ComparedScenario, Failure> {
+fn compared_scenario(
+    source: Source,
+    at: Option<Time>,
+    cx: &mut Context,
+) -> Result<ComparedScenario, Failure> {
     let branch = source.branch(None, cx)?;
-    let own = moment(&source, branch, at.unwrap_or_default(), cx)?;
+    let target = link_target(&source, branch, at.unwrap_or_default(), cx)?;
     if source.differs {
         writeln!(cx.err, "{RESTAMPED}")?;
     }
-    let digest = at.and(own.stamp).map(|stamp| stamp.digest);
-    Ok(ComparedScenario { text: source.scenario.to_text(), branch: own.branch, digest })
+    let digest = at.and(target.stamp).map(|stamp| stamp.digest);
+    Ok(ComparedScenario { text: source.scenario.to_text(), branch: target.branch, digest })
 }
 
-pub fn unlink(args: &UnlinkArgs, cx: &mut Context) -> Result<Outcome, Failure> {
+pub fn unlink(args: &UnlinkArgs, cx: &mut Context) -> Result<Exit, Failure> {
     let address = &args.link;
     let Source { scenario, moment, .. } = source::open(address, cx)?;
     let with = ComparedScenario::read(fragment(address).unwrap_or(address));
@@ -134,7 +138,7 @@ pub fn unlink(args: &UnlinkArgs, cx: &mut Context) -> Result<Outcome, Failure> {
         let scenario =
             Scenario::parse(&with.text, cx.catalogue.entries()).map_err(|it| it.to_string())?;
         write!(cx.out, "{scenario}")?;
-        return Ok(Outcome::Passed);
+        return Ok(Exit::Passed);
     }
     if let Some(LinkTarget { at, branch, selected, stamp }) = moment {
         write!(cx.out, "# Opens at {at}")?;
@@ -160,5 +164,5 @@ pub fn unlink(args: &UnlinkArgs, cx: &mut Context) -> Result<Outcome, Failure> {
         writeln!(cx.out)?;
     }
     write!(cx.out, "{scenario}")?;
-    Ok(Outcome::Passed)
+    Ok(Exit::Passed)
 }

@@ -1,11 +1,11 @@
 //! The command `map`: whether a scenario recovers from its faults, for several values of its settings.
 
 use std::io::Write;
-use std::ops::Range;
+use std::ops::{ControlFlow, Range};
 
 use crate::flags::{self, Threads};
-use crate::parallel::{self, Enough};
-use crate::{Context, Failure, Outcome, crash, source};
+use crate::parallel;
+use crate::{Context, Exit, Failure, crash, source};
 use catalogue::Catalogue;
 use export::json;
 use kernel::ids::Seed;
@@ -74,7 +74,7 @@ fn axis(text: &str) -> Result<Axis, String> {
     Ok(Axis { name: name.into(), values: values.split(',').map(String::from).collect() })
 }
 
-/// A combination of values, and what becomes of its runs.
+/// A combination of values, and the results of its runs.
 struct Cell<'a> {
     values: Vec<(&'a str, &'a str)>,
     scenario: Scenario,
@@ -83,7 +83,7 @@ struct Cell<'a> {
     first: Option<u64>,
 }
 
-pub fn map(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+pub fn map(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let (name, text) = source::read_template(&args.template, cx)?;
     let axes = &args.over;
     check_axes(axes, &text)?;
@@ -102,30 +102,31 @@ pub fn map(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
         }
     }
     let seeds = &args.seeds;
-    let each = seeds.end - seeds.start;
-    let place = |number: u64| ((number / each) as usize, seeds.start + number % each);
+    let seeds_per_cell = seeds.end - seeds.start;
+    let cell_and_seed =
+        |index: u64| ((index / seeds_per_cell) as usize, seeds.start + index % seeds_per_cell);
     let scenarios: Vec<_> =
-        cells.iter().map(|it| (it.scenario.clone(), list(&it.values))).collect();
-    let work = |number| {
-        let (cell, seed) = place(number);
+        cells.iter().map(|it| (it.scenario.clone(), describe(&it.values))).collect();
+    let work = |index| {
+        let (cell, seed) = cell_and_seed(index);
         let (scenario, values) = &scenarios[cell];
         let name = || format!("{name} with {values}, seed {}", Seed(seed));
-        (number, crash::guard(name, || recovery(scenario, seed)))
+        (index, crash::guard(name, || recovery(scenario, seed)))
     };
-    let all = cells.len() as u64 * each;
-    let task = cx.progress.bar("mapping", all, "runs");
-    parallel::for_each(0..all, args.threads.count(), work, |(number, run)| {
-        let (cell, seed) = place(number);
+    let total = cells.len() as u64 * seeds_per_cell;
+    let task = cx.progress.bar("mapping", total, "runs");
+    parallel::for_each(0..total, args.threads.count(), work, |(index, run)| {
+        let (cell, seed) = cell_and_seed(index);
         cells[cell].count(seed, run?);
         task.advance();
-        Ok(Enough::No)
+        Ok(ControlFlow::Continue(()))
     })?;
     if args.json {
         cells.iter_mut().try_for_each(|cell| cell.write(cx.out))?;
     } else {
         print(rows, columns, &cells, cx.out)?;
     }
-    Ok(Outcome::Passed)
+    Ok(Exit::Passed)
 }
 
 /// Checks that the names in the flags are those in the template.
@@ -150,7 +151,7 @@ fn check_axes(axes: &[Axis], text: &str) -> Result<(), Failure> {
 }
 
 /// The values of a cell: `load=20/s and pause=1s`.
-fn list(values: &[(&str, &str)]) -> String {
+fn describe(values: &[(&str, &str)]) -> String {
     let values: Vec<_> = values.iter().map(|(name, it)| format!("{name}={it}")).collect();
     values.join(" and ")
 }
@@ -167,7 +168,7 @@ impl<'a> Cell<'a> {
             scenario.start().map_err(|reason| format!("{name}: {reason}"))?;
             Ok(scenario)
         });
-        let scenario = scenario.map_err(|error| format!("With {}, {error}", list(&values)))?;
+        let scenario = scenario.map_err(|error| format!("With {}, {error}", describe(&values)))?;
         Ok(Cell { values, scenario, runs: Recoveries::default(), first: None })
     }
 
@@ -178,7 +179,7 @@ impl<'a> Cell<'a> {
         }
     }
 
-    fn written(&self) -> String {
+    fn label(&self) -> String {
         let Recoveries { seeds, unharmed, .. } = self.runs;
         match self.runs.stability() {
             it @ Stability::Vulnerable => format!("{} {unharmed}/{seeds}", it.word()),
@@ -211,18 +212,19 @@ fn print(
     cells: &[Cell],
     out: &mut dyn Write,
 ) -> std::io::Result<()> {
-    let heads: Vec<String> = columns.map_or_else(
+    let headers: Vec<String> = columns.map_or_else(
         || vec![String::new()],
         |axis| axis.values.iter().map(|value| format!("{}={value}", axis.name)).collect(),
     );
-    let mut lines = vec![[&[String::new()], &heads[..]].concat()];
-    for (value, cells) in rows.values.iter().zip(cells.chunks(heads.len())) {
-        let head = format!("{}={value}", rows.name);
-        lines.push([head].into_iter().chain(cells.iter().map(Cell::written)).collect());
+    let mut lines = vec![[&[String::new()], &headers[..]].concat()];
+    for (value, cells) in rows.values.iter().zip(cells.chunks(headers.len())) {
+        let header = format!("{}={value}", rows.name);
+        lines.push([header].into_iter().chain(cells.iter().map(Cell::label)).collect());
     }
-    let width = |at: usize| lines.iter().map(|line| line[at].chars().count()).max().unwrap_or(0);
+    let width =
+        |column: usize| lines.iter().map(|line| line[column].chars().count()).max().unwrap_or(0);
     for line in lines.iter().skip(usize::from(columns.is_none())) {
-        let padded = line.iter().enumerate().map(|(at, it)| format!("{it:0$}", width(at)));
+        let padded = line.iter().enumerate().map(|(column, it)| format!("{it:0$}", width(column)));
         writeln!(out, "{}", padded.collect::<Vec<_>>().join("  ").trim_end())?;
     }
     let seeds = cells.first().map_or(0, |cell| cell.runs.seeds);

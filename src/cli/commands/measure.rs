@@ -1,9 +1,10 @@
 //! The command `measure`: a table that compares patterns by measurements.
 
 use std::io::{self, Write};
+use std::ops::ControlFlow;
 
-use crate::parallel::{Enough, cores, for_each};
-use crate::{Context, Failure, Outcome, flags};
+use crate::parallel::{cores, for_each};
+use crate::{Context, Exit, Failure, flags};
 use compare::measured::{Column, Measurement, RUNS, Summary, TABLES, Table, Unit};
 use export::json;
 use run::entry::Entry;
@@ -43,7 +44,7 @@ of the whole table."#;
 /// The width of the text below the table.
 const WIDTH: usize = 100;
 
-pub fn measure(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+pub fn measure(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let Args { table, runs, .. } = *args;
     if runs == 0 {
         return Err("A cell needs at least one run".to_string().into());
@@ -72,7 +73,7 @@ pub fn measure(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
         let (summary, measurement) = measured?;
         summaries.push(summary);
         measurements.push(measurement);
-        Ok(Enough::No)
+        Ok(ControlFlow::Continue(()))
     })?;
     let conclusion = table.conclusion(&rows, &summaries).unwrap_or_default();
     if args.json {
@@ -80,22 +81,18 @@ pub fn measure(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
             write_json(cell, measured, &conclusion, cx.out)?;
         }
     } else {
-        writeln!(cx.out, "{}\n\n{}\n", table.name, wrapped(table.summary, ""))?;
+        writeln!(cx.out, "{}\n\n{}\n", table.name, wrap(table.summary, ""))?;
         write_grid(table, &rows, &summaries, cx.out)?;
         writeln!(
             cx.out,
             "\nTimes and numbers are medians of {runs} runs, with their range below them.\n"
         )?;
         for column in table.columns {
-            writeln!(
-                cx.out,
-                "{}",
-                wrapped(&format!("{}: {}.", column.title(), column.help), "  ")
-            )?;
+            writeln!(cx.out, "{}", wrap(&format!("{}: {}.", column.title(), column.help), "  "))?;
         }
-        writeln!(cx.out, "\n{}", wrapped(&conclusion, ""))?;
+        writeln!(cx.out, "\n{}", wrap(&conclusion, ""))?;
     }
-    Ok(Outcome::Passed)
+    Ok(Exit::Passed)
 }
 
 fn write_json(
@@ -134,8 +131,8 @@ fn write_grid(
         [first.to_string()].into_iter().chain(rest).collect()
     };
     let mut lines = vec![
-        line("", &|_, column| halves(column.title()).0.into()),
-        line("Pattern", &|_, column| halves(column.title()).1.into()),
+        line("", &|_, column| split_title(column.title()).0.into()),
+        line("Pattern", &|_, column| split_title(column.title()).1.into()),
     ];
     for (row, cells) in rows.iter().zip(cells.chunks(table.columns.len())) {
         lines.push(line(row.info.name, &|index, column| column.headline(&cells[index])));
@@ -153,14 +150,14 @@ fn write_grid(
 }
 
 /// A title in two lines of about the same length.
-fn halves(title: &str) -> (&str, &str) {
+fn split_title(title: &str) -> (&str, &str) {
     let spaces = title.match_indices(' ').map(|(at, _)| at);
     let middle = spaces.min_by_key(|at| at.abs_diff(title.len() / 2));
     middle.map_or(("", title), |at| (&title[..at], &title[at + 1..]))
 }
 
 /// A paragraph in lines of limited width, of which all but the first are indented.
-fn wrapped(text: &str, indent: &str) -> String {
+fn wrap(text: &str, indent: &str) -> String {
     let mut lines: Vec<String> = Vec::new();
     for word in text.split(' ') {
         match lines.last_mut() {

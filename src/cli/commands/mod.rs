@@ -22,7 +22,7 @@ mod show;
 mod shrink;
 mod when;
 
-use crate::{Context, Failure, Outcome};
+use crate::{Context, Exit, Failure};
 
 /// Faultline runs distributed-system patterns as real protocols on one deterministic simulator
 #[derive(clap::Parser)]
@@ -71,7 +71,7 @@ history is invalid; 2 a mistake in the command or in what it reads, or a bug in 
 reported in one sentence.";
 
 impl Command {
-    pub fn run(&self, cx: &mut Context) -> Result<Outcome, Failure> {
+    pub fn run(&self, cx: &mut Context) -> Result<Exit, Failure> {
         match self {
             Command::Open(args) => open::open(args, cx),
             Command::List(args) => show::list(args, cx),

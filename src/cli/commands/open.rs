@@ -1,9 +1,9 @@
-//! The command `open`: shows a scenario on the page. The crate [`open`] serves it.
+//! The command `open`: shows a scenario on the page. The crate `open` serves it.
 
 use std::io;
 use std::path::Path;
 
-use crate::{Context, Failure, Outcome, flags, source};
+use crate::{Context, Exit, Failure, flags, source};
 use catalogue::Catalogue;
 use open::{Content, Options};
 use run::syntax::shown;
@@ -32,7 +32,7 @@ the page, which keeps the last valid scenario. The page never writes the file.
 A program that was built without the page builds it at first use, which takes minutes and needs
 Cargo. The variable FAULTLINE_PAGE names the directory of a built page to serve instead.";
 
-pub fn open(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+pub fn open(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let port = args.port.and_then(|port| u16::try_from(port).ok());
     let options = Options { port, browser: !args.no_browser };
     let catalogue = cx.catalogue;

@@ -6,7 +6,7 @@ use std::ops::Range;
 use super::seeds;
 use crate::flags::{self, RecordLimit, Threads};
 use crate::progress::Task;
-use crate::{Context, Failure, Outcome, pipe, report, source};
+use crate::{Context, Exit, Failure, pipe, report, source};
 use export::{Excerpt, jsonl};
 use indicatif::HumanCount;
 use kernel::time::Time;
@@ -86,7 +86,7 @@ statistics. The runs of all shards together are those of the whole:
      "stuck","violated","first":the first seed with which it is stuck or violated, or null,
      "results":the number of runs for each result that `faultline check` has}"#;
 
-pub fn run(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+pub fn run(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let needs_seeds = [
         ("--charts", args.charts),
         ("--shard", args.shard.is_some()),
@@ -108,12 +108,12 @@ pub fn run(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     let ending = reach(&end, sim.as_mut(), &task);
     let records = sim.position();
     task.detail(|| format!("printing {} records", HumanCount(records.into())));
-    let whole = Excerpt::new(sim.as_mut(), scenario, Time::ZERO);
+    let excerpt = Excerpt::new(sim.as_mut(), scenario, Time::ZERO);
     if args.json {
-        let mut whole = whole.ending(&end, ending.as_ref().ok());
-        pipe::until_closed(cx.out, |out| jsonl::write(&mut whole, out))?;
+        let mut excerpt = excerpt.ending(&end, ending.as_ref().ok());
+        pipe::until_closed(cx.out, |out| jsonl::write(&mut excerpt, out))?;
     } else {
-        pipe::until_closed(cx.out, |out| report(whole, out))?;
+        pipe::until_closed(cx.out, |out| print_records(excerpt, out))?;
         if let Some(ending) = ending.as_ref().ok().and_then(|it| report::ending(scenario, &end, it))
         {
             writeln!(cx.out, "{ending} at {}", sim.now())?;
@@ -125,28 +125,28 @@ pub fn run(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
             writeln!(cx.out, "{sentence}")?;
         }
     }
-    match ending.map_err(|reason| stopped(&name, &reason))? {
-        Ending::InTime | Ending::Reached(_) => Ok(Outcome::Passed),
-        Ending::Missed => Ok(Outcome::Failed),
+    match ending.map_err(|reason| limit_error(&name, &reason))? {
+        Ending::InTime | Ending::Reached(_) => Ok(Exit::Passed),
+        Ending::Missed => Ok(Exit::Failed),
     }
 }
 
 /// Prints a line for every record.
-fn report(mut run: Excerpt, out: &mut dyn Write) -> io::Result<()> {
+fn print_records(mut run: Excerpt, out: &mut dyn Write) -> io::Result<()> {
     run.for_each_line(|_, _, line| writeln!(out, "{line}"))?;
     writeln!(out)
 }
 
-/// Starts the run of a scenario; `name` is its name in messages. If it forgets its records, it may have
-/// more of them; a condition that ends it needs them.
+/// Starts the run of a scenario; `name` is its name in messages. A run that discards its records has a
+/// higher limit, but cannot end at a condition.
 pub fn start(
     limit: RecordLimit,
     scenario: &Scenario,
     name: &str,
-    forgets: bool,
+    discards_records: bool,
 ) -> Result<Box<dyn Sim>, Failure> {
     let mut sim = scenario.start().map_err(|reason| format!("{name}: {reason}"))?;
-    if forgets {
+    if discards_records {
         sim.forget();
     }
     if let Some(records) = limit.records {
@@ -170,19 +170,19 @@ pub fn reach(end: &End, sim: &mut dyn Sim, task: &Task) -> Result<Ending, String
 }
 
 /// Runs a scenario to its end, without keeping records if possible.
-pub fn ended(
+pub fn run_to_end(
     limit: RecordLimit,
     scenario: &Scenario,
     name: &str,
     task: &Task,
 ) -> Result<Box<dyn Sim>, Failure> {
     let mut sim = start(limit, scenario, name, scenario.end().goal.is_none())?;
-    reach(&scenario.end(), sim.as_mut(), task).map_err(|reason| stopped(name, &reason))?;
+    reach(&scenario.end(), sim.as_mut(), task).map_err(|reason| limit_error(name, &reason))?;
     Ok(sim)
 }
 
 /// The message for a run that was stopped at its maximum number of records.
-pub fn stopped(name: &str, reason: &str) -> String {
+pub fn limit_error(name: &str, reason: &str) -> String {
     format!("{name}: {reason}; --records N raises it")
 }
 

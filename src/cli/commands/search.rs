@@ -1,13 +1,12 @@
 //! The command `search`: tries to violate the properties of a pattern or a scenario, on all cores.
 #![allow(clippy::disallowed_types, reason = "the output says how long it took")]
 
-use std::ops::Range;
+use std::ops::{ControlFlow, Range};
 use std::time::Instant;
 
 use super::shrink;
 use crate::flags::{self, BaseUrl, Threads};
-use crate::parallel::Enough;
-use crate::{Context, Failure, Outcome, crash, json, parallel, pipe, source};
+use crate::{Context, Exit, Failure, crash, json, parallel, pipe, source};
 
 use ::run::entry::Entry;
 use indicatif::HumanCount;
@@ -98,7 +97,7 @@ fn fault_kinds(text: &str) -> Result<FaultKinds, String> {
     Ok(FaultKinds { is_addition: text.starts_with('+'), kinds })
 }
 
-pub fn search(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+pub fn search(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let given = &args.subject;
     let without = args.without.iter().map(String::as_str);
     let patterns = cx.catalogue.entries();
@@ -111,9 +110,9 @@ pub fn search(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     };
     let seeds = args.shard.unwrap_or(Shard::WHOLE).of(args.seeds.clone());
     let search = RandomSearch::new(scenario, seeds.clone(), options)?;
-    let mut totals = SearchTotals { all: seeds.end - seeds.start, ..SearchTotals::default() };
+    let mut totals = SearchTotals { planned: seeds.end - seeds.start, ..SearchTotals::default() };
     let began = Instant::now();
-    let task = cx.progress.bar("searching", totals.all, "schedules");
+    let task = cx.progress.bar("searching", totals.planned, "schedules");
     let mut first = None;
     parallel::for_each(
         seeds,
@@ -129,7 +128,11 @@ pub fn search(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
             task.advance();
             if !args.all {
                 first = trial.found.into_iter().next();
-                return Ok(if first.is_some() { Enough::Yes } else { Enough::No });
+                return Ok(if first.is_some() {
+                    ControlFlow::Break(())
+                } else {
+                    ControlFlow::Continue(())
+                });
             }
             task.detail(|| format!("{} found", totals.findings));
             for finding in trial.found {
@@ -141,7 +144,11 @@ pub fn search(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
                 }
             }
             let is_decided = totals.findings > 0;
-            Ok(if is_decided && pipe::is_closed(cx.out)? { Enough::Yes } else { Enough::No })
+            Ok(if is_decided && pipe::is_closed(cx.out)? {
+                ControlFlow::Break(())
+            } else {
+                ControlFlow::Continue(())
+            })
         },
     )?;
     drop(task);
@@ -150,7 +157,7 @@ pub fn search(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     } else if !args.json {
         writeln!(cx.out, "{}", totals.summary(began))?;
     }
-    Ok(if totals.findings > 0 { Outcome::Failed } else { Outcome::Passed })
+    Ok(if totals.findings > 0 { Exit::Failed } else { Exit::Passed })
 }
 
 /// Prints the one finding of a search.
@@ -160,29 +167,29 @@ fn report(
     args: &Args,
     cx: &mut Context,
 ) -> Result<(), Failure> {
-    let smallest = match args.no_shrink {
+    let shrunk = match args.no_shrink {
         true => None,
-        false => Some(shrink::of(&finding.scenario, finding.property, None, cx)?),
+        false => Some(shrink::minimize(&finding.scenario, finding.property, None, cx)?),
     };
     if args.json {
-        let text = smallest.map(|it| it.scenario.to_text());
+        let text = shrunk.map(|it| it.scenario.to_text());
         return json::finding(cx.out, finding, text);
     }
     let Finding { seed, property, .. } = finding;
-    let written = finding.scenario.setup.seed;
+    let scenario_seed = finding.scenario.setup.seed;
     writeln!(
         cx.out,
-        "# {property} is violated under seed {seed}, in scenarios written {written}."
+        "# {property} is violated under seed {seed}, in scenarios written {scenario_seed}."
     )?;
     writeln!(
         cx.out,
         "# It is schedule {} of {}.",
         HumanCount(totals.trials),
-        HumanCount(totals.all)
+        HumanCount(totals.planned)
     )?;
-    match smallest {
+    match shrunk {
         None => shrink::print(&finding.scenario, &args.base, cx),
-        Some(smallest) => smallest.print(&finding.scenario, &args.base, cx),
+        Some(shrunk) => shrunk.print(&finding.scenario, &args.base, cx),
     }
 }
 
@@ -216,11 +223,11 @@ fn faults(args: &Args, scenario: &Scenario) -> Vec<Fault> {
 /// The counts of a search so far.
 #[derive(Default)]
 struct SearchTotals {
-    all: u64,
+    planned: u64,
     trials: u64,
     findings: u64,
-    /// The number of schedules in which only something broke that does not count.
-    beyond: u64,
+    /// The number of schedules that broke a property only outside the fault model.
+    outside_fault_model: u64,
     /// The number of schedules that were stopped at a limit of the run.
     stopped: u64,
     simulated: Time,
@@ -230,25 +237,25 @@ impl SearchTotals {
     fn count(&mut self, trial: &Trial) {
         self.trials += 1;
         self.findings += trial.found.len() as u64;
-        self.beyond += u64::from(trial.beyond && trial.found.is_empty());
+        self.outside_fault_model += u64::from(trial.beyond && trial.found.is_empty());
         self.stopped += u64::from(trial.stopped);
         self.simulated.0 += trial.simulated.0;
     }
 
     fn summary(&self, began: Instant) -> String {
         let found = match self.findings {
-            0 if self.beyond > 0 => "nothing broken inside the fault model".into(),
+            0 if self.outside_fault_model > 0 => "nothing broken inside the fault model".into(),
             0 => "no violation".into(),
             1 => "1 violation".into(),
             more => format!("{} violations", HumanCount(more)),
         };
         let (trials, simulated) =
             (HumanCount(self.trials), HumanCount(self.simulated.0 / 1_000_000));
-        let took = began.elapsed().as_secs_f64();
+        let seconds = began.elapsed().as_secs_f64();
         let mut text =
-            format!("{found} in {trials} schedules, {simulated} s simulated in {took:.1} s");
-        if self.beyond > 0 {
-            let beyond = HumanCount(self.beyond);
+            format!("{found} in {trials} schedules, {simulated} s simulated in {seconds:.1} s");
+        if self.outside_fault_model > 0 {
+            let beyond = HumanCount(self.outside_fault_model);
             text += &format!(
                 "\nIn {beyond} of them a property was broken outside the fault model; \
                  --property ID finds that"

@@ -3,11 +3,11 @@
 
 use std::collections::BTreeMap;
 use std::io::{self, Write};
-use std::ops::Range;
+use std::ops::{ControlFlow, Range};
 
 use super::run::{self, Args};
-use crate::parallel::{self, Enough};
-use crate::{Context, Failure, Outcome, crash, pipe};
+use crate::parallel;
+use crate::{Context, Exit, Failure, crash, pipe};
 use ::run::assessment::PropertyResult;
 use compare::spread::{self, SeedRun, Spread, Standing, Tally};
 use compare::statistics::Unit;
@@ -26,8 +26,8 @@ pub fn run(
     scenario: &Scenario,
     end: End,
     cx: &mut Context,
-) -> Result<Outcome, Failure> {
-    // A scenario that cannot start is refused here, so runs can only fail at a limit.
+) -> Result<Exit, Failure> {
+    // A scenario that cannot start is rejected here, so runs can only fail at a limit.
     run::start(args.limit, scenario, name, false)?;
     let mut scenario = scenario.clone();
     scenario.end_at(end);
@@ -50,7 +50,11 @@ pub fn run(
         // Only a run that misses its condition fails the command.
         let is_decided = end.goal.is_none() || run.missed;
         runs.push(run);
-        Ok(if is_decided && pipe::is_closed(cx.out)? { Enough::Yes } else { Enough::No })
+        Ok(if is_decided && pipe::is_closed(cx.out)? {
+            ControlFlow::Break(())
+        } else {
+            ControlFlow::Continue(())
+        })
     })?;
     let (spreads, tallies) = (spread::spreads(&runs), spread::tallies(&runs));
     if args.json {
@@ -60,17 +64,17 @@ pub fn run(
         print(&runs, &spreads, cx.out)?;
         print_results(&tallies, &counts, cx.out)?;
     }
-    Ok(if runs.iter().any(|run| run.missed) { Outcome::Failed } else { Outcome::Passed })
+    Ok(if runs.iter().any(|run| run.missed) { Exit::Failed } else { Exit::Passed })
 }
 
-/// Runs a scenario under all seeds, and prints where most runs are in its charts.
+/// Runs a scenario under all seeds, and prints the p10, median and p90 of its charts.
 fn charts(
     args: &Args,
     seeds: Range<u64>,
     name: &str,
     scenario: &Scenario,
     cx: &mut Context,
-) -> Result<Outcome, Failure> {
+) -> Result<Exit, Failure> {
     if args.json {
         return Err("--charts prints a table, not --json".to_string().into());
     }
@@ -88,10 +92,10 @@ fn charts(
     parallel::for_each(seeds, args.threads.count(), run, |run| {
         task.advance();
         runs.push(run?);
-        Ok(Enough::No)
+        Ok(ControlFlow::Continue(()))
     })?;
     write_charts(info, &Bands::of(info, scenario.until, runs.iter()), cx.out)?;
-    Ok(Outcome::Passed)
+    Ok(Exit::Passed)
 }
 
 /// The run of one seed. If it reaches a limit or panics, the failure names the seed.
@@ -101,7 +105,7 @@ fn with_seed<T>(
     run: impl FnOnce() -> Result<T, String>,
 ) -> Result<T, Failure> {
     let name = || format!("{name}, seed {}", Seed(seed));
-    crash::guard(name, || run().map_err(|reason| run::stopped(&name(), &reason)))
+    crash::guard(name, || run().map_err(|reason| run::limit_error(&name(), &reason)))
 }
 
 fn print(runs: &[SeedRun], spreads: &[Spread], out: &mut dyn Write) -> io::Result<()> {
@@ -110,9 +114,11 @@ fn print(runs: &[SeedRun], spreads: &[Spread], out: &mut dyn Write) -> io::Resul
     let columns = ["mean", "10 %", "90 %", "lowest", "highest"];
     columns.iter().try_for_each(|it| write!(out, " {it:>11}"))?;
     for it in spreads {
-        write!(out, "\n{:width$} {:>11}", it.what, mean(it))?;
+        write!(out, "\n{:width$} {:>11}", it.what, format_mean(it))?;
         let values = it.band.iter().chain(&it.extremes);
-        values.map(|value| written(*value, it.unit)).try_for_each(|it| write!(out, " {it:>11}"))?;
+        values
+            .map(|value| format_value(*value, it.unit))
+            .try_for_each(|it| write!(out, " {it:>11}"))?;
         if it.runs < runs.len() as u64 {
             write!(out, "  in {} runs", it.runs)?;
         }
@@ -134,14 +140,14 @@ fn print_results(tallies: &[Tally], all: &ResultCounts, out: &mut dyn Write) -> 
             (count(PropertyResult::Holds), count(PropertyResult::NotExercised));
         let counts =
             format!("{holds:>8}  {unexercised:>13}  {pending:>8}  {stuck:>8}  {violated:>8}");
-        let excuses = [PropertyResult::Limitation, PropertyResult::OutsideFaultModel];
+        let exemptions = [PropertyResult::Limitation, PropertyResult::OutsideFaultModel];
         let applies = |it: &PropertyResult| match it {
             PropertyResult::Limitation => property.limited,
             _ => count(*it) > 0,
         };
-        let excuses = excuses.into_iter().filter(applies).map(|it| it.name().to_string());
+        let exemptions = exemptions.into_iter().filter(applies).map(|it| it.name().to_string());
         let first = first.map(|seed| format!("first with seed {}", Seed(seed)));
-        let remarks: Vec<String> = excuses.chain(first).collect();
+        let remarks: Vec<String> = exemptions.chain(first).collect();
         match remarks.as_slice() {
             [] => writeln!(out, "{counts}  {}", property.name)?,
             some => writeln!(out, "{counts}  {} ({})", property.name, some.join(", "))?,
@@ -151,16 +157,16 @@ fn print_results(tallies: &[Tally], all: &ResultCounts, out: &mut dyn Write) -> 
 }
 
 /// The mean, with a decimal if it is small.
-fn mean(of: &Spread) -> String {
+fn format_mean(of: &Spread) -> String {
     let (whole, tenths) = ((of.mean + 500) / 1_000, (of.mean + 50) / 100);
     if of.unit == Unit::Time || tenths >= 1_000 || tenths.is_multiple_of(10) {
-        return written(whole, of.unit);
+        return format_value(whole, of.unit);
     }
     format!("{}.{} {}", tenths / 10, tenths % 10, of.unit.word()).trim().into()
 }
 
 /// A value with its unit. Times are rounded to milliseconds, unless they are short.
-fn written(value: u64, unit: Unit) -> String {
+fn format_value(value: u64, unit: Unit) -> String {
     match unit {
         Unit::Time if value >= 10_000 => Span((value + 500) / 1_000 * 1_000).to_string(),
         Unit::Time => Span(value).to_string(),
@@ -170,11 +176,11 @@ fn written(value: u64, unit: Unit) -> String {
 
 fn write_charts(info: &Info, bands: &Bands, out: &mut dyn Write) -> io::Result<()> {
     writeln!(out, "chart,series,seconds,low,median,high")?;
-    for (chart, own) in info.charts.iter().zip(&bands.charts) {
-        for (nth, curve) in own.curves.iter().enumerate() {
+    for (chart, chart_bands) in info.charts.iter().zip(&bands.charts) {
+        for (index, curve) in chart_bands.curves.iter().enumerate() {
             for (column, values) in curve.iter().enumerate() {
-                let (title, name) = (chart.title, own.name(chart, nth));
-                let at = own.begins(chart, column).to_string();
+                let (title, name) = (chart.title, chart_bands.name(chart, index));
+                let at = chart_bands.begins(chart, column).to_string();
                 write!(out, "\"{title}\",\"{name}\",{}", at.trim_end_matches('s'))?;
                 match values {
                     Some([low, median, high]) => writeln!(out, ",{low},{median},{high}")?,

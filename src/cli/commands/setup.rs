@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use clap::builder::PossibleValuesParser;
 use clap_complete::Shell;
 
-use crate::{Context, Failure, Outcome, args};
+use crate::{Context, Exit, Failure, args};
 
 /// Prints a script that completes commands and flags in a shell
 #[derive(clap::Args)]
@@ -39,7 +39,7 @@ For example:
     faultline man --dir ~/.local/share/man/man1
     man faultline-search";
 
-pub fn completions(args: &CompletionsArgs, cx: &mut Context) -> Result<Outcome, Failure> {
+pub fn completions(args: &CompletionsArgs, cx: &mut Context) -> Result<Exit, Failure> {
     let ids = PossibleValuesParser::new(cx.catalogue.entries().iter().map(|it| it.info.id));
     let mut definition = args::definition()
         .mut_subcommand("show", |show| show.mut_arg("id", |id| id.value_parser(ids)));
@@ -47,10 +47,10 @@ pub fn completions(args: &CompletionsArgs, cx: &mut Context) -> Result<Outcome, 
     let mut script = Vec::new();
     clap_complete::generate(args.shell, &mut definition, "faultline", &mut script);
     cx.out.write_all(&script)?;
-    Ok(Outcome::Passed)
+    Ok(Exit::Passed)
 }
 
-pub fn man(args: &ManArgs, cx: &mut Context) -> Result<Outcome, Failure> {
+pub fn man(args: &ManArgs, cx: &mut Context) -> Result<Exit, Failure> {
     let definition = args::definition().disable_help_subcommand(true);
     match &args.dir {
         None => clap_mangen::Man::new(definition).render(cx.out)?,
@@ -58,5 +58,5 @@ pub fn man(args: &ManArgs, cx: &mut Context) -> Result<Outcome, Failure> {
             .and_then(|()| clap_mangen::generate_to(definition, dir))
             .map_err(|error| format!("{} cannot be written: {error}", dir.display()))?,
     }
-    Ok(Outcome::Passed)
+    Ok(Exit::Passed)
 }

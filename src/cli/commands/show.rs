@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use crate::{Context, Failure, Outcome};
+use crate::{Context, Exit, Failure};
 use export::json;
 
 use pattern::value::ParamKind;
@@ -52,31 +52,31 @@ JSON output:
      "inputs":[{"example","help"}],
      "roles":[{"name","prefix","states":[names]}],"messages":[{"name","help"}]}"#;
 
-pub fn list(args: &ListArgs, cx: &mut Context) -> Result<Outcome, Failure> {
+pub fn list(args: &ListArgs, cx: &mut Context) -> Result<Exit, Failure> {
     for entry in cx.catalogue.entries() {
         if args.json {
-            json::object(cx.out, |it| head(it, entry))?;
+            json::object(cx.out, |it| write_summary(it, entry))?;
             writeln!(cx.out)?;
         } else {
             writeln!(cx.out, "{:<12} {}: {}", entry.info.id, entry.info.name, entry.info.summary)?;
         }
     }
-    Ok(Outcome::Passed)
+    Ok(Exit::Passed)
 }
 
-pub fn show(args: &ShowArgs, cx: &mut Context) -> Result<Outcome, Failure> {
+pub fn show(args: &ShowArgs, cx: &mut Context) -> Result<Exit, Failure> {
     let id = &args.id;
     let Some(entry) = cx.catalogue.get(id) else {
         let ids = cx.catalogue.entries().iter().map(|entry| entry.info.id);
         return Err(there_is_no("pattern", id, ids).into());
     };
     if args.json {
-        json::object(cx.out, |it| whole(it, entry))?;
+        json::object(cx.out, |it| write_details(it, entry))?;
         writeln!(cx.out)?;
     } else {
         print(entry, cx.out)?;
     }
-    Ok(Outcome::Passed)
+    Ok(Exit::Passed)
 }
 
 fn print(entry: &Entry, out: &mut dyn Write) -> io::Result<()> {
@@ -89,8 +89,8 @@ fn print(entry: &Entry, out: &mut dyn Write) -> io::Result<()> {
         row(out, "", &values(param.kind))?;
     }
     writeln!(out, "\nSafeguards")?;
-    for guard in (entry.safeguards)() {
-        row(out, guard.id, guard.lesson)?;
+    for safeguard in (entry.safeguards)() {
+        row(out, safeguard.id, safeguard.lesson)?;
     }
     writeln!(out, "\nProperties")?;
     for (id, sentence) in (entry.properties)(&Setup::default()) {
@@ -103,8 +103,8 @@ fn print(entry: &Entry, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "  {}", statement.example)?;
         writeln!(out, "    {}", statement.help)?;
     }
-    let survives: Vec<_> = info.tolerates.iter().map(|fault| fault.name()).collect();
-    writeln!(out, "\nFault model\n  {}", survives.join(", "))?;
+    let fault_model: Vec<_> = info.tolerates.iter().map(|fault| fault.name()).collect();
+    writeln!(out, "\nFault model\n  {}", fault_model.join(", "))?;
     writeln!(out, "\nInputs")?;
     for input in entry.inputs {
         row(out, input.example, input.help)?;
@@ -120,15 +120,15 @@ fn print(entry: &Entry, out: &mut dyn Write) -> io::Result<()> {
     info.messages.iter().try_for_each(|kind| row(out, kind.name, kind.help))
 }
 
-fn head(pattern: &mut json::Object, entry: &Entry) -> io::Result<()> {
+fn write_summary(pattern: &mut json::Object, entry: &Entry) -> io::Result<()> {
     pattern.text("id", entry.info.id)?;
     pattern.text("name", entry.info.name)?;
     pattern.text("family", entry.info.family)?;
     pattern.text("summary", entry.info.summary)
 }
 
-fn whole(pattern: &mut json::Object, entry: &Entry) -> io::Result<()> {
-    head(pattern, entry)?;
+fn write_details(pattern: &mut json::Object, entry: &Entry) -> io::Result<()> {
+    write_summary(pattern, entry)?;
     pattern.array("parameters", (entry.params)(), |out, param| {
         json::object(out, |it| {
             it.text("key", param.key)?;
@@ -137,12 +137,12 @@ fn whole(pattern: &mut json::Object, entry: &Entry) -> io::Result<()> {
             it.text("help", param.help)
         })
     })?;
-    pattern.array("safeguards", (entry.safeguards)(), |out, guard| {
+    pattern.array("safeguards", (entry.safeguards)(), |out, safeguard| {
         json::object(out, |it| {
-            it.text("id", guard.id)?;
-            it.text("name", guard.name)?;
-            it.text("lesson", guard.lesson)?;
-            it.text("breaks", guard.breaks)
+            it.text("id", safeguard.id)?;
+            it.text("name", safeguard.name)?;
+            it.text("lesson", safeguard.lesson)?;
+            it.text("breaks", safeguard.breaks)
         })
     })?;
     pattern.array("properties", (entry.properties)(&Setup::default()), |out, (id, name)| {

@@ -2,7 +2,7 @@
 //! else is a comment. The link is a comment too, because its fragment begins with `#`.
 
 use crate::flags::{self, BaseUrl};
-use crate::{Context, Failure, Outcome, crash, source};
+use crate::{Context, Exit, Failure, crash, source};
 use scenario::Scenario;
 use scenario::link::Link;
 use search::shrink::Shrink;
@@ -33,20 +33,20 @@ Removes actions, nodes and settings, rounds times, and tries other seeds, as lon
 property is violated. Prints the smallest scenario and its link, as a file that can be run.";
 
 /// A shrunk scenario.
-pub struct Smallest {
+pub struct Shrunk {
     /// The scenario.
     pub scenario: Scenario,
     /// How many scenarios were tried.
     pub attempts: u32,
 }
 
-/// Shrinks a scenario that violates a property, with at most so many attempts.
-pub fn of(
+/// Shrinks a scenario that violates a property, in at most `attempts` attempts.
+pub fn minimize(
     scenario: &Scenario,
     property: &str,
     attempts: Option<u32>,
     cx: &Context,
-) -> Result<Smallest, Failure> {
+) -> Result<Shrunk, Failure> {
     let mut shrink = Shrink::new(scenario, property)?;
     if let Some(attempts) = attempts.filter(|it| *it != u32::MAX) {
         shrink = shrink.limited_to(attempts);
@@ -58,13 +58,18 @@ pub fn of(
         attempts = progress.attempts;
         task.detail(|| format!("{attempts} attempts, {} actions left", progress.actions));
     }
-    Ok(Smallest { scenario: shrink.best(), attempts })
+    Ok(Shrunk { scenario: shrink.best(), attempts })
 }
 
-impl Smallest {
+impl Shrunk {
     /// Prints the scenario, and how it differs from the original.
-    pub fn print(&self, of: &Scenario, base: &BaseUrl, cx: &mut Context) -> Result<(), Failure> {
-        let (before, after) = (of.setup.actions.len(), self.scenario.setup.actions.len());
+    pub fn print(
+        &self,
+        original: &Scenario,
+        base: &BaseUrl,
+        cx: &mut Context,
+    ) -> Result<(), Failure> {
+        let (before, after) = (original.setup.actions.len(), self.scenario.setup.actions.len());
         let attempts = self.attempts;
         writeln!(cx.out, "# Shrunk from {before} actions to {after} in {attempts} attempts.")?;
         print(&self.scenario, base, cx)
@@ -83,9 +88,9 @@ pub fn print(scenario: &Scenario, base: &BaseUrl, cx: &mut Context) -> Result<()
     Ok(())
 }
 
-pub fn shrink(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+pub fn shrink(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let source = source::read(&args.scenario, cx)?;
-    let (name, scenario) = source.chosen(args.branch.as_deref(), cx)?;
+    let (name, scenario) = source.selected(args.branch.as_deref(), cx)?;
     let property = match &args.property {
         Some(id) => id.clone(),
         None => {
@@ -95,8 +100,7 @@ pub fn shrink(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
                 Some(first) => first.property.into(),
                 None if beyond => {
                     return Err(format!(
-                        "{name}: a property is violated only after a fault that the pattern does not claim to \
-                         survive: name it with --property"
+                        "{name}: a property is violated only outside the fault model: name it with --property"
                     )
                     .into());
                 }
@@ -104,8 +108,8 @@ pub fn shrink(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
             }
         }
     };
-    let smallest = of(&scenario, &property, args.attempts, cx)?;
+    let shrunk = minimize(&scenario, &property, args.attempts, cx)?;
     writeln!(cx.out, "# {property} is violated.")?;
-    smallest.print(&scenario, &args.base, cx)?;
-    Ok(Outcome::Passed)
+    shrunk.print(&scenario, &args.base, cx)?;
+    Ok(Exit::Passed)
 }

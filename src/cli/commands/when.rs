@@ -1,11 +1,11 @@
 //! The command `when`: the moment that decided a violation.
 
 use std::io::{self, Write};
-use std::ops::Range;
+use std::ops::{ControlFlow, Range};
 
 use crate::flags::{self, Threads};
-use crate::parallel::{self, Enough};
-use crate::{Context, Failure, Outcome, source};
+use crate::parallel;
+use crate::{Context, Exit, Failure, source};
 use export::{Excerpt, json};
 use kernel::time::{Span, Time};
 use run::syntax;
@@ -55,15 +55,15 @@ JSON output:
 
 The share jumps most between from and to, which are null if it never rises."#;
 
-/// The most lines that tell what happens where the share jumps.
-const LINES: u32 = 12;
+/// The most records that are printed for the interval in which the share jumps.
+const LINES_MAX: u32 = 12;
 
 /// The length of the longest bar.
-const BAR: u64 = 40;
+const BAR_WIDTH: u64 = 40;
 
-pub fn when(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+pub fn when(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let source = source::read(&args.scenario, cx)?;
-    let (name, scenario) = source.chosen(args.branch.as_deref(), cx)?;
+    let (name, scenario) = source.selected(args.branch.as_deref(), cx)?;
     let property = args.property.as_deref();
     let known = (scenario.pattern.properties)(&scenario.setup);
     if let Some(id) = property.filter(|id| known.iter().all(|(known, _)| known != id)) {
@@ -82,43 +82,46 @@ pub fn when(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
     };
     drop(task);
     let (threads, progress) = (args.threads.count(), &cx.progress);
-    let look = |between, out: &mut dyn Write, report: fn(&Share, &mut dyn Write) -> _| {
+    let sample = |between, out: &mut dyn Write, report: fn(&Share, &mut dyn Write) -> _| {
         let moments = Futures::moments(between, moments);
-        let draw = |nth: u64| futures.share(moments[nth as usize], seeds.clone());
+        let rerun = |index: u64| futures.share(moments[index as usize], seeds.clone());
         let task = progress.bar("rerunning", moments.len() as u64, "moments");
         let mut shares = Vec::new();
-        parallel::for_each(0..moments.len() as u64, threads, draw, |share| {
+        parallel::for_each(0..moments.len() as u64, threads, rerun, |share| {
             let share = share?;
             report(&share, out)?;
             shares.push(share);
             task.advance();
-            Ok(Enough::No)
+            Ok(ControlFlow::Continue(()))
         })?;
         Ok::<_, Failure>(shares)
     };
-    let (violation, each) = (&futures.violation, seeds.end - seeds.start);
+    let (violation, reruns) = (&futures.violation, seeds.end - seeds.start);
     let is_json = args.json;
     if !is_json {
         writeln!(cx.out, "At {}: {}: {}", violation.at, violation.name, violation.why)?;
-        writeln!(cx.out, "\nFrom each moment, the share of {each} other futures with that end:\n")?;
+        writeln!(
+            cx.out,
+            "\nFrom each moment, the share of {reruns} other futures with that end:\n"
+        )?;
     }
     let report = if is_json { write_moment } else { print_moment };
-    let mut shares = look([Time::ZERO, violation.at], cx.out, report)?;
-    shares.push(futures.end(each));
+    let mut shares = sample([Time::ZERO, violation.at], cx.out, report)?;
+    shares.push(futures.end(reruns));
     let mut jump = search::futures::jump(&shares);
     if let Some([before, after]) = jump {
-        // A closer look at what happens there.
+        // Samples the interval of the jump again, more finely.
         let report = if is_json { write_moment } else { |_: &Share, _: &mut dyn Write| Ok(()) };
-        let mut shares = look([before.at, after.at], cx.out, report)?;
+        let mut shares = sample([before.at, after.at], cx.out, report)?;
         shares.push(after);
         jump = search::futures::jump(&shares).or(jump);
     }
     if is_json {
         write_violation(&futures, jump, cx.out)?;
     } else {
-        conclude(&scenario, jump, cx.out)?;
+        print_jump(&scenario, jump, cx.out)?;
     }
-    Ok(Outcome::Passed)
+    Ok(Exit::Passed)
 }
 
 fn percent(share: &Share) -> u64 {
@@ -126,13 +129,13 @@ fn percent(share: &Share) -> u64 {
 }
 
 fn print_moment(share: &Share, out: &mut dyn Write) -> io::Result<()> {
-    let bar = "█".repeat((share.broken * BAR).div_ceil(share.futures) as usize);
+    let bar = "█".repeat((share.broken * BAR_WIDTH).div_ceil(share.futures) as usize);
     let line = format!("{:>10}  {:>3} %  {bar}", share.at.to_string(), percent(share));
     writeln!(out, "{}", line.trim_end())
 }
 
 /// Prints where the share jumps most, and what happens there.
-fn conclude(
+fn print_jump(
     scenario: &Scenario,
     jump: Option<[Share; 2]>,
     out: &mut dyn Write,
@@ -154,10 +157,10 @@ fn conclude(
     let mut count = 0;
     Excerpt::new(sim.as_mut(), scenario, before.at + Span(1)).for_each_line(|_, _, line| {
         count += 1;
-        if count <= LINES { writeln!(out, "{line}") } else { Ok(()) }
+        if count <= LINES_MAX { writeln!(out, "{line}") } else { Ok(()) }
     })?;
-    if count > LINES {
-        writeln!(out, "and {} more lines of `faultline run`", count - LINES)?;
+    if count > LINES_MAX {
+        writeln!(out, "and {} more lines of `faultline run`", count - LINES_MAX)?;
     }
     Ok(())
 }

@@ -130,7 +130,7 @@ fn a_panic_of_a_thread_reaches_the_caller_after_the_earlier_results() {
     let reason = super::catch(|| {
         crate::parallel::for_each(0..u64::MAX, 3, work, |number| {
             reported.push(number);
-            Ok(crate::parallel::Enough::No)
+            Ok(std::ops::ControlFlow::Continue(()))
         })
     });
     assert_eq!((reason.err().as_deref(), reported), (Some("at 5"), vec![0, 1, 2, 3, 4]));

@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use super::{Compared, Findings, LETTERS, letter};
+use super::{ComparedRun, Differences, LETTERS, letter};
 use compare::statistics::Statistic;
 use compare::{AnswerDifference, Cause, Divergence};
 use export::json;
@@ -12,8 +12,8 @@ use kernel::narrate::Line;
 use scenario::Difference;
 
 /// Writes all differences.
-pub fn write(sides: [&Compared; 2], findings: &Findings, out: &mut dyn Write) -> io::Result<()> {
-    let Findings { settings, runs, standings, names, answers, figures, until } = findings;
+pub fn write(sides: [&ComparedRun; 2], diff: &Differences, out: &mut dyn Write) -> io::Result<()> {
+    let Differences { settings, runs, properties, names, answers, metrics, until } = diff;
     for (letter, side) in LETTERS.iter().zip(sides) {
         row(out, "side", |row| {
             row.text("side", letter)?;
@@ -45,7 +45,7 @@ pub fn write(sides: [&Compared; 2], findings: &Findings, out: &mut dyn Write) ->
             row.array("chain", &diverged.chain, step)
         })?;
     }
-    for sides in standings {
+    for sides in properties {
         row(out, "standing", |row| {
             let id = sides.iter().flatten().next().map_or("", |it| it.property.id);
             row.text("id", id)?;
@@ -63,7 +63,7 @@ pub fn write(sides: [&Compared; 2], findings: &Findings, out: &mut dyn Write) ->
             row.maybe_text("b", b.as_deref())
         })?;
     }
-    for Statistic { what, unit, sides: [a, b] } in figures {
+    for Statistic { what, unit, sides: [a, b] } in metrics {
         row(out, "figure", |row| {
             row.text("what", what)?;
             row.text("unit", unit.word())?;

@@ -7,7 +7,7 @@ use super::run;
 use crate::flags::RecordLimit;
 use crate::progress::Task;
 use crate::source::{self, Source};
-use crate::{Context, Failure, Outcome};
+use crate::{Context, Exit, Failure};
 use ::run::Sim;
 use ::run::assessment::Assessment;
 use compare::statistics::{RunStatistics, Statistic, statistics};
@@ -69,7 +69,7 @@ const USAGE: &str = "faultline compare [OPTIONS] <A> <B>
 const LETTERS: [&str; 2] = ["A", "B"];
 
 /// A run to compare, and its name in messages.
-struct Compared {
+struct ComparedRun {
     name: String,
     scenario: Scenario,
     /// Where its run ends.
@@ -77,44 +77,44 @@ struct Compared {
 }
 
 /// All differences of two runs.
-struct Findings {
+struct Differences {
     settings: Vec<Difference>,
     runs: Comparison,
-    standings: Vec<[Option<Assessment>; 2]>,
+    properties: Vec<[Option<Assessment>; 2]>,
     /// The names of the nodes on both sides.
     names: [Names; 2],
     answers: Vec<AnswerDifference>,
-    figures: Vec<Statistic>,
+    metrics: Vec<Statistic>,
     /// The time up to which the runs were compared.
     until: Time,
 }
 
-pub fn compare(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
-    let scenarios = chosen(args, cx)?;
+pub fn compare(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
+    let scenarios = read_scenarios(args, cx)?;
     let task = cx.progress.spinner("comparing");
-    let [a, b] = scenarios.map(|(name, scenario)| ended(args, name, scenario, &task));
+    let [a, b] = scenarios.map(|(name, scenario)| run_to_end(args, name, scenario, &task));
     let ((a, mut first), (b, mut second)) = (a?, b?);
     let until = a.until.min(b.until);
     let runs = compare::compare(first.as_mut(), second.as_mut(), until)?;
-    let findings = Findings {
+    let diff = Differences {
         settings: differences(&a.scenario, &b.scenario),
         runs,
-        standings: result_differences(&first.assess(), &second.assess()),
+        properties: result_differences(&first.assess(), &second.assess()),
         names: [first.names().clone(), second.names().clone()],
         answers: answer_differences(first.as_ref(), second.as_ref()),
-        figures: counted([first.as_ref(), second.as_ref()]),
+        metrics: metrics_of([first.as_ref(), second.as_ref()]),
         until,
     };
     if args.json {
-        json_rows::write([&a, &b], &findings, cx.out)?;
+        json_rows::write([&a, &b], &diff, cx.out)?;
     } else {
-        text::write([&a, &b], &findings, cx.out)?;
+        text::write([&a, &b], &diff, cx.out)?;
     }
-    Ok(if findings.runs.first.is_none() { Outcome::Passed } else { Outcome::Failed })
+    Ok(if diff.runs.first.is_none() { Exit::Passed } else { Exit::Failed })
 }
 
 /// The statistics of both runs at their cursors.
-fn counted(sims: [&dyn Sim; 2]) -> Vec<Statistic> {
+fn metrics_of(sims: [&dyn Sim; 2]) -> Vec<Statistic> {
     let [a, b] = sims.map(|sim| {
         let (frame, mut tally) = (sim.frame(), RunStatistics::default());
         tally.extend(sim);
@@ -124,14 +124,14 @@ fn counted(sims: [&dyn Sim; 2]) -> Vec<Statistic> {
 }
 
 /// The two scenarios to compare, with their names in messages.
-fn chosen(args: &Args, cx: &mut Context) -> Result<[(String, Scenario); 2], Failure> {
+fn read_scenarios(args: &Args, cx: &mut Context) -> Result<[(String, Scenario); 2], Failure> {
     match args.scenarios.as_slice() {
         [a, b] if args.branch.is_none() && args.against.is_none() => {
             if a == "-" && b == "-" {
                 return Err("The standard input is one scenario, not two".to_string().into());
             }
             let mut read = |argument: &str| -> Result<(String, Scenario), Failure> {
-                source::read(argument, cx)?.chosen(None, cx)
+                source::read(argument, cx)?.selected(None, cx)
             };
             Ok([read(a)?, read(b)?])
         }
@@ -139,7 +139,7 @@ fn chosen(args: &Args, cx: &mut Context) -> Result<[(String, Scenario); 2], Fail
             let source = source::read(one, cx)?;
             // A link may name the branch.
             let branch = source.branch(args.branch.as_deref(), cx)?;
-            let against = source.named(args.against.as_deref())?.unwrap_or_default();
+            let against = source.find_branch(args.against.as_deref())?.unwrap_or_default();
             if branch == BranchId::Trunk && args.branch.is_none() {
                 return Err(needs_branch(&source).into());
             }
@@ -163,17 +163,17 @@ fn needs_branch(source: &Source) -> String {
 }
 
 /// Runs a scenario to its end.
-fn ended(
+fn run_to_end(
     args: &Args,
     name: String,
     scenario: Scenario,
     task: &Task,
-) -> Result<(Compared, Box<dyn Sim>), Failure> {
+) -> Result<(ComparedRun, Box<dyn Sim>), Failure> {
     let mut sim = run::start(args.limit, &scenario, &name, false)?;
     let end = run::end("--until", args.until.as_deref(), &scenario)?;
-    run::reach(&end, sim.as_mut(), task).map_err(|reason| run::stopped(&name, &reason))?;
+    run::reach(&end, sim.as_mut(), task).map_err(|reason| run::limit_error(&name, &reason))?;
     let until = sim.now();
-    Ok((Compared { name, scenario, until }, sim))
+    Ok((ComparedRun { name, scenario, until }, sim))
 }
 
 /// The letter of a side.

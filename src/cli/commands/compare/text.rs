@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use super::{Compared, Findings, LETTERS, letter};
+use super::{ComparedRun, Differences, LETTERS, letter};
 use crate::report;
 use compare::statistics::Unit;
 use compare::{AnswerDifference, Cause, Divergence, NodeDivergence, Side};
@@ -14,51 +14,51 @@ use scenario::Difference;
 const ANSWERS_MAX: usize = 10;
 
 /// Writes all differences.
-pub fn write(sides: [&Compared; 2], findings: &Findings, out: &mut dyn Write) -> io::Result<()> {
+pub fn write(sides: [&ComparedRun; 2], diff: &Differences, out: &mut dyn Write) -> io::Result<()> {
     for (letter, side) in LETTERS.iter().zip(sides) {
         writeln!(out, "{letter}  {}, which ends at {}", side.name, side.until)?;
     }
-    settings(findings, out)?;
-    actions(findings, out)?;
-    let Findings { runs, until, .. } = findings;
+    settings(diff, out)?;
+    actions(diff, out)?;
+    let Differences { runs, until, .. } = diff;
     let Some(first) = &runs.first else {
         writeln!(out, "\nThe runs are the same up to {until}")?;
-        return figures(findings, out);
+        return metrics(diff, out);
     };
     writeln!(out, "\nFirst difference at {}", first.at)?;
     divergence(first, out)?;
-    for (place, it) in runs.nodes.iter().enumerate() {
-        diverged(it, &runs.nodes[..place], out)?;
-        if it.chain.is_empty() && !findings.settings.is_empty() {
+    for (index, it) in runs.nodes.iter().enumerate() {
+        diverged(it, &runs.nodes[..index], out)?;
+        if it.chain.is_empty() && !diff.settings.is_empty() {
             writeln!(out, "  because  of different settings")?;
         }
     }
     if runs.nodes.is_empty() {
         writeln!(out, "\nNo node differs")?;
     }
-    end(findings, out)?;
-    figures(findings, out)
+    end(diff, out)?;
+    metrics(diff, out)
 }
 
 /// The differences that exist before the runs begin.
-fn settings(findings: &Findings, out: &mut dyn Write) -> io::Result<()> {
-    if !findings.settings.is_empty() {
+fn settings(diff: &Differences, out: &mut dyn Write) -> io::Result<()> {
+    if !diff.settings.is_empty() {
         writeln!(out, "\nDifferent settings")?;
     }
-    for Difference { what, sides: [a, b] } in &findings.settings {
+    for Difference { what, sides: [a, b] } in &diff.settings {
         writeln!(out, "  {what}: A {a}, B {b}")?;
     }
     Ok(())
 }
 
 /// The actions that only one side has.
-fn actions(findings: &Findings, out: &mut dyn Write) -> io::Result<()> {
+fn actions(diff: &Differences, out: &mut dyn Write) -> io::Result<()> {
     for side in Side::BOTH {
-        let mut alone = findings.runs.actions.iter().filter(|(of, ..)| *of == side).peekable();
-        if alone.peek().is_some() {
+        let mut own = diff.runs.actions.iter().filter(|(of, ..)| *of == side).peekable();
+        if own.peek().is_some() {
             writeln!(out, "\nOnly in {}", letter(side))?;
         }
-        alone.try_for_each(|(_, at, text)| writeln!(out, "  at {at} {text}"))?;
+        own.try_for_each(|(_, at, text)| writeln!(out, "  at {at} {text}"))?;
     }
     Ok(())
 }
@@ -71,8 +71,8 @@ fn diverged(
 ) -> io::Result<()> {
     writeln!(out, "\n{}: first difference at {}", diverged.node, diverged.divergence.at)?;
     divergence(&diverged.divergence, out)?;
-    for (place, Cause { side, line }) in diverged.chain.iter().enumerate() {
-        let because = if place == 0 { "because" } else { "" };
+    for (index, Cause { side, line }) in diverged.chain.iter().enumerate() {
+        let because = if index == 0 { "because" } else { "" };
         writeln!(out, "  {because:<7}  {}  {line}", letter(*side))?;
         let begins =
             |it: &&NodeDivergence| it.divergence.lines[side.index()].as_ref() == Some(line);
@@ -95,17 +95,17 @@ fn divergence(divergence: &Divergence, out: &mut dyn Write) -> io::Result<()> {
     Ok(())
 }
 
-/// The statuses of properties, and the clients' answers.
-fn end(findings: &Findings, out: &mut dyn Write) -> io::Result<()> {
-    let Findings { standings, answers, until, .. } = findings;
-    if standings.is_empty() && answers.is_empty() {
+/// The statuses of properties, and the responses to clients.
+fn end(diff: &Differences, out: &mut dyn Write) -> io::Result<()> {
+    let Differences { properties, answers, until, .. } = diff;
+    if properties.is_empty() && answers.is_empty() {
         return writeln!(
             out,
             "\nAt {until} all properties have the same status, and all clients the same answers"
         );
     }
     writeln!(out, "\nAt {until}")?;
-    standings.iter().try_for_each(|it| status(it, out))?;
+    properties.iter().try_for_each(|it| status(it, out))?;
     for AnswerDifference { client, number, sides } in answers.iter().take(ANSWERS_MAX) {
         let [a, b] = sides.each_ref().map(|side| side.as_deref().unwrap_or("not asked"));
         writeln!(out, "  {client}, operation {number}\n    A  {a}\n    B  {b}")?;
@@ -119,26 +119,22 @@ fn end(findings: &Findings, out: &mut dyn Write) -> io::Result<()> {
 }
 
 /// The statistics of both runs, if there are any.
-fn figures(findings: &Findings, out: &mut dyn Write) -> io::Result<()> {
-    let figures = &findings.figures;
-    if figures.is_empty() {
+fn metrics(diff: &Differences, out: &mut dyn Write) -> io::Result<()> {
+    let metrics = &diff.metrics;
+    if metrics.is_empty() {
         return Ok(());
     }
-    let width = figures.iter().map(|it| it.what.chars().count()).max().unwrap_or(0);
-    writeln!(
-        out,
-        "\nStatistics up to {}\n  {:width$} {:>12} {:>12}",
-        findings.until, "", "A", "B"
-    )?;
-    for it in figures {
+    let width = metrics.iter().map(|it| it.what.chars().count()).max().unwrap_or(0);
+    writeln!(out, "\nStatistics up to {}\n  {:width$} {:>12} {:>12}", diff.until, "", "A", "B")?;
+    for it in metrics {
         let [a, b] =
-            it.sides.map(|value| value.map_or("-".into(), |value| written(value, it.unit)));
+            it.sides.map(|value| value.map_or("-".into(), |value| format_value(value, it.unit)));
         writeln!(out, "  {:width$} {a:>12} {b:>12}", it.what)?;
     }
     Ok(())
 }
 
-fn written(value: u64, unit: Unit) -> String {
+fn format_value(value: u64, unit: Unit) -> String {
     match unit {
         Unit::Time => Span(value).to_string(),
         _ => format!("{value} {}", unit.word()).trim().into(),

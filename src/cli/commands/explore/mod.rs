@@ -4,13 +4,14 @@ mod omissions;
 
 use super::shrink;
 use crate::flags::{self, BaseUrl, Threads};
-use crate::{Context, Failure, Outcome, json, source};
+use crate::{Context, Exit, Failure, json, source};
 
 use ::explore::coverage::Coverage;
 use indicatif::HumanCount;
 pub use omissions::Omission;
-use run::exploration;
-use run::exploration::{Bounds, Budget, Exploration, ExplorationOptions, Progress, Violation};
+use run::exploration::{
+    Bounds, Budget, Exploration, ExplorationEnd, ExplorationOptions, Progress, Violation,
+};
 use scenario::{Scenario, limits};
 
 /// Tries every order of events in a small cluster
@@ -87,30 +88,30 @@ JSON output:
     reason: liveness, history, known-limitation, not-selected, not-applicable
     omitted: time, steps, timers, faults, choices, scenario"#;
 
-pub fn explore(args: &Args, cx: &mut Context) -> Result<Outcome, Failure> {
+pub fn explore(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let scenario = scenario(args, cx)?;
     let Some(explore) = cx.catalogue.explorer(scenario.pattern.info.id) else {
         return Err(format!("{} cannot be explored", scenario.pattern.info.id).into());
     };
-    let question = question(args, &scenario)?;
+    let options = options(args, &scenario)?;
     let task = cx.progress.spinner("exploring");
-    let (answer, coverage) =
-        explore(&scenario.setup, &question, &mut |progress| task.detail(|| level(progress)))?;
-    let omitted = omissions::omissions(&scenario, question.budget, &answer, &coverage);
-    report(&Explored { answer, coverage, omitted }, &scenario, args, cx)
+    let (exploration, coverage) =
+        explore(&scenario.setup, &options, &mut |progress| task.detail(|| level(progress)))?;
+    let omitted = omissions::omissions(&scenario, options.budget, &exploration, &coverage);
+    report(&Explored { exploration, coverage, omitted }, &scenario, args, cx)
 }
 
 /// The result of an exploration, and what it has left out.
 pub struct Explored {
-    pub answer: Exploration,
+    pub exploration: Exploration,
     pub coverage: Coverage,
     pub omitted: Vec<Omission>,
 }
 
 impl Explored {
-    /// Why it means little that no violation was found, if it does.
+    /// Why the absence of violations proves little, if that is so.
     pub fn inconclusive(&self) -> Option<&'static str> {
-        if matches!(self.answer.verdict, exploration::ExplorationEnd::Violated(_)) {
+        if matches!(self.exploration.verdict, ExplorationEnd::Violated(_)) {
             None
         } else if self.coverage.checked.is_empty() {
             Some("no property was checked")
@@ -141,7 +142,7 @@ fn scenario(args: &Args, cx: &mut Context) -> Result<Scenario, Failure> {
     Ok(scenario)
 }
 
-fn question(args: &Args, scenario: &Scenario) -> Result<ExplorationOptions, Failure> {
+fn options(args: &Args, scenario: &Scenario) -> Result<ExplorationOptions, Failure> {
     let properties = (scenario.pattern.properties)(&scenario.setup);
     let only = match args.property.as_deref() {
         None => None,
@@ -171,35 +172,33 @@ fn report(
     scenario: &Scenario,
     args: &Args,
     cx: &mut Context,
-) -> Result<Outcome, Failure> {
-    let answer = &explored.answer;
-    let violation = match &answer.verdict {
-        exploration::ExplorationEnd::Violated(violation) => Some(violation),
-        exploration::ExplorationEnd::Exhausted
-        | exploration::ExplorationEnd::StepLimit
-        | exploration::ExplorationEnd::StateLimit => None,
+) -> Result<Exit, Failure> {
+    let exploration = &explored.exploration;
+    let violation = match &exploration.verdict {
+        ExplorationEnd::Violated(violation) => Some(violation),
+        ExplorationEnd::Exhausted | ExplorationEnd::StepLimit | ExplorationEnd::StateLimit => None,
     };
-    let broken = violation.map(|violation| written(violation, scenario));
+    let counterexample = violation.map(|violation| violation_scenario(violation, scenario));
     if args.json {
-        let text = broken.as_ref().map(Scenario::to_text);
+        let text = counterexample.as_ref().map(Scenario::to_text);
         json::explored(cx.out, explored, text)?;
-    } else if let (Some(violation), Some(broken)) = (violation, &broken) {
+    } else if let (Some(violation), Some(counterexample)) = (violation, &counterexample) {
         let Violation { property, why, confirmed, .. } = &**violation;
-        let steps = broken.setup.actions.len();
+        let steps = counterexample.setup.actions.len();
         writeln!(cx.out, "# {property} is violated after {steps} steps: {why}.")?;
-        writeln!(cx.out, "# {}.", counts(answer))?;
+        writeln!(cx.out, "# {}.", counts(exploration))?;
         if !confirmed {
             writeln!(cx.out, "# With real times, the run below does not violate the property.")?;
         }
-        shrink::print(broken, &args.base, cx)?;
+        shrink::print(counterexample, &args.base, cx)?;
     } else {
-        writeln!(cx.out, "{}", unbroken(explored))?;
+        writeln!(cx.out, "{}", summary_without_violation(explored))?;
     }
-    Ok(if violation.is_some() { Outcome::Failed } else { Outcome::Passed })
+    Ok(if violation.is_some() { Exit::Failed } else { Exit::Passed })
 }
 
 /// The path to a violation as a scenario.
-fn written(violation: &Violation, explored: &Scenario) -> Scenario {
+fn violation_scenario(violation: &Violation, explored: &Scenario) -> Scenario {
     let Violation { property, setup, until, .. } = violation;
     Scenario {
         title: format!("The shortest path to a violation of {property}"),
@@ -213,26 +212,26 @@ fn written(violation: &Violation, explored: &Scenario) -> Scenario {
     }
 }
 
-fn counts(answer: &Exploration) -> String {
-    let Progress { distinct, generated, depth, .. } = answer.progress;
+fn counts(exploration: &Exploration) -> String {
+    let Progress { distinct, generated, depth, .. } = exploration.progress;
     let (distinct, generated) = (HumanCount(distinct), HumanCount(generated));
     format!("{distinct} distinct states, {generated} generated, depth {depth}")
 }
 
 /// The result if no property is violated.
-fn unbroken(explored: &Explored) -> String {
-    let Explored { answer, coverage, omitted } = explored;
-    let steps = answer.progress.depth.saturating_sub(1);
-    let within = match answer.verdict {
-        exploration::ExplorationEnd::StateLimit => {
+fn summary_without_violation(explored: &Explored) -> String {
+    let Explored { exploration, coverage, omitted } = explored;
+    let steps = exploration.progress.depth.saturating_sub(1);
+    let within = match exploration.verdict {
+        ExplorationEnd::StateLimit => {
             format!("within {steps} steps, where the limit of states was reached")
         }
-        exploration::ExplorationEnd::StepLimit => format!("within {steps} steps"),
-        exploration::ExplorationEnd::Exhausted | exploration::ExplorationEnd::Violated(_) => {
+        ExplorationEnd::StepLimit => format!("within {steps} steps"),
+        ExplorationEnd::Exhausted | ExplorationEnd::Violated(_) => {
             format!("on any path; the longest has {steps} steps")
         }
     };
-    let odds = match answer.odds {
+    let odds = match exploration.odds {
         u64::MAX => "none".into(),
         odds => format!("1 in {}", HumanCount(odds)),
     };
@@ -241,7 +240,7 @@ fn unbroken(explored: &Explored) -> String {
             None => format!("no violation {within}"),
             Some(reason) => format!("inconclusive: {reason}; nothing was found {within}"),
         },
-        format!("{}; the chance that a state was missed is {odds}", counts(answer)),
+        format!("{}; the chance that a state was missed is {odds}", counts(exploration)),
     ];
     if !coverage.checked.is_empty() {
         lines.push(format!("checked: {}", coverage.checked.join(", ")));

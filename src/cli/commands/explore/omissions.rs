@@ -17,16 +17,17 @@ pub struct Omission {
 pub fn omissions(
     scenario: &Scenario,
     budget: Budget,
-    answer: &Exploration,
+    exploration: &Exploration,
     coverage: &Coverage,
 ) -> Vec<Omission> {
-    let steps = answer.progress.depth.saturating_sub(1);
-    let bound = match answer.verdict {
+    let steps = exploration.progress.depth.saturating_sub(1);
+    let bound = match exploration.verdict {
         ExplorationEnd::StepLimit => Some("--depth"),
         ExplorationEnd::StateLimit => Some("--states"),
         ExplorationEnd::Exhausted | ExplorationEnd::Violated(_) => None,
     };
-    let timers = |most| format!("paths with more than {} (--timers)", count(most, "expired timer"));
+    let timers =
+        |limit| format!("paths with more than {} (--timers)", count(limit, "expired timer"));
     let choices =
         "other outcomes of a random choice, and other orders among a node's timers of one kind";
     let all = [
@@ -79,19 +80,21 @@ fn time(coverage: &Coverage) -> String {
 }
 
 fn faults(scenario: &Scenario, budget: Budget) -> String {
-    let beyond = |most, one: &str, many: &str| match most {
+    let beyond = |limit, one: &str, many: &str| match limit {
         0 => many.into(),
         1 => format!("more than 1 {one}"),
-        _ => format!("more than {most} {many}"),
+        _ => format!("more than {limit} {many}"),
     };
     let crashes = beyond(budget.crashes, "crash", "crashes");
     let duplicates = beyond(budget.duplicates, "duplicated message", "duplicated messages");
-    let spared = scenario.info().roles.iter().filter(|role| !role.fails).map(|role| role.name);
-    let spared = match spared.collect::<Vec<_>>().join(" or ") {
+    let never_crash = scenario.info().roles.iter().filter(|role| !role.fails).map(|role| role.name);
+    let never_crash = match never_crash.collect::<Vec<_>>().join(" or ") {
         roles if roles.is_empty() || budget.crashes == 0 => String::new(),
         roles => format!(", any crash of {roles}"),
     };
-    format!("{crashes} (--crashes){spared}, {duplicates} (--duplicates), disk loss, clock faults")
+    format!(
+        "{crashes} (--crashes){never_crash}, {duplicates} (--duplicates), disk loss, clock faults"
+    )
 }
 
 /// What the scenario says and the exploration does not use.

@@ -1,5 +1,5 @@
-//! The command line: runs and checks scenarios and converts them to links without the page, so that
-//! a project can have scenarios among its tests.
+//! The command line: runs, checks, searches and exports scenarios without the page, so that a
+//! project can have scenarios among its tests. [`run()`] is the whole program.
 //!
 //! It is compiled natively only.
 
@@ -7,26 +7,27 @@ mod args;
 mod commands;
 mod compat;
 mod crash;
+mod flags;
+mod help;
 mod json;
 mod output;
 mod parallel;
 mod pipe;
+mod progress;
 pub mod report;
 mod source;
 mod stamp;
 
-use std::io::{self, Read, Write};
+use std::io::{self, BufWriter, Read, Write};
+use std::process::ExitCode;
 
-use args::Args;
-use commands::{
-    check, check_history, compare, explore, export, import, linearizable, link, map, measure, run,
-    search, show, shrink, when,
-};
+use args::Request;
 pub use crash::silence_panics;
 use pipe::Pipe;
+use progress::Progress;
 
-use ::run::syntax::{shown, there_is_no};
-use kernel::REVISION;
+use ::run::syntax::shown;
+use catalogue::Catalogue;
 
 /// The streams that a command reads and writes.
 pub struct Io<'a> {
@@ -38,15 +39,24 @@ pub struct Io<'a> {
     pub err: &'a mut dyn Write,
 }
 
-/// The result of a command that did not fail.
-enum Outcome {
-    /// Everything is as it should be.
+/// What a command works with: the patterns, the progress line and the streams.
+struct Context<'a> {
+    catalogue: &'a Catalogue,
+    progress: Progress,
+    input: &'a mut dyn Read,
+    out: &'a mut dyn Write,
+    err: &'a mut dyn Write,
+}
+
+/// How a command ends if there is no error.
+enum Exit {
+    /// Exit status 0.
     Passed,
-    /// A property is violated, or another check failed.
+    /// Exit status 1: a property is violated, or another check failed.
     Failed,
 }
 
-/// Why a command failed.
+/// An error that ends a command with exit status 2.
 enum Failure {
     /// An error message that is still to be printed.
     Message(String),
@@ -56,125 +66,66 @@ enum Failure {
     Output(io::Error),
 }
 
-/// A command of the command line.
-struct Command {
-    name: &'static str,
-    usage: &'static str,
-    summary: &'static str,
-    help: &'static str,
-    /// Its flags, and whether each has a value.
-    flags: &'static [(&'static str, bool)],
-    run: fn(&Args, &mut Io) -> Result<Outcome, Failure>,
+/// The whole program: runs the command in the arguments of the process on its standard streams.
+///
+/// A program with its own patterns calls this from `main`. It also calls [`silence_panics`],
+/// and shows the progress of long commands if the standard error is a terminal.
+pub fn run(catalogue: &Catalogue) -> ExitCode {
+    silence_panics();
+    // An argument that is not UTF-8 matches no name, and is rejected like any other unknown one.
+    let args: Vec<String> =
+        std::env::args_os().skip(1).map(|arg| arg.to_string_lossy().into_owned()).collect();
+    let progress = Progress::on_stderr();
+    let out = &mut BufWriter::new(progress.guard_stdout());
+    let err = &mut progress.guard(io::stderr());
+    let mut io = Io { input: &mut io::stdin().lock(), out, err };
+    ExitCode::from(execute(catalogue, progress, &args, &mut io))
 }
 
-/// The commands, grouped by purpose.
-const COMMANDS: &[(&str, &[Command])] = &[
-    ("Patterns", &[show::LIST, show::SHOW, measure::MEASURE]),
-    ("Runs", &[run::RUN, check::CHECK, compare::COMPARE, map::MAP, check::DIGEST]),
-    ("Searching for violations", &[search::SEARCH, explore::EXPLORE, shrink::SHRINK, when::WHEN]),
-    ("Sharing", &[link::LINK, link::UNLINK, export::EXPORT]),
-    ("Your own system", &[import::IMPORT]),
-    ("Histories of other systems", &[linearizable::LINEARIZABLE, check_history::CHECK_HISTORY]),
-];
-
-const INTRODUCTION: &str = "\
-faultline runs distributed-system patterns as real protocols on one deterministic simulator.
-
-Usage: faultline COMMAND [ARGUMENTS]
-";
-
-const SOURCES: &str = "
-A scenario is given as a FILE, as a LINK of the page (put it in quotation marks), or as - to read
-its text from the standard input. The shortest one is two lines:
-
-    faultline 1
-    pattern raft
-
-If a link's run differs from the one that it was made with, a warning on the standard error says so.
-
-`faultline show raft` lists the parameters; `faultline COMMAND --help` explains a command.
-
-Exit status: 0 all is well; 1 something was found: a property is violated, two runs differ, a
-history cannot be; 2 a mistake in the command or in what it reads, or a bug in Faultline, reported in
-one sentence.
-";
-
-/// Carries out a command line, without the program's name, and returns the exit status.
+/// Runs a command with the built-in patterns, like [`main_with`].
 pub fn main(args: &[String], io: &mut Io) -> u8 {
-    let io = &mut Io { input: io.input, out: &mut Pipe::new(io.out), err: &mut Pipe::new(io.err) };
-    let ended = dispatch(args, io).and_then(|verdict| pipe::is_closed(io.out).map(|_| verdict));
-    match ended {
-        Ok(Outcome::Passed) => 0,
-        Ok(Outcome::Failed) => 1,
+    main_with(&Catalogue::builtin(), args, io)
+}
+
+/// Runs a command with the patterns of a catalogue, and returns the exit status. The arguments do not
+/// include the program's name. It shows no progress.
+pub fn main_with(catalogue: &Catalogue, args: &[String], io: &mut Io) -> u8 {
+    execute(catalogue, Progress::default(), args, io)
+}
+
+fn execute(catalogue: &Catalogue, progress: Progress, args: &[String], io: &mut Io) -> u8 {
+    let (out, err) = (&mut Pipe::new(io.out), &mut Pipe::new(io.err));
+    let cx = &mut Context { catalogue, progress, input: io.input, out, err };
+    let result = dispatch(args, cx).and_then(|exit| pipe::is_closed(cx.out).map(|_| exit));
+    match result {
+        Ok(Exit::Passed) => 0,
+        Ok(Exit::Failed) => 1,
         // A command without a verdict has stopped early, as in `faultline digest … | head`.
         Err(Failure::Output(error)) if error.kind() == io::ErrorKind::BrokenPipe => 0,
         Err(failure) => {
             // If this fails, there is still the exit status.
-            let _ = io.out.flush();
+            let _ = cx.out.flush();
             let _ = match failure {
-                Failure::Message(sentence) => writeln!(io.err, "{}", shown(&sentence)),
+                Failure::Message(sentence) => writeln!(cx.err, "{}", shown(&sentence)),
                 Failure::Reported => Ok(()),
-                Failure::Output(error) => writeln!(io.err, "The output cannot be written: {error}"),
+                Failure::Output(error) => writeln!(cx.err, "The output cannot be written: {error}"),
             };
             2
         }
     }
 }
 
-fn dispatch(args: &[String], io: &mut Io) -> Result<Outcome, Failure> {
-    let name = args.first().map(String::as_str).unwrap_or("--help");
-    match name {
-        "--help" | "-h" | "help" => {
-            if let Some(name) = args.get(1) {
-                return help(find(name)?, io);
-            }
-            overview(io)
+fn dispatch(args: &[String], cx: &mut Context) -> Result<Exit, Failure> {
+    match args::parse(args)? {
+        Request::Print(text) => {
+            write!(cx.out, "{text}")?;
+            Ok(Exit::Passed)
         }
-        "--version" | "-V" => {
-            writeln!(io.out, "faultline {}, engine {REVISION}", env!("CARGO_PKG_VERSION"))?;
-            Ok(Outcome::Passed)
-        }
-        _ => {
-            let command = find(name)?;
-            let args = Args::parse(&args[1..], command.flags)?;
-            if args.has("--help") {
-                return help(command, io);
-            }
-            let name = || match args.rest.as_slice() {
-                [] => command.name.into(),
-                given => given.iter().map(|it| source::name(it)).collect::<Vec<_>>().join(" and "),
-            };
-            crash::guard(name, || (command.run)(&args, io))
+        Request::Run { command, operands } => {
+            let names = operands.iter().map(|operand| source::name(operand));
+            crash::guard(|| names.collect::<Vec<_>>().join(" and "), || command.run(cx))
         }
     }
-}
-
-fn commands() -> impl Iterator<Item = &'static Command> {
-    COMMANDS.iter().flat_map(|(_, commands)| *commands)
-}
-
-fn find(name: &str) -> Result<&'static Command, Failure> {
-    commands().find(|command| command.name == name).ok_or_else(|| {
-        Failure::Message(there_is_no("command", name, commands().map(|command| command.name)))
-    })
-}
-
-fn overview(io: &mut Io) -> Result<Outcome, Failure> {
-    write!(io.out, "{INTRODUCTION}")?;
-    for (purpose, commands) in COMMANDS {
-        writeln!(io.out, "\n{purpose}")?;
-        for command in *commands {
-            writeln!(io.out, "  {:<13} {}", command.name, command.summary)?;
-        }
-    }
-    write!(io.out, "{SOURCES}")?;
-    Ok(Outcome::Passed)
-}
-
-fn help(command: &Command, io: &mut Io) -> Result<Outcome, Failure> {
-    writeln!(io.out, "{}\n\nUsage: faultline {}", command.summary, command.usage)?;
-    write!(io.out, "\n{}", command.help)?;
-    Ok(Outcome::Passed)
 }
 
 impl From<io::Error> for Failure {

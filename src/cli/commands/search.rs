@@ -1,280 +1,272 @@
 //! The command `search`: tries to violate the properties of a pattern or a scenario, on all cores.
 #![allow(clippy::disallowed_types, reason = "the output says how long it took")]
 
-use std::io::IsTerminal;
+use std::ops::{ControlFlow, Range};
 use std::time::Instant;
 
-use super::{run, seeds, shrink};
-use crate::args::{Args, JSON};
-use crate::parallel::Enough;
-use crate::{Command, Failure, Io, Outcome, crash, json, parallel, pipe, source};
+use super::shrink;
+use crate::flags::{self, BaseUrl, Threads};
+use crate::{Context, Exit, Failure, crash, json, parallel, pipe, source};
 
 use ::run::entry::Entry;
+use indicatif::HumanCount;
 use kernel::time::Time;
 use pattern::fault::Fault;
 use scenario::Scenario;
 use search::Finding;
 use search::random::{Options, RandomSearch, Trial};
+use search::shard::Shard;
 
-pub const SEARCH: Command = Command {
-    name: "search",
-    usage: "search ID|FILE|LINK|- [--branch NAME] [--seeds N|A..B] [--shard I/N]\n       \
-            [--without SAFEGUARDS] [--property ID] [--faults KINDS] [--for TIME] [--all]\n       \
-            [--threads N] [--json] [--no-shrink] [--base URL]",
-    summary: "Searches for violated properties with random faults.",
-    help: "\
+/// Searches for violated properties with random faults
+#[derive(clap::Args)]
+#[command(long_about = DESCRIPTION, after_help = NOTES)]
+pub struct Args {
+    /// The id of a pattern, or a scenario, to try to break
+    #[arg(value_name = "ID|FILE|LINK|-")]
+    subject: String,
+    /// Searches this branch of the scenario instead of the trunk
+    #[arg(long, value_name = "NAME")]
+    branch: Option<String>,
+    /// The seeds from 0 to N-1, or from A to B-1
+    #[arg(long, value_name = "N|A..B", value_parser = flags::seeds, default_value = "1000")]
+    seeds: Range<u64>,
+    /// Divides the seeds into N parts and tries only the I-th
+    #[arg(long, value_name = "I/N")]
+    shard: Option<Shard>,
+    /// Switches these safeguards off; separate them with commas
+    #[arg(long, value_name = "SAFEGUARDS", value_delimiter = ',', action = clap::ArgAction::Set)]
+    without: Vec<String>,
+    /// Checks only this property, which may be a known limitation
+    #[arg(long, value_name = "ID")]
+    property: Option<String>,
+    /// Uses these kinds of faults instead of those that the pattern tolerates; separate them with
+    /// commas; with + in front, in addition to those. What breaks outside the fault model is a
+    /// finding only if --property names it
+    #[arg(long, value_name = "KINDS", value_parser = fault_kinds)]
+    faults: Option<FaultKinds>,
+    /// The length of each run; default: the scenario's own, or 10s for an ID
+    #[arg(long = "for", value_name = "TIME", value_parser = flags::time)]
+    length: Option<Time>,
+    /// Continues after a finding, and prints a line for each
+    #[arg(long)]
+    all: bool,
+    #[command(flatten)]
+    threads: Threads,
+    /// Prints a JSON object per line for each finding, in the order of the seeds
+    #[arg(long)]
+    json: bool,
+    /// Prints the scenario of the finding without shrinking it
+    #[arg(long)]
+    no_shrink: bool,
+    #[command(flatten)]
+    base: BaseUrl,
+}
+
+const DESCRIPTION: &str = "
 Each seed makes a schedule of faults in the first half of the run, in addition to the scenario's
-actions. Then everything is repaired. If the pattern promises progress with a majority, every third
-schedule then has faults that last. The search finds violated properties, and things that should
-have happened but have not; a run goes on after its end until that is decided. It stops at the first
-finding, which is the one with the lowest seed, shrinks its scenario, and prints it with its link,
-as a file that can be run.
+actions. Then everything is repaired. If the pattern promises progress with a majority, every
+third schedule then has faults that last. The search finds violations of safety and of liveness;
+a run continues after its end until liveness is decided. It stops at the first finding, which is
+the one with the lowest seed, shrinks its scenario, and prints it with its link, as a file that
+can be run.";
 
-  --branch NAME         searches this branch of the scenario instead of the trunk
-  --seeds N|A..B        the seeds from 0 to N-1, or from A to B-1; default 1,000
-  --shard I/N           divides the seeds into N parts and tries only the I-th
-  --without SAFEGUARDS  switches these safeguards off; separate them with commas
-  --property ID         checks only this property, which may be a known limitation
-  --faults KINDS        uses these kinds of faults instead of those that the pattern tolerates;
-                        separate them with commas; with + in front, in addition to those. What
-                        breaks outside the fault model is a finding only if --property names it
-  --for TIME            the length of each run; default: the scenario's own, or 10s for an ID
-  --all                 continues after a finding, and prints a line for each
-  --threads N           the number of threads; default: one per processor
-  --json                prints an object per line for each finding, in the order of the seeds:
-                        {\"type\":\"finding\",\"seed\",\"property\",\"name\",\"at\",\"why\",\"scenario\",
-                         \"smallest\":text or null}
-  --no-shrink           prints the scenario of the finding without shrinking it
-  --base URL            the address of the page, for the link
-
+const NOTES: &str = r#"
 The exit status is 1 if there is a finding, else 0. The findings do not depend on the number of
 threads, and those of all shards together are those of the whole search. --all does not shrink
 scenarios; to shrink the one of seed 7, run `faultline search ID --seeds 7..8`.
 
-If a run stops on a bug in Faultline, the search ends with status 2 and prints that run's scenario;
-with --json as {\"type\":\"crash\",\"seed\",\"why\",\"scenario\"}.
-",
-    flags: &[
-        source::BRANCH,
-        seeds::SEEDS,
-        seeds::SHARD,
-        ("--without", true),
-        ("--property", true),
-        ("--faults", true),
-        ("--for", true),
-        ("--all", false),
-        seeds::THREADS,
-        JSON,
-        ("--no-shrink", false),
-        ("--base", true),
-    ],
-    run: search,
-};
+If a run stops on a bug in Faultline, the search ends with status 2 and prints that run's
+scenario.
 
-/// The default for the number of seeds.
-const SEEDS: u64 = 1_000;
+JSON output:
 
-fn search(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
-    let given = args.one("the id of a pattern, or a scenario, to try to break")?;
-    let without = args.value("--without").into_iter().flat_map(|list| list.split(','));
-    let of_pattern = |it: &Entry| search::trial(it, without, catalogue::ALL);
-    let scenario = source::subject(given, args, io, of_pattern)?;
+    {"type":"finding","seed","property","name","at","why","scenario","smallest":text or null}
+    {"type":"crash","seed","why","scenario"}"#;
+
+/// The value of `--faults`.
+#[derive(Clone)]
+struct FaultKinds {
+    /// Whether they are added to those that the pattern tolerates.
+    is_addition: bool,
+    kinds: Vec<Fault>,
+}
+
+fn fault_kinds(text: &str) -> Result<FaultKinds, String> {
+    let names = text.strip_prefix('+').unwrap_or(text).split(',');
+    let kinds = names.map(str::parse).collect::<Result<Vec<Fault>, String>>()?;
+    Ok(FaultKinds { is_addition: text.starts_with('+'), kinds })
+}
+
+pub fn search(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
+    let given = &args.subject;
+    let without = args.without.iter().map(String::as_str);
+    let patterns = cx.catalogue.entries();
+    let of_pattern = |it: &Entry| search::trial(it, without, patterns);
+    let scenario = source::subject(given, args.branch.as_deref(), &args.without, cx, of_pattern)?;
     let options = Options {
-        faults: faults(args, &scenario)?,
-        property: args.value("--property").map(str::to_string),
-        length: run::time(args, "--for")?,
+        faults: faults(args, &scenario),
+        property: args.property.clone(),
+        length: args.length,
     };
-    let seeds = seeds::seeds(args, SEEDS)?;
+    let seeds = args.shard.unwrap_or(Shard::WHOLE).of(args.seeds.clone());
     let search = RandomSearch::new(scenario, seeds.clone(), options)?;
-    let mut progress = SearchProgress::new(seeds.end - seeds.start);
+    let mut totals = SearchTotals { planned: seeds.end - seeds.start, ..SearchTotals::default() };
+    let began = Instant::now();
+    let task = cx.progress.bar("searching", totals.planned, "schedules");
     let mut first = None;
     parallel::for_each(
         seeds,
-        seeds::threads(args)?,
+        args.threads.count(),
         |seed| (seed, crash::catch(|| search.trial(seed))),
         |(seed, trial)| {
             let trial = trial.or_else(|reason| {
-                progress.clear(io)?;
-                print_crash(&search.scenario(seed), &reason, args, io)?;
+                print_crash(&search.scenario(seed), &reason, args, cx)?;
                 let name = format!("{}, seed {seed}", source::name(given));
                 Err(Failure::Message(crash::sentence(&name, &reason)))
             })?;
-            progress.count(&trial, io)?;
-            if !args.has("--all") {
+            totals.count(&trial);
+            task.advance();
+            if !args.all {
                 first = trial.found.into_iter().next();
-                return Ok(if first.is_some() { Enough::Yes } else { Enough::No });
+                return Ok(if first.is_some() {
+                    ControlFlow::Break(())
+                } else {
+                    ControlFlow::Continue(())
+                });
             }
-            progress.clear(io)?;
+            task.detail(|| format!("{} found", totals.findings));
             for finding in trial.found {
-                if args.has(JSON.0) {
-                    json::finding(io.out, &finding, None)?;
+                if args.json {
+                    json::finding(cx.out, &finding, None)?;
                 } else {
                     let Finding { seed, property, at, why, .. } = finding;
-                    writeln!(io.out, "seed {seed}: {property} at {at}: {why}")?;
+                    writeln!(cx.out, "seed {seed}: {property} at {at}: {why}")?;
                 }
             }
-            let is_decided = progress.findings > 0;
-            Ok(if is_decided && pipe::is_closed(io.out)? { Enough::Yes } else { Enough::No })
+            let is_decided = totals.findings > 0;
+            Ok(if is_decided && pipe::is_closed(cx.out)? {
+                ControlFlow::Break(())
+            } else {
+                ControlFlow::Continue(())
+            })
         },
     )?;
-    progress.clear(io)?;
+    drop(task);
     if let Some(finding) = first {
-        report(&finding, &progress, args, io)?;
-    } else if !args.has(JSON.0) {
-        writeln!(io.out, "{}", progress.summary())?;
+        report(&finding, &totals, args, cx)?;
+    } else if !args.json {
+        writeln!(cx.out, "{}", totals.summary(began))?;
     }
-    Ok(if progress.findings > 0 { Outcome::Failed } else { Outcome::Passed })
+    Ok(if totals.findings > 0 { Exit::Failed } else { Exit::Passed })
 }
 
 /// Prints the one finding of a search.
 fn report(
     finding: &Finding,
-    progress: &SearchProgress,
+    totals: &SearchTotals,
     args: &Args,
-    io: &mut Io,
+    cx: &mut Context,
 ) -> Result<(), Failure> {
-    let smallest = match args.has("--no-shrink") {
+    let shrunk = match args.no_shrink {
         true => None,
-        false => Some(shrink::of(&finding.scenario, finding.property, u32::MAX, io)?),
+        false => Some(shrink::minimize(&finding.scenario, finding.property, None, cx)?),
     };
-    if args.has(JSON.0) {
-        let text = smallest.map(|it| it.scenario.to_text());
-        return json::finding(io.out, finding, text);
+    if args.json {
+        let text = shrunk.map(|it| it.scenario.to_text());
+        return json::finding(cx.out, finding, text);
     }
     let Finding { seed, property, .. } = finding;
-    let written = finding.scenario.setup.seed;
+    let scenario_seed = finding.scenario.setup.seed;
     writeln!(
-        io.out,
-        "# {property} is violated under seed {seed}, in scenarios written {written}."
+        cx.out,
+        "# {property} is violated under seed {seed}, in scenarios written {scenario_seed}."
     )?;
     writeln!(
-        io.out,
+        cx.out,
         "# It is schedule {} of {}.",
-        grouped(progress.trials),
-        grouped(progress.all)
+        HumanCount(totals.trials),
+        HumanCount(totals.planned)
     )?;
-    match smallest {
-        None => shrink::print(&finding.scenario, args, io),
-        Some(smallest) => smallest.print(&finding.scenario, args, io),
+    match shrunk {
+        None => shrink::print(&finding.scenario, &args.base, cx),
+        Some(shrunk) => shrunk.print(&finding.scenario, &args.base, cx),
     }
 }
 
 /// Prints the scenario of a trial that has panicked.
-fn print_crash(scenario: &Scenario, reason: &str, args: &Args, io: &mut Io) -> Result<(), Failure> {
-    if args.has(JSON.0) {
-        return json::crash(io.out, scenario, reason);
+fn print_crash(
+    scenario: &Scenario,
+    reason: &str,
+    args: &Args,
+    cx: &mut Context,
+) -> Result<(), Failure> {
+    if args.json {
+        return json::crash(cx.out, scenario, reason);
     }
-    writeln!(io.out, "# Faultline stops on this scenario: {reason}.")?;
-    shrink::print(scenario, args, io)
+    writeln!(cx.out, "# Faultline stops on this scenario: {reason}.")?;
+    shrink::print(scenario, &args.base, cx)
 }
 
-fn faults(args: &Args, scenario: &Scenario) -> Result<Vec<Fault>, Failure> {
-    let Some(text) = args.value("--faults") else { return Ok(Vec::new()) };
-    let (more, text) = text.strip_prefix('+').map_or((false, text), |rest| (true, rest));
-    let mut faults = if more { scenario.pattern.info.tolerates.to_vec() } else { Vec::new() };
-    for name in text.split(',') {
-        let fault: Fault = name.parse().map_err(|message| format!("--faults: {message}"))?;
-        if !faults.contains(&fault) {
-            faults.push(fault);
+/// The kinds of faults to use; empty for the pattern's own.
+fn faults(args: &Args, scenario: &Scenario) -> Vec<Fault> {
+    let Some(FaultKinds { is_addition, kinds }) = &args.faults else { return Vec::new() };
+    let tolerated = scenario.pattern.info.tolerates;
+    let mut faults = if *is_addition { tolerated.to_vec() } else { Vec::new() };
+    for fault in kinds {
+        if !faults.contains(fault) {
+            faults.push(*fault);
         }
     }
-    Ok(faults)
+    faults
 }
 
-/// The progress of a search on the terminal.
-struct SearchProgress {
-    began: Instant,
-    /// Whether the output is a terminal.
-    shown: bool,
-    /// When the progress was printed last.
-    shown_at: Instant,
-    all: u64,
+/// The counts of a search so far.
+#[derive(Default)]
+struct SearchTotals {
+    planned: u64,
     trials: u64,
     findings: u64,
-    /// The number of schedules in which only something broke that does not count.
-    beyond: u64,
+    /// The number of schedules that broke a property only outside the fault model.
+    outside_fault_model: u64,
     /// The number of schedules that were stopped at a limit of the run.
     stopped: u64,
     simulated: Time,
 }
 
-impl SearchProgress {
-    fn new(all: u64) -> SearchProgress {
-        let (began, shown) = (Instant::now(), std::io::stderr().is_terminal());
-        SearchProgress {
-            began,
-            shown,
-            shown_at: began,
-            all,
-            trials: 0,
-            findings: 0,
-            beyond: 0,
-            stopped: 0,
-            simulated: Time::ZERO,
-        }
-    }
-
-    fn count(&mut self, trial: &Trial, io: &mut Io) -> Result<(), Failure> {
+impl SearchTotals {
+    fn count(&mut self, trial: &Trial) {
         self.trials += 1;
         self.findings += trial.found.len() as u64;
-        self.beyond += u64::from(trial.beyond && trial.found.is_empty());
+        self.outside_fault_model += u64::from(trial.beyond && trial.found.is_empty());
         self.stopped += u64::from(trial.stopped);
         self.simulated.0 += trial.simulated.0;
-        if self.shown && self.shown_at.elapsed().as_millis() >= 100 {
-            self.shown_at = Instant::now();
-            let (trials, all) = (grouped(self.trials), grouped(self.all));
-            write!(io.err, "\r{trials} of {all} schedules, {} found", self.findings)?;
-            io.err.flush()?;
-        }
-        Ok(())
     }
 
-    /// Removes the progress line from the terminal before other output.
-    fn clear(&self, io: &mut Io) -> Result<(), Failure> {
-        if self.shown {
-            write!(io.err, "\r\u{1b}[K")?;
-            io.err.flush()?;
-        }
-        Ok(())
-    }
-
-    fn summary(&self) -> String {
+    fn summary(&self, began: Instant) -> String {
         let found = match self.findings {
-            0 if self.beyond > 0 => "nothing broken inside the fault model".into(),
+            0 if self.outside_fault_model > 0 => "nothing broken inside the fault model".into(),
             0 => "no violation".into(),
             1 => "1 violation".into(),
-            more => format!("{} violations", grouped(more)),
+            more => format!("{} violations", HumanCount(more)),
         };
-        let (trials, simulated) = (grouped(self.trials), grouped(self.simulated.0 / 1_000_000));
-        let took = self.began.elapsed().as_secs_f64();
+        let (trials, simulated) =
+            (HumanCount(self.trials), HumanCount(self.simulated.0 / 1_000_000));
+        let seconds = began.elapsed().as_secs_f64();
         let mut text =
-            format!("{found} in {trials} schedules, {simulated} s simulated in {took:.1} s");
-        if self.beyond > 0 {
-            let beyond = grouped(self.beyond);
+            format!("{found} in {trials} schedules, {simulated} s simulated in {seconds:.1} s");
+        if self.outside_fault_model > 0 {
+            let beyond = HumanCount(self.outside_fault_model);
             text += &format!(
                 "\nIn {beyond} of them a property was broken outside the fault model; \
                  --property ID finds that"
             );
         }
         if self.stopped > 0 {
-            let stopped = grouped(self.stopped);
+            let stopped = HumanCount(self.stopped);
             text += &format!(
                 "\n{stopped} of them reached a limit of records or memory, and are judged up to there"
             );
         }
         text
     }
-}
-
-/// A number in groups of three digits: `1,000`.
-pub(super) fn grouped(number: u64) -> String {
-    let digits = number.to_string();
-    let mut grouped = String::new();
-    for (at, digit) in digits.chars().enumerate() {
-        if at > 0 && (digits.len() - at).is_multiple_of(3) {
-            grouped.push(',');
-        }
-        grouped.push(digit);
-    }
-    grouped
 }

@@ -3,13 +3,9 @@
 use std::fs;
 use std::io::Read;
 
-use super::args::Args;
-use super::{Failure, Io, stamp};
+use super::{Context, Failure, stamp};
 
-#[cfg(test)]
-use crate::crash::tests::PATTERNS;
-#[cfg(not(test))]
-use catalogue::ALL as PATTERNS;
+use catalogue::Catalogue;
 use run::entry::Entry;
 use run::syntax::shown;
 use scenario::link::{Link, LinkTarget, fragment};
@@ -26,21 +22,18 @@ pub struct Source {
     pub differs: bool,
 }
 
-/// The flag that selects a branch.
-pub const BRANCH: (&str, bool) = ("--branch", true);
-
 impl Source {
     /// The branch that the flag selects, or else the link; the trunk if neither does. If the link
     /// selects a branch that does not exist, this prints a warning and returns the trunk.
-    pub fn branch(&self, args: &Args, io: &mut Io) -> Result<BranchId, Failure> {
-        if let Some(branch) = self.named(args, BRANCH.0)? {
+    pub fn branch(&self, flag: Option<&str>, cx: &mut Context) -> Result<BranchId, Failure> {
+        if let Some(branch) = self.find_branch(flag)? {
             return Ok(branch);
         }
         let linked = self.moment.as_ref().and_then(|moment| moment.branch.as_deref());
         match linked.map(|word| self.scenario.find(word)) {
             Some(Ok(branch)) => Ok(branch),
             Some(Err(sentence)) => {
-                writeln!(io.err, "{}: {sentence}", self.name)?;
+                writeln!(cx.err, "{}: {sentence}", self.name)?;
                 Ok(BranchId::Trunk)
             }
             None => Ok(BranchId::Trunk),
@@ -48,14 +41,18 @@ impl Source {
     }
 
     /// The scenario of the branch that the flag or the link selects, and its name in messages.
-    pub fn chosen(&self, args: &Args, io: &mut Io) -> Result<(String, Scenario), Failure> {
-        let (name, scenario) = self.scenario(self.branch(args, io)?);
+    pub fn selected(
+        &self,
+        flag: Option<&str>,
+        cx: &mut Context,
+    ) -> Result<(String, Scenario), Failure> {
+        let (name, scenario) = self.scenario(self.branch(flag, cx)?);
         Ok((name, scenario.clone()))
     }
 
     /// The branch that a flag selects.
-    pub fn named(&self, args: &Args, flag: &str) -> Result<Option<BranchId>, Failure> {
-        let Some(word) = args.value(flag) else { return Ok(None) };
+    pub fn find_branch(&self, flag: Option<&str>) -> Result<Option<BranchId>, Failure> {
+        let Some(word) = flag else { return Ok(None) };
         let branch = self.scenario.find(word);
         Ok(Some(branch.map_err(|sentence| format!("{}: {sentence}", self.name))?))
     }
@@ -72,100 +69,118 @@ impl Source {
 }
 
 /// Reads a scenario from a file, a link, or `-`.
-pub fn read(argument: &str, io: &mut Io) -> Result<Source, Failure> {
+pub fn read(argument: &str, cx: &mut Context) -> Result<Source, Failure> {
     if is_link(argument) {
-        return open(argument, io);
+        return open(argument, cx);
     }
-    let scenario = read_first(argument, io)?.parse(argument)?;
+    let scenario = read_file(argument, cx.input, cx.catalogue)?;
     Ok(Source { name: shown(argument), scenario, moment: None, differs: false })
 }
 
+/// Reads a scenario from a file, or from `input` for `-`.
+pub fn read_file(
+    name: &str,
+    input: &mut dyn Read,
+    catalogue: &Catalogue,
+) -> Result<Scenario, String> {
+    read_first(name, input)?.parse(name, catalogue)
+}
+
 /// The text of a scenario. Golden files have one above the line ---, and the expected output below.
-fn read_first(argument: &str, io: &mut Io) -> Result<Part, Failure> {
+fn read_first(argument: &str, input: &mut dyn Read) -> Result<Section, String> {
     let text =
-        read_text(argument, io, limits::TEXT_BYTES as u64, "256 KiB, the limit for scenarios")?;
-    Ok(parts(&text).swap_remove(0))
+        read_text(argument, input, limits::TEXT_BYTES as u64, "256 KiB, the limit for scenarios")?;
+    Ok(sections(&text).swap_remove(0))
 }
 
 /// The text of a scenario, which may have names in place of values, and its name in messages.
-pub fn read_template(argument: &str, io: &mut Io) -> Result<(String, String), Failure> {
-    Ok((shown(argument), read_first(argument, io)?.text))
+pub fn read_template(argument: &str, cx: &mut Context) -> Result<(String, String), Failure> {
+    Ok((shown(argument), read_first(argument, cx.input)?.text))
 }
 
 /// The scenario for a search or an exploration: a given one, or one that is made for the pattern
 /// with this id. The safeguards in `--without` are off.
 pub fn subject(
     given: &str,
-    args: &Args,
-    io: &mut Io,
+    branch: Option<&str>,
+    without: &[String],
+    cx: &mut Context,
     of_pattern: impl FnOnce(&'static Entry) -> Result<Scenario, ScriptError>,
 ) -> Result<Scenario, Failure> {
-    let mut scenario = match PATTERNS.iter().find(|entry| entry.info.id == given) {
+    let mut scenario = match cx.catalogue.get(given) {
         // A pattern has no branches.
-        Some(_) if args.has(BRANCH.0) => {
-            return Err(format!("{given} is a pattern: {} needs a scenario", BRANCH.0).into());
+        Some(_) if branch.is_some() => {
+            return Err(format!("{given} is a pattern: --branch needs a scenario").into());
         }
         Some(entry) => of_pattern(entry).map_err(|error| format!("{given}: {error}"))?,
-        None => read(given, io)?.chosen(args, io)?.1,
+        None => read(given, cx)?.selected(branch, cx)?.1,
     };
-    for guard in args.value("--without").into_iter().flat_map(|list| list.split(',')) {
-        scenario.set_safeguard(guard, false)?;
+    for safeguard in without {
+        scenario.set_safeguard(safeguard, false)?;
     }
     Ok(scenario)
 }
 
 /// Opens a link, and warns of each of its runs that differs from the one that it was made with.
-pub fn open(address: &str, io: &mut Io) -> Result<Source, Failure> {
+pub fn open(address: &str, cx: &mut Context) -> Result<Source, Failure> {
     let fragment = fragment(address).unwrap_or(address);
     let Link { text, moment } = Link::decode(fragment).map_err(|error| error.to_string())?;
-    let scenario = parse(&text, "link", 0)?;
-    let first = stamp::of_first(&scenario, moment.as_ref());
-    for warning in first.iter().chain(&stamp::of_second(fragment, moment.as_ref())) {
-        writeln!(io.err, "link: warning: {warning}")?;
+    let scenario = parse(&text, "link", 0, cx.catalogue)?;
+    let _task = cx.progress.spinner("verifying the link");
+    let first = stamp::check_main_run(&scenario, moment.as_ref());
+    for warning in
+        first.iter().chain(&stamp::check_compared_run(fragment, moment.as_ref(), cx.catalogue))
+    {
+        writeln!(cx.err, "link: warning: {warning}")?;
     }
     Ok(Source { name: "link".into(), scenario, moment, differs: first.is_some() })
 }
 
 /// One of several scenarios in a file, and how many lines precede it.
-pub struct Part {
+pub struct Section {
     text: String,
-    before: u32,
+    line_offset: u32,
 }
 
 /// The longest batch that is read: some hundred thousand scenarios.
 const BATCH_BYTES: u64 = 64 << 20;
 
 /// Reads several scenarios from a file or `-`, with lines `---` between them.
-pub fn batch(argument: &str, io: &mut Io) -> Result<Vec<Part>, Failure> {
-    Ok(parts(&read_text(argument, io, BATCH_BYTES, "64 MiB, the limit for batches")?))
+pub fn batch(argument: &str, cx: &mut Context) -> Result<Vec<Section>, Failure> {
+    Ok(sections(&read_text(argument, cx.input, BATCH_BYTES, "64 MiB, the limit for batches")?))
 }
 
-/// The parts of a text between lines `---`; at least one.
-fn parts(text: &str) -> Vec<Part> {
-    let mut parts = vec![Part { text: String::new(), before: 0 }];
-    for (line, number) in text.lines().zip(1..) {
+/// The sections of a text between lines `---`; at least one.
+fn sections(text: &str) -> Vec<Section> {
+    let mut sections = vec![Section { text: String::new(), line_offset: 0 }];
+    for (line, line_number) in text.lines().zip(1..) {
         if line.trim_end() == "---" {
-            parts.push(Part { text: String::new(), before: number });
-        } else if let Some(part) = parts.last_mut() {
-            part.text += line;
-            part.text.push('\n');
+            sections.push(Section { text: String::new(), line_offset: line_number });
+        } else if let Some(section) = sections.last_mut() {
+            section.text += line;
+            section.text.push('\n');
         }
     }
-    parts
+    sections
 }
 
-impl Part {
+impl Section {
     /// Reads the scenario.
-    pub fn parse(&self, name: &str) -> Result<Scenario, Failure> {
-        parse(&self.text, name, self.before)
+    pub fn parse(&self, name: &str, catalogue: &Catalogue) -> Result<Scenario, String> {
+        parse(&self.text, name, self.line_offset, catalogue)
     }
 }
 
 /// Reads a scenario; errors have their position as `name:line:column`.
-pub fn parse(text: &str, name: &str, before: u32) -> Result<Scenario, Failure> {
-    Scenario::parse(text, PATTERNS).map_err(|error| {
-        let (line, column) = (error.line + before, error.column);
-        Failure::Message(format!("{name}:{line}:{column}: {}", error.message))
+pub fn parse(
+    text: &str,
+    name: &str,
+    line_offset: u32,
+    catalogue: &Catalogue,
+) -> Result<Scenario, String> {
+    Scenario::parse(text, catalogue.entries()).map_err(|error| {
+        let (line, column) = (error.line + line_offset, error.column);
+        format!("{name}:{line}:{column}: {}", error.message)
     })
 }
 
@@ -173,21 +188,26 @@ pub fn parse(text: &str, name: &str, before: u32) -> Result<Scenario, Failure> {
 const HISTORY_BYTES: u64 = 256 << 20;
 
 /// Reads a history of another system's clients from a file or `-`.
-pub fn read_history(argument: &str, io: &mut Io) -> Result<String, Failure> {
-    read_text(argument, io, HISTORY_BYTES, "256 MiB, the limit for histories")
+pub fn read_history(argument: &str, cx: &mut Context) -> Result<String, String> {
+    read_text(argument, cx.input, HISTORY_BYTES, "256 MiB, the limit for histories")
 }
 
 /// Reads a diagram, a Compose file or a trace from a file or `-`.
-pub fn read_architecture(argument: &str, io: &mut Io) -> Result<String, Failure> {
+pub fn read_architecture(argument: &str, cx: &mut Context) -> Result<String, String> {
     let bytes = import::limits::TRACE_BYTES as u64;
-    read_text(argument, io, bytes, "16 MiB, the limit for traces")
+    read_text(argument, cx.input, bytes, "16 MiB, the limit for traces")
 }
 
-/// The text of a file or of `-`, of so many bytes at most; `limit` says in words what that is.
-fn read_text(argument: &str, io: &mut Io, bytes: u64, limit: &str) -> Result<String, Failure> {
+/// The text of a file or of `-`, of at most `bytes` bytes; `limit` describes that size in the error.
+fn read_text(
+    argument: &str,
+    input: &mut dyn Read,
+    bytes: u64,
+    limit: &str,
+) -> Result<String, String> {
     let mut text = Vec::new();
     let read = if argument == "-" {
-        io.input.take(bytes + 1).read_to_end(&mut text)
+        input.take(bytes + 1).read_to_end(&mut text)
     } else {
         let file = fs::File::open(argument);
         let file = file.map_err(|error| format!("{argument} cannot be opened: {error}"))?;
@@ -195,9 +215,9 @@ fn read_text(argument: &str, io: &mut Io, bytes: u64, limit: &str) -> Result<Str
     };
     read.map_err(|error| format!("{argument} cannot be read: {error}"))?;
     if text.len() as u64 > bytes {
-        return Err(format!("{argument} is longer than {limit}").into());
+        return Err(format!("{argument} is longer than {limit}"));
     }
-    String::from_utf8(text).map_err(|_| format!("{argument} is not text").into())
+    String::from_utf8(text).map_err(|_| format!("{argument} is not text"))
 }
 
 /// What messages call the scenario in an argument.
@@ -207,6 +227,6 @@ pub fn name(argument: &str) -> String {
 
 /// Whether the argument is an address or its fragment. For a file whose name looks like one, write
 /// `./#1`.
-fn is_link(argument: &str) -> bool {
+pub fn is_link(argument: &str) -> bool {
     argument.starts_with('#') || argument.contains("://")
 }

@@ -1,136 +1,166 @@
 //! The commands `check` and `digest`: the results of runs, in a line or two for each.
 
 use std::io::Write;
+use std::ops::ControlFlow;
 
-use super::run::{self, RECORDS, UNTIL};
-use crate::args::{Args, JSON};
-use crate::parallel::{self, Enough};
-use crate::source::{self, Part, Source};
-use crate::{Command, Failure, Io, Outcome, crash, report};
+use super::run;
+use crate::flags::RecordLimit;
+use crate::parallel;
+use crate::progress::Task;
+use crate::source::{self, Section, Source};
+use crate::{Context, Exit, Failure, crash, report};
 use ::run::Sim;
 use ::run::assessment::{Assessment, PropertyResult, count};
 use ::run::syntax::shown;
 use export::{Goal, json, jsonl};
 use scenario::{BranchId, Ending, Scenario};
 
-pub const CHECK: Command = Command {
-    name: "check",
-    usage: "check FILE|LINK|- ... [--live] [--strict] [--branch NAME] [--until END]\n       \
-            [--records N] [--json]",
-    summary: "Runs scenarios and prints which properties are violated, and why.",
-    help: "\
-Runs all scenarios with all their branches, on all cores, even if one of them fails. It prints each
-property that applies and does not hold, and then how many there are of each result. A property whose
-subject never occurred is not exercised, and does not count as holding.
+/// Runs scenarios and prints which properties are violated, and why
+#[derive(clap::Args)]
+#[command(long_about = CHECK_DESCRIPTION, after_help = CHECK_NOTES)]
+pub struct CheckArgs {
+    /// One or more scenarios to check
+    #[arg(value_name = "FILE|LINK|-", required = true)]
+    scenarios: Vec<String>,
+    /// Also fails if a liveness property is stuck: enough nodes and links work, and its time bound
+    /// has passed; or if the run does not end as the scenario expects. Without this flag, both are
+    /// only printed
+    #[arg(long)]
+    live: bool,
+    /// Also fails if a property is broken outside the fault model, or an action has no effect: a
+    /// restart of a node that is not down, a message that is not in flight, a time after the end;
+    /// or if a promise that the scenario itself declares is not exercised. Without this flag, they
+    /// are only printed
+    #[arg(long)]
+    strict: bool,
+    /// Checks only this branch; the name of the scenario itself is trunk
+    #[arg(long, value_name = "NAME")]
+    branch: Option<String>,
+    /// Ends the runs there, as in `faultline run`
+    #[arg(long, value_name = "END")]
+    until: Option<String>,
+    #[command(flatten)]
+    limit: RecordLimit,
+    /// Prints a JSON object per line for each run
+    #[arg(long)]
+    json: bool,
+}
 
-  --live         also fails if something that should happen is stuck: enough nodes and links work,
-                 and the time that it may take has passed; or if the run does not end as the scenario
-                 expects. Without this flag, both are only printed
-  --strict       also fails if a property is broken outside the fault model, or an action has no
-                 effect: a restart of a node that is not down, a message that is not in flight, a time
-                 after the end; or if a promise that the scenario itself declares is not exercised.
-                 Without this flag, they are only printed
-  --branch NAME  checks only this branch; the name of the scenario itself is trunk
-  --until END    ends the runs there, as in `faultline run`
-  --records N    stops the runs after so many records instead of at the usual limit
-  --json         prints an object per line for each run:
-                 {\"type\":\"check\",\"file\",\"branch\":name or null,\"passed\",\"at\",\"records\",\"engine\",
-                  \"digest\",\"awaited\":condition or null,\"reached\":id or null,
-                  \"remarks\":[text],\"idle\":[{\"at\",\"action\",\"why\"}],
-                  \"properties\":[{\"id\",\"name\",\"source\",\"standing\",\"why\",\"at\",\"record\",\"blame\",
-                                 \"result\",\"reason\",\"nodes\"}]}
-                 The result is holds, not exercised, not applicable, pending, known limitation,
-                 outside the fault model, stuck or violated
+const CHECK_DESCRIPTION: &str = "
+Runs all scenarios with all their branches, on all cores, even if one of them fails. It prints
+each property that applies and does not hold, and then how many there are of each result. A
+property whose subject never occurred is not exercised, and does not count as holding.";
 
-The exit status is 1 if a run fails, and 2 if a scenario cannot be run, or not to its end because of
-a limit of records or memory. Such a run is judged up to there.
-",
-    flags: &[("--live", false), ("--strict", false), source::BRANCH, UNTIL, RECORDS, JSON],
-    run: check,
-};
+const CHECK_NOTES: &str = r#"
+The exit status is 1 if a run fails, and 2 if a scenario cannot be run, or not to its end
+because of a limit of records or memory. Such a run is checked up to there.
 
-pub const DIGEST: Command = Command {
-    name: "digest",
-    usage: "digest FILE|LINK|- ... [--branch NAME] [--records N] [--json]\n       \
-            faultline digest --batch FILE|- [--records N] [--json]",
-    summary: "Prints a digest of each run, to find out whether runs are the same.",
-    help: "\
-The digest covers all records up to the end of the run. It has 16 hexadecimal digits.
+JSON output:
 
-  --branch NAME  runs this branch instead of the trunk
-  --batch        reads several scenarios from one file, with lines --- between them
-  --records N    stops the runs after so many records instead of at the usual limit
-  --json         prints an object per line for each run:
-                 {\"type\":\"digest\",\"file\",\"branch\":name or null,\"at\",\"records\",\"engine\",\"digest\"}
-",
-    flags: &[source::BRANCH, ("--batch", false), RECORDS, JSON],
-    run: digest,
-};
+    {"type":"check","file","branch":name or null,"passed","at","records","engine","digest",
+     "awaited":condition or null,"reached":id or null,"remarks":[text],
+     "idle":[{"at","action","why"}],
+     "properties":[{"id","name","source","standing","why","at","record","blame","result",
+                    "reason","nodes"}]}
 
-fn check(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
-    let (mut verdict, mut refused) = (Outcome::Passed, false);
-    // After an error, the other scenarios are checked all the same, so that a build server reports all
-    // errors at once.
-    let mut refuse = |failure: Failure, io: &mut Io| match failure {
+The result is holds, not exercised, not applicable, pending, known limitation, outside the fault
+model, stuck or violated."#;
+
+/// Prints a digest of each run, to find out whether runs are the same
+#[derive(clap::Args)]
+#[command(long_about = DIGEST_DESCRIPTION, after_help = DIGEST_NOTES)]
+pub struct DigestArgs {
+    /// One or more scenarios, or one file with --batch
+    #[arg(value_name = "FILE|LINK|-", required = true)]
+    scenarios: Vec<String>,
+    /// Runs this branch instead of the trunk
+    #[arg(long, value_name = "NAME")]
+    branch: Option<String>,
+    /// Reads several scenarios from one file, with lines --- between them
+    #[arg(long, conflicts_with = "branch")]
+    batch: bool,
+    #[command(flatten)]
+    limit: RecordLimit,
+    /// Prints a JSON object per line for each run
+    #[arg(long)]
+    json: bool,
+}
+
+const DIGEST_DESCRIPTION: &str = "
+The digest covers all records up to the end of the run. It has 16 hexadecimal digits.";
+
+const DIGEST_NOTES: &str = r#"
+JSON output:
+
+    {"type":"digest","file","branch":name or null,"at","records","engine","digest"}"#;
+
+pub fn check(args: &CheckArgs, cx: &mut Context) -> Result<Exit, Failure> {
+    let (mut exit, mut has_errors) = (Exit::Passed, false);
+    // After an error, the other scenarios are still checked, so that CI reports all errors in one run.
+    let mut report_error = |failure: Failure, cx: &mut Context| match failure {
         Failure::Message(sentence) => {
-            refused = true;
-            Ok(writeln!(io.err, "{}", shown(&sentence))?)
+            has_errors = true;
+            Ok(writeln!(cx.err, "{}", shown(&sentence))?)
         }
         failure => Err(failure),
     };
     let mut sources = Vec::new();
-    for argument in args.some("a scenario to check")? {
-        match source::read(argument, io).and_then(|it| Ok((branches(&it, args)?, it))) {
+    for argument in &args.scenarios {
+        match source::read(argument, cx).and_then(|it| Ok((branches(&it, args)?, it))) {
             Ok(source) => sources.push(source),
-            Err(failure) => refuse(failure, io)?,
+            Err(failure) => report_error(failure, cx)?,
         }
     }
     let runs = sources.iter().flat_map(|(ids, source)| ids.iter().map(move |id| (source, *id)));
+    let runs: Vec<_> = runs.collect();
+    let task = cx.progress.bar("checking", runs.len() as u64, "runs");
     let check = |(source, branch): &(&Source, BranchId), out: &mut Vec<u8>| {
         let name = || source.scenario(*branch).0;
-        let check = crash::guard(name, || Check::of(source, *branch, args))?;
+        let check = crash::guard(name, || Check::of(source, *branch, args, &task))?;
         let passed = crash::guard(name, || check.report(args, out))?;
         check.stopped.map_or(Ok(passed), |sentence| Err(sentence.into()))
     };
-    in_parallel(&runs.collect::<Vec<_>>(), check, |out, passed| {
-        io.out.write_all(out)?;
+    in_parallel(&runs, &task, check, |out, passed| {
+        cx.out.write_all(out)?;
         match passed {
             Ok(true) => Ok(()),
             Ok(false) => {
-                verdict = Outcome::Failed;
+                exit = Exit::Failed;
                 Ok(())
             }
-            Err(failure) => refuse(failure, io),
+            Err(failure) => report_error(failure, cx),
         }
     })?;
-    if refused { Err(Failure::Reported) } else { Ok(verdict) }
+    if has_errors { Err(Failure::Reported) } else { Ok(exit) }
 }
 
 /// The branch that the flag selects, or else all branches.
-fn branches(source: &Source, args: &Args) -> Result<Vec<BranchId>, Failure> {
-    let named = source.named(args, source::BRANCH.0)?;
+fn branches(source: &Source, args: &CheckArgs) -> Result<Vec<BranchId>, Failure> {
+    let named = source.find_branch(args.branch.as_deref())?;
     Ok(named.map_or_else(|| source.scenario.branch_ids().collect(), |branch| vec![branch]))
 }
 
 /// Runs scenarios on all cores. `report` gets what each has printed, and its result, in their order.
 fn in_parallel<S: Sync, T: Send>(
     scenarios: &[S],
+    task: &Task,
     run: impl Fn(&S, &mut Vec<u8>) -> Result<T, Failure> + Sync,
     mut report: impl FnMut(&[u8], Result<T, Failure>) -> Result<(), Failure>,
 ) -> Result<(), Failure> {
-    let run = |number: u64| {
+    let run = |index: u64| {
         let mut out = Vec::new();
-        let result = run(&scenarios[number as usize], &mut out);
+        let result = run(&scenarios[index as usize], &mut out);
+        task.advance();
         (out, result)
     };
     parallel::for_each(0..scenarios.len() as u64, parallel::cores(), run, |(out, result)| {
-        report(&out, result).map(|()| Enough::No)
+        report(&out, result).map(|()| ControlFlow::Continue(()))
     })
 }
 
 /// A run that was checked.
 struct Check<'a> {
-    run: Named<'a>,
+    run: NamedRun<'a>,
     sim: Box<dyn Sim>,
     properties: Vec<Assessment>,
     goal: Option<Goal>,
@@ -138,39 +168,44 @@ struct Check<'a> {
     ending: Option<String>,
     /// Why the run was stopped before its end, if it was.
     stopped: Option<String>,
-    /// Whether nothing fails in what was run.
+    /// Whether the run passed, as far as it got.
     passed: bool,
 }
 
 impl<'a> Check<'a> {
-    fn of(source: &'a Source, branch: BranchId, args: &Args) -> Result<Check<'a>, Failure> {
-        let run = Named::of(source, branch);
+    fn of(
+        source: &'a Source,
+        branch: BranchId,
+        args: &CheckArgs,
+        task: &Task,
+    ) -> Result<Check<'a>, Failure> {
+        let run = NamedRun::of(source, branch);
         let (name, scenario) = (&run.name, run.scenario);
-        let end = run::end(args, UNTIL.0, scenario)?;
-        let mut sim = run::start(args, scenario, name, end.goal.is_none())?;
-        let ending = end.reach(sim.as_mut());
+        let end = run::end("--until", args.until.as_deref(), scenario)?;
+        let mut sim = run::start(args.limit, scenario, name, end.goal.is_none())?;
+        let ending = run::reach(&end, sim.as_mut(), task);
         let properties = sim.assess();
         let has = |result| count(&properties, result) > 0;
-        let late = ending == Ok(Ending::Missed) || properties.iter().any(Assessment::is_stuck);
+        let fails_live =
+            ending == Ok(Ending::Missed) || properties.iter().any(Assessment::is_stuck);
         let built_in = (scenario.pattern.properties)(&Default::default());
         let is_declared = |it: &&Assessment| built_in.iter().all(|(id, _)| *id != it.property.id);
         let mut promises = properties.iter().filter(is_declared);
-        let doubtful = has(PropertyResult::OutsideFaultModel)
+        let fails_strict = has(PropertyResult::OutsideFaultModel)
             || promises.any(|it| it.result == PropertyResult::NotExercised)
             || !report::idle(sim.as_ref(), scenario).is_empty();
-        let fails = has(PropertyResult::Violated)
-            || late && args.has("--live")
-            || doubtful && args.has("--strict");
+        let fails =
+            has(PropertyResult::Violated) || fails_live && args.live || fails_strict && args.strict;
         let goal = Goal::of(scenario, &end, ending.as_ref().ok());
-        let stopped = ending.as_ref().err().map(|reason| run::stopped(name, reason));
+        let stopped = ending.as_ref().err().map(|reason| run::limit_error(name, reason));
         let ending = ending.ok().and_then(|ending| report::ending(scenario, &end, &ending));
         Ok(Check { run, sim, properties, goal, ending, stopped, passed: !fails })
     }
 
     /// Prints the result, and returns whether the run passed.
-    fn report(&self, args: &Args, out: &mut dyn Write) -> Result<bool, Failure> {
-        if args.has(JSON.0) {
-            self.tell_json(out)?;
+    fn report(&self, args: &CheckArgs, out: &mut dyn Write) -> Result<bool, Failure> {
+        if args.json {
+            self.write_json(out)?;
             return Ok(self.passed);
         }
         let (name, now) = (&self.run.name, self.sim.now());
@@ -178,8 +213,8 @@ impl<'a> Check<'a> {
             writeln!(out, "{name}: {ending} at {now}")?;
         }
         let (sim, scenario) = (self.sim.as_ref(), self.run.scenario);
-        let quiet = [PropertyResult::Holds, PropertyResult::NotApplicable];
-        let results = self.properties.iter().filter(|it| !quiet.contains(&it.result));
+        let unreported = [PropertyResult::Holds, PropertyResult::NotApplicable];
+        let results = self.properties.iter().filter(|it| !unreported.contains(&it.result));
         let results = results.map(|it| report::named_result(it, sim, scenario));
         for line in report::remarks(sim).chain(results).chain(report::idle(sim, scenario)) {
             writeln!(out, "{name}: {line}")?;
@@ -190,7 +225,7 @@ impl<'a> Check<'a> {
         Ok(self.passed)
     }
 
-    fn tell_json(&self, out: &mut dyn Write) -> Result<(), Failure> {
+    fn write_json(&self, out: &mut dyn Write) -> Result<(), Failure> {
         json::object(out, |row| {
             row.text("type", "check")?;
             self.run.write(row)?;
@@ -208,7 +243,7 @@ impl<'a> Check<'a> {
 }
 
 /// A branch of a scenario, and where it comes from.
-struct Named<'a> {
+struct NamedRun<'a> {
     /// Its name in messages.
     name: String,
     file: &'a str,
@@ -216,14 +251,14 @@ struct Named<'a> {
     scenario: &'a Scenario,
 }
 
-impl<'a> Named<'a> {
-    fn of(source: &'a Source, branch: BranchId) -> Named<'a> {
+impl<'a> NamedRun<'a> {
+    fn of(source: &'a Source, branch: BranchId) -> NamedRun<'a> {
         let (name, scenario) = source.scenario(branch);
         let branch = match branch {
             BranchId::Trunk => None,
             BranchId::Branch(_) => Some(source.scenario.branch_name(branch).to_string()),
         };
-        Named { name, file: &source.name, branch, scenario }
+        NamedRun { name, file: &source.name, branch, scenario }
     }
 
     fn write(&self, row: &mut json::Object) -> std::io::Result<()> {
@@ -232,45 +267,60 @@ impl<'a> Named<'a> {
     }
 }
 
-fn digest(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
-    if args.has("--batch") {
-        return batch(args, io);
+pub fn digest(args: &DigestArgs, cx: &mut Context) -> Result<Exit, Failure> {
+    if args.batch {
+        return batch(args, cx);
     }
     let mut sources = Vec::new();
-    for argument in args.some("a scenario")? {
-        let source = source::read(argument, io)?;
-        sources.push((source.branch(args, io)?, source));
+    for argument in &args.scenarios {
+        let source = source::read(argument, cx)?;
+        sources.push((source.branch(args.branch.as_deref(), cx)?, source));
     }
+    let task = cx.progress.bar("running", sources.len() as u64, "scenarios");
     let digest = |(branch, source): &(BranchId, Source), out: &mut Vec<u8>| {
-        print_digest(&Named::of(source, *branch), args, out)
+        print_digest(&NamedRun::of(source, *branch), args, &task, out)
     };
-    in_parallel(&sources, digest, |out, result| result.and_then(|()| print_now(out, io)))?;
-    Ok(Outcome::Passed)
+    in_parallel(&sources, &task, digest, |out, result| result.and_then(|()| print_now(out, cx)))?;
+    Ok(Exit::Passed)
 }
 
-fn batch(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
-    if args.has(source::BRANCH.0) {
-        return Err("The flags --batch and --branch do not go together".to_string().into());
-    }
-    let file = args.one("a file with scenarios, or -")?;
-    let digest = |part: &Part, out: &mut Vec<u8>| {
-        let scenario = &part.parse(file)?;
-        print_digest(&Named { name: file.into(), file, branch: None, scenario }, args, out)
+fn batch(args: &DigestArgs, cx: &mut Context) -> Result<Exit, Failure> {
+    let [file] = args.scenarios.as_slice() else {
+        return Err("--batch reads only one file".to_string().into());
     };
-    let parts = source::batch(file, io)?;
-    in_parallel(&parts, digest, |out, result| result.and_then(|()| print_now(out, io)))?;
-    Ok(Outcome::Passed)
+    let sections = source::batch(file, cx)?;
+    let task = cx.progress.bar("running", sections.len() as u64, "scenarios");
+    let catalogue = cx.catalogue;
+    let digest = |section: &Section, out: &mut Vec<u8>| {
+        let scenario = &section.parse(file, catalogue)?;
+        print_digest(
+            &NamedRun { name: file.into(), file, branch: None, scenario },
+            args,
+            &task,
+            out,
+        )
+    };
+    in_parallel(&sections, &task, digest, |out, result| result.and_then(|()| print_now(out, cx)))?;
+    Ok(Exit::Passed)
 }
 
 /// Prints a digest; fails if the reader has closed the output, so that no more are computed.
-fn print_now(digest: &[u8], io: &mut Io) -> Result<(), Failure> {
-    io.out.write_all(digest)?;
-    Ok(io.out.flush()?)
+fn print_now(digest: &[u8], cx: &mut Context) -> Result<(), Failure> {
+    cx.out.write_all(digest)?;
+    Ok(cx.out.flush()?)
 }
 
-fn print_digest(run: &Named, args: &Args, out: &mut dyn Write) -> Result<(), Failure> {
-    let sim = crash::guard(|| run.name.clone(), || run::ended(args, run.scenario, &run.name))?;
-    if !args.has(JSON.0) {
+fn print_digest(
+    run: &NamedRun,
+    args: &DigestArgs,
+    task: &Task,
+    out: &mut dyn Write,
+) -> Result<(), Failure> {
+    let sim = crash::guard(
+        || run.name.clone(),
+        || run::run_to_end(args.limit, run.scenario, &run.name, task),
+    )?;
+    if !args.json {
         return Ok(writeln!(out, "{:016x}", sim.digest())?);
     }
     json::object(out, |row| {

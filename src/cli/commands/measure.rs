@@ -1,86 +1,98 @@
 //! The command `measure`: a table that compares patterns by measurements.
 
 use std::io::{self, Write};
+use std::ops::ControlFlow;
 
-use crate::args::{Args, JSON};
-use crate::parallel::{Enough, cores, for_each};
-use crate::{Command, Failure, Io, Outcome};
+use crate::parallel::{cores, for_each};
+use crate::{Context, Exit, Failure, flags};
 use compare::measured::{Column, Measurement, RUNS, Summary, TABLES, Table, Unit};
 use export::json;
 use run::entry::Entry;
-use run::syntax::there_is_no;
 
-pub const MEASURE: Command = Command {
-    name: "measure",
-    usage: "measure elections|consensus|transactions|sagas [--runs N] [--json]",
-    summary: "Compares patterns by measurements, in a table.",
-    help: "\
-All patterns of a table have the same cluster size and timeouts, and meet the same faults. A cell
-summarises runs with different seeds and fault times: it has their median and range, or says in how many
-of them something happened. Below the table, each column is explained, and a sentence sums up the cells.
-The page has the same tables in its gallery.
+/// Compares patterns by measurements, in a table
+#[derive(clap::Args)]
+#[command(long_about = DESCRIPTION, after_help = NOTES)]
+pub struct Args {
+    /// A table
+    #[arg(value_parser = flags::one_of(TABLES, |table| table.id))]
+    table: &'static Table,
+    /// The number of runs for each cell
+    #[arg(long, value_name = "N", value_parser = flags::number, default_value_t = RUNS)]
+    runs: u32,
+    /// Prints a JSON object per cell
+    #[arg(long)]
+    json: bool,
+}
 
-  --runs N  measures so many runs for each cell instead of 200
-  --json    prints an object per cell:
-            {\"pattern\",\"column\",\"value\",\"unit\",\"scenario\",\"title\",\"help\",\"text\",\"runs\",\"occurred\",
-             \"min\",\"max\",\"conclusion\"}
-            The column is a name that stays, and the title is what the table shows. Value, min and max
-            are of the runs in which what is measured occurred, and null if it never did. The value is
-            their median, and the scenario is that of its run. Times are in microseconds. The conclusion
-            is that of the whole table
-",
-    flags: &[("--runs", true), JSON],
-    run: measure,
-};
+const DESCRIPTION: &str = "
+All patterns of a table have the same cluster size and timeouts, and meet the same faults. A
+cell summarises runs with different seeds and fault times: it has their median and range, or
+says in how many of them something happened. Below the table, each column is explained, and a
+sentence sums up the cells. The page has the same tables in its gallery.";
+
+const NOTES: &str = r#"
+JSON output:
+
+    {"pattern","column","value","unit","scenario","title","help","text","runs","occurred",
+     "min","max","conclusion"}
+
+The column is a stable name, and the title is what the table shows. Value, min and max are of
+the runs in which the measured event occurred, and null if it never did. The value is their
+median, and the scenario is that of its run. Times are in microseconds. The conclusion is that
+of the whole table."#;
 
 /// The width of the text below the table.
 const WIDTH: usize = 100;
 
-fn measure(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
-    let id = args.one("elections, consensus, transactions or sagas")?;
-    let Some(table) = TABLES.iter().find(|table| table.id == id) else {
-        return Err(there_is_no("table", id, TABLES.iter().map(|table| table.id)).into());
-    };
-    let runs = args.number("--runs")?.unwrap_or(RUNS);
+pub fn measure(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
+    let Args { table, runs, .. } = *args;
     if runs == 0 {
         return Err("A cell needs at least one run".to_string().into());
     }
-    let rows: Vec<&Entry> = catalogue::ALL.iter().copied().filter(|it| (table.has)(it)).collect();
+    let rows: Vec<&Entry> =
+        cx.catalogue.entries().iter().copied().filter(|it| (table.has)(it)).collect();
+    if rows.is_empty() {
+        return Err(format!("This program has no pattern for the table {}", table.id).into());
+    }
     let cells: Vec<(&Entry, &Column)> =
         rows.iter().flat_map(|row| table.columns.iter().map(move |it| (*row, it))).collect();
+    let task = cx.progress.bar("measuring", cells.len() as u64 * u64::from(runs), "runs");
     let work = |cell: u64| {
         let (row, column) = cells[cell as usize];
-        column.begin(row).with_runs(runs).finish()
+        let mut cell = column.begin(row).with_runs(runs);
+        loop {
+            let measurement = cell.measure_next()?;
+            task.advance();
+            if let Some(measurement) = measurement {
+                return Ok::<_, String>((cell.summary(), measurement));
+            }
+        }
     };
     let (mut summaries, mut measurements) = (Vec::new(), Vec::new());
     for_each(0..cells.len() as u64, cores(), work, |measured| {
         let (summary, measurement) = measured?;
         summaries.push(summary);
         measurements.push(measurement);
-        Ok(Enough::No)
+        Ok(ControlFlow::Continue(()))
     })?;
     let conclusion = table.conclusion(&rows, &summaries).unwrap_or_default();
-    if args.has(JSON.0) {
+    if args.json {
         for (cell, measured) in cells.into_iter().zip(summaries.iter().zip(&measurements)) {
-            write_json(cell, measured, &conclusion, io.out)?;
+            write_json(cell, measured, &conclusion, cx.out)?;
         }
     } else {
-        writeln!(io.out, "{}\n\n{}\n", table.name, wrapped(table.summary, ""))?;
-        write_grid(table, &rows, &summaries, io.out)?;
+        writeln!(cx.out, "{}\n\n{}\n", table.name, wrap(table.summary, ""))?;
+        write_grid(table, &rows, &summaries, cx.out)?;
         writeln!(
-            io.out,
+            cx.out,
             "\nTimes and numbers are medians of {runs} runs, with their range below them.\n"
         )?;
         for column in table.columns {
-            writeln!(
-                io.out,
-                "{}",
-                wrapped(&format!("{}: {}.", column.title(), column.help), "  ")
-            )?;
+            writeln!(cx.out, "{}", wrap(&format!("{}: {}.", column.title(), column.help), "  "))?;
         }
-        writeln!(io.out, "\n{}", wrapped(&conclusion, ""))?;
+        writeln!(cx.out, "\n{}", wrap(&conclusion, ""))?;
     }
-    Ok(Outcome::Passed)
+    Ok(Exit::Passed)
 }
 
 fn write_json(
@@ -119,8 +131,8 @@ fn write_grid(
         [first.to_string()].into_iter().chain(rest).collect()
     };
     let mut lines = vec![
-        line("", &|_, column| halves(column.title()).0.into()),
-        line("Pattern", &|_, column| halves(column.title()).1.into()),
+        line("", &|_, column| split_title(column.title()).0.into()),
+        line("Pattern", &|_, column| split_title(column.title()).1.into()),
     ];
     for (row, cells) in rows.iter().zip(cells.chunks(table.columns.len())) {
         lines.push(line(row.info.name, &|index, column| column.headline(&cells[index])));
@@ -138,14 +150,14 @@ fn write_grid(
 }
 
 /// A title in two lines of about the same length.
-fn halves(title: &str) -> (&str, &str) {
+fn split_title(title: &str) -> (&str, &str) {
     let spaces = title.match_indices(' ').map(|(at, _)| at);
     let middle = spaces.min_by_key(|at| at.abs_diff(title.len() / 2));
     middle.map_or(("", title), |at| (&title[..at], &title[at + 1..]))
 }
 
 /// A paragraph in lines of limited width, of which all but the first are indented.
-fn wrapped(text: &str, indent: &str) -> String {
+fn wrap(text: &str, indent: &str) -> String {
     let mut lines: Vec<String> = Vec::new();
     for word in text.split(' ') {
         match lines.last_mut() {

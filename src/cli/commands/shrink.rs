@@ -1,107 +1,106 @@
 //! The command `shrink`, and the output of shrunk scenarios: a scenario file in which everything
 //! else is a comment. The link is a comment too, because its fragment begins with `#`.
 
-use std::io::IsTerminal;
-
-use crate::args::Args;
-use crate::source::{self, BRANCH};
-use crate::{Command, Failure, Io, Outcome, crash};
+use crate::flags::{self, BaseUrl};
+use crate::{Context, Exit, Failure, crash, source};
 use scenario::Scenario;
 use scenario::link::Link;
 use search::shrink::Shrink;
 use search::violation::{Judgement, judge};
 
-pub const SHRINK: Command = Command {
-    name: "shrink",
-    usage: "shrink FILE|LINK|- [--branch NAME] [--property ID] [--attempts N] [--base URL]",
-    summary: "Shrinks a scenario that violates a property.",
-    help: "\
-Removes actions, nodes and settings, rounds times, and tries other seeds, as long as the same
-property is violated. Prints the smallest scenario and its link, as a file that can be run.
+/// Shrinks a scenario that violates a property
+#[derive(clap::Args)]
+#[command(long_about = DESCRIPTION)]
+pub struct Args {
+    /// A scenario to shrink
+    #[arg(value_name = "FILE|LINK|-")]
+    scenario: String,
+    /// Shrinks this branch instead of the trunk
+    #[arg(long, value_name = "NAME")]
+    branch: Option<String>,
+    /// The property that has to be violated; default: the first one that is
+    #[arg(long, value_name = "ID")]
+    property: Option<String>,
+    /// Tries at most N scenarios
+    #[arg(long, value_name = "N", value_parser = flags::number)]
+    attempts: Option<u32>,
+    #[command(flatten)]
+    base: BaseUrl,
+}
 
-  --branch NAME  shrinks this branch instead of the trunk
-  --property ID  the property that has to be violated; default: the first one that is
-  --attempts N   tries at most N scenarios
-  --base URL     the address of the page, for the link
-",
-    flags: &[BRANCH, ("--property", true), ("--attempts", true), ("--base", true)],
-    run: shrink,
-};
+const DESCRIPTION: &str = "
+Removes actions, nodes and settings, rounds times, and tries other seeds, as long as the same
+property is violated. Prints the smallest scenario and its link, as a file that can be run.";
 
 /// A shrunk scenario.
-pub struct Smallest {
+pub struct Shrunk {
     /// The scenario.
     pub scenario: Scenario,
     /// How many scenarios were tried.
     pub attempts: u32,
 }
 
-/// Shrinks a scenario that violates a property, with at most so many attempts.
-pub fn of(
+/// Shrinks a scenario that violates a property, in at most `attempts` attempts.
+pub fn minimize(
     scenario: &Scenario,
     property: &str,
-    attempts: u32,
-    io: &mut Io,
-) -> Result<Smallest, Failure> {
+    attempts: Option<u32>,
+    cx: &Context,
+) -> Result<Shrunk, Failure> {
     let mut shrink = Shrink::new(scenario, property)?;
-    if attempts != u32::MAX {
+    if let Some(attempts) = attempts.filter(|it| *it != u32::MAX) {
         shrink = shrink.limited_to(attempts);
     }
-    let shown = std::io::stderr().is_terminal();
+    let task = cx.progress.spinner("shrinking");
     let mut attempts = 0;
     let name = || format!("{}, while shrinking a violation of {property}", scenario.info().id);
     while let Some(progress) = crash::guard(name, || Ok::<_, Failure>(shrink.next()))? {
         attempts = progress.attempts;
-        if shown && (progress.smaller || attempts.is_multiple_of(100)) {
-            write!(io.err, "\r\u{1b}[Kshrinking: {} actions left", progress.actions)?;
-            io.err.flush()?;
-        }
+        task.detail(|| format!("{attempts} attempts, {} actions left", progress.actions));
     }
-    if shown {
-        write!(io.err, "\r\u{1b}[K")?;
-    }
-    Ok(Smallest { scenario: shrink.best(), attempts })
+    Ok(Shrunk { scenario: shrink.best(), attempts })
 }
 
-impl Smallest {
+impl Shrunk {
     /// Prints the scenario, and how it differs from the original.
-    pub fn print(&self, of: &Scenario, args: &Args, io: &mut Io) -> Result<(), Failure> {
-        let (before, after) = (of.setup.actions.len(), self.scenario.setup.actions.len());
+    pub fn print(
+        &self,
+        original: &Scenario,
+        base: &BaseUrl,
+        cx: &mut Context,
+    ) -> Result<(), Failure> {
+        let (before, after) = (original.setup.actions.len(), self.scenario.setup.actions.len());
         let attempts = self.attempts;
-        writeln!(io.out, "# Shrunk from {before} actions to {after} in {attempts} attempts.")?;
-        print(&self.scenario, args, io)
+        writeln!(cx.out, "# Shrunk from {before} actions to {after} in {attempts} attempts.")?;
+        print(&self.scenario, base, cx)
     }
 }
 
 /// Prints a scenario and its link.
-pub fn print(scenario: &Scenario, args: &Args, io: &mut Io) -> Result<(), Failure> {
+pub fn print(scenario: &Scenario, base: &BaseUrl, cx: &mut Context) -> Result<(), Failure> {
     let text = scenario.to_text();
-    write!(io.out, "{text}")?;
+    write!(cx.out, "{text}")?;
     let fragment = Link { text, moment: None }.encode().map_err(|error| error.to_string())?;
-    match args.value("--base") {
-        None => writeln!(io.out, "{fragment}")?,
-        Some(base) => writeln!(io.out, "# {base}{fragment}")?,
+    match &base.base {
+        None => writeln!(cx.out, "{fragment}")?,
+        Some(base) => writeln!(cx.out, "# {base}{fragment}")?,
     }
     Ok(())
 }
 
-fn shrink(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
-    let attempts = match args.value("--attempts") {
-        None => u32::MAX,
-        Some(text) => text.parse().map_err(|_| format!("--attempts: “{text}” is not a number"))?,
-    };
-    let source = source::read(args.one("a scenario to shrink")?, io)?;
-    let (name, scenario) = source.chosen(args, io)?;
-    let property = match args.value("--property") {
-        Some(id) => id.to_string(),
+pub fn shrink(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
+    let source = source::read(&args.scenario, cx)?;
+    let (name, scenario) = source.selected(args.branch.as_deref(), cx)?;
+    let property = match &args.property {
+        Some(id) => id.clone(),
         None => {
+            let _task = cx.progress.spinner("running");
             let Judgement { violations, beyond, .. } = judge(&scenario, None);
             match violations.first() {
                 Some(first) => first.property.into(),
                 None if beyond => {
                     return Err(format!(
-                        "{name}: a property is violated only after a fault that the pattern does not claim to \
-                         survive: name it with --property"
+                        "{name}: a property is violated only outside the fault model: name it with --property"
                     )
                     .into());
                 }
@@ -109,8 +108,8 @@ fn shrink(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
             }
         }
     };
-    let smallest = of(&scenario, &property, attempts, io)?;
-    writeln!(io.out, "# {property} is violated.")?;
-    smallest.print(&scenario, args, io)?;
-    Ok(Outcome::Passed)
+    let shrunk = minimize(&scenario, &property, args.attempts, cx)?;
+    writeln!(cx.out, "# {property} is violated.")?;
+    shrunk.print(&scenario, &args.base, cx)?;
+    Ok(Exit::Passed)
 }

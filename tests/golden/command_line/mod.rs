@@ -1,14 +1,18 @@
 //! The command line as users, scripts and build servers use it.
 
+mod arguments;
 mod check;
 mod check_history;
 mod commands;
 mod compare;
 mod explore;
+mod help;
 mod idle;
 mod import;
 mod linearizable;
 mod many_runs;
+mod open;
 mod output;
+mod own_pattern;
 mod pipes;
 mod stamps;

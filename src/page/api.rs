@@ -2,7 +2,7 @@
 //! needs, and promises a text or an error with a sentence.
 
 use crate::app::Rest;
-use crate::parts::rest;
+use crate::chunks::rest;
 use catalogue::Card;
 use js_sys::Promise;
 use wasm_bindgen::prelude::*;

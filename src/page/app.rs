@@ -16,8 +16,8 @@ use compare::Side;
 use page_core::command::{Command, Measure, Measures};
 use page_core::model::{Browser, Model};
 use page_core::shared::Same;
-use page_core::update::arrival::Found;
-use page_core::update::first;
+use page_core::startup::first_visit;
+use page_core::startup::update::Found;
 
 /// The size of the stage depends on that of the timeline, so it takes a few layouts to find it. After so many,
 /// the stage is shown in any case.
@@ -242,11 +242,11 @@ impl App {
         if let Some(rest) = self.rest {
             return (rest.run)(self, command);
         }
-        let Some(changed) = first::update(&mut self.model, &command) else {
+        let Some(changed) = first_visit::update(&mut self.model, &command) else {
             self.waiting.push(command);
             return false;
         };
-        if first::moves(&self.model) {
+        if first_visit::moves(&self.model) {
             self.frames.request();
         }
         changed
@@ -257,7 +257,7 @@ impl App {
     fn show_stage_unless(&mut self, changed: bool) {
         let model = &self.model;
         let is_complete = match self.rest {
-            None => first::has_usual_layout(model),
+            None => first_visit::has_usual_layout(model),
             // The space-time diagram is one of the tools. If they cannot be loaded, a notice says so.
             Some(_) if model.panes.active().timeline_state.diagram => {
                 self.later.tools.is_some() || !model.notices.is_empty()

@@ -13,19 +13,19 @@ use crate::dom::{
 };
 use crate::view::gallery;
 use crate::view::panels::edge;
+use page_core::charts::command::ChartsCommand;
 use page_core::command::Command;
-use page_core::command::charts::ChartsCommand;
-use page_core::command::keep::SavedWorkCommand;
-use page_core::command::present::PresentCommand;
-use page_core::command::repeats::RepeatsCommand;
-use page_core::command::search::SearchCommand;
-use page_core::command::share::{Copied, ShareCommand, What};
-use page_core::command::tables::TablesCommand;
 use page_core::effect::Effect;
-use page_core::keep::{convert, file};
-use page_core::search::pool::{Job, WorkerNews};
+use page_core::present::command::PresentCommand;
+use page_core::reruns::command::RepeatsCommand;
+use page_core::search::command::SearchCommand;
 use page_core::session::journal;
+use page_core::share::command::{Copied, ShareCommand, What};
+use page_core::storage::command::SavedWorkCommand;
+use page_core::storage::{convert, file};
+use page_core::tables::command::TablesCommand;
 use page_core::update::{settle, update};
+use page_core::workers::pool::{Job, WorkerNews};
 use web_sys::Element;
 
 impl App {

@@ -4,16 +4,16 @@
 //! carries out its effects and turns browser events into commands. [`view`] renders the state.
 //! [`app`] ties them together, and [`root`] is its component.
 //! [`effects`] and most of the views belong to a part of the program that
-//! is loaded later ([`parts`]).
+//! is loaded later ([`chunks`]).
 
 mod api;
 mod app;
-mod arrival;
+mod chunks;
 mod dom;
 mod effects;
-mod later;
-mod parts;
+mod lazy;
 mod root;
+mod startup;
 mod view;
 mod worker;
 
@@ -40,7 +40,7 @@ fn main() {
     dom::embed::begin();
     dom::theme::restore();
     wasm_bindgen_futures::spawn_local(async move {
-        match arrival::find().await {
+        match startup::find().await {
             Ok(start) => drop(yew::Renderer::<Root>::with_root_and_props(place, start).render()),
             Err(sentence) => dom::browser::replace_notice(&sentence),
         }

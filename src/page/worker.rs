@@ -5,7 +5,7 @@
 
 use crate::dom::workers::tasks;
 use crate::dom::workers::web_workers::{PANICKED, text_of};
-use page_core::search::messages::Answer;
+use page_core::workers::messages::Answer;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen_futures::spawn_local;

@@ -2,13 +2,13 @@
 
 use std::rc::Rc;
 
-use crate::command::keep::SavedWorkCommand;
-use crate::command::share::Copied;
-use crate::keep::entry::Saving;
 use crate::panels::layout::Panel;
-use crate::search::messages::Request;
-use crate::search::pool::Job;
+use crate::share::command::Copied;
 use crate::shared::AttrValue;
+use crate::storage::command::SavedWorkCommand;
+use crate::storage::entry::Saving;
+use crate::workers::messages::Request;
+use crate::workers::pool::Job;
 use kernel::ids::NodeId;
 
 /// One thing that the browser has to do.

@@ -1,7 +1,7 @@
 //! Decides which commands an embedded page carries out.
 
 use crate::command::Command;
-use crate::command::share::ShareCommand;
+use crate::share::command::ShareCommand;
 
 /// Whether an embedded page carries out a command.
 pub fn allows(command: &Command) -> bool {

@@ -1,18 +1,24 @@
 //! The state of the page and the effect of each command. Nothing here uses a browser.
 //!
 //! Events become a [`command::Command`]. [`update::update`] changes the [`model::Model`] and
-//! returns the [`effect::Effect`]s that the browser has to carry out. Modules never import each
-//! other in a circle: commands do not use the state, and the state does not use [`update`].
+//! returns the [`effect::Effect`]s that the browser has to carry out.
+//!
+//! Each feature has one folder: its state in `mod.rs`, its commands in `command.rs`, and their
+//! handlers in `update.rs`. Imports never form a cycle: commands and state do not use the
+//! [`model::Model`], which only handlers change.
 
-pub mod arrival;
+pub mod announcements;
+pub mod charts;
 pub mod command;
 pub mod comparison;
+pub mod design;
 pub mod docs;
 pub mod effect;
 pub mod embed;
+pub mod events;
 pub mod gallery;
 pub mod history;
-pub mod keep;
+pub mod inspector;
 pub mod keys;
 pub mod loading;
 pub mod long_seek;
@@ -20,20 +26,22 @@ pub mod model;
 pub mod notes;
 pub mod notices;
 pub mod onboarding;
-pub mod opening;
 pub mod pane;
 pub mod panels;
 pub mod panes;
 pub mod playback;
 pub mod present;
+pub mod reruns;
 pub mod search;
 pub mod session;
-pub mod settings;
 pub mod share;
 pub mod shared;
+pub mod snapshot;
 pub mod stage;
+pub mod startup;
+pub mod storage;
 pub mod tables;
-pub mod thumbnails;
 pub mod timeline;
 pub mod until;
 pub mod update;
+pub mod workers;

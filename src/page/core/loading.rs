@@ -1,13 +1,13 @@
 //! Finds what has to be loaded before a command can be carried out, or a scenario can be read.
 
 use crate::command::Command;
-use crate::command::comparison::{ComparisonCommand, With};
-use crate::command::keep::SavedWorkCommand;
-use crate::command::tables::TablesCommand;
-use crate::command::timeline::TimelineCommand;
-use crate::keep::entry::PREFIX;
-use crate::keep::saved::{SavedPane, SavedScenario};
-use crate::keep::{format, import};
+use crate::comparison::command::{ComparisonCommand, With};
+use crate::storage::command::SavedWorkCommand;
+use crate::storage::entry::PREFIX;
+use crate::storage::saved::{SavedPane, SavedScenario};
+use crate::storage::{format, import};
+use crate::tables::command::TablesCommand;
+use crate::timeline::command::TimelineCommand;
 use catalogue::Card;
 use scenario::Scenario;
 use scenario::link::{self, Link};

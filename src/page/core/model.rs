@@ -2,33 +2,33 @@
 
 use std::rc::Rc;
 
-use crate::arrival::{Arrival, Opening};
 use crate::command::Selection;
-use crate::command::tab::Tab;
 use crate::comparison::{CHOOSER, Comparison};
 use crate::docs::Docs;
 use crate::effect::Effect;
 use crate::gallery::GALLERY;
+use crate::gallery::thumbnails::Thumbnails;
 use crate::history::History;
-use crate::keep::entry::{self, Entry, PREFIX};
-use crate::keep::known::SavedWork;
-use crate::keep::recent::RECENT;
 use crate::notes::Notes;
 use crate::notices::Notice;
 use crate::onboarding::Onboarding;
 use crate::pane::Pane;
-use crate::panels::snapshot::Snapshot;
+use crate::panels::tab::Tab;
 use crate::panels::{HELP, Panels};
 use crate::panes::Panes;
 use crate::playback::Playback;
 use crate::present::Present;
 use crate::search::panel::SearchPanel;
 use crate::session::compared::Compared;
-use crate::settings;
 use crate::share::{SHARE_DIALOG, Sharing};
 use crate::shared::Same;
+use crate::snapshot::Snapshot;
+use crate::startup::{Arrival, Opening};
+use crate::storage::entry::{self, Entry, PREFIX};
+use crate::storage::known::SavedWork;
+use crate::storage::recent::RECENT;
+use crate::storage::settings;
 use crate::tables::Tables;
-use crate::thumbnails::Thumbnails;
 use crate::timeline::TimelineState;
 use crate::until::Until;
 use kernel::ids::NodeId;
@@ -167,7 +167,7 @@ impl Model {
             Pane::new(session, selection, stamp, browser.reduced, browser.stage, timeline);
         let auto = setting(settings::PACE) != Some("even");
         Model {
-            snapshot: Same::new(crate::panels::snapshot::snapshot(&mut pane)),
+            snapshot: Same::new(crate::snapshot::snapshot(&mut pane)),
             panes: Panes::new(pane),
             history: History::default(),
             comparison: Comparison::default(),

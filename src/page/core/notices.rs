@@ -1,7 +1,7 @@
 //! Notices over the stage: one sentence each, perhaps with a button.
 
 use crate::command::Command;
-use crate::command::keep::SavedWorkCommand;
+use crate::storage::command::SavedWorkCommand;
 use run::syntax::shown;
 use view::text::capital;
 

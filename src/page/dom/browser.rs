@@ -3,7 +3,7 @@
 //! result, and otherwise returned.
 
 use js_sys::{Date, Reflect};
-use page_core::command::press::Press;
+use page_core::keys::press::Press;
 use std::cell::Cell;
 use std::rc::Rc;
 use wasm_bindgen::closure::Closure;

@@ -1,5 +1,5 @@
 //! Tells `static/boot.js` what the page is computing. That script outlives a panic of this program, and what it has
-//! stored outlives a tab that hangs. [`page_core::keep::crashed`] reads it at the next start.
+//! stored outlives a tab that hangs. [`page_core::storage::crashed`] reads it at the next start.
 
 use wasm_bindgen::prelude::*;
 

@@ -3,9 +3,9 @@
 use crate::dom::browser::Listener;
 use crate::dom::{browser, storage};
 use page_core::command::Command;
-use page_core::command::keep::SavedWorkCommand;
-use page_core::command::present::PresentCommand;
-use page_core::command::stage::StageCommand;
+use page_core::present::command::PresentCommand;
+use page_core::stage::command::StageCommand;
+use page_core::storage::command::SavedWorkCommand;
 use page_core::{embed, keys};
 use std::cell::Cell;
 use std::rc::Rc;

@@ -3,7 +3,7 @@
 use crate::dom::browser::Listener;
 use kernel::ids::{MessageId, NodeId};
 use page_core::command::Command;
-use page_core::command::pointer::{PointerInput, Press, Target};
+use page_core::stage::pointer::{PointerInput, Press, Target};
 use view::geometry::{Point, point};
 use wasm_bindgen::prelude::*;
 use web_sys::{Element, PointerEvent};

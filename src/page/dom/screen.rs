@@ -1,7 +1,7 @@
 //! The moving elements of a pane.
 
 use crate::dom::motion::Motion;
-use crate::dom::motion::parts::Moment;
+use crate::dom::motion::elements::Moment;
 use crate::dom::slide::Slide;
 use kernel::ids::NodeId;
 use page_core::pane::{Pane, lost};

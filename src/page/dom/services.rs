@@ -5,8 +5,8 @@ use crate::dom::files::Files;
 use crate::dom::focus::FocusKeeper;
 use crate::dom::table::Sight;
 use crate::dom::workers::web_workers::WebWorkers;
-use page_core::command::tab::Tab;
 use page_core::effect::Effect;
+use page_core::panels::tab::Tab;
 
 /// The browser services that are in use.
 #[derive(Default)]
@@ -27,6 +27,6 @@ pub struct Services {
     pub tab: Tab,
     /// Whether a dialog was open then.
     pub dialog: bool,
-    /// The workers of each [`Job`](page_core::search::pool::Job).
+    /// The workers of each [`Job`](page_core::workers::pool::Job).
     pub web_workers: [Option<WebWorkers>; 4],
 }

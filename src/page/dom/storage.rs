@@ -5,7 +5,7 @@
 //! Then nothing is stored and the page works as usual. Embedded pages store nothing.
 
 use crate::dom::embed;
-use page_core::keep::entry::Entry;
+use page_core::storage::entry::Entry;
 use web_sys::Storage;
 
 /// The prefix of the page's keys, because other pages of the same host may use the storage too.
@@ -54,7 +54,7 @@ pub fn set_of_tab(text: &str) {
 
 /// Whether single-key shortcuts are switched on.
 pub fn single_keys() -> bool {
-    read(page_core::settings::KEYS).as_deref() != Some("off")
+    read(page_core::storage::settings::KEYS).as_deref() != Some("off")
 }
 
 fn store() -> Option<Storage> {

@@ -7,8 +7,9 @@ use yew::Callback;
 
 use crate::dom::browser;
 use page_core::command::Command;
-use page_core::command::panels::{EventsCommand, PanelCommand};
-use page_core::panels::events::{SCROLLER, Table};
+use page_core::events::command::EventsCommand;
+use page_core::events::{SCROLLER, Table};
+use page_core::panels::command::PanelCommand;
 
 /// Reports when the table comes onto the screen or leaves it, until this is dropped.
 pub struct Sight {

@@ -4,7 +4,7 @@ use crate::dom::storage;
 
 /// Applies the stored choice, if there is one.
 pub fn restore() {
-    if let Some(theme) = storage::read(page_core::settings::THEME) {
+    if let Some(theme) = storage::read(page_core::storage::settings::THEME) {
         // Other texts under this key are ignored.
         if theme == "light" || theme == "dark" {
             apply(&theme);
@@ -16,7 +16,7 @@ pub fn restore() {
 pub fn set(dark: bool) {
     let theme = if dark { "dark" } else { "light" };
     apply(theme);
-    storage::write(page_core::settings::THEME, theme);
+    storage::write(page_core::storage::settings::THEME, theme);
 }
 
 /// Whether the dark theme is active.

@@ -9,9 +9,9 @@ use yew::Callback;
 
 use crate::dom::browser::{self, Listener};
 use page_core::command::Command;
-use page_core::command::keep::SavedWorkCommand;
-use page_core::keep::entry::PREFIX;
-use page_core::keep::import;
+use page_core::storage::command::SavedWorkCommand;
+use page_core::storage::entry::PREFIX;
+use page_core::storage::import;
 
 /// The id of the hidden file field.
 pub const FIELD: &str = "open-file";

@@ -4,14 +4,14 @@
 //! page changes no scenario, stores nothing in the browser, ignores keys that it does not need, and
 //! has a link to the full page at the same moment.
 
+use crate::view::controls::{icon, icon_button, value_of};
 use crate::view::notices;
-use crate::view::parts::{icon, icon_button, value_of};
 use crate::view::props::Page;
 use compare::Side;
 use kernel::time::Time;
 use page_core::command::Command;
-use page_core::command::share::ShareCommand;
 use page_core::comparison::{divergence, names};
+use page_core::share::command::ShareCommand;
 use view::{icons, text};
 use yew::prelude::*;
 

@@ -5,7 +5,7 @@
 //! [`page_core::gallery`] has the search and the navigation by arrow keys.
 
 use crate::dom::browser;
-use crate::view::parts::{icon, value_of};
+use crate::view::controls::{icon, value_of};
 use crate::view::tables;
 use catalogue::{CARDS, FAMILIES};
 use compare::measured::TABLES;
@@ -13,10 +13,10 @@ use page_core::command::Command;
 use page_core::gallery::GALLERY;
 use page_core::gallery::advice::GUIDES;
 use page_core::gallery::find::{Found, find, titles};
+use page_core::gallery::thumbnails::Thumbnails;
 use page_core::gallery::walk::{Way, walk};
 use page_core::model::Gallery;
 use page_core::tables::Tables;
-use page_core::thumbnails::Thumbnails;
 use view::geometry::Rect;
 use view::icons;
 use web_sys::{Element, HtmlElement, KeyboardEvent};

@@ -1,9 +1,9 @@
 //! The dialog with all keyboard shortcuts and gestures.
 
-use crate::view::parts::checked_of;
+use crate::view::controls::checked_of;
 use page_core::command::Command;
-use page_core::command::guide::GuideCommand;
 use page_core::keys::{GROUPS, KEYS, Key};
+use page_core::onboarding::command::GuideCommand;
 use page_core::panels::HELP;
 use yew::prelude::*;
 

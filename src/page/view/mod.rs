@@ -2,9 +2,10 @@
 
 pub mod bar;
 pub mod comparison;
+pub mod controls;
 pub mod embed;
 pub mod files;
-pub mod first;
+pub mod first_visit;
 pub mod gallery;
 pub mod guide;
 pub mod help;
@@ -13,11 +14,10 @@ pub mod notes;
 pub mod notices;
 pub mod page;
 pub mod panels;
-pub mod parts;
 pub mod present;
 pub mod props;
 pub mod recent;
-pub mod repeats;
+pub mod reruns;
 pub mod search;
 pub mod shapes;
 pub mod share;

@@ -1,6 +1,6 @@
 //! Notices over the stage.
 
-use crate::view::parts::icon;
+use crate::view::controls::icon;
 use page_core::command::Command;
 use page_core::notices::Notice;
 use view::icons;

@@ -2,7 +2,7 @@
 
 use crate::view::bar::Bar;
 use crate::view::files::files;
-use crate::view::first::Around;
+use crate::view::first_visit::Around;
 use crate::view::guide;
 use crate::view::memo::{closable, memo};
 use crate::view::panels::Side as SidePanel;
@@ -14,7 +14,7 @@ use crate::view::timeline::tools;
 use crate::view::timeline::transport::{self, Timing, Transport};
 use crate::view::until::{self, Shown};
 use compare::Side;
-use page_core::command::tab::Tab;
+use page_core::panels::tab::Tab;
 use page_core::shared::{Declared, Same};
 use std::rc::Rc;
 use yew::prelude::*;

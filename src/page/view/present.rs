@@ -1,12 +1,12 @@
 //! The presentation: a large text below a large stage, a title over the whole page, and a row of
 //! buttons.
 
-use crate::view::parts::{icon, icon_button};
+use crate::view::controls::{icon, icon_button};
 use crate::view::props::Page;
 use compare::Side;
 use page_core::command::Command;
-use page_core::command::present::PresentCommand;
 use page_core::comparison::divergence::word;
+use page_core::present::command::PresentCommand;
 use page_core::present::slides::Slide;
 use page_core::present::{DECK, DECK_CURRENT, Present};
 use view::{icons, text};

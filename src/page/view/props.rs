@@ -7,9 +7,9 @@ use crate::view::panels::Details;
 use compare::Side;
 use export::Format;
 use page_core::command::Command;
-use page_core::command::pointer::PointerInput;
 use page_core::model::Model;
 use page_core::pane::Pane;
+use page_core::stage::pointer::PointerInput;
 
 #[derive(Clone, Copy)]
 pub struct Page<'a> {

@@ -1,11 +1,11 @@
 //! The list of recent scenarios: a dialog with pictures of their runs, their age, and buttons to
 //! open, rename and delete them.
 
-use crate::view::parts::{icon, icon_button, value_of};
+use crate::view::controls::{icon, icon_button, value_of};
 use page_core::command::Command;
-use page_core::command::keep::SavedWorkCommand;
-use page_core::keep::recent::{Item, NAME, RECENT, Recent, SHOWN, title, title_button};
-use page_core::thumbnails::Thumbnails;
+use page_core::gallery::thumbnails::Thumbnails;
+use page_core::storage::command::SavedWorkCommand;
+use page_core::storage::recent::{Item, NAME, RECENT, Recent, SHOWN, title, title_button};
 use scenario::Scenario;
 use view::icons;
 use wasm_bindgen::JsCast;

@@ -2,14 +2,14 @@
 //! result. It always exists, even while another tab is open, so that its announcements reach screen
 //! readers.
 
-use crate::view::parts::{icon, value_of};
-use crate::view::repeats::questions;
+use crate::view::controls::{icon, value_of};
+use crate::view::reruns::questions;
 use page_core::command::Command;
-use page_core::command::search::SearchCommand;
-use page_core::panels::snapshot::Snapshot;
-use page_core::search::messages::Found;
+use page_core::search::command::SearchCommand;
 use page_core::search::panel::{Example, SearchPanel, Searching};
 use page_core::search::state::{SearchState, Stage};
+use page_core::snapshot::Snapshot;
+use page_core::workers::messages::Found;
 use run::syntax;
 use scenario::{Scenario, changes};
 use view::{icons, text};

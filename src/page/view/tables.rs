@@ -1,11 +1,11 @@
 //! Tables that compare patterns by measurements, and guides from a problem to a pattern. They take the place
 //! of the cards in the gallery.
 
-use crate::view::parts::icon;
+use crate::view::controls::icon;
 use compare::measured::{RUNS, TABLES};
 use page_core::command::Command;
-use page_core::command::tables::TablesCommand;
 use page_core::gallery::advice::{Answer, GUIDES, Guide};
+use page_core::tables::command::TablesCommand;
 use page_core::tables::{Cell, MeasuredTable};
 use view::icons;
 use yew::prelude::*;

@@ -1,7 +1,7 @@
 //! The form “Run until”.
 
+use crate::view::controls::{field_of, icon, typed, value_of};
 use crate::view::memo::fresh;
-use crate::view::parts::{field_of, icon, typed, value_of};
 use compare::Side;
 use kernel::time::Span;
 use page_core::command::{Command, Selection};

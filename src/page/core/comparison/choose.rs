@@ -1,8 +1,8 @@
 //! Creates the scenario for the second pane of a comparison.
 
-use crate::command::comparison::With;
-use crate::opening;
+use crate::comparison::command::With;
 use crate::session::Session;
+use crate::startup::opening;
 use catalogue::loaded;
 use scenario::{BranchId, Scenario, link};
 

@@ -3,10 +3,14 @@
 
 pub mod before;
 pub mod choose;
+pub mod clock;
+pub mod command;
 pub mod divergence;
+pub mod find_divergence;
 pub mod linked;
 pub mod names;
 pub mod table;
+pub mod update;
 
 use crate::comparison::before::Before;
 use crate::comparison::divergence::Divergence;

@@ -2,6 +2,8 @@
 
 pub mod advice;
 pub mod find;
+pub mod thumbnails;
+pub mod update;
 pub mod walk;
 
 /// The id of its dialog.

@@ -1,7 +1,7 @@
 //! The form for a note: its text, its node and its time. Invalid input stays in the form, with an
 //! error message.
 
-use crate::command::notes::NoteEdit;
+use crate::notes::command::NoteEdit;
 use kernel::ids::{Names, NodeId};
 use kernel::time::Time;
 use run::syntax::quoted;

@@ -1,7 +1,10 @@
 //! Notes: texts that are pinned to a time of the run, and to a node if wanted.
 
+pub mod command;
 pub mod form;
 pub mod outdated;
+pub mod update;
+
 use crate::notes::form::Form;
 use kernel::ids::NodeId;
 use kernel::time::{Span, Time};

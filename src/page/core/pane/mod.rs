@@ -6,19 +6,12 @@
 pub mod drawing;
 pub mod lesson;
 pub mod log;
-pub mod long_seek;
 pub mod looks;
 pub mod lost;
-pub mod marks;
-pub mod moments;
-pub mod past;
-pub mod pinch;
-pub mod scene;
-pub mod timeline;
+
 use crate::command::Selection;
 use crate::long_seek::LongSeek;
 use crate::notes::NoteShown;
-use crate::opening;
 use crate::pane::lost::LostMessages;
 use crate::session::Session;
 use crate::session::Version;
@@ -26,6 +19,7 @@ use crate::share::stamp::Expected;
 use crate::shared::Same;
 use crate::stage::gestures::Gestures;
 use crate::stage::picture::Picture;
+use crate::startup::opening;
 use crate::timeline::TimelineState;
 use crate::timeline::chart::{TimelineView, VisiblePart};
 use kernel::ids::{MessageId, Names};

@@ -4,7 +4,7 @@
 //! It is stored in the browser and never part of a scenario. Stored values that are unknown or
 //! damaged are ignored. This module uses no browser.
 
-use crate::command::tab::Tab;
+use crate::panels::tab::Tab;
 use pattern::declare::{Info, Telling};
 
 /// A panel of the side panel.

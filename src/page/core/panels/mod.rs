@@ -1,16 +1,14 @@
 //! The state of the side panel.
 
-pub mod announced;
-pub mod design;
-pub mod events;
+pub mod command;
 pub mod layout;
-pub mod past;
-pub mod slider;
-pub mod snapshot;
-use crate::panels::announced::Announced;
-use crate::panels::events::Table;
+pub mod tab;
+pub mod update;
+
+use crate::announcements::Announced;
+use crate::events::Table;
+use crate::inspector::{Asked, Past};
 use crate::panels::layout::{Panel, PanelLayout};
-use crate::panels::past::{Asked, Past};
 use std::rc::Rc;
 
 /// The id of the buttons that hide and show the side panel.

@@ -1,8 +1,8 @@
 //! The keys of a presentation: those of remote controls, and a few more.
 
 use crate::command::Command;
-use crate::command::present::PresentCommand;
-use crate::command::press::Press;
+use crate::keys::press::Press;
+use crate::present::command::PresentCommand;
 
 /// The command of a key while a presentation is running, if it has one there.
 pub fn command(press: &Press) -> Option<Command> {

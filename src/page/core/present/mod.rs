@@ -1,8 +1,11 @@
 //! A presentation: the notes of a scenario as slides.
 
+pub mod command;
 pub mod keys;
 pub mod pictures;
 pub mod slides;
+pub mod update;
+
 use crate::present::pictures::SlidePictures;
 use crate::present::slides::Slide;
 use compare::Side;

@@ -1,10 +1,10 @@
 //! What workers do for the side panel: searches for violations, with their form, and runs under many seeds.
 
-use crate::search::charts::ChartRuns;
-use crate::search::messages::Found;
-use crate::search::pool::WorkerPool;
-use crate::search::repeats::Repeats;
+use crate::charts::ChartRuns;
+use crate::reruns::Repeats;
 use crate::search::state::SearchState;
+use crate::workers::messages::Found;
+use crate::workers::pool::WorkerPool;
 use kernel::action::Timed;
 use kernel::ids::Names;
 use kernel::time::{Span, Time};

@@ -4,7 +4,7 @@
 //! violation with the lowest seed, whatever the number of workers and the order of their answers:
 //! no worker gets a seed above one that caused a violation, and all seeds below it are tried.
 
-use crate::search::messages::Found;
+use crate::workers::messages::Found;
 use kernel::time::Time;
 use std::ops::Range;
 

@@ -4,8 +4,8 @@
 //! This module decides what each worker does next and takes in its answers. Workers are only
 //! numbers here, and nothing uses a browser.
 
-use crate::search::messages::{Answer, Found, Request};
 use crate::search::seed_queue::{SLICE, SeedQueue};
+use crate::workers::messages::{Answer, Found, Request};
 use std::ops::Range;
 
 /// A search.
@@ -162,7 +162,7 @@ impl SearchState {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::search::task::Task;
+    use crate::workers::task::Task;
 
     const UNSAFE: &str = "faultline 1\npattern raft\nwithout majority\nseed 0\nuntil 4s\n";
 

@@ -18,6 +18,7 @@ pub mod journal;
 pub mod runs;
 #[cfg(test)]
 mod tests;
+
 use crate::command::Edit;
 use crate::session::runs::{Run, Runs};
 use kernel::ids::NodeId;

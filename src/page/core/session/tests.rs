@@ -2,8 +2,8 @@
 
 use super::*;
 use crate::command::Edit;
-use crate::command::notes::NoteEdit;
 use crate::history::History;
+use crate::notes::command::NoteEdit;
 use crate::session::{GRACE, LONGEST, Session};
 
 use kernel::action::{Action, LinkSettings, Ppm};

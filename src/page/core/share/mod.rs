@@ -1,12 +1,15 @@
 //! The dialog for sharing.
 
+pub mod command;
+pub mod export_file;
 pub mod link;
-pub mod made;
 pub mod stamp;
 pub mod time_range;
-use crate::command::share::{Page, What};
+pub mod update;
+
 use crate::session::Session;
-use crate::share::made::Made;
+use crate::share::command::{Page, What};
+use crate::share::export_file::Made;
 use export::Format;
 use kernel::time::Time;
 

@@ -1,7 +1,7 @@
 //! Chooses the time range to export.
 
-use crate::command::share::Offer;
 use crate::session::Session;
+use crate::share::command::Offer;
 use kernel::time::{Span, Time};
 use view::timeline::Moment;
 

@@ -1,5 +1,8 @@
 //! The stage: its gestures, and the positions of nodes.
 
+pub mod command;
 pub mod gestures;
 pub mod picture;
+pub mod pointer;
 pub mod target;
+pub mod update;

@@ -1,7 +1,7 @@
 //! Converts the target of a pointer event to a selection.
 
 use crate::command::Selection;
-use crate::command::pointer::Target;
+use crate::stage::pointer::Target;
 
 /// The selection for a target, if it can be selected.
 pub fn selection(target: Target) -> Option<Selection> {

@@ -4,9 +4,15 @@
 //! None of it is part of the scenario. All of it except the selection is stored in the browser.
 
 pub mod branches;
+pub mod build_scene;
 pub mod chart;
+pub mod command;
+pub mod drag_marks;
 pub mod marks;
+pub mod pinch;
 pub mod scene;
+pub mod update;
+
 use crate::shared::Same;
 use crate::timeline::chart::VisiblePart;
 use crate::timeline::marks::Dragged;

@@ -6,10 +6,11 @@
 //! page does not grow during a run. No component renders what this layer changes.
 
 pub mod captions;
-pub mod parts;
+pub mod elements;
 pub mod slot;
+
 use crate::dom::motion::captions::{Captions, Label};
-use crate::dom::motion::parts::{Cross, Moment, Parts, text_of};
+use crate::dom::motion::elements::{Cross, Moment, Parts, text_of};
 use crate::dom::motion::slot::Slot;
 use crate::dom::transform::Transform;
 use kernel::ids::{MessageId, NodeId};

@@ -6,8 +6,8 @@
 
 use crate::dom::browser::lasting;
 use page_core::loading;
-use page_core::search::messages::{Answer, Request};
-use page_core::search::task::Task;
+use page_core::workers::messages::{Answer, Request};
+use page_core::workers::task::Task;
 use wasm_split_helpers::{SplitLoaderError, wasm_split};
 
 /// How long a worker works before it reports its progress, in milliseconds.

@@ -4,7 +4,7 @@
 //! elsewhere and the focus. This module handles the other keys of a menu.
 
 use crate::dom::browser;
-use crate::view::parts::icon;
+use crate::view::controls::icon;
 use page_core::command::Command;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, KeyboardEvent};

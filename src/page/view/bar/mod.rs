@@ -6,11 +6,11 @@
 pub mod menu;
 pub mod more;
 use crate::view::bar::menu::{Menu, Row, menu};
+use crate::view::controls::{icon, typed, value_of};
 use crate::view::memo::Part;
-use crate::view::parts::{icon, typed, value_of};
-use page_core::command::comparison::ComparisonCommand;
-use page_core::command::present::PresentCommand;
 use page_core::command::{Command, Edit};
+use page_core::comparison::command::ComparisonCommand;
+use page_core::present::command::PresentCommand;
 use page_core::shared::Same;
 use scenario::Scenario;
 use std::rc::Rc;

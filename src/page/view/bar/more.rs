@@ -3,10 +3,10 @@
 
 use crate::view::bar::VIEWS;
 use crate::view::bar::menu::{Menu, Row, menu};
-use crate::view::parts::icon;
+use crate::view::controls::icon;
 use page_core::command::Command;
-use page_core::command::guide::GuideCommand;
-use page_core::command::keep::SavedWorkCommand;
+use page_core::onboarding::command::GuideCommand;
+use page_core::storage::command::SavedWorkCommand;
 use view::icons;
 use yew::prelude::*;
 

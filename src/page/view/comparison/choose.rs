@@ -1,10 +1,10 @@
 //! The dialog that chooses the scenario for the second pane.
 
-use crate::view::parts::{field_of, icon};
+use crate::view::controls::{field_of, icon};
 use catalogue::CARDS;
 use page_core::command::Command;
-use page_core::command::comparison::{ComparisonCommand, With};
 use page_core::comparison::CHOOSER;
+use page_core::comparison::command::{ComparisonCommand, With};
 use page_core::session::Session;
 use std::rc::Rc;
 use view::icons;

@@ -1,12 +1,12 @@
 //! The headings of a comparison: the first difference and whether faults affect both panes; and for
 //! each pane its title, its own settings, and the status of its properties.
 
-use crate::view::parts::{checked_of, icon};
+use crate::view::controls::{checked_of, icon};
 use crate::view::stage::verdict::sign;
 use compare::Side;
 use page_core::command::Command;
-use page_core::command::comparison::ComparisonCommand;
 use page_core::comparison::Pair;
+use page_core::comparison::command::ComparisonCommand;
 use page_core::comparison::divergence::word;
 use page_core::comparison::names::name;
 use page_core::pane::Pane;

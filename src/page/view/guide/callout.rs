@@ -5,9 +5,9 @@
 
 use crate::dom::browser;
 use crate::dom::browser::Listener;
-use crate::view::parts::icon_button;
+use crate::view::controls::icon_button;
 use page_core::command::Command;
-use page_core::command::guide::GuideCommand;
+use page_core::onboarding::command::GuideCommand;
 use page_core::onboarding::{STEPS, TOUR};
 use view::geometry::{Rect, within};
 use view::icons;

@@ -3,7 +3,7 @@
 pub mod callout;
 use crate::view::guide::callout::Callout;
 use page_core::command::Command;
-use page_core::command::guide::GuideCommand;
+use page_core::onboarding::command::GuideCommand;
 use page_core::onboarding::{Onboarding, OnboardingSteps};
 use yew::prelude::*;
 

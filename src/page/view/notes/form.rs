@@ -1,11 +1,11 @@
 //! The form for notes.
 
+use crate::view::controls::Floating;
 use crate::view::panels::inspector::LISTED;
-use crate::view::parts::Floating;
 use js_sys::Reflect;
 use kernel::ids::Names;
 use page_core::command::Command;
-use page_core::command::notes::NoteCommand;
+use page_core::notes::command::NoteCommand;
 use page_core::notes::form::{Form, NONE};
 use scenario::limits;
 use view::geometry::Point;

@@ -1,10 +1,10 @@
 //! The list of notes, with buttons to go to, edit and remove them.
 
-use crate::view::parts::icon;
+use crate::view::controls::icon;
 use page_core::command::Command;
-use page_core::command::notes::NoteCommand;
+use page_core::notes::command::NoteCommand;
 use page_core::notes::outdated::words;
-use page_core::panels::snapshot::Snapshot;
+use page_core::snapshot::Snapshot;
 use view::{icons, text};
 use yew::prelude::*;
 

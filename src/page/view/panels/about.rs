@@ -1,10 +1,10 @@
 //! The tab About: the documentation of a pattern, with its stories.
 
+use crate::view::controls::icon;
 use crate::view::memo::Part;
-use crate::view::parts::icon;
 
 use page_core::command::Command;
-use page_core::command::comparison::ComparisonCommand;
+use page_core::comparison::command::ComparisonCommand;
 use page_core::docs::Docs;
 use page_core::shared::Declared;
 use pattern::declare::Info;

@@ -1,10 +1,10 @@
 //! The list of branches.
 
+use crate::view::controls::{typed, value_of};
 use crate::view::panels::compared;
-use crate::view::parts::{typed, value_of};
 use crate::view::search::changed;
 use page_core::command::{Command, Edit};
-use page_core::panels::snapshot::Snapshot;
+use page_core::snapshot::Snapshot;
 use scenario::BranchId;
 use view::text;
 use yew::prelude::*;

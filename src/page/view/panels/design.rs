@@ -2,15 +2,15 @@
 //!
 //! What there is to add and to set comes from the pattern's [`Editor`](pattern::editor::Editor).
 
+use crate::view::controls::{checked_of, icon_button, open_list, set_text, typed, value_of};
 use crate::view::panels::lines::Lines;
 use crate::view::panels::services::in_words;
-use crate::view::parts::{checked_of, icon_button, open_list, set_text, typed, value_of};
-use page_core::command::stage::StageCommand;
 use page_core::command::{Command, Edit};
-use page_core::panels::design::{mistake, selected};
-use page_core::panels::slider::Slider;
-use page_core::panels::snapshot::Snapshot;
+use page_core::design::slider::Slider;
+use page_core::design::{mistake, selected};
 use page_core::shared::Same;
+use page_core::snapshot::Snapshot;
+use page_core::stage::command::StageCommand;
 use pattern::editor::{Change, Form, Part, Setting, SettingKind};
 use scenario::Scenario;
 use view::icons;

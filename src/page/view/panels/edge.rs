@@ -1,12 +1,12 @@
 //! The edge of the side panel, which changes its width, and its tabs.
 
 use crate::dom::browser;
-use crate::view::parts::{icon, value_of};
+use crate::view::controls::{icon, value_of};
 use crate::view::search;
 use page_core::command::Command;
-use page_core::command::panels::PanelCommand;
-use page_core::command::tab::Tab;
+use page_core::panels::command::PanelCommand;
 use page_core::panels::layout::{PanelLayout, WIDTHS};
+use page_core::panels::tab::Tab;
 use page_core::panels::{SIDE, TOGGLE};
 use view::icons;
 use wasm_bindgen::JsCast;

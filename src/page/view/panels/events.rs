@@ -3,15 +3,16 @@
 //!
 //! Renders the visible rows; [`table`] decides which those are.
 
+use crate::view::controls::{checked_of, icon_button, value_of};
 use crate::view::memo::memo_of;
-use crate::view::parts::{checked_of, icon_button, value_of};
 use kernel::ids::RecordId;
 use kernel::time::Time;
 use page_core::command::Command;
-use page_core::command::panels::{EventsCommand, PanelCommand};
-use page_core::panels::events::{Listing, Row, clock};
-use page_core::panels::snapshot::Snapshot;
+use page_core::events::command::EventsCommand;
+use page_core::events::{Listing, Row, clock};
+use page_core::panels::command::PanelCommand;
 use page_core::shared::{Declared, Same};
+use page_core::snapshot::Snapshot;
 use pattern::declare::Info;
 use run::frame::PropertyStatus;
 use std::sync::Arc;
@@ -76,7 +77,7 @@ fn search(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     };
     html! {
         <div class="event-search" role="search">
-            <input id={page_core::panels::events::SEARCH} class="field" type="search" autocomplete="off" spellcheck="false"
+            <input id={page_core::events::SEARCH} class="field" type="search" autocomplete="off" spellcheck="false"
                 aria-label="Search the events" placeholder="Search the events (/)" title="Search the events (/)" maxlength="80"
                 value={listing.query.clone()} {oninput} {onkeydown} />
             if listing.found.is_some() {
@@ -125,7 +126,7 @@ fn elsewhere(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
 
 fn filters(info: &'static Info, snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     let filter = snapshot.listing.filter;
-    let kinds = page_core::panels::events::kinds(info);
+    let kinds = page_core::events::kinds(info);
     let options: Html = kinds.iter().map(|(key, name, kind)| {
         html! { <option key={key.clone()} value={key.clone()} selected={*kind == filter.kind}>{ name }</option> }
     }).collect();
@@ -177,9 +178,9 @@ fn scroller(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
             scrolled.emit(act(EventsCommand::Scrolled(top, height)));
         }
     });
-    let above = listing.first as f64 * page_core::panels::events::ROW;
-    let below = (listing.count - listing.first - listing.rows.len()) as f64
-        * page_core::panels::events::ROW;
+    let above = listing.first as f64 * page_core::events::ROW;
+    let below =
+        (listing.count - listing.first - listing.rows.len()) as f64 * page_core::events::ROW;
     // Empty space in place of the rows that are not rendered.
     let spare = |key: &'static str, height: f64| {
         html! {
@@ -199,7 +200,7 @@ fn scroller(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
         run.reform(|event: MouseEvent| act(EventsCommand::Point(record_under(&event))));
     let onmouseleave = run.reform(|_| act(EventsCommand::Point(None)));
     html! {
-        <div class="events-scroll" id={page_core::panels::events::SCROLLER} {onscroll}>
+        <div class="events-scroll" id={page_core::events::SCROLLER} {onscroll}>
             if listing.count == 0 {
                 <p class="help">{ "There are no such events." }</p>
             }
@@ -303,9 +304,7 @@ fn foot(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     let back = run.reform(|_: MouseEvent| act(EventsCommand::Follow));
     let rows = match listing.count {
         1 => "1 row".into(),
-        page_core::panels::events::ROWS_MAX => {
-            "The first 650,000 rows; filter to see others".into()
-        }
+        page_core::events::ROWS_MAX => "The first 650,000 rows; filter to see others".into(),
         count => format!("{} rows", text::count(count as u64)),
     };
     html! {

@@ -1,11 +1,11 @@
 //! The list of actions. It can add every fault without dragging, and remove actions.
 
 use crate::dom::browser;
+use crate::view::controls::{field_of, icon, ticked, value_of};
 use crate::view::panels::inspector::LISTED;
-use crate::view::parts::{field_of, icon, ticked, value_of};
 use page_core::command::{Command, Edit};
 use page_core::notes::form::time;
-use page_core::panels::snapshot::Snapshot;
+use page_core::snapshot::Snapshot;
 use run::syntax;
 use view::{icons, text};
 use yew::prelude::*;

@@ -4,8 +4,8 @@
 use crate::view::shapes::shapes;
 use kernel::ids::RecordId;
 use page_core::command::{Command, Selection};
-use page_core::panels::snapshot::Snapshot;
 use page_core::shared::px;
+use page_core::snapshot::Snapshot;
 use view::charts::history::{BarKind, Fault, HistoryChart, OperationBar, Part};
 use view::geometry::{Rect, point};
 use view::text;

@@ -3,7 +3,7 @@
 use kernel::host::Status;
 use kernel::narrate::Line;
 use page_core::command::{Command, Selection};
-use page_core::panels::snapshot::Snapshot;
+use page_core::snapshot::Snapshot;
 use pattern::declare::Info;
 use pattern::view::Field;
 use run::frame::NodeFrame;
@@ -35,7 +35,7 @@ pub fn pick(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
 fn choice(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     let names = snapshot.names.clone();
     let onchange = run.reform(move |event: Event| {
-        let name = crate::view::parts::value_of(&event);
+        let name = crate::view::controls::value_of(&event);
         match names.find(name.trim()) {
             Some(id) => Command::Select(Selection::Node(id)),
             None => Command::Refuse(format!("There is no node “{}”", name.trim())),

@@ -1,7 +1,7 @@
 //! A field for several lines of text. A mistake is told while the user types. The text counts when the user
 //! leaves the field, or presses Ctrl and Enter, unless there is a mistake in it.
 
-use crate::view::parts::{set_text, text_of, value_of};
+use crate::view::controls::{set_text, text_of, value_of};
 use web_sys::Element;
 use yew::prelude::*;
 

@@ -1,10 +1,10 @@
 //! Runs the scenario under many seeds, so that its charts show where most runs are; and says in each chart how
 //! typical the shown run is.
 
+use page_core::charts::command::ChartsCommand;
+use page_core::charts::{ChartRuns, RUNS};
 use page_core::command::Command;
-use page_core::command::charts::ChartsCommand;
-use page_core::panels::snapshot::Snapshot;
-use page_core::search::charts::{ChartRuns, RUNS};
+use page_core::snapshot::Snapshot;
 use view::charts::plot::Plots;
 use yew::prelude::*;
 

@@ -1,15 +1,15 @@
 //! The properties with their status and, if they are violated, the causes.
 
+use crate::view::controls::icon;
 use crate::view::memo::memo_of;
-use crate::view::parts::icon;
 use crate::view::stage::verdict::sign;
 use kernel::ids::RecordId;
 use kernel::verdicts::Breach;
 use page_core::command::Command;
-use page_core::command::panels::PanelCommand;
-use page_core::command::tab::Tab;
-use page_core::panels::snapshot::Snapshot;
+use page_core::panels::command::PanelCommand;
+use page_core::panels::tab::Tab;
 use page_core::shared::Same;
+use page_core::snapshot::Snapshot;
 use run::assessment::{Assessment, PropertyResult, count};
 use run::frame::PropertyStatus;
 use std::sync::Arc;

@@ -1,11 +1,11 @@
 //! The frame of a panel: a heading that collapses it, adds it to Watch, and moves it there.
 
+use crate::view::controls::icon;
 use crate::view::memo::{Part, memo};
-use crate::view::parts::icon;
 use page_core::command::Command;
-use page_core::command::panels::PanelCommand;
-use page_core::command::tab::Tab;
+use page_core::panels::command::PanelCommand;
 use page_core::panels::layout::{Panel, PanelLayout};
+use page_core::panels::tab::Tab;
 use view::icons;
 use web_sys::PointerEvent;
 use yew::prelude::*;

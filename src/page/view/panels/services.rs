@@ -3,8 +3,8 @@
 
 use compare::services::{Service, is_clear};
 use page_core::command::{Command, Selection};
-use page_core::panels::design::block;
-use page_core::panels::snapshot::Snapshot;
+use page_core::design::block;
+use page_core::snapshot::Snapshot;
 use view::text;
 use yew::prelude::*;
 

@@ -2,8 +2,8 @@
 //!
 //! A change restarts the run with the same faults. The cursor stays at its time.
 
+use crate::view::controls::{checked_of, icon_button, order, typed, value_of};
 use crate::view::memo::Part;
-use crate::view::parts::{checked_of, icon_button, order, typed, value_of};
 use kernel::action::LinkSettings;
 use kernel::dist::Latency;
 use kernel::quantity::parse_share;

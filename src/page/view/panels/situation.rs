@@ -1,9 +1,9 @@
 //! A summary of the moment in sentences, and announcements for screen readers while the run plays.
 
-use crate::view::parts::checked_of;
+use crate::view::controls::checked_of;
 use page_core::command::Command;
-use page_core::command::panels::PanelCommand;
-use page_core::panels::snapshot::Snapshot;
+use page_core::panels::command::PanelCommand;
+use page_core::snapshot::Snapshot;
 use yew::prelude::*;
 
 pub fn situation(snapshot: &Snapshot, silent: bool, run: &Callback<Command>) -> Html {

@@ -1,9 +1,9 @@
 //! A trace as a table: each span is below its parent, with a bar that shows its time.
 
-use crate::view::parts::value_of;
+use crate::view::controls::value_of;
 use crate::view::shapes::shapes;
 use page_core::command::{Command, Selection};
-use page_core::panels::snapshot::Snapshot;
+use page_core::snapshot::Snapshot;
 use view::charts::waterfall::{SpanBar, Trace, Waterfall};
 use view::geometry::{Rect, point};
 use view::text;

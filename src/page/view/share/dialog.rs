@@ -1,10 +1,10 @@
 //! The dialog for sharing: its frame, its tabs, and the tab for links.
 
-use crate::view::parts::{checked_of, icon};
+use crate::view::controls::{checked_of, icon};
 use crate::view::share::pages;
 use page_core::command::Command;
-use page_core::command::share::{Page, ShareCommand, What};
 use page_core::session::Session;
+use page_core::share::command::{Page, ShareCommand, What};
 use page_core::share::{PAGES, SHARE_DIALOG, SHARE_LINK, Shared, Sharing, link, title};
 use view::{icons, text};
 use web_sys::{Element, KeyboardEvent};

@@ -1,10 +1,10 @@
 //! The tabs of the dialog that offer files: a picture, an animated picture, an export.
 
+use crate::view::controls::{icon, typed, value_of};
 use crate::view::memo::fresh;
-use crate::view::parts::{icon, typed, value_of};
 use export::{FORMATS, Format, Subject};
-use page_core::command::share::{ShareCommand, What};
-use page_core::share::made::Made;
+use page_core::share::command::{ShareCommand, What};
+use page_core::share::export_file::Made;
 use page_core::share::time_range::OFFERS;
 use page_core::share::{Shared, Sharing};
 use view::text::short;

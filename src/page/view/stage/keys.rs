@@ -6,8 +6,8 @@
 use crate::dom::pointer::under;
 use crate::view::stage::node::is_cutting;
 use page_core::command::Command;
-use page_core::command::pointer::Target;
-use page_core::command::stage::StageCommand;
+use page_core::stage::command::StageCommand;
+use page_core::stage::pointer::Target;
 use page_core::stage::target::selection;
 use view::geometry::{Point, Rect, point};
 use view::layout::DragTarget;

@@ -3,13 +3,13 @@
 
 use crate::dom::browser::window;
 use crate::dom::pointer::under;
-use crate::view::parts::value_of;
+use crate::view::controls::value_of;
 use crate::view::props::Page;
 use page_core::command::Command;
-use page_core::command::pointer::Target;
-use page_core::command::stage::StageCommand;
 use page_core::shared::px;
-use page_core::update::stage::NODE_NAME;
+use page_core::stage::command::StageCommand;
+use page_core::stage::pointer::Target;
+use page_core::stage::update::NODE_NAME;
 use scenario::limits;
 use view::geometry::{Rect, point};
 use wasm_bindgen::JsCast;

@@ -2,8 +2,8 @@
 
 use crate::view::memo::Part;
 use page_core::command::Command;
-use page_core::command::notes::NoteCommand;
 use page_core::notes::NoteShown;
+use page_core::notes::command::NoteCommand;
 use page_core::shared::{Same, px};
 use pattern::labels::Labels;
 use run::frame::Frame;

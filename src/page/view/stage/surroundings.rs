@@ -1,14 +1,14 @@
 //! What is above and below the stage: the verdict or a hint, the tools, the legend, and the buttons
 //! for zooming. This is loaded with the rest of the program.
 
+use crate::view::controls::icon;
 use crate::view::memo::{Part, memo};
-use crate::view::parts::icon;
 use crate::view::stage::verdict;
 use page_core::command::Command;
-use page_core::command::stage::StageCommand;
 use page_core::pane::Pane;
 use page_core::pane::lesson::Lesson;
 use page_core::shared::{Declared, tone_class};
+use page_core::stage::command::StageCommand;
 use pattern::declare::Info;
 use run::frame::Frame;
 use view::layout::partition_line::LABEL;

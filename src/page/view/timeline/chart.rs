@@ -2,15 +2,15 @@
 //! cursor. It is rendered twice: faintly as a whole, and in full colour up to the cursor, where
 //! [`crate::dom::motion`] moves the edge.
 
+use crate::view::controls::side_id;
 use crate::view::memo::Part;
-use crate::view::parts::side_id;
 use kernel::host::Status;
 use kernel::time::{Span, Time};
 use page_core::command::Command;
-use page_core::command::timeline::TimelineCommand;
 use page_core::shared::{Same, px, tone_class};
 use page_core::timeline::branches;
 use page_core::timeline::chart::{Lane, OVERVIEW, SLIM, Shown, TimelineView};
+use page_core::timeline::command::TimelineCommand;
 use pattern::declare::Tone;
 use scenario::BranchId;
 use std::cell::Cell;

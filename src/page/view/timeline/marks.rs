@@ -3,9 +3,9 @@
 
 use crate::view::memo::Part;
 use page_core::command::Command;
-use page_core::command::timeline::TimelineCommand;
 use page_core::shared::{Same, px};
 use page_core::timeline::chart::TimelineView;
+use page_core::timeline::command::TimelineCommand;
 use page_core::timeline::marks::{Dragged, SIZE};
 use view::geometry::point;
 use view::stage::verdict::Severity;

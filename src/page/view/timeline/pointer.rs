@@ -3,8 +3,8 @@
 use crate::view::timeline::tools::STEP;
 use kernel::time::Time;
 use page_core::command::Command;
-use page_core::command::timeline::TimelineCommand;
 use page_core::timeline::SPACETIME;
+use page_core::timeline::command::TimelineCommand;
 use view::geometry::{Point, point, within};
 use view::spacetime::Direction;
 use wasm_bindgen::JsCast;

@@ -1,13 +1,13 @@
 //! The buttons of the timeline: lanes or space-time diagram, the visible range, and the first difference from the
 //! run before the last edit.
 
-use crate::view::parts::icon_button;
+use crate::view::controls::icon_button;
 use compare::Side;
 use page_core::command::Command;
-use page_core::command::comparison::ComparisonCommand;
-use page_core::command::timeline::TimelineCommand;
 use page_core::comparison::before::Before;
+use page_core::comparison::command::ComparisonCommand;
 use page_core::comparison::divergence::word;
+use page_core::timeline::command::TimelineCommand;
 use view::{icons, text};
 use yew::prelude::*;
 

@@ -1,12 +1,12 @@
 //! The controls for time: buttons that move the cursor, and the timeline.
 
+use crate::view::controls::{icon, icon_button, value_of};
 use crate::view::memo::{Part, memo};
-use crate::view::parts::{icon, icon_button, value_of};
 use crate::view::timeline::spacetime;
 use crate::view::timeline::tools::tools;
 use compare::Side;
 use page_core::command::Command;
-use page_core::pane::moments::Nearby;
+use page_core::playback::moments::Nearby;
 use page_core::playback::{Pace, SPEEDS};
 use page_core::shared::Same;
 use page_core::timeline::TimelineState;

@@ -5,8 +5,8 @@
 
 #[cfg(test)]
 mod tests;
-use crate::command::pointer::{PointerInput, Press, Target};
 use crate::stage::picture::Pointer;
+use crate::stage::pointer::{PointerInput, Press, Target};
 use view::geometry::{Point, Rect, point, within};
 use view::stage::zoom::Zoom;
 

@@ -6,8 +6,8 @@
 pub mod aim;
 #[cfg(test)]
 mod tests;
-use crate::command::pointer::Target;
 use crate::command::{Command, Edit, Selection};
+use crate::stage::pointer::Target;
 use kernel::action::{Action, Link};
 use kernel::ids::NodeId;
 use pattern::declare::Info;

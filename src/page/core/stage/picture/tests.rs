@@ -1,10 +1,10 @@
 //! Tests which commands gestures become: drags become partitions, strokes become cuts, clicks open
 //! menus.
 
-use crate::command::pointer::Target;
 use crate::command::{Command, Selection};
 use crate::session::Session;
 use crate::stage::picture::{Picture, Pointer, USUAL_SIZE};
+use crate::stage::pointer::Target;
 
 use kernel::ids::NodeId;
 use kernel::time::Time;

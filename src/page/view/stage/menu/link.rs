@@ -1,6 +1,6 @@
 //! The form of a link: it cuts the link, or changes how messages travel, in one or both directions.
 
-use crate::view::parts::{field_of, order};
+use crate::view::controls::{field_of, order};
 use crate::view::stage::menu::{Menu, act, row};
 use kernel::action::{Action, Link, LinkSettings};
 use kernel::ids::NodeId;

@@ -7,7 +7,7 @@ pub mod link;
 pub mod message;
 pub mod node;
 pub mod node_group;
-use crate::view::parts::Floating;
+use crate::view::controls::Floating;
 use kernel::action::{Action, LinkSettings};
 use kernel::ids::Names;
 use kernel::time::Time;

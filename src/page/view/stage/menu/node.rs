@@ -1,17 +1,17 @@
 //! The menu of a node: its faults and repairs, its timers, and the pattern's inputs.
 
-use crate::view::parts::field_of;
+use crate::view::controls::field_of;
 use crate::view::stage::menu::{Menu, act, button, group, node_group, row};
 use kernel::action::Action;
 use kernel::clock::{ClockChange, Drift, Offset};
 use kernel::host::Status;
 use kernel::ids::NodeId;
 use kernel::time::Span;
-use page_core::command::notes::NoteCommand;
-use page_core::command::stage::StageCommand;
-use page_core::command::tab::Tab;
 use page_core::command::{Command, Edit, Selection};
-use page_core::panels::design::block;
+use page_core::design::block;
+use page_core::notes::command::NoteCommand;
+use page_core::panels::tab::Tab;
+use page_core::stage::command::StageCommand;
 use pattern::declare::InputSpec;
 use pattern::editor::Change;
 use run::entry::Entry;

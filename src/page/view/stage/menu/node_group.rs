@@ -1,6 +1,6 @@
 //! The menu of a node group: commands for all members, and a list of them.
 
-use crate::view::parts::field_of;
+use crate::view::controls::field_of;
 use crate::view::stage::menu::{Menu, act, button, row};
 use kernel::action::Action;
 use kernel::host::Status;
@@ -25,8 +25,8 @@ pub fn body(menu: &Menu, node_group: &NodeGroup, index: usize) -> Html {
         (of(&[Status::Up, Status::Paused]), of(&[Status::Down]), of(&[Status::Paused]));
     let found = found(menu, node_group);
     let rest = found.len().saturating_sub(LISTED);
-    let oninput =
-        run.reform(|event: InputEvent| Command::FindMember(crate::view::parts::value_of(&event)));
+    let oninput = run
+        .reform(|event: InputEvent| Command::FindMember(crate::view::controls::value_of(&event)));
     let (first, sender) = (found.first().map(|it| it.id), run.clone());
     let at = menu.at;
     let onsubmit = Callback::from(move |event: SubmitEvent| {

@@ -1,0 +1,75 @@
+//! Has a scenario run under many seeds for its charts, and opens the run that is the least usual.
+
+use crate::charts::command::ChartsCommand;
+use crate::charts::{ChartRuns, RUNS, SLICE};
+use crate::command::Edit;
+use crate::effect::Effect;
+use crate::model::Model;
+use crate::workers::pool::{Job, WorkerNews, WorkerPool};
+use crate::workers::update::drive;
+use kernel::ids::Seed;
+use scenario::Scenario;
+use std::rc::Rc;
+use view::charts::bands::Bands;
+
+impl Model {
+    /// Carries out a command about charts of many runs; true if the page has to be rendered.
+    pub fn chart_runs(&mut self, command: ChartsCommand) -> bool {
+        match command {
+            ChartsCommand::Run => {
+                let runs = ChartRuns::new(self.panes.active().session.scenario());
+                self.search_panel().charts = Some(runs);
+                self.ask(Effect::StartWorkers(Job::Charts, (RUNS / SLICE) as usize));
+            }
+            ChartsCommand::Stop => {
+                self.search_panel().charts = None;
+                self.ask(Effect::DismissWorkers(Job::Charts));
+            }
+            ChartsCommand::OpenUnusual(chart) => {
+                let seed = self.bands().and_then(|it| it.charts.get(chart)?.furthest());
+                if let Some(seed) = seed {
+                    let shown = self.panes.active().session.scenario();
+                    let mut scenario = Scenario::clone(shown);
+                    scenario.setup.seed = Seed(seed);
+                    // They tell what happens in another run.
+                    scenario.notes.clear();
+                    scenario.branches.clear();
+                    self.edit(Edit::Adopt("Unusual run".into(), Rc::new(scenario)));
+                }
+            }
+            ChartsCommand::Workers(news) => return self.hear_of_charts(news),
+        }
+        true
+    }
+
+    fn hear_of_charts(&mut self, news: WorkerNews) -> bool {
+        let Some(runs) = &self.search.charts else { return false };
+        // Nobody waits for the charts of a scenario that has changed.
+        if !self.panes.iter().any(|pane| runs.are_of(pane.session.scenario())) {
+            return self.chart_runs(ChartsCommand::Stop);
+        }
+        let Some(runs) = &mut self.search_panel().charts else { return false };
+        if let WorkerNews::Started(numbers) = news {
+            runs.pool = Some(WorkerPool::starting(numbers));
+            return false;
+        }
+        let Some(mut pool) = runs.pool.take() else { return false };
+        let before = runs.finished();
+        let mut effects = drive(&mut pool, Job::Charts, runs, news);
+        let changed = runs.finished() != before || !runs.is_running();
+        if runs.is_running() {
+            runs.pool = Some(pool);
+        } else {
+            effects.push(Effect::DismissWorkers(Job::Charts));
+        }
+        self.effects.append(&mut effects);
+        changed
+    }
+
+    /// Where most runs of the shown scenario are in its charts, if that is known.
+    pub fn bands(&self) -> Option<Rc<Bands>> {
+        let runs = self.search.charts.as_ref()?;
+        let bands = runs.bands.as_ref()?;
+        runs.are_of(self.panes.active().session.scenario()).then(|| Rc::clone(bands))
+    }
+}

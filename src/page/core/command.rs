@@ -1,0 +1,288 @@
+//! Everything that a user can do on the page, as data.
+//!
+//! Buttons, keys, menus, gestures and browser events produce a [`Command`]; [`crate::update`]
+//! carries it out.
+
+use crate::charts::command::ChartsCommand;
+use crate::comparison::command::ComparisonCommand;
+use crate::docs::Docs;
+use crate::notes::command::{NoteCommand, NoteEdit};
+use crate::onboarding::command::GuideCommand;
+use crate::panels::command::PanelCommand;
+use crate::panels::tab::Tab;
+use crate::present::command::PresentCommand;
+use crate::reruns::command::RepeatsCommand;
+use crate::search::command::SearchCommand;
+use crate::share::command::ShareCommand;
+use crate::stage::command::StageCommand;
+use crate::stage::pointer::PointerInput;
+use crate::storage::command::SavedWorkCommand;
+use crate::tables::command::TablesCommand;
+use crate::timeline::command::TimelineCommand;
+use compare::Side;
+use kernel::action::{Action, LinkSettings};
+use kernel::ids::{MessageId, NodeId, RecordId};
+use kernel::time::{Span, Time};
+use pattern::editor::{Change, Part};
+use scenario::{BranchId, Scenario};
+use std::rc::Rc;
+use view::geometry::Point;
+use view::layout::DragTarget;
+
+/// One thing that a user does.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Command {
+    /// Starts or stops the playback.
+    TogglePlay,
+    /// Moves past the next event.
+    Step,
+    /// Moves to just before the previous event.
+    StepBack,
+    /// Moves to the next interesting moment.
+    NextMoment,
+    /// Moves to the previous interesting moment.
+    PreviousMoment,
+    /// Moves to a time.
+    Seek(Time),
+    /// Moves forward (`true`) or back by a span.
+    SeekBy(Span, bool),
+    /// Moves to the end of the scenario.
+    SeekEnd,
+    /// Stops moving to a distant time, and stays where the cursor is.
+    Stay,
+    /// Opens or closes the form “Run until”.
+    OpenUntil(bool),
+    /// Puts a condition into that form.
+    ChooseUntil(String),
+    /// Moves to the time at which a typed condition becomes true.
+    RunUntil(String),
+    /// Cancels the search for that time.
+    StopLooking,
+    /// Moves to a record's time and highlights its nodes.
+    Show(RecordId),
+    /// Does something with the timeline.
+    Timeline(TimelineCommand),
+    /// Takes the next faster (`true`) or slower speed.
+    Faster(bool),
+    /// Whether time slows down around interesting moments.
+    Auto(bool),
+    /// Sets the speed, as an index into the list of speeds.
+    Speed(usize),
+    /// Changes the scenario.
+    Edit(Edit),
+    /// Changes the design that the scenario declares.
+    Design(Change),
+    /// Opens a new design.
+    NewDesign,
+    /// Adds an action, typed into the list of faults.
+    ActInWords(String),
+    /// Partitions a node or a node group from all others.
+    Isolate(DragTarget),
+    /// Finds members of the node group whose menu is open, by the beginning of their names.
+    FindMember(String),
+    /// Heals all partitions and cut links.
+    Heal,
+    /// Reports why an input is invalid.
+    Refuse(String),
+    /// Shows another branch of the scenario.
+    ShowBranch(BranchId),
+    /// Compares the shown branch with another.
+    Compare(BranchId),
+    /// Does something with a comparison.
+    Comparison(ComparisonCommand),
+    /// Carries out a command in the pane on this side.
+    On(Side, Box<Command>),
+    /// A pointer event on the stage.
+    Pointer(PointerInput),
+    /// An animation frame, with its timestamp in milliseconds.
+    Frame(f64),
+    /// Elements of the page have changed their size.
+    Measured(Measures),
+    /// The address bar has a new fragment.
+    Arrived(String),
+    /// The documentation has been loaded, or could not be.
+    Docs(Docs),
+    /// Undoes the last change.
+    Undo,
+    /// Redoes the change that was undone last.
+    Redo,
+    /// Selects something on the stage.
+    Select(Selection),
+    /// Selects something and opens its menu at a point of the stage.
+    Open(Selection, Point),
+    /// Closes the menu.
+    CloseMenu,
+    /// Highlights nodes on the stage while the pointer is over a row that mentions them.
+    Mark(Vec<NodeId>),
+    /// Shows the content of the message under the pointer.
+    Hover(Option<MessageId>),
+    /// Zooms or scrolls the stage, or moves things on it by keyboard.
+    Stage(StageCommand),
+    /// Switches the cut tool on or off.
+    ToggleCutTool,
+    /// Shows one of the traces, or the latest.
+    Trace(Option<u32>),
+    /// Shows a tab of the side panel.
+    Tab(Tab),
+    /// Does something with the side panel itself.
+    Panels(PanelCommand),
+    /// Switches between light and dark.
+    ToggleTheme,
+    /// Opens or closes the list of keyboard shortcuts.
+    Help(bool),
+    /// Switches the single-key shortcuts on or off.
+    ShortcutKeys(bool),
+    /// Copies a link to the current moment, and opens the dialog for sharing.
+    Share,
+    /// Does something in that dialog.
+    Sharing(ShareCommand),
+    /// Closes a notice, by its index.
+    Dismiss(usize),
+    /// Does something with saved scenarios or files.
+    Keep(SavedWorkCommand),
+    /// Does something with the search for violations.
+    Search(SearchCommand),
+    /// Repeats the run with other random numbers.
+    Repeats(RepeatsCommand),
+    /// Runs the scenario under many seeds for its charts.
+    Charts(ChartsCommand),
+    /// A command for a table that compares patterns.
+    Tables(TablesCommand),
+    /// Opens a story.
+    OpenStory(Rc<Scenario>),
+    /// Opens or closes the gallery of patterns.
+    Gallery(bool),
+    /// Filters the gallery by words.
+    FindPattern(String),
+    /// Other cards of the gallery may be visible.
+    GalleryScrolled,
+    /// A pattern was loaded, whose stories an open gallery can show now.
+    PatternLoaded,
+    /// Begins the picture of a card in the gallery, by the id of its pattern.
+    PictureCard(&'static str),
+    /// Opens a story of a pattern, by the pattern's id and the story's number.
+    OpenPattern(&'static str, usize),
+    /// Draws a new random seed.
+    Reroll,
+    /// Writes, opens or removes notes.
+    Notes(NoteCommand),
+    /// Does something with the tour.
+    Guide(GuideCommand),
+    /// Does something with the presentation.
+    Present(PresentCommand),
+    /// Clears the selection and closes the menu.
+    Unselect,
+    /// Closes one thing that is open, switches the cut tool off, or clears the selection.
+    Escape,
+}
+
+/// A change of the scenario. Each one can be undone.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Edit {
+    /// Adds an action at the cursor.
+    Act(Action),
+    /// Adds an action at the cursor, as typed.
+    ActInWords(String),
+    /// Removes an action, by its index in the list.
+    Remove(usize),
+    /// Moves an action to another time.
+    Retime(usize, Time),
+    /// Writes or changes a note.
+    Note(NoteEdit),
+    /// Sets the scenario's title.
+    Title(String),
+    /// Names a node of the shown branch, or takes its name away if the text is empty.
+    NameNode(NodeId, String),
+    /// Sets the seed, as typed.
+    Seed(String),
+    /// Sets a parameter of the pattern, as typed.
+    Param(&'static str, String),
+    /// Sets the statements that only the pattern has, as typed.
+    Statements(String),
+    /// Changes them as an editor does.
+    Design(Change),
+    /// Switches a safeguard of the pattern on or off.
+    Safeguard(&'static str, bool),
+    /// Sets the delay and loss of all links.
+    Network(LinkSettings),
+    /// Replaces the scenario by another one.
+    Replace(Rc<Scenario>),
+    /// Renames a branch, by its index.
+    RenameBranch(usize, String),
+    /// Removes a branch.
+    RemoveBranch(usize),
+    /// Swaps a branch with the trunk.
+    Promote(usize),
+    /// Adds a scenario as a branch with this name, and shows it.
+    Adopt(String, Rc<Scenario>),
+}
+
+impl Edit {
+    /// The setting that it changes, if a slider can change it many times in a row.
+    pub fn setting(&self) -> Option<(&Part, &str)> {
+        match self {
+            Edit::Design(Change::Set { part, key, .. }) => Some((part, key)),
+            _ => None,
+        }
+    }
+
+    /// Whether it changes what happened before the cursor, in another way than by other random numbers.
+    pub fn changes_past(&self) -> bool {
+        matches!(
+            self,
+            Edit::Remove(_)
+                | Edit::Retime(..)
+                | Edit::Network(_)
+                | Edit::Param(..)
+                | Edit::Statements(_)
+                | Edit::Design(_)
+                | Edit::Safeguard(..)
+        )
+    }
+}
+
+/// What is selected on the stage.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Selection {
+    /// Nothing.
+    #[default]
+    Nothing,
+    /// A node.
+    Node(NodeId),
+    /// A message in flight.
+    Message(MessageId),
+    /// A link between two nodes.
+    Link(NodeId, NodeId),
+    /// A node group, by its index among those on the stage.
+    NodeGroup(usize),
+}
+
+impl Selection {
+    /// The selected node, if a single node is selected.
+    pub fn node(self) -> Option<NodeId> {
+        match self {
+            Selection::Node(id) => Some(id),
+            Selection::Message(id) => Some(id.to),
+            // These are not a single node.
+            Selection::Link(..) | Selection::NodeGroup(_) | Selection::Nothing => None,
+        }
+    }
+}
+
+/// The sizes of what is on the page.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Measures {
+    /// The height of the browser's window.
+    pub page_height: f64,
+    /// The sizes of the panes, the left one first.
+    pub sides: [Measure; 2],
+}
+
+/// The sizes of the elements of a pane, in pixels.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Measure {
+    /// The width and height of the stage; `None` if it is hidden.
+    pub stage: Option<(f64, f64)>,
+    /// The timeline's width.
+    pub timeline: f64,
+}

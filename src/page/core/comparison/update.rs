@@ -1,0 +1,254 @@
+//! Opens and closes the second pane of a comparison, and switches between the panes.
+
+use crate::share::stamp::Expected;
+use std::rc::Rc;
+
+use crate::command::{Command, Selection};
+use crate::comparison::command::{ComparisonCommand, With};
+use crate::comparison::{ClosedPane, Pair, Placed, choose, names, table};
+use crate::effect::Effect;
+use crate::model::Model;
+use crate::notices::Notice;
+use crate::pane::Pane;
+use crate::panels::tab::Tab;
+use crate::session::Session;
+use crate::stage::pointer::PointerInput;
+use compare::Side;
+use scenario::Scenario;
+
+impl Model {
+    /// Carries out a command for comparisons; true if the page has to be rendered.
+    pub fn compare(&mut self, command: ComparisonCommand) -> bool {
+        match command {
+            ComparisonCommand::Choose(open) => self.comparison.chooser = open.then_some(None),
+            ComparisonCommand::Open(with) => self.open_beside(&with),
+            ComparisonCommand::Contrast(story) => self.contrast(story),
+            ComparisonCommand::Both(both) => {
+                self.comparison.pair.iter_mut().for_each(|pair| pair.both = both);
+            }
+            ComparisonCommand::ToDivergence => {
+                let at = self.comparison.pair.as_ref().and_then(|it| it.divergence.as_ref()?.at());
+                if let Some(at) = at {
+                    return self.execute(Command::Seek(at));
+                }
+            }
+            ComparisonCommand::DropDivergence => self.drop_before(),
+            ComparisonCommand::Keep(side) => self.keep_only(side),
+            ComparisonCommand::End => self.keep_only(self.panes.side()),
+            ComparisonCommand::Return => self.return_to_both(),
+        }
+        true
+    }
+
+    /// Carries out a command in the pane on this side, and makes that pane active. Moving the
+    /// cursor and hovering do not change the active pane.
+    pub fn on(&mut self, side: Side, command: Command) -> bool {
+        if side != self.panes.side() {
+            match command {
+                Command::Hover(id) => {
+                    self.panes.on_mut(side).into_iter().for_each(|pane| pane.hover(id));
+                    return false;
+                }
+                Command::Timeline(command) if command.only_passes() => {
+                    return self.pass_over_timeline(command);
+                }
+                Command::Pointer(
+                    PointerInput::Move(..) | PointerInput::Up(..) | PointerInput::Cancel(_),
+                ) => return false,
+                Command::Seek(_)
+                | Command::SeekBy(..)
+                | Command::SeekEnd
+                | Command::Step
+                | Command::StepBack => {}
+                Command::Pointer(_) => {
+                    self.turn();
+                    self.execute(command);
+                    return true;
+                }
+                _ => self.turn(),
+            }
+        }
+        self.execute(command)
+    }
+
+    /// Makes the other pane active.
+    pub fn turn(&mut self) {
+        self.panes.turn();
+        let Some((active, other)) = self.panes.active_and_other() else { return };
+        if other.timeline_state.diagram {
+            // Only the active pane has a diagram.
+            active.timeline_state.diagram = true;
+            active.width = other.width;
+            other.timeline_state.diagram = false;
+            active.follow();
+        }
+        self.close_menu();
+        self.marked.clear();
+        self.panels.fault_error = None;
+        self.compared = None;
+    }
+
+    /// Opens a second pane on the right.
+    fn open_beside(&mut self, with: &With) {
+        let session = &self.panes.active().session;
+        let made = choose::make(session, with);
+        let opened = made.and_then(|made| {
+            let opened = Session::open_branch(made.scenario, made.branch, session.now())?;
+            Ok((opened, made.left_out))
+        });
+        match opened {
+            Ok((session, left_out)) => {
+                self.comparison.chooser = None;
+                self.set_playing(false);
+                self.put_beside(session, *with != With::Copy, None);
+                self.made();
+                if !left_out.is_empty() {
+                    self.say(Notice::news(&left_out.join("; "), None));
+                }
+            }
+            Err(sentence) => self.comparison.chooser = Some(Some(Notice::alert(sentence).text)),
+        }
+    }
+
+    /// Compares a story that lacks a safeguard with the same story with all safeguards.
+    fn contrast(&mut self, story: Rc<Scenario>) {
+        let mut whole = Scenario::clone(&story);
+        whole.setup.without.clear();
+        whole.branches.clear();
+        self.open_story(story);
+        let playing = self.playback.playing;
+        self.set_playing(false);
+        match Session::open(whole, self.panes.active().session.now()) {
+            Ok(session) => {
+                self.put_beside(session, true, None);
+                self.made();
+            }
+            Err(sentence) => self.say(Notice::alert(sentence)),
+        }
+        self.set_playing(playing);
+    }
+
+    /// Marks the comparison as created by the user, so that it is saved.
+    fn made(&mut self) {
+        self.comparison.pair.iter_mut().for_each(|pair| pair.made = true);
+        self.changed();
+    }
+
+    /// Adds the second pane of an opened comparison.
+    pub fn place(&mut self, placed: Placed) {
+        self.put_beside(placed.session, placed.both, placed.stamp);
+        if placed.here == Side::B {
+            self.turn();
+        }
+    }
+
+    /// Adds a second pane, and replaces the old one if there is one.
+    fn put_beside(&mut self, session: Session, both: bool, stamp: Option<Expected>) {
+        self.close_menu();
+        self.discard_closed();
+        if let Some(other) = self.panes.close_other() {
+            self.history.forget(other.id);
+        }
+        let pane = self.panes.active();
+        let timeline_state = pane.timeline_state.again();
+        let cut_tool = pane.picture.cut_tool;
+        let reduced = self.browser.reduced;
+        let mut other = Pane::new(
+            session,
+            Selection::Nothing,
+            stamp,
+            reduced,
+            self.browser.stage,
+            timeline_state,
+        );
+        other.timeline_state.diagram = false;
+        other.picture.cut_tool = cut_tool;
+        self.panes.open_beside(other, Side::A);
+        self.comparison.pair =
+            Some(Pair { both, made: false, divergence: None, statistics: Default::default() });
+        self.tab = Tab::Compare;
+        self.level();
+        self.ask(Effect::Frame);
+    }
+
+    /// Keeps one pane and closes the other, which can be reopened.
+    fn keep_only(&mut self, side: Side) {
+        if side != self.panes.side() {
+            self.turn();
+        }
+        self.discard_closed();
+        self.comparison.closed = self.stand_alone().map(Box::new);
+        if self.comparison.closed.is_none() {
+            return;
+        }
+        self.changed();
+        self.notices.retain(|it| it.remedy.as_ref().is_none_or(|(_, it)| *it != back()));
+        self.say(Notice::news("The other scenario was closed", Some(("Back to both", back()))));
+    }
+
+    /// Keeps the active pane only, and returns the closed one.
+    pub fn stand_alone(&mut self) -> Option<ClosedPane> {
+        self.close_menu();
+        let side = self.panes.side();
+        let mut pair = self.comparison.pair.take()?;
+        let pane = self.panes.close_other()?;
+        pair.divergence = None;
+        self.panes.active_mut().mark_divergence(None);
+        if self.tab == Tab::Compare {
+            self.tab = Tab::Watch;
+        }
+        Some(ClosedPane { pane, side, pair })
+    }
+
+    /// Discards the closed pane.
+    fn discard_closed(&mut self) {
+        if let Some(closed) = self.comparison.closed.take() {
+            self.history.forget(closed.pane.id);
+        }
+    }
+
+    /// Reopens the closed pane on its side.
+    fn return_to_both(&mut self) {
+        self.notices.retain(|it| it.remedy.as_ref().is_none_or(|(_, it)| *it != back()));
+        let Some(closed) = self.comparison.closed.take() else { return };
+        self.panes.open_beside(closed.pane, closed.side);
+        self.comparison.pair = Some(closed.pair);
+        self.tab = Tab::Compare;
+        self.follow_clock();
+        self.level();
+        self.save_work();
+        self.ask(Effect::Frame);
+    }
+
+    /// Extends the shorter run to the end of the longer one, so that both timelines have the same
+    /// scale.
+    pub fn level(&mut self) {
+        let Some([left, right]) = self.panes.both_mut() else { return };
+        let ends = [&left, &right].map(|pane| pane.session.scenario().until);
+        left.session.last_until(ends[1]);
+        right.session.last_until(ends[0]);
+        left.follow();
+        right.follow();
+    }
+
+    /// The content of the tab Compare, the left pane first.
+    pub fn comparison_shown(&mut self) -> Option<Rc<table::Shown>> {
+        let here = self.panes.side();
+        let now = self.panes.active().session.now();
+        let settings = names::settings(self.panes.both()?);
+        let pair = self.comparison.pair.as_mut()?;
+        let [left, right] = self.panes.both_mut()?;
+        let [one, two] = &mut pair.statistics;
+        table::count(one, left);
+        table::count(two, right);
+        let names = [&left, &right].map(|pane| names::name(&pane.session));
+        let figures = table::counted([(left, &one.1), (right, &two.1)]);
+        let divergence = pair.divergence.clone();
+        Some(Rc::new(table::Shown { names, settings, figures, divergence, now, here }))
+    }
+}
+
+/// The command that reopens the closed pane.
+fn back() -> Command {
+    Command::Comparison(ComparisonCommand::Return)
+}

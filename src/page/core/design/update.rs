@@ -1,0 +1,105 @@
+//! Edits a design on the stage, while its tab is open: a press selects a block instead of opening its menu, and
+//! a block that is dropped on another one calls that from then on.
+
+use crate::command::{Command, Edit, Selection};
+use crate::design::block;
+use crate::effect::Effect;
+use crate::model::Model;
+use crate::notices::Notice;
+use crate::panels::tab::Tab;
+use crate::stage::picture::Pointer;
+use kernel::ids::NodeId;
+use pattern::editor::Change;
+use scenario::Scenario;
+use std::rc::Rc;
+use view::layout::DragTarget;
+
+/// What is said when a block is dropped where no other is.
+const PLACED: &str = "Blocks are placed by their calls. Drop one on another, and it calls that. \
+                      While another tab is open, dragging a block away partitions the network";
+
+impl Model {
+    /// Whether the stage edits a design.
+    pub fn designs(&self) -> bool {
+        let can = self.panes.active().session.scenario().pattern.editor.is_some();
+        can && self.tab == Tab::Design && !self.panels.layout.hidden && self.present.is_none()
+    }
+
+    /// The name of the block that a node belongs to, if it belongs to a design.
+    pub fn block_of(&self, node: NodeId) -> Option<String> {
+        let session = &self.panes.active().session;
+        session.scenario().pattern.editor?;
+        block(session.info(), session.frame(), node).map(str::to_string)
+    }
+
+    /// Changes the design. What was added is selected, so that the next block can be called by it.
+    pub fn change_design(&mut self, change: Change) {
+        let selection = match change {
+            Change::Add(..) => Some(true),
+            Change::Remove(_) | Change::Disconnect(..) => Some(false),
+            _ => None,
+        };
+        if self.edit(Edit::Design(change))
+            && let Some(added) = selection
+        {
+            let pane = self.panes.active_mut();
+            let last = pane.session.frame().nodes.last().map(|node| node.id);
+            let added = last.filter(|_| added);
+            pane.selection = added.map_or(Selection::Nothing, Selection::Node);
+            if let Some(added) = added.filter(|_| self.menu.open.is_some()) {
+                // Its menu can add the next one.
+                self.close_menu();
+                self.ask(Effect::FocusNode(added));
+            }
+        }
+    }
+
+    /// Opens a small design without faults. This can be undone.
+    pub fn new_design(&mut self) {
+        let pattern = self.panes.active().session.scenario().pattern;
+        let Some(editor) = pattern.editor else { return };
+        let (id, blank) = (pattern.info.id, editor.blank);
+        let text =
+            format!("faultline 1\ntitle My design\npattern {id}\n{blank}seed 1\nuntil 60s\n");
+        // A test reads this text.
+        if let Ok(scenario) = Scenario::parse(&text, catalogue::loaded()) {
+            self.open_story(Rc::new(scenario));
+        }
+    }
+
+    /// Connects two blocks if one is dropped on the other. Until then, the other one is marked.
+    pub fn connects(&mut self, pointer: &Pointer) -> bool {
+        let picture = &self.panes.active().picture;
+        let (Some(DragTarget::Node(from)), true) = (picture.dragged(), self.designs()) else {
+            return false;
+        };
+        match pointer {
+            Pointer::Move(at) => {
+                self.marked = picture.node_at(*at, from).into_iter().collect();
+                false
+            }
+            Pointer::Up(at) => {
+                self.marked.clear();
+                let ends =
+                    picture.node_at(*at, from).map(|to| [from, to].map(|it| self.block_of(it)));
+                self.panes.active_mut().picture.point(Pointer::Cancel);
+                if let Some([Some(from), Some(to)]) = ends {
+                    self.change_design(Change::Connect(from, to));
+                } else {
+                    // Somebody who draws does not expect a partition.
+                    self.say(Notice::news(PLACED, None));
+                }
+                true
+            }
+            Pointer::Down(..) | Pointer::Tap(..) | Pointer::Menu(..) | Pointer::Cancel => false,
+        }
+    }
+
+    /// What a press on the stage does: while a design is edited, it selects and opens no menu.
+    pub fn pressed(&self, command: Command) -> Command {
+        match command {
+            Command::Open(selection, _) if self.designs() => Command::Select(selection),
+            command => command,
+        }
+    }
+}

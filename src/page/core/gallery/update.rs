@@ -1,0 +1,84 @@
+//! The gallery of patterns, and the pictures in its cards and in the list of recent scenarios.
+
+use crate::effect::Effect;
+use crate::gallery::thumbnails::MOST;
+use crate::model::{Gallery, Model};
+use crate::panels::tab::Tab;
+use crate::session::journal;
+use crate::startup::opening;
+use kernel::time::Time;
+use scenario::BranchId;
+use std::rc::Rc;
+
+impl Model {
+    /// Opens the gallery and pauses the playback, or closes it and resumes the playback.
+    pub fn show_gallery(&mut self, open: bool) {
+        if open {
+            self.close_menu();
+            let resume = self.playback.playing;
+            self.set_playing(false);
+            if catalogue::CARDS.iter().any(|card| card.entry().is_none()) {
+                self.ask(Effect::LoadPatterns);
+            }
+            self.thumbnails.retry();
+            self.gallery.get_or_insert(Gallery { query: String::new(), resume, table: None });
+        } else {
+            self.stop_measuring();
+            if self.gallery.take().is_some_and(|it| it.resume) {
+                self.set_playing(true);
+            }
+        }
+    }
+
+    /// Filters the gallery by words.
+    pub fn find_pattern(&mut self, words: String) {
+        self.gallery.iter_mut().for_each(|it| it.query = words.clone());
+    }
+
+    /// Opens a story of a pattern.
+    pub fn begin(&mut self, id: &str, number: usize) {
+        self.gallery = None;
+        let entry = catalogue::loaded().iter().copied().find(|entry| entry.info.id == id);
+        if let Some(story) = entry.and_then(|entry| opening::nth(entry, number)) {
+            self.open_story(Rc::new(story));
+            if entry.is_some_and(|entry| entry.editor.is_some()) {
+                self.tab = Tab::Design;
+            }
+        }
+    }
+
+    /// Begins the picture of a card, unless another one is being made.
+    pub fn picture_card(&mut self, id: &str) {
+        if self.thumbnails.is_busy() || !self.thumbnails.lacks(id) {
+            return;
+        }
+        let entry = catalogue::loaded().iter().copied().find(|entry| entry.info.id == id);
+        self.thumbnails.begin(id, entry.and_then(|entry| opening::nth(entry, 0)).as_ref());
+        self.ask(Effect::Frame);
+    }
+
+    /// Continues the pictures in an open list; true if one is finished.
+    pub fn draw_thumbnails(&mut self) -> bool {
+        let recent = self.saved.recent.as_ref();
+        if self.gallery.is_none() && recent.is_none() {
+            return false;
+        }
+        let mut items = recent.iter().flat_map(|it| &it.items).take(MOST);
+        let next = items.find(|it| self.thumbnails.lacks(&it.entry.value));
+        let scenario = next.filter(|it| !it.crashed).and_then(|it| it.read.as_deref().ok());
+        // If its run crashes, the list must still open the next time.
+        scenario.into_iter().for_each(|it| journal::record(it, BranchId::Trunk, Time::ZERO));
+        if self.thumbnails.is_busy() {
+            let done = self.thumbnails.go_on();
+            self.ask(Effect::Frame);
+            return done;
+        }
+        if let Some(item) = next {
+            self.thumbnails.begin(&item.entry.value, scenario);
+            self.ask(Effect::Frame);
+        } else if self.gallery.is_some() {
+            self.ask(Effect::PictureNextCard);
+        }
+        false
+    }
+}

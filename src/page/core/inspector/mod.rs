@@ -1,0 +1,20 @@
+//! The history of a node for the inspector: what its last event changed, and why.
+
+pub mod causes;
+pub mod update;
+
+use kernel::ids::{NodeId, RecordId};
+use kernel::narrate::Line;
+use run::frame::NodeFrame;
+
+/// A node before its last event, and that event.
+#[derive(Debug)]
+pub struct Past {
+    /// The node before the event.
+    pub node: NodeFrame,
+    /// The event and its causes, each the cause of the one before.
+    pub chain: Vec<Line>,
+}
+
+/// The question: the run's edition, the node, and its last event.
+pub type Asked = (u32, NodeId, RecordId);

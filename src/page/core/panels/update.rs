@@ -1,0 +1,94 @@
+//! Changes the layout of the side panel: collapses, collects and moves panels, and changes the
+//! width.
+
+use crate::command::Command;
+use crate::effect::Effect;
+use crate::model::Model;
+use crate::panels::command::PanelCommand;
+use crate::panels::layout::Panel;
+use crate::panels::tab::Tab;
+use crate::panels::{Pressed, SIDE, TOGGLE};
+use crate::storage::settings;
+
+/// A heading that moves by less than this, in pixels, is clicked instead of dragged.
+const SLACK: i32 = 6;
+
+impl Model {
+    /// Carries out a command for the side panel; true if the page has to be rendered.
+    pub fn arrange(&mut self, act: PanelCommand) -> bool {
+        let before = self.panels.layout.clone();
+        match act {
+            // The browser sends a click at the end of a drag, which must not collapse the panel.
+            PanelCommand::Fold(_, true) if self.panels.pressed.is_some_and(|it| it.moved) => {
+                return false;
+            }
+            PanelCommand::Fold(panel, _) => self.panels.layout.fold(panel),
+            PanelCommand::Keep(panel, kept) => self.panels.layout.keep(panel, kept),
+            PanelCommand::Shift(panel, down) => self.shift(panel, down),
+            PanelCommand::Press(panel, y, held) => {
+                self.panels.pressed = Some(Pressed { panel, y, held, moved: false });
+                return false;
+            }
+            PanelCommand::Drag(y, drawn) => self.drag_panel(y, &drawn),
+            PanelCommand::Drop => {
+                self.panels.pressed.iter_mut().for_each(|it| it.held = false);
+                return false;
+            }
+            PanelCommand::Turn(tab) => {
+                self.ask(Effect::Focus(tab.id().into()));
+                return self.execute(Command::Tab(tab));
+            }
+            PanelCommand::Width(width) => self.panels.layout.widen(width),
+            PanelCommand::UsualWidth => self.panels.layout.width = None,
+            PanelCommand::Toggle => self.toggle_panels(),
+            PanelCommand::Reset => self.panels.layout.reset(),
+            PanelCommand::Announce(on) => self.panels.layout.silent = !on,
+            PanelCommand::Events(act) => return self.execute_events(act),
+        }
+        if before == self.panels.layout {
+            return false;
+        }
+        self.panels.table.settled = None;
+        self.ask(Effect::Store(settings::PANELS, self.panels.layout.write()));
+        self.ask(Effect::PanelWidth(self.panels.layout.width));
+        true
+    }
+
+    fn toggle_panels(&mut self) {
+        self.panels.layout.hidden = !self.panels.layout.hidden;
+        self.ask(Effect::MoveFocus(SIDE, TOGGLE));
+    }
+
+    /// Moves a panel of Watch past the next visible one.
+    fn shift(&mut self, panel: Panel, down: bool) {
+        let info = self.panes.active().session.info();
+        let watch = self.panels.layout.watch.iter().copied();
+        let drawn: Vec<Panel> = watch.filter(|it| self.snapshot.is_there(info, *it)).collect();
+        let Some(at) = drawn.iter().position(|it| *it == panel) else { return };
+        let other =
+            if down { drawn.get(at + 1) } else { at.checked_sub(1).and_then(|it| drawn.get(it)) };
+        if let Some(other) = other {
+            self.panels.layout.put_beside(panel, *other, down);
+            self.ask(Effect::FocusPanelButton(panel, down));
+        }
+    }
+
+    /// Moves the dragged panel past those whose centre the pointer has passed.
+    fn drag_panel(&mut self, y: i32, drawn: &[(Panel, f64)]) {
+        let Some(pressed) = self.panels.pressed.as_mut().filter(|it| it.held) else { return };
+        if self.tab != Tab::Watch || (!pressed.moved && (y - pressed.y).abs() < SLACK) {
+            return;
+        }
+        pressed.moved = true;
+        let panel = pressed.panel;
+        let Some(at) = drawn.iter().position(|it| it.0 == panel) else { return };
+        let y = f64::from(y);
+        let above = drawn[..at].iter().find(|(_, middle)| y < *middle);
+        let below = drawn[at + 1..].iter().rev().find(|(_, middle)| y > *middle);
+        if let Some((other, _)) = above {
+            self.panels.layout.put_beside(panel, *other, false);
+        } else if let Some((other, _)) = below {
+            self.panels.layout.put_beside(panel, *other, true);
+        }
+    }
+}

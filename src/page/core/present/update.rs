@@ -1,0 +1,367 @@
+//! Presentations: the notes of a scenario as slides, next to its run.
+//!
+//! The run plays from the time of one slide to that of the next. Actions in between create a
+//! what-if branch, and the next slide returns to the original one. For a comparison, both panes are
+//! shown with the notes of both. A note that only one of them has names its pane. [`slides`]
+//! creates the slides.
+
+use crate::command::{Command, Selection};
+use crate::effect::Effect;
+use crate::model::Model;
+use crate::notices::Notice;
+use crate::present;
+use crate::present::command::PresentCommand;
+use crate::present::pictures::{FRAME_MS, SlidePictures};
+use crate::present::slides::Slide;
+use crate::present::{Present, ShownState, slides};
+use crate::share::command::Copied;
+use crate::stage::pointer::{PointerInput, Target};
+use compare::Side;
+use kernel::time::Time;
+use scenario::{BranchId, link};
+use std::rc::Rc;
+use view::geometry::{Point, within};
+use view::stage::zoom::Zoom;
+
+/// The preferred speed between two slides, in virtual seconds per second.
+const RATE: f64 = 0.25;
+
+/// The minimum and maximum wall time between two slides, in seconds.
+const TRANSITION_S: (f64, f64) = (1.2, 6.0);
+
+/// A pointer that moves further than this between press and release, in pixels, has swiped.
+const SWIPE: f64 = 40.0;
+
+impl Model {
+    /// Carries out a command for presentations.
+    pub fn present(&mut self, act: PresentCommand) {
+        if act == PresentCommand::Start {
+            self.ask(Effect::FullScreen(true));
+            return self.start_presenting(Time::ZERO);
+        }
+        if let PresentCommand::Shrunk(full) = act {
+            self.browser.full_screen = full;
+        }
+        let Some(present) = &mut self.present else { return };
+        let (at, last) = (present.at, present.slides.len() - 1);
+        match act {
+            PresentCommand::Start => {}
+            PresentCommand::Leave => self.stop_presenting(),
+            // Pressing the key again skips the playback.
+            PresentCommand::Next if present.playing_to.is_some() => self.show_slide(at, false),
+            PresentCommand::Next | PresentCommand::Previous | PresentCommand::Return
+                if present.is_aside() =>
+            {
+                self.show_slide(at, false);
+            }
+            PresentCommand::Next if at < last => self.show_slide(at + 1, true),
+            PresentCommand::Previous if at > 0 => self.show_slide(at - 1, false),
+            PresentCommand::Next | PresentCommand::Previous | PresentCommand::Return => {}
+            PresentCommand::First => self.show_slide(0, false),
+            PresentCommand::Last => self.show_slide(last, false),
+            PresentCommand::Go(index) => self.show_slide(index.min(last), false),
+            PresentCommand::Play => {
+                present.playing_to = None;
+                self.playback.pace = None;
+                self.set_playing(!self.playback.playing);
+            }
+            PresentCommand::Overview => {
+                present.overview = !present.overview;
+                present.copied = None;
+                if present.overview {
+                    self.effects.push(Effect::Focus(present::DECK_CURRENT.into()));
+                    if present.pictures.as_ref().is_none_or(|it| it.is_dark() != self.browser.dark)
+                    {
+                        let branch_ids = present.branch_ids;
+                        let documents = Side::BOTH.map(|side| {
+                            self.panes.on(side).map(|pane| Rc::clone(pane.session.document()))
+                        });
+                        let shown = Side::BOTH.map(|side| {
+                            let document = documents[side.index()].as_ref()?;
+                            document.branch(branch_ids[side.index()])
+                        });
+                        let pictures = SlidePictures::of(shown, self.browser.dark);
+                        if let Some(present) = &mut self.present {
+                            present.pictures = Some(pictures);
+                        }
+                    }
+                }
+            }
+            PresentCommand::FullScreen => {
+                present.full = !self.browser.full_screen;
+                let full = present.full;
+                self.ask(Effect::FullScreen(full));
+            }
+            // In full screen, Escape is handled by the browser. The user meant to end the
+            // presentation.
+            PresentCommand::Shrunk(full) if present.full && !full => self.stop_presenting(),
+            PresentCommand::Shrunk(full) => present.full = full,
+            PresentCommand::Press(x) => present.pressed = Some(x),
+            PresentCommand::Release(x) => {
+                let Some(from) = present.pressed.take() else { return };
+                self.present(if x - from > SWIPE {
+                    PresentCommand::Previous
+                } else {
+                    PresentCommand::Next
+                });
+            }
+            PresentCommand::CopyLink => self.copy_deck(),
+            PresentCommand::Copied(copied) => present.copied = Some(copied),
+        }
+    }
+
+    /// Starts a presentation if the link asks for it.
+    pub fn present_linked(&mut self, fragment: &str) {
+        if self.linked && link::is_presented(fragment) {
+            self.start_presenting(self.panes.active().session.now());
+        }
+    }
+
+    /// Handles commands that have another meaning during a presentation; `None` if the page handles
+    /// the command as usual.
+    pub fn presented(&mut self, command: &Command) -> Option<bool> {
+        let present = self.present.as_mut()?;
+        let idle =
+            self.menu.open.is_none() && self.panes.active_mut().selection == Selection::Nothing;
+        match command {
+            // A click on the background.
+            Command::Unselect if idle && !present.is_aside() => self.present(PresentCommand::Next),
+            Command::Escape if present.overview => present.overview = false,
+            _ => return None,
+        }
+        Some(true)
+    }
+
+    /// Handles a horizontal swipe over the background of the stage, which changes the slide. Only
+    /// works if the stage is not zoomed. True if it was a swipe.
+    pub fn swiped(&mut self, raw: &PointerInput) -> bool {
+        let fits = self.panes.active().gestures.zoom() == Zoom::FIT
+            && !self.panes.active().picture.cut_tool;
+        let Some(present) = &mut self.present else { return false };
+        match *raw {
+            PointerInput::Down(press) => {
+                let alone = press.touch && press.target == Target::Ground && fits;
+                present.finger = alone.then_some((press.id, press.at));
+                false
+            }
+            PointerInput::Up(id, at) => {
+                let from = present.finger.take().filter(|(it, _)| *it == id).map(|(_, from)| from);
+                let by = from.map_or(Point::default(), |from| at - from);
+                if by.x.abs() <= SWIPE || by.x.abs() < 1.5 * by.y.abs() {
+                    return false;
+                }
+                self.present(if by.x > 0.0 {
+                    PresentCommand::Previous
+                } else {
+                    PresentCommand::Next
+                });
+                true
+            }
+            PointerInput::Cancel(_) => {
+                present.finger = None;
+                false
+            }
+            PointerInput::Move(..) | PointerInput::Wheel { .. } | PointerInput::Menu(..) => false,
+        }
+    }
+
+    /// Handles Escape: returns to the slide, or ends the presentation; false if there is none.
+    pub fn escape_presenting(&mut self) -> bool {
+        let Some(present) = &self.present else { return false };
+        self.present(if present.is_aside() {
+            PresentCommand::Return
+        } else {
+            PresentCommand::Leave
+        });
+        true
+    }
+
+    /// The class of the page during a presentation.
+    pub fn presenting(&self) -> Option<&'static str> {
+        let title = self.present.as_ref()?.is_title();
+        Some(if title { "presenting titled" } else { "presenting" })
+    }
+
+    /// Checks for changes of the page: a new what-if branch starts to play, the run may have
+    /// arrived at its slide, and changed notes become new slides. True if anything has changed.
+    pub fn attend_present(&mut self) -> bool {
+        let Some(present) = &mut self.present else { return false };
+        let now = self.panes.active().session.now();
+        let arrived = present.playing_to.is_some_and(|goal| now >= goal || !self.playback.playing);
+        if arrived {
+            present.playing_to = None;
+            self.playback.pace = None;
+            self.set_playing(false);
+        }
+        let shown_state = self.shown_state();
+        let Some(present) = self.present.as_mut().filter(|it| it.shown_state != shown_state) else {
+            return arrived;
+        };
+        let was_aside = present.is_aside();
+        present.shown_state = shown_state;
+        present.playing_to = None;
+        self.playback.pace = None;
+        if present.is_aside() {
+            if !was_aside && !self.browser.reduced {
+                self.set_playing(true);
+            }
+        } else {
+            let slides = self.slides();
+            if let Some(present) = &mut self.present {
+                present.at = present.at.min(slides.len() - 1);
+                present.slides = slides;
+                present.pictures = None;
+            }
+        }
+        true
+    }
+
+    /// Limits the playback to the time of the next slide.
+    pub fn held_at_slide(&self, to: Time) -> Time {
+        let goal = self.present.as_ref().and_then(|present| present.playing_to);
+        goal.map_or(to, |goal| to.min(goal))
+    }
+
+    fn shown_state(&self) -> ShownState {
+        Side::BOTH.map(|side| {
+            let session = self.panes.on(side).map(|pane| &pane.session);
+            session.map_or((BranchId::Trunk, 0), |it| (it.branch(), it.edition()))
+        })
+    }
+
+    fn slides(&self) -> Vec<Slide> {
+        let of = |side: Side| {
+            let pane = self.panes.on(side).unwrap_or(self.panes.active());
+            let session = &pane.session;
+            let (scenario, frame) = (session.scenario(), session.frame());
+            let title = match (&session.document().title, pane.edited) {
+                (title, true) => format!("{title} (edited)"),
+                (title, false) => title.clone(),
+            };
+            let (outdated, timeline, names) = (&pane.outdated, &pane.timeline, &pane.names);
+            let slides = slides::slides(&title, scenario, outdated, timeline, frame, names);
+            (slides, !scenario.notes.is_empty())
+        };
+        match self.panes.are_two() {
+            false => of(Side::A).0,
+            true => slides::both(Side::BOTH.map(of)),
+        }
+    }
+
+    fn start_presenting(&mut self, at: Time) {
+        self.close_note();
+        self.close_menu();
+        self.set_playing(false);
+        self.panes.active_mut().selection = Selection::Nothing;
+        for side in Side::BOTH {
+            let Some(pane) = self.panes.on_mut(side) else { continue };
+            pane.gestures.reset();
+            // Finds the interesting moments, from which the slides are made if there are no notes.
+            pane.follow();
+            // From here on, every action creates a branch.
+            pane.session.regard_as_watched();
+        }
+        let slides = self.slides();
+        let shown_state = self.shown_state();
+        let first = slides::nearest(&slides, at);
+        let first = if at == Time::ZERO { 0 } else { first };
+        self.present = Some(Present {
+            slides,
+            at: first,
+            began: (first, self.panes.active().session.now()),
+            branch_ids: shown_state.map(|it| it.0),
+            shown_state,
+            playing_to: None,
+            overview: false,
+            pictures: None,
+            full: self.browser.full_screen,
+            pressed: None,
+            finger: None,
+            copied: None,
+            about: Default::default(),
+        });
+        self.show_slide(first, false);
+        // An embedded page must not take the focus from the page around it.
+        if !self.browser.embedded {
+            self.ask(Effect::Focus(present::DECK.into()));
+        }
+    }
+
+    fn stop_presenting(&mut self) {
+        let left = self.present.take();
+        self.playback.pace = None;
+        self.set_playing(false);
+        // Who looked at the first slide only is back where they were.
+        if let Some(Present { at, began: (first, before), .. }) = left
+            && at == first
+        {
+            self.seek(before);
+        }
+        self.ask(Effect::FullScreen(false));
+        self.ask(Effect::Focus(present::PRESENT_BUTTON.into()));
+    }
+
+    /// Goes to a slide. If `plays` and its time lies ahead, the run plays up to it.
+    fn show_slide(&mut self, index: usize, plays: bool) {
+        self.close_menu();
+        self.panes.active_mut().selection = Selection::Nothing;
+        let Some(present) = &mut self.present else { return };
+        present.at = index;
+        present.overview = false;
+        present.playing_to = None;
+        self.playback.pace = None;
+        let (goal, branch_ids) = (present.slide().at, present.branch_ids);
+        present.about = present.slide().nodes.map(|it| it.into_iter().collect());
+        for (side, branch) in Side::BOTH.into_iter().zip(branch_ids) {
+            let Some(pane) = self.panes.on_mut(side) else { continue };
+            if pane.session.branch() != branch {
+                let outcome = pane.session.show(branch);
+                pane.follow();
+                outcome.unwrap_or_else(|sentence| self.say(Notice::alert(sentence)));
+            }
+        }
+        let shown_state = self.shown_state();
+        self.present.iter_mut().for_each(|present| present.shown_state = shown_state);
+        let now = self.panes.active().session.now();
+        if !plays || self.browser.reduced || goal <= now {
+            return self.seek(goal);
+        }
+        let span = goal.since(now).0 as f64 / 1e6;
+        let lasts = within(span / RATE, TRANSITION_S.0, TRANSITION_S.1);
+        self.playback.pace = Some(span / lasts);
+        self.set_playing(true);
+        self.present.iter_mut().for_each(|present| present.playing_to = Some(goal));
+    }
+
+    fn copy_deck(&mut self) {
+        self.turn_left();
+        let fragment =
+            crate::share::link::fragment(&mut self.panes.active_mut().session, Selection::Nothing);
+        match fragment.and_then(|it| self.with_beside(it, true)) {
+            Ok(fragment) => {
+                let address = format!("{}{}", self.browser.address, link::presented(&fragment));
+                self.ask(Effect::Copy(address, Copied::Slides));
+            }
+            Err(error) => self.say(Notice::alert(error.to_string())),
+        }
+    }
+
+    /// Whether pictures of slides still have to be drawn.
+    pub fn draws_slides(&self) -> bool {
+        let present = self.present.as_ref().filter(|present| present.overview);
+        present.is_some_and(|it| {
+            it.pictures.as_ref().is_some_and(|pictures| pictures.is_at_work(&it.slides))
+        })
+    }
+
+    /// Continues the pictures of slides; true if one is finished.
+    pub fn draw_slides(&mut self) -> bool {
+        if !self.draws_slides() {
+            return false;
+        }
+        let late = self.lasting(FRAME_MS);
+        let Some(present) = &mut self.present else { return false };
+        let slides = &present.slides;
+        present.pictures.as_mut().is_some_and(|pictures| pictures.work(slides, &late))
+    }
+}

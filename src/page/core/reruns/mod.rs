@@ -1,0 +1,246 @@
+//! Repeats a run with other random numbers, in workers, to answer two questions: when was a violation decided, and
+//! which loads and faults does a design survive?
+
+pub mod command;
+pub mod update;
+
+use crate::workers::messages::{Answer, Request};
+use crate::workers::pool::{Work, WorkerPool};
+use kernel::time::Time;
+use pattern::editor::Change;
+use run::frame::{PropertyFrame, PropertyStatus};
+use scenario::Scenario;
+use search::futures::{Futures, Share, jump};
+use search::recovery::Recoveries;
+use std::rc::Rc;
+
+/// From how many moments other futures are drawn.
+const MOMENTS: u32 = 16;
+/// How many futures each moment has.
+const FUTURES: u64 = 24;
+/// How often each cell of a map is run.
+const RUNS: u64 = 5;
+/// The loads and the lengths of faults in a map, in per cent of those of the scenario.
+pub const LOADS: [u32; 5] = [25, 50, 100, 150, 200];
+/// The lengths of faults.
+pub const FAULTS: [u32; 4] = [25, 50, 100, 200];
+
+/// What is found out.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Question {
+    /// When a violation was decided.
+    When,
+    /// Which loads and faults a design survives.
+    Map,
+}
+
+/// The answer to a question, as far as it is known.
+#[derive(Clone)]
+pub struct Repeats {
+    /// The question.
+    pub question: Question,
+    /// The scenario that it is about.
+    pub scenario: Rc<Scenario>,
+    /// What is run: a moment, or a cell of the map, row by row.
+    pub cells: Vec<Cell>,
+    /// The number of columns of the map.
+    pub columns: usize,
+    /// The workers; `None` when all is known.
+    pub pool: Option<WorkerPool>,
+}
+
+/// Several runs of one scenario.
+#[derive(Clone)]
+pub struct Cell {
+    /// The moment from which they differ.
+    pub at: Time,
+    /// The scenario.
+    pub scenario: Rc<Scenario>,
+    request: Request,
+    state: State,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+enum State {
+    Waiting,
+    Asked(u32, Recoveries),
+    Known(Recoveries),
+    Failed(String),
+}
+
+/// The violated property that a frame shows, and since when.
+pub fn violated(properties: &[PropertyFrame]) -> Option<(&PropertyFrame, Time)> {
+    let violations = properties.iter().filter_map(|it| match &it.status {
+        PropertyStatus::Violated(breach) => Some((it, breach.at)),
+        _ => None,
+    });
+    violations.min_by_key(|it| it.1)
+}
+
+impl Repeats {
+    /// Asks when a property was lost that is violated at a time.
+    pub fn when(scenario: &Rc<Scenario>, property: &str, at: Time) -> Repeats {
+        let text = scenario.to_text();
+        let cell = |moment| Cell {
+            at: moment,
+            scenario: Rc::clone(scenario),
+            request: Request::Futures {
+                at: moment,
+                seeds: 0..FUTURES,
+                property: property.into(),
+                text: text.clone(),
+            },
+            state: State::Waiting,
+        };
+        let cells = Futures::moments([Time::ZERO, at], MOMENTS).into_iter().map(cell).collect();
+        Repeats::new(Question::When, scenario, cells, 1)
+    }
+
+    /// Asks which loads and faults a design survives.
+    pub fn map(scenario: &Rc<Scenario>) -> Result<Repeats, String> {
+        let has_length = scenario.setup.actions.len() > 1;
+        let faults = if has_length { &FAULTS[..] } else { &[100] };
+        let mut cells = Vec::new();
+        for load in LOADS {
+            for fault in faults {
+                let mut varied = stretched(scenario, *fault);
+                varied.change_design(&Change::Load(load))?;
+                let request = Request::Recover { seeds: 0..RUNS, text: varied.to_text() };
+                let scenario = Rc::new(varied);
+                cells.push(Cell { at: Time::ZERO, scenario, request, state: State::Waiting });
+            }
+        }
+        Ok(Repeats::new(Question::Map, scenario, cells, faults.len()))
+    }
+
+    fn new(
+        question: Question,
+        scenario: &Rc<Scenario>,
+        cells: Vec<Cell>,
+        columns: usize,
+    ) -> Repeats {
+        Repeats { question, scenario: Rc::clone(scenario), cells, columns, pool: None }
+    }
+
+    /// How many cells are not known yet.
+    pub fn left(&self) -> usize {
+        let open = |it: &&Cell| matches!(it.state, State::Waiting | State::Asked(..));
+        self.cells.iter().filter(open).count()
+    }
+
+    /// The two successive moments between which the violation was decided, if all moments are known.
+    pub fn decided(&self) -> Option<[Time; 2]> {
+        let share = |cell: &Cell| {
+            let runs = cell.runs()?;
+            Some(Share { at: cell.at, futures: runs.seeds, broken: runs.seeds - runs.unharmed })
+        };
+        let shares: Option<Vec<Share>> = self.cells.iter().map(share).collect();
+        jump(&shares?).map(|shares| shares.map(|it| it.at))
+    }
+
+    /// The first reason why something could not be run.
+    pub fn failure(&self) -> Option<&str> {
+        self.cells.iter().find_map(|cell| match &cell.state {
+            State::Failed(sentence) => Some(sentence.as_str()),
+            State::Waiting | State::Asked(..) | State::Known(_) => None,
+        })
+    }
+}
+
+impl Cell {
+    /// What has become of its runs, when all are made.
+    pub fn runs(&self) -> Option<Recoveries> {
+        match self.state {
+            State::Known(runs) => Some(runs),
+            State::Waiting | State::Asked(..) | State::Failed(_) => None,
+        }
+    }
+}
+
+/// The same scenario with longer or shorter faults: everything after the first action comes later or earlier. Notes
+/// would be at the wrong times.
+fn stretched(scenario: &Scenario, percent: u32) -> Scenario {
+    let mut changed = scenario.clone();
+    changed.notes.clear();
+    changed.branches.clear();
+    let first = scenario.setup.actions.first().map_or(Time::ZERO, |timed| timed.at);
+    for timed in &mut changed.setup.actions {
+        let later = timed.at.since(first).0 * u64::from(percent) / 100;
+        timed.at = Time(first.0 + later);
+    }
+    let last = changed.setup.actions.last().map_or(Time::ZERO, |timed| timed.at);
+    changed.until = changed.until.max(last);
+    changed
+}
+
+impl Work for Repeats {
+    fn ask(&mut self, worker: u32) -> Option<Request> {
+        let cell = self.cells.iter_mut().find(|it| it.state == State::Waiting)?;
+        cell.state = State::Asked(worker, Recoveries::default());
+        Some(cell.request.clone())
+    }
+
+    fn receive(&mut self, worker: u32, answer: Answer) -> bool {
+        let is_own = |it: &&mut Cell| matches!(it.state, State::Asked(own, _) if own == worker);
+        let Some(cell) = self.cells.iter_mut().find(is_own) else { return true };
+        cell.state = match answer {
+            Answer::Repeated { runs, done: true } => State::Known(runs),
+            Answer::Repeated { runs, done: false } => State::Asked(worker, runs),
+            Answer::Refused(sentence) => State::Failed(sentence),
+            // These answer other requests.
+            _ => return true,
+        };
+        !matches!(cell.state, State::Asked(..))
+    }
+
+    fn lose(&mut self, worker: u32) {
+        self.receive(worker, Answer::Refused("A worker has stopped".into()));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::workers::task::Task;
+
+    const STORM: &str = "faultline 1\npattern design\nload users open 70/s\n  do server.ask\nservice server workers=1\n  on \
+        ask: work 10ms\nedge users>server timeout=500ms retry=3 backoff=fixed(1ms)\npromise users answered within 1s for \
+        99%\nseed 1\nat 4s pause server\nat 5s resume server\nuntil 9s\n";
+
+    /// Does what the workers do.
+    fn work(repeats: &mut Repeats) {
+        while let Some(request) = repeats.ask(1) {
+            let read = Request::read(&request.write()).expect("a worker can read it");
+            let mut task = Task::begin(read).expect("it can be run");
+            while !repeats.receive(1, task.work(&|| true)) {}
+            assert!(task.is_done());
+        }
+        assert_eq!((repeats.left(), repeats.failure()), (0, None));
+    }
+
+    fn scenario() -> Rc<Scenario> {
+        Rc::new(Scenario::parse(STORM, catalogue::loaded()).expect("a scenario"))
+    }
+
+    #[test]
+    fn the_moment_that_decides_a_violation_is_found() {
+        let scenario = scenario();
+        let mut sim = scenario.start().expect("it starts");
+        sim.seek(scenario.until).expect("it ends");
+        let properties = sim.frame().properties;
+        let (property, at) = violated(&properties).expect("users wait for too long");
+        let mut repeats = Repeats::when(&scenario, property.id, at);
+        work(&mut repeats);
+        assert!(repeats.cells.iter().all(|cell| cell.runs().is_some_and(|it| it.seeds == FUTURES)));
+    }
+
+    #[test]
+    fn a_low_load_survives_what_a_high_one_does_not() {
+        let mut repeats = Repeats::map(&scenario()).expect("a design");
+        assert_eq!(repeats.cells.len(), LOADS.len() * FAULTS.len());
+        work(&mut repeats);
+        let runs = |cell: usize| repeats.cells[cell].runs().expect("it is known");
+        assert_eq!(runs(0).recovered, RUNS, "a quarter of the load");
+        assert_eq!(runs(repeats.cells.len() - 1).recovered, 0, "twice the load");
+    }
+}

@@ -1,0 +1,171 @@
+//! Searches for violations: sends requests to workers, takes in their answers, and shows the
+//! result.
+
+use std::rc::Rc;
+
+use crate::effect::Effect;
+use crate::model::Model;
+use crate::onboarding::command::{GuideCommand, OnboardingStep};
+use crate::search::command::SearchCommand;
+use crate::search::panel::{SearchPanel, Searching};
+use crate::search::seed_queue::SLICE;
+use crate::search::state::{SearchState, Stage};
+use crate::share::command::Copied;
+use crate::workers::messages::Answer;
+use crate::workers::pool::{Job, WorkerNews, WorkerPool};
+use scenario::Scenario;
+use scenario::link::Link;
+
+/// The minimum wall time between two renderings of the progress.
+const DRAWN_MS: f64 = 100.0;
+
+impl Model {
+    /// Carries out a command for the search; true if the page has to be rendered.
+    pub fn search(&mut self, act: SearchCommand) -> bool {
+        match act {
+            SearchCommand::Schedules(typed) => self.search_panel().schedules = typed,
+            SearchCommand::Lasts(typed) => self.search_panel().lasts = Some(typed),
+            SearchCommand::Property(id) => self.search_panel().property = id,
+            SearchCommand::Begin => {
+                let scenario = Rc::clone(self.panes.active().session.scenario());
+                let read = self.search.read(&scenario);
+                self.search_panel().mistake = read.as_ref().err().cloned();
+                if let Ok((base, count)) = read {
+                    self.guide(GuideCommand::Done(OnboardingStep::Searched));
+                    let property = self.search.property(&scenario).map(str::to_string);
+                    self.begin_search(base, property, 0, count);
+                }
+            }
+            SearchCommand::More => {
+                if let Some(Searching { state, base, property, .. }) =
+                    self.search_panel().search.take()
+                {
+                    let seeds = state.seed_queue().seeds();
+                    self.begin_search(base, property, seeds.end, seeds.end - seeds.start);
+                }
+            }
+            SearchCommand::Stop => {
+                self.search_panel().search.iter_mut().for_each(|it| {
+                    (it.stopped, it.pool) = (true, None);
+                });
+                self.ask(Effect::DismissWorkers(Job::Search));
+            }
+            SearchCommand::Open => {
+                let example = self.search.search.as_ref().and_then(|it| it.example.as_ref());
+                if let Some(scenario) = example.map(|it| Rc::clone(&it.scenario)) {
+                    // The scenario ends at the violation, where a note explains it.
+                    let end = scenario.until;
+                    self.open_counter_example(scenario, end);
+                }
+            }
+            SearchCommand::Copy => {
+                let example = self.search.search.as_ref().and_then(|it| it.example.as_ref());
+                let Some(text) = example.map(|it| it.found.text.clone()) else { return false };
+                match (Link { text, moment: None }).encode() {
+                    Ok(fragment) => {
+                        let address = format!("{}{fragment}", self.browser.address);
+                        self.ask(Effect::Copy(address, Copied::CounterExample));
+                    }
+                    Err(_) => return self.search(SearchCommand::Copied(false)),
+                }
+            }
+            SearchCommand::Copied(copied) => {
+                self.search_panel().search.iter_mut().for_each(|it| it.copied = Some(copied));
+            }
+            SearchCommand::Workers(WorkerNews::Started(numbers)) => {
+                let pool = WorkerPool::starting(numbers);
+                self.search_panel().search.iter_mut().for_each(|it| {
+                    (it.workers, it.pool) = (pool.workers(), Some(pool.clone()));
+                });
+            }
+            SearchCommand::Workers(news) => return self.receive(news),
+        }
+        true
+    }
+
+    /// The panel, to be changed. Rendered copies stay as they are.
+    pub fn search_panel(&mut self) -> &mut SearchPanel {
+        Rc::make_mut(&mut self.search.0)
+    }
+
+    /// Starts a search with a number of seeds.
+    fn begin_search(&mut self, base: Scenario, property: Option<String>, first: u64, count: u64) {
+        let seeds = first..first.saturating_add(count);
+        let state = SearchState::new(base.to_text(), property.clone(), seeds);
+        self.search_panel().search = Some(Searching {
+            state,
+            pool: None,
+            workers: 0,
+            base,
+            property,
+            stopped: false,
+            began_ms: None,
+            lasted_ms: 0.0,
+            drawn_ms: 0.0,
+            example: None,
+            copied: None,
+        });
+        self.ask(Effect::StartWorkers(
+            Job::Search,
+            usize::try_from(count.div_ceil(SLICE)).unwrap_or(usize::MAX),
+        ));
+    }
+
+    /// Takes in a message about the workers, and sends new requests to idle ones; true if the page
+    /// has to be rendered.
+    fn receive(&mut self, news: WorkerNews) -> bool {
+        let now = (self.browser.clock)();
+        let Some(search) = &mut self.search_panel().search else { return false };
+        let Some(pool) = &mut search.pool else { return false };
+        let state = &mut search.state;
+        let mut effects = Vec::new();
+        let stage = std::mem::discriminant(state.stage());
+        let mut lose = |pool: &mut WorkerPool, state: &mut SearchState, worker: u32, how: &str| {
+            if pool.dismiss(worker) {
+                state.lose(worker, how);
+            }
+            effects.push(Effect::StopWorker(Job::Search, worker));
+        };
+        match news {
+            WorkerNews::Answered(worker, answer) => {
+                if answer == Answer::Ready {
+                    search.began_ms.get_or_insert(now);
+                }
+                let trying = *state.stage() == Stage::Trying;
+                let idle = state.receive(worker, answer);
+                pool.answered(worker, idle);
+                if trying {
+                    search.lasted_ms = now - search.began_ms.unwrap_or(now);
+                }
+            }
+            WorkerNews::Failed(worker) => lose(pool, state, worker, "has broken down"),
+            WorkerNews::Panicked(worker, reason) => {
+                lose(pool, state, worker, &format!("hit a bug in Faultline ({reason})"));
+            }
+            _ => {
+                for worker in pool.look() {
+                    lose(pool, state, worker, "did not answer for 5 seconds");
+                }
+            }
+        }
+        search.workers = pool.workers();
+        for worker in pool.idle() {
+            if let Some(request) = state.ask(worker) {
+                pool.answered(worker, false);
+                effects.push(Effect::AskWorker(Job::Search, worker, request));
+            }
+        }
+        let turned = stage != std::mem::discriminant(state.stage());
+        if !state.is_running() {
+            search.pool = None;
+            effects.push(Effect::DismissWorkers(Job::Search));
+        }
+        let drawn = turned || now - search.drawn_ms >= DRAWN_MS;
+        if drawn {
+            search.drawn_ms = now;
+            search.prepare_example();
+        }
+        self.effects.append(&mut effects);
+        drawn
+    }
+}

@@ -1,0 +1,155 @@
+//! The data that the panels show.
+
+pub mod update;
+
+use crate::pane::Pane;
+use crate::panels::layout::Panel;
+use pattern::declare::Info;
+
+use crate::command::Selection;
+use crate::comparison::table::Shown;
+use crate::events::Listing;
+use crate::inspector::Past;
+use crate::session::compared::Compared;
+use crate::shared::Same;
+use compare::services::Service;
+use kernel::flights::Flight;
+use kernel::ids::{Names, NodeId};
+use kernel::narrate::Line;
+use kernel::time::Time;
+use pattern::view::MessageView;
+use run::assessment::Assessment;
+use run::frame::Frame;
+use run::idle::IdleAction;
+use scenario::{BranchId, Scenario};
+use std::rc::Rc;
+use view::charts::history::HistoryChart;
+use view::charts::plot::Plots;
+use view::charts::waterfall::Waterfall;
+
+/// The data that the panels show. While the run plays, it is updated a few times per second.
+pub struct Snapshot {
+    /// The moment.
+    pub frame: Same<Frame>,
+    /// The results of the properties then.
+    pub assessments: Rc<[Assessment]>,
+    /// A sentence for each parameter that does not run as it is written.
+    pub remarks: Vec<String>,
+    /// The cursor's time.
+    pub now: Time,
+    /// What is selected.
+    pub selection: Selection,
+    /// The node that the panels describe.
+    pub node: NodeId,
+    /// The selected message, while it is in flight.
+    pub message: Option<MessageView>,
+    /// The table of events.
+    pub listing: Listing,
+    /// The nodes' names.
+    pub names: Names,
+    /// The scenario of the shown branch.
+    pub scenario: Same<Scenario>,
+    /// For each note, whether it was written for another run.
+    pub outdated: Vec<bool>,
+    /// The scenario with all its branches.
+    pub document: Same<Scenario>,
+    /// The shown branch.
+    pub branch: BranchId,
+    /// The result of comparing it with another branch.
+    pub compared: Option<Rc<Compared>>,
+    /// The texts of the records that violated properties refer to.
+    pub blamed: Vec<Line>,
+    /// The pattern's charts.
+    pub plots: Same<Plots>,
+    /// The selected trace; `None` if there are no spans.
+    pub waterfall: Option<Waterfall>,
+    /// The content of the tab Compare, while there are two panes.
+    pub beside: Option<Rc<Shown>>,
+    /// How long the services of a design take, if that was measured in production.
+    pub services: Vec<Service>,
+    /// Whether there are operations of clients.
+    pub asked: bool,
+    /// The violated properties that refer to operations of clients.
+    pub misplaced: Vec<&'static str>,
+    /// The latest operations of clients.
+    pub history: HistoryChart,
+    /// A summary of the moment in sentences.
+    pub situation: Vec<String>,
+    /// The state of `node` before its last event.
+    pub past: Option<Rc<Past>>,
+    /// The causes of the selected message.
+    pub because: Vec<Line>,
+    /// The actions that had no effect.
+    pub idle: Vec<IdleAction>,
+    /// Why the last typed action was invalid.
+    pub fault_error: Option<String>,
+}
+
+impl Snapshot {
+    /// Whether a panel has any content.
+    pub fn is_there(&self, info: &Info, panel: Panel) -> bool {
+        match panel {
+            Panel::Message => self.selected_flight().is_some(),
+            Panel::Branches => !self.document.branches.is_empty(),
+            Panel::ManyRuns => !info.charts.is_empty(),
+            Panel::Chart(index) => usize::from(index) < info.charts.len(),
+            Panel::Trace => self.waterfall.is_some(),
+            Panel::Figures | Panel::Divergence => self.beside.is_some(),
+            Panel::History => self.asked,
+            Panel::Services => !self.services.is_empty(),
+            Panel::Blocks | Panel::Promises | Panel::Statements => {
+                self.scenario.pattern.editor.is_some()
+            }
+            _ => true,
+        }
+    }
+
+    /// The selected message, while it is in flight.
+    pub fn selected_flight(&self) -> Option<(&Flight, &MessageView)> {
+        let flight =
+            self.frame.flights.iter().find(|it| self.selection == Selection::Message(it.id));
+        flight.zip(self.message.as_ref())
+    }
+}
+
+/// The data that is quick to compute.
+pub fn snapshot(pane: &mut Pane) -> Snapshot {
+    let node = pane.subject();
+    let (session, selection) = (&mut pane.session, pane.selection);
+    let frame = Rc::clone(session.frame());
+    let message = match selection {
+        Selection::Message(id) => session.sim().message(id),
+        Selection::Nothing | Selection::Node(_) | Selection::Link(..) | Selection::NodeGroup(_) => {
+            None
+        }
+    };
+    Snapshot {
+        now: session.now(),
+        selection,
+        node,
+        message,
+        listing: Listing::default(),
+        names: Names::clone(&pane.names),
+        scenario: Same(Rc::clone(session.scenario())),
+        outdated: pane.outdated.clone(),
+        document: Same(Rc::clone(session.document())),
+        branch: session.branch(),
+        fault_error: None,
+        compared: None,
+        blamed: Vec::new(),
+        plots: Same::new(Plots::new(session.info())),
+        waterfall: None,
+        beside: None,
+        services: Vec::new(),
+        asked: session.is_asked(),
+        misplaced: Vec::new(),
+        history: HistoryChart::default(),
+        situation: Vec::new(),
+        past: None,
+        because: Vec::new(),
+        idle: session.idle(),
+        frame: Same(frame),
+        assessments: Rc::clone(session.assessments()),
+        remarks: session.sim().remarks().to_vec(),
+    }
+}

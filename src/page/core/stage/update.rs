@@ -1,0 +1,140 @@
+//! Handles pointers on the stage, zooming, and the keys for both.
+//!
+//! The zoom is not part of the scenario: it cannot be undone and is not in links.
+
+use crate::command::{Command, Edit, Selection};
+use crate::effect::Effect;
+use crate::model::Model;
+use crate::stage::command::StageCommand;
+use crate::stage::picture::Pointer;
+use crate::stage::pointer::PointerInput;
+use pattern::editor::Change;
+use view::geometry::point;
+use view::stage::zoom::Zoom;
+
+/// The id of the field for the name of a node.
+pub const NODE_NAME: &str = "node-name";
+
+/// The zoom factor of a button or key.
+const STEP: f64 = 1.25;
+
+/// The distance in pixels by which a key scrolls the stage.
+const PUSH: f64 = 60.0;
+
+impl Model {
+    /// Carries out a command for the stage; true if the page has to be rendered.
+    pub fn look(&mut self, act: StageCommand) -> bool {
+        let instant = self.browser.reduced;
+        match act {
+            StageCommand::Nearer(nearer) => {
+                self.panes
+                    .active_mut()
+                    .gestures
+                    .nearer(if nearer { STEP } else { 1.0 / STEP }, instant);
+            }
+            StageCommand::Fit => self.panes.active_mut().gestures.fit(instant),
+            StageCommand::Push(x, y) => {
+                self.panes
+                    .active_mut()
+                    .gestures
+                    .push(point(f64::from(x), f64::from(y)) * PUSH, instant);
+            }
+            StageCommand::Show(rect) => {
+                self.panes.active_mut().gestures.show(rect);
+                self.panes.active_mut().picture.lose_aim();
+            }
+            StageCommand::Aim(node, way) => self.panes.active_mut().picture.aim_at(node, way),
+            StageCommand::Cut(node, one_way) => {
+                let at = self.panes.active().picture.shown().at(node);
+                let menu = Command::Open(Selection::Node(node), at);
+                let cut = self.panes.active_mut().picture.cut_aimed(node, one_way);
+                return self.execute(cut.unwrap_or(menu));
+            }
+            StageCommand::Space(down) => {
+                if self.panes.active_mut().gestures.hold_space(down) {
+                    return self.execute(Command::TogglePlay);
+                }
+            }
+            StageCommand::MoveSideways(grip, right) => {
+                let command = self.panes.active_mut().picture.move_sideways(grip, right);
+                return command.is_some_and(|command| self.execute(command));
+            }
+            StageCommand::EditName(node) => {
+                if self.browser.embedded || self.present.is_some() {
+                    return false;
+                }
+                self.close_menu();
+                self.menu.naming = node;
+                if node.is_some() {
+                    self.ask(Effect::Focus(NODE_NAME.into()));
+                }
+            }
+            StageCommand::Name(name) => {
+                // Closing the field makes it lose the focus, which must not save its text.
+                let Some(node) = self.menu.naming.take() else { return false };
+                self.execute(match self.block_of(node) {
+                    // The field is empty if nothing was typed.
+                    Some(_) if name.trim().is_empty() => return true,
+                    Some(block) => Command::Design(Change::Rename(block, name)),
+                    None => Command::Edit(Edit::NameNode(node, name)),
+                });
+            }
+            StageCommand::Join(grip, island) => {
+                self.close_menu();
+                if let Some(command) = self.panes.active_mut().picture.join(grip, island) {
+                    self.execute(command);
+                }
+            }
+        }
+        true
+    }
+
+    /// Takes in a pointer event on the stage; true if the page has to be rendered.
+    pub fn point_at(&mut self, raw: PointerInput) -> bool {
+        if self.browser.embedded {
+            return false;
+        }
+        let before = (
+            self.panes.active().picture.is_busy(),
+            self.panes.active().gestures.is_pushing(),
+            self.panes.active().gestures.zoom(),
+        );
+        let swiped = self.swiped(&raw);
+        let drawing = self.panes.active().picture.cut_tool;
+        if let Some(pointer) = self.panes.active_mut().gestures.handle(raw, drawing) {
+            if self.connects(&pointer) {
+                return true;
+            }
+            let menu = matches!(pointer, Pointer::Menu(..));
+            if let Some(command) = self.panes.active_mut().picture.point(pointer) {
+                self.execute(if menu { command } else { self.pressed(command) });
+                return true;
+            }
+        }
+        let busy = swiped || before.0 || self.panes.active().picture.is_busy();
+        busy || before.1 != self.panes.active().gestures.is_pushing()
+            || self.looks_otherwise(before.2)
+    }
+
+    /// An animation frame of the gesture recogniser; true if the page has to be rendered.
+    pub fn tick_gestures(&mut self, stamp_ms: f64) -> bool {
+        let before = self.panes.active().gestures.zoom();
+        match self
+            .panes
+            .active_mut()
+            .gestures
+            .tick(stamp_ms)
+            .and_then(|pointer| self.panes.active_mut().picture.point(pointer))
+        {
+            Some(command) => self.execute(command),
+            None => self.looks_otherwise(before),
+        }
+    }
+
+    /// Whether the changed zoom affects anything besides the motion layer.
+    fn looks_otherwise(&self, before: Zoom) -> bool {
+        let now = self.panes.active().gestures.zoom();
+        // An open menu moves with the stage.
+        now != before && (self.menu.open.is_some() || (now == Zoom::FIT) != (before == Zoom::FIT))
+    }
+}

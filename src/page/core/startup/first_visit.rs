@@ -1,0 +1,64 @@
+//! Opens the page at the first visit, and plays the run while the rest of the page's program is being
+//! loaded. The timeline appears with the rest.
+
+use crate::command::{Command, Measures};
+use crate::model::{Browser, Model};
+use crate::pane::Pane;
+use crate::startup::update::Found;
+use crate::startup::{Arrival, Opening};
+use std::rc::Rc;
+
+/// Opens the page with the opening scenario.
+pub fn open(found: &Found, browser: Browser) -> Model {
+    Model::new(Arrival::first(!browser.reduced), &found.stored, browser)
+}
+
+/// Carries out a command that does not need the rest of the program; true if the page has to be
+/// rendered. `None` if the command has to wait.
+pub fn update(model: &mut Model, command: &Command) -> Option<bool> {
+    let changed = match command {
+        Command::Frame(stamp_ms) => model.play(*stamp_ms),
+        Command::Measured(measures) => model.fit_stages(measures),
+        _ => return None,
+    };
+    if changed {
+        model.panes.iter_mut().for_each(Pane::remember);
+    }
+    Some(changed)
+}
+
+/// Whether the stage has the same place and size before and after the rest of the program is loaded.
+pub fn has_usual_layout(model: &Model) -> bool {
+    let Opening { beside, link, .. } = &model.opening;
+    let presents = link.as_deref().is_some_and(scenario::link::is_presented);
+    beside.is_none() && !presents && !model.panes.active().timeline_state.diagram
+}
+
+/// Whether something has to be drawn with each frame.
+pub fn moves(model: &Model) -> bool {
+    model.playback.playing || model.panes.active().picture.is_gliding()
+}
+
+impl Model {
+    /// An animation frame that only moves the run on; true if the page has to be rendered.
+    fn play(&mut self, stamp_ms: f64) -> bool {
+        let before = Rc::clone(self.panes.active().session.frame());
+        self.advance(stamp_ms);
+        let due = self.make_due_frame(stamp_ms);
+        let pane = self.panes.active_mut();
+        let glided = pane.picture.tick(stamp_ms);
+        if !Rc::ptr_eq(&before, pane.session.frame()) {
+            pane.follow_stage();
+        }
+        glided || due && !pane.is_shown()
+    }
+
+    fn fit_stages(&mut self, measures: &Measures) -> bool {
+        let mut changed = false;
+        for (pane, measure) in self.panes.iter_mut().zip(measures.sides) {
+            changed |= std::mem::replace(&mut pane.width, measure.timeline) != measure.timeline;
+            changed |= measure.stage.is_some_and(|size| pane.fit_stage(size));
+        }
+        changed
+    }
+}

@@ -1,0 +1,89 @@
+//! What the page opens with.
+
+pub mod first_visit;
+pub mod opening;
+pub mod update;
+
+use crate::command::Selection;
+use crate::comparison::Placed;
+use crate::notices::Notice;
+use crate::session::Session;
+use crate::share::link::Opened;
+use crate::share::stamp::Expected;
+use crate::storage::entry::Entry;
+use crate::storage::{convert, format};
+
+/// What the page opens with.
+pub struct Arrival {
+    /// The scenario and its run.
+    pub session: Session,
+    /// What is selected.
+    pub selection: Selection,
+    /// Whether it plays.
+    pub playing: bool,
+    /// Whether it came from the address bar.
+    pub linked: bool,
+    /// What the user should know.
+    pub notices: Vec<Notice>,
+    /// The digest that was recorded for its moment, if that moment is still being computed.
+    pub stamp: Option<Expected>,
+    /// The saved value that it came from, if it is saved.
+    pub entry: Option<Entry>,
+    /// The scenario for the second pane of a comparison, if there is one.
+    pub beside: Option<Placed>,
+}
+
+impl Arrival {
+    /// The opening scenario.
+    pub fn first(playing: bool) -> Arrival {
+        Arrival { playing, ..Arrival::paused(opening::session()) }
+    }
+
+    /// A paused session without notices.
+    pub fn paused(session: Session) -> Arrival {
+        Arrival {
+            session,
+            selection: Selection::Nothing,
+            playing: false,
+            linked: false,
+            notices: Vec::new(),
+            stamp: None,
+            entry: None,
+            beside: None,
+        }
+    }
+}
+
+/// The steps of opening the page that can wait until the run is visible.
+#[derive(Default)]
+pub struct Opening {
+    /// The second pane of a comparison.
+    pub beside: Option<Placed>,
+    /// The saved value of the scenario.
+    pub entry: Option<Entry>,
+    /// The fragment of the link with which the page was opened.
+    pub link: Option<String>,
+    /// The saved scenarios of earlier visits.
+    pub saved: Vec<Entry>,
+    /// What this tab showed before it was reloaded.
+    pub tab: Option<Entry>,
+    /// The key of the saved scenario that was offered last.
+    pub offered: Option<String>,
+}
+
+/// Opens a link, a file or a saved value.
+pub fn from(opened: Opened) -> Arrival {
+    let Opened { session, selection, warnings, stamp, beside } = opened;
+    let warnings: Vec<String> = warnings.into_iter().map(|it| Notice::alert(it).text).collect();
+    let notice = (!warnings.is_empty()).then(|| Notice::alert(warnings.join(" ")));
+    let notices = notice.into_iter().collect();
+    Arrival { selection, notices, stamp, beside, ..Arrival::paused(session) }
+}
+
+/// Opens a stored value. Later changes are saved under its key if all of it could be opened.
+pub fn from_entry(entry: Entry) -> Result<Arrival, String> {
+    let saved = format::decode(&entry.value)?;
+    let opened = convert::open(&saved)?;
+    let whole = opened.beside.is_some() == (saved.panes.len() > 1);
+    Ok(Arrival { entry: whole.then_some(entry), ..from(opened) })
+}

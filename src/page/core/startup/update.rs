@@ -1,0 +1,265 @@
+//! Opens the page: with a link, with what this tab showed before a reload, with the latest saved
+//! scenario, or with the opening scenario.
+//!
+//! Opening a link never loses work: saved scenarios stay saved, and the page offers to return to
+//! them. What cannot be opened replaces nothing, and what the page has crashed on is passed over.
+
+use crate::command::Command;
+use crate::effect::Effect;
+use crate::loading;
+use crate::model::{Browser, Model};
+use crate::notices::Notice;
+use crate::share::link;
+use crate::startup::opening;
+use crate::startup::{self, Arrival, Opening};
+use crate::storage::command::SavedWorkCommand;
+use crate::storage::crashed::{self, Crashed};
+use crate::storage::entry::{self, Entry, PREFIX, Saving};
+use crate::storage::format;
+use crate::storage::saved::SavedScenario;
+use crate::storage::settings;
+use catalogue::Card;
+
+/// The keys under which the first versions of the page saved the current scenario and the one
+/// before it.
+const EARLIER: [&str; 2] = ["faultline.kept", "faultline.work"];
+
+/// What the page can open.
+pub struct Found {
+    /// The fragment in the address bar.
+    pub fragment: Option<String>,
+    /// Everything that the page has stored in this browser.
+    pub stored: Vec<Entry>,
+    /// What this tab showed before it was reloaded.
+    pub tab: Option<String>,
+}
+
+impl Found {
+    /// Whether there is nothing to open but the opening scenario.
+    pub fn is_first_visit(&self) -> bool {
+        self.fragment.is_none() && self.tab.is_none() && !self.stored.iter().any(is_work)
+    }
+
+    /// The patterns that have to be loaded before the page can open; empty when everything is
+    /// there.
+    pub fn missing(&self) -> Vec<&'static Card> {
+        let old = |it: &&Entry| is_work(it) && !format::is_encoded(&it.value);
+        let missing: Vec<_> =
+            self.stored.iter().filter(old).flat_map(|it| loading::missing_in(&it.value)).collect();
+        if !missing.is_empty() {
+            return missing;
+        }
+        self.first_choice().err().unwrap_or_default()
+    }
+
+    /// What the page is going to open; the error has the patterns that are needed to find out, or to open the opening
+    /// scenario.
+    pub fn first_choice(&self) -> Result<SavedScenario, Vec<&'static Card>> {
+        let crashed = Crashed::among(&self.stored);
+        let saved = entry::saved(self.stored.clone());
+        let tab = self.tab.as_deref().and_then(entry_of_tab);
+        let values = tab.iter().chain(&saved).map(|it| it.value.as_str());
+        for text in self.fragment.as_deref().into_iter().chain(values) {
+            let missing = loading::missing_in(text);
+            if !missing.is_empty() {
+                return Err(missing);
+            }
+            // If the text turns out to be unreadable, the next one is tried.
+            if let Some(choice) = loading::read(text).filter(|it| !crashed.is_in(it)) {
+                return Ok(choice);
+            }
+        }
+        Err(opening::missing())
+    }
+}
+
+impl Model {
+    /// Opens the page. [`finish_opening`](Model::finish_opening) does the rest later.
+    pub fn open(found: &Found, browser: Browser) -> Model {
+        let mut effects = Vec::new();
+        let stored = found.stored.iter().cloned().map(|it| migrated(it, &browser, &mut effects));
+        let mut stored: Vec<Entry> = stored.collect();
+        let has_just_crashed = adopt_crashed(&mut stored, &browser, &mut effects);
+        let crashed = Crashed::among(&stored);
+        let (saved, stored): (Vec<Entry>, Vec<Entry>) =
+            stored.into_iter().partition(|it| it.key.starts_with(PREFIX));
+        let mut saved = entry::saved(saved);
+        let tab = found.tab.as_deref().and_then(entry_of_tab);
+        let first = tab.iter().chain(&saved).map(|it| it.value.as_str());
+        let first = found.fragment.as_deref().into_iter().chain(first).next();
+        let passes_over = first.is_some_and(|it| would_crash(&crashed, it));
+        let fragment = found.fragment.as_deref().filter(|_| !passes_over);
+        if fragment != found.fragment.as_deref() {
+            effects.push(Effect::SetFragment(None));
+        }
+        let tab = tab.filter(|it| !crashed.is_in_value(&it.value));
+        saved.retain(|it| !crashed.is_in_value(&it.value));
+        let mut notices = Vec::new();
+        let linked = match fragment.map(link::open) {
+            Some(Ok(opened)) => Some(Arrival { linked: true, ..startup::from(opened) }),
+            Some(Err(sentence)) => {
+                notices.push(Notice::alert(sentence));
+                None
+            }
+            None => None,
+        };
+        let mut arrival = linked
+            .or_else(|| of_tab(tab.clone()?, &saved))
+            .or_else(|| latest(&saved, &mut notices))
+            .unwrap_or_else(|| Arrival::first(!browser.reduced));
+        arrival.notices.append(&mut notices);
+        arrival.notices.extend((has_just_crashed || passes_over).then(crash_notice));
+        let opening = Opening {
+            beside: arrival.beside.take(),
+            entry: arrival.entry.take(),
+            link: found.fragment.clone().filter(|_| arrival.linked),
+            offered: entry::find(&stored, settings::OFFERED).map(str::to_string),
+            saved,
+            tab,
+        };
+        let mut model = Model::new(arrival, &stored, browser);
+        model.opening = opening;
+        model.effects = effects;
+        model
+    }
+
+    /// Opens the second pane, finds the saved value of the scenario, and starts the presentation of
+    /// a link.
+    pub fn finish_opening(&mut self) {
+        let mut opening = std::mem::take(&mut self.opening);
+        self.panes.active_mut().session.look_ahead();
+        opening.beside.take().into_iter().for_each(|it| self.place(it));
+        if opening.link.is_some() {
+            opening.entry = self.look_for_work(&opening);
+        }
+        if let Some(entry) = opening.entry {
+            self.saved.know(self.documents(), entry);
+        }
+        self.panes.active_mut().follow();
+        if opening.link.is_some() {
+            self.suit_speed();
+        }
+        opening.link.iter().for_each(|it| self.present_linked(it));
+        self.remember_tab();
+    }
+
+    /// Finds the saved scenario that belongs to the opened link, and returns it. Otherwise offers
+    /// to return to earlier work: always in the tab that showed it, and once in other tabs.
+    fn look_for_work(&mut self, opening: &Opening) -> Option<Entry> {
+        let linked = self.as_saved(0);
+        let of_tab = |it: &&Entry| opening.tab.as_ref().is_some_and(|tab| tab.key == it.key);
+        let is_same =
+            |it: &&Entry| format::decode(&it.value).is_ok_and(|saved| saved.is_same_work(&linked));
+        let same = opening.saved.iter().find(is_same);
+        let earlier = opening.saved.iter().find(of_tab).or(opening.saved.first());
+        if let (None, Some(earlier)) = (same, earlier) {
+            let is_new = opening.offered.as_ref() != Some(&earlier.key);
+            if of_tab(&earlier) || is_new {
+                self.say(Notice::earlier_work(earlier.key.clone()));
+            }
+            if !of_tab(&earlier) && is_new {
+                self.ask(Effect::Store(settings::OFFERED, earlier.key.clone()));
+            }
+        }
+        same.cloned()
+    }
+
+    /// The address bar has another link.
+    pub fn follow_link(&mut self, fragment: &str) {
+        match link::open(fragment) {
+            Ok(opened) => {
+                self.take(Arrival { linked: true, ..startup::from(opened) });
+                self.present_linked(fragment);
+            }
+            Err(sentence) => self.say(Notice::alert(sentence)),
+        }
+    }
+}
+
+/// Whether a stored value is a scenario, of any version of the page.
+fn is_work(entry: &Entry) -> bool {
+    [PREFIX, crashed::PREFIX].iter().any(|it| entry.key.starts_with(it))
+        || EARLIER.contains(&entry.key.as_str())
+}
+
+/// Turns what the page has crashed on since its last start into saved scenarios; true if there is any.
+fn adopt_crashed(stored: &mut Vec<Entry>, browser: &Browser, effects: &mut Vec<Effect>) -> bool {
+    let left: Vec<Entry> =
+        stored.extract_if(.., |it| it.key.starts_with(crashed::PREFIX)).collect();
+    for entry in &left {
+        let Some(saving) = crashed::adopt(entry, stored, browser.new_key(), browser.now_ms())
+        else {
+            continue;
+        };
+        stored.retain(|it| it.key != saving.entry.key);
+        stored.push(saving.entry.clone());
+        effects.push(Effect::Save(saving));
+    }
+    !left.is_empty()
+}
+
+/// Whether a link or a stored value has a scenario that the page has crashed on.
+fn would_crash(crashed: &Crashed, text: &str) -> bool {
+    !crashed.is_empty() && loading::read(text).is_some_and(|it| crashed.is_in(&it))
+}
+
+fn crash_notice() -> Notice {
+    Notice {
+        remedy: Some(("Show", Command::Keep(SavedWorkCommand::Recent(true)))),
+        ..Notice::alert(
+            "A scenario made Faultline crash or hang, so it was not opened again; it is saved in the list of recent \
+             scenarios",
+        )
+    }
+}
+
+/// Converts a stored value to the current key and format. Unreadable values stay as they are, and
+/// so does everything if the browser refuses to store the result.
+fn migrated(entry: Entry, browser: &Browser, effects: &mut Vec<Effect>) -> Entry {
+    let earlier = EARLIER.iter().zip(0..).find(|it| *it.0 == entry.key);
+    let moved = earlier.map(|(_, after)| {
+        let value = format!("{}# kept {}\n", entry.value, browser.now_ms() + after);
+        Entry { key: browser.new_key(), value }
+    });
+    let known = moved.as_ref().unwrap_or(&entry);
+    let rewritten = known.key.starts_with(PREFIX).then(|| known.migrated()).flatten();
+    let Some(new) = rewritten.or(moved) else { return entry };
+    let in_place_of = Some(entry.key).filter(|key| *key != new.key);
+    effects.push(Effect::Save(Saving { entry: new.clone(), of: None, in_place_of }));
+    new
+}
+
+/// What [`Model::remember_tab`] has stored.
+pub fn entry_of_tab(text: &str) -> Option<Entry> {
+    let (key, value) = text.split_once('\n')?;
+    Some(Entry { key: key.into(), value: value.into() })
+}
+
+/// What this tab showed before it was reloaded, or left.
+pub fn of_tab(tab: Entry, saved: &[Entry]) -> Option<Arrival> {
+    let shown = format::decode(&tab.value).ok()?;
+    // If another tab has changed the saved value since, it belongs to that tab.
+    let same = |it: &&Entry| format::decode(&it.value).is_ok_and(|it| it.is_same_work(&shown));
+    let entry = saved.iter().find(|it| it.key == tab.key).filter(same).cloned();
+    let arrival = startup::from_entry(tab).ok()?;
+    Some(Arrival { entry: arrival.entry.and(entry), ..arrival })
+}
+
+/// The latest saved scenario. Unreadable values are kept, because another version of the page may
+/// have written them.
+fn latest(saved: &[Entry], notices: &mut Vec<Notice>) -> Option<Arrival> {
+    for entry in saved {
+        match startup::from_entry(entry.clone()) {
+            Ok(arrival) => return Some(arrival),
+            Err(_) if notices.is_empty() => notices.push(Notice {
+                remedy: Some(("Show", Command::Keep(SavedWorkCommand::Recent(true)))),
+                ..Notice::alert(
+                    "The scenario that you worked on last cannot be read by this page; it stays in the \
+                     list of recent scenarios",
+                )
+            }),
+            Err(_) => {}
+        }
+    }
+    None
+}

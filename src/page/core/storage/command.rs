@@ -1,0 +1,50 @@
+//! Commands for saved work and files.
+
+use crate::storage::entry::{Entry, Saving};
+
+/// What a user does with saved scenarios and files.
+#[derive(Clone, Debug, PartialEq)]
+pub enum SavedWorkCommand {
+    /// Opens or closes the list of recent scenarios.
+    Recent(bool),
+    /// Shows older scenarios in that list too.
+    Older,
+    /// Opens what is saved under a key.
+    Open(String),
+    /// Downloads a saved value as it is.
+    DownloadValue(Entry),
+    /// Removes an entry, or puts it back.
+    Remove(Entry),
+    /// Starts or cancels editing the title of the scenario saved under a key.
+    EditTitle(Option<String>),
+    /// Renames the scenario saved under a key.
+    Rename(String, String),
+    /// The stored scenarios have changed, perhaps in another tab.
+    Changed,
+    /// Opens the browser's file dialog.
+    ChooseFile,
+    /// Downloads the scenario.
+    Download,
+    /// Whether a file is being dragged over the page.
+    Dragged(bool),
+    /// Opens what this tab showed when it was left by the browser's buttons, or by opening something
+    /// else.
+    Return(String),
+    /// Opens the text of a file with this name; or reports why it could not be read.
+    OpenFile(String, Result<String, String>),
+    /// Opens what was pasted.
+    Paste(String),
+    /// Opens a scenario that was made of another tool's file, with what that lacked.
+    Imported(String, Vec<String>),
+    /// The page may be closed.
+    Leave,
+    /// Saves the shown scenario.
+    Save,
+    /// Saves the last cursor position of a scenario that was closed, unless another tab has changed
+    /// the stored value.
+    SaveLeft(Entry, Saving),
+    /// Carries out a command that depends on what the browser has stored, which is the first field.
+    Stored(Vec<Entry>, Box<SavedWorkCommand>),
+    /// The browser has stored a value, or refused to.
+    Saved(Saving, bool),
+}

@@ -1,0 +1,35 @@
+//! What the page knows of its saved scenarios. [`crate::storage::update`] uses it.
+
+use super::entry::{Documents, Entry};
+use super::recent::Recent;
+
+/// The state of saving.
+#[derive(Default)]
+pub struct SavedWork {
+    /// For each document that has been open, its saved value as this tab last read or wrote it.
+    entries: Vec<(Documents, Entry)>,
+    /// Whether the user has been told that the browser stores nothing.
+    pub warned: bool,
+    /// The list of recent scenarios, while it is open.
+    pub recent: Option<Recent>,
+    /// Whether a file is being dragged over the page.
+    pub dragged: bool,
+}
+
+impl SavedWork {
+    /// The saved value of these documents.
+    pub fn of(&self, documents: Documents) -> Option<&Entry> {
+        self.entries.iter().find(|it| it.0 == documents).map(|it| &it.1)
+    }
+
+    /// Whether a document that has been open is saved under this key.
+    pub fn knows(&self, key: &str) -> bool {
+        self.entries.iter().any(|it| it.1.key == key)
+    }
+
+    /// Remembers the saved value of these documents. It replaces whatever was known under its key.
+    pub fn know(&mut self, documents: Documents, entry: Entry) {
+        self.entries.retain(|it| it.0 != documents && it.1.key != entry.key);
+        self.entries.push((documents, entry));
+    }
+}

@@ -1,0 +1,25 @@
+//! Saved scenarios: their format, files, stored values, and reading text from the user. Nothing
+//! here uses a browser.
+//!
+//! - [`saved`]: what is saved. [`mod@format`]: its versioned format. [`mod@file`]: the same as a
+//!   `.faultline` file.
+//! - [`entry`]: stored values under their keys. [`convert`]: from sessions to what is saved, and
+//!   back.
+//! - [`import`]: reads text that the user gives to the page.
+//! - [`crashed`]: scenarios on which the page has panicked or hung.
+//! - [`known`]: what the page knows of its saved scenarios. [`recent`]: the list of them.
+
+pub mod command;
+pub mod convert;
+pub mod crashed;
+pub mod entry;
+pub mod file;
+pub mod format;
+pub mod import;
+pub mod known;
+pub mod recent;
+pub mod saved;
+pub mod settings;
+#[cfg(test)]
+mod tests;
+pub mod update;

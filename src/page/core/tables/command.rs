@@ -1,0 +1,16 @@
+//! Commands for the tables that compare patterns by measurements.
+
+use crate::workers::pool::WorkerNews;
+
+/// What a user does with a table, and what the workers report.
+#[derive(Clone, Debug, PartialEq)]
+pub enum TablesCommand {
+    /// Opens a table in the gallery, by its index, and measures what is not known yet.
+    Open(usize),
+    /// Returns to the patterns.
+    Close,
+    /// Opens the run in which a cell of the open table was measured, by the cell's index.
+    OpenRun(usize),
+    /// News about the workers.
+    Workers(WorkerNews),
+}

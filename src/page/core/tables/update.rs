@@ -1,0 +1,84 @@
+//! The tables that compare patterns: opens them in the gallery, and has their cells measured.
+
+use crate::effect::Effect;
+use crate::model::Model;
+use crate::tables::Cell;
+use crate::tables::command::TablesCommand;
+use crate::workers::pool::{Job, WorkerNews, WorkerPool};
+use crate::workers::update::drive;
+use compare::measured::TABLES;
+use kernel::time::Span;
+use scenario::Scenario;
+use std::rc::Rc;
+
+/// How long before the fault a run opens.
+const BEFORE: Span = Span::millis(500);
+
+impl Model {
+    /// Carries out a command for a table; true if the page has to be rendered.
+    pub fn tables(&mut self, command: TablesCommand) -> bool {
+        match command {
+            TablesCommand::Open(index) => {
+                self.show_gallery(true);
+                self.gallery.iter_mut().for_each(|it| it.table = Some(index));
+                // The guides come after the tables, and nothing in them is measured.
+                if index >= TABLES.len() {
+                    return true;
+                }
+                let left = self.tables.get_or_add(index).left();
+                if left > 0 {
+                    self.ask(Effect::StartWorkers(Job::Tables, left));
+                }
+            }
+            TablesCommand::Close => {
+                self.stop_measuring();
+                self.gallery.iter_mut().for_each(|it| it.table = None);
+            }
+            TablesCommand::OpenRun(cell) => {
+                let open = self.gallery.as_ref().and_then(|it| it.table);
+                let table = open.and_then(|index| self.tables.get(index));
+                let Some(Cell::Known(_, text)) = table.and_then(|it| it.cells.get(cell)) else {
+                    return false;
+                };
+                // This cannot fail: the worker is the same program.
+                let Ok(scenario) = Scenario::parse(text, catalogue::loaded()) else { return false };
+                self.stop_measuring();
+                self.gallery = None;
+                let fault = scenario.setup.actions.first().map(|timed| timed.at);
+                self.open_story(Rc::new(scenario));
+                // Before the fault there is only a long calm.
+                if let Some(at) = fault {
+                    self.seek(at - BEFORE);
+                    self.set_playing(!self.browser.reduced);
+                }
+            }
+            TablesCommand::Workers(news) => self.measure(news),
+        }
+        true
+    }
+
+    /// Stops the workers. What they were measuring is measured when the table is opened again.
+    pub fn stop_measuring(&mut self) {
+        self.tables.measured.iter_mut().for_each(|it| it.pause());
+        if self.tables.pool.take().is_some() {
+            self.ask(Effect::DismissWorkers(Job::Tables));
+        }
+    }
+
+    /// Takes in news about the workers, and sends new requests to idle ones.
+    fn measure(&mut self, news: WorkerNews) {
+        if let WorkerNews::Started(numbers) = news {
+            self.tables.pool = Some(WorkerPool::starting(numbers));
+            return;
+        }
+        let open = self.gallery.as_ref().and_then(|it| it.table);
+        let table = self.tables.measured.iter_mut().find(|it| Some(it.index) == open);
+        let (Some(table), Some(pool)) = (table, &mut self.tables.pool) else { return };
+        let mut effects = drive(pool, Job::Tables, table, news);
+        let left = table.left();
+        self.effects.append(&mut effects);
+        if left == 0 {
+            self.stop_measuring();
+        }
+    }
+}

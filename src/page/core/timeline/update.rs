@@ -1,0 +1,246 @@
+//! Carries out commands for the timeline of a pane.
+
+use crate::command::Command;
+use crate::pane::Pane;
+use crate::timeline::SHARE;
+use crate::timeline::USUAL;
+use crate::timeline::command::TimelineCommand;
+use kernel::ids::RecordId;
+use kernel::time::{Span, Time};
+use view::geometry::{Point, within};
+use view::spacetime::Direction;
+use view::timeline::window::Window;
+
+/// The maximum time range of the diagram. Beyond it, arrows would cover everything.
+pub const LONGEST: Span = Span::secs(10);
+
+/// A pointer that moves further than this, in pixels, drags.
+const SLACK: f64 = 4.0;
+
+/// The maximum distance in pixels at which the pointer hits an event.
+const REACH: f64 = 14.0;
+
+impl Pane {
+    /// Carries out a command. Returns whether to render, and a command that follows from it.
+    pub fn execute_timeline(&mut self, act: TimelineCommand) -> (bool, Option<Command>) {
+        let mut next = None;
+        match act {
+            // The browser layer shows tooltips.
+            TimelineCommand::Hint(_) => return (false, None),
+            TimelineCommand::Grab(mark, x) => {
+                self.grab_mark(mark, x);
+                return (false, None);
+            }
+            TimelineCommand::Pull(_, x) => return (self.pull_mark(x), None),
+            TimelineCommand::Put(_, x) => next = self.put_mark(x),
+            TimelineCommand::PutBack => self.timeline_state.dragged = None,
+            TimelineCommand::Visit(mark) => next = self.visit_mark(mark),
+            TimelineCommand::Shift(mark, x) => next = self.shift_mark(mark, x),
+            TimelineCommand::Show(diagram) => self.show_diagram(diagram),
+            TimelineCommand::Toggle => self.show_diagram(!self.timeline_state.diagram),
+            TimelineCommand::Zoom(times, at) => self.zoom(times, at),
+            TimelineCommand::Pan(lengths) => self.pan(lengths),
+            TimelineCommand::Fit => self.fit(),
+            TimelineCommand::Centre(at) => self.centre(at),
+            TimelineCommand::Press(id, at) => self.press(id, at),
+            TimelineCommand::Move(id, at) => self.pinch_or_drag(id, at),
+            TimelineCommand::Release(id, at) => {
+                if !self.lift(id) {
+                    next = self.release(at);
+                }
+            }
+            TimelineCommand::Leave(id) => {
+                if !self.lift(id) {
+                    (self.timeline_state.hovered, self.timeline_state.held) = (None, None);
+                }
+            }
+            TimelineCommand::Walk(way) => self.walk(way),
+            TimelineCommand::Take => {
+                next =
+                    self.timeline_state.chosen.map(|(record, _)| Command::Show(RecordId(record)));
+            }
+            TimelineCommand::Height(height) => {
+                let share = height / self.timeline_state.page_height.max(1.0);
+                self.timeline_state.share = within(share, SHARE.0, SHARE.2);
+                self.timeline_state.unsaved = true;
+            }
+        }
+        self.draw_chart();
+        let drawn = self.draw_diagram();
+        // Hovering without a new highlight changes nothing, and scrolling only changes transforms.
+        let rendered = drawn
+            || !matches!(
+                act,
+                TimelineCommand::Move(..) | TimelineCommand::Leave(_) | TimelineCommand::Press(..)
+            );
+        (rendered, next)
+    }
+
+    /// Clears the selected event; false if none was selected. Escape does this first.
+    pub fn drop_choice(&mut self) -> bool {
+        let had = self.timeline_state.chosen.take().is_some();
+        if had {
+            self.draw_diagram();
+        }
+        had
+    }
+
+    /// Scrolls to keep the cursor visible while the run plays; true if something has to be
+    /// rendered.
+    pub fn follow_cursor(&mut self, playing: bool) -> bool {
+        if playing && !self.timeline_state.played {
+            self.timeline_state.loose = false;
+        }
+        self.timeline_state.played = playing;
+        if !playing || self.timeline_state.loose || self.timeline_state.held.is_some() {
+            return false;
+        }
+        let now = self.session.now();
+        if self.timeline_state.diagram {
+            self.timeline_state.close = self.timeline_state.close.following(now);
+            return self.draw_diagram();
+        }
+        let Some(part) = self.timeline_state.part else { return false };
+        if part.has(now) {
+            return false;
+        }
+        // Lanes scroll by a whole page at a time, because rendering them again for each frame would
+        // be too expensive.
+        self.timeline_state.part = Some(Window { from: now, to: now + part.span() });
+        self.draw_chart();
+        true
+    }
+
+    /// Scrolls to the cursor after it has been moved.
+    pub fn keep_in_sight(&mut self) {
+        let now = self.session.now();
+        if self.timeline_state.held.is_none() && !self.timeline_state.played {
+            self.timeline_state.close = self.timeline_state.close.showing(now);
+            self.timeline_state.part = self.timeline_state.part.map(|part| part.showing(now));
+        }
+        self.draw_diagram();
+    }
+
+    fn show_diagram(&mut self, diagram: bool) {
+        self.timeline_state.diagram = diagram;
+        self.timeline_state.close = self.timeline_state.close.showing(self.session.now());
+        self.timeline_state.unsaved = true;
+    }
+
+    fn zoom(&mut self, times: f64, at: Option<f64>) {
+        let now = self.session.now();
+        self.timeline_state.loose = true;
+        if self.timeline_state.diagram {
+            let about = at.map_or(now, |x| self.time_at(x));
+            self.timeline_state.close = self.timeline_state.close.zoomed(about, times, LONGEST);
+            return;
+        }
+        let until = self.session.scenario().until;
+        let whole = Window { from: Time::ZERO, to: until };
+        let part = self.timeline_state.part.unwrap_or(whole);
+        let about = at.map_or(now, |x| self.chart.scale.at(x));
+        let part = part.zoomed(about, times, until.since(Time::ZERO)).until(until);
+        self.timeline_state.part = (part != whole).then_some(part);
+    }
+
+    fn pan(&mut self, lengths: f64) {
+        self.timeline_state.loose = true;
+        let until = self.session.scenario().until;
+        self.timeline_state.close =
+            self.timeline_state.close.panned(lengths).until(self.farthest());
+        self.timeline_state.part =
+            self.timeline_state.part.map(|part| part.panned(lengths).until(until));
+    }
+
+    fn centre(&mut self, at: Time) {
+        self.timeline_state.loose = true;
+        let until = self.session.scenario().until;
+        let about = |it: Window| {
+            let from = at - Span(it.span().0 / 2);
+            Window { from, to: from + it.span() }
+        };
+        self.timeline_state.part = self.timeline_state.part.map(|part| about(part).until(until));
+    }
+
+    /// Shows only the part of the run in which something happens, if it is much shorter.
+    pub fn fit_axis(&mut self) {
+        let scenario = self.session.scenario();
+        let planned = scenario.notes.iter().map(|it| it.at);
+        let planned = planned.chain(scenario.setup.actions.iter().map(|it| it.at));
+        let happened = self.timeline.moments().iter().map(|it| it.at);
+        let last = planned.chain(happened).max().unwrap_or_default();
+        let to = last + Span(last.0 / 4);
+        let short = last > Time::ZERO && to.0 < scenario.until.0 / 3 * 2;
+        self.timeline_state.part = short.then_some(Window { from: Time::ZERO, to });
+        self.draw_chart();
+    }
+
+    fn fit(&mut self) {
+        self.timeline_state.loose = false;
+        self.timeline_state.part = None;
+        self.timeline_state.close = Window::about(self.session.now(), USUAL);
+    }
+
+    /// The latest time that can be visible: the scenario's end, or the end of the visible range if
+    /// the run went on beyond it.
+    pub fn farthest(&mut self) -> Time {
+        self.session.scenario().until.max(self.session.known_until())
+    }
+
+    /// The time at an x coordinate of the diagram.
+    pub fn time_at(&self, x: f64) -> Time {
+        let Some(scene) = &self.timeline_state.scene else { return self.session.now() };
+        let share = within((x - scene.left) / scene.width.max(1.0), 0.0, 1.0);
+        let close = self.timeline_state.close;
+        close.from + Span((close.span().0 as f64 * share) as u64)
+    }
+
+    /// A pointer moves: it scrolls the diagram, or hovers over an event.
+    pub fn drag_or_hover(&mut self, at: Point) {
+        let Some(scene) = self.timeline_state.scene.clone() else { return };
+        match &mut self.timeline_state.held {
+            Some((start, visible, dragging)) => {
+                *dragging |= (at.x - start.x).abs() > SLACK;
+                if *dragging {
+                    let lengths = (start.x - at.x) / scene.width.max(1.0);
+                    let visible = *visible;
+                    let end = self.farthest();
+                    self.timeline_state.close = visible.panned(lengths).until(end);
+                    self.timeline_state.loose = true;
+                }
+            }
+            None => {
+                let place = scene.place(at, &self.timeline_state.close);
+                let near = scene.diagram.nearest(place, REACH);
+                self.timeline_state.hovered = near.map(|it| scene.diagram.events[it].records.start);
+            }
+        }
+    }
+
+    /// A click goes to the time of the event under the pointer, or to the time at that position.
+    fn release(&mut self, at: Point) -> Option<Command> {
+        let (_, _, dragged) = self.timeline_state.held.take()?;
+        let scene = self.timeline_state.scene.clone().filter(|_| !dragged)?;
+        let near = scene.diagram.nearest(scene.place(at, &self.timeline_state.close), REACH);
+        let event = near.map(|it| &scene.diagram.events[it]);
+        self.timeline_state.choose(event.map(|it| it.records.start), self.session.edition());
+        let to = event.map_or_else(|| self.time_at(at.x), |it| it.at);
+        Some(Command::Seek(to))
+    }
+
+    /// Selects the next event in a direction, starting from the selected one or the last one before
+    /// the cursor, and scrolls to it.
+    fn walk(&mut self, way: Direction) {
+        let Some(scene) = self.timeline_state.scene.clone() else { return };
+        let diagram = &scene.diagram;
+        let here = self.timeline_state.chosen.and_then(|(record, _)| diagram.find(record));
+        let there = match here {
+            Some(here) => diagram.step(here, way),
+            None => diagram.start(self.session.now()),
+        };
+        let Some(event) = there.map(|it| &diagram.events[it]) else { return };
+        self.timeline_state.choose(Some(event.records.start), self.session.edition());
+        self.timeline_state.close = self.timeline_state.close.showing(event.at);
+        self.timeline_state.loose = true;
+    }
+}

@@ -1,0 +1,503 @@
+//! Carries out commands and animation frames.
+
+use crate::command::{Command, Edit, Selection};
+use crate::comparison::command::ComparisonCommand;
+use crate::docs::Docs;
+use crate::effect::Effect;
+use crate::embed;
+use crate::model::Model;
+use crate::notices::Notice;
+use crate::pane::Pane;
+use crate::panels::COMPARED;
+use crate::panels::tab::Tab;
+use crate::playback::SPEEDS;
+use crate::session::{LONGEST, Session};
+use crate::share::command::ShareCommand;
+use crate::stage::picture::Pointer;
+use crate::startup::Arrival;
+use crate::storage::settings;
+use crate::timeline::command::TimelineCommand;
+use crate::until::FIELD;
+
+use kernel::action::Action;
+use kernel::ids::Seed;
+use kernel::time::Time;
+use scenario::Scenario;
+use std::rc::Rc;
+
+/// Carries out a command, and returns the effects for the browser.
+pub fn update(model: &mut Model, command: Command) -> Vec<Effect> {
+    let is_frame = matches!(command, Command::Frame(_));
+    model.panes.active_mut().rate = model.playback.rate();
+    let changed = model.execute(command);
+    settle(model, changed, is_frame)
+}
+
+/// Updates everything that depends on the model, after a command or a change from outside.
+/// `changed` says whether the page has to be rendered.
+pub fn settle(model: &mut Model, changed: bool, is_frame: bool) -> Vec<Effect> {
+    let changed = changed | model.attend_present();
+    if !model.playback.playing {
+        model.panes.active_mut().catch_up();
+    }
+    model.thumbnails.match_look(model.browser.dark);
+    model.drop_outdated_before();
+    if !is_frame {
+        model.panes.active_mut().show_selected();
+        model.after_command();
+    }
+    let travelling = model.is_travelling();
+    let pane = model.panes.active();
+    let moving = model.playback.playing
+        || travelling
+        || pane.picture.is_gliding()
+        || pane.gestures.is_waiting()
+        || model.other_moves();
+    if changed && !(is_frame && (model.playback.playing || travelling)) {
+        model.take_snapshot();
+    }
+    // Only now is it known whether the table has more work to do.
+    let busy = model.until.is_looking()
+        || model.panels.table.is_busy()
+        || model.draws_slides()
+        || model.looks_back()
+        || model.thumbnails.is_busy();
+    if moving || busy {
+        model.ask(Effect::Frame);
+    }
+    if changed {
+        model.panes.iter_mut().for_each(Pane::remember);
+        model.ask(Effect::Render);
+    }
+    std::mem::take(&mut model.effects)
+}
+
+impl Model {
+    /// Carries out a command; true if the page has to be rendered.
+    pub fn execute(&mut self, command: Command) -> bool {
+        if self.browser.embedded && !embed::allows(&command) {
+            return false;
+        }
+        self.watch_steps(&command);
+        if let Some(done) = self.presented(&command) {
+            return done;
+        }
+        match command {
+            Command::Comparison(command) => return self.compare(command),
+            Command::On(side, command) => return self.on(side, *command),
+            Command::Pointer(input) => return self.point_at(input),
+            Command::Frame(stamp_ms) => return self.frame(stamp_ms),
+            Command::Measured(measures) => return self.measured(&measures),
+            Command::Docs(docs) => self.docs = docs,
+            Command::Arrived(fragment) => self.follow_link(&fragment),
+            Command::Step if self.panes.are_two() => self.step_both(),
+            Command::StepBack if self.panes.are_two() => self.step_both_back(),
+            Command::TogglePlay => self.set_playing(!self.playback.playing),
+            Command::Step => self.stand_and(|session| {
+                session.step();
+            }),
+            Command::StepBack => self.stand_and(|session| {
+                session.step_back();
+            }),
+            Command::NextMoment => self.go_to_moment(true),
+            Command::PreviousMoment => self.go_to_moment(false),
+            Command::Seek(to) => self.seek(to),
+            Command::SeekBy(by, true) => self.seek(self.panes.active().session.now() + by),
+            Command::SeekBy(by, false) => self.seek(self.panes.active().session.now() - by),
+            Command::Stay => self.stay(),
+            Command::SeekEnd => self.seek(self.panes.active().session.scenario().until),
+            Command::OpenUntil(open) => self.open_until(open),
+            Command::ChooseUntil(words) => {
+                // The field has the focus, so rendering would not change its text.
+                self.ask(Effect::SetField(FIELD, words.clone()));
+                self.until.choose(words);
+            }
+            Command::RunUntil(text) => self.run_until(text),
+            Command::StopLooking => self.until.stop(),
+            Command::Show(record) => {
+                let record =
+                    self.panes.active_mut().session.sim().records().get(record.index()).copied();
+                if let Some(record) = record {
+                    self.seek(record.at);
+                    self.panes.active_mut().selection = Selection::Node(record.node);
+                }
+            }
+            Command::Timeline(command) => return self.timeline_command(command),
+            Command::Faster(faster) => self.playback.shift_speed(faster),
+            Command::Auto(auto) => self.set_auto(auto),
+            Command::Speed(index) => self.playback.speed = index.min(SPEEDS.len() - 1),
+            Command::Edit(edit) => {
+                self.edit(edit);
+            }
+            Command::Design(change) => self.change_design(change),
+            Command::NewDesign => self.new_design(),
+            Command::ActInWords(text) => self.act_in_words(text),
+            Command::FindMember(name) => self.menu.query = name.trim().into(),
+            Command::Isolate(grip) => {
+                self.close_menu();
+                if let Some(command) = self.panes.active_mut().picture.isolate(grip) {
+                    self.execute(command);
+                }
+            }
+            Command::Heal => self.heal(),
+            Command::Refuse(sentence) => {
+                // The dialog would hide the notice.
+                self.show_gallery(false);
+                self.saved.recent = None;
+                self.comparison.chooser = None;
+                self.say(Notice::alert(sentence));
+            }
+            Command::ShowBranch(branch) => self.go_on(|session| session.show(branch)),
+            Command::Compare(branch) => match self.panes.active_mut().session.compare(branch) {
+                Ok(compared) => {
+                    self.compared = Some(Rc::new(compared));
+                    self.ask(Effect::Focus(COMPARED.into()));
+                }
+                Err(sentence) => self.say(Notice::alert(sentence)),
+            },
+            Command::Undo => self.step_history(false),
+            Command::Redo => self.step_history(true),
+            Command::Reroll => {
+                let seed = Seed((self.browser.random)()).to_string();
+                self.edit(Edit::Seed(seed));
+            }
+            Command::OpenStory(story) => self.open_story(story),
+            Command::Gallery(open) => self.show_gallery(open),
+            Command::FindPattern(words) => self.find_pattern(words),
+            Command::GalleryScrolled => {
+                self.ask(Effect::Frame);
+                return false;
+            }
+            Command::PatternLoaded => return self.gallery.is_some(),
+            Command::PictureCard(id) => {
+                self.picture_card(id);
+                return false;
+            }
+            Command::OpenPattern(id, number) => self.begin(id, number),
+            Command::Search(act) => return self.search(act),
+            Command::Repeats(command) => return self.repeat(command),
+            Command::Charts(command) => return self.chart_runs(command),
+            Command::Tables(command) => return self.tables(command),
+            Command::Select(selection) => {
+                // It would act on what was selected before.
+                if self.menu.open.is_some_and(|(of, _)| of != selection) {
+                    self.close_menu();
+                }
+                self.panes.active_mut().selection = selection;
+                if self.designs() {
+                    self.ask(Effect::ShowPanels);
+                }
+            }
+            Command::Open(selection, at) => self.open_menu(selection, at),
+            Command::CloseMenu => self.close_menu(),
+            Command::Unselect => {
+                self.close_menu();
+                self.panes.active_mut().selection = Selection::Nothing;
+            }
+            Command::Mark(nodes) => {
+                if nodes == self.marked {
+                    return false;
+                }
+                self.marked = nodes;
+            }
+            Command::Hover(id) => {
+                self.panes.active_mut().hover(id);
+                return false;
+            }
+            Command::Stage(act) => return self.look(act),
+            Command::ToggleCutTool => {
+                self.panes.active_mut().picture.lose_aim();
+                self.panes.active_mut().picture.cut_tool = !self.panes.active().picture.cut_tool;
+            }
+            Command::Tab(tab) => {
+                self.tab = tab;
+                self.panels.table.settled = None;
+                if tab == Tab::Inspect {
+                    self.close_menu();
+                }
+                self.ask(Effect::ShowPanels);
+                if tab == Tab::About && self.docs == Docs::Missing {
+                    self.docs = Docs::Awaited;
+                    self.ask(Effect::FetchDocs);
+                }
+            }
+            Command::Panels(act) => return self.arrange(act),
+            Command::Trace(trace) => self.panes.active_mut().trace = trace,
+            Command::ToggleTheme => {
+                self.browser.dark = !self.browser.dark;
+                self.ask(Effect::Theme(self.browser.dark));
+            }
+            Command::Help(open) => self.help = open,
+            Command::ShortcutKeys(on) => {
+                self.browser.singles = on;
+                self.ask(Effect::Store(settings::KEYS, if on { "on" } else { "off" }.into()));
+            }
+            Command::Share => self.share(),
+            Command::Sharing(act) => return self.sharing(act),
+            Command::Dismiss(index) => {
+                drop((index < self.notices.len()).then(|| self.notices.remove(index)))
+            }
+            Command::Keep(command) => return self.keep(command),
+            Command::Notes(act) => self.note(act),
+            Command::Present(act) => self.present(act),
+            Command::Guide(act) => self.guide(act),
+            Command::Escape => return self.escape(),
+        }
+        true
+    }
+
+    /// An animation frame: moves the cursor while the run plays.
+    pub fn advance(&mut self, stamp_ms: f64) {
+        let from = self.panes.active().session.now();
+        let to = self.playback.tick(stamp_ms, from);
+        let to = self.held_at_slide(to);
+        if to == from {
+            return;
+        }
+        if self.browser.reduced && self.next_event().is_none_or(|next| next > to) {
+            // With reduced motion the cursor moves from event to event, and waits in between.
+            self.playback.give_back(from, to);
+            return;
+        }
+        let session = &mut self.panes.active_mut().session;
+        let result = session.pass_to(to);
+        // If the run cannot be computed fast enough, the next frame continues from here.
+        session.stay();
+        if self.panes.active().session.now() >= LONGEST {
+            self.stop_with("This run has reached ten minutes of virtual time, and stops here");
+        } else if let Err(sentence) = result {
+            self.stop_with(&sentence);
+        }
+    }
+
+    /// Carries out a command for the timeline; true if the page has to be rendered.
+    fn timeline_command(&mut self, command: TimelineCommand) -> bool {
+        if let TimelineCommand::Hint(at) = command {
+            self.ask(Effect::TimelineHint { active: true, at });
+        }
+        let timeline_state = &mut self.panes.active_mut();
+        let (rendered, next) = timeline_state.execute_timeline(command);
+        if std::mem::take(&mut timeline_state.timeline_state.unsaved) {
+            let text = timeline_state.timeline_state.write();
+            self.ask(Effect::Store(settings::TIMELINE, text));
+        }
+        next.map_or(rendered, |command| self.execute(command))
+    }
+
+    /// A pointer hovers over the timeline of the pane that is not active.
+    pub fn pass_over_timeline(&mut self, command: TimelineCommand) -> bool {
+        if let TimelineCommand::Hint(at) = command {
+            self.ask(Effect::TimelineHint { active: false, at });
+        }
+        self.panes.other_mut().is_some_and(|pane| pane.execute_timeline(command).0)
+    }
+
+    /// Starts or pauses the playback.
+    pub fn set_playing(&mut self, playing: bool) {
+        if playing {
+            self.stay();
+        }
+        self.playback.set_playing(playing);
+        self.menu.resume = false;
+    }
+
+    /// Pauses the playback and moves the cursor.
+    fn stand_and(&mut self, mut act: impl FnMut(&mut Session)) {
+        self.set_playing(false);
+        act(&mut self.panes.active_mut().session);
+        self.panes.active_mut().follow();
+    }
+
+    /// Pauses the playback and moves the cursor to a time.
+    pub fn seek(&mut self, to: Time) {
+        self.set_playing(false);
+        if let Err(sentence) = self.panes.active_mut().session.seek(to) {
+            self.say(Notice::alert(sentence));
+        }
+        self.panes.active_mut().follow();
+    }
+
+    /// Pauses the playback, and shows an error.
+    pub fn stop_with(&mut self, sentence: &str) {
+        self.set_playing(false);
+        self.say(Notice::alert(sentence));
+    }
+
+    /// Shows a notice, unless it is already visible. Only one without a button is shown at a time.
+    pub fn say(&mut self, notice: Notice) {
+        if !self.notices.iter().any(|it| it.text == notice.text) {
+            self.notices.retain(|it| it.remedy.is_some() || notice.remedy.is_some());
+            self.notices.push(notice);
+        }
+    }
+
+    /// Changes the scenario. On failure shows the error and returns false.
+    pub(crate) fn edit(&mut self, edit: Edit) -> bool {
+        let closes = matches!(edit, Edit::Act(_) | Edit::ActInWords(_));
+        match self.change(edit) {
+            Ok(()) => {
+                if closes {
+                    self.close_menu();
+                }
+                self.changed();
+                return true;
+            }
+            Err(sentence) => self.say(Notice::alert(sentence)),
+        }
+        false
+    }
+
+    fn act_in_words(&mut self, text: String) {
+        self.panels.fault_error = self.change(Edit::ActInWords(text)).err();
+        if self.panels.fault_error.is_none() {
+            self.changed();
+        }
+    }
+
+    fn heal(&mut self) {
+        if self.panes.active().session.frame().can_heal() {
+            self.edit(Edit::Act(Action::Heal(Vec::new())));
+        }
+    }
+
+    /// Replaces the version of the scenario.
+    fn go_on(&mut self, take: impl FnOnce(&mut Session) -> Result<(), String>) {
+        match take(&mut self.panes.active_mut().session) {
+            Ok(()) => self.changed(),
+            Err(sentence) => self.say(Notice::alert(sentence)),
+        }
+    }
+
+    /// Saves the scenario after a change, and removes the outdated link from the address bar.
+    pub fn changed(&mut self) {
+        self.panes.active_mut().follow();
+        self.notices.retain(|notice| !notice.alert);
+        self.sharing.reset();
+        self.ask(Effect::WithdrawFile);
+        self.save_work();
+        if self.linked {
+            self.linked = false;
+            self.ask(Effect::SetFragment(None));
+        }
+        let known = self
+            .panes
+            .active_mut()
+            .selection
+            .node()
+            .is_none_or(|id| id.index() < self.panes.active_mut().names.0.0.len());
+        if !known {
+            self.panes.active_mut().selection = Selection::Nothing;
+        }
+    }
+
+    /// Opens a story. This can be undone.
+    pub fn open_story(&mut self, story: Rc<Scenario>) {
+        self.leave();
+        self.add_visit();
+        self.close_menu();
+        self.edit(Edit::Replace(story));
+        self.seek(Time::ZERO);
+        self.panes.active_mut().fit_axis();
+        self.suit_speed();
+        if !self.browser.reduced {
+            self.skip_to_first_event();
+            self.set_playing(true);
+        }
+    }
+
+    /// Opens a counter-example as a branch, at one of its times.
+    pub fn open_counter_example(&mut self, scenario: Rc<Scenario>, at: Time) {
+        self.close_menu();
+        if self.edit(Edit::Adopt("Counter-example".into(), scenario)) {
+            self.seek(at);
+            self.tab = Tab::Watch;
+            self.ask(Effect::Focus(Tab::Watch.id().into()));
+        }
+    }
+
+    fn open_menu(&mut self, selection: Selection, at: view::geometry::Point) {
+        self.panes.active_mut().selection = selection;
+        self.menu.open = Some((selection, at));
+        self.menu.query.clear();
+        // The menu shows the same text as the label.
+        self.panes.active_mut().hovered = None;
+        if matches!(selection, Selection::Message(_)) && self.playback.playing {
+            self.set_playing(false);
+            self.menu.resume = true;
+        }
+    }
+
+    /// Closes the menu, and resumes the playback if opening the menu has paused it.
+    pub fn close_menu(&mut self) {
+        self.menu.open = None;
+        if std::mem::take(&mut self.menu.resume) {
+            self.set_playing(true);
+        }
+    }
+
+    /// Opens another scenario. The previous one stays saved.
+    pub fn take(&mut self, arrival: Arrival) {
+        self.leave();
+        if let Some(closed) = self.stand_alone() {
+            self.history.forget(closed.pane.id);
+        }
+        let pane = self.panes.active_mut();
+        let before = pane.take(arrival.session, arrival.selection, arrival.stamp);
+        let change = before.map(|it| (pane.id, it)).into_iter().collect();
+        self.history.record(change);
+        arrival.beside.into_iter().for_each(|it| self.place(it));
+        // Offers of earlier work remain valid.
+        self.notices.retain(|it| it.offered().is_some());
+        self.notices.extend(arrival.notices);
+        if self.linked && !arrival.linked {
+            self.ask(Effect::SetFragment(None));
+        }
+        self.linked = arrival.linked;
+        self.menu.open = None;
+        self.sharing.reset();
+        self.ask(Effect::WithdrawFile);
+        self.gallery = None;
+        self.set_playing(arrival.playing);
+        self.panes.active_mut().follow();
+        self.suit_speed();
+        if let Some(entry) = arrival.entry {
+            self.saved.know(self.documents(), entry);
+        }
+        self.remember_tab();
+        self.drop_offer();
+    }
+
+    /// Handles Escape: closes one thing that is open.
+    fn escape(&mut self) -> bool {
+        if self.comparison.chooser.is_some() {
+            self.comparison.chooser = None;
+        } else if self.gallery.is_some() {
+            self.show_gallery(false);
+        } else if self.saved.recent.take().is_some() || self.close_note() {
+            // The list or the form was open and is closed now.
+        } else if self.panes.active().picture.is_busy() {
+            self.panes.active_mut().picture.point(Pointer::Cancel);
+        } else if self.panes.active().session.goal().is_some() {
+            self.stay();
+        } else if self.sharing.is_open() {
+            return self.sharing(ShareCommand::Close);
+        } else if self.menu.open.is_some() {
+            self.close_menu();
+        } else if self.until.open {
+            self.open_until(false);
+        } else if self.panes.active_mut().picture.cut_tool {
+            self.panes.active_mut().picture.cut_tool = false;
+        } else if self.panes.active_mut().drop_choice()
+            || self.escape_presenting()
+            || self.leave_tour()
+        {
+        } else if self.panes.active_mut().selection != Selection::Nothing {
+            self.panes.active_mut().selection = Selection::Nothing;
+        } else if self.panes.are_two() && !self.browser.embedded {
+            return self.compare(ComparisonCommand::End);
+        } else {
+            return false;
+        }
+        true
+    }
+}

@@ -1,0 +1,6 @@
+//! Web workers: the messages to and from them, their pool, and the tasks that they run.
+
+pub mod messages;
+pub mod pool;
+pub mod task;
+pub mod update;

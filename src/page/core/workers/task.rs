@@ -1,0 +1,223 @@
+//! Carries out the requests to a worker in portions, and reports progress in between. If there are
+//! no web workers, the page does the same on its own thread and stays responsive.
+
+use crate::workers::messages::{Answer, Found, Request};
+
+use compare::measured::{CellMeasurement, Measurement, TABLES};
+use kernel::time::Time;
+use scenario::Scenario;
+use search::Finding;
+use search::futures::Futures;
+use search::random::{Options, RandomSearch};
+use search::recovery::{Recoveries, Recovery, recovery};
+use search::shrink::Shrink;
+use std::ops::Range;
+use view::charts::bands::{ChartedRun, ChartedSeed};
+
+/// A request in progress.
+pub struct Task {
+    kind: Kind,
+    done: bool,
+}
+
+enum Kind {
+    /// Seeds are being tried.
+    Trying(Box<RandomSearch>),
+    /// The counter-example of a seed is being shrunk.
+    Shrinking(u64, Box<Shrink>),
+    /// A cell of a table is being measured.
+    Measuring(Box<CellMeasurement>),
+    /// A run is being repeated with other random numbers.
+    Repeating(Repeating),
+    /// A scenario is run under several seeds for its charts.
+    Charting(Box<Charting>),
+}
+
+/// The seeds that are left, and the run in progress.
+struct Charting {
+    scenario: Scenario,
+    seeds: Range<u64>,
+    run: Option<ChartedRun>,
+}
+
+/// The number of records after which a run can be interrupted: some milliseconds of work.
+const PORTION: u32 = 8_192;
+
+/// The seeds that are left, what has become of the runs so far, and what is done with a seed.
+struct Repeating {
+    seeds: Range<u64>,
+    runs: Recoveries,
+    run: Box<dyn Fn(u64) -> Result<Recovery, String>>,
+}
+
+impl Task {
+    /// Starts a request; the error says why it is invalid.
+    pub fn begin(request: Request) -> Result<Task, String> {
+        let read = |text: &str| {
+            Scenario::parse(text, catalogue::loaded()).map_err(|mistake| mistake.to_string())
+        };
+        let kind = match request {
+            Request::Try { seeds, property, text } => {
+                let options = Options { property, ..Options::default() };
+                Kind::Trying(Box::new(RandomSearch::new(read(&text)?, seeds, options)?))
+            }
+            Request::Shrink(Found { seed, property, text, .. }) => {
+                Kind::Shrinking(seed, Box::new(Shrink::new(&read(&text)?, &property)?))
+            }
+            Request::Measure { table, column, pattern } => {
+                let table = TABLES.get(table as usize).ok_or("There is no such table")?;
+                let column = table.columns.get(column as usize).ok_or("There is no such column")?;
+                let known = catalogue::loaded().iter().find(|entry| entry.info.id == pattern);
+                let entry = known.ok_or_else(|| format!("There is no pattern “{pattern}”"))?;
+                Kind::Measuring(Box::new(column.begin(entry)))
+            }
+            Request::Futures { at, seeds, property, text } => {
+                let futures = Futures::new(&read(&text)?, Some(&property))?;
+                let futures = futures.ok_or("This property is not violated")?;
+                let run = move |seed| {
+                    let share = futures.share(at, seed..seed + 1)?;
+                    Ok(if share.broken == 0 { Recovery::Unharmed } else { Recovery::Down })
+                };
+                Kind::Repeating(Repeating::new(seeds, run))
+            }
+            Request::Recover { seeds, text } => {
+                let scenario = read(&text)?;
+                Kind::Repeating(Repeating::new(seeds, move |seed| recovery(&scenario, seed)))
+            }
+            Request::Charts { seeds, text } => {
+                Kind::Charting(Box::new(Charting { scenario: read(&text)?, seeds, run: None }))
+            }
+        };
+        Ok(Task { kind, done: false })
+    }
+
+    /// Whether the request is finished.
+    pub fn is_done(&self) -> bool {
+        self.done
+    }
+
+    /// Works until `time_is_up` returns true, but for at least one run or a part of a long one. Returns an answer.
+    pub fn work(&mut self, time_is_up: &dyn Fn() -> bool) -> Answer {
+        let (answer, done) = match &mut self.kind {
+            Kind::Trying(random_search) => continue_search(random_search, time_is_up),
+            Kind::Shrinking(seed, shrink) => shrink_on(*seed, shrink, time_is_up),
+            Kind::Measuring(cell) => measure_on(cell, time_is_up),
+            Kind::Repeating(repeating) => repeating.go_on(time_is_up),
+            Kind::Charting(charting) => charting.go_on(time_is_up),
+        };
+        self.done = done;
+        answer
+    }
+}
+
+fn continue_search(
+    random_search: &mut RandomSearch,
+    time_is_up: &dyn Fn() -> bool,
+) -> (Answer, bool) {
+    let (mut count, mut simulated, mut beyond, mut found) = (0, Time::ZERO, 0, None);
+    for trial in &mut *random_search {
+        count += 1;
+        simulated = Time(simulated.0 + trial.simulated.0);
+        beyond += u64::from(trial.beyond && trial.found.is_empty());
+        found = trial.found.into_iter().next().map(in_words);
+        if found.is_some() || time_is_up() {
+            break;
+        }
+    }
+    let done = found.is_some() || random_search.left().is_empty();
+    (Answer::Tried { count, simulated, beyond, found }, done)
+}
+
+fn shrink_on(seed: u64, shrink: &mut Shrink, time_is_up: &dyn Fn() -> bool) -> (Answer, bool) {
+    let mut progress = shrink.next();
+    while progress.is_some() && !time_is_up() {
+        progress = shrink.next();
+    }
+    let done = progress.is_none();
+    let (attempts, limit) = progress.map_or((0, 0), |it| (it.attempts.into(), it.limit.into()));
+    let violation = shrink.violation();
+    let smallest = Found {
+        seed,
+        property: violation.property.into(),
+        name: violation.name.into(),
+        at: violation.at,
+        why: violation.why.clone(),
+        text: shrink.best().to_text(),
+    };
+    (Answer::Smaller { attempts, limit, done, smallest }, done)
+}
+
+fn measure_on(cell: &mut CellMeasurement, time_is_up: &dyn Fn() -> bool) -> (Answer, bool) {
+    loop {
+        match cell.measure_next() {
+            Ok(Some(Measurement { scenario, .. })) => {
+                return (
+                    Answer::Measured { summary: cell.summary(), text: scenario.to_text() },
+                    true,
+                );
+            }
+            Ok(None) if time_is_up() => return (Answer::Measuring, false),
+            Ok(None) => {}
+            Err(sentence) => return (Answer::Refused(sentence), true),
+        }
+    }
+}
+
+impl Repeating {
+    fn new(
+        seeds: Range<u64>,
+        run: impl Fn(u64) -> Result<Recovery, String> + 'static,
+    ) -> Repeating {
+        Repeating { seeds, runs: Recoveries::default(), run: Box::new(run) }
+    }
+
+    fn go_on(&mut self, time_is_up: &dyn Fn() -> bool) -> (Answer, bool) {
+        for seed in &mut self.seeds {
+            match (self.run)(seed) {
+                Ok(run) => self.runs.count(run),
+                Err(sentence) => return (Answer::Refused(sentence), true),
+            }
+            if time_is_up() {
+                break;
+            }
+        }
+        let done = self.seeds.is_empty();
+        (Answer::Repeated { runs: self.runs, done }, done)
+    }
+}
+
+impl Charting {
+    fn go_on(&mut self, time_is_up: &dyn Fn() -> bool) -> (Answer, bool) {
+        let mut runs = Vec::new();
+        loop {
+            match self.next() {
+                Ok(run) => runs.extend(run),
+                Err(sentence) => return (Answer::Refused(sentence), true),
+            }
+            let done = self.run.is_none() && self.seeds.is_empty();
+            if done || time_is_up() {
+                return (Answer::Charted { runs }, done);
+            }
+        }
+    }
+
+    /// Continues the run in progress, or begins the next one. Returns it if it is finished.
+    fn next(&mut self) -> Result<Option<ChartedSeed>, String> {
+        let mut run = match self.run.take() {
+            Some(run) => run,
+            None => match self.seeds.next() {
+                Some(seed) => ChartedRun::start(&self.scenario, seed, None)?,
+                None => return Ok(None),
+            },
+        };
+        let finished = run.go_on(PORTION)?;
+        self.run = finished.is_none().then_some(run);
+        Ok(finished)
+    }
+}
+
+fn in_words(finding: Finding) -> Found {
+    let Finding { seed, property, name, at, why, scenario } = finding;
+    let text = scenario.to_text();
+    Found { seed, property: property.into(), name: name.into(), at, why, text }
+}

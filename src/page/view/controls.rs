@@ -1,0 +1,191 @@
+//! Small elements that several views use.
+
+use crate::dom::focus::{focused, give_focus};
+use js_sys::{Function, Reflect};
+use kernel::action::Order;
+use view::geometry::{Point, within};
+use view::text::decimal::decimal;
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::{Element, Event, HtmlElement, HtmlInputElement, HtmlSelectElement};
+use yew::prelude::*;
+
+/// An icon, from path data on a grid of 16 by 16.
+pub fn icon(path: &'static str) -> Html {
+    html! { <svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d={path} /></svg> }
+}
+
+/// A button with an icon only; the name is its tooltip and label.
+pub fn icon_button(path: &'static str, name: &'static str, onclick: Callback<MouseEvent>) -> Html {
+    html! {
+        <button type="button" class="button plain" aria-label={name} title={name} {onclick}>
+            { icon(path) }
+        </button>
+    }
+}
+
+/// The id of an element that exists in both panes.
+pub fn side_id(name: &'static str, second: bool) -> AttrValue {
+    if second { format!("{name}-2").into() } else { name.into() }
+}
+
+/// The value of the field that sent an event.
+pub fn value_of(event: &Event) -> String {
+    event.target().and_then(|it| value(&it)).unwrap_or_default()
+}
+
+/// The text in a field.
+pub fn text_of(field: &Element) -> String {
+    value(field).unwrap_or_default()
+}
+
+/// Replaces the text in a field.
+pub fn set_text(field: &Element, text: &str) {
+    // This cannot fail for an element.
+    let _ = Reflect::set(field, &JsValue::from_str("value"), &JsValue::from_str(text));
+}
+
+/// The value of a field in the submitted form, without surrounding spaces.
+pub fn field_of(event: &SubmitEvent, selector: &str) -> Option<String> {
+    let field = find(event, selector)?;
+    Some(value(&field)?.trim().into())
+}
+
+/// Whether a checkbox in the submitted form is checked.
+pub fn ticked(event: &SubmitEvent, selector: &str) -> bool {
+    let input = find(event, selector).and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
+    input.is_some_and(|it| it.checked())
+}
+
+fn find(event: &SubmitEvent, selector: &str) -> Option<Element> {
+    event.target()?.dyn_into::<Element>().ok()?.query_selector(selector).ok()?
+}
+
+/// The value of a field or a list.
+fn value(field: &JsValue) -> Option<String> {
+    let input = field.dyn_ref::<HtmlInputElement>().map(HtmlInputElement::value);
+    let select = || field.dyn_ref::<HtmlSelectElement>().map(HtmlSelectElement::value);
+    // A field with several lines.
+    let other = || Reflect::get(field, &"value".into()).ok()?.as_string();
+    input.or_else(select).or_else(other)
+}
+
+/// The value to render into a field: the text that the user is typing, or else `value`. The page is
+/// rendered while the run plays, and typed text only counts when the user leaves the field.
+pub fn typed(id: &str, value: impl Into<AttrValue>) -> AttrValue {
+    let typing =
+        focused().filter(|it| it.id() == id).and_then(|it| crate::view::controls::value(&it));
+    typing.map_or_else(|| value.into(), AttrValue::from)
+}
+
+/// Whether the checkbox that sent an event is checked.
+pub fn checked_of(event: &Event) -> bool {
+    let target = event.target();
+    target.and_then(|it| it.dyn_into::<HtmlInputElement>().ok()).is_some_and(|it| it.checked())
+}
+
+/// A list that chooses whether messages can overtake each other.
+pub fn order(id: String, order: String, onchange: Callback<Event>) -> Html {
+    html! {
+        <select {id} class="field" {onchange}>
+            { for [(Order::Any, "any"), (Order::Fifo, "as sent")].map(|(it, name)| html! {
+                <option key={name} value={it.to_string()} selected={it.to_string() == order}>{ name }</option>
+            }) }
+        </select>
+    }
+}
+
+/// Opens a list that does something when an entry is chosen. Otherwise a key would choose the next entry
+/// while the list is closed.
+pub fn open_list(event: KeyboardEvent) {
+    let leaves = matches!(event.key().as_str(), "Tab" | "Escape" | "Shift");
+    let (Some(list), false) = (event.target(), leaves || event.ctrl_key() || event.meta_key())
+    else {
+        return;
+    };
+    // Older browsers open it with Enter only.
+    let open = Reflect::get(&list, &"showPicker".into()).ok();
+    if let Some(open) = open.and_then(|it| it.dyn_into::<Function>().ok()) {
+        event.prevent_default();
+        let _ = open.call0(&list);
+    }
+}
+
+#[derive(Properties, PartialEq)]
+pub struct FloatingProps {
+    /// The point next to which it opens, relative to its parent.
+    pub at: Point,
+    /// Its name for screen readers.
+    pub label: AttrValue,
+    /// Called when the user closes it.
+    pub onclose: Callback<()>,
+    pub children: Html,
+}
+
+/// A box next to a point of the stage. It takes the focus, or gives it to the field that is marked
+/// for that, and restores it when it closes.
+#[component]
+pub fn Floating(props: &FloatingProps) -> Html {
+    let node = use_node_ref();
+    {
+        // Zooming moves the box, but must not change the focus.
+        let node = node.clone();
+        use_effect_with((props.at, props.label.clone()), move |(at, _)| {
+            if let Some(element) = node.cast::<HtmlElement>() {
+                place_beside(&element, *at);
+            }
+        });
+    }
+    {
+        let node = node.clone();
+        use_effect_with(props.label.clone(), move |_| {
+            let before = focused();
+            if let Some(element) = node.cast::<Element>() {
+                let field = element.query_selector("[autofocus]").ok().flatten();
+                give_focus(&field.unwrap_or(element));
+            }
+            let closing = node.cast::<Element>();
+            move || {
+                // Unless the user has focused something else.
+                let here =
+                    |it: &Element| closing.as_ref().is_some_and(|place| place.contains(Some(it)));
+                let left = focused().is_none_or(|it| here(&it));
+                if let (Some(before), true) = (before, left) {
+                    give_focus(&before);
+                }
+            }
+        });
+    }
+    let onclick = props.onclose.reform(|_| ());
+    html! {
+        <div ref={node} class="box" role="dialog" aria-label={&props.label} tabindex="-1">
+            <button type="button" class="button plain close" aria-label="Close" title="Close (Esc)" {onclick}>
+                { icon(view::icons::CLOSE) }
+            </button>
+            { props.children.clone() }
+        </div>
+    }
+}
+
+/// Positions a box so that it is fully visible and does not cover its point. The content security
+/// policy forbids style attributes, but properties can be set by scripts.
+fn place_beside(element: &HtmlElement, at: Point) {
+    const MARGIN: f64 = 8.0;
+    const BESIDE: f64 = 46.0;
+    let Some(parent) = element.offset_parent() else { return };
+    let room = (f64::from(parent.client_width()), f64::from(parent.client_height()));
+    let size = (f64::from(element.offset_width()), f64::from(element.offset_height()));
+    let right = at.x + BESIDE;
+    let left = at.x - BESIDE - size.0;
+    let x = if right + size.0 + MARGIN <= room.0 { right } else { left };
+    let x = within(x, MARGIN, room.0 - size.0 - MARGIN);
+    // Without space on either side, it is below or above.
+    let y = match x == right || x == left {
+        true => at.y - size.1 / 3.0,
+        false if at.y + BESIDE + size.1 + MARGIN <= room.1 => at.y + BESIDE,
+        false => at.y - BESIDE - size.1,
+    };
+    let y = within(y, MARGIN, room.1 - size.1 - MARGIN);
+    let style = element.style();
+    let _ = style.set_property("left", &format!("{}px", decimal(x, 0)));
+    let _ = style.set_property("top", &format!("{}px", decimal(y, 0)));
+}

@@ -1,0 +1,140 @@
+//! What runs with other random numbers show: when a violation was decided, and which loads and faults a design
+//! survives. Both are below the search for violations.
+
+use page_core::command::Command;
+use page_core::reruns::command::RepeatsCommand;
+use page_core::reruns::{Cell, FAULTS, LOADS, Question, Repeats, violated};
+use page_core::snapshot::Snapshot;
+use search::recovery::Stability;
+use view::text;
+use yew::prelude::*;
+
+/// Both questions, with the answer to the last one.
+pub fn questions(repeats: Option<&Repeats>, snapshot: &Snapshot, run: &Callback<Command>) -> Html {
+    let broken = violated(&snapshot.frame.properties).is_some();
+    let about = |question| repeats.filter(|it| it.question == question);
+    let is_design = snapshot.scenario.pattern.editor.is_some();
+    html! {
+        <>
+            { section("When was it lost?", Question::When, "Draws other futures of this run from earlier moments, and counts \
+                those that violate the same property.", broken, about(Question::When), run, when) }
+            if is_design {
+                { section("What does it survive?", Question::Map, "Runs the design with less and more load, and with shorter \
+                    and longer faults.", true, about(Question::Map), run, map) }
+            }
+        </>
+    }
+}
+
+fn section(
+    title: &'static str,
+    question: Question,
+    help: &'static str,
+    possible: bool,
+    repeats: Option<&Repeats>,
+    run: &Callback<Command>,
+    answer: fn(&Repeats, &Callback<Command>) -> Html,
+) -> Html {
+    let act = |command: RepeatsCommand| {
+        run.reform(move |_: MouseEvent| Command::Repeats(command.clone()))
+    };
+    let help = if possible { help } else { "Move to a time at which a property is violated." };
+    let left = repeats.map_or(0, Repeats::left);
+    html! {
+        <section class="panel" aria-label={title} key={title}>
+            <h2>{ title }</h2>
+            if let Some(repeats) = repeats {
+                if left > 0 {
+                    <progress aria-label="Progress" max={repeats.cells.len().to_string()}
+                        value={(repeats.cells.len() - left).to_string()} />
+                }
+                { answer(repeats, run) }
+                if let Some(sentence) = repeats.failure() { <p class="error">{ sentence }</p> }
+            } else {
+                <p class="help">{ help }</p>
+            }
+            <p class="row">
+                if left > 0 {
+                    <button type="button" class="button" onclick={act(RepeatsCommand::Stop)}>{ "Stop" }</button>
+                } else {
+                    <button type="button" class="button" disabled={!possible} onclick={act(RepeatsCommand::Ask(question))}>{
+                        if repeats.is_some() { "Find out again" } else { "Find out" }
+                    }</button>
+                }
+            </p>
+        </section>
+    }
+}
+
+/// For each moment, the share of futures that end like the run.
+fn when(repeats: &Repeats, run: &Callback<Command>) -> Html {
+    let row = |cell: &Cell| {
+        let at = cell.at;
+        let seek = run.reform(move |_: MouseEvent| Command::Seek(at));
+        let share = cell.runs().map(|runs| (runs.seeds - runs.unharmed) * 100 / runs.seeds.max(1));
+        html! {
+            <li key={at.micros().to_string()}>
+                <button type="button" class="button plain mono" title="Go to this moment" onclick={seek}>{ text::clock(at) }</button>
+                <meter min="0" max="100" low="34" high="67" optimum="0" value={share.unwrap_or(0).to_string()} aria-label="Share of futures" />
+                <span>{ share.map_or("…".into(), |share| format!("{share} %")) }</span>
+            </li>
+        }
+    };
+    let decided = match (repeats.left(), repeats.decided()) {
+        (0, Some([from, to])) => {
+            format!("It was decided between {} and {}.", text::clock(from), text::clock(to))
+        }
+        (0, None) => "Chance has no part in it: the actions of the scenario decide.".into(),
+        _ => String::new(),
+    };
+    html! {
+        <>
+            <p role="status">{ decided }</p>
+            <ol class="shares" aria-label="Futures that violate the property, by moment">{ for repeats.cells.iter().map(row) }</ol>
+        </>
+    }
+}
+
+/// A table of loads and lengths of faults. A cell opens its scenario.
+fn map(repeats: &Repeats, run: &Callback<Command>) -> Html {
+    let cell = |(place, cell): (usize, &Cell)| {
+        let open = run.reform(move |_: MouseEvent| Command::Repeats(RepeatsCommand::Open(place)));
+        let Some(runs) = cell.runs() else { return html! { <td key={place}>{ "…" }</td> } };
+        let stability = runs.stability();
+        let words = match stability {
+            Stability::Stable => "holds".into(),
+            Stability::Vulnerable => format!("{} of {}", runs.unharmed, runs.seeds),
+            Stability::Metastable => "stays down".into(),
+        };
+        html! {
+            <td key={place} class={stability.word()}>
+                <button type="button" title="Open this run as a branch" onclick={open}>{ words }</button>
+            </td>
+        }
+    };
+    let faults = if repeats.columns > 1 { &FAULTS[..] } else { &[] };
+    let rows = repeats.cells.chunks(repeats.columns).zip(LOADS).enumerate();
+    html! {
+        <>
+            <div class="scrolls" tabindex="0" role="region" aria-label="Loads and faults">
+                <table class="map">
+                    if !faults.is_empty() {
+                        <thead><tr>
+                            <td />
+                            { for faults.iter().map(|it| html! { <th scope="col" key={*it}>{ format!("faults {it}\u{a0}%") }</th> }) }
+                        </tr></thead>
+                    }
+                    <tbody>
+                        { for rows.map(|(row, (cells, load))| html! {
+                            <tr key={load}>
+                                <th scope="row">{ format!("load {load}\u{a0}%") }</th>
+                                { for cells.iter().enumerate().map(|(at, it)| cell((row * repeats.columns + at, it))) }
+                            </tr>
+                        }) }
+                    </tbody>
+                </table>
+            </div>
+            <p class="help">{ "Where every promise holds, in how many runs it does, and where the design stays down after the last fault." }</p>
+        </>
+    }
+}

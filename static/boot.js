@@ -22,7 +22,7 @@
 
   // While the page works, its scenario is in the storage, under a key that a timer removes again. If the tab hangs,
   // the key stays. The next start moves it to the scenarios that have crashed, where a panic puts it directly, and the
-  // program saves these without running them (`src/page/core/keep/crashed.rs`).
+  // program saves these without running them (`src/page/core/storage/crashed.rs`).
   const WORKING = "faultline.busy.";
   const CRASHED = "faultline.crashed.";
   const MARKED_MS = 250;

@@ -37,7 +37,7 @@ async function kept(page) {
 }
 
 /** A value in the format of an earlier version of the page: the text of a file. */
-const old = (name) => readFile(new URL(`../../src/page/core/keep/corpus/${name}.faultline`, import.meta.url), "utf8");
+const old = (name) => readFile(new URL(`../../src/page/core/storage/corpus/${name}.faultline`, import.meta.url), "utf8");
 
 /** Writes values to the browser's storage before the page is loaded for the first time. */
 const prefill = (page, values) =>

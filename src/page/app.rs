@@ -1,7 +1,7 @@
 //! Ties the page together. An event becomes a command, the core updates the
 //! model, the browser carries out the effects, and the view is rendered.
 //!
-//! The opening run is visible before the rest of the program is loaded. Until then, most commands
+//! The opening run is visible before the interactive chunk is loaded. Until then, most commands
 //! and all effects wait.
 
 use web_sys::{Element, HtmlElement};
@@ -11,13 +11,13 @@ use crate::dom::browser::{self, Frames, Listener};
 use crate::dom::screen::Screen;
 use crate::dom::services::Services;
 use crate::dom::{crash_guard, embed, pointer, storage, theme};
-use crate::view::props::{Later, Page, Places, Senders, View};
+use crate::view::props::{LazyChunks, Page, NodeRefs, Senders, View};
 use compare::Side;
 use page_core::command::{Command, Measure, Measures};
 use page_core::model::{Browser, Model};
-use page_core::shared::Same;
+use page_core::shared::ByAddress;
 use page_core::startup::first_visit;
-use page_core::startup::update::Found;
+use page_core::startup::update::StartupSources;
 
 /// The size of the stage depends on that of the timeline, so it takes a few layouts to find it. After so many,
 /// the stage is shown in any case.
@@ -25,14 +25,14 @@ const UNSEEN_LAYOUTS: u8 = 4;
 
 /// The functions that are loaded once the run is visible: everything that changes a scenario, and the
 /// views around the stage.
-pub struct Rest {
+pub struct InteractiveChunk {
     /// Starts to listen, and carries out what had to wait.
     pub begin: fn(&mut App),
     /// Carries out a command; true if the page has to be rendered.
     pub run: fn(&mut App, Command) -> bool,
     /// Carries out the effects that have to wait until the page is rendered.
     pub rendered: fn(&mut App),
-    /// Takes in a later part.
+    /// Installs a lazy chunk.
     pub loaded: fn(&mut App, Loaded),
     /// Renders the page.
     pub view: View,
@@ -49,56 +49,56 @@ pub enum Msg {
     Do(Command),
     /// The stage may have changed its size.
     Resized,
-    /// The rest of the program is loaded.
-    Whole(&'static Rest),
-    /// A later part of the program is loaded.
+    /// The interactive chunk is loaded.
+    Interactive(&'static InteractiveChunk),
+    /// A lazy chunk is loaded.
     Loaded(Loaded),
     /// An animation frame has changed what is rendered.
     Changed,
 }
 
-/// What was loaded after the rest of the program.
+/// What was loaded after the interactive chunk.
 pub enum Loaded {
-    /// A part with views.
-    Part(Later),
-    /// What the first command has waited for. The second one is carried out in its place.
+    /// A chunk with views.
+    Chunk(LazyChunks),
+    /// The code that the first command needs. The second command replaces it.
     For(Box<(Command, Command)>),
 }
 
-/// Opens the page with one of the things that were found.
-pub type Open = fn(&Found, Browser) -> Model;
+/// Creates the model from a link, saved work or the opening scenario.
+pub type Open = fn(&StartupSources, Browser) -> Model;
 
 /// What the page has found to open, and the function that does it.
 #[derive(Properties, PartialEq)]
 pub struct Start {
-    pub opened: Same<(Found, Open)>,
+    pub opened: ByAddress<(StartupSources, Open)>,
     /// The size of the empty stage, so that the first picture fits it.
     pub stage: (f64, f64),
     /// The width of the empty timeline, on which its height depends.
     pub timeline: f64,
-    /// Loads the rest of the program, and sends it to the page.
-    pub load_rest: Callback<Callback<Msg>>,
+    /// Loads the interactive chunk, and sends it to the page.
+    pub load_interactive: Callback<Callback<Msg>>,
 }
 
 pub struct App {
     /// The state.
     pub model: Model,
-    /// The rest of the program, once it is loaded.
-    rest: Option<&'static Rest>,
+    /// The interactive chunk, once it is loaded.
+    interactive: Option<&'static InteractiveChunk>,
     /// The commands that wait for it.
     waiting: Vec<Command>,
-    /// The parts of the program that were loaded after it.
-    pub later: Later,
+    /// The chunks that were loaded after it.
+    pub chunks: LazyChunks,
     /// The commands that wait for one of them, or for a pattern.
     pub awaited: Vec<Command>,
-    /// Until the stage is visible: how often it may still be laid out unseen.
+    /// How many more layouts the stage may stay hidden for; `None` once it is visible.
     unseen_layouts: Option<u8>,
     /// Receives messages.
     pub inbox: Callback<Msg>,
     /// Receives commands.
     pub send: Senders,
     /// The elements that the browser measures.
-    pub places: Places,
+    pub refs: NodeRefs,
     /// The moving elements of each pane, the left one first.
     screens: [Screen; 2],
     /// Requests animation frames.
@@ -116,36 +116,36 @@ impl App {
     pub fn new(start: &Start, inbox: Callback<Msg>, frames: Frames) -> App {
         let browser = Browser {
             embedded: embed::is_on(),
-            reduced: theme::reduced_motion(),
+            reduced_motion: theme::reduced_motion(),
             dark: theme::is_dark(),
-            singles: storage::single_keys(),
+            single_keys: storage::single_keys(),
             full_screen: browser::is_full_screen(),
             stage: start.stage,
             address: browser::address(),
             clock: js_sys::Date::now,
             random: browser::random,
         };
-        let (found, open) = &*start.opened;
-        start.load_rest.emit(inbox.clone());
+        let (sources, open) = &*start.opened;
+        start.load_interactive.emit(inbox.clone());
         crash_guard::working();
-        let mut model = open(found, browser);
+        let mut model = open(sources, browser);
         model.panes.active_mut().width = start.timeline;
         model.panes.active_mut().remember();
         // The empty page has the layout of the opening scenario with the default settings.
-        let is_measured = found.is_first_visit() && found.stored.is_empty();
+        let is_measured = sources.is_first_visit() && sources.stored.is_empty();
         if is_measured {
             browser::show_stage();
         }
         App {
             model,
-            rest: None,
+            interactive: None,
             waiting: Vec::new(),
-            later: Later::default(),
+            chunks: LazyChunks::default(),
             awaited: Vec::new(),
             unseen_layouts: (!is_measured).then_some(UNSEEN_LAYOUTS),
             send: Senders::new(inbox.reform(Msg::Do)),
             inbox,
-            places: Places::default(),
+            refs: NodeRefs::default(),
             screens: Default::default(),
             frames,
             stage: None,
@@ -154,7 +154,7 @@ impl App {
         }
     }
 
-    /// Takes in a message; true if the page has to be rendered.
+    /// Handles a message; true if the page has to be rendered.
     pub fn update(&mut self, msg: Msg) -> bool {
         crash_guard::working();
         let render = match msg {
@@ -164,9 +164,9 @@ impl App {
                 self.show_stage_unless(changed);
                 changed
             }
-            Msg::Whole(rest) => {
-                self.rest = Some(rest);
-                (rest.begin)(self);
+            Msg::Interactive(interactive) => {
+                self.interactive = Some(interactive);
+                (interactive.begin)(self);
                 let measured = Command::Measured(self.measure());
                 let waiting = std::mem::take(&mut self.waiting);
                 for command in std::iter::once(measured).chain(waiting) {
@@ -175,8 +175,8 @@ impl App {
                 true
             }
             Msg::Loaded(loaded) => {
-                if let Some(rest) = self.rest {
-                    (rest.loaded)(self, loaded);
+                if let Some(interactive) = self.interactive {
+                    (interactive.loaded)(self, loaded);
                 }
                 true
             }
@@ -190,7 +190,7 @@ impl App {
 
     /// Finds the elements that were rendered, and draws what moves.
     pub fn rendered(&mut self, first: bool) {
-        let stage = self.places.stages[0].cast::<Element>();
+        let stage = self.refs.stages[0].cast::<Element>();
         // The whole page has elements of its own. If a run takes long to draw, they are requested before
         // this is called for those of the opening page.
         if self.stage != stage {
@@ -211,10 +211,10 @@ impl App {
         if self.unseen_layouts.is_some() {
             self.inbox.emit(Msg::Resized);
         }
-        if let Some(rest) = self.rest {
-            (rest.rendered)(self);
+        if let Some(interactive) = self.interactive {
+            (interactive.rendered)(self);
         }
-        if let Some(root) = self.places.root.cast::<Element>() {
+        if let Some(root) = self.refs.root.cast::<Element>() {
             for (side, screen) in Side::BOTH.into_iter().zip(&mut self.screens) {
                 match self.model.panes.on(side) {
                     Some(pane) => screen.attach(&root, pane, side == Side::B),
@@ -230,17 +230,17 @@ impl App {
         let page = Page {
             model: &self.model,
             send: &self.send,
-            places: &self.places,
-            later: self.later,
+            refs: &self.refs,
+            chunks: self.chunks,
             waits: !self.awaited.is_empty(),
         };
-        self.rest.map_or_else(|| page.first(), |rest| (rest.view)(&page))
+        self.interactive.map_or_else(|| page.first(), |interactive| (interactive.view)(&page))
     }
 
     /// Carries out a command; true if the page has to be rendered.
     pub fn run(&mut self, command: Command) -> bool {
-        if let Some(rest) = self.rest {
-            return (rest.run)(self, command);
+        if let Some(interactive) = self.interactive {
+            return (interactive.run)(self, command);
         }
         let Some(changed) = first_visit::update(&mut self.model, &command) else {
             self.waiting.push(command);
@@ -256,11 +256,11 @@ impl App {
     /// `changed` nothing.
     fn show_stage_unless(&mut self, changed: bool) {
         let model = &self.model;
-        let is_complete = match self.rest {
+        let is_complete = match self.interactive {
             None => first_visit::has_usual_layout(model),
             // The space-time diagram is one of the tools. If they cannot be loaded, a notice says so.
             Some(_) if model.panes.active().timeline_state.diagram => {
-                self.later.tools.is_some() || !model.notices.is_empty()
+                self.chunks.tools.is_some() || !model.notices.is_empty()
             }
             Some(_) => true,
         };
@@ -273,7 +273,7 @@ impl App {
 
     /// Sets the width of the side panel in pixels; `None` is the default.
     pub fn fit_panels(&self, width: Option<u16>) {
-        let Some(root) = self.places.root.cast::<HtmlElement>() else { return };
+        let Some(root) = self.refs.root.cast::<HtmlElement>() else { return };
         let style = root.style();
         let _ = match width {
             Some(width) => style.set_property("--side-width", &format!("{width}px")),
@@ -285,8 +285,8 @@ impl App {
     fn measure(&self) -> Measures {
         let width = |it: &Element| f64::from(it.client_width());
         let sides = Side::BOTH.map(|side| {
-            let stage = self.places.stages[side.index()].cast::<Element>();
-            let timeline = self.places.timelines[side.index()].cast::<Element>();
+            let stage = self.refs.stages[side.index()].cast::<Element>();
+            let timeline = self.refs.timelines[side.index()].cast::<Element>();
             Measure {
                 stage: stage.map(|it| (width(&it), f64::from(it.client_height()))),
                 timeline: timeline.map_or(0.0, |it| width(&it)),

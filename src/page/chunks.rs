@@ -1,28 +1,28 @@
-//! The parts of the program that are loaded on demand.
+//! The chunks that are loaded on demand.
 //!
-//! Code that only one part uses is left out of the main file. So a part is a table of functions,
+//! Code that only one chunk uses is left out of the main file. So a chunk is a table of functions,
 //! and nothing else may call them.
 
-// The macro links parts by functions that the compiler cannot check.
+// The macro links chunks by functions that the compiler cannot check.
 #![allow(unsafe_code)]
 
-use crate::app::{App, Open, Rest};
+use crate::app::{App, Open, InteractiveChunk};
 use crate::view::props::{Share, Tools};
 use crate::view::share::dialog::dialog;
 use crate::view::tools::TOOLS;
 use ::import::Imported;
 use catalogue::Card;
 use page_core::model::Model;
-use page_core::startup::update::Found;
+use page_core::startup::update::StartupSources;
 use page_core::storage::file;
 use scenario::Scenario;
 use scenario::link::Link;
 use wasm_split_helpers::{SplitLoaderError, wasm_split};
 
-static REST: Rest = Rest {
+static INTERACTIVE: InteractiveChunk = InteractiveChunk {
     begin: App::begin,
-    run: App::run_whole,
-    rendered: App::rendered_whole,
+    run: App::run_interactive,
+    rendered: App::rendered_interactive,
     loaded: App::loaded,
     view: |page| page.view(),
     digest: |text| {
@@ -46,19 +46,19 @@ fn read(text: &str) -> Result<Scenario, String> {
     Scenario::parse(text, catalogue::loaded()).map_err(|error| error.to_string())
 }
 
-/// Loads this part.
+/// Loads this chunk.
 #[wasm_split(rest, fallible)]
-pub fn rest() -> Result<&'static Rest, SplitLoaderError> {
-    Ok(&REST)
+pub fn rest() -> Result<&'static InteractiveChunk, SplitLoaderError> {
+    Ok(&INTERACTIVE)
 }
 
-/// Loads the part with the tools.
+/// Loads the chunk with the tools.
 #[wasm_split(tools, fallible)]
 pub fn tools() -> Result<&'static Tools, SplitLoaderError> {
     Ok(&TOOLS)
 }
 
-/// Loads the part for sharing.
+/// Loads the chunk for sharing.
 #[wasm_split(share, fallible)]
 pub fn share() -> Result<&'static Share, SplitLoaderError> {
     static SHARE: Share = Share {
@@ -71,25 +71,25 @@ pub fn share() -> Result<&'static Share, SplitLoaderError> {
 /// What opens links and saved scenarios. A first visit does not need it.
 pub struct Opener {
     /// The patterns that have to be loaded before the page can open; empty when everything is there.
-    pub missing: fn(&Found) -> Vec<&'static Card>,
+    pub missing: fn(&StartupSources) -> Vec<&'static Card>,
     /// What the page is going to open, as a file; `None` for the opening scenario.
-    pub file: fn(&Found) -> Option<String>,
+    pub file: fn(&StartupSources) -> Option<String>,
     /// Opens the page.
     pub open: Open,
 }
 
-/// Loads the part that opens links and saved scenarios.
+/// Loads the chunk that opens links and saved scenarios.
 #[wasm_split(opener, fallible)]
 pub fn opener() -> Result<&'static Opener, SplitLoaderError> {
     static OPENER: Opener = Opener {
-        missing: Found::missing,
-        file: |found| found.first_choice().ok().as_ref().map(file::write),
+        missing: StartupSources::missing,
+        file: |sources| sources.first_choice().ok().as_ref().map(file::write),
         open: Model::open,
     };
     Ok(&OPENER)
 }
 
-/// Loads the part that makes designs of other tools' files.
+/// Loads the chunk that makes designs of other tools' files.
 #[wasm_split(import, fallible)]
 pub fn import() -> Result<Import, SplitLoaderError> {
     Ok(::import::import)

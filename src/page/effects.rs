@@ -1,5 +1,5 @@
-//! Carries out the core's effects in the browser. This is part of the program that is loaded once
-//! the run is visible.
+//! Carries out the core's effects in the browser. This code is in the interactive chunk, which
+//! is loaded once the run is visible.
 
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
@@ -17,15 +17,15 @@ use page_core::charts::command::ChartsCommand;
 use page_core::command::Command;
 use page_core::effect::Effect;
 use page_core::present::command::PresentCommand;
-use page_core::reruns::command::RepeatsCommand;
+use page_core::reruns::command::RerunsCommand;
 use page_core::search::command::SearchCommand;
 use page_core::session::journal;
-use page_core::share::command::{Copied, ShareCommand, What};
-use page_core::storage::command::SavedWorkCommand;
+use page_core::share::command::{Copied, ShareCommand, CopyTarget};
+use page_core::storage::command::StorageCommand;
 use page_core::storage::{convert, file};
 use page_core::tables::command::TablesCommand;
 use page_core::update::{settle, update};
-use page_core::workers::pool::{Job, WorkerNews};
+use page_core::workers::pool::{Job, WorkerEvent};
 use web_sys::Element;
 
 impl App {
@@ -41,7 +41,7 @@ impl App {
         listen::catch_up();
         // An embedded page shows no tools and no documentation.
         if !embed::is_on() {
-            self.load_later_parts();
+            self.load_lazy_chunks();
             docs::fetch(run.reform(Command::Docs));
             docs::load_patterns_later(run.reform(|()| Command::PatternLoaded));
         }
@@ -52,7 +52,7 @@ impl App {
     }
 
     /// Carries out a command and its effects; true if the page has to be rendered.
-    pub fn run_whole(&mut self, command: Command) -> bool {
+    pub fn run_interactive(&mut self, command: Command) -> bool {
         let Some(command) = self.unless_awaited(command) else { return true };
         if !matches!(command, Command::Frame(_)) {
             self.model.browser.dark = theme::is_dark();
@@ -62,7 +62,7 @@ impl App {
     }
 
     /// Carries out the effects that had to wait until the page is rendered.
-    pub fn rendered_whole(&mut self) {
+    pub fn rendered_interactive(&mut self) {
         let dialogs = self.model.dialogs();
         let open = dialogs.iter().any(|(_, open)| *open);
         if std::mem::replace(&mut self.services.dialog, open) || open {
@@ -84,8 +84,8 @@ impl App {
             edge::reveal(tab);
         }
         let sight = &mut self.services.table;
-        if self.model.panels.table.visible && sight.as_ref().is_none_or(table::Sight::is_outdated) {
-            *sight = table::Sight::observe(self.send.run.clone());
+        if self.model.panels.table.visible && sight.as_ref().is_none_or(table::VisibilityObserver::is_outdated) {
+            *sight = table::VisibilityObserver::observe(self.send.run.clone());
         }
         // Which cards of the gallery are visible is known now, and some may need pictures.
         let pictures = self.model.gallery.is_some() && !self.model.thumbnails.is_busy();
@@ -144,7 +144,7 @@ impl App {
             Effect::OpenTab(address) => browser::open_tab(&address),
             Effect::Copy(text, of) => browser::copy(&text, self.copied(of)),
             Effect::CopyPicture => {
-                let copied = self.copied(Copied::Shared(What::Picture));
+                let copied = self.copied(Copied::Shared(CopyTarget::Picture));
                 self.services.files.copy(copied);
             }
             Effect::OfferFile(bytes, kind) => {
@@ -163,23 +163,23 @@ impl App {
             // Settings are not important enough to report a failure.
             Effect::Store(key, text) => drop(storage::write(key, &text)),
             Effect::ReadStored(command) => {
-                let command = SavedWorkCommand::Stored(storage::all(), Box::new(command));
-                return self.run(Command::Keep(command));
+                let command = StorageCommand::Stored(storage::all(), Box::new(command));
+                return self.run(Command::Storage(command));
             }
             Effect::Save(saving) => {
                 let stored = storage::write(&saving.entry.key, &saving.entry.value);
                 if stored {
                     saving.in_place_of.as_deref().into_iter().for_each(storage::forget);
                 }
-                return self.run(Command::Keep(SavedWorkCommand::Saved(saving, stored)));
+                return self.run(Command::Storage(StorageCommand::Saved(saving, stored)));
             }
-            Effect::Forget(key) => storage::forget(&key),
+            Effect::RemoveStored(key) => storage::forget(&key),
             Effect::RememberTab(text) => {
                 storage::set_of_tab(&text);
                 browser::set_visit(&text);
             }
             Effect::Showing(file) => crash_guard::showing(&file),
-            Effect::AddVisit => browser::add_visit(),
+            Effect::PushHistory => browser::push_history(),
 
             Effect::AskBeforeLeaving(on) => {
                 self.services.asking = on.then(transfer::ask_before_leaving).flatten();
@@ -189,14 +189,14 @@ impl App {
             Effect::StartWorkers(job, most) => {
                 // Stops the previous workers first, to free the processors.
                 self.services.web_workers[job as usize] = None;
-                let command = move |news| match job {
-                    Job::Search => Command::Search(SearchCommand::Workers(news)),
-                    Job::Tables => Command::Tables(TablesCommand::Workers(news)),
-                    Job::Repeats => Command::Repeats(RepeatsCommand::Workers(news)),
-                    Job::Charts => Command::Charts(ChartsCommand::Workers(news)),
+                let command = move |event| match job {
+                    Job::Search => Command::Search(SearchCommand::Workers(event)),
+                    Job::Tables => Command::Tables(TablesCommand::Workers(event)),
+                    Job::Reruns => Command::Reruns(RerunsCommand::Workers(event)),
+                    Job::Charts => Command::Charts(ChartsCommand::Workers(event)),
                 };
                 let web_workers = WebWorkers::start(most, self.send.run.reform(command));
-                let started = WorkerNews::Started(web_workers.numbers());
+                let started = WorkerEvent::Started(web_workers.ids());
                 self.services.web_workers[job as usize] = Some(web_workers);
                 return self.run(command(started));
             }
@@ -221,7 +221,7 @@ impl App {
             Effect::TimelineHint { active, at } => {
                 let side = self.model.panes.side();
                 let side = if active { side } else { side.other() };
-                let timeline = self.places.timelines[side.index()].cast::<Element>();
+                let timeline = self.refs.timelines[side.index()].cast::<Element>();
                 if let (Some(pane), Some(timeline)) = (self.model.panes.on(side), timeline) {
                     hint::show(&timeline, pane, at);
                 }

@@ -1,24 +1,24 @@
-//! Loads the parts of the program that come after the page can be used. If the user asks for something
-//! in them earlier, that waits for its part, unless they ask for something else meanwhile.
+//! Loads the lazy chunks once the page is interactive. A command that needs one earlier waits for
+//! it, and is dropped if the user asks for something else meanwhile.
 
 use wasm_bindgen_futures::spawn_local;
 
 use crate::app::{App, Loaded, Msg};
 use crate::chunks;
-use crate::view::props::Later;
+use crate::view::props::LazyChunks;
 use ::import::Imported;
 use page_core::command::Command;
-use page_core::loading::{self, Part};
-use page_core::storage::command::SavedWorkCommand;
+use page_core::loading::{self, Chunk};
+use page_core::storage::command::StorageCommand;
 
 impl App {
     /// Loads all of them in the background.
-    pub fn load_later_parts(&self) {
+    pub fn load_lazy_chunks(&self) {
         let inbox = self.inbox.clone();
         spawn_local(async move {
-            inbox.emit(load(Part::Tools).await.unwrap_or_else(|| failure(Part::Tools)));
+            inbox.emit(load(Chunk::Tools).await.unwrap_or_else(|| failure(Chunk::Tools)));
             // If this fails, the user learns it when they share.
-            load(Part::Share).await.into_iter().for_each(|loaded| inbox.emit(loaded));
+            load(Chunk::Share).await.into_iter().for_each(|loaded| inbox.emit(loaded));
         });
     }
 
@@ -36,10 +36,10 @@ impl App {
             self.wait(command.clone(), async { catalogue::load(missing).await.map(|()| command) });
             return None;
         }
-        self.unless_part_awaited(command)
+        self.unless_chunk_awaited(command)
     }
 
-    /// Lets a command wait for work that says what to carry out in its place.
+    /// Defers a command until `work` finishes, and then runs the command that `work` returns.
     fn wait(
         &mut self,
         command: Command,
@@ -48,17 +48,17 @@ impl App {
         self.awaited.push(command.clone());
         let inbox = self.inbox.clone();
         spawn_local(async move {
-            let ready = work.await.unwrap_or_else(Command::Refuse);
+            let ready = work.await.unwrap_or_else(Command::ReportError);
             inbox.emit(Msg::Loaded(Loaded::For(Box::new((command, ready)))));
         });
     }
 
     /// The command, if the view that it opens is loaded.
-    fn unless_part_awaited(&mut self, command: Command) -> Option<Command> {
-        let part = loading::part(&command).filter(|part| self.lacks(*part));
-        let Some(part) = part else { return Some(command) };
+    fn unless_chunk_awaited(&mut self, command: Command) -> Option<Command> {
+        let chunk = loading::chunk(&command).filter(|chunk| self.lacks(*chunk));
+        let Some(chunk) = chunk else { return Some(command) };
         let inbox = self.inbox.clone();
-        spawn_local(async move { inbox.emit(load(part).await.unwrap_or_else(|| failure(part))) });
+        spawn_local(async move { inbox.emit(load(chunk).await.unwrap_or_else(|| failure(chunk))) });
         match command {
             // A tab opens at once, and is filled later.
             Command::Tab(_) => return Some(command),
@@ -70,12 +70,12 @@ impl App {
         None
     }
 
-    /// Carries out what has waited for something that is loaded now.
+    /// Runs the command that was waiting for this code.
     pub fn loaded(&mut self, loaded: Loaded) {
         let ready = match loaded {
-            Loaded::Part(later) => {
-                let part = self.take_in(later);
-                self.stop_waiting(&|it| loading::part(it) == Some(part))
+            Loaded::Chunk(chunks) => {
+                let chunk = self.install(chunks);
+                self.stop_waiting(&|it| loading::chunk(it) == Some(chunk))
             }
             Loaded::For(both) => self.stop_waiting(&|it| *it == both.0).map(|_| both.1),
         };
@@ -83,33 +83,33 @@ impl App {
     }
 
     fn stop_waiting(&mut self, is_ready: &dyn Fn(&Command) -> bool) -> Option<Command> {
-        let place = self.awaited.iter().position(is_ready)?;
-        Some(self.awaited.remove(place))
+        let index = self.awaited.iter().position(is_ready)?;
+        Some(self.awaited.remove(index))
     }
 
-    /// Takes in a part, and says which one it is.
-    fn take_in(&mut self, Later { tools, share }: Later) -> Part {
-        self.later = Later { tools: tools.or(self.later.tools), share: share.or(self.later.share) };
-        self.model.sharing.formats = self.later.share.map_or(&[], |share| share.formats);
-        let part = if tools.is_some() { Part::Tools } else { Part::Share };
-        self.model.notices.retain(|notice| !notice.text.starts_with(&part.not_loaded()));
-        part
+    /// Installs a loaded chunk, and returns which one it is.
+    fn install(&mut self, LazyChunks { tools, share }: LazyChunks) -> Chunk {
+        self.chunks = LazyChunks { tools: tools.or(self.chunks.tools), share: share.or(self.chunks.share) };
+        self.model.sharing.formats = self.chunks.share.map_or(&[], |share| share.formats);
+        let chunk = if tools.is_some() { Chunk::Tools } else { Chunk::Share };
+        self.model.notices.retain(|notice| !notice.text.starts_with(&chunk.not_loaded()));
+        chunk
     }
 
-    /// Whether a part is still to be loaded. An embedded page needs none.
-    fn lacks(&self, part: Part) -> bool {
-        match part {
+    /// Whether a chunk is still to be loaded. An embedded page needs none.
+    fn lacks(&self, chunk: Chunk) -> bool {
+        match chunk {
             _ if self.model.browser.embedded => false,
-            Part::Tools => self.later.tools.is_none(),
-            Part::Share => self.later.share.is_none(),
+            Chunk::Tools => self.chunks.tools.is_none(),
+            Chunk::Share => self.chunks.share.is_none(),
         }
     }
 }
 
-async fn load(part: Part) -> Option<Msg> {
-    Some(Msg::Loaded(Loaded::Part(match part {
-        Part::Tools => Later { tools: Some(chunks::tools().await.ok()?), share: None },
-        Part::Share => Later { tools: None, share: Some(chunks::share().await.ok()?) },
+async fn load(chunk: Chunk) -> Option<Msg> {
+    Some(Msg::Loaded(Loaded::Chunk(match chunk {
+        Chunk::Tools => LazyChunks { tools: Some(chunks::tools().await.ok()?), share: None },
+        Chunk::Share => LazyChunks { tools: None, share: Some(chunks::share().await.ok()?) },
     })))
 }
 
@@ -117,9 +117,9 @@ async fn load(part: Part) -> Option<Msg> {
 async fn import(text: String) -> Result<Command, String> {
     let import = chunks::import().await.map_err(|_| catalogue::not_loaded("The import"))?;
     let Imported { scenario, remarks } = import(&text)?;
-    Ok(Command::Keep(SavedWorkCommand::Imported(scenario, remarks)))
+    Ok(Command::Storage(StorageCommand::Imported(scenario, remarks)))
 }
 
-fn failure(part: Part) -> Msg {
-    Msg::Do(Command::Refuse(part.not_loaded()))
+fn failure(chunk: Chunk) -> Msg {
+    Msg::Do(Command::ReportError(chunk.not_loaded()))
 }

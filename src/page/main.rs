@@ -3,7 +3,7 @@
 //! [`page_core`] has the state and the effect of each command; it does not use the browser. [`dom`]
 //! carries out its effects and turns browser events into commands. [`view`] renders the state.
 //! [`app`] ties them together, and [`root`] is its component.
-//! [`effects`] and most of the views belong to a part of the program that
+//! [`effects`] and most of the views belong to a chunk that
 //! is loaded later ([`chunks`]).
 
 mod api;
@@ -35,13 +35,13 @@ fn main() {
     yew::set_custom_panic_hook(Box::new(report));
     // The same binary runs in workers, which have no window.
     let Some(window) = dom::browser::window() else { return worker::serve() };
-    let place = window.document().and_then(|document| document.get_element_by_id("app"));
-    let Some(place) = place else { return };
+    let element = window.document().and_then(|document| document.get_element_by_id("app"));
+    let Some(element) = element else { return };
     dom::embed::begin();
     dom::theme::restore();
     wasm_bindgen_futures::spawn_local(async move {
         match startup::find().await {
-            Ok(start) => drop(yew::Renderer::<Root>::with_root_and_props(place, start).render()),
+            Ok(start) => drop(yew::Renderer::<Root>::with_root_and_props(element, start).render()),
             Err(sentence) => dom::browser::replace_notice(&sentence),
         }
     });

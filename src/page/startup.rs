@@ -3,11 +3,11 @@
 use crate::app::{Msg, Open, Start};
 use crate::chunks;
 use crate::dom::{browser, crash_guard, storage};
-use page_core::shared::Same;
+use page_core::shared::ByAddress;
 use page_core::stage::picture::USUAL_SIZE;
 use page_core::startup::first_visit;
 use page_core::startup::opening;
-use page_core::startup::update::Found;
+use page_core::startup::update::StartupSources;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::Element;
 use yew::Callback;
@@ -18,22 +18,22 @@ const FIRST_PICTURE_MS: u32 = 50;
 /// Finds everything that the page can open, and loads what is needed for it: at the first visit, only
 /// the pattern of the opening scenario.
 pub async fn find() -> Result<Start, String> {
-    let found =
-        Found { fragment: browser::fragment(), stored: storage::all(), tab: storage::of_tab() };
-    if found.is_first_visit() {
+    let sources =
+        StartupSources { fragment: browser::fragment(), stored: storage::all(), tab: storage::of_tab() };
+    if sources.is_first_visit() {
         catalogue::load(opening::missing()).await?;
-        return Ok(start(found, first_visit::open));
+        return Ok(start(sources, first_visit::open));
     }
     let opener = chunks::opener().await.map_err(|_| catalogue::not_loaded("Your scenario"))?;
     loop {
-        match (opener.missing)(&found) {
+        match (opener.missing)(&sources) {
             missing if missing.is_empty() => {
-                if let Some(file) = (opener.file)(&found) {
+                if let Some(file) = (opener.file)(&sources) {
                     crash_guard::trying(&file);
                     // Firefox only stores at the end of a task, and the next one may never end.
                     gloo_timers::future::TimeoutFuture::new(0).await;
                 }
-                return Ok(start(found, opener.open));
+                return Ok(start(sources, opener.open));
             }
             missing => catalogue::load(missing).await?,
         }
@@ -41,25 +41,25 @@ pub async fn find() -> Result<Start, String> {
 }
 
 /// Measures the empty page, before it is replaced.
-fn start(found: Found, open: Open) -> Start {
+fn start(sources: StartupSources, open: Open) -> Start {
     let size = |id| {
         let element = browser::element::<Element>(id)?;
         let (width, height) = (element.client_width(), element.client_height());
         (width.min(height) > 0).then(|| (f64::from(width), f64::from(height)))
     };
     Start {
-        opened: Same::new((found, open)),
-        load_rest: Callback::from(|inbox| spawn_local(load_rest(inbox))),
+        opened: ByAddress::new((sources, open)),
+        load_interactive: Callback::from(|inbox| spawn_local(load_interactive(inbox))),
         stage: size("empty-stage").unwrap_or(USUAL_SIZE),
         timeline: size("empty-timeline").map_or(0.0, |(width, _)| width),
     }
 }
 
-/// Loads the rest of the program while the run is visible already.
-async fn load_rest(inbox: Callback<Msg>) {
+/// Loads the interactive chunk while the run is visible already.
+async fn load_interactive(inbox: Callback<Msg>) {
     gloo_timers::future::TimeoutFuture::new(FIRST_PICTURE_MS).await;
     match chunks::rest().await {
-        Ok(rest) => inbox.emit(Msg::Whole(rest)),
+        Ok(interactive) => inbox.emit(Msg::Interactive(interactive)),
         Err(_) => browser::replace_notice(
             "The run plays, but the rest of the page could not be loaded: please check the connection and reload",
         ),

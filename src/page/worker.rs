@@ -5,7 +5,7 @@
 
 use crate::dom::workers::tasks;
 use crate::dom::workers::web_workers::{PANICKED, text_of};
-use page_core::workers::messages::Answer;
+use page_core::workers::messages::Response;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen_futures::spawn_local;
@@ -19,13 +19,13 @@ pub fn serve() {
         // Other programs may send messages that are not text.
         if let Some(message) = text_of(&event) {
             let answering = answering.clone();
-            spawn_local(async move { answer(&message, |it| say(&answering, it)).await });
+            spawn_local(async move { response(&message, |it| say(&answering, it)).await });
         }
     });
     scope.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
     // The listener is needed as long as the worker runs.
     on_message.forget();
-    say(&scope, Answer::READY);
+    say(&scope, Response::READY);
 }
 
 /// Tells the page why this worker has panicked.
@@ -34,18 +34,18 @@ pub fn panicked(reason: &str) {
 }
 
 /// Loads the code that a request needs, and carries it out.
-async fn answer(message: &str, say: impl Fn(&str)) {
+async fn response(message: &str, say: impl Fn(&str)) {
     let tasks = match tasks::load().await {
         Ok(tasks) => tasks,
-        Err(sentence) => return say(&Answer::refuse(&sentence)),
+        Err(sentence) => return say(&Response::refuse(&sentence)),
     };
     match catalogue::load((tasks.missing)(message)).await {
         Ok(()) => (tasks.serve)(message, &say),
-        Err(sentence) => say(&Answer::refuse(&sentence)),
+        Err(sentence) => say(&Response::refuse(&sentence)),
     }
 }
 
-fn say(scope: &DedicatedWorkerGlobalScope, answer: &str) {
+fn say(scope: &DedicatedWorkerGlobalScope, response: &str) {
     // This cannot fail for texts.
-    let _ = scope.post_message(&answer.into());
+    let _ = scope.post_message(&response.into());
 }

@@ -7,16 +7,16 @@ use crate::charts::command::ChartsCommand;
 use crate::comparison::command::ComparisonCommand;
 use crate::docs::Docs;
 use crate::notes::command::{NoteCommand, NoteEdit};
-use crate::onboarding::command::GuideCommand;
+use crate::onboarding::command::TourCommand;
 use crate::panels::command::PanelCommand;
 use crate::panels::tab::Tab;
 use crate::present::command::PresentCommand;
-use crate::reruns::command::RepeatsCommand;
+use crate::reruns::command::RerunsCommand;
 use crate::search::command::SearchCommand;
 use crate::share::command::ShareCommand;
 use crate::stage::command::StageCommand;
 use crate::stage::pointer::PointerInput;
-use crate::storage::command::SavedWorkCommand;
+use crate::storage::command::StorageCommand;
 use crate::tables::command::TablesCommand;
 use crate::timeline::command::TimelineCommand;
 use compare::Side;
@@ -49,7 +49,7 @@ pub enum Command {
     /// Moves to the end of the scenario.
     SeekEnd,
     /// Stops moving to a distant time, and stays where the cursor is.
-    Stay,
+    CancelSeek,
     /// Opens or closes the form “Run until”.
     OpenUntil(bool),
     /// Puts a condition into that form.
@@ -57,7 +57,7 @@ pub enum Command {
     /// Moves to the time at which a typed condition becomes true.
     RunUntil(String),
     /// Cancels the search for that time.
-    StopLooking,
+    CancelUntil,
     /// Moves to a record's time and highlights its nodes.
     Show(RecordId),
     /// Does something with the timeline.
@@ -75,7 +75,7 @@ pub enum Command {
     /// Opens a new design.
     NewDesign,
     /// Adds an action, typed into the list of faults.
-    ActInWords(String),
+    ActFromText(String),
     /// Partitions a node or a node group from all others.
     Isolate(DragTarget),
     /// Finds members of the node group whose menu is open, by the beginning of their names.
@@ -83,7 +83,7 @@ pub enum Command {
     /// Heals all partitions and cut links.
     Heal,
     /// Reports why an input is invalid.
-    Refuse(String),
+    ReportError(String),
     /// Shows another branch of the scenario.
     ShowBranch(BranchId),
     /// Compares the shown branch with another.
@@ -99,7 +99,7 @@ pub enum Command {
     /// Elements of the page have changed their size.
     Measured(Measures),
     /// The address bar has a new fragment.
-    Arrived(String),
+    FragmentChanged(String),
     /// The documentation has been loaded, or could not be.
     Docs(Docs),
     /// Undoes the last change.
@@ -139,11 +139,11 @@ pub enum Command {
     /// Closes a notice, by its index.
     Dismiss(usize),
     /// Does something with saved scenarios or files.
-    Keep(SavedWorkCommand),
+    Storage(StorageCommand),
     /// Does something with the search for violations.
     Search(SearchCommand),
-    /// Repeats the run with other random numbers.
-    Repeats(RepeatsCommand),
+    /// Reruns the scenario with other seeds.
+    Reruns(RerunsCommand),
     /// Runs the scenario under many seeds for its charts.
     Charts(ChartsCommand),
     /// A command for a table that compares patterns.
@@ -167,7 +167,7 @@ pub enum Command {
     /// Writes, opens or removes notes.
     Notes(NoteCommand),
     /// Does something with the tour.
-    Guide(GuideCommand),
+    Tour(TourCommand),
     /// Does something with the presentation.
     Present(PresentCommand),
     /// Clears the selection and closes the menu.
@@ -182,7 +182,7 @@ pub enum Edit {
     /// Adds an action at the cursor.
     Act(Action),
     /// Adds an action at the cursor, as typed.
-    ActInWords(String),
+    ActFromText(String),
     /// Removes an action, by its index in the list.
     Remove(usize),
     /// Moves an action to another time.

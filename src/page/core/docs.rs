@@ -4,7 +4,7 @@
 //! `cargo xtask` generates one file: for each pattern a line with `MARK` and its id, then its
 //! document. The stories are part of the program, and so are available without this file.
 
-use crate::shared::Same;
+use crate::shared::ByAddress;
 
 /// The beginning of the line before each document.
 const MARK: &str = "%% ";
@@ -16,7 +16,7 @@ pub enum Docs {
     #[default]
     Awaited,
     /// It is loaded.
-    There(Same<str>),
+    There(ByAddress<str>),
     /// It could not be loaded.
     Missing,
 }
@@ -32,7 +32,7 @@ impl Docs {
 
 /// The host may answer with another file, such as an error page.
 pub fn of_file(text: String) -> Docs {
-    if text.starts_with(MARK) { Docs::There(Same(text.into())) } else { Docs::Missing }
+    if text.starts_with(MARK) { Docs::There(ByAddress(text.into())) } else { Docs::Missing }
 }
 
 #[cfg(test)]

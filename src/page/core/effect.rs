@@ -5,7 +5,7 @@ use std::rc::Rc;
 use crate::panels::layout::Panel;
 use crate::share::command::Copied;
 use crate::shared::AttrValue;
-use crate::storage::command::SavedWorkCommand;
+use crate::storage::command::StorageCommand;
 use crate::storage::entry::Saving;
 use crate::workers::messages::Request;
 use crate::workers::pool::Job;
@@ -49,17 +49,17 @@ pub enum Effect {
     /// Store a setting.
     Store(&'static str, String),
     /// Read everything that is stored, and carry out a command with it.
-    ReadStored(SavedWorkCommand),
+    ReadStored(StorageCommand),
     /// Store a saved scenario, and report whether that succeeded.
     Save(Saving),
     /// Delete the value under a key.
-    Forget(String),
+    RemoveStored(String),
     /// Store what this tab shows, for a reload and for the browser's buttons Back and Forward.
     RememberTab(String),
     /// The page shows the scenario in this file, which the user gets after a crash.
     Showing(String),
     /// Add an entry to the browser's history, because something else is opened.
-    AddVisit,
+    PushHistory,
     /// Whether to ask the user before the page is closed.
     AskBeforeLeaving(bool),
     /// Open the file dialog.

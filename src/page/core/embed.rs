@@ -14,13 +14,13 @@ pub fn allows(command: &Command) -> bool {
         | Command::Seek(_)
         | Command::SeekBy(..)
         | Command::SeekEnd
-        | Command::Stay
+        | Command::CancelSeek
         | Command::Faster(_)
         | Command::Speed(_)
         | Command::Sharing(ShareCommand::OpenWhole) => true,
-        Command::Present(command) => command.only_leads(),
+        Command::Present(command) => command.is_navigation(),
         // Events of the browser, not of the user.
-        Command::Frame(_) | Command::Measured(_) | Command::Docs(_) | Command::Arrived(_) => true,
+        Command::Frame(_) | Command::Measured(_) | Command::Docs(_) | Command::FragmentChanged(_) => true,
         Command::On(_, command) => allows(command),
         _ => false,
     }

@@ -1,8 +1,8 @@
 //! Finds what has to be loaded before a command can be carried out, or a scenario can be read.
 
 use crate::command::Command;
-use crate::comparison::command::{ComparisonCommand, With};
-use crate::storage::command::SavedWorkCommand;
+use crate::comparison::command::{ComparisonCommand, CompareWith};
+use crate::storage::command::StorageCommand;
 use crate::storage::entry::PREFIX;
 use crate::storage::saved::{SavedPane, SavedScenario};
 use crate::storage::{format, import};
@@ -12,37 +12,37 @@ use catalogue::Card;
 use scenario::Scenario;
 use scenario::link::{self, Link};
 
-/// A part of the program that is loaded after the page can be used.
+/// A chunk that is loaded after the page can be used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Part {
+pub enum Chunk {
     /// Most dialogs and panels, the tour and the space-time diagram.
     Tools,
     /// The dialog for sharing, and the exports.
     Share,
 }
 
-impl Part {
+impl Chunk {
     /// The message when it cannot be fetched.
     pub fn not_loaded(self) -> String {
         catalogue::not_loaded(match self {
-            Part::Tools => "Some panels and dialogs",
-            Part::Share => "The dialog for sharing",
+            Chunk::Tools => "Some panels and dialogs",
+            Chunk::Share => "The dialog for sharing",
         })
     }
 }
 
-/// The part with the view that a command opens.
-pub fn part(command: &Command) -> Option<Part> {
+/// The chunk with the view that a command opens.
+pub fn chunk(command: &Command) -> Option<Chunk> {
     match command {
-        Command::Share => Some(Part::Share),
+        Command::Share => Some(Chunk::Share),
         Command::Tab(_)
         | Command::Gallery(true)
         | Command::Help(true)
-        | Command::Guide(_)
+        | Command::Tour(_)
         | Command::Timeline(TimelineCommand::Show(true) | TimelineCommand::Toggle)
-        | Command::Keep(SavedWorkCommand::Recent(true))
-        | Command::Comparison(ComparisonCommand::Choose(true)) => Some(Part::Tools),
-        Command::On(_, command) => part(command),
+        | Command::Storage(StorageCommand::Recent(true))
+        | Command::Comparison(ComparisonCommand::Choose(true)) => Some(Chunk::Tools),
+        Command::On(_, command) => chunk(command),
         _ => None,
     }
 }
@@ -52,13 +52,13 @@ pub fn replaces(command: &Command, waiting: &Command) -> bool {
     let leaves = matches!(
         command,
         Command::Escape
-            | Command::Refuse(_)
+            | Command::ReportError(_)
             | Command::Gallery(false)
             | Command::Tables(TablesCommand::Close)
             | Command::Comparison(ComparisonCommand::Choose(false))
-            | Command::Keep(SavedWorkCommand::Recent(false))
+            | Command::Storage(StorageCommand::Recent(false))
     );
-    opens(command) || !brings_scenario(waiting) && (leaves || part(command).is_some())
+    opens(command) || !brings_scenario(waiting) && (leaves || chunk(command).is_some())
 }
 
 /// Whether a command opens a scenario.
@@ -70,16 +70,16 @@ fn opens(command: &Command) -> bool {
                 | Command::OpenStory(_)
                 | Command::NewDesign
                 | Command::Comparison(ComparisonCommand::Open(_))
-                | Command::Keep(SavedWorkCommand::Open(_))
+                | Command::Storage(StorageCommand::Open(_))
         )
 }
 
 /// Whether a command brings a scenario from the address bar, a file or the clipboard. It belongs to no dialog.
 fn brings_scenario(command: &Command) -> bool {
-    use SavedWorkCommand::{Imported, OpenFile, Paste, Return};
+    use StorageCommand::{Imported, OpenFile, Paste, Return};
     matches!(
         command,
-        Command::Arrived(_) | Command::Keep(Return(_) | OpenFile(..) | Paste(_) | Imported(..))
+        Command::FragmentChanged(_) | Command::Storage(Return(_) | OpenFile(..) | Paste(_) | Imported(..))
     )
 }
 
@@ -89,22 +89,22 @@ pub fn missing(command: &Command) -> Vec<&'static Card> {
         Command::OpenPattern(id, _) => catalogue::missing_pattern(id),
         // A table has a row for each pattern that fits.
         Command::Tables(TablesCommand::Open(_)) => catalogue::missing(""),
-        Command::Arrived(fragment) => missing_in(fragment),
-        Command::Comparison(ComparisonCommand::Open(With::Pattern(id))) if !id.is_empty() => {
+        Command::FragmentChanged(fragment) => missing_in(fragment),
+        Command::Comparison(ComparisonCommand::Open(CompareWith::Pattern(id))) if !id.is_empty() => {
             catalogue::missing_pattern(id)
         }
-        Command::Comparison(ComparisonCommand::Open(With::Text(text)))
-        | Command::Keep(SavedWorkCommand::OpenFile(_, Ok(text)) | SavedWorkCommand::Paste(text))
+        Command::Comparison(ComparisonCommand::Open(CompareWith::Text(text)))
+        | Command::Storage(StorageCommand::OpenFile(_, Ok(text)) | StorageCommand::Paste(text))
             if import::is_meant(text) =>
         {
             missing_in(text)
         }
-        Command::Keep(SavedWorkCommand::Imported(text, _)) => missing_in(text),
-        Command::Keep(SavedWorkCommand::Return(text)) => missing_in(text),
-        Command::Keep(SavedWorkCommand::Stored(stored, command)) => {
+        Command::Storage(StorageCommand::Imported(text, _)) => missing_in(text),
+        Command::Storage(StorageCommand::Return(text)) => missing_in(text),
+        Command::Storage(StorageCommand::Stored(stored, command)) => {
             let read = |key: &str| match &**command {
-                SavedWorkCommand::Recent(_) | SavedWorkCommand::Changed => true,
-                SavedWorkCommand::Open(wanted) | SavedWorkCommand::Rename(wanted, _) => {
+                StorageCommand::Recent(_) | StorageCommand::Changed => true,
+                StorageCommand::Open(wanted) | StorageCommand::Rename(wanted, _) => {
                     key == wanted
                 }
                 _ => false,
@@ -119,7 +119,7 @@ pub fn missing(command: &Command) -> Vec<&'static Card> {
 /// The text of another tool of which a design has to be made before the command can be carried out.
 pub fn to_import(command: &Command) -> Option<&str> {
     match command {
-        Command::Keep(SavedWorkCommand::OpenFile(_, Ok(text)) | SavedWorkCommand::Paste(text)) => {
+        Command::Storage(StorageCommand::OpenFile(_, Ok(text)) | StorageCommand::Paste(text)) => {
             Some(text).filter(|text| import::is_of_another_tool(text)).map(String::as_str)
         }
         _ => None,
@@ -160,9 +160,9 @@ mod tests {
     #[test]
     fn a_link_or_a_pasted_text_only_gives_way_to_another_scenario() {
         let card = Command::OpenPattern("paxos", 0);
-        let pasted = Command::Keep(SavedWorkCommand::Paste("faultline 1".into()));
-        for brought in [Command::Arrived("#1".into()), pasted] {
-            for command in [Command::Escape, Command::Refuse(String::new()), Command::Share] {
+        let pasted = Command::Storage(StorageCommand::Paste("faultline 1".into()));
+        for brought in [Command::FragmentChanged("#1".into()), pasted] {
+            for command in [Command::Escape, Command::ReportError(String::new()), Command::Share] {
                 assert!(replaces(&command, &card) && !replaces(&command, &brought), "{command:?}");
             }
             assert!(replaces(&card, &brought) && replaces(&brought, &card));

@@ -21,9 +21,9 @@ use crate::present::Present;
 use crate::search::panel::SearchPanel;
 use crate::session::compared::Compared;
 use crate::share::{SHARE_DIALOG, Sharing};
-use crate::shared::Same;
+use crate::shared::ByAddress;
 use crate::snapshot::Snapshot;
-use crate::startup::{Arrival, Opening};
+use crate::startup::{Startup, PendingStartup};
 use crate::storage::entry::{self, Entry, PREFIX};
 use crate::storage::known::SavedWork;
 use crate::storage::recent::RECENT;
@@ -73,7 +73,7 @@ pub struct Model {
     /// Small pictures of scenarios for the gallery and the list of recent scenarios.
     pub thumbnails: Thumbnails,
     /// The search for violations.
-    pub search: Same<SearchPanel>,
+    pub search: ByAddress<SearchPanel>,
     /// What is known of saved scenarios.
     pub saved: SavedWork,
     /// Whether the list of keyboard shortcuts is open.
@@ -83,7 +83,7 @@ pub struct Model {
     /// Whether the address bar has a link to the current scenario.
     pub linked: bool,
     /// The data that the side panel shows.
-    pub snapshot: Same<Snapshot>,
+    pub snapshot: ByAddress<Snapshot>,
     /// The wall time at which that was computed.
     pub snapshot_ms: f64,
     /// The timestamp of the animation frame for which the frame of the run was made.
@@ -93,7 +93,7 @@ pub struct Model {
     /// Properties of the browser, and access to its clock and random numbers.
     pub browser: Browser,
     /// The steps that remain to open the page.
-    pub opening: Opening,
+    pub opening: PendingStartup,
     /// Effects that the browser has to carry out.
     pub effects: Vec<Effect>,
 }
@@ -127,11 +127,11 @@ pub struct Browser {
     /// Whether the page is embedded in another one, where the run can only be watched.
     pub embedded: bool,
     /// Whether the user prefers reduced motion.
-    pub reduced: bool,
+    pub reduced_motion: bool,
     /// Whether the dark theme is used.
     pub dark: bool,
     /// Whether single-key shortcuts are switched on.
-    pub singles: bool,
+    pub single_keys: bool,
     /// Whether the page fills the screen.
     pub full_screen: bool,
     /// The size of the stage in pixels, as far as it is known before the page is rendered.
@@ -158,16 +158,16 @@ impl Browser {
 }
 
 impl Model {
-    /// A page that shows `arrival`, with the stored settings.
-    pub fn new(arrival: Arrival, stored: &[Entry], browser: Browser) -> Model {
-        let Arrival { session, selection, playing, linked, notices, stamp, .. } = arrival;
+    /// A page that shows `startup`, with the stored settings.
+    pub fn new(startup: Startup, stored: &[Entry], browser: Browser) -> Model {
+        let Startup { session, selection, playing, linked, notices, stamp, .. } = startup;
         let setting = |key: &str| entry::find(stored, key);
         let timeline = TimelineState::read(setting(settings::TIMELINE).unwrap_or_default());
         let mut pane =
-            Pane::new(session, selection, stamp, browser.reduced, browser.stage, timeline);
+            Pane::new(session, selection, stamp, browser.reduced_motion, browser.stage, timeline);
         let auto = setting(settings::PACE) != Some("even");
         Model {
-            snapshot: Same::new(crate::snapshot::snapshot(&mut pane)),
+            snapshot: ByAddress::new(crate::snapshot::snapshot(&mut pane)),
             panes: Panes::new(pane),
             history: History::default(),
             comparison: Comparison::default(),
@@ -189,7 +189,7 @@ impl Model {
             gallery: None,
             tables: Tables::default(),
             thumbnails: Thumbnails::default(),
-            search: Same::new(SearchPanel::default()),
+            search: ByAddress::new(SearchPanel::default()),
             saved: SavedWork::default(),
             help: false,
             docs: Docs::default(),
@@ -198,7 +198,7 @@ impl Model {
             framed_ms: 0.0,
             rendered_ms: 0.0,
             browser,
-            opening: Opening::default(),
+            opening: PendingStartup::default(),
             effects: Vec::new(),
         }
     }
@@ -215,12 +215,12 @@ impl Model {
     }
 
     /// Adds an effect for the browser.
-    pub fn ask(&mut self, effect: Effect) {
+    pub fn emit(&mut self, effect: Effect) {
         self.effects.push(effect);
     }
 
     /// Returns a function that says whether so many milliseconds have passed.
-    pub fn lasting(&self, ms: f64) -> impl Fn() -> bool + use<> {
+    pub fn deadline_after(&self, ms: f64) -> impl Fn() -> bool + use<> {
         let clock = self.browser.clock;
         let end = clock() + ms;
         move || clock() >= end

@@ -1,7 +1,7 @@
 //! Notices over the stage: one sentence each, perhaps with a button.
 
 use crate::command::Command;
-use crate::storage::command::SavedWorkCommand;
+use crate::storage::command::StorageCommand;
 use run::syntax::shown;
 use view::text::capital;
 
@@ -13,32 +13,32 @@ pub struct Notice {
     /// One clear sentence.
     pub text: String,
     /// The label of a button, and its command.
-    pub remedy: Option<(&'static str, Command)>,
+    pub action: Option<(&'static str, Command)>,
 }
 
 impl Notice {
     /// Reports an error. The text gets a capital letter and a full stop.
     pub fn alert(text: impl Into<String>) -> Notice {
-        Notice { alert: true, text: sentence(&shown(&text.into())), remedy: None }
+        Notice { alert: true, text: sentence(&shown(&text.into())), action: None }
     }
 
     /// Gives information.
-    pub fn news(text: &str, remedy: Option<(&'static str, Command)>) -> Notice {
-        Notice { alert: false, text: sentence(text), remedy }
+    pub fn info(text: &str, action: Option<(&'static str, Command)>) -> Notice {
+        Notice { alert: false, text: sentence(text), action }
     }
 }
 
 impl Notice {
     /// Offers to open earlier work, by its key.
     pub fn earlier_work(key: String) -> Notice {
-        let open = Command::Keep(SavedWorkCommand::Open(key));
-        Notice::news("Your earlier work is kept", Some(("Go back", open)))
+        let open = Command::Storage(StorageCommand::Open(key));
+        Notice::info("Your earlier work is kept", Some(("Go back", open)))
     }
 
     /// The key of the earlier work that this notice offers, if it does.
     pub fn offered(&self) -> Option<&str> {
-        match &self.remedy {
-            Some((_, Command::Keep(SavedWorkCommand::Open(key)))) => Some(key),
+        match &self.action {
+            Some((_, Command::Storage(StorageCommand::Open(key)))) => Some(key),
             Some(_) | None => None,
         }
     }

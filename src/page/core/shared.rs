@@ -10,28 +10,28 @@ pub type AttrValue = implicit_clone::unsync::IString;
 
 /// Shared data that Yew compares by address. This is cheap, and different only after a change.
 #[derive(Debug)]
-pub struct Same<T: ?Sized>(pub Rc<T>);
+pub struct ByAddress<T: ?Sized>(pub Rc<T>);
 
-impl<T> Same<T> {
+impl<T> ByAddress<T> {
     /// Shares a value.
-    pub fn new(value: T) -> Same<T> {
-        Same(Rc::new(value))
+    pub fn new(value: T) -> ByAddress<T> {
+        ByAddress(Rc::new(value))
     }
 }
 
-impl<T: ?Sized> Clone for Same<T> {
-    fn clone(&self) -> Same<T> {
-        Same(Rc::clone(&self.0))
+impl<T: ?Sized> Clone for ByAddress<T> {
+    fn clone(&self) -> ByAddress<T> {
+        ByAddress(Rc::clone(&self.0))
     }
 }
 
-impl<T: ?Sized> PartialEq for Same<T> {
-    fn eq(&self, other: &Same<T>) -> bool {
+impl<T: ?Sized> PartialEq for ByAddress<T> {
+    fn eq(&self, other: &ByAddress<T>) -> bool {
         Rc::ptr_eq(&self.0, &other.0)
     }
 }
 
-impl<T: ?Sized> Deref for Same<T> {
+impl<T: ?Sized> Deref for ByAddress<T> {
     type Target = T;
     fn deref(&self) -> &T {
         &self.0

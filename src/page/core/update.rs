@@ -14,7 +14,7 @@ use crate::playback::SPEEDS;
 use crate::session::{LONGEST, Session};
 use crate::share::command::ShareCommand;
 use crate::stage::picture::Pointer;
-use crate::startup::Arrival;
+use crate::startup::Startup;
 use crate::storage::settings;
 use crate::timeline::command::TimelineCommand;
 use crate::until::FIELD;
@@ -36,7 +36,7 @@ pub fn update(model: &mut Model, command: Command) -> Vec<Effect> {
 /// Updates everything that depends on the model, after a command or a change from outside.
 /// `changed` says whether the page has to be rendered.
 pub fn settle(model: &mut Model, changed: bool, is_frame: bool) -> Vec<Effect> {
-    let changed = changed | model.attend_present();
+    let changed = changed | model.sync_presentation();
     if !model.playback.playing {
         model.panes.active_mut().catch_up();
     }
@@ -46,28 +46,28 @@ pub fn settle(model: &mut Model, changed: bool, is_frame: bool) -> Vec<Effect> {
         model.panes.active_mut().show_selected();
         model.after_command();
     }
-    let travelling = model.is_travelling();
+    let seeking = model.is_seeking();
     let pane = model.panes.active();
     let moving = model.playback.playing
-        || travelling
+        || seeking
         || pane.picture.is_gliding()
         || pane.gestures.is_waiting()
         || model.other_moves();
-    if changed && !(is_frame && (model.playback.playing || travelling)) {
+    if changed && !(is_frame && (model.playback.playing || seeking)) {
         model.take_snapshot();
     }
     // Only now is it known whether the table has more work to do.
-    let busy = model.until.is_looking()
+    let busy = model.until.is_searching()
         || model.panels.table.is_busy()
         || model.draws_slides()
-        || model.looks_back()
+        || model.is_comparing_with_before()
         || model.thumbnails.is_busy();
     if moving || busy {
-        model.ask(Effect::Frame);
+        model.emit(Effect::Frame);
     }
     if changed {
         model.panes.iter_mut().for_each(Pane::remember);
-        model.ask(Effect::Render);
+        model.emit(Effect::Render);
     }
     std::mem::take(&mut model.effects)
 }
@@ -78,25 +78,25 @@ impl Model {
         if self.browser.embedded && !embed::allows(&command) {
             return false;
         }
-        self.watch_steps(&command);
-        if let Some(done) = self.presented(&command) {
+        self.track_onboarding(&command);
+        if let Some(done) = self.intercept_while_presenting(&command) {
             return done;
         }
         match command {
-            Command::Comparison(command) => return self.compare(command),
-            Command::On(side, command) => return self.on(side, *command),
+            Command::Comparison(command) => return self.execute_comparison(command),
+            Command::On(side, command) => return self.execute_on(side, *command),
             Command::Pointer(input) => return self.point_at(input),
             Command::Frame(stamp_ms) => return self.frame(stamp_ms),
             Command::Measured(measures) => return self.measured(&measures),
             Command::Docs(docs) => self.docs = docs,
-            Command::Arrived(fragment) => self.follow_link(&fragment),
+            Command::FragmentChanged(fragment) => self.follow_link(&fragment),
             Command::Step if self.panes.are_two() => self.step_both(),
             Command::StepBack if self.panes.are_two() => self.step_both_back(),
             Command::TogglePlay => self.set_playing(!self.playback.playing),
-            Command::Step => self.stand_and(|session| {
+            Command::Step => self.pause_and(|session| {
                 session.step();
             }),
-            Command::StepBack => self.stand_and(|session| {
+            Command::StepBack => self.pause_and(|session| {
                 session.step_back();
             }),
             Command::NextMoment => self.go_to_moment(true),
@@ -104,16 +104,16 @@ impl Model {
             Command::Seek(to) => self.seek(to),
             Command::SeekBy(by, true) => self.seek(self.panes.active().session.now() + by),
             Command::SeekBy(by, false) => self.seek(self.panes.active().session.now() - by),
-            Command::Stay => self.stay(),
+            Command::CancelSeek => self.cancel_seek(),
             Command::SeekEnd => self.seek(self.panes.active().session.scenario().until),
             Command::OpenUntil(open) => self.open_until(open),
             Command::ChooseUntil(words) => {
                 // The field has the focus, so rendering would not change its text.
-                self.ask(Effect::SetField(FIELD, words.clone()));
+                self.emit(Effect::SetField(FIELD, words.clone()));
                 self.until.choose(words);
             }
             Command::RunUntil(text) => self.run_until(text),
-            Command::StopLooking => self.until.stop(),
+            Command::CancelUntil => self.until.stop(),
             Command::Show(record) => {
                 let record =
                     self.panes.active_mut().session.sim().records().get(record.index()).copied();
@@ -131,7 +131,7 @@ impl Model {
             }
             Command::Design(change) => self.change_design(change),
             Command::NewDesign => self.new_design(),
-            Command::ActInWords(text) => self.act_in_words(text),
+            Command::ActFromText(text) => self.act_from_text(text),
             Command::FindMember(name) => self.menu.query = name.trim().into(),
             Command::Isolate(grip) => {
                 self.close_menu();
@@ -140,20 +140,20 @@ impl Model {
                 }
             }
             Command::Heal => self.heal(),
-            Command::Refuse(sentence) => {
+            Command::ReportError(sentence) => {
                 // The dialog would hide the notice.
                 self.show_gallery(false);
                 self.saved.recent = None;
                 self.comparison.chooser = None;
-                self.say(Notice::alert(sentence));
+                self.notify(Notice::alert(sentence));
             }
-            Command::ShowBranch(branch) => self.go_on(|session| session.show(branch)),
+            Command::ShowBranch(branch) => self.switch_version(|session| session.show(branch)),
             Command::Compare(branch) => match self.panes.active_mut().session.compare(branch) {
                 Ok(compared) => {
                     self.compared = Some(Rc::new(compared));
-                    self.ask(Effect::Focus(COMPARED.into()));
+                    self.emit(Effect::Focus(COMPARED.into()));
                 }
-                Err(sentence) => self.say(Notice::alert(sentence)),
+                Err(sentence) => self.notify(Notice::alert(sentence)),
             },
             Command::Undo => self.step_history(false),
             Command::Redo => self.step_history(true),
@@ -165,7 +165,7 @@ impl Model {
             Command::Gallery(open) => self.show_gallery(open),
             Command::FindPattern(words) => self.find_pattern(words),
             Command::GalleryScrolled => {
-                self.ask(Effect::Frame);
+                self.emit(Effect::Frame);
                 return false;
             }
             Command::PatternLoaded => return self.gallery.is_some(),
@@ -173,11 +173,11 @@ impl Model {
                 self.picture_card(id);
                 return false;
             }
-            Command::OpenPattern(id, number) => self.begin(id, number),
-            Command::Search(act) => return self.search(act),
-            Command::Repeats(command) => return self.repeat(command),
-            Command::Charts(command) => return self.chart_runs(command),
-            Command::Tables(command) => return self.tables(command),
+            Command::OpenPattern(id, index) => self.open_pattern(id, index),
+            Command::Search(command) => return self.execute_search(command),
+            Command::Reruns(command) => return self.execute_reruns(command),
+            Command::Charts(command) => return self.execute_charts(command),
+            Command::Tables(command) => return self.execute_tables(command),
             Command::Select(selection) => {
                 // It would act on what was selected before.
                 if self.menu.open.is_some_and(|(of, _)| of != selection) {
@@ -185,7 +185,7 @@ impl Model {
                 }
                 self.panes.active_mut().selection = selection;
                 if self.designs() {
-                    self.ask(Effect::ShowPanels);
+                    self.emit(Effect::ShowPanels);
                 }
             }
             Command::Open(selection, at) => self.open_menu(selection, at),
@@ -204,7 +204,7 @@ impl Model {
                 self.panes.active_mut().hover(id);
                 return false;
             }
-            Command::Stage(act) => return self.look(act),
+            Command::Stage(command) => return self.execute_stage(command),
             Command::ToggleCutTool => {
                 self.panes.active_mut().picture.lose_aim();
                 self.panes.active_mut().picture.cut_tool = !self.panes.active().picture.cut_tool;
@@ -215,32 +215,32 @@ impl Model {
                 if tab == Tab::Inspect {
                     self.close_menu();
                 }
-                self.ask(Effect::ShowPanels);
+                self.emit(Effect::ShowPanels);
                 if tab == Tab::About && self.docs == Docs::Missing {
                     self.docs = Docs::Awaited;
-                    self.ask(Effect::FetchDocs);
+                    self.emit(Effect::FetchDocs);
                 }
             }
-            Command::Panels(act) => return self.arrange(act),
+            Command::Panels(command) => return self.execute_panels(command),
             Command::Trace(trace) => self.panes.active_mut().trace = trace,
             Command::ToggleTheme => {
                 self.browser.dark = !self.browser.dark;
-                self.ask(Effect::Theme(self.browser.dark));
+                self.emit(Effect::Theme(self.browser.dark));
             }
             Command::Help(open) => self.help = open,
             Command::ShortcutKeys(on) => {
-                self.browser.singles = on;
-                self.ask(Effect::Store(settings::KEYS, if on { "on" } else { "off" }.into()));
+                self.browser.single_keys = on;
+                self.emit(Effect::Store(settings::KEYS, if on { "on" } else { "off" }.into()));
             }
             Command::Share => self.share(),
-            Command::Sharing(act) => return self.sharing(act),
+            Command::Sharing(command) => return self.execute_share(command),
             Command::Dismiss(index) => {
                 drop((index < self.notices.len()).then(|| self.notices.remove(index)))
             }
-            Command::Keep(command) => return self.keep(command),
-            Command::Notes(act) => self.note(act),
-            Command::Present(act) => self.present(act),
-            Command::Guide(act) => self.guide(act),
+            Command::Storage(command) => return self.execute_storage(command),
+            Command::Notes(command) => self.execute_notes(command),
+            Command::Present(command) => self.execute_present(command),
+            Command::Tour(command) => self.execute_tour(command),
             Command::Escape => return self.escape(),
         }
         true
@@ -254,7 +254,7 @@ impl Model {
         if to == from {
             return;
         }
-        if self.browser.reduced && self.next_event().is_none_or(|next| next > to) {
+        if self.browser.reduced_motion && self.next_event().is_none_or(|next| next > to) {
             // With reduced motion the cursor moves from event to event, and waits in between.
             self.playback.give_back(from, to);
             return;
@@ -262,7 +262,7 @@ impl Model {
         let session = &mut self.panes.active_mut().session;
         let result = session.pass_to(to);
         // If the run cannot be computed fast enough, the next frame continues from here.
-        session.stay();
+        session.cancel_seek();
         if self.panes.active().session.now() >= LONGEST {
             self.stop_with("This run has reached ten minutes of virtual time, and stops here");
         } else if let Err(sentence) = result {
@@ -273,13 +273,13 @@ impl Model {
     /// Carries out a command for the timeline; true if the page has to be rendered.
     fn timeline_command(&mut self, command: TimelineCommand) -> bool {
         if let TimelineCommand::Hint(at) = command {
-            self.ask(Effect::TimelineHint { active: true, at });
+            self.emit(Effect::TimelineHint { active: true, at });
         }
         let timeline_state = &mut self.panes.active_mut();
         let (rendered, next) = timeline_state.execute_timeline(command);
         if std::mem::take(&mut timeline_state.timeline_state.unsaved) {
             let text = timeline_state.timeline_state.write();
-            self.ask(Effect::Store(settings::TIMELINE, text));
+            self.emit(Effect::Store(settings::TIMELINE, text));
         }
         next.map_or(rendered, |command| self.execute(command))
     }
@@ -287,7 +287,7 @@ impl Model {
     /// A pointer hovers over the timeline of the pane that is not active.
     pub fn pass_over_timeline(&mut self, command: TimelineCommand) -> bool {
         if let TimelineCommand::Hint(at) = command {
-            self.ask(Effect::TimelineHint { active: false, at });
+            self.emit(Effect::TimelineHint { active: false, at });
         }
         self.panes.other_mut().is_some_and(|pane| pane.execute_timeline(command).0)
     }
@@ -295,14 +295,14 @@ impl Model {
     /// Starts or pauses the playback.
     pub fn set_playing(&mut self, playing: bool) {
         if playing {
-            self.stay();
+            self.cancel_seek();
         }
         self.playback.set_playing(playing);
         self.menu.resume = false;
     }
 
     /// Pauses the playback and moves the cursor.
-    fn stand_and(&mut self, mut act: impl FnMut(&mut Session)) {
+    fn pause_and(&mut self, mut act: impl FnMut(&mut Session)) {
         self.set_playing(false);
         act(&mut self.panes.active_mut().session);
         self.panes.active_mut().follow();
@@ -312,7 +312,7 @@ impl Model {
     pub fn seek(&mut self, to: Time) {
         self.set_playing(false);
         if let Err(sentence) = self.panes.active_mut().session.seek(to) {
-            self.say(Notice::alert(sentence));
+            self.notify(Notice::alert(sentence));
         }
         self.panes.active_mut().follow();
     }
@@ -320,20 +320,20 @@ impl Model {
     /// Pauses the playback, and shows an error.
     pub fn stop_with(&mut self, sentence: &str) {
         self.set_playing(false);
-        self.say(Notice::alert(sentence));
+        self.notify(Notice::alert(sentence));
     }
 
     /// Shows a notice, unless it is already visible. Only one without a button is shown at a time.
-    pub fn say(&mut self, notice: Notice) {
+    pub fn notify(&mut self, notice: Notice) {
         if !self.notices.iter().any(|it| it.text == notice.text) {
-            self.notices.retain(|it| it.remedy.is_some() || notice.remedy.is_some());
+            self.notices.retain(|it| it.action.is_some() || notice.action.is_some());
             self.notices.push(notice);
         }
     }
 
     /// Changes the scenario. On failure shows the error and returns false.
     pub(crate) fn edit(&mut self, edit: Edit) -> bool {
-        let closes = matches!(edit, Edit::Act(_) | Edit::ActInWords(_));
+        let closes = matches!(edit, Edit::Act(_) | Edit::ActFromText(_));
         match self.change(edit) {
             Ok(()) => {
                 if closes {
@@ -342,13 +342,13 @@ impl Model {
                 self.changed();
                 return true;
             }
-            Err(sentence) => self.say(Notice::alert(sentence)),
+            Err(sentence) => self.notify(Notice::alert(sentence)),
         }
         false
     }
 
-    fn act_in_words(&mut self, text: String) {
-        self.panels.fault_error = self.change(Edit::ActInWords(text)).err();
+    fn act_from_text(&mut self, text: String) {
+        self.panels.fault_error = self.change(Edit::ActFromText(text)).err();
         if self.panels.fault_error.is_none() {
             self.changed();
         }
@@ -361,10 +361,10 @@ impl Model {
     }
 
     /// Replaces the version of the scenario.
-    fn go_on(&mut self, take: impl FnOnce(&mut Session) -> Result<(), String>) {
+    fn switch_version(&mut self, take: impl FnOnce(&mut Session) -> Result<(), String>) {
         match take(&mut self.panes.active_mut().session) {
             Ok(()) => self.changed(),
-            Err(sentence) => self.say(Notice::alert(sentence)),
+            Err(sentence) => self.notify(Notice::alert(sentence)),
         }
     }
 
@@ -373,11 +373,11 @@ impl Model {
         self.panes.active_mut().follow();
         self.notices.retain(|notice| !notice.alert);
         self.sharing.reset();
-        self.ask(Effect::WithdrawFile);
+        self.emit(Effect::WithdrawFile);
         self.save_work();
         if self.linked {
             self.linked = false;
-            self.ask(Effect::SetFragment(None));
+            self.emit(Effect::SetFragment(None));
         }
         let known = self
             .panes
@@ -393,13 +393,13 @@ impl Model {
     /// Opens a story. This can be undone.
     pub fn open_story(&mut self, story: Rc<Scenario>) {
         self.leave();
-        self.add_visit();
+        self.push_history();
         self.close_menu();
         self.edit(Edit::Replace(story));
         self.seek(Time::ZERO);
         self.panes.active_mut().fit_axis();
         self.suit_speed();
-        if !self.browser.reduced {
+        if !self.browser.reduced_motion {
             self.skip_to_first_event();
             self.set_playing(true);
         }
@@ -411,7 +411,7 @@ impl Model {
         if self.edit(Edit::Adopt("Counter-example".into(), scenario)) {
             self.seek(at);
             self.tab = Tab::Watch;
-            self.ask(Effect::Focus(Tab::Watch.id().into()));
+            self.emit(Effect::Focus(Tab::Watch.id().into()));
         }
     }
 
@@ -436,31 +436,31 @@ impl Model {
     }
 
     /// Opens another scenario. The previous one stays saved.
-    pub fn take(&mut self, arrival: Arrival) {
+    pub fn replace_scenario(&mut self, startup: Startup) {
         self.leave();
-        if let Some(closed) = self.stand_alone() {
+        if let Some(closed) = self.close_other_pane() {
             self.history.forget(closed.pane.id);
         }
         let pane = self.panes.active_mut();
-        let before = pane.take(arrival.session, arrival.selection, arrival.stamp);
+        let before = pane.take(startup.session, startup.selection, startup.stamp);
         let change = before.map(|it| (pane.id, it)).into_iter().collect();
         self.history.record(change);
-        arrival.beside.into_iter().for_each(|it| self.place(it));
+        startup.beside.into_iter().for_each(|it| self.add_second_pane(it));
         // Offers of earlier work remain valid.
         self.notices.retain(|it| it.offered().is_some());
-        self.notices.extend(arrival.notices);
-        if self.linked && !arrival.linked {
-            self.ask(Effect::SetFragment(None));
+        self.notices.extend(startup.notices);
+        if self.linked && !startup.linked {
+            self.emit(Effect::SetFragment(None));
         }
-        self.linked = arrival.linked;
+        self.linked = startup.linked;
         self.menu.open = None;
         self.sharing.reset();
-        self.ask(Effect::WithdrawFile);
+        self.emit(Effect::WithdrawFile);
         self.gallery = None;
-        self.set_playing(arrival.playing);
+        self.set_playing(startup.playing);
         self.panes.active_mut().follow();
         self.suit_speed();
-        if let Some(entry) = arrival.entry {
+        if let Some(entry) = startup.entry {
             self.saved.know(self.documents(), entry);
         }
         self.remember_tab();
@@ -478,9 +478,9 @@ impl Model {
         } else if self.panes.active().picture.is_busy() {
             self.panes.active_mut().picture.point(Pointer::Cancel);
         } else if self.panes.active().session.goal().is_some() {
-            self.stay();
+            self.cancel_seek();
         } else if self.sharing.is_open() {
-            return self.sharing(ShareCommand::Close);
+            return self.execute_share(ShareCommand::Close);
         } else if self.menu.open.is_some() {
             self.close_menu();
         } else if self.until.open {
@@ -494,7 +494,7 @@ impl Model {
         } else if self.panes.active_mut().selection != Selection::Nothing {
             self.panes.active_mut().selection = Selection::Nothing;
         } else if self.panes.are_two() && !self.browser.embedded {
-            return self.compare(ComparisonCommand::End);
+            return self.execute_comparison(ComparisonCommand::End);
         } else {
             return false;
         }

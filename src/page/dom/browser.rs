@@ -3,7 +3,7 @@
 //! result, and otherwise returned.
 
 use js_sys::{Date, Reflect};
-use page_core::keys::press::Press;
+use page_core::keys::press::KeyPress;
 use std::cell::Cell;
 use std::rc::Rc;
 use wasm_bindgen::closure::Closure;
@@ -114,9 +114,9 @@ pub fn show_stage() {
 
 /// Replaces the text on the empty page, when there is no component yet that could show an error.
 pub fn replace_notice(sentence: &str) {
-    if let Some(place) = element::<HtmlElement>("boot-message") {
-        place.set_text_content(Some(&format!("{sentence}.")));
-        place.set_hidden(false);
+    if let Some(element) = element::<HtmlElement>("boot-message") {
+        element.set_text_content(Some(&format!("{sentence}.")));
+        element.set_hidden(false);
     }
 }
 
@@ -125,7 +125,7 @@ pub fn window() -> Option<Window> {
 }
 
 /// The key that was pressed. `clicked` says whether the focus was set by a pointer.
-pub fn press(event: &KeyboardEvent, clicked: bool) -> Press {
+pub fn press(event: &KeyboardEvent, clicked: bool) -> KeyPress {
     let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
     let matches = |selector: &str| {
         target.as_ref().is_some_and(|it| it.closest(selector).ok().flatten().is_some())
@@ -133,7 +133,7 @@ pub fn press(event: &KeyboardEvent, clicked: bool) -> Press {
     // Lists count as text fields, because typed letters choose an entry.
     let text = "input:not([type=checkbox], [type=range]), select, textarea, [contenteditable]";
     let pressed = "button, select, input, summary, a, dialog, [role=button]";
-    Press {
+    KeyPress {
         key: event.key(),
         control: event.ctrl_key() || event.meta_key(),
         shift: event.shift_key(),
@@ -249,7 +249,7 @@ pub fn set_visit(text: &str) {
 }
 
 /// Adds an entry to the browser's history, without a link in its address.
-pub fn add_visit() {
+pub fn push_history() {
     if let Some(history) = window().and_then(|window| window.history().ok()) {
         let _ = history.push_state_with_url(&JsValue::NULL, "", Some(&address()));
     }

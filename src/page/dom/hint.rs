@@ -24,7 +24,7 @@ pub fn show(timeline: &Element, pane: &Pane, at: Option<Point>) {
     let scale = &pane.chart.scale;
     let width = words.chars().count() as f64 * CHARACTER.0 + CHARACTER.1;
     let left = within(at.x - width / 2.0, scale.left - 8.0, scale.right + 20.0 - width);
-    let place = |x: f64| decimal(x, 1).to_string();
+    let pixels = |x: f64| decimal(x, 1).to_string();
     let set = |selector: &str, values: &[(&str, String)]| {
         if let Ok(Some(part)) = hint.query_selector(selector) {
             values.iter().for_each(|(name, value)| {
@@ -35,8 +35,8 @@ pub fn show(timeline: &Element, pane: &Pane, at: Option<Point>) {
     let (from, to) = pane.chart.between();
     set("path", &[("d", format!("M{}V{}", point(at.x, from), px(to)))]);
     let above = pane.chart.above(at.y);
-    set("rect", &[("x", place(left)), ("y", place(above)), ("width", place(width))]);
-    set("text", &[("x", place(left + CHARACTER.1 / 2.0)), ("y", place(above + 13.0))]);
+    set("rect", &[("x", pixels(left)), ("y", pixels(above)), ("width", pixels(width))]);
+    set("text", &[("x", pixels(left + CHARACTER.1 / 2.0)), ("y", pixels(above + 13.0))]);
     if let Ok(Some(text)) = hint.query_selector("text") {
         text.set_text_content(Some(&words));
     }

@@ -5,7 +5,7 @@ use crate::dom::{browser, storage};
 use page_core::command::Command;
 use page_core::present::command::PresentCommand;
 use page_core::stage::command::StageCommand;
-use page_core::storage::command::SavedWorkCommand;
+use page_core::storage::command::StorageCommand;
 use page_core::{embed, keys};
 use std::cell::Cell;
 use std::rc::Rc;
@@ -57,15 +57,15 @@ pub fn listeners(run: &Callback<Command>) -> Vec<Listener> {
         Listener::on(&window, "hashchange", move |_| crate::dom::embed::follow_address()),
         Listener::on(&window, "hashchange", move |_| {
             let link = browser::fragment().filter(|_| browser::visit().is_none());
-            link.into_iter().for_each(|link| arrived.emit(Command::Arrived(link)));
+            link.into_iter().for_each(|link| arrived.emit(Command::FragmentChanged(link)));
         }),
         Listener::on(&window, "popstate", move |_| {
             let shown = browser::visit().into_iter();
-            shown.for_each(|it| returned.emit(Command::Keep(SavedWorkCommand::Return(it))));
+            shown.for_each(|it| returned.emit(Command::Storage(StorageCommand::Return(it))));
         }),
         Listener::on(&window, "fullscreenchange", move |_| {
             let full = browser::is_full_screen();
-            shrunk.emit(Command::Present(PresentCommand::Shrunk(full)));
+            shrunk.emit(Command::Present(PresentCommand::FullScreenChanged(full)));
         }),
     ]
 }

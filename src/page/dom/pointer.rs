@@ -21,13 +21,13 @@ pub struct Listeners {
 }
 
 impl Listeners {
-    /// Listeners that convert events to points relative to the element at `place`.
-    pub fn new(place: &NodeRef, to: &Callback<PointerInput>) -> Listeners {
+    /// Listeners that convert events to points relative to the element at `canvas`.
+    pub fn new(canvas: &NodeRef, to: &Callback<PointerInput>) -> Listeners {
         let read_event = |read: fn(&PointerEvent, Point) -> Option<PointerInput>| {
-            let place = place.clone();
-            listen(to, move |event: &PointerEvent| read(event, point_in(&place, event)))
+            let canvas = canvas.clone();
+            listen(to, move |event: &PointerEvent| read(event, point_in(&canvas, event)))
         };
-        let (over, under_menu) = (place.clone(), place.clone());
+        let (over, under_menu) = (canvas.clone(), canvas.clone());
         Listeners {
             down: read_event(pressed),
             moved: read_event(|event, at| Some(PointerInput::Move(event.pointer_id(), at))),
@@ -150,8 +150,8 @@ fn capture(target: &Element, event: &PointerEvent) {
     }
 }
 
-fn point_in(place: &NodeRef, event: &MouseEvent) -> Point {
-    let corner = place.cast::<Element>().map(|element| element.get_bounding_client_rect());
+fn point_in(canvas: &NodeRef, event: &MouseEvent) -> Point {
+    let corner = canvas.cast::<Element>().map(|element| element.get_bounding_client_rect());
     let (left, top) = corner.map_or((0.0, 0.0), |rect| (rect.left(), rect.top()));
     point(f64::from(event.client_x()) - left, f64::from(event.client_y()) - top)
 }

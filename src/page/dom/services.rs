@@ -3,7 +3,7 @@
 use crate::dom::browser::Listener;
 use crate::dom::files::Files;
 use crate::dom::focus::FocusKeeper;
-use crate::dom::table::Sight;
+use crate::dom::table::VisibilityObserver;
 use crate::dom::workers::web_workers::WebWorkers;
 use page_core::effect::Effect;
 use page_core::panels::tab::Tab;
@@ -22,7 +22,7 @@ pub struct Services {
     /// Makes the browser ask before the page is closed.
     pub asking: Option<Listener>,
     /// Observes the table of events.
-    pub table: Option<Sight>,
+    pub table: Option<VisibilityObserver>,
     /// The tab that was open when the page was rendered last.
     pub tab: Tab,
     /// Whether a dialog was open then.

@@ -16,11 +16,11 @@ use web_sys::{Element, SvgsvgElement};
 /// The moving elements.
 #[derive(Default)]
 pub struct Slide {
-    parts: Option<Parts>,
+    elements: Option<DiagramElements>,
     written: Option<(Window, Time, Scale, f64)>,
 }
 
-struct Parts {
+struct DiagramElements {
     moving: Transform,
     cursor: Transform,
     brush: Option<Element>,
@@ -29,16 +29,16 @@ struct Parts {
 impl Slide {
     /// Forgets elements that may have been removed.
     pub fn forget(&mut self) {
-        (self.parts, self.written) = (None, None);
+        (self.elements, self.written) = (None, None);
     }
 
     /// Draws the position of the diagram and the cursor.
     pub fn draw(&mut self, timeline_state: &TimelineState, now: Time, run: &Scale) {
         let Some(scene) = &timeline_state.scene else { return };
-        if self.parts.is_none() {
-            self.parts = Parts::find();
+        if self.elements.is_none() {
+            self.elements = DiagramElements::find();
         }
-        let Some(parts) = &self.parts else { return };
+        let Some(elements) = &self.elements else { return };
         let (seen, scale) = (timeline_state.close, scene.diagram.scale);
         let written = Some((seen, now, scale, run.right));
         if self.written == written {
@@ -46,9 +46,9 @@ impl Slide {
         }
         self.written = written;
         let start = scene.left - scale.x(seen.from);
-        parts.moving.move_to(point(start, 0.0));
-        parts.cursor.move_to(point(start + scale.x(now), 0.0));
-        if let Some(brush) = &parts.brush {
+        elements.moving.move_to(point(start, 0.0));
+        elements.cursor.move_to(point(start + scale.x(now), 0.0));
+        if let Some(brush) = &elements.brush {
             let from = run.x(seen.from).min(run.right);
             let to = run.x(seen.to).min(run.right);
             let _ = brush.set_attribute("x", &px(from));
@@ -57,11 +57,11 @@ impl Slide {
     }
 }
 
-impl Parts {
-    fn find() -> Option<Parts> {
+impl DiagramElements {
+    fn find() -> Option<DiagramElements> {
         let svg: SvgsvgElement = browser::element(SPACETIME)?;
         let own = |id: &str| Transform::of(&svg, &browser::element(id)?);
         let brush = browser::element("brush");
-        Some(Parts { moving: own("st-moving")?, cursor: own("st-cursor")?, brush })
+        Some(DiagramElements { moving: own("st-moving")?, cursor: own("st-cursor")?, brush })
     }
 }

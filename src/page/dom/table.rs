@@ -8,19 +8,19 @@ use yew::Callback;
 use crate::dom::browser;
 use page_core::command::Command;
 use page_core::events::command::EventsCommand;
-use page_core::events::{SCROLLER, Table};
+use page_core::events::{SCROLLER, EventTable};
 use page_core::panels::command::PanelCommand;
 
 /// Reports when the table comes onto the screen or leaves it, until this is dropped.
-pub struct Sight {
+pub struct VisibilityObserver {
     table: Element,
     observer: IntersectionObserver,
     _report: Closure<dyn FnMut(Array)>,
 }
 
-impl Sight {
+impl VisibilityObserver {
     /// Observes the table, if it is on the page.
-    pub fn observe(run: Callback<Command>) -> Option<Sight> {
+    pub fn observe(run: Callback<Command>) -> Option<VisibilityObserver> {
         let table = browser::element::<Element>(SCROLLER)?;
         let report = Closure::new(move |entries: Array| {
             let latest: IntersectionObserverEntry = entries.at(-1).unchecked_into();
@@ -29,7 +29,7 @@ impl Sight {
         });
         let observer = IntersectionObserver::new(report.as_ref().unchecked_ref()).ok()?;
         observer.observe(&table);
-        Some(Sight { table, observer, _report: report })
+        Some(VisibilityObserver { table, observer, _report: report })
     }
 
     /// Whether its table was removed from the page.
@@ -38,7 +38,7 @@ impl Sight {
     }
 }
 
-impl Drop for Sight {
+impl Drop for VisibilityObserver {
     fn drop(&mut self) {
         self.observer.disconnect();
     }
@@ -46,7 +46,7 @@ impl Drop for Sight {
 
 /// Scrolls to the wanted row before rendering. Afterwards, the browser would have to lay out the page
 /// for it, and again for what is rendered next.
-pub fn scroll_ahead(table: &mut Table) {
+pub fn scroll_ahead(table: &mut EventTable) {
     if table.settled.is_some()
         && table.is_to_be_settled()
         && let Some(wanted) = table.wanted_scroll()
@@ -59,7 +59,7 @@ pub fn scroll_ahead(table: &mut Table) {
 
 /// Scrolls to the wanted row and focuses it, after rendering. True if another number of rows fits
 /// than before.
-pub fn settle(table: &mut Table) -> bool {
+pub fn settle(table: &mut EventTable) -> bool {
     if !table.is_to_be_settled() {
         return false;
     }

@@ -9,7 +9,7 @@ use yew::Callback;
 
 use crate::dom::browser::{self, Listener};
 use page_core::command::Command;
-use page_core::storage::command::SavedWorkCommand;
+use page_core::storage::command::StorageCommand;
 use page_core::storage::entry::PREFIX;
 use page_core::storage::import;
 
@@ -41,36 +41,36 @@ pub fn download(name: &str, text: &str) {
 /// the listeners unregisters them.
 pub fn listeners(run: &Callback<Command>) -> Vec<Listener> {
     let Some(window) = browser::window() else { return Vec::new() };
-    let emit = |command: SavedWorkCommand| {
+    let emit = |command: StorageCommand| {
         let run = run.clone();
-        move |_: web_sys::Event| run.emit(Command::Keep(command.clone()))
+        move |_: web_sys::Event| run.emit(Command::Storage(command.clone()))
     };
-    let changed = emit(SavedWorkCommand::Changed);
+    let changed = emit(StorageCommand::Changed);
     let (over, away, dropped, pasted) = (run.clone(), run.clone(), run.clone(), run.clone());
     vec![
         Listener::on(&window, "dragover", move |event| {
             if files(&event) {
                 event.prevent_default();
-                over.emit(Command::Keep(SavedWorkCommand::Dragged(true)));
+                over.emit(Command::Storage(StorageCommand::Dragged(true)));
             }
         }),
         Listener::on(&window, "dragleave", move |event| {
             // The pointer has only moved to another element of the page.
             let drag = event.dyn_ref::<DragEvent>();
             if drag.is_some_and(|it| it.related_target().is_none()) {
-                away.emit(Command::Keep(SavedWorkCommand::Dragged(false)));
+                away.emit(Command::Storage(StorageCommand::Dragged(false)));
             }
         }),
         Listener::on(&window, "drop", move |event| drop(&event, &dropped)),
         Listener::on(&window, "paste", move |event| paste(&event, &pasted)),
         Listener::on(&window, "storage", move |event| {
-            // Other tabs also write whenever they work. Reacting to that would be work, and never end.
+            // Other tabs write their crash marks whenever they compute. Reacting to those would loop forever.
             let key = Reflect::get(&event, &"key".into()).ok().and_then(|it| it.as_string());
             if key.is_none_or(|key| key.starts_with(PREFIX)) {
                 changed(event);
             }
         }),
-        Listener::on(&window, "pagehide", emit(SavedWorkCommand::Leave)),
+        Listener::on(&window, "pagehide", emit(StorageCommand::Leave)),
     ]
 }
 
@@ -92,7 +92,7 @@ fn drop(event: &web_sys::Event, run: &Callback<Command>) {
     }
     // Otherwise the browser would open the file instead of the page.
     event.prevent_default();
-    run.emit(Command::Keep(SavedWorkCommand::Dragged(false)));
+    run.emit(Command::Storage(StorageCommand::Dragged(false)));
     let data = event.dyn_ref::<DragEvent>().and_then(DragEvent::data_transfer);
     let file = data.and_then(|data| data.files()).and_then(|files| files.get(0));
     if let Some(file) = file {
@@ -118,7 +118,7 @@ fn paste(event: &web_sys::Event, run: &Callback<Command>) {
     if let Some(file) = data.files().and_then(|files| files.get(0)) {
         read(file, run.clone());
     } else if !text.trim().is_empty() {
-        run.emit(Command::Keep(SavedWorkCommand::Paste(text)));
+        run.emit(Command::Storage(StorageCommand::Paste(text)));
     }
 }
 
@@ -129,15 +129,15 @@ pub fn read(file: File, run: Callback<Command>) {
     let most = if name.ends_with(".json") { import::MOST_OF_TRACE } else { import::MOST_BYTES };
     if file.size() > most as f64 {
         let sentence = format!("it is larger than the {} kB that it may have", most / 1024);
-        return run.emit(Command::Keep(SavedWorkCommand::OpenFile(name, Err(sentence))));
+        return run.emit(Command::Storage(StorageCommand::OpenFile(name, Err(sentence))));
     }
     spawn_local(async move {
         let bytes = JsFuture::from(file.array_buffer()).await;
         let bytes = bytes.map_err(|_| "the browser cannot read it".to_string());
-        // The browser would put other characters in place of what is not text.
+        // The browser would silently replace invalid UTF-8.
         let text = bytes.and_then(|it| {
             String::from_utf8(Uint8Array::new(&it).to_vec()).map_err(|_| "it is not text".into())
         });
-        run.emit(Command::Keep(SavedWorkCommand::OpenFile(name, text)));
+        run.emit(Command::Storage(StorageCommand::OpenFile(name, text)));
     });
 }

@@ -147,7 +147,7 @@ pub fn Floating(props: &FloatingProps) -> Html {
             move || {
                 // Unless the user has focused something else.
                 let here =
-                    |it: &Element| closing.as_ref().is_some_and(|place| place.contains(Some(it)));
+                    |it: &Element| closing.as_ref().is_some_and(|element| element.contains(Some(it)));
                 let left = focused().is_none_or(|it| here(&it));
                 if let (Some(before), true) = (before, left) {
                     give_focus(&before);

@@ -24,7 +24,7 @@ impl Page<'_> {
         // is the linked one.
         let failed = !self.model.linked;
         html! {
-            <div class={classes!("app", "embed", self.model.presenting())} ref={self.places.root.clone()}>
+            <div class={classes!("app", "embed", self.model.presenting())} ref={self.refs.root.clone()}>
                 <header class="bar">
                     <svg class="logo" viewBox="0 0 18 24" aria-hidden="true"><path d="M5 2l7 9-5 3 8 8" /></svg>
                     <h1>{ if failed { "Faultline" } else { title } }</h1>

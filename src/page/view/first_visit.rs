@@ -1,10 +1,10 @@
-//! The first view of the page: the stage of the opening run. Meanwhile the rest of the program is
+//! The first view of the page: the stage of the opening run. Meanwhile the interactive chunk is
 //! loaded, which then renders the whole page.
 
 use crate::view::props::Page;
 use crate::view::stage::{self, Stage};
 use compare::Side;
-use page_core::shared::{Declared, Same};
+use page_core::shared::{Declared, ByAddress};
 use page_core::timeline::chart::expected_height;
 use std::rc::Rc;
 use view::stage::verdict::Verdict;
@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 /// The elements around a stage.
 #[derive(Default)]
-pub struct Around {
+pub struct StageSlots {
     pub notices: Html,
     /// The properties that do not hold.
     pub verdicts: Vec<Verdict>,
@@ -26,7 +26,7 @@ pub struct Around {
 }
 
 impl Page<'_> {
-    /// The page before the rest of the program is loaded.
+    /// The page before the interactive chunk is loaded.
     pub fn first(&self) -> Html {
         let embedded = self.model.browser.embedded;
         let notices = html! { <div class="banners" /> };
@@ -36,9 +36,9 @@ impl Page<'_> {
         // An embedded page whose link cannot be opened shows no other run.
         let verdicts = pane.session.verdicts();
         let stage = (!embedded || self.model.linked)
-            .then(|| self.stage_view(Side::A, Around { notices, verdicts, ..Around::default() }));
+            .then(|| self.stage_view(Side::A, StageSlots { notices, verdicts, ..StageSlots::default() }));
         html! {
-            <div class={classes!("app", embedded.then_some("embed"), self.model.panels.layout.hidden.then_some("wide"))} aria-busy="true" ref={self.places.root.clone()}>
+            <div class={classes!("app", embedded.then_some("embed"), self.model.panels.layout.hidden.then_some("wide"))} aria-busy="true" ref={self.refs.root.clone()}>
                 <header class="bar">
                     <svg class="logo" viewBox="0 0 18 24" aria-hidden="true"><path d="M5 2l7 9-5 3 8 8" /></svg>
                     <h1>{ "Faultline" }</h1>
@@ -49,14 +49,14 @@ impl Page<'_> {
                 // This has the final height, so that the stage does not change its size.
                 <footer class="time">
                     <div class="transport" />
-                    <svg class="timeline" height={height.to_string()} ref={self.places.timelines[0].clone()} />
+                    <svg class="timeline" height={height.to_string()} ref={self.refs.timelines[0].clone()} />
                 </footer>
             </div>
         }
     }
 
     /// The stage of a pane.
-    pub fn stage_view(&self, side: Side, around: Around) -> Html {
+    pub fn stage_view(&self, side: Side, around: StageSlots) -> Html {
         let Some(pane) = self.model.panes.on(side) else { return html! {} };
         let here = side == self.model.panes.side();
         let (run, point) = self.send.on(side, self.model.comparison.pair.is_some());
@@ -65,9 +65,9 @@ impl Page<'_> {
         stage::stage(&Stage {
             info: Declared(pane.session.info()),
             second: side == Side::B,
-            frame: &Same(Rc::clone(pane.session.frame())),
+            frame: &ByAddress(Rc::clone(pane.session.frame())),
             gestures: &pane.gestures,
-            layout: &Same(Rc::clone(pane.picture.shown())),
+            layout: &ByAddress(Rc::clone(pane.picture.shown())),
             selection: pane.selection,
             marked: if here || self.model.present.is_some() { marked } else { &[] },
             dragged: pane.picture.dragged(),
@@ -79,7 +79,7 @@ impl Page<'_> {
             strip: around.strip,
             foot: around.foot,
             settings: around.settings,
-            place: &self.places.stages[side.index()],
+            canvas: &self.refs.stages[side.index()],
             point,
             run,
             notices: around.notices,

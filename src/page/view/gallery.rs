@@ -12,9 +12,9 @@ use compare::measured::TABLES;
 use page_core::command::Command;
 use page_core::gallery::GALLERY;
 use page_core::gallery::advice::GUIDES;
-use page_core::gallery::find::{Found, find, titles};
+use page_core::gallery::find::{SearchHit, find, titles};
 use page_core::gallery::thumbnails::Thumbnails;
-use page_core::gallery::walk::{Way, walk};
+use page_core::gallery::walk::{ArrowDirection, walk};
 use page_core::model::Gallery;
 use page_core::tables::Tables;
 use view::geometry::Rect;
@@ -28,7 +28,7 @@ const FIELD: &str = "gallery-search";
 /// The pattern whose nodes users declare.
 const DESIGN: &str = "design";
 
-pub struct Shown<'a> {
+pub struct GalleryProps<'a> {
     /// The search text, while the gallery is open.
     pub gallery: Option<&'a Gallery>,
     /// The id of the running pattern.
@@ -39,7 +39,7 @@ pub struct Shown<'a> {
 }
 
 /// The dialog; empty while it is closed.
-pub fn gallery(shown: &Shown) -> Html {
+pub fn gallery(shown: &GalleryProps) -> Html {
     let run = shown.run;
     let close = run.reform(|_: MouseEvent| Command::Gallery(false));
     let table = shown.gallery.and_then(|it| shown.tables.get(it.table?));
@@ -92,7 +92,7 @@ pub fn gallery(shown: &Shown) -> Html {
     }
 }
 
-fn families(found: &[Found], query: &str, shown: &Shown) -> Html {
+fn families(found: &[SearchHit], query: &str, shown: &GalleryProps) -> Html {
     let count_text = match found.len() {
         0 => format!("No pattern matches “{}”.", query.trim()),
         1 => "1 pattern".into(),
@@ -100,7 +100,7 @@ fn families(found: &[Found], query: &str, shown: &Shown) -> Html {
     };
     let families = FAMILIES.iter().filter_map(|family| {
         let mut cards =
-            found.iter().filter(|it| CARDS[it.place].text().family == *family).peekable();
+            found.iter().filter(|it| CARDS[it.index].text().family == *family).peekable();
         cards.peek()?;
         Some(html! {
             <section key={*family} aria-label={*family}>
@@ -117,10 +117,10 @@ fn families(found: &[Found], query: &str, shown: &Shown) -> Html {
     }
 }
 
-fn card(found: &Found, shown: &Shown) -> Html {
-    let info = &CARDS[found.place];
-    let choose = |number: usize| {
-        shown.run.reform(move |_: MouseEvent| Command::OpenPattern(info.id, number))
+fn card(found: &SearchHit, shown: &GalleryProps) -> Html {
+    let info = &CARDS[found.index];
+    let choose = |index: usize| {
+        shown.run.reform(move |_: MouseEvent| Command::OpenPattern(info.id, index))
     };
     let current = shown.current == info.id;
     let picture = shown.thumbnails.of(info.id).cloned();
@@ -132,13 +132,13 @@ fn card(found: &Found, shown: &Shown) -> Html {
                 <span class="family" aria-hidden="true">{ info.text().family }</span>
                 <span class="name">{ info.name }</span>
                 <span class="question">{ info.text().question }</span>
-                if let Some(why) = &found.why { <span class="why">{ why }</span> }
+                if let Some(snippet) = &found.snippet { <span class="why">{ snippet }</span> }
             </button>
             <ol aria-label={format!("Stories of {}", info.name)}>
-                { for titles(info).into_iter().enumerate().map(|(number, title)| html! {
-                    <li key={number}>
-                        <button type="button" class={classes!((found.why.is_some() && number == found.story).then_some("found"))}
-                            {title} onclick={choose(number)}>{ title }</button>
+                { for titles(info).into_iter().enumerate().map(|(index, title)| html! {
+                    <li key={index}>
+                        <button type="button" class={classes!((found.snippet.is_some() && index == found.story).then_some("found"))}
+                            {title} onclick={choose(index)}>{ title }</button>
                     </li>
                 }) }
             </ol>
@@ -161,24 +161,24 @@ fn press(event: &KeyboardEvent, query: &str, run: &Callback<Command>) {
     let found = find(CARDS, query);
     let family = |family: &&'static str| {
         let of = *family;
-        found.iter().map(|it| &CARDS[it.place]).filter(move |it| it.text().family == of)
+        found.iter().map(|it| &CARDS[it.index]).filter(move |it| it.text().family == of)
     };
     let shown: Vec<&str> = FAMILIES.iter().flat_map(family).map(|it| it.id).collect();
-    let first = shown.first().and_then(|id| found.iter().find(|it| CARDS[it.place].id == *id));
+    let first = shown.first().and_then(|id| found.iter().find(|it| CARDS[it.index].id == *id));
     let target = event.target_dyn_into::<Element>().map(|it| it.id()).unwrap_or_default();
     let typing = target == FIELD;
     let at = shown.iter().position(|id| card_id(id) == target);
     let way = match key.as_str() {
-        "ArrowLeft" if !typing => Way::Back,
-        "ArrowRight" if !typing => Way::On,
-        "ArrowUp" => Way::Up,
-        "ArrowDown" => Way::Down,
+        "ArrowLeft" if !typing => ArrowDirection::Back,
+        "ArrowRight" if !typing => ArrowDirection::On,
+        "ArrowUp" => ArrowDirection::Up,
+        "ArrowDown" => ArrowDirection::Down,
         "Enter" if typing => {
             // Otherwise the button that opened the gallery would be pressed when it gets the focus
             // back.
             event.prevent_default();
             first.iter().for_each(|it| {
-                run.emit(Command::OpenPattern(CARDS[it.place].id, it.story));
+                run.emit(Command::OpenPattern(CARDS[it.index].id, it.story));
             });
             return;
         }
@@ -201,7 +201,7 @@ fn press(event: &KeyboardEvent, query: &str, run: &Callback<Command>) {
     let places: Vec<Rect> = shown.iter().filter_map(|id| place_of(id)).collect();
     match walk(&places, at, way) {
         Some(next) => browser::select(&card_id(shown[next])),
-        None if matches!(way, Way::Up) => browser::select(FIELD),
+        None if matches!(way, ArrowDirection::Up) => browser::select(FIELD),
         None => {}
     }
 }

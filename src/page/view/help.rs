@@ -3,7 +3,7 @@
 use crate::view::controls::checked_of;
 use page_core::command::Command;
 use page_core::keys::{GROUPS, KEYS, Key};
-use page_core::onboarding::command::GuideCommand;
+use page_core::onboarding::command::TourCommand;
 use page_core::panels::HELP;
 use yew::prelude::*;
 
@@ -60,14 +60,14 @@ const GESTURES: [(&str, &[(&str, &str)]); 4] = [
     ),
 ];
 
-/// The dialog. `singles` says whether single-key shortcuts are switched on.
-pub fn help(singles: bool, run: &Callback<Command>) -> Html {
+/// The dialog. `single_keys` says whether single-key shortcuts are switched on.
+pub fn help(single_keys: bool, run: &Callback<Command>) -> Html {
     let close = run.reform(|_: MouseEvent| Command::Help(false));
     let switch = run.reform(|event: Event| Command::ShortcutKeys(checked_of(&event)));
     let (closing, starting) = (run.clone(), run.clone());
     let tour = Callback::from(move |_: MouseEvent| {
         closing.emit(Command::Help(false));
-        starting.emit(Command::Guide(GuideCommand::Start));
+        starting.emit(Command::Tour(TourCommand::Start));
     });
     let grouped = |key: &&Key| GROUPS.iter().any(|(_, names)| names.contains(&key.name));
     let listed = |names: &[&str]| -> Vec<(&'static str, &'static str)> {
@@ -86,7 +86,7 @@ pub fn help(singles: bool, run: &Callback<Command>) -> Html {
             </div>
             <p>{ "Everything that can be dragged can also be typed, in the panel “Faults”." }</p>
             <div class="row">
-                <label><input type="checkbox" checked={singles} onchange={switch} />
+                <label><input type="checkbox" checked={single_keys} onchange={switch} />
                     { " Single keys" }</label>
                 <span class="row">
                     <button type="button" class="button" onclick={tour}>{ "Take the tour" }</button>

@@ -8,28 +8,28 @@ use std::rc::Rc;
 use yew::prelude::*;
 use yew::virtual_dom::Key;
 
-/// The data of a part, which is compared with the previous data, and how it is rendered.
-pub trait Part: PartialEq + 'static {
-    /// Renders the part.
+/// A view whose data is compared with the previous data before it is rendered.
+pub trait MemoView: PartialEq + 'static {
+    /// Renders the view.
     fn view(&self) -> Html;
 }
 
-/// Includes a part in the page.
-pub fn memo(part: impl Part) -> Html {
-    html! { <Memo part={Shown(Rc::new(part))} /> }
+/// Includes a view in the page.
+pub fn memo(view: impl MemoView) -> Html {
+    html! { <Memo view={SharedView(Rc::new(view))} /> }
 }
 
-/// Includes a part in a list; the key identifies it.
-pub fn keyed(key: impl Into<Key>, part: impl Part) -> Html {
-    html! { <Memo key={key} part={Shown(Rc::new(part))} /> }
+/// Includes a view in a list; the key identifies it.
+pub fn keyed(key: impl Into<Key>, view: impl MemoView) -> Html {
+    html! { <Memo key={key} view={SharedView(Rc::new(view))} /> }
 }
 
-/// Includes what is rendered again only if `data` has changed, because it shows nothing else.
+/// Includes a view that depends only on `data`, and is rendered again when that changes.
 pub fn memo_of<T: PartialEq + 'static>(data: T, view: impl Fn() -> Html + 'static) -> Html {
     memo(Of(data, view))
 }
 
-/// Includes what always looks the same while it is closed, such as a dialog. Text fields in it have to
+/// Includes a view that is not updated while closed, such as a dialog. Text fields in it have to
 /// be [`fresh`].
 pub fn closable(open: bool, html: Html) -> Html {
     memo(Closable(open, html))
@@ -58,7 +58,7 @@ impl PartialEq for Closable {
     }
 }
 
-impl Part for Closable {
+impl MemoView for Closable {
     fn view(&self) -> Html {
         self.1.clone()
     }
@@ -72,25 +72,25 @@ impl<T: PartialEq, F> PartialEq for Of<T, F> {
     }
 }
 
-impl<T: PartialEq + 'static, F: Fn() -> Html + 'static> Part for Of<T, F> {
+impl<T: PartialEq + 'static, F: Fn() -> Html + 'static> MemoView for Of<T, F> {
     fn view(&self) -> Html {
         (self.1)()
     }
 }
 
-/// A part of any type.
-trait AnyPart {
+/// A type-erased [`MemoView`].
+trait AnyView {
     fn draw(&self) -> Html;
-    fn shows_the_same_as(&self, other: &dyn AnyPart) -> bool;
+    fn shows_the_same_as(&self, other: &dyn AnyView) -> bool;
     fn as_any(&self) -> &dyn Any;
 }
 
-impl<T: Part> AnyPart for T {
+impl<T: MemoView> AnyView for T {
     fn draw(&self) -> Html {
         self.view()
     }
 
-    fn shows_the_same_as(&self, other: &dyn AnyPart) -> bool {
+    fn shows_the_same_as(&self, other: &dyn AnyView) -> bool {
         other.as_any().downcast_ref::<T>().is_some_and(|other| self == other)
     }
 
@@ -100,20 +100,20 @@ impl<T: Part> AnyPart for T {
 }
 
 #[derive(Clone)]
-struct Shown(Rc<dyn AnyPart>);
+struct SharedView(Rc<dyn AnyView>);
 
-impl PartialEq for Shown {
-    fn eq(&self, other: &Shown) -> bool {
+impl PartialEq for SharedView {
+    fn eq(&self, other: &SharedView) -> bool {
         self.0.shows_the_same_as(&*other.0)
     }
 }
 
 #[derive(Properties, PartialEq)]
 struct MemoProps {
-    part: Shown,
+    view: SharedView,
 }
 
 #[component]
 fn Memo(props: &MemoProps) -> Html {
-    props.part.0.draw()
+    props.view.0.draw()
 }

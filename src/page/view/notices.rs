@@ -10,7 +10,7 @@ use yew::prelude::*;
 pub fn notices(notices: &[Notice], run: &Callback<Command>) -> Html {
     let banners = notices.iter().enumerate().map(|(index, notice)| {
         let dismiss = run.reform(move |_| Command::Dismiss(index));
-        let remedy = notice.remedy.clone().map(|(label, command)| {
+        let action = notice.action.clone().map(|(label, command)| {
             let onclick = run.reform(move |_| command.clone());
             html! { <button key="remedy" type="button" class="button" {onclick}>{ label }</button> }
         });
@@ -18,7 +18,7 @@ pub fn notices(notices: &[Notice], run: &Callback<Command>) -> Html {
             <div key={index.to_string()} class={classes!("banner", notice.alert.then_some("alert"))}
                 role={if notice.alert { "alert" } else { "status" }}>
                 <p>{ &notice.text }</p>
-                <span>{ for remedy }</span>
+                <span>{ for action }</span>
                 <button type="button" class="button plain" aria-label="Dismiss" title="Dismiss" onclick={dismiss}>
                     { icon(icons::CLOSE) }
                 </button>

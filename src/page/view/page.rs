@@ -2,7 +2,7 @@
 
 use crate::view::bar::Bar;
 use crate::view::files::files;
-use crate::view::first_visit::Around;
+use crate::view::first_visit::StageSlots;
 use crate::view::guide;
 use crate::view::memo::{closable, memo};
 use crate::view::panels::Side as SidePanel;
@@ -12,10 +12,10 @@ use crate::view::stage::menu::Menu;
 use crate::view::stage::{naming, surroundings};
 use crate::view::timeline::tools;
 use crate::view::timeline::transport::{self, Timing, Transport};
-use crate::view::until::{self, Shown};
+use crate::view::until::{self, UntilProps};
 use compare::Side;
 use page_core::panels::tab::Tab;
-use page_core::shared::{Declared, Same};
+use page_core::shared::{Declared, ByAddress};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -46,12 +46,12 @@ impl Page<'_> {
             tab: self.model.open_tab(),
             layout: self.model.panels.layout.clone(),
             search: self.model.search.clone(),
-            details: self.later.tools.map(|it| Declared(it.panels)),
+            details: self.chunks.tools.map(|it| Declared(it.panels)),
             docs: self.model.docs.clone(),
             run: self.send.run.clone(),
         };
         html! {
-            <div class={classes!("app", self.model.panels.layout.hidden.then_some("wide"), self.waits.then_some("waiting"), self.model.presenting())} ref={self.places.root.clone()}
+            <div class={classes!("app", self.model.panels.layout.hidden.then_some("wide"), self.waits.then_some("waiting"), self.model.presenting())} ref={self.refs.root.clone()}
                 ondblclick={naming::pressed_twice(&self.send.run)} onkeydown={naming::key_pressed(&self.send.run)}>
                 { memo(bar) }
                 { self.stages() }
@@ -60,7 +60,7 @@ impl Page<'_> {
                 { memo(side) }
                 { self.timing(html! {
                     <>
-                        { closable(self.model.until.open, until::until(&Shown {
+                        { closable(self.model.until.open, until::until(&UntilProps {
                             until: &self.model.until,
                             scenario: self.pane().session.scenario(),
                             frame: self.pane().session.frame(),
@@ -79,13 +79,13 @@ impl Page<'_> {
 
     /// What can cover the page: dialogs, and the target for a file that is dragged over it.
     fn overlays(&self) -> Html {
-        let (model, later) = (self.model, self.later);
+        let (model, chunks) = (self.model, self.chunks);
         let open = model.dialogs().iter().any(|(_, open)| *open);
         let closable_view = |view: View| closable(open, view(self));
         html! {
             <>
-                { later.share.map(|it| closable_view(it.dialog)).unwrap_or_default() }
-                { later.tools.map(|it| closable_view(it.dialogs)).unwrap_or_default() }
+                { chunks.share.map(|it| closable_view(it.dialog)).unwrap_or_default() }
+                { chunks.tools.map(|it| closable_view(it.dialogs)).unwrap_or_default() }
                 { closable(model.saved.dragged, files(model.saved.dragged, &self.send.run)) }
             </>
         }
@@ -113,7 +113,7 @@ impl Page<'_> {
         let foot = surroundings::foot(pane, pane.lesson(&self.model.docs), run);
         let settings = surroundings::settings(pane);
         let over = over.unwrap_or_default();
-        self.stage_view(side, Around { notices, verdicts, strip, foot, settings, over })
+        self.stage_view(side, StageSlots { notices, verdicts, strip, foot, settings, over })
     }
 
     /// The menu over the stage of a pane, if it is open there.
@@ -125,7 +125,7 @@ impl Page<'_> {
             entry: scenario.pattern,
             info: scenario.info(),
             network: scenario.setup.network,
-            frame: &Same(Rc::clone(pane.session.frame())),
+            frame: &ByAddress(Rc::clone(pane.session.frame())),
             now: pane.session.now(),
             names: &pane.names,
             message: self.model.snapshot.message.as_ref(),
@@ -149,9 +149,9 @@ impl Page<'_> {
                 auto: self.model.playback.auto,
                 pace: self.model.playback.auto_pace(),
                 moments: pane.nearby(),
-                document: Same(Rc::clone(pane.session.document())),
+                document: ByAddress(Rc::clone(pane.session.document())),
                 branch: pane.session.branch(),
-                scenario: Same(Rc::clone(pane.session.scenario())),
+                scenario: ByAddress(Rc::clone(pane.session.scenario())),
                 diagram: pane.timeline_state.diagram,
                 here: self.model.panes.are_two().then(|| self.model.panes.side()),
                 run: self.send.run.clone(),

@@ -30,7 +30,7 @@ impl Page<'_> {
             [left, right, ..] => format!("{} | {}", left.name, right.name),
             [] => String::new(),
         };
-        let shown = Shown { branch: branch.unwrap_or_default(), about };
+        let shown = DeckProps { branch: branch.unwrap_or_default(), about };
         let embedded = self.model.browser.embedded;
         Deck { present, embedded }.view(&shown, self.model.playback.playing, &self.send.run)
     }
@@ -40,7 +40,7 @@ impl Page<'_> {
 const LARGE: [usize; 2] = [70, 150];
 
 /// What slides show of the page.
-pub struct Shown {
+pub struct DeckProps {
     /// The name of the shown branch, if it is a what-if branch.
     pub branch: String,
     /// The text below the title.
@@ -54,11 +54,11 @@ struct Deck<'a> {
 
 impl Deck<'_> {
     /// The slide, over and below the stage.
-    pub fn view(&self, shown: &Shown, playing: bool, run: &Callback<Command>) -> Html {
+    pub fn view(&self, shown: &DeckProps, playing: bool, run: &Callback<Command>) -> Html {
         let act =
             |act: PresentCommand| run.reform(move |_: MouseEvent| Command::Present(act.clone()));
         let last = self.present.slides.len() - 1;
-        let place = format!("{} / {}", self.present.at + 1, last + 1);
+        let caption = format!("{} / {}", self.present.at + 1, last + 1);
         let playing = playing && self.present.playing_to.is_none();
         let (path, name) =
             if playing { (icons::PAUSE, "Pause (P)") } else { (icons::PLAY, "Let it run (P)") };
@@ -75,7 +75,7 @@ impl Deck<'_> {
                     <progress max={last.to_string()} value={self.present.at.to_string()} aria-label="Progress" />
                     <div class="row">
                         { arrow(icons::BACK, "Previous slide (←)", self.present.at == 0 && !self.present.is_aside(), act(PresentCommand::Previous)) }
-                        <span class="count" aria-label={format!("Slide {} of {}", self.present.at + 1, last + 1)}>{ place }</span>
+                        <span class="count" aria-label={format!("Slide {} of {}", self.present.at + 1, last + 1)}>{ caption }</span>
                         { arrow(icons::FORTH, "Next slide (→)", self.present.at == last && !self.present.is_aside(), act(PresentCommand::Next)) }
                         <span class="range" title="The part of the run that leads to this slide">{ self.range() }</span>
                         <span class="gap" />
@@ -100,7 +100,7 @@ impl Deck<'_> {
     }
 
     /// The text of the slide. A click goes to the next slide, a swipe in either direction.
-    fn words(&self, shown: &Shown, run: &Callback<Command>) -> Html {
+    fn words(&self, shown: &DeckProps, run: &Callback<Command>) -> Html {
         let point = |act: fn(f64) -> PresentCommand| {
             run.reform(move |event: PointerEvent| {
                 Command::Present(act(f64::from(event.client_x())))
@@ -151,7 +151,7 @@ impl Deck<'_> {
 
     /// The picture of a slide, if it is finished.
     fn picture(&self, index: usize) -> Option<AttrValue> {
-        self.present.pictures.as_ref()?.made.get(index).cloned()
+        self.present.pictures.as_ref()?.finished.get(index).cloned()
     }
 
     /// The overview of all slides.
@@ -185,14 +185,14 @@ impl Deck<'_> {
 }
 
 fn card(index: usize, slide: &Slide, picture: Option<AttrValue>) -> Html {
-    let mut place = text::clock(slide.at);
+    let mut caption = text::clock(slide.at);
     for words in slide.side.map(word).into_iter().chain(slide.who.as_deref()) {
-        place = place + " " + words;
+        caption = caption + " " + words;
     }
     html! {
         <>
             <span class="number">{ index + 1 }</span>
-            <span class="mono">{ place }</span>
+            <span class="mono">{ caption }</span>
             <span class="still">{ for picture.map(|src| html! { <img alt="" {src} /> }) }</span>
             <span class="said">{ &slide.words }</span>
         </>

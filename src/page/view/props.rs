@@ -15,18 +15,18 @@ use page_core::stage::pointer::PointerInput;
 pub struct Page<'a> {
     pub model: &'a Model,
     pub send: &'a Senders,
-    pub places: &'a Places,
-    pub later: Later,
-    /// Whether the user has asked for a part that is not there yet.
+    pub refs: &'a NodeRefs,
+    pub chunks: LazyChunks,
+    /// Whether the user has asked for a chunk that is still loading.
     pub waits: bool,
 }
 
 /// A function that renders a part of the page.
 pub type View = for<'a> fn(&Page<'a>) -> Html;
 
-/// The parts of the program that are loaded last, as far as they are there.
+/// The chunks that are loaded last; `None` until they have arrived.
 #[derive(Clone, Copy, Default)]
-pub struct Later {
+pub struct LazyChunks {
     pub tools: Option<&'static Tools>,
     pub share: Option<&'static Share>,
 }
@@ -53,13 +53,13 @@ impl Page<'_> {
 
     /// Renders one of the tools, if they are loaded.
     pub fn tool(&self, view: fn(&Tools) -> View) -> Html {
-        self.later.tools.map(|tools| view(tools)(self)).unwrap_or_default()
+        self.chunks.tools.map(|tools| view(tools)(self)).unwrap_or_default()
     }
 }
 
 /// References to the elements that the browser measures and moves.
 #[derive(Default)]
-pub struct Places {
+pub struct NodeRefs {
     pub root: NodeRef,
     /// The stages, the left one first.
     pub stages: [NodeRef; 2],

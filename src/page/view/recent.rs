@@ -4,7 +4,7 @@
 use crate::view::controls::{icon, icon_button, value_of};
 use page_core::command::Command;
 use page_core::gallery::thumbnails::Thumbnails;
-use page_core::storage::command::SavedWorkCommand;
+use page_core::storage::command::StorageCommand;
 use page_core::storage::recent::{Item, NAME, RECENT, Recent, SHOWN, title, title_button};
 use scenario::Scenario;
 use view::icons;
@@ -12,7 +12,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, KeyboardEvent};
 use yew::prelude::*;
 
-pub struct Shown<'a> {
+pub struct RecentProps<'a> {
     /// The list, while it is open.
     pub recent: Option<&'a Recent>,
     /// The key of the shown scenario, if it is saved.
@@ -22,12 +22,12 @@ pub struct Shown<'a> {
 }
 
 /// The dialog; empty while it is closed.
-pub fn recent(shown: &Shown) -> Html {
-    let act = shown.run.reform(Command::Keep);
-    let close = act.reform(|_: MouseEvent| SavedWorkCommand::Recent(false));
+pub fn recent(shown: &RecentProps) -> Html {
+    let act = shown.run.reform(Command::Storage);
+    let close = act.reform(|_: MouseEvent| StorageCommand::Recent(false));
     html! {
         <dialog id={RECENT} class="recent" aria-labelledby="recent-title"
-            oncancel={act.reform(|_| SavedWorkCommand::Recent(false))} onkeydown={Callback::from(press)}>
+            oncancel={act.reform(|_| StorageCommand::Recent(false))} onkeydown={Callback::from(press)}>
             if let Some(recent) = shown.recent {
                 <header>
                     <h2 id="recent-title">{ "Recent scenarios" }</h2>
@@ -35,7 +35,7 @@ pub fn recent(shown: &Shown) -> Html {
                 </header>
                 <ul>{ for recent.items.iter().map(|item| row(item, recent, shown, &act)) }</ul>
                 if recent.older > 0 {
-                    <button type="button" class="button" onclick={act.reform(|_: MouseEvent| SavedWorkCommand::Older)}>
+                    <button type="button" class="button" onclick={act.reform(|_: MouseEvent| StorageCommand::Older)}>
                         { format!("Show {} older", recent.older.min(SHOWN)) }
                     </button>
                 }
@@ -46,7 +46,7 @@ pub fn recent(shown: &Shown) -> Html {
     }
 }
 
-fn row(item: &Item, recent: &Recent, shown: &Shown, act: &Callback<SavedWorkCommand>) -> Html {
+fn row(item: &Item, recent: &Recent, shown: &RecentProps, act: &Callback<StorageCommand>) -> Html {
     let entry = &item.entry;
     let key = entry.key.clone();
     let on_page = shown.current == Some(&key);
@@ -56,10 +56,10 @@ fn row(item: &Item, recent: &Recent, shown: &Shown, act: &Callback<SavedWorkComm
     };
     // A scenario that this version cannot read can be downloaded for another version.
     let (hint, open) = match &item.read {
-        Ok(_) => ("Open", SavedWorkCommand::Open(key.clone())),
-        Err(_) => ("Download", SavedWorkCommand::DownloadValue(entry.clone())),
+        Ok(_) => ("Open", StorageCommand::Open(key.clone())),
+        Err(_) => ("Download", StorageCommand::DownloadValue(entry.clone())),
     };
-    let do_it = |command: SavedWorkCommand| act.reform(move |_: MouseEvent| command.clone());
+    let do_it = |command: StorageCommand| act.reform(move |_: MouseEvent| command.clone());
     let what = if item.gone { "Put back" } else { "Remove" };
     let picture = shown.thumbnails.of(&entry.value).cloned();
     let thumbnail = html! { <span class="still">{ for picture.map(|src| html! { <img alt="" {src} /> }) }</span> };
@@ -81,14 +81,14 @@ fn row(item: &Item, recent: &Recent, shown: &Shown, act: &Callback<SavedWorkComm
             { label }
             if item.crashed && !item.gone {
                 <button type="button" class="button plain" aria-label={format!("Download {name}")} title="Download"
-                    onclick={do_it(SavedWorkCommand::DownloadValue(entry.clone()))}>{ icon(icons::DOWNLOAD) }</button>
+                    onclick={do_it(StorageCommand::DownloadValue(entry.clone()))}>{ icon(icons::DOWNLOAD) }</button>
             }
             if item.read.is_ok() && !item.gone {
                 <button type="button" class="button plain" id={title_button(&key)} aria-label={format!("Rename {name}")}
-                    title="Rename (F2)" onclick={do_it(SavedWorkCommand::EditTitle(Some(key)))}>{ icon(icons::PEN) }</button>
+                    title="Rename (F2)" onclick={do_it(StorageCommand::EditTitle(Some(key)))}>{ icon(icons::PEN) }</button>
             }
             <button type="button" class="button plain" aria-label={format!("{what} {name}")}
-                title={what} onclick={do_it(SavedWorkCommand::Remove(entry.clone()))}>
+                title={what} onclick={do_it(StorageCommand::Remove(entry.clone()))}>
                 if item.gone { { what } } else { { icon(icons::DROP) } }
             </button>
         </li>
@@ -96,15 +96,15 @@ fn row(item: &Item, recent: &Recent, shown: &Shown, act: &Callback<SavedWorkComm
 }
 
 /// The field for a new title. Enter or leaving the field saves the title, Escape cancels.
-fn name_field(key: &str, title: &str, act: &Callback<SavedWorkCommand>) -> Html {
+fn name_field(key: &str, title: &str, act: &Callback<StorageCommand>) -> Html {
     let key = key.to_string();
-    let rename = move |event: &Event| SavedWorkCommand::Rename(key.clone(), value_of(event));
+    let rename = move |event: &Event| StorageCommand::Rename(key.clone(), value_of(event));
     let (renamed, act) = (rename.clone(), act.clone());
     let onblur = act.reform(move |event: FocusEvent| rename(&event));
     let onkeydown = Callback::from(move |event: KeyboardEvent| {
         let command = match event.key().as_str() {
             "Enter" => renamed(&event),
-            "Escape" => SavedWorkCommand::EditTitle(None),
+            "Escape" => StorageCommand::EditTitle(None),
             _ => return,
         };
         event.prevent_default();

@@ -2,17 +2,17 @@
 //! survives. Both are below the search for violations.
 
 use page_core::command::Command;
-use page_core::reruns::command::RepeatsCommand;
-use page_core::reruns::{Cell, FAULTS, LOADS, Question, Repeats, violated};
+use page_core::reruns::command::RerunsCommand;
+use page_core::reruns::{RerunCell, FAULTS, LOADS, Question, Reruns, violated};
 use page_core::snapshot::Snapshot;
 use search::recovery::Stability;
 use view::text;
 use yew::prelude::*;
 
 /// Both questions, with the answer to the last one.
-pub fn questions(repeats: Option<&Repeats>, snapshot: &Snapshot, run: &Callback<Command>) -> Html {
+pub fn questions(reruns: Option<&Reruns>, snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     let broken = violated(&snapshot.frame.properties).is_some();
-    let about = |question| repeats.filter(|it| it.question == question);
+    let about = |question| reruns.filter(|it| it.question == question);
     let is_design = snapshot.scenario.pattern.editor.is_some();
     html! {
         <>
@@ -31,34 +31,34 @@ fn section(
     question: Question,
     help: &'static str,
     possible: bool,
-    repeats: Option<&Repeats>,
+    reruns: Option<&Reruns>,
     run: &Callback<Command>,
-    answer: fn(&Repeats, &Callback<Command>) -> Html,
+    answer: fn(&Reruns, &Callback<Command>) -> Html,
 ) -> Html {
-    let act = |command: RepeatsCommand| {
-        run.reform(move |_: MouseEvent| Command::Repeats(command.clone()))
+    let act = |command: RerunsCommand| {
+        run.reform(move |_: MouseEvent| Command::Reruns(command.clone()))
     };
     let help = if possible { help } else { "Move to a time at which a property is violated." };
-    let left = repeats.map_or(0, Repeats::left);
+    let left = reruns.map_or(0, Reruns::left);
     html! {
         <section class="panel" aria-label={title} key={title}>
             <h2>{ title }</h2>
-            if let Some(repeats) = repeats {
+            if let Some(reruns) = reruns {
                 if left > 0 {
-                    <progress aria-label="Progress" max={repeats.cells.len().to_string()}
-                        value={(repeats.cells.len() - left).to_string()} />
+                    <progress aria-label="Progress" max={reruns.cells.len().to_string()}
+                        value={(reruns.cells.len() - left).to_string()} />
                 }
-                { answer(repeats, run) }
-                if let Some(sentence) = repeats.failure() { <p class="error">{ sentence }</p> }
+                { answer(reruns, run) }
+                if let Some(sentence) = reruns.failure() { <p class="error">{ sentence }</p> }
             } else {
                 <p class="help">{ help }</p>
             }
             <p class="row">
                 if left > 0 {
-                    <button type="button" class="button" onclick={act(RepeatsCommand::Stop)}>{ "Stop" }</button>
+                    <button type="button" class="button" onclick={act(RerunsCommand::Stop)}>{ "Stop" }</button>
                 } else {
-                    <button type="button" class="button" disabled={!possible} onclick={act(RepeatsCommand::Ask(question))}>{
-                        if repeats.is_some() { "Find out again" } else { "Find out" }
+                    <button type="button" class="button" disabled={!possible} onclick={act(RerunsCommand::Ask(question))}>{
+                        if reruns.is_some() { "Find out again" } else { "Find out" }
                     }</button>
                 }
             </p>
@@ -67,8 +67,8 @@ fn section(
 }
 
 /// For each moment, the share of futures that end like the run.
-fn when(repeats: &Repeats, run: &Callback<Command>) -> Html {
-    let row = |cell: &Cell| {
+fn when(reruns: &Reruns, run: &Callback<Command>) -> Html {
+    let row = |cell: &RerunCell| {
         let at = cell.at;
         let seek = run.reform(move |_: MouseEvent| Command::Seek(at));
         let share = cell.runs().map(|runs| (runs.seeds - runs.unharmed) * 100 / runs.seeds.max(1));
@@ -80,7 +80,7 @@ fn when(repeats: &Repeats, run: &Callback<Command>) -> Html {
             </li>
         }
     };
-    let decided = match (repeats.left(), repeats.decided()) {
+    let decided = match (reruns.left(), reruns.decided()) {
         (0, Some([from, to])) => {
             format!("It was decided between {} and {}.", text::clock(from), text::clock(to))
         }
@@ -90,16 +90,16 @@ fn when(repeats: &Repeats, run: &Callback<Command>) -> Html {
     html! {
         <>
             <p role="status">{ decided }</p>
-            <ol class="shares" aria-label="Futures that violate the property, by moment">{ for repeats.cells.iter().map(row) }</ol>
+            <ol class="shares" aria-label="Futures that violate the property, by moment">{ for reruns.cells.iter().map(row) }</ol>
         </>
     }
 }
 
 /// A table of loads and lengths of faults. A cell opens its scenario.
-fn map(repeats: &Repeats, run: &Callback<Command>) -> Html {
-    let cell = |(place, cell): (usize, &Cell)| {
-        let open = run.reform(move |_: MouseEvent| Command::Repeats(RepeatsCommand::Open(place)));
-        let Some(runs) = cell.runs() else { return html! { <td key={place}>{ "…" }</td> } };
+fn map(reruns: &Reruns, run: &Callback<Command>) -> Html {
+    let cell = |(index, cell): (usize, &RerunCell)| {
+        let open = run.reform(move |_: MouseEvent| Command::Reruns(RerunsCommand::Open(index)));
+        let Some(runs) = cell.runs() else { return html! { <td key={index}>{ "…" }</td> } };
         let stability = runs.stability();
         let words = match stability {
             Stability::Stable => "holds".into(),
@@ -107,13 +107,13 @@ fn map(repeats: &Repeats, run: &Callback<Command>) -> Html {
             Stability::Metastable => "stays down".into(),
         };
         html! {
-            <td key={place} class={stability.word()}>
+            <td key={index} class={stability.word()}>
                 <button type="button" title="Open this run as a branch" onclick={open}>{ words }</button>
             </td>
         }
     };
-    let faults = if repeats.columns > 1 { &FAULTS[..] } else { &[] };
-    let rows = repeats.cells.chunks(repeats.columns).zip(LOADS).enumerate();
+    let faults = if reruns.columns > 1 { &FAULTS[..] } else { &[] };
+    let rows = reruns.cells.chunks(reruns.columns).zip(LOADS).enumerate();
     html! {
         <>
             <div class="scrolls" tabindex="0" role="region" aria-label="Loads and faults">
@@ -128,7 +128,7 @@ fn map(repeats: &Repeats, run: &Callback<Command>) -> Html {
                         { for rows.map(|(row, (cells, load))| html! {
                             <tr key={load}>
                                 <th scope="row">{ format!("load {load}\u{a0}%") }</th>
-                                { for cells.iter().enumerate().map(|(at, it)| cell((row * repeats.columns + at, it))) }
+                                { for cells.iter().enumerate().map(|(at, it)| cell((row * reruns.columns + at, it))) }
                             </tr>
                         }) }
                     </tbody>

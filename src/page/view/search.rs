@@ -7,9 +7,9 @@ use crate::view::reruns::questions;
 use page_core::command::Command;
 use page_core::search::command::SearchCommand;
 use page_core::search::panel::{Example, SearchPanel, Searching};
-use page_core::search::state::{SearchState, Stage};
+use page_core::search::state::{SearchState, SearchPhase};
 use page_core::snapshot::Snapshot;
-use page_core::workers::messages::Found;
+use page_core::workers::messages::CounterExample;
 use run::syntax;
 use scenario::{Scenario, changes};
 use view::{icons, text};
@@ -31,7 +31,7 @@ pub fn panel(
             key="search" hidden={!open}>
             if open { { form(panel, &snapshot.scenario, &act) } }
             <div>{ for search.map(|it| searching(it, &act)) }</div>
-            if open { { questions(panel.repeats.as_ref(), snapshot, run) } }
+            if open { { questions(panel.reruns.as_ref(), snapshot, run) } }
             <p class="visually-hidden" role="status">{ search.map(progress_text).unwrap_or_default() }</p>
         </div>
     }
@@ -108,31 +108,31 @@ fn searching(under: &Searching, act: &Callback<SearchCommand>) -> Html {
 
 /// The announcement for screen readers, which changes only when there is news.
 fn progress_text(under: &Searching) -> String {
-    let found = under.state.smallest().map(|found| format!(" {}: {}", found.name, found.why));
+    let found = under.state.smallest().map(|found| format!(" {}: {}", found.name, found.reason));
     headline(under) + &found.unwrap_or_default()
 }
 
 fn headline(under: &Searching) -> String {
     let of = text::count(count(&under.state));
-    match under.state.stage() {
+    match under.state.phase() {
         _ if under.stopped => "Stopped".into(),
-        Stage::Trying => format!("Trying {of} schedules"),
-        Stage::Shrinking { .. } => "Violation found: looking for a smaller scenario".into(),
-        Stage::Over { smallest: None } => format!("No violation in {of} schedules"),
-        Stage::Over { smallest: Some(_) } => "Violation found".into(),
-        Stage::Failed { sentence, .. } => sentence.clone(),
+        SearchPhase::Trying => format!("Trying {of} schedules"),
+        SearchPhase::Shrinking { .. } => "Violation found: looking for a smaller scenario".into(),
+        SearchPhase::Over { smallest: None } => format!("No violation in {of} schedules"),
+        SearchPhase::Over { smallest: Some(_) } => "Violation found".into(),
+        SearchPhase::Failed { sentence, .. } => sentence.clone(),
     }
 }
 
 /// The state in one word, for scripts.
 fn state(under: &Searching) -> &'static str {
-    match under.state.stage() {
+    match under.state.phase() {
         _ if under.stopped => "stopped",
-        Stage::Trying => "trying",
-        Stage::Shrinking { .. } => "shrinking",
-        Stage::Over { smallest: None } => "clear",
-        Stage::Over { smallest: Some(_) } => "broken",
-        Stage::Failed { .. } => "failed",
+        SearchPhase::Trying => "trying",
+        SearchPhase::Shrinking { .. } => "shrinking",
+        SearchPhase::Over { smallest: None } => "clear",
+        SearchPhase::Over { smallest: Some(_) } => "broken",
+        SearchPhase::Failed { .. } => "failed",
     }
 }
 
@@ -143,9 +143,9 @@ fn count(state: &SearchState) -> u64 {
 
 /// The progress, while the search runs.
 fn bar(under: &Searching) -> Html {
-    let (label, value, max) = match under.state.stage() {
+    let (label, value, max) = match under.state.phase() {
         _ if under.pool.is_none() => return html! {},
-        Stage::Shrinking { attempts, limit, .. } => ("Scenarios tried", *attempts, (*limit).max(1)),
+        SearchPhase::Shrinking { attempts, limit, .. } => ("Scenarios tried", *attempts, (*limit).max(1)),
         _ => ("Schedules tried", under.state.seed_queue().tried(), count(&under.state)),
     };
     html! {
@@ -167,8 +167,8 @@ fn figures(under: &Searching) -> String {
         1 => "in one worker".to_string(),
         count => format!("in {count} workers"),
     };
-    let smaller = match under.state.stage() {
-        Stage::Shrinking { attempts, .. } => {
+    let smaller = match under.state.phase() {
+        SearchPhase::Shrinking { attempts, .. } => {
             format!(" Smaller scenarios tried: {}.", text::count(*attempts))
         }
         _ => String::new(),
@@ -191,7 +191,7 @@ fn button(under: &Searching, act: &Callback<SearchCommand>) -> Html {
             html! { <button type="button" class="button" onclick={stop}>{ "Stop" }</button> },
         );
     }
-    if *under.state.stage() == (Stage::Over { smallest: None }) {
+    if *under.state.phase() == (SearchPhase::Over { smallest: None }) {
         let more = act.reform(|_: MouseEvent| SearchCommand::More);
         let label = format!("Try {} more", text::count(count(&under.state)));
         return row(
@@ -207,10 +207,10 @@ fn row(button: Html) -> Html {
 
 fn counter_example(under: &Searching, example: &Example, act: &Callback<SearchCommand>) -> Html {
     let Example { found, scenario, names } = example;
-    let Found { seed, name, at, why, .. } = found;
-    let steps = scenario.setup.actions.iter().enumerate().map(|(place, timed)| {
+    let CounterExample { seed, name, at, reason, .. } = found;
+    let steps = scenario.setup.actions.iter().enumerate().map(|(index, timed)| {
         html! {
-            <li key={place}>
+            <li key={index}>
                 <span class="at">{ timed.at.to_string() }</span>
                 <code>{ syntax::write(&timed.action, names) }</code>
             </li>
@@ -228,7 +228,7 @@ fn counter_example(under: &Searching, example: &Example, act: &Callback<SearchCo
                         { icon(icons::CLOSE) }<span>{ name }</span>
                         <span class="standing">{ format!("violated at {}", text::clock(*at)) }</span>
                     </div>
-                    <p class="why">{ why }</p>
+                    <p class="why">{ reason }</p>
                 </li>
             </ul>
             <ol class="faults steps" aria-label="Steps">{ for steps }</ol>

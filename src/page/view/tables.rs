@@ -64,9 +64,9 @@ fn header(name: &'static str, run: &Callback<Command>) -> Html {
 fn table(shown: &MeasuredTable, run: &Callback<Command>) -> Html {
     let table = shown.table();
     let rows = shown.rows.iter().zip(shown.cells.chunks(table.columns.len()));
-    let cell = |place: usize, column: usize, cell: &Cell| {
-        let place = place * table.columns.len() + column;
-        html! { <td key={column}>{ content(shown, place, cell, run) }</td> }
+    let cell = |position: usize, column: usize, cell: &Cell| {
+        let position = position * table.columns.len() + column;
+        html! { <td key={column}>{ content(shown, position, cell, run) }</td> }
     };
     let (all, left) = (shown.cells.len(), shown.left());
     let progress = match left {
@@ -87,10 +87,10 @@ fn table(shown: &MeasuredTable, run: &Callback<Command>) -> Html {
                         { for table.columns.iter().map(|it| html! { <th scope="col" title={it.help}>{ it.title() }</th> }) }
                     </tr></thead>
                     <tbody>
-                        { for rows.enumerate().map(|(place, (pattern, cells))| html! {
+                        { for rows.enumerate().map(|(position, (pattern, cells))| html! {
                             <tr key={pattern.info.id}>
                                 <th scope="row">{ pattern.info.name }</th>
-                                { for cells.iter().enumerate().map(|(column, it)| cell(place, column, it)) }
+                                { for cells.iter().enumerate().map(|(column, it)| cell(position, column, it)) }
                             </tr>
                         }) }
                     </tbody>
@@ -104,16 +104,16 @@ fn table(shown: &MeasuredTable, run: &Callback<Command>) -> Html {
     }
 }
 
-fn content(shown: &MeasuredTable, place: usize, cell: &Cell, run: &Callback<Command>) -> Html {
+fn content(shown: &MeasuredTable, position: usize, cell: &Cell, run: &Callback<Command>) -> Html {
     match cell {
         Cell::Waiting | Cell::Asked(_) => html! { "…" },
         Cell::Failed(sentence) => {
             html! { <span title={sentence.clone()}>{ "not measured" }</span> }
         }
         Cell::Known(summary, _) => {
-            let column = shown.column(place);
+            let column = shown.column(position);
             let open =
-                run.reform(move |_: MouseEvent| Command::Tables(TablesCommand::OpenRun(place)));
+                run.reform(move |_: MouseEvent| Command::Tables(TablesCommand::OpenRun(position)));
             html! {
                 <>
                     <button type="button" title="Open a typical run" onclick={open}>{ column.headline(summary) }</button>

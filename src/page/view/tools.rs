@@ -1,4 +1,4 @@
-//! The views that nobody needs to watch a run and to break it. They are a part of the program that is loaded
+//! The views that are not needed to watch a run or inject faults. They are a chunk that is loaded
 //! after the others, so nothing but this table may call them.
 
 use crate::view::comparison::choose;
@@ -18,21 +18,21 @@ pub static TOOLS: Tools = Tools {
 fn dialogs(page: &Page) -> Html {
     let (model, session, run) = (page.model, &page.pane().session, &page.send.run);
     let help = {
-        let (singles, run) = (model.browser.singles, run.clone());
-        memo_of(singles, move || help::help(singles, &run))
+        let (single_keys, run) = (model.browser.single_keys, run.clone());
+        memo_of(single_keys, move || help::help(single_keys, &run))
     };
     html! {
         <>
             { help }
-            { choose::chooser(&choose::Shown { error: model.comparison.chooser.as_ref(), session, run }) }
-            { gallery::gallery(&gallery::Shown {
+            { choose::chooser(&choose::ChooserProps { error: model.comparison.chooser.as_ref(), session, run }) }
+            { gallery::gallery(&gallery::GalleryProps {
                 gallery: model.gallery.as_ref(),
                 current: session.info().id,
                 thumbnails: &model.thumbnails,
                 tables: &model.tables,
                 run,
             }) }
-            { recent::recent(&recent::Shown {
+            { recent::recent(&recent::RecentProps {
                 recent: model.saved.recent.as_ref(),
                 current: model.saved.of(model.documents()).map(|it| it.key.as_str()),
                 thumbnails: &model.thumbnails,

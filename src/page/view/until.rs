@@ -15,7 +15,7 @@ use scenario::Scenario;
 use view::icons;
 use yew::prelude::*;
 
-pub struct Shown<'a> {
+pub struct UntilProps<'a> {
     pub until: &'a Until,
     /// The scenario of the shown branch.
     pub scenario: &'a Scenario,
@@ -27,7 +27,7 @@ pub struct Shown<'a> {
 }
 
 /// The button, and the form that it opens.
-pub fn until(shown: &Shown) -> Html {
+pub fn until(shown: &UntilProps) -> Html {
     let (until, run) = (shown.until, shown.run);
     let open = until.open;
     html! {
@@ -53,13 +53,13 @@ fn field(text: String, onchange: Callback<Event>) -> Html {
     })
 }
 
-fn form(shown: &Shown) -> Html {
+fn form(shown: &UntilProps) -> Html {
     let (until, run) = (shown.until, shown.run.clone());
-    let looking = until.is_looking();
+    let looking = until.is_searching();
     let onsubmit = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
         let text = field_of(&event, "input").unwrap_or_default();
-        run.emit(if looking { Command::StopLooking } else { Command::RunUntil(text) });
+        run.emit(if looking { Command::CancelUntil } else { Command::RunUntil(text) });
     });
     let onchange = shown.run.reform(|event: Event| Command::ChooseUntil(value_of(&event)));
     let text = match (until.text.as_str(), &shown.scenario.goal) {
@@ -100,7 +100,7 @@ fn form(shown: &Shown) -> Html {
 }
 
 /// The most frequent conditions as buttons: name, and condition or time.
-fn presets(shown: &Shown) -> Vec<(String, String)> {
+fn presets(shown: &UntilProps) -> Vec<(String, String)> {
     let scenario = shown.scenario;
     let states = scenario.info().roles.iter().take(1).flat_map(|role| role.diagram.states);
     let important = states.filter(|it| matches!(it.tone, Tone::Leading | Tone::Trying | Tone::Bad));
@@ -124,8 +124,8 @@ fn options(label: &'static str, words: Vec<String>) -> Html {
 }
 
 /// The other conditions, grouped by kind: for the selected node or for any.
-fn choices(shown: &Shown) -> Vec<(&'static str, Vec<String>)> {
-    let Shown { scenario, frame, selection, .. } = shown;
+fn choices(shown: &UntilProps) -> Vec<(&'static str, Vec<String>)> {
+    let UntilProps { scenario, frame, selection, .. } = shown;
     let info = scenario.info();
     let node = selection.node().and_then(|id| frame.nodes.get(id.index()));
     let (of, id) = (node.map(|node| usize::from(node.role)), node.map(|node| node.id));

@@ -6,7 +6,7 @@ use view::{text, timeline};
 
 /// The minimum wall time between two announcements, because a sentence takes about that long to
 /// read out.
-const BREATH_MS: f64 = 2_500.0;
+const MIN_INTERVAL_MS: f64 = 2_500.0;
 
 /// If more events than this happen at once, only their number is announced.
 const AT_ONCE: usize = 2;
@@ -23,7 +23,7 @@ impl Model {
             (announced.edition, announced.position) = (edition, position);
             return false;
         }
-        if stamp_ms - announced.at_ms < BREATH_MS {
+        if stamp_ms - announced.at_ms < MIN_INTERVAL_MS {
             return false;
         }
         announced.position = position;

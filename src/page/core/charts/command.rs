@@ -1,6 +1,6 @@
 //! Commands for charts of many runs.
 
-use crate::workers::pool::WorkerNews;
+use crate::workers::pool::WorkerEvent;
 
 /// What a user wants to see in the charts, and what the workers report.
 #[derive(Clone, Debug, PartialEq)]
@@ -11,6 +11,6 @@ pub enum ChartsCommand {
     Stop,
     /// Opens the run that is the least usual in a chart, by the chart's index.
     OpenUnusual(usize),
-    /// News about the workers.
-    Workers(WorkerNews),
+    /// An event of the workers.
+    Workers(WorkerEvent),
 }

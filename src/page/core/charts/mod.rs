@@ -4,8 +4,8 @@ pub mod command;
 pub mod update;
 
 use crate::search::seed_queue::SeedQueue;
-use crate::workers::messages::{Answer, Request};
-use crate::workers::pool::{Work, WorkerPool};
+use crate::workers::messages::{Response, Request};
+use crate::workers::pool::{JobState, WorkerPool};
 use kernel::time::Time;
 use run::entry::Setup;
 use scenario::Scenario;
@@ -26,7 +26,7 @@ pub struct ChartRuns {
     seeds: SeedQueue,
     /// The finished runs. They are not kept once the bands are known.
     finished: Vec<Rc<ChartedSeed>>,
-    /// Where most runs are, when all are finished.
+    /// The bands in which most runs lie, once all runs are finished.
     pub bands: Option<Rc<Bands>>,
     /// Why the runs were stopped.
     pub failure: Option<String>,
@@ -65,7 +65,7 @@ impl ChartRuns {
     }
 }
 
-impl Work for ChartRuns {
+impl JobState for ChartRuns {
     fn ask(&mut self, worker: u32) -> Option<Request> {
         if !self.is_running() {
             return None;
@@ -74,10 +74,10 @@ impl Work for ChartRuns {
         Some(Request::Charts { seeds, text: self.scenario.to_text() })
     }
 
-    fn receive(&mut self, worker: u32, answer: Answer) -> bool {
-        let runs = match answer {
-            Answer::Charted { runs } => runs,
-            Answer::Refused(sentence) => {
+    fn receive(&mut self, worker: u32, response: Response) -> bool {
+        let runs = match response {
+            Response::Charted { runs } => runs,
+            Response::Refused(sentence) => {
                 self.failure = Some(sentence);
                 return true;
             }
@@ -127,8 +127,8 @@ mod tests {
                         .map(|it| Task::begin(it.expect("it can be read")).expect("it can be run"));
                 }
                 let Some(working) = task else { continue };
-                let answer = Answer::read(&working.work(&|| true).write()).expect("it can be read");
-                if runs.receive(worker, answer) {
+                let response = Response::read(&working.work(&|| true).write()).expect("it can be read");
+                if runs.receive(worker, response) {
                     *task = None;
                 }
             }
@@ -153,7 +153,7 @@ mod tests {
         let mut task = Task::begin(Request::Charts { seeds: 4..7, text }).expect("it can be run");
         let (mut seeds, mut portions) = (Vec::new(), 0);
         while !task.is_done() {
-            let Answer::Charted { runs } = task.work(&|| true) else { panic!("it is refused") };
+            let Response::Charted { runs } = task.work(&|| true) else { panic!("it is refused") };
             seeds.extend(runs.iter().map(|run| run.seed));
             portions += 1;
         }

@@ -1,11 +1,11 @@
-//! Has a scenario run under many seeds for its charts, and opens the run that is the least usual.
+//! Starts and stops the runs behind the bands of charts, and opens the run that deviates most.
 
 use crate::charts::command::ChartsCommand;
 use crate::charts::{ChartRuns, RUNS, SLICE};
 use crate::command::Edit;
 use crate::effect::Effect;
 use crate::model::Model;
-use crate::workers::pool::{Job, WorkerNews, WorkerPool};
+use crate::workers::pool::{Job, WorkerEvent, WorkerPool};
 use crate::workers::update::drive;
 use kernel::ids::Seed;
 use scenario::Scenario;
@@ -14,16 +14,16 @@ use view::charts::bands::Bands;
 
 impl Model {
     /// Carries out a command about charts of many runs; true if the page has to be rendered.
-    pub fn chart_runs(&mut self, command: ChartsCommand) -> bool {
+    pub fn execute_charts(&mut self, command: ChartsCommand) -> bool {
         match command {
             ChartsCommand::Run => {
                 let runs = ChartRuns::new(self.panes.active().session.scenario());
                 self.search_panel().charts = Some(runs);
-                self.ask(Effect::StartWorkers(Job::Charts, (RUNS / SLICE) as usize));
+                self.emit(Effect::StartWorkers(Job::Charts, (RUNS / SLICE) as usize));
             }
             ChartsCommand::Stop => {
                 self.search_panel().charts = None;
-                self.ask(Effect::DismissWorkers(Job::Charts));
+                self.emit(Effect::DismissWorkers(Job::Charts));
             }
             ChartsCommand::OpenUnusual(chart) => {
                 let seed = self.bands().and_then(|it| it.charts.get(chart)?.furthest());
@@ -31,31 +31,31 @@ impl Model {
                     let shown = self.panes.active().session.scenario();
                     let mut scenario = Scenario::clone(shown);
                     scenario.setup.seed = Seed(seed);
-                    // They tell what happens in another run.
+                    // The notes describe the run under the original seed.
                     scenario.notes.clear();
                     scenario.branches.clear();
                     self.edit(Edit::Adopt("Unusual run".into(), Rc::new(scenario)));
                 }
             }
-            ChartsCommand::Workers(news) => return self.hear_of_charts(news),
+            ChartsCommand::Workers(event) => return self.on_chart_workers(event),
         }
         true
     }
 
-    fn hear_of_charts(&mut self, news: WorkerNews) -> bool {
+    fn on_chart_workers(&mut self, event: WorkerEvent) -> bool {
         let Some(runs) = &self.search.charts else { return false };
-        // Nobody waits for the charts of a scenario that has changed.
+        // The scenario has changed, so these runs are no longer needed.
         if !self.panes.iter().any(|pane| runs.are_of(pane.session.scenario())) {
-            return self.chart_runs(ChartsCommand::Stop);
+            return self.execute_charts(ChartsCommand::Stop);
         }
         let Some(runs) = &mut self.search_panel().charts else { return false };
-        if let WorkerNews::Started(numbers) = news {
-            runs.pool = Some(WorkerPool::starting(numbers));
+        if let WorkerEvent::Started(ids) = event {
+            runs.pool = Some(WorkerPool::starting(ids));
             return false;
         }
         let Some(mut pool) = runs.pool.take() else { return false };
         let before = runs.finished();
-        let mut effects = drive(&mut pool, Job::Charts, runs, news);
+        let mut effects = drive(&mut pool, Job::Charts, runs, event);
         let changed = runs.finished() != before || !runs.is_running();
         if runs.is_running() {
             runs.pool = Some(pool);

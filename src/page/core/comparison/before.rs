@@ -1,4 +1,4 @@
-//! Compares a run with the one that it was before the last edit, to show from when on they differ.
+//! Compares a run with the run before the last edit, to show where they diverge.
 //!
 //! The user can edit many times in a row, and goes on watching. So this waits until the edits pause, and then
 //! compares in small portions.
@@ -60,7 +60,7 @@ impl Before {
 
     /// Compares a further portion; true if this has found the first difference. Nothing is found if the runs
     /// differ from their start on, because there is nothing to go back to.
-    pub fn go_on(&mut self, session: &mut Session, now_ms: f64) -> Result<bool, String> {
+    pub fn resume(&mut self, session: &mut Session, now_ms: f64) -> Result<bool, String> {
         if !self.is_behind(session) || now_ms < self.edited_ms + PAUSE_MS {
             return Ok(false);
         }
@@ -73,14 +73,14 @@ impl Before {
         // A run that has reached its maximum number of records goes no further.
         self.until = if known > self.until { known } else { to };
         let [ours, theirs] = [session.sim().records(), sim.records()];
-        let next = |all: &Records, place| all.get(place).copied().filter(|it| it.at < known);
+        let next = |all: &Records, index| all.get(index).copied().filter(|it| it.at < known);
         let mut different = [next(ours, self.same), next(theirs, self.same)];
         while different[0].is_some() && different[0] == different[1] {
             self.same += 1;
             different = [next(ours, self.same), next(theirs, self.same)];
         }
         let at = different.into_iter().flatten().map(|record| record.at).min();
-        let last = self.same.checked_sub(1).and_then(|place| ours.get(place));
+        let last = self.same.checked_sub(1).and_then(|index| ours.get(index));
         if at.is_some() && last.is_none_or(|last| last.at == Time::ZERO) {
             self.until = Time::NEVER;
             return Ok(false);
@@ -115,10 +115,10 @@ until 20s
         let mut session = Session::open(scenario, Time(5_000_000)).expect("a run");
         let before = session.edit(edit).expect("it is valid").expect("it changes something");
         let mut before = Before::new(before.shown().clone(), &session, 0.0);
-        assert_eq!(before.go_on(&mut session, PAUSE_MS / 2.0), Ok(false));
+        assert_eq!(before.resume(&mut session, PAUSE_MS / 2.0), Ok(false));
         let mut portions = 0;
         while before.is_behind(&session) {
-            before.go_on(&mut session, PAUSE_MS).expect("both run");
+            before.resume(&mut session, PAUSE_MS).expect("both run");
             portions += 1;
         }
         (before.at, portions)

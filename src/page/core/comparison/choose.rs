@@ -1,13 +1,13 @@
 //! Creates the scenario for the second pane of a comparison.
 
-use crate::comparison::command::With;
+use crate::comparison::command::CompareWith;
 use crate::session::Session;
 use crate::startup::opening;
 use catalogue::loaded;
 use scenario::{BranchId, Scenario, link};
 
 /// The created scenario.
-pub struct Made {
+pub struct SecondScenario {
     /// The scenario with all its branches.
     pub scenario: Scenario,
     /// The branch to show.
@@ -17,27 +17,27 @@ pub struct Made {
 }
 
 /// Creates the scenario to compare with a session; the error says why that is impossible.
-pub fn make(session: &Session, with: &With) -> Result<Made, String> {
+pub fn make(session: &Session, with: &CompareWith) -> Result<SecondScenario, String> {
     let shown = Scenario::clone(session.scenario());
-    let made = |scenario| Ok(Made { scenario, branch: BranchId::Trunk, left_out: Vec::new() });
+    let second = |scenario| Ok(SecondScenario { scenario, branch: BranchId::Trunk, left_out: Vec::new() });
     match with {
-        With::Copy => made(titled(shown, session)),
-        With::Safeguard(id) => {
+        CompareWith::Copy => second(titled(shown, session)),
+        CompareWith::Safeguard(id) => {
             let mut other = titled(shown, session);
             let off = other.setup.without.contains(id);
             other.set_safeguard(id, off)?;
-            made(renamed(other, &format!("{} {id}", if off { "with" } else { "without" })))
+            second(renamed(other, &format!("{} {id}", if off { "with" } else { "without" })))
         }
-        With::Param(key, value) => {
+        CompareWith::Param(key, value) => {
             let mut other = titled(shown, session);
             other.set_param(key, value.trim())?;
-            made(renamed(other, &format!("with {key}={}", value.trim())))
+            second(renamed(other, &format!("with {key}={}", value.trim())))
         }
-        With::Branch(branch) => {
+        CompareWith::Branch(branch) => {
             let document = Scenario::clone(session.document());
-            Ok(Made { scenario: document, branch: *branch, left_out: Vec::new() })
+            Ok(SecondScenario { scenario: document, branch: *branch, left_out: Vec::new() })
         }
-        With::Pattern(id) => {
+        CompareWith::Pattern(id) => {
             let entry = loaded().iter().find(|entry| entry.info.id == *id);
             let entry = entry.ok_or("Choose a pattern first")?;
             // Uses the other pattern's own workload, so that the answers to its clients say
@@ -46,9 +46,9 @@ pub fn make(session: &Session, with: &With) -> Result<Made, String> {
             let trial = trial.unwrap_or_else(|| Scenario::new(entry));
             let (mut scenario, left_out) = shown.same_faults(trial)?;
             scenario.retitle(&format!("{} under the same faults", entry.info.name))?;
-            Ok(Made { scenario, branch: BranchId::Trunk, left_out })
+            Ok(SecondScenario { scenario, branch: BranchId::Trunk, left_out })
         }
-        With::Text(text) => pasted(text.trim()),
+        CompareWith::Text(text) => pasted(text.trim()),
     }
 }
 
@@ -69,16 +69,16 @@ fn renamed(mut scenario: Scenario, change: &str) -> Scenario {
 }
 
 /// Reads a link, or a scenario's text.
-fn pasted(text: &str) -> Result<Made, String> {
+fn pasted(text: &str) -> Result<SecondScenario, String> {
     if text.is_empty() {
         return Err("Paste a link or a scenario first".into());
     }
     if text.starts_with("faultline") && text.contains('\n') {
         let scenario = Scenario::parse(text, loaded()).map_err(|error| error.to_string())?;
-        return Ok(Made { scenario, branch: BranchId::Trunk, left_out: Vec::new() });
+        return Ok(SecondScenario { scenario, branch: BranchId::Trunk, left_out: Vec::new() });
     }
     let opened = crate::share::link::open(link::fragment(text).unwrap_or(text))?;
     let branch = opened.session.branch();
     let scenario = Scenario::clone(opened.session.document());
-    Ok(Made { scenario, branch, left_out: opened.warnings })
+    Ok(SecondScenario { scenario, branch, left_out: opened.warnings })
 }

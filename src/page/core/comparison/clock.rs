@@ -18,8 +18,8 @@ impl Model {
     pub fn step_both(&mut self) {
         let Some((here, there)) = self.panes.active_and_other() else { return };
         let (here, there) = (&mut here.session, &mut there.session);
-        here.stay();
-        there.stay();
+        here.cancel_seek();
+        there.cancel_seek();
         let next = [&mut *here, &mut *there].map(|it| it.sim().next_at().unwrap_or(Time::NEVER));
         match next {
             [a, b] if a <= b => {
@@ -76,7 +76,7 @@ impl Model {
             if let Err(sentence) = other.session.seek(now) {
                 self.stop_with(&sentence);
             }
-            self.level_if_longer();
+            self.align_ends_if_unequal();
         }
     }
 
@@ -86,11 +86,11 @@ impl Model {
         let before = Rc::clone(other.session.frame());
         self.follow_clock();
         let compared = self.find_divergence();
-        let late = self.lasting(FRAME_MS);
+        let late = self.deadline_after(FRAME_MS);
         let Some((active, other)) = self.panes.active_and_other() else { return false };
         let mut result = Ok(());
         while result.is_ok() && other.session.goal().is_some() && !late() {
-            result = other.session.go_on();
+            result = other.session.resume();
         }
         let glided = other.picture.tick(stamp_ms);
         let turned = other.timeline_state.part != active.timeline_state.part;
@@ -99,7 +99,7 @@ impl Model {
             other.follow();
         }
         let warning = other.session.goal().is_none().then(|| other.warning()).flatten();
-        let warned = warning.map(|warning| self.say(Notice::alert(warning))).is_some();
+        let warned = warning.map(|warning| self.notify(Notice::alert(warning))).is_some();
         compared || glided || turned || warned
     }
 
@@ -118,16 +118,16 @@ impl Model {
         self.panes.other().is_some_and(|other| other.session.goal().is_some())
     }
 
-    fn level_if_longer(&mut self) {
+    fn align_ends_if_unequal(&mut self) {
         let ends = self.panes.both().map(|both| both.map(|pane| pane.session.scenario().until));
         if ends.is_some_and(|[left, right]| left != right) {
-            self.level();
+            self.align_ends();
         }
     }
 
     fn follow_both(&mut self) {
         self.panes.iter_mut().for_each(Pane::follow);
-        self.level_if_longer();
+        self.align_ends_if_unequal();
     }
 }
 

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 /// What to compare the shown scenario with.
 #[derive(Clone, Debug, PartialEq)]
-pub enum With {
+pub enum CompareWith {
     /// A copy of it.
     Copy,
     /// A copy with one safeguard switched.
@@ -27,7 +27,7 @@ pub enum ComparisonCommand {
     /// Opens or closes the dialog that chooses the second scenario.
     Choose(bool),
     /// Opens a second pane.
-    Open(With),
+    Open(CompareWith),
     /// Opens a story, and next to it the same story with all safeguards on.
     Contrast(Rc<Scenario>),
     /// Applies faults to both panes, or only to the active one.

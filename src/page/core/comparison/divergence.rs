@@ -16,12 +16,12 @@ pub struct Divergence {
     /// The time up to which they were compared.
     pub until: Time,
     /// The result.
-    pub found: Found,
+    pub found: DivergenceKind,
 }
 
 /// The first difference between two runs.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Found {
+pub enum DivergenceKind {
     /// Both run the same pattern.
     Alike(Rc<Comparison>),
     /// They run different patterns; `None` if users see no difference.
@@ -34,17 +34,17 @@ impl Divergence {
     /// The time of the first difference.
     pub fn at(&self) -> Option<Time> {
         match &self.found {
-            Found::Alike(comparison) => comparison.first.as_ref().map(|first| first.at),
-            Found::Apart(apart) => apart.as_ref().map(VisibleDifference::at),
-            Found::Failed(_) => None,
+            DivergenceKind::Alike(comparison) => comparison.first.as_ref().map(|first| first.at),
+            DivergenceKind::Apart(apart) => apart.as_ref().map(VisibleDifference::at),
+            DivergenceKind::Failed(_) => None,
         }
     }
 
     /// What differs. Runs of two patterns are only compared by their outcomes.
     pub fn kind(&self) -> &'static str {
         match self.found {
-            Found::Apart(_) => "First different outcome",
-            Found::Alike(_) | Found::Failed(_) => "First difference",
+            DivergenceKind::Apart(_) => "First different outcome",
+            DivergenceKind::Alike(_) | DivergenceKind::Failed(_) => "First difference",
         }
     }
 
@@ -52,24 +52,24 @@ impl Divergence {
     pub fn sentence(&self) -> String {
         let until = text::clock(self.until);
         match &self.found {
-            Found::Failed(sentence) => sentence.clone(),
-            Found::Alike(comparison) => match &comparison.first {
+            DivergenceKind::Failed(sentence) => sentence.clone(),
+            DivergenceKind::Alike(comparison) => match &comparison.first {
                 None => format!("Both runs are the same up to {until}"),
                 Some(first) => {
                     let [left, right] = first.lines.each_ref().map(|line| describe(line.as_ref()));
                     format!("left: {left}; right: {right}")
                 }
             },
-            Found::Apart(None) => {
+            DivergenceKind::Apart(None) => {
                 format!(
                     "Both runs have the same violations and the same answers to clients up to {until}"
                 )
             }
-            Found::Apart(Some(VisibleDifference::Violated { side, name, limit, .. })) => {
+            DivergenceKind::Apart(Some(VisibleDifference::Violated { side, name, limit, .. })) => {
                 let what = if *limit { "known limitation reached" } else { "broken" };
                 format!("{what} on the {}: {name}", word(*side))
             }
-            Found::Apart(Some(VisibleDifference::Answered {
+            DivergenceKind::Apart(Some(VisibleDifference::Answered {
                 client,
                 number,
                 sides: [left, right],

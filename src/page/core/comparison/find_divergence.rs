@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use crate::comparison::before::Before;
-use crate::comparison::divergence::{Divergence, Found};
+use crate::comparison::divergence::{Divergence, DivergenceKind};
 use crate::model::Model;
 use compare::{compare, visible_difference};
 use kernel::time::{Span, Time};
@@ -34,7 +34,7 @@ impl Model {
         } else if before.is_outdated(&self.panes.active().session) {
             self.drop_before();
         } else if before.at.is_none() {
-            // The mark of the edit before.
+            // Removes the mark that the previous edit left.
             self.panes.active_mut().mark_divergence(None);
         }
     }
@@ -46,16 +46,16 @@ impl Model {
     }
 
     /// Whether the run before the last edit has to be compared.
-    pub fn looks_back(&self) -> bool {
+    pub fn is_comparing_with_before(&self) -> bool {
         let session = &self.panes.active().session;
         self.comparison.before.as_ref().is_some_and(|it| it.is_behind(session))
     }
 
     /// Compares a portion of it; true if the first difference was found.
-    pub fn look_back(&mut self) -> bool {
+    pub fn compare_with_before(&mut self) -> bool {
         let Some(before) = &mut self.comparison.before else { return false };
         let pane = self.panes.active_mut();
-        match before.go_on(&mut pane.session, (self.browser.clock)()) {
+        match before.resume(&mut pane.session, (self.browser.clock)()) {
             Ok(true) => pane.mark_divergence(before.at),
             Ok(false) => return false,
             // The run before the edit was stopped, so there is nothing to compare.
@@ -88,13 +88,13 @@ impl Model {
         let [mut left, mut right] = both.each_mut().map(|pane| pane.session.sim().fork());
         let one_pattern = std::ptr::eq(left.info(), right.info());
         let found = if one_pattern {
-            compare(&mut *left, &mut *right, until).map(|it| Found::Alike(Rc::new(it)))
+            compare(&mut *left, &mut *right, until).map(|it| DivergenceKind::Alike(Rc::new(it)))
         } else {
             let query = left.seek(until).and_then(|()| right.seek(until));
-            query.map(|()| Found::Apart(visible_difference(&*left, &*right)))
+            query.map(|()| DivergenceKind::Apart(visible_difference(&*left, &*right)))
         };
         let editions = both.each_ref().map(|pane| pane.session.edition());
-        let divergence = Divergence { editions, until, found: found.unwrap_or_else(Found::Failed) };
+        let divergence = Divergence { editions, until, found: found.unwrap_or_else(DivergenceKind::Failed) };
         let at = divergence.at();
         both.into_iter().for_each(|pane| pane.mark_divergence(at));
         self.comparison.pair.iter_mut().for_each(|pair| pair.divergence = Some(divergence.clone()));

@@ -1,7 +1,7 @@
 //! Comparisons in links. The left scenario is the link's own; the right one is encoded like a link
 //! inside it.
 
-use crate::comparison::Placed;
+use crate::comparison::SecondPane;
 use crate::session::Session;
 use crate::share::stamp::{self, Expected};
 use compare::Side;
@@ -16,14 +16,14 @@ pub fn open(
     fragment: &str,
     stamp: Option<Stamp>,
     left: &Session,
-) -> Result<Option<(Placed, Option<String>)>, String> {
+) -> Result<Option<(SecondPane, Option<String>)>, String> {
     let Some(with) = ComparedScenario::read(fragment).map_err(|error| error.to_string())? else {
         return Ok(None);
     };
     let mut session = open_branch(&with.text, with.branch.as_deref(), left)?;
     let stamp = stamp.zip(with.digest).map(|(stamp, digest)| Stamp { digest, ..stamp });
     let (warning, stamp) = stamp::compare(stamp.map(Expected::Link), &mut session);
-    Ok(Some((Placed { session, here: Side::A, both: true, stamp }, warning)))
+    Ok(Some((SecondPane { session, here: Side::A, both: true, stamp }, warning)))
 }
 
 /// Opens a branch of the right scenario at the time of the left one.

@@ -41,7 +41,7 @@ pub struct Pair {
     /// Whether faults are applied to both.
     pub both: bool,
     /// Whether the user has created the comparison, so that it is saved even without a change.
-    pub made: bool,
+    pub user_created: bool,
     /// The first difference between the runs.
     pub divergence: Option<Divergence>,
     /// The statistics of each run, with the edition that they were computed for.
@@ -59,7 +59,7 @@ pub struct ClosedPane {
 }
 
 /// The second pane of an opened comparison.
-pub struct Placed {
+pub struct SecondPane {
     /// The scenario, at the time of the first pane.
     pub session: Session,
     /// The side of the active pane.

@@ -10,7 +10,7 @@ use std::rc::Rc;
 
 /// What the panel shows.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Shown {
+pub struct ComparisonTable {
     /// The names of the two panes.
     pub names: [String; 2],
     /// The settings in which they differ.

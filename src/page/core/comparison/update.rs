@@ -4,8 +4,8 @@ use crate::share::stamp::Expected;
 use std::rc::Rc;
 
 use crate::command::{Command, Selection};
-use crate::comparison::command::{ComparisonCommand, With};
-use crate::comparison::{ClosedPane, Pair, Placed, choose, names, table};
+use crate::comparison::command::{ComparisonCommand, CompareWith};
+use crate::comparison::{ClosedPane, Pair, SecondPane, choose, names, table};
 use crate::effect::Effect;
 use crate::model::Model;
 use crate::notices::Notice;
@@ -18,7 +18,7 @@ use scenario::Scenario;
 
 impl Model {
     /// Carries out a command for comparisons; true if the page has to be rendered.
-    pub fn compare(&mut self, command: ComparisonCommand) -> bool {
+    pub fn execute_comparison(&mut self, command: ComparisonCommand) -> bool {
         match command {
             ComparisonCommand::Choose(open) => self.comparison.chooser = open.then_some(None),
             ComparisonCommand::Open(with) => self.open_beside(&with),
@@ -42,14 +42,14 @@ impl Model {
 
     /// Carries out a command in the pane on this side, and makes that pane active. Moving the
     /// cursor and hovering do not change the active pane.
-    pub fn on(&mut self, side: Side, command: Command) -> bool {
+    pub fn execute_on(&mut self, side: Side, command: Command) -> bool {
         if side != self.panes.side() {
             match command {
                 Command::Hover(id) => {
                     self.panes.on_mut(side).into_iter().for_each(|pane| pane.hover(id));
                     return false;
                 }
-                Command::Timeline(command) if command.only_passes() => {
+                Command::Timeline(command) if command.is_hover() => {
                     return self.pass_over_timeline(command);
                 }
                 Command::Pointer(
@@ -61,18 +61,18 @@ impl Model {
                 | Command::Step
                 | Command::StepBack => {}
                 Command::Pointer(_) => {
-                    self.turn();
+                    self.switch_pane();
                     self.execute(command);
                     return true;
                 }
-                _ => self.turn(),
+                _ => self.switch_pane(),
             }
         }
         self.execute(command)
     }
 
     /// Makes the other pane active.
-    pub fn turn(&mut self) {
+    pub fn switch_pane(&mut self) {
         self.panes.turn();
         let Some((active, other)) = self.panes.active_and_other() else { return };
         if other.timeline_state.diagram {
@@ -89,21 +89,21 @@ impl Model {
     }
 
     /// Opens a second pane on the right.
-    fn open_beside(&mut self, with: &With) {
+    fn open_beside(&mut self, with: &CompareWith) {
         let session = &self.panes.active().session;
-        let made = choose::make(session, with);
-        let opened = made.and_then(|made| {
-            let opened = Session::open_branch(made.scenario, made.branch, session.now())?;
-            Ok((opened, made.left_out))
+        let second = choose::make(session, with);
+        let opened = second.and_then(|second| {
+            let opened = Session::open_branch(second.scenario, second.branch, session.now())?;
+            Ok((opened, second.left_out))
         });
         match opened {
             Ok((session, left_out)) => {
                 self.comparison.chooser = None;
                 self.set_playing(false);
-                self.put_beside(session, *with != With::Copy, None);
-                self.made();
+                self.put_beside(session, *with != CompareWith::Copy, None);
+                self.mark_user_created();
                 if !left_out.is_empty() {
-                    self.say(Notice::news(&left_out.join("; "), None));
+                    self.notify(Notice::info(&left_out.join("; "), None));
                 }
             }
             Err(sentence) => self.comparison.chooser = Some(Some(Notice::alert(sentence).text)),
@@ -121,24 +121,24 @@ impl Model {
         match Session::open(whole, self.panes.active().session.now()) {
             Ok(session) => {
                 self.put_beside(session, true, None);
-                self.made();
+                self.mark_user_created();
             }
-            Err(sentence) => self.say(Notice::alert(sentence)),
+            Err(sentence) => self.notify(Notice::alert(sentence)),
         }
         self.set_playing(playing);
     }
 
     /// Marks the comparison as created by the user, so that it is saved.
-    fn made(&mut self) {
-        self.comparison.pair.iter_mut().for_each(|pair| pair.made = true);
+    fn mark_user_created(&mut self) {
+        self.comparison.pair.iter_mut().for_each(|pair| pair.user_created = true);
         self.changed();
     }
 
     /// Adds the second pane of an opened comparison.
-    pub fn place(&mut self, placed: Placed) {
+    pub fn add_second_pane(&mut self, placed: SecondPane) {
         self.put_beside(placed.session, placed.both, placed.stamp);
         if placed.here == Side::B {
-            self.turn();
+            self.switch_pane();
         }
     }
 
@@ -152,12 +152,12 @@ impl Model {
         let pane = self.panes.active();
         let timeline_state = pane.timeline_state.again();
         let cut_tool = pane.picture.cut_tool;
-        let reduced = self.browser.reduced;
+        let reduced_motion = self.browser.reduced_motion;
         let mut other = Pane::new(
             session,
             Selection::Nothing,
             stamp,
-            reduced,
+            reduced_motion,
             self.browser.stage,
             timeline_state,
         );
@@ -165,29 +165,29 @@ impl Model {
         other.picture.cut_tool = cut_tool;
         self.panes.open_beside(other, Side::A);
         self.comparison.pair =
-            Some(Pair { both, made: false, divergence: None, statistics: Default::default() });
+            Some(Pair { both, user_created: false, divergence: None, statistics: Default::default() });
         self.tab = Tab::Compare;
-        self.level();
-        self.ask(Effect::Frame);
+        self.align_ends();
+        self.emit(Effect::Frame);
     }
 
     /// Keeps one pane and closes the other, which can be reopened.
     fn keep_only(&mut self, side: Side) {
         if side != self.panes.side() {
-            self.turn();
+            self.switch_pane();
         }
         self.discard_closed();
-        self.comparison.closed = self.stand_alone().map(Box::new);
+        self.comparison.closed = self.close_other_pane().map(Box::new);
         if self.comparison.closed.is_none() {
             return;
         }
         self.changed();
-        self.notices.retain(|it| it.remedy.as_ref().is_none_or(|(_, it)| *it != back()));
-        self.say(Notice::news("The other scenario was closed", Some(("Back to both", back()))));
+        self.notices.retain(|it| it.action.as_ref().is_none_or(|(_, it)| *it != back()));
+        self.notify(Notice::info("The other scenario was closed", Some(("Back to both", back()))));
     }
 
     /// Keeps the active pane only, and returns the closed one.
-    pub fn stand_alone(&mut self) -> Option<ClosedPane> {
+    pub fn close_other_pane(&mut self) -> Option<ClosedPane> {
         self.close_menu();
         let side = self.panes.side();
         let mut pair = self.comparison.pair.take()?;
@@ -209,20 +209,20 @@ impl Model {
 
     /// Reopens the closed pane on its side.
     fn return_to_both(&mut self) {
-        self.notices.retain(|it| it.remedy.as_ref().is_none_or(|(_, it)| *it != back()));
+        self.notices.retain(|it| it.action.as_ref().is_none_or(|(_, it)| *it != back()));
         let Some(closed) = self.comparison.closed.take() else { return };
         self.panes.open_beside(closed.pane, closed.side);
         self.comparison.pair = Some(closed.pair);
         self.tab = Tab::Compare;
         self.follow_clock();
-        self.level();
+        self.align_ends();
         self.save_work();
-        self.ask(Effect::Frame);
+        self.emit(Effect::Frame);
     }
 
     /// Extends the shorter run to the end of the longer one, so that both timelines have the same
     /// scale.
-    pub fn level(&mut self) {
+    pub fn align_ends(&mut self) {
         let Some([left, right]) = self.panes.both_mut() else { return };
         let ends = [&left, &right].map(|pane| pane.session.scenario().until);
         left.session.last_until(ends[1]);
@@ -232,7 +232,7 @@ impl Model {
     }
 
     /// The content of the tab Compare, the left pane first.
-    pub fn comparison_shown(&mut self) -> Option<Rc<table::Shown>> {
+    pub fn comparison_shown(&mut self) -> Option<Rc<table::ComparisonTable>> {
         let here = self.panes.side();
         let now = self.panes.active().session.now();
         let settings = names::settings(self.panes.both()?);
@@ -244,7 +244,7 @@ impl Model {
         let names = [&left, &right].map(|pane| names::name(&pane.session));
         let figures = table::counted([(left, &one.1), (right, &two.1)]);
         let divergence = pair.divergence.clone();
-        Some(Rc::new(table::Shown { names, settings, figures, divergence, now, here }))
+        Some(Rc::new(table::ComparisonTable { names, settings, figures, divergence, now, here }))
     }
 }
 

@@ -25,11 +25,11 @@ impl<'a> Slider<'a> {
     /// A slider from `low` to `high`; `None` if the value is more than one number. If it is empty, the setting
     /// is off, which is possible if `off`.
     pub fn new(value: &'a str, (low, high): (&'a str, &'a str), off: bool) -> Option<Slider<'a>> {
-        let [low, high] = [parts(low)?, parts(high)?];
+        let [low, high] = [split_number(low)?, split_number(high)?];
         let (before, number, unit, after) = match value {
             "" => ("", None, low.2, ""),
             _ => {
-                let (before, number, unit, after) = parts(value)?;
+                let (before, number, unit, after) = split_number(value)?;
                 (before, Some(number), unit, after)
             }
         };
@@ -68,7 +68,7 @@ fn is_time(unit: &str) -> bool {
 
 /// The text before a number, the number, its unit, and the text after it; `None` unless there is just one
 /// number.
-fn parts(value: &str) -> Option<(&str, u64, &str, &str)> {
+fn split_number(value: &str) -> Option<(&str, u64, &str, &str)> {
     let start = value.find(|c: char| c.is_ascii_digit())?;
     let (before, rest) = value.split_at(start);
     let end = rest.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(rest.len());

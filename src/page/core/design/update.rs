@@ -14,7 +14,7 @@ use scenario::Scenario;
 use std::rc::Rc;
 use view::layout::DragTarget;
 
-/// What is said when a block is dropped where no other is.
+/// The notice for a block that is dropped on empty space.
 const PLACED: &str = "Blocks are placed by their calls. Drop one on another, and it calls that. \
                       While another tab is open, dragging a block away partitions the network";
 
@@ -49,7 +49,7 @@ impl Model {
             if let Some(added) = added.filter(|_| self.menu.open.is_some()) {
                 // Its menu can add the next one.
                 self.close_menu();
-                self.ask(Effect::FocusNode(added));
+                self.emit(Effect::FocusNode(added));
             }
         }
     }
@@ -61,7 +61,7 @@ impl Model {
         let (id, blank) = (pattern.info.id, editor.blank);
         let text =
             format!("faultline 1\ntitle My design\npattern {id}\n{blank}seed 1\nuntil 60s\n");
-        // A test reads this text.
+        // A test checks that this text parses.
         if let Ok(scenario) = Scenario::parse(&text, catalogue::loaded()) {
             self.open_story(Rc::new(scenario));
         }
@@ -86,8 +86,8 @@ impl Model {
                 if let Some([Some(from), Some(to)]) = ends {
                     self.change_design(Change::Connect(from, to));
                 } else {
-                    // Somebody who draws does not expect a partition.
-                    self.say(Notice::news(PLACED, None));
+                    // While a design is edited, a drag must not partition the network.
+                    self.notify(Notice::info(PLACED, None));
                 }
                 true
             }

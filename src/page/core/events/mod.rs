@@ -34,8 +34,8 @@ pub const SCROLLER: &str = "events-scroll";
 /// the user scrolls.
 const SPARE: usize = 8;
 
-/// While the run plays so fast that each update would replace all rows, so many updates are left out
-/// after each one. So there is time to read.
+/// While the run plays so fast that each update would replace all rows, this many updates are
+/// skipped after each one, so that the rows stay readable.
 const KEPT: u8 = 3;
 
 /// The number of records that are filtered in one portion.
@@ -46,7 +46,7 @@ pub const FRAME_MS: f64 = 5.0;
 
 /// The table's state.
 #[derive(Default)]
-pub struct Table {
+pub struct EventTable {
     /// The rows that match the filter.
     pub rows: EventRows,
     /// The texts of records.
@@ -68,7 +68,7 @@ pub struct Table {
     /// The last scroll offset, set by the user or by the page.
     pub scrolled: f64,
     /// Whether the user has scrolled away from the cursor.
-    pub strayed: bool,
+    pub scrolled_away: bool,
     /// The row that gets the focus when the table does.
     pub active: Option<u32>,
     /// Whether that row has to be focused after rendering.
@@ -117,7 +117,7 @@ pub struct Listing {
     /// and the searched share of the run in percent.
     pub found: Option<(usize, Option<usize>, u32)>,
     /// Whether the table does not scroll along with the cursor.
-    pub strayed: bool,
+    pub scrolled_away: bool,
     /// The last event before the cursor.
     pub last: Option<Line>,
 }
@@ -141,7 +141,7 @@ pub struct Row {
     pub ahead: bool,
 }
 
-impl Table {
+impl EventTable {
     /// Updates rows and texts to the run, in portions, and returns the visible rows. `visible` says
     /// whether the table is on the page. `before` is what it shows now.
     pub fn list(
@@ -174,7 +174,7 @@ impl Table {
         let ids = &ids[..ids.len().min(ROWS_MAX)];
         let passed = ids.partition_point(|id| *id < position);
         let fit = self.fit.max(3);
-        let follows = std::mem::take(&mut self.playing) && !self.strayed;
+        let follows = std::mem::take(&mut self.playing) && !self.scrolled_away;
         let too_fast = self.kept < KEPT && passed > self.passed + fit;
         if follows && visible == self.visible && (too_fast || self.off_screen) {
             self.kept += u8::from(too_fast);
@@ -182,7 +182,7 @@ impl Table {
         }
         (self.passed, self.kept) = (passed, 0);
         let lost = !(self.top + 1..=self.top + fit * 5 / 6).contains(&passed);
-        if !self.strayed && (lost || std::mem::take(&mut self.resized)) {
+        if !self.scrolled_away && (lost || std::mem::take(&mut self.resized)) {
             // Half a page at a time: each jump interrupts reading, and costs a layout of the page.
             self.top = passed.saturating_sub(fit / 3);
         }
@@ -235,10 +235,10 @@ impl Table {
             query: self.query.clone(),
             only: self.only,
             found: self.search.as_ref().map(|search| {
-                let place = active.and_then(|it| found.binary_search(&it).ok());
-                (found.len(), place, share(search.checked()))
+                let index = active.and_then(|it| found.binary_search(&it).ok());
+                (found.len(), index, share(search.checked()))
             }),
-            strayed: self.strayed,
+            scrolled_away: self.scrolled_away,
             last: last.and_then(|it| self.words.of(it)).map(|it| events::labelled(it, labels)),
         }
     }
@@ -267,7 +267,7 @@ impl Table {
     /// The scroll offset to set, if any. Where the user has scrolled to is only set again if the table may be a
     /// new element.
     pub fn wanted_scroll(&self) -> Option<i32> {
-        match self.strayed {
+        match self.scrolled_away {
             true => self.settled.is_none().then_some(self.scrolled as i32),
             false => Some((self.top as f64 * ROW) as i32),
         }
@@ -301,7 +301,7 @@ impl Table {
             return false;
         }
         self.was_scrolled_to(top as i32);
-        self.strayed = true;
+        self.scrolled_away = true;
         let before = std::mem::replace(&mut self.top, (top / ROW) as usize);
         before != self.top
     }

@@ -12,17 +12,17 @@ use view::events;
 
 impl Model {
     /// Carries out a command for the table of events; true if the page has to be rendered.
-    pub fn execute_events(&mut self, act: EventsCommand) -> bool {
+    pub fn execute_events(&mut self, command: EventsCommand) -> bool {
         let table = &mut self.panels.table;
-        match act {
+        match command {
             EventsCommand::Filter(filter) => {
                 table.of_selected = false;
                 table.begin(filter);
-                table.strayed = false;
+                table.scrolled_away = false;
             }
             EventsCommand::OfSelected => {
                 table.of_selected = true;
-                table.strayed = false;
+                table.scrolled_away = false;
             }
             EventsCommand::Seek(query) => {
                 table.query = query;
@@ -30,7 +30,7 @@ impl Model {
             }
             EventsCommand::Only(only) => {
                 table.only = only;
-                table.strayed = false;
+                table.scrolled_away = false;
             }
             EventsCommand::Next(forward) => {
                 let from = table.active.unwrap_or(self.panes.active_mut().session.sim().position());
@@ -44,7 +44,7 @@ impl Model {
                     self.panels.layout.folded.retain(|it| *it != Panel::Events);
                     self.tab = Tab::Events;
                 }
-                self.ask(Effect::Focus(SEARCH.into()));
+                self.emit(Effect::Focus(SEARCH.into()));
             }
             EventsCommand::Scrolled(top, height) => return table.scrolled(top, height),
             EventsCommand::InSight(in_sight) => {
@@ -55,7 +55,7 @@ impl Model {
             EventsCommand::Point(record) => return self.point_at_event(record),
             EventsCommand::Show(record) => return self.show_event(record),
             EventsCommand::Follow => {
-                table.strayed = false;
+                table.scrolled_away = false;
                 table.active = None;
             }
         }
@@ -91,7 +91,7 @@ impl Model {
         self.execute(Command::Show(record));
         let table = &mut self.panels.table;
         table.active = Some(record.0);
-        table.strayed = false;
+        table.scrolled_away = false;
         true
     }
 
@@ -108,12 +108,12 @@ impl Model {
         table.active = Some(id);
         table.focus = true;
         // The row is visible, so the table does not have to scroll.
-        table.strayed = true;
+        table.scrolled_away = true;
         let fit = table.fit.max(1);
         table.top = table.top.clamp((at + 1).saturating_sub(fit), at);
         let to = table.top as f64 * ROW;
         table.was_scrolled_to(to as i32);
-        self.ask(Effect::ScrollEvents(to));
+        self.emit(Effect::ScrollEvents(to));
         self.point_at_event(Some(RecordId(id)));
     }
 

@@ -32,8 +32,8 @@ impl Answer {
     /// The number of the story among those of its pattern; the first one until the pattern is loaded.
     pub fn number(&self) -> usize {
         let card = CARDS.iter().find(|card| card.id == self.pattern);
-        let place = |card| titles(card).iter().position(|title| *title == self.story);
-        card.and_then(place).unwrap_or(0)
+        let index = |card| titles(card).iter().position(|title| *title == self.story);
+        card.and_then(index).unwrap_or(0)
     }
 }
 

@@ -10,11 +10,11 @@ use scenario::stories;
 
 /// A pattern that was found.
 #[derive(Debug, PartialEq, Eq)]
-pub struct Found {
+pub struct SearchHit {
     /// Its index in the list.
-    pub place: usize,
+    pub index: usize,
     /// The sentence with the match, if the card does not show it anyway.
-    pub why: Option<String>,
+    pub snippet: Option<String>,
     /// The number of the story that the card opens: the one with the match, or the first.
     pub story: usize,
 }
@@ -26,12 +26,12 @@ pub fn titles(card: &Card) -> Vec<&'static str> {
 }
 
 /// The patterns that contain all words, in the order of the list. Without words, all patterns.
-pub fn find(patterns: &'static [Card], words: &str) -> Vec<Found> {
+pub fn find(patterns: &'static [Card], words: &str) -> Vec<SearchHit> {
     let words = words.to_ascii_lowercase();
     let words: Vec<&str> = words.split_whitespace().collect();
-    let looked = patterns.iter().enumerate().filter_map(|(place, card)| {
-        let why = look(card, &words)?;
-        Some(Found { place, why, story: story(card, &words) })
+    let looked = patterns.iter().enumerate().filter_map(|(index, card)| {
+        let snippet = look(card, &words)?;
+        Some(SearchHit { index, snippet, story: story(card, &words) })
     });
     looked.collect()
 }
@@ -78,7 +78,7 @@ mod tests {
     use catalogue::CARDS;
 
     fn found(words: &str) -> Vec<(&'static str, Option<String>)> {
-        find(CARDS, words).into_iter().map(|it| (CARDS[it.place].id, it.why)).collect()
+        find(CARDS, words).into_iter().map(|it| (CARDS[it.index].id, it.snippet)).collect()
     }
 
     #[test]
@@ -95,9 +95,9 @@ mod tests {
     #[test]
     fn a_property_or_a_safeguard_is_given_as_the_reason() {
         let property = Some("Election Safety: at most one leader per term".to_string());
-        assert!(found("per term").iter().any(|(id, why)| *id == "raft" && *why == property));
-        let (_, why) = found("forgets vote").into_iter().find(|it| it.0 == "raft").expect("Raft");
-        assert!(why.expect("a reason").contains("its term and its vote"));
+        assert!(found("per term").iter().any(|(id, snippet)| *id == "raft" && *snippet == property));
+        let (_, snippet) = found("forgets vote").into_iter().find(|it| it.0 == "raft").expect("Raft");
+        assert!(snippet.expect("a reason").contains("its term and its vote"));
     }
 
     #[test]
@@ -116,9 +116,9 @@ mod tests {
 
     #[test]
     fn a_card_opens_the_story_with_the_match() {
-        let place = CARDS.iter().position(|card| card.id == "outbox").expect("a card");
-        for (number, title) in titles(&CARDS[place]).into_iter().enumerate() {
-            let found = find(CARDS, title).into_iter().find(|it| it.place == place);
+        let index = CARDS.iter().position(|card| card.id == "outbox").expect("a card");
+        for (number, title) in titles(&CARDS[index]).into_iter().enumerate() {
+            let found = find(CARDS, title).into_iter().find(|it| it.index == index);
             assert_eq!(found.map(|it| it.story), Some(number), "{title}");
         }
     }

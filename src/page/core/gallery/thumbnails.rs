@@ -18,7 +18,7 @@ pub const MOST: usize = 200;
 pub struct Thumbnails {
     /// The addresses of the pictures, by the key of the scenario; empty if there is nothing to
     /// draw.
-    made: Vec<(String, AttrValue)>,
+    finished: Vec<(String, AttrValue)>,
     /// The picture in progress, and whether its moment has been reached. Then it is drawn in the
     /// next frame.
     making: Option<(String, Thumbnail, bool)>,
@@ -50,7 +50,7 @@ impl Thumbnails {
 
     /// Forgets the pictures that could not be made, so that they are tried again.
     pub fn retry(&mut self) {
-        self.made.retain(|(_, address)| !address.is_empty());
+        self.finished.retain(|(_, address)| !address.is_empty());
     }
 
     /// Begins the picture for a key. Without a scenario, the picture is empty.
@@ -62,7 +62,7 @@ impl Thumbnails {
     }
 
     /// Continues the picture in progress; true if it is finished.
-    pub fn go_on(&mut self) -> bool {
+    pub fn resume(&mut self) -> bool {
         let Some((what, mut drawing, reached)) = self.making.take() else { return false };
         if reached {
             let svg = drawing.draw(if self.dark { &DARK } else { &LIGHT });
@@ -78,13 +78,13 @@ impl Thumbnails {
     }
 
     fn find(&self, what: &str) -> Option<&AttrValue> {
-        self.made.iter().find(|it| it.0 == what).map(|it| &it.1)
+        self.finished.iter().find(|it| it.0 == what).map(|it| &it.1)
     }
 
     fn put(&mut self, what: String, address: AttrValue) {
-        if self.made.len() == MOST {
-            self.made.remove(0);
+        if self.finished.len() == MOST {
+            self.finished.remove(0);
         }
-        self.made.push((what, address));
+        self.finished.push((what, address));
     }
 }

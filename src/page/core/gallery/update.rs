@@ -18,7 +18,7 @@ impl Model {
             let resume = self.playback.playing;
             self.set_playing(false);
             if catalogue::CARDS.iter().any(|card| card.entry().is_none()) {
-                self.ask(Effect::LoadPatterns);
+                self.emit(Effect::LoadPatterns);
             }
             self.thumbnails.retry();
             self.gallery.get_or_insert(Gallery { query: String::new(), resume, table: None });
@@ -36,10 +36,10 @@ impl Model {
     }
 
     /// Opens a story of a pattern.
-    pub fn begin(&mut self, id: &str, number: usize) {
+    pub fn open_pattern(&mut self, id: &str, index: usize) {
         self.gallery = None;
         let entry = catalogue::loaded().iter().copied().find(|entry| entry.info.id == id);
-        if let Some(story) = entry.and_then(|entry| opening::nth(entry, number)) {
+        if let Some(story) = entry.and_then(|entry| opening::nth(entry, index)) {
             self.open_story(Rc::new(story));
             if entry.is_some_and(|entry| entry.editor.is_some()) {
                 self.tab = Tab::Design;
@@ -54,7 +54,7 @@ impl Model {
         }
         let entry = catalogue::loaded().iter().copied().find(|entry| entry.info.id == id);
         self.thumbnails.begin(id, entry.and_then(|entry| opening::nth(entry, 0)).as_ref());
-        self.ask(Effect::Frame);
+        self.emit(Effect::Frame);
     }
 
     /// Continues the pictures in an open list; true if one is finished.
@@ -69,15 +69,15 @@ impl Model {
         // If its run crashes, the list must still open the next time.
         scenario.into_iter().for_each(|it| journal::record(it, BranchId::Trunk, Time::ZERO));
         if self.thumbnails.is_busy() {
-            let done = self.thumbnails.go_on();
-            self.ask(Effect::Frame);
+            let done = self.thumbnails.resume();
+            self.emit(Effect::Frame);
             return done;
         }
         if let Some(item) = next {
             self.thumbnails.begin(&item.entry.value, scenario);
-            self.ask(Effect::Frame);
+            self.emit(Effect::Frame);
         } else if self.gallery.is_some() {
-            self.ask(Effect::PictureNextCard);
+            self.emit(Effect::PictureNextCard);
         }
         false
     }

@@ -4,7 +4,7 @@ use view::geometry::Rect;
 
 /// A direction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Way {
+pub enum ArrowDirection {
     /// To the previous card.
     Back,
     /// To the next card.
@@ -16,15 +16,15 @@ pub enum Way {
 }
 
 /// The next card in a direction; the first one if no card has the focus. `None` at the edge.
-pub fn walk(cards: &[Rect], from: Option<usize>, way: Way) -> Option<usize> {
+pub fn walk(cards: &[Rect], from: Option<usize>, way: ArrowDirection) -> Option<usize> {
     let Some(from) = from else {
-        return (way != Way::Up && !cards.is_empty()).then_some(0);
+        return (way != ArrowDirection::Up && !cards.is_empty()).then_some(0);
     };
     match way {
-        Way::Back => from.checked_sub(1),
-        Way::On => (from + 1 < cards.len()).then_some(from + 1),
-        Way::Up => nearest(cards, from, -1.0),
-        Way::Down => nearest(cards, from, 1.0),
+        ArrowDirection::Back => from.checked_sub(1),
+        ArrowDirection::On => (from + 1 < cards.len()).then_some(from + 1),
+        ArrowDirection::Up => nearest(cards, from, -1.0),
+        ArrowDirection::Down => nearest(cards, from, 1.0),
     }
 }
 
@@ -59,25 +59,25 @@ mod tests {
 
     #[test]
     fn sideways_goes_through_all_cards_in_order() {
-        assert_eq!(walk(&cards(), Some(2), Way::On), Some(3));
-        assert_eq!(walk(&cards(), Some(3), Way::Back), Some(2));
-        assert_eq!(walk(&cards(), Some(4), Way::On), None);
-        assert_eq!(walk(&cards(), Some(0), Way::Back), None);
+        assert_eq!(walk(&cards(), Some(2), ArrowDirection::On), Some(3));
+        assert_eq!(walk(&cards(), Some(3), ArrowDirection::Back), Some(2));
+        assert_eq!(walk(&cards(), Some(4), ArrowDirection::On), None);
+        assert_eq!(walk(&cards(), Some(0), ArrowDirection::Back), None);
     }
 
     #[test]
     fn up_and_down_go_to_what_stands_there() {
-        assert_eq!(walk(&cards(), Some(1), Way::Down), Some(4));
-        assert_eq!(walk(&cards(), Some(0), Way::Down), Some(3));
-        assert_eq!(walk(&cards(), Some(4), Way::Up), Some(1));
-        assert_eq!(walk(&cards(), Some(1), Way::Up), None);
-        assert_eq!(walk(&cards(), Some(3), Way::Down), None);
+        assert_eq!(walk(&cards(), Some(1), ArrowDirection::Down), Some(4));
+        assert_eq!(walk(&cards(), Some(0), ArrowDirection::Down), Some(3));
+        assert_eq!(walk(&cards(), Some(4), ArrowDirection::Up), Some(1));
+        assert_eq!(walk(&cards(), Some(1), ArrowDirection::Up), None);
+        assert_eq!(walk(&cards(), Some(3), ArrowDirection::Down), None);
     }
 
     #[test]
     fn from_the_field_the_way_down_leads_to_the_first_card() {
-        assert_eq!(walk(&cards(), None, Way::Down), Some(0));
-        assert_eq!(walk(&[], None, Way::Down), None);
-        assert_eq!(walk(&cards(), None, Way::Up), None);
+        assert_eq!(walk(&cards(), None, ArrowDirection::Down), Some(0));
+        assert_eq!(walk(&[], None, ArrowDirection::Down), None);
+        assert_eq!(walk(&cards(), None, ArrowDirection::Up), None);
     }
 }

@@ -41,7 +41,7 @@ impl History {
 
     /// The versions to which undo and redo return these panes.
     pub fn next(&self, panes: &[u32]) -> [Option<&[(u32, Version)]>; 2] {
-        [&self.done, &self.undone].map(|it| last(it, panes).map(|place| it[place].as_slice()))
+        [&self.done, &self.undone].map(|it| last(it, panes).map(|index| it[index].as_slice()))
     }
 
     /// Removes a closed pane from all changes.

@@ -31,7 +31,7 @@ impl Model {
         self.panes.iter_mut().for_each(Pane::follow);
         match result {
             Ok(()) => self.changed(),
-            Err(sentence) => self.say(Notice::alert(sentence)),
+            Err(sentence) => self.notify(Notice::alert(sentence)),
         }
     }
 
@@ -55,7 +55,7 @@ impl Model {
                 let (before, outcome) = mirrored.do_to(&from, other);
                 other.follow();
                 change.extend(before.map(|it| (other.id, it)));
-                outcome.into_iter().for_each(|sentence| self.say(Notice::news(&sentence, None)));
+                outcome.into_iter().for_each(|sentence| self.notify(Notice::info(&sentence, None)));
             }
         }
         let changed = !change.is_empty();
@@ -91,9 +91,9 @@ impl Mirrored {
     fn of(scenario: &Scenario, edit: &Edit) -> Option<Mirrored> {
         match edit {
             Edit::Act(action) => Some(Mirrored::Act(action.clone())),
-            Edit::ActInWords(text) => scenario.read_action(text).ok().map(Mirrored::Act),
-            Edit::Remove(place) => {
-                scenario.setup.actions.get(*place).cloned().map(Mirrored::Remove)
+            Edit::ActFromText(text) => scenario.read_action(text).ok().map(Mirrored::Act),
+            Edit::Remove(index) => {
+                scenario.setup.actions.get(*index).cloned().map(Mirrored::Remove)
             }
             Edit::Network(_) | Edit::Seed(_) => Some(Mirrored::Same(edit.clone())),
             // The two scenarios may differ in these.
@@ -137,8 +137,8 @@ impl Mirrored {
                 let transferred =
                     counterparts.transfer(&timed.action, from, &to).map_err(|_| None)?;
                 let like = Timed { action: transferred.action, ..timed };
-                let place = to.setup.actions.iter().position(|it| *it == like).ok_or(None)?;
-                Ok((Edit::Remove(place), None))
+                let index = to.setup.actions.iter().position(|it| *it == like).ok_or(None)?;
+                Ok((Edit::Remove(index), None))
             }
         }
     }

@@ -16,5 +16,5 @@ pub struct Past {
     pub chain: Vec<Line>,
 }
 
-/// The question: the run's edition, the node, and its last event.
-pub type Asked = (u32, NodeId, RecordId);
+/// The cache key of a [`Past`]: the run's edition, the node, and its last event.
+pub type PastKey = (u32, NodeId, RecordId);

@@ -38,7 +38,7 @@ impl Model {
     }
 
     /// The causes of the selected message, the latest first, without its sending.
-    pub fn because(&mut self) -> Vec<Line> {
+    pub fn message_causes(&mut self) -> Vec<Line> {
         let Selection::Message(id) = self.panes.active_mut().selection else { return Vec::new() };
         let frame = Rc::clone(self.panes.active().session.frame());
         let flight = frame.flights.iter().find(|it| it.id == id);

@@ -4,7 +4,7 @@ pub mod press;
 
 use crate::command::Command;
 use crate::events::command::EventsCommand;
-use crate::keys::press::Press;
+use crate::keys::press::KeyPress;
 use crate::notes::command::NoteCommand;
 use crate::panels::command::PanelCommand;
 use crate::present::command::PresentCommand;
@@ -75,13 +75,13 @@ pub const KEYS: &[Key] = &[
         keys: &["+", "="],
         name: "+",
         help: "Zoom in",
-        command: || Command::Stage(StageCommand::Nearer(true)),
+        command: || Command::Stage(StageCommand::ZoomIn(true)),
     },
     Key {
         keys: &["-", "_"],
         name: "−",
         help: "Zoom out",
-        command: || Command::Stage(StageCommand::Nearer(false)),
+        command: || Command::Stage(StageCommand::ZoomIn(false)),
     },
     Key {
         keys: &["0"],
@@ -126,9 +126,9 @@ pub const GROUPS: [(&str, &[&str]); 3] = [
     ("Look", &["+", "−", "0"]),
 ];
 
-/// The command of a pressed key, if it has one. `singles` says whether single-key shortcuts are
+/// The command of a pressed key, if it has one. `single_keys` says whether single-key shortcuts are
 /// switched on.
-pub fn command(press: &Press, singles: bool) -> Option<Command> {
+pub fn command(press: &KeyPress, single_keys: bool) -> Option<Command> {
     if press.key == "Escape" {
         return Some(Command::Escape);
     }
@@ -148,7 +148,7 @@ pub fn command(press: &Press, singles: bool) -> Option<Command> {
             _ => None,
         };
     }
-    if !singles {
+    if !single_keys {
         return None;
     }
     let taken =
@@ -164,8 +164,8 @@ pub fn command(press: &Press, singles: bool) -> Option<Command> {
 mod tests {
     use super::*;
 
-    fn press(key: &str) -> Press {
-        Press { key: key.into(), ..Press::default() }
+    fn press(key: &str) -> KeyPress {
+        KeyPress { key: key.into(), ..KeyPress::default() }
     }
 
     #[test]
@@ -187,25 +187,25 @@ mod tests {
     #[test]
     fn letters_are_typed_where_the_focus_is_in_a_field() {
         assert_eq!(command(&press("h"), true), Some(Command::Heal));
-        let typing = Press { typing: true, ..press("h") };
+        let typing = KeyPress { typing: true, ..press("h") };
         assert_eq!(command(&typing, true), None);
         assert_eq!(
-            command(&Press { typing: true, ..press("Escape") }, true),
+            command(&KeyPress { typing: true, ..press("Escape") }, true),
             Some(Command::Escape)
         );
     }
 
     #[test]
     fn space_presses_the_button_that_has_the_focus() {
-        assert_eq!(command(&Press { on_control: true, ..press(" ") }, true), None);
-        assert_eq!(command(&Press { on_control: true, ..press("h") }, true), Some(Command::Heal));
+        assert_eq!(command(&KeyPress { on_control: true, ..press(" ") }, true), None);
+        assert_eq!(command(&KeyPress { on_control: true, ..press("h") }, true), Some(Command::Heal));
     }
 
     #[test]
     fn single_keys_can_be_switched_off_and_undo_stays() {
         assert_eq!(command(&press("h"), false), None);
-        let undo = Press { control: true, ..press("z") };
+        let undo = KeyPress { control: true, ..press("z") };
         assert_eq!(command(&undo, false), Some(Command::Undo));
-        assert_eq!(command(&Press { shift: true, ..undo }, false), Some(Command::Redo));
+        assert_eq!(command(&KeyPress { shift: true, ..undo }, false), Some(Command::Redo));
     }
 }

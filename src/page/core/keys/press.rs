@@ -2,7 +2,7 @@
 
 /// A pressed key with its modifiers and the kind of element that has the focus.
 #[derive(Clone, Debug, Default)]
-pub struct Press {
+pub struct KeyPress {
     /// The browser's name for the key.
     pub key: String,
     /// Whether Ctrl or Cmd was held.

@@ -17,20 +17,20 @@ const NOTICED_MS: f64 = 300.0;
 
 impl Model {
     /// Computes the next portions; true if the cursor has arrived.
-    pub fn travel(&mut self, stamp_ms: f64) -> bool {
+    pub fn continue_seek(&mut self, stamp_ms: f64) -> bool {
         let Some(goal) = self.panes.active().session.goal() else { return false };
         let began = *self.panes.active_mut().long_seek.began_ms.get_or_insert(stamp_ms);
-        let late = self.lasting(FRAME_MS);
+        let late = self.deadline_after(FRAME_MS);
         let mut result = Ok(());
         while result.is_ok() && self.panes.active().session.goal().is_some() && !late() {
-            result = self.panes.active_mut().session.go_on();
+            result = self.panes.active_mut().session.resume();
         }
         if let Err(sentence) = result {
-            self.say(Notice::alert(sentence));
+            self.notify(Notice::alert(sentence));
         }
         if self.panes.active().session.goal().is_some() {
             if stamp_ms - began >= NOTICED_MS {
-                self.say(under_way(goal));
+                self.notify(seek_notice(goal));
             }
             return false;
         }
@@ -39,35 +39,35 @@ impl Model {
     }
 
     /// Whether the cursor is still moving to its goal.
-    pub fn is_travelling(&mut self) -> bool {
-        let travelling = self.panes.active().session.goal().is_some();
-        if !travelling && self.panes.active_mut().long_seek.began_ms.is_some() {
+    pub fn is_seeking(&mut self) -> bool {
+        let seeking = self.panes.active().session.goal().is_some();
+        if !seeking && self.panes.active_mut().long_seek.began_ms.is_some() {
             // The user has moved the cursor elsewhere.
             self.arrived();
         }
-        travelling
+        seeking
     }
 
     /// Stops moving to the goal.
-    pub fn stay(&mut self) {
-        self.panes.active_mut().session.stay();
+    pub fn cancel_seek(&mut self) {
+        self.panes.active_mut().session.cancel_seek();
         self.arrived();
     }
 
     /// Ends the move, and warns if the run differs from the one that a link described.
     fn arrived(&mut self) {
         self.panes.active_mut().long_seek.began_ms = None;
-        self.notices.retain(|notice| !is_under_way(notice));
+        self.notices.retain(|notice| !is_seek_notice(notice));
         let warning = self.panes.active_mut().warning();
-        warning.into_iter().for_each(|warning| self.say(Notice::alert(warning)));
+        warning.into_iter().for_each(|warning| self.notify(Notice::alert(warning)));
     }
 }
 
-fn under_way(goal: Time) -> Notice {
+fn seek_notice(goal: Time) -> Notice {
     let text = format!("The run is being computed up to {}", text::clock(goal));
-    Notice::news(&text, Some(("Stop here", Command::Stay)))
+    Notice::info(&text, Some(("Stop here", Command::CancelSeek)))
 }
 
-fn is_under_way(notice: &Notice) -> bool {
-    notice.remedy.as_ref().is_some_and(|(_, command)| *command == Command::Stay)
+fn is_seek_notice(notice: &Notice) -> bool {
+    notice.action.as_ref().is_some_and(|(_, command)| *command == Command::CancelSeek)
 }

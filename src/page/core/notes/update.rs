@@ -14,8 +14,8 @@ use scenario::Note;
 
 impl Model {
     /// Carries out a command for notes.
-    pub fn note(&mut self, act: NoteCommand) {
-        match act {
+    pub fn execute_notes(&mut self, command: NoteCommand) {
+        match command {
             NoteCommand::Write(node) => {
                 let node = node.or(match self.panes.active_mut().selection {
                     Selection::Node(id) => Some(id),
@@ -79,7 +79,7 @@ impl Model {
             Ok(()) => {
                 if is_new && self.notes.author != author {
                     self.notes.author = author.into();
-                    self.ask(Effect::Store(settings::AUTHOR, author.into()));
+                    self.emit(Effect::Store(settings::AUTHOR, author.into()));
                 }
                 self.close_form();
                 self.changed();
@@ -97,7 +97,7 @@ impl Model {
     fn change_note(&mut self, edit: NoteEdit) {
         match self.change_here(Edit::Note(edit)) {
             Ok(()) => self.changed(),
-            Err(sentence) => self.say(Notice::alert(sentence)),
+            Err(sentence) => self.notify(Notice::alert(sentence)),
         }
     }
 }

@@ -19,7 +19,7 @@ pub enum OnboardingStep {
 
 /// What a user does with the tour.
 #[derive(Clone, Debug, PartialEq)]
-pub enum GuideCommand {
+pub enum TourCommand {
     /// Starts the tour.
     Start,
     /// Goes to the next step, or ends at the last.

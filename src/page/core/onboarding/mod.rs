@@ -61,7 +61,7 @@ pub struct TourStep {
     /// The text for users without a pointer, if it differs.
     pub keys: &'static str,
     /// Selectors of the place; the first one that is on the page counts.
-    pub places: &'static [&'static str],
+    pub selectors: &'static [&'static str],
 }
 
 /// The id of the box with a step of the tour.
@@ -74,35 +74,35 @@ pub const STEPS: [TourStep; 5] = [
         title: "Pull the cluster apart",
         text: "Drag this node away from the others. This partitions the network, and messages across the line are lost.",
         keys: "By keyboard: Enter on the node, then Isolate.",
-        places: &["#stage [data-state-name=\"Leader\"]", "#stage [data-node]", "#stage"],
+        selectors: &["#stage [data-state-name=\"Leader\"]", "#stage [data-node]", "#stage"],
     },
     TourStep {
         step: OnboardingStep::LookedAtProperties,
         title: "See which properties hold",
         text: "Each line is a property, checked after every event. If one is violated, the line says when and why.",
         keys: "",
-        places: &["[aria-label=\"Properties\"]", "#tab-Watch"],
+        selectors: &["[aria-label=\"Properties\"]", "#tab-Watch"],
     },
     TourStep {
         step: OnboardingStep::WentBack,
         title: "Go back in time",
         text: "Drag along the timeline. The run is the same every time. If you change its past, the result becomes a new branch.",
         keys: "By keyboard: the comma steps back.",
-        places: &["#timeline"],
+        selectors: &["#timeline"],
     },
     TourStep {
         step: OnboardingStep::Searched,
         title: "Try to break it",
         text: "A search tries hundreds of runs with random faults, and shows the smallest one that violates a property.",
         keys: "",
-        places: &["#tab-Break", "[role=tablist]"],
+        selectors: &["#tab-Break", "[role=tablist]"],
     },
     TourStep {
         step: OnboardingStep::Shared,
         title: "Share the moment",
         text: "The link contains the whole scenario: everyone who opens it sees this run at this moment.",
         keys: "By keyboard: S.",
-        places: &["#share"],
+        selectors: &["#share"],
     },
 ];
 

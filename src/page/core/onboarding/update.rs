@@ -7,7 +7,7 @@
 use crate::command::{Command, Edit};
 use crate::effect::Effect;
 use crate::model::Model;
-use crate::onboarding::command::{GuideCommand, OnboardingStep};
+use crate::onboarding::command::{TourCommand, OnboardingStep};
 use crate::onboarding::{STEPS, TOUR};
 use crate::panels::tab::Tab;
 use crate::storage::settings;
@@ -15,16 +15,16 @@ use kernel::action::Action;
 
 impl Model {
     /// Carries out a command for the tour.
-    pub fn guide(&mut self, act: GuideCommand) {
-        match act {
-            GuideCommand::Start => self.point_at_step(0, true),
-            GuideCommand::Point(step) => self.point_at_step(step, false),
-            GuideCommand::Next => match self.guide.step {
+    pub fn execute_tour(&mut self, command: TourCommand) {
+        match command {
+            TourCommand::Start => self.point_at_step(0, true),
+            TourCommand::Point(step) => self.point_at_step(step, false),
+            TourCommand::Next => match self.guide.step {
                 Some((at, true)) if at + 1 < STEPS.len() => self.point_at_step(at + 1, true),
                 Some(_) | None => self.guide.step = None,
             },
-            GuideCommand::Leave => self.guide.step = None,
-            GuideCommand::Done(step) => self.did(step),
+            TourCommand::Leave => self.guide.step = None,
+            TourCommand::Done(step) => self.mark_done(step),
         }
     }
 
@@ -34,7 +34,7 @@ impl Model {
     }
 
     /// Checks whether a command is something that the page suggests.
-    pub fn watch_steps(&mut self, command: &Command) {
+    pub fn track_onboarding(&mut self, command: &Command) {
         let now = self.panes.active().session.now();
         let step = match command {
             Command::Edit(Edit::Act(Action::Partition(_) | Action::Cut(_))) => {
@@ -49,29 +49,29 @@ impl Model {
             Command::Share => OnboardingStep::Shared,
             _ => return,
         };
-        self.did(step);
+        self.mark_done(step);
     }
 
-    fn did(&mut self, step: OnboardingStep) {
+    fn mark_done(&mut self, step: OnboardingStep) {
         if self.guide.done.take(step) {
-            self.ask(Effect::Store(settings::GUIDE, self.guide.done.write()));
+            self.emit(Effect::Store(settings::GUIDE, self.guide.done.write()));
         }
         // Doing what a step of the tour suggests completes it.
         if let Some((at, _)) = self.guide.step
             && STEPS[at].step == step
         {
-            self.guide(GuideCommand::Next);
+            self.execute_tour(TourCommand::Next);
         }
     }
 
     fn point_at_step(&mut self, at: usize, all: bool) {
         // Opens the tab, so that the tour can point at the properties.
         if STEPS[at].step == OnboardingStep::LookedAtProperties {
-            self.did(OnboardingStep::LookedAtProperties);
+            self.mark_done(OnboardingStep::LookedAtProperties);
             self.tab = Tab::Watch;
         }
         if self.guide.step.replace((at, all)).is_none() {
-            self.ask(Effect::Focus(TOUR.into()));
+            self.emit(Effect::Focus(TOUR.into()));
         }
     }
 }

@@ -4,7 +4,7 @@ use crate::command::Measure;
 use crate::notes;
 use crate::notes::NoteShown;
 use crate::pane::{Pane, Rendered, log, looks};
-use crate::shared::Same;
+use crate::shared::ByAddress;
 use crate::timeline::chart::TimelineView;
 use kernel::ids::NodeId;
 use kernel::narrate::Line;
@@ -83,7 +83,7 @@ impl Pane {
         self.timeline.extend(self.session.sim().records());
         let mut chart = TimelineView::of(&mut self.session, &self.timeline, width, visible);
         chart.divergence = self.divergence;
-        self.chart = Same::new(chart);
+        self.chart = ByAddress::new(chart);
         self.charted = shown;
     }
 

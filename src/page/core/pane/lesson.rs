@@ -2,7 +2,7 @@
 
 use crate::docs::Docs;
 use crate::pane::Pane;
-use crate::shared::Same;
+use crate::shared::ByAddress;
 use kernel::time::Time;
 use scenario::{Scenario, stories};
 use std::rc::Rc;
@@ -11,10 +11,10 @@ use view::timeline::MomentKind;
 /// The end of a story.
 #[derive(PartialEq)]
 pub struct Lesson {
-    story: Same<Scenario>,
+    story: ByAddress<Scenario>,
     docs: Docs,
     /// The next story of the pattern.
-    pub next: Option<Same<Scenario>>,
+    pub next: Option<ByAddress<Scenario>>,
 }
 
 impl Lesson {
@@ -32,15 +32,15 @@ impl Pane {
     /// A scenario that was changed has none, because it may show something else.
     pub fn lesson(&self, docs: &Docs) -> Option<Lesson> {
         let scenario = self.session.scenario();
-        let place = self.stories.iter().position(|it| it.title == scenario.title)?;
+        let index = self.stories.iter().position(|it| it.title == scenario.title)?;
         let moments = self.timeline.moments().iter();
         let verdict = moments.filter(|it| matches!(it.kind, MomentKind::Violated(_))).take(1);
         let points = scenario.notes.iter().map(|it| it.at).chain(verdict.map(|it| it.at));
         let point = points.max()?.max(Time(scenario.until.0 / 2));
         (!self.edited && self.session.now() >= point).then(|| Lesson {
-            story: Same(Rc::clone(scenario)),
+            story: ByAddress(Rc::clone(scenario)),
             docs: docs.clone(),
-            next: self.stories.get(place + 1).cloned().map(Same),
+            next: self.stories.get(index + 1).cloned().map(ByAddress),
         })
     }
 }

@@ -31,7 +31,7 @@ pub struct LostMessage {
     /// When it was lost.
     pub at: Time,
     /// Why it was lost.
-    pub why: Loss,
+    pub reason: Loss,
 }
 
 impl LostMessages {
@@ -47,7 +47,7 @@ impl LostMessages {
         let is_recent = |at: Time| now.since(at) <= LONGEST_CROSS;
         let records = session.sim().records().range(read as usize..end as usize).rev();
         let new = records.take_while(|it| is_recent(it.at)).filter_map(|it| match it.what {
-            What::Lost { from, why, .. } => Some(LostMessage { from, to: it.node, at: it.at, why }),
+            What::Lost { from, why, .. } => Some(LostMessage { from, to: it.node, at: it.at, reason: why }),
             _ => None,
         });
         let old = self.list.iter().copied().filter(|it| is_recent(it.at));

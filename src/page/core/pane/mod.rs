@@ -16,7 +16,7 @@ use crate::pane::lost::LostMessages;
 use crate::session::Session;
 use crate::session::Version;
 use crate::share::stamp::Expected;
-use crate::shared::Same;
+use crate::shared::ByAddress;
 use crate::stage::gestures::Gestures;
 use crate::stage::picture::Picture;
 use crate::startup::opening;
@@ -61,7 +61,7 @@ pub struct Pane {
     /// The pattern whose names and stories the fields below have.
     pub pattern: &'static Entry,
     /// The stories of that pattern.
-    pub stories: Same<Vec<Rc<Scenario>>>,
+    pub stories: ByAddress<Vec<Rc<Scenario>>>,
     /// For each note, whether it was written for another run.
     pub outdated: Vec<bool>,
     /// Whether the title is that of a story whose run was changed.
@@ -69,7 +69,7 @@ pub struct Pane {
     /// The edition for which these two were computed.
     checked: Option<u32>,
     /// The names of the nodes.
-    pub names: Same<Names>,
+    pub names: ByAddress<Names>,
     /// The edition for which the names were computed.
     named: u32,
     /// Recently lost messages.
@@ -77,7 +77,7 @@ pub struct Pane {
     /// The states of all nodes over time, up to the cursor.
     pub timeline: Timeline,
     /// The timeline as it is drawn.
-    pub chart: Same<TimelineView>,
+    pub chart: ByAddress<TimelineView>,
     /// The time at which the run diverges from the one in the other pane.
     pub divergence: Option<Time>,
     /// The inputs from which `chart` was computed.
@@ -142,15 +142,15 @@ impl Pane {
             trace: None,
             blamed: (0, Vec::new()),
             pattern,
-            stories: Same::new(Vec::new()),
+            stories: ByAddress::new(Vec::new()),
             outdated: Vec::new(),
             edited: false,
             checked: None,
-            names: Same::new(session.sim().names().clone()),
+            names: ByAddress::new(session.sim().names().clone()),
             named: session.edition(),
             lost_messages,
             timeline: Timeline::new(0),
-            chart: Same::new(TimelineView::new(session.info())),
+            chart: ByAddress::new(TimelineView::new(session.info())),
             divergence: None,
             charted: None,
             plots: Rc::new(Plots::new(session.info())),
@@ -187,7 +187,7 @@ impl Pane {
             }
         }
         if self.stories.is_empty() {
-            self.stories = Same::new(opening::stories(self.pattern));
+            self.stories = ByAddress::new(opening::stories(self.pattern));
         }
         if self.checked != Some(self.session.edition()) {
             self.checked = Some(self.session.edition());
@@ -247,11 +247,11 @@ impl Pane {
     /// Resets all view state, because the scenario has other nodes.
     fn reset_view(&mut self) {
         self.named = self.session.edition();
-        self.names = Same::new(self.session.sim().names().clone());
+        self.names = ByAddress::new(self.session.sim().names().clone());
         let pattern = self.session.scenario().pattern;
         if !std::ptr::eq(self.pattern, pattern) {
             self.pattern = pattern;
-            self.stories = Same::new(opening::stories(pattern));
+            self.stories = ByAddress::new(opening::stories(pattern));
             self.selection = Selection::Nothing;
         }
         let Picture { cut_tool, instant, .. } = self.picture;

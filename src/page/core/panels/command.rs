@@ -10,7 +10,7 @@ pub enum PanelCommand {
     /// Collapses or expands a panel; the flag says whether with a pointer.
     Fold(Panel, bool),
     /// Adds a panel to the tab Watch (`true`), or removes it.
-    Keep(Panel, bool),
+    Pin(Panel, bool),
     /// Moves a panel in Watch down (`true`) or up by one.
     Shift(Panel, bool),
     /// Presses a panel's heading at this y coordinate; the flag says whether it can be dragged.

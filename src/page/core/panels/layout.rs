@@ -172,7 +172,7 @@ impl PanelLayout {
             match word {
                 "watch" => layout.watch = panels(rest),
                 "folded" => layout.folded = panels(rest),
-                "width" => layout.width = rest.parse().ok().map(within),
+                "width" => layout.width = rest.parse().ok().map(clamp_width),
                 "hidden" => layout.hidden = true,
                 "silent" => layout.silent = true,
                 // Unknown entries come from another version.
@@ -227,7 +227,7 @@ impl PanelLayout {
     }
 
     /// Whether a panel is in Watch by the user's choice or by default.
-    pub fn keeps(&self, panel: Panel) -> bool {
+    pub fn is_pinned(&self, panel: Panel) -> bool {
         self.watch.contains(&panel)
     }
 
@@ -246,9 +246,9 @@ impl PanelLayout {
     }
 
     /// Adds a panel to the end of Watch, or removes it.
-    pub fn keep(&mut self, panel: Panel, kept: bool) {
+    pub fn set_pinned(&mut self, panel: Panel, pinned: bool) {
         self.watch.retain(|it| *it != panel);
-        if kept {
+        if pinned {
             self.watch.push(panel);
             self.folded.retain(|it| *it != panel);
         }
@@ -256,22 +256,22 @@ impl PanelLayout {
 
     /// Moves a panel of Watch to before or after another.
     pub fn put_beside(&mut self, panel: Panel, other: Panel, after: bool) {
-        if panel == other || !self.keeps(panel) {
+        if panel == other || !self.is_pinned(panel) {
             return;
         }
         self.watch.retain(|it| *it != panel);
-        let place = self.watch.iter().position(|it| *it == other);
-        let place = place.map_or(self.watch.len(), |it| it + usize::from(after));
-        self.watch.insert(place, panel);
+        let index = self.watch.iter().position(|it| *it == other);
+        let index = index.map_or(self.watch.len(), |it| it + usize::from(after));
+        self.watch.insert(index, panel);
     }
 
     /// Sets the width, limited to [`WIDTHS`].
     pub fn widen(&mut self, width: f64) {
-        self.width = Some(within(width.max(0.0) as u16));
+        self.width = Some(clamp_width(width.max(0.0) as u16));
     }
 }
 
-fn within(width: u16) -> u16 {
+fn clamp_width(width: u16) -> u16 {
     width.clamp(WIDTHS.0, WIDTHS.1)
 }
 
@@ -293,8 +293,8 @@ mod tests {
     #[test]
     fn an_arrangement_is_read_as_it_was_written() {
         let mut layout = PanelLayout::default();
-        layout.keep(Panel::Chart(1), true);
-        layout.keep(Panel::StateMachine, false);
+        layout.set_pinned(Panel::Chart(1), true);
+        layout.set_pinned(Panel::StateMachine, false);
         layout.put_beside(Panel::Events, Panel::Properties, false);
         layout.fold(Panel::Timers);
         layout.widen(412.6);
@@ -312,7 +312,7 @@ mod tests {
         let usual = [Panel::Properties, Panel::StateMachine, Panel::Events];
         assert_eq!(layout.watched(&Info::EMPTY), usual);
         assert_eq!(layout.watched(&info)[..3], [usual[0], Panel::Trace, usual[1]]);
-        layout.keep(Panel::Events, false);
+        layout.set_pinned(Panel::Events, false);
         assert_eq!(layout.watched(&info), usual[..2]);
     }
 
@@ -333,7 +333,7 @@ mod tests {
         layout.put_beside(Panel::Properties, Panel::Properties, true);
         layout.put_beside(Panel::Timers, Panel::Events, true);
         assert_eq!(layout.watch, [Panel::StateMachine, Panel::Properties, Panel::Events]);
-        layout.keep(Panel::Events, true);
+        layout.set_pinned(Panel::Events, true);
         assert_eq!(layout.watch.len(), 3);
     }
 

@@ -6,8 +6,8 @@ pub mod tab;
 pub mod update;
 
 use crate::announcements::Announced;
-use crate::events::Table;
-use crate::inspector::{Asked, Past};
+use crate::events::EventTable;
+use crate::inspector::{PastKey, Past};
 use crate::panels::layout::{Panel, PanelLayout};
 use std::rc::Rc;
 
@@ -22,11 +22,11 @@ pub struct Panels {
     /// The layout.
     pub layout: PanelLayout,
     /// The table of events.
-    pub table: Table,
+    pub table: EventTable,
     /// The last announcement for screen readers.
     pub announced: Announced,
-    /// The last answer of `Model::past`, with its question.
-    pub past: Option<(Asked, Rc<Past>)>,
+    /// The cached result of `Model::past`.
+    pub past: Option<(PastKey, Rc<Past>)>,
     /// The panel heading that was pressed last.
     pub pressed: Option<Pressed>,
     /// Why the last typed action was invalid.
@@ -52,7 +52,7 @@ impl Panels {
         let layout = stored.map_or_else(PanelLayout::default, PanelLayout::read);
         Panels {
             layout,
-            table: Table::default(),
+            table: EventTable::default(),
             announced: Announced::default(),
             past: None,
             pressed: None,

@@ -15,15 +15,15 @@ const SLACK: i32 = 6;
 
 impl Model {
     /// Carries out a command for the side panel; true if the page has to be rendered.
-    pub fn arrange(&mut self, act: PanelCommand) -> bool {
+    pub fn execute_panels(&mut self, command: PanelCommand) -> bool {
         let before = self.panels.layout.clone();
-        match act {
+        match command {
             // The browser sends a click at the end of a drag, which must not collapse the panel.
             PanelCommand::Fold(_, true) if self.panels.pressed.is_some_and(|it| it.moved) => {
                 return false;
             }
             PanelCommand::Fold(panel, _) => self.panels.layout.fold(panel),
-            PanelCommand::Keep(panel, kept) => self.panels.layout.keep(panel, kept),
+            PanelCommand::Pin(panel, pinned) => self.panels.layout.set_pinned(panel, pinned),
             PanelCommand::Shift(panel, down) => self.shift(panel, down),
             PanelCommand::Press(panel, y, held) => {
                 self.panels.pressed = Some(Pressed { panel, y, held, moved: false });
@@ -35,7 +35,7 @@ impl Model {
                 return false;
             }
             PanelCommand::Turn(tab) => {
-                self.ask(Effect::Focus(tab.id().into()));
+                self.emit(Effect::Focus(tab.id().into()));
                 return self.execute(Command::Tab(tab));
             }
             PanelCommand::Width(width) => self.panels.layout.widen(width),
@@ -43,33 +43,33 @@ impl Model {
             PanelCommand::Toggle => self.toggle_panels(),
             PanelCommand::Reset => self.panels.layout.reset(),
             PanelCommand::Announce(on) => self.panels.layout.silent = !on,
-            PanelCommand::Events(act) => return self.execute_events(act),
+            PanelCommand::Events(command) => return self.execute_events(command),
         }
         if before == self.panels.layout {
             return false;
         }
         self.panels.table.settled = None;
-        self.ask(Effect::Store(settings::PANELS, self.panels.layout.write()));
-        self.ask(Effect::PanelWidth(self.panels.layout.width));
+        self.emit(Effect::Store(settings::PANELS, self.panels.layout.write()));
+        self.emit(Effect::PanelWidth(self.panels.layout.width));
         true
     }
 
     fn toggle_panels(&mut self) {
         self.panels.layout.hidden = !self.panels.layout.hidden;
-        self.ask(Effect::MoveFocus(SIDE, TOGGLE));
+        self.emit(Effect::MoveFocus(SIDE, TOGGLE));
     }
 
     /// Moves a panel of Watch past the next visible one.
     fn shift(&mut self, panel: Panel, down: bool) {
         let info = self.panes.active().session.info();
         let watch = self.panels.layout.watch.iter().copied();
-        let drawn: Vec<Panel> = watch.filter(|it| self.snapshot.is_there(info, *it)).collect();
+        let drawn: Vec<Panel> = watch.filter(|it| self.snapshot.has_content(info, *it)).collect();
         let Some(at) = drawn.iter().position(|it| *it == panel) else { return };
         let other =
             if down { drawn.get(at + 1) } else { at.checked_sub(1).and_then(|it| drawn.get(it)) };
         if let Some(other) = other {
             self.panels.layout.put_beside(panel, *other, down);
-            self.ask(Effect::FocusPanelButton(panel, down));
+            self.emit(Effect::FocusPanelButton(panel, down));
         }
     }
 

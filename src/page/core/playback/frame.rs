@@ -6,14 +6,14 @@ use std::rc::Rc;
 /// The minimum wall time between two updates of the panels while the run plays.
 const SNAPSHOT_MS: f64 = 250.0;
 
-/// The same while nothing happens: charts only say what holds at the cursor.
+/// The same interval while the run has no new records.
 const QUIET_MS: f64 = 1_000.0;
 
 /// The minimum wall time between two frames of the run while it plays. In between, only what moves is
 /// drawn.
 const FRAME_MS: f64 = 30.0;
 
-/// The same for each node. It counts for thousands of them, which are drawn as groups.
+/// The same interval per node. It only exceeds [`FRAME_MS`] in clusters of thousands of nodes.
 const FRAME_OF_NODE_MS: f64 = 0.01;
 
 /// The minimum wall time between two renderings, if nothing but the run has changed. What happens after
@@ -44,9 +44,9 @@ impl Model {
             self.advance(stamp_ms);
         }
         let due = self.make_due_frame(stamp_ms);
-        let arrived = self.travel(stamp_ms);
+        let arrived = self.continue_seek(stamp_ms);
         let found = self.continue_until() | self.draw_slides() | self.draw_thumbnails();
-        let found = found | self.look_back();
+        let found = found | self.compare_with_before();
         let glided = self.panes.active_mut().picture.tick(stamp_ms) | self.tick_gestures(stamp_ms);
         if !Rc::ptr_eq(&before, self.panes.active().session.frame()) {
             self.panes.active_mut().follow();
@@ -67,8 +67,8 @@ impl Model {
         let old_ms = stamp_ms - self.snapshot_ms;
         if self.playback.playing && (may_render || changed) && old_ms >= SNAPSHOT_MS {
             let records = self.panes.active().session.frame().records;
-            let news = self.panes.are_two() || self.snapshot.frame.records != records;
-            if news || old_ms >= QUIET_MS {
+            let has_changed = self.panes.are_two() || self.snapshot.frame.records != records;
+            if has_changed || old_ms >= QUIET_MS {
                 self.snapshot_ms = stamp_ms;
                 self.announce(stamp_ms);
                 self.panels.table.playing = true;
@@ -90,7 +90,7 @@ impl Model {
         changed
     }
 
-    /// Takes in the sizes of elements; true if one has changed.
+    /// Handles the sizes of elements; true if one has changed.
     pub fn measured(&mut self, measures: &Measures) -> bool {
         self.panels.table.settled = None;
         let mut changed = false;

@@ -61,7 +61,7 @@ const NEAR: (f64, f64) = (0.7, 0.5);
 const FAR: (f64, f64) = (1.4, 3.4);
 
 /// How long a user waits for the point of a story, in seconds of wall time.
-const PATIENCE: f64 = 25.0;
+const MAX_WAIT_S: f64 = 25.0;
 
 /// The step in which [`Playback::suit`] tries a speed, in milliseconds.
 const TRIAL_MS: f64 = 50.0;
@@ -160,7 +160,7 @@ impl Playback {
         let arrives = |speed: &usize| {
             let mut trial = Playback { speed: *speed, ..Playback::new(true).with_auto(self.auto) };
             let mut now = from;
-            for frame in 0..=(PATIENCE * 1_000.0 / TRIAL_MS) as u32 {
+            for frame in 0..=(MAX_WAIT_S * 1_000.0 / TRIAL_MS) as u32 {
                 trial.adapt_speed(now, around(now));
                 now = trial.tick(f64::from(frame) * TRIAL_MS, now);
             }

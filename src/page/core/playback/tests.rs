@@ -11,7 +11,7 @@ use faultline_page_core::command::Command;
 use faultline_page_core::model::{Browser, Model};
 use faultline_page_core::stage::picture::USUAL_SIZE;
 use faultline_page_core::startup::opening;
-use faultline_page_core::startup::update::Found;
+use faultline_page_core::startup::update::StartupSources;
 use faultline_page_core::update::update;
 use kernel::time::Time;
 use run::frame::PropertyStatus;
@@ -127,14 +127,14 @@ fn page() -> Model {
     static CLOCK: AtomicU64 = AtomicU64::new(0);
     let browser = Browser {
         embedded: false,
-        reduced: false,
+        reduced_motion: false,
         dark: false,
-        singles: true,
+        single_keys: true,
         full_screen: false,
         stage: USUAL_SIZE,
         address: "https://here/".into(),
         clock: || CLOCK.fetch_add(1, Ordering::Relaxed) as f64 / 1_000.0,
         random: || 1,
     };
-    Model::open(&Found { fragment: None, stored: Vec::new(), tab: None }, browser)
+    Model::open(&StartupSources { fragment: None, stored: Vec::new(), tab: None }, browser)
 }

@@ -43,7 +43,7 @@ impl Model {
     pub fn set_auto(&mut self, auto: bool) {
         self.playback.auto = auto;
         self.playback.adapt_speed(Time::ZERO, [None, None]);
-        self.ask(Effect::Store(settings::PACE, if auto { "auto" } else { "even" }.into()));
+        self.emit(Effect::Store(settings::PACE, if auto { "auto" } else { "even" }.into()));
     }
 
     /// Moves to the next or previous interesting moment.

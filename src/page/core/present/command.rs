@@ -26,7 +26,7 @@ pub enum PresentCommand {
     /// Enters or leaves full screen.
     FullScreen,
     /// The browser has entered or left full screen.
-    Shrunk(bool),
+    FullScreenChanged(bool),
     /// The text was pressed at this x coordinate.
     Press(f64),
     /// The pointer was released at this x coordinate.
@@ -39,7 +39,7 @@ pub enum PresentCommand {
 
 impl PresentCommand {
     /// Whether the command only navigates between slides.
-    pub fn only_leads(&self) -> bool {
+    pub fn is_navigation(&self) -> bool {
         use PresentCommand::*;
         matches!(
             self,

@@ -1,15 +1,15 @@
 //! The keys of a presentation: those of remote controls, and a few more.
 
 use crate::command::Command;
-use crate::keys::press::Press;
+use crate::keys::press::KeyPress;
 use crate::present::command::PresentCommand;
 
 /// The command of a key while a presentation is running, if it has one there.
-pub fn command(press: &Press) -> Option<Command> {
+pub fn command(press: &KeyPress) -> Option<Command> {
     if press.typing || press.control || press.alt {
         return None;
     }
-    let act = match (press.key.as_str(), press.shift) {
+    let command = match (press.key.as_str(), press.shift) {
         // A focused button handles these keys itself.
         (" " | "Enter", _) if press.on_control => return None,
         ("ArrowRight" | "ArrowDown" | "PageDown" | "Enter" | "n", _) | (" ", false) => {
@@ -25,7 +25,7 @@ pub fn command(press: &Press) -> Option<Command> {
         ("f" | "F", _) => PresentCommand::FullScreen,
         _ => return None,
     };
-    Some(Command::Present(act))
+    Some(Command::Present(command))
 }
 
 #[cfg(test)]
@@ -33,8 +33,8 @@ mod tests {
     use super::*;
 
     fn pressed(key: &str, shift: bool) -> Option<PresentCommand> {
-        match command(&Press { key: key.into(), shift, ..Press::default() }) {
-            Some(Command::Present(act)) => Some(act),
+        match command(&KeyPress { key: key.into(), shift, ..KeyPress::default() }) {
+            Some(Command::Present(command)) => Some(command),
             _ => None,
         }
     }
@@ -49,7 +49,7 @@ mod tests {
     #[test]
     fn what_is_no_key_of_slides_is_the_pages() {
         assert_eq!(pressed("h", false), None);
-        let press = Press { key: " ".into(), on_control: true, ..Press::default() };
+        let press = KeyPress { key: " ".into(), on_control: true, ..KeyPress::default() };
         assert_eq!(command(&press), None);
     }
 }

@@ -20,7 +20,7 @@ pub struct SlidePictures {
     /// For each pane, what draws its next picture; `None` after an error.
     pictures: [Option<Thumbnail>; 2],
     /// The addresses of the finished pictures, in the order of the slides.
-    pub made: Vec<AttrValue>,
+    pub finished: Vec<AttrValue>,
     dark: bool,
 }
 
@@ -28,7 +28,7 @@ impl SlidePictures {
     /// No pictures yet, of the scenarios in the panes.
     pub fn of(sides: [Option<&Scenario>; 2], dark: bool) -> SlidePictures {
         let pictures = sides.map(|it| it.and_then(|it| Thumbnail::of(it).ok()));
-        SlidePictures { pictures, made: Vec::new(), dark }
+        SlidePictures { pictures, finished: Vec::new(), dark }
     }
 
     /// Whether the pictures are dark.
@@ -37,29 +37,29 @@ impl SlidePictures {
     }
 
     /// Whether there are more pictures to draw.
-    pub fn is_at_work(&self, slides: &[Slide]) -> bool {
-        slides.get(self.made.len()).is_some_and(|it| self.pictures[shown(it)].is_some())
+    pub fn is_busy(&self, slides: &[Slide]) -> bool {
+        slides.get(self.finished.len()).is_some_and(|it| self.pictures[shown(it)].is_some())
     }
 
     /// Works until `late` returns true. Returns whether there is a new picture.
     pub fn work(&mut self, slides: &[Slide], late: &dyn Fn() -> bool) -> bool {
-        let before = self.made.len();
-        while self.is_at_work(slides) && !late() {
-            let slide = &slides[self.made.len()];
-            let place = &mut self.pictures[shown(slide)];
-            let Some(picture) = place else { break };
+        let before = self.finished.len();
+        while self.is_busy(slides) && !late() {
+            let slide = &slides[self.finished.len()];
+            let slot = &mut self.pictures[shown(slide)];
+            let Some(picture) = slot else { break };
             picture.turn_to(slide.at);
             match picture.go_on(PORTION) {
                 Ok(false) => {}
                 Ok(true) => {
                     let svg = picture.draw(if self.dark { &DARK } else { &LIGHT });
-                    self.made.push(thumbnail::address(&svg).into());
+                    self.finished.push(thumbnail::address(&svg).into());
                 }
                 // The overview shows the text of slides without a picture.
-                Err(_) => *place = None,
+                Err(_) => *slot = None,
             }
         }
-        self.made.len() > before
+        self.finished.len() > before
     }
 }
 

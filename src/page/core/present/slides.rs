@@ -68,11 +68,11 @@ pub fn slides(
     }
     let roles: Vec<u8> = frame.nodes.iter().map(|node| node.role).collect();
     let moments = timeline.moments().iter().filter(|it| it.at <= scenario.until);
-    let important = moments.filter(|it| tells(it, info, &roles)).take(MOMENTS);
+    let important = moments.filter(|it| is_key_moment(it, info, &roles)).take(MOMENTS);
     let actions = &scenario.setup.actions;
     slides.extend(important.map(|it| {
         let node = (!matches!(it.kind, MomentKind::Acted(_))).then_some(it.node);
-        let words = begun(&sentence(it, info, &roles, names, actions, &frame.properties));
+        let words = capitalized(&sentence(it, info, &roles, names, actions, &frame.properties));
         Slide::new(it.at, node, &words, labels)
     }));
     slides
@@ -88,11 +88,11 @@ pub fn both(sides: [(Vec<Slide>, bool); 2]) -> Vec<Slide> {
     });
     let mut slides = left;
     slides.iter_mut().skip(1).for_each(|it| it.side = Some(Side::A));
-    for (place, mut slide) in right.into_iter().enumerate() {
+    for (index, mut slide) in right.into_iter().enumerate() {
         slide.nodes.swap(0, 1);
         match slides.iter_mut().find(|it| it.says_the_same_as(&slide)) {
             Some(same) => (same.side, same.nodes[1]) = (None, slide.nodes[1]),
-            None if place == 0 => slides[0].words = slides[0].words.clone() + " | " + &slide.words,
+            None if index == 0 => slides[0].words = slides[0].words.clone() + " | " + &slide.words,
             None => slides.push(Slide { side: Some(Side::B), ..slide }),
         }
     }
@@ -107,7 +107,7 @@ pub fn nearest(slides: &[Slide], at: Time) -> usize {
 }
 
 /// Whether a moment is important enough for a slide: an action, a violation or a new leader.
-fn tells(moment: &Moment, info: &Info, roles: &[u8]) -> bool {
+fn is_key_moment(moment: &Moment, info: &Info, roles: &[u8]) -> bool {
     match moment.kind {
         MomentKind::Acted(_) | MomentKind::Violated(_) => true,
         MomentKind::Moved(_, to) => {
@@ -120,7 +120,7 @@ fn tells(moment: &Moment, info: &Info, roles: &[u8]) -> bool {
 }
 
 /// Capitalises a sentence, unless it begins with the name of a node.
-fn begun(sentence: &str) -> String {
+fn capitalized(sentence: &str) -> String {
     let named = sentence.chars().nth(1).is_some_and(|c| c.is_ascii_digit());
     if named { sentence.into() } else { capital(sentence) }
 }

@@ -34,17 +34,17 @@ const SWIPE: f64 = 40.0;
 
 impl Model {
     /// Carries out a command for presentations.
-    pub fn present(&mut self, act: PresentCommand) {
-        if act == PresentCommand::Start {
-            self.ask(Effect::FullScreen(true));
+    pub fn execute_present(&mut self, command: PresentCommand) {
+        if command == PresentCommand::Start {
+            self.emit(Effect::FullScreen(true));
             return self.start_presenting(Time::ZERO);
         }
-        if let PresentCommand::Shrunk(full) = act {
+        if let PresentCommand::FullScreenChanged(full) = command {
             self.browser.full_screen = full;
         }
         let Some(present) = &mut self.present else { return };
         let (at, last) = (present.at, present.slides.len() - 1);
-        match act {
+        match command {
             PresentCommand::Start => {}
             PresentCommand::Leave => self.stop_presenting(),
             // Pressing the key again skips the playback.
@@ -90,16 +90,16 @@ impl Model {
             PresentCommand::FullScreen => {
                 present.full = !self.browser.full_screen;
                 let full = present.full;
-                self.ask(Effect::FullScreen(full));
+                self.emit(Effect::FullScreen(full));
             }
             // In full screen, Escape is handled by the browser. The user meant to end the
             // presentation.
-            PresentCommand::Shrunk(full) if present.full && !full => self.stop_presenting(),
-            PresentCommand::Shrunk(full) => present.full = full,
+            PresentCommand::FullScreenChanged(full) if present.full && !full => self.stop_presenting(),
+            PresentCommand::FullScreenChanged(full) => present.full = full,
             PresentCommand::Press(x) => present.pressed = Some(x),
             PresentCommand::Release(x) => {
                 let Some(from) = present.pressed.take() else { return };
-                self.present(if x - from > SWIPE {
+                self.execute_present(if x - from > SWIPE {
                     PresentCommand::Previous
                 } else {
                     PresentCommand::Next
@@ -119,13 +119,13 @@ impl Model {
 
     /// Handles commands that have another meaning during a presentation; `None` if the page handles
     /// the command as usual.
-    pub fn presented(&mut self, command: &Command) -> Option<bool> {
+    pub fn intercept_while_presenting(&mut self, command: &Command) -> Option<bool> {
         let present = self.present.as_mut()?;
         let idle =
             self.menu.open.is_none() && self.panes.active_mut().selection == Selection::Nothing;
         match command {
             // A click on the background.
-            Command::Unselect if idle && !present.is_aside() => self.present(PresentCommand::Next),
+            Command::Unselect if idle && !present.is_aside() => self.execute_present(PresentCommand::Next),
             Command::Escape if present.overview => present.overview = false,
             _ => return None,
         }
@@ -150,7 +150,7 @@ impl Model {
                 if by.x.abs() <= SWIPE || by.x.abs() < 1.5 * by.y.abs() {
                     return false;
                 }
-                self.present(if by.x > 0.0 {
+                self.execute_present(if by.x > 0.0 {
                     PresentCommand::Previous
                 } else {
                     PresentCommand::Next
@@ -168,7 +168,7 @@ impl Model {
     /// Handles Escape: returns to the slide, or ends the presentation; false if there is none.
     pub fn escape_presenting(&mut self) -> bool {
         let Some(present) = &self.present else { return false };
-        self.present(if present.is_aside() {
+        self.execute_present(if present.is_aside() {
             PresentCommand::Return
         } else {
             PresentCommand::Leave
@@ -184,7 +184,7 @@ impl Model {
 
     /// Checks for changes of the page: a new what-if branch starts to play, the run may have
     /// arrived at its slide, and changed notes become new slides. True if anything has changed.
-    pub fn attend_present(&mut self) -> bool {
+    pub fn sync_presentation(&mut self) -> bool {
         let Some(present) = &mut self.present else { return false };
         let now = self.panes.active().session.now();
         let arrived = present.playing_to.is_some_and(|goal| now >= goal || !self.playback.playing);
@@ -202,7 +202,7 @@ impl Model {
         present.playing_to = None;
         self.playback.pace = None;
         if present.is_aside() {
-            if !was_aside && !self.browser.reduced {
+            if !was_aside && !self.browser.reduced_motion {
                 self.set_playing(true);
             }
         } else {
@@ -283,7 +283,7 @@ impl Model {
         self.show_slide(first, false);
         // An embedded page must not take the focus from the page around it.
         if !self.browser.embedded {
-            self.ask(Effect::Focus(present::DECK.into()));
+            self.emit(Effect::Focus(present::DECK.into()));
         }
     }
 
@@ -291,14 +291,14 @@ impl Model {
         let left = self.present.take();
         self.playback.pace = None;
         self.set_playing(false);
-        // Who looked at the first slide only is back where they were.
+        // A user who has not left the first slide returns to where the cursor was before.
         if let Some(Present { at, began: (first, before), .. }) = left
             && at == first
         {
             self.seek(before);
         }
-        self.ask(Effect::FullScreen(false));
-        self.ask(Effect::Focus(present::PRESENT_BUTTON.into()));
+        self.emit(Effect::FullScreen(false));
+        self.emit(Effect::Focus(present::PRESENT_BUTTON.into()));
     }
 
     /// Goes to a slide. If `plays` and its time lies ahead, the run plays up to it.
@@ -317,13 +317,13 @@ impl Model {
             if pane.session.branch() != branch {
                 let outcome = pane.session.show(branch);
                 pane.follow();
-                outcome.unwrap_or_else(|sentence| self.say(Notice::alert(sentence)));
+                outcome.unwrap_or_else(|sentence| self.notify(Notice::alert(sentence)));
             }
         }
         let shown_state = self.shown_state();
         self.present.iter_mut().for_each(|present| present.shown_state = shown_state);
         let now = self.panes.active().session.now();
-        if !plays || self.browser.reduced || goal <= now {
+        if !plays || self.browser.reduced_motion || goal <= now {
             return self.seek(goal);
         }
         let span = goal.since(now).0 as f64 / 1e6;
@@ -334,15 +334,15 @@ impl Model {
     }
 
     fn copy_deck(&mut self) {
-        self.turn_left();
+        self.activate_left_pane();
         let fragment =
             crate::share::link::fragment(&mut self.panes.active_mut().session, Selection::Nothing);
         match fragment.and_then(|it| self.with_beside(it, true)) {
             Ok(fragment) => {
                 let address = format!("{}{}", self.browser.address, link::presented(&fragment));
-                self.ask(Effect::Copy(address, Copied::Slides));
+                self.emit(Effect::Copy(address, Copied::Slides));
             }
-            Err(error) => self.say(Notice::alert(error.to_string())),
+            Err(error) => self.notify(Notice::alert(error.to_string())),
         }
     }
 
@@ -350,7 +350,7 @@ impl Model {
     pub fn draws_slides(&self) -> bool {
         let present = self.present.as_ref().filter(|present| present.overview);
         present.is_some_and(|it| {
-            it.pictures.as_ref().is_some_and(|pictures| pictures.is_at_work(&it.slides))
+            it.pictures.as_ref().is_some_and(|pictures| pictures.is_busy(&it.slides))
         })
     }
 
@@ -359,7 +359,7 @@ impl Model {
         if !self.draws_slides() {
             return false;
         }
-        let late = self.lasting(FRAME_MS);
+        let late = self.deadline_after(FRAME_MS);
         let Some(present) = &mut self.present else { return false };
         let slides = &present.slides;
         present.pictures.as_mut().is_some_and(|pictures| pictures.work(slides, &late))

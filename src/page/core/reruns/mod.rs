@@ -1,11 +1,11 @@
-//! Repeats a run with other random numbers, in workers, to answer two questions: when was a violation decided, and
+//! Reruns a scenario with other seeds, in workers, to answer two questions: when was a violation decided, and
 //! which loads and faults does a design survive?
 
 pub mod command;
 pub mod update;
 
-use crate::workers::messages::{Answer, Request};
-use crate::workers::pool::{Work, WorkerPool};
+use crate::workers::messages::{Response, Request};
+use crate::workers::pool::{JobState, WorkerPool};
 use kernel::time::Time;
 use pattern::editor::Change;
 use run::frame::{PropertyFrame, PropertyStatus};
@@ -14,9 +14,9 @@ use search::futures::{Futures, Share, jump};
 use search::recovery::Recoveries;
 use std::rc::Rc;
 
-/// From how many moments other futures are drawn.
+/// The number of times from which the run is forked with other seeds.
 const MOMENTS: u32 = 16;
-/// How many futures each moment has.
+/// The number of forks at each of those times.
 const FUTURES: u64 = 24;
 /// How often each cell of a map is run.
 const RUNS: u64 = 5;
@@ -25,7 +25,7 @@ pub const LOADS: [u32; 5] = [25, 50, 100, 150, 200];
 /// The lengths of faults.
 pub const FAULTS: [u32; 4] = [25, 50, 100, 200];
 
-/// What is found out.
+/// The question that reruns answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Question {
     /// When a violation was decided.
@@ -36,13 +36,13 @@ pub enum Question {
 
 /// The answer to a question, as far as it is known.
 #[derive(Clone)]
-pub struct Repeats {
+pub struct Reruns {
     /// The question.
     pub question: Question,
     /// The scenario that it is about.
     pub scenario: Rc<Scenario>,
     /// What is run: a moment, or a cell of the map, row by row.
-    pub cells: Vec<Cell>,
+    pub cells: Vec<RerunCell>,
     /// The number of columns of the map.
     pub columns: usize,
     /// The workers; `None` when all is known.
@@ -51,17 +51,17 @@ pub struct Repeats {
 
 /// Several runs of one scenario.
 #[derive(Clone)]
-pub struct Cell {
+pub struct RerunCell {
     /// The moment from which they differ.
     pub at: Time,
     /// The scenario.
     pub scenario: Rc<Scenario>,
     request: Request,
-    state: State,
+    state: CellState,
 }
 
 #[derive(Clone, Debug, PartialEq)]
-enum State {
+enum CellState {
     Waiting,
     Asked(u32, Recoveries),
     Known(Recoveries),
@@ -77,11 +77,11 @@ pub fn violated(properties: &[PropertyFrame]) -> Option<(&PropertyFrame, Time)> 
     violations.min_by_key(|it| it.1)
 }
 
-impl Repeats {
-    /// Asks when a property was lost that is violated at a time.
-    pub fn when(scenario: &Rc<Scenario>, property: &str, at: Time) -> Repeats {
+impl Reruns {
+    /// Asks when a violation that occurs at `at` became inevitable.
+    pub fn when(scenario: &Rc<Scenario>, property: &str, at: Time) -> Reruns {
         let text = scenario.to_text();
-        let cell = |moment| Cell {
+        let cell = |moment| RerunCell {
             at: moment,
             scenario: Rc::clone(scenario),
             request: Request::Futures {
@@ -90,14 +90,14 @@ impl Repeats {
                 property: property.into(),
                 text: text.clone(),
             },
-            state: State::Waiting,
+            state: CellState::Waiting,
         };
         let cells = Futures::moments([Time::ZERO, at], MOMENTS).into_iter().map(cell).collect();
-        Repeats::new(Question::When, scenario, cells, 1)
+        Reruns::new(Question::When, scenario, cells, 1)
     }
 
     /// Asks which loads and faults a design survives.
-    pub fn map(scenario: &Rc<Scenario>) -> Result<Repeats, String> {
+    pub fn map(scenario: &Rc<Scenario>) -> Result<Reruns, String> {
         let has_length = scenario.setup.actions.len() > 1;
         let faults = if has_length { &FAULTS[..] } else { &[100] };
         let mut cells = Vec::new();
@@ -107,30 +107,30 @@ impl Repeats {
                 varied.change_design(&Change::Load(load))?;
                 let request = Request::Recover { seeds: 0..RUNS, text: varied.to_text() };
                 let scenario = Rc::new(varied);
-                cells.push(Cell { at: Time::ZERO, scenario, request, state: State::Waiting });
+                cells.push(RerunCell { at: Time::ZERO, scenario, request, state: CellState::Waiting });
             }
         }
-        Ok(Repeats::new(Question::Map, scenario, cells, faults.len()))
+        Ok(Reruns::new(Question::Map, scenario, cells, faults.len()))
     }
 
     fn new(
         question: Question,
         scenario: &Rc<Scenario>,
-        cells: Vec<Cell>,
+        cells: Vec<RerunCell>,
         columns: usize,
-    ) -> Repeats {
-        Repeats { question, scenario: Rc::clone(scenario), cells, columns, pool: None }
+    ) -> Reruns {
+        Reruns { question, scenario: Rc::clone(scenario), cells, columns, pool: None }
     }
 
     /// How many cells are not known yet.
     pub fn left(&self) -> usize {
-        let open = |it: &&Cell| matches!(it.state, State::Waiting | State::Asked(..));
+        let open = |it: &&RerunCell| matches!(it.state, CellState::Waiting | CellState::Asked(..));
         self.cells.iter().filter(open).count()
     }
 
     /// The two successive moments between which the violation was decided, if all moments are known.
     pub fn decided(&self) -> Option<[Time; 2]> {
-        let share = |cell: &Cell| {
+        let share = |cell: &RerunCell| {
             let runs = cell.runs()?;
             Some(Share { at: cell.at, futures: runs.seeds, broken: runs.seeds - runs.unharmed })
         };
@@ -141,18 +141,18 @@ impl Repeats {
     /// The first reason why something could not be run.
     pub fn failure(&self) -> Option<&str> {
         self.cells.iter().find_map(|cell| match &cell.state {
-            State::Failed(sentence) => Some(sentence.as_str()),
-            State::Waiting | State::Asked(..) | State::Known(_) => None,
+            CellState::Failed(sentence) => Some(sentence.as_str()),
+            CellState::Waiting | CellState::Asked(..) | CellState::Known(_) => None,
         })
     }
 }
 
-impl Cell {
-    /// What has become of its runs, when all are made.
+impl RerunCell {
+    /// The results of its runs, once all are finished.
     pub fn runs(&self) -> Option<Recoveries> {
         match self.state {
-            State::Known(runs) => Some(runs),
-            State::Waiting | State::Asked(..) | State::Failed(_) => None,
+            CellState::Known(runs) => Some(runs),
+            CellState::Waiting | CellState::Asked(..) | CellState::Failed(_) => None,
         }
     }
 }
@@ -173,28 +173,28 @@ fn stretched(scenario: &Scenario, percent: u32) -> Scenario {
     changed
 }
 
-impl Work for Repeats {
+impl JobState for Reruns {
     fn ask(&mut self, worker: u32) -> Option<Request> {
-        let cell = self.cells.iter_mut().find(|it| it.state == State::Waiting)?;
-        cell.state = State::Asked(worker, Recoveries::default());
+        let cell = self.cells.iter_mut().find(|it| it.state == CellState::Waiting)?;
+        cell.state = CellState::Asked(worker, Recoveries::default());
         Some(cell.request.clone())
     }
 
-    fn receive(&mut self, worker: u32, answer: Answer) -> bool {
-        let is_own = |it: &&mut Cell| matches!(it.state, State::Asked(own, _) if own == worker);
+    fn receive(&mut self, worker: u32, response: Response) -> bool {
+        let is_own = |it: &&mut RerunCell| matches!(it.state, CellState::Asked(own, _) if own == worker);
         let Some(cell) = self.cells.iter_mut().find(is_own) else { return true };
-        cell.state = match answer {
-            Answer::Repeated { runs, done: true } => State::Known(runs),
-            Answer::Repeated { runs, done: false } => State::Asked(worker, runs),
-            Answer::Refused(sentence) => State::Failed(sentence),
+        cell.state = match response {
+            Response::Reran { runs, done: true } => CellState::Known(runs),
+            Response::Reran { runs, done: false } => CellState::Asked(worker, runs),
+            Response::Refused(sentence) => CellState::Failed(sentence),
             // These answer other requests.
             _ => return true,
         };
-        !matches!(cell.state, State::Asked(..))
+        !matches!(cell.state, CellState::Asked(..))
     }
 
     fn lose(&mut self, worker: u32) {
-        self.receive(worker, Answer::Refused("A worker has stopped".into()));
+        self.receive(worker, Response::Refused("A worker has stopped".into()));
     }
 }
 
@@ -208,14 +208,14 @@ mod tests {
         99%\nseed 1\nat 4s pause server\nat 5s resume server\nuntil 9s\n";
 
     /// Does what the workers do.
-    fn work(repeats: &mut Repeats) {
-        while let Some(request) = repeats.ask(1) {
+    fn work(reruns: &mut Reruns) {
+        while let Some(request) = reruns.ask(1) {
             let read = Request::read(&request.write()).expect("a worker can read it");
             let mut task = Task::begin(read).expect("it can be run");
-            while !repeats.receive(1, task.work(&|| true)) {}
+            while !reruns.receive(1, task.work(&|| true)) {}
             assert!(task.is_done());
         }
-        assert_eq!((repeats.left(), repeats.failure()), (0, None));
+        assert_eq!((reruns.left(), reruns.failure()), (0, None));
     }
 
     fn scenario() -> Rc<Scenario> {
@@ -229,18 +229,18 @@ mod tests {
         sim.seek(scenario.until).expect("it ends");
         let properties = sim.frame().properties;
         let (property, at) = violated(&properties).expect("users wait for too long");
-        let mut repeats = Repeats::when(&scenario, property.id, at);
-        work(&mut repeats);
-        assert!(repeats.cells.iter().all(|cell| cell.runs().is_some_and(|it| it.seeds == FUTURES)));
+        let mut reruns = Reruns::when(&scenario, property.id, at);
+        work(&mut reruns);
+        assert!(reruns.cells.iter().all(|cell| cell.runs().is_some_and(|it| it.seeds == FUTURES)));
     }
 
     #[test]
     fn a_low_load_survives_what_a_high_one_does_not() {
-        let mut repeats = Repeats::map(&scenario()).expect("a design");
-        assert_eq!(repeats.cells.len(), LOADS.len() * FAULTS.len());
-        work(&mut repeats);
-        let runs = |cell: usize| repeats.cells[cell].runs().expect("it is known");
+        let mut reruns = Reruns::map(&scenario()).expect("a design");
+        assert_eq!(reruns.cells.len(), LOADS.len() * FAULTS.len());
+        work(&mut reruns);
+        let runs = |cell: usize| reruns.cells[cell].runs().expect("it is known");
         assert_eq!(runs(0).recovered, RUNS, "a quarter of the load");
-        assert_eq!(runs(repeats.cells.len() - 1).recovered, 0, "twice the load");
+        assert_eq!(runs(reruns.cells.len() - 1).recovered, 0, "twice the load");
     }
 }

@@ -1,60 +1,60 @@
-//! Has runs repeated by workers, and opens what they find.
+//! Starts and stops reruns in workers, and opens their results.
 
 use crate::command::Edit;
 use crate::effect::Effect;
 use crate::model::Model;
 use crate::notices::Notice;
-use crate::reruns::command::RepeatsCommand;
-use crate::reruns::{Question, Repeats, violated};
-use crate::workers::pool::{Job, WorkerNews, WorkerPool};
+use crate::reruns::command::RerunsCommand;
+use crate::reruns::{Question, Reruns, violated};
+use crate::workers::pool::{Job, WorkerEvent, WorkerPool};
 use crate::workers::update::drive;
 use std::rc::Rc;
 
 impl Model {
     /// Carries out a command about repeated runs; true if the page has to be rendered.
-    pub fn repeat(&mut self, command: RepeatsCommand) -> bool {
+    pub fn execute_reruns(&mut self, command: RerunsCommand) -> bool {
         match command {
-            RepeatsCommand::Ask(question) => {
+            RerunsCommand::Ask(question) => {
                 let session = &self.panes.active().session;
                 let scenario = session.scenario();
-                let repeats = match question {
-                    Question::Map => Repeats::map(scenario),
+                let reruns = match question {
+                    Question::Map => Reruns::map(scenario),
                     Question::When => match violated(&session.frame().properties) {
-                        Some((property, at)) => Ok(Repeats::when(scenario, property.id, at)),
+                        Some((property, at)) => Ok(Reruns::when(scenario, property.id, at)),
                         None => Err("No property is violated at this time".into()),
                     },
                 };
-                match repeats {
-                    Ok(repeats) => {
-                        self.ask(Effect::StartWorkers(Job::Repeats, repeats.left()));
-                        self.search_panel().repeats = Some(repeats);
+                match reruns {
+                    Ok(reruns) => {
+                        self.emit(Effect::StartWorkers(Job::Reruns, reruns.left()));
+                        self.search_panel().reruns = Some(reruns);
                     }
-                    Err(sentence) => self.say(Notice::alert(sentence)),
+                    Err(sentence) => self.notify(Notice::alert(sentence)),
                 }
             }
-            RepeatsCommand::Stop => {
-                self.search_panel().repeats = None;
-                self.ask(Effect::DismissWorkers(Job::Repeats));
+            RerunsCommand::Stop => {
+                self.search_panel().reruns = None;
+                self.emit(Effect::DismissWorkers(Job::Reruns));
             }
-            RepeatsCommand::Open(index) => {
-                let repeats = self.search.repeats.as_ref();
-                let cell = repeats.and_then(|it| it.cells.get(index));
+            RerunsCommand::Open(index) => {
+                let reruns = self.search.reruns.as_ref();
+                let cell = reruns.and_then(|it| it.cells.get(index));
                 if let Some(scenario) = cell.map(|it| Rc::clone(&it.scenario)) {
                     self.edit(Edit::Adopt("Another load".into(), scenario));
                 }
             }
-            RepeatsCommand::Workers(news) => {
-                let Some(repeats) = &mut self.search_panel().repeats else { return false };
-                if let WorkerNews::Started(numbers) = news {
-                    repeats.pool = Some(WorkerPool::starting(numbers));
+            RerunsCommand::Workers(event) => {
+                let Some(reruns) = &mut self.search_panel().reruns else { return false };
+                if let WorkerEvent::Started(ids) = event {
+                    reruns.pool = Some(WorkerPool::starting(ids));
                     return false;
                 }
-                let Some(mut pool) = repeats.pool.take() else { return false };
-                let mut effects = drive(&mut pool, Job::Repeats, repeats, news);
-                if repeats.left() == 0 {
-                    effects.push(Effect::DismissWorkers(Job::Repeats));
+                let Some(mut pool) = reruns.pool.take() else { return false };
+                let mut effects = drive(&mut pool, Job::Reruns, reruns, event);
+                if reruns.left() == 0 {
+                    effects.push(Effect::DismissWorkers(Job::Reruns));
                 } else {
-                    repeats.pool = Some(pool);
+                    reruns.pool = Some(pool);
                 }
                 self.effects.append(&mut effects);
             }

@@ -1,6 +1,6 @@
 //! Commands for the panel that searches for violations.
 
-use crate::workers::pool::WorkerNews;
+use crate::workers::pool::WorkerEvent;
 
 /// What a user does in the panel, and what the workers report.
 #[derive(Clone, Debug, PartialEq)]
@@ -23,6 +23,6 @@ pub enum SearchCommand {
     Copy,
     /// Whether the browser has copied the link.
     Copied(bool),
-    /// News about the workers.
-    Workers(WorkerNews),
+    /// An event of the workers.
+    Workers(WorkerEvent),
 }

@@ -1,9 +1,9 @@
-//! What workers do for the side panel: searches for violations, with their form, and runs under many seeds.
+//! The state of the search panel: its form, the search for violations, and the results of reruns.
 
 use crate::charts::ChartRuns;
-use crate::reruns::Repeats;
+use crate::reruns::Reruns;
 use crate::search::state::SearchState;
-use crate::workers::messages::Found;
+use crate::workers::messages::CounterExample;
 use crate::workers::pool::WorkerPool;
 use kernel::action::Timed;
 use kernel::ids::Names;
@@ -35,7 +35,7 @@ pub struct SearchPanel {
     /// The current or last search.
     pub search: Option<Searching>,
     /// What repeated runs have shown.
-    pub repeats: Option<Repeats>,
+    pub reruns: Option<Reruns>,
     /// The charts of many runs.
     pub charts: Option<ChartRuns>,
 }
@@ -71,7 +71,7 @@ pub struct Searching {
 #[derive(Clone)]
 pub struct Example {
     /// The violation.
-    pub found: Found,
+    pub found: CounterExample,
     /// Its scenario.
     pub scenario: Rc<Scenario>,
     /// The names of its nodes.
@@ -80,9 +80,9 @@ pub struct Example {
 
 impl Default for SearchPanel {
     fn default() -> SearchPanel {
-        let (lasts, property, mistake, search, repeats, charts) = Default::default();
+        let (lasts, property, mistake, search, reruns, charts) = Default::default();
         let schedules = text::count(SCHEDULES);
-        SearchPanel { schedules, lasts, property, mistake, search, repeats, charts }
+        SearchPanel { schedules, lasts, property, mistake, search, reruns, charts }
     }
 }
 
@@ -90,7 +90,7 @@ impl SearchPanel {
     /// Forgets what was found out about a scenario that is no longer open. What is still running goes on.
     pub fn drop_results(&mut self) {
         self.search.take_if(|it| it.pool.is_none());
-        self.repeats.take_if(|it| it.pool.is_none());
+        self.reruns.take_if(|it| it.pool.is_none());
         self.charts.take_if(|it| it.pool.is_none());
     }
 

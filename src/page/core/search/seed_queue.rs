@@ -4,7 +4,7 @@
 //! violation with the lowest seed, whatever the number of workers and the order of their answers:
 //! no worker gets a seed above one that caused a violation, and all seeds below it are tried.
 
-use crate::workers::messages::Found;
+use crate::workers::messages::CounterExample;
 use kernel::time::Time;
 use std::ops::Range;
 
@@ -25,7 +25,7 @@ pub struct SeedQueue {
     given: Vec<(u32, Range<u64>)>,
     tried: u64,
     simulated: Time,
-    found: Option<Found>,
+    found: Option<CounterExample>,
 }
 
 impl SeedQueue {
@@ -51,7 +51,7 @@ impl SeedQueue {
     }
 
     /// The violation with the lowest seed so far.
-    pub fn found(&self) -> Option<&Found> {
+    pub fn found(&self) -> Option<&CounterExample> {
         self.found.as_ref()
     }
 
@@ -74,15 +74,15 @@ impl SeedQueue {
     }
 
     /// Records that a worker has tried the next seeds of its range. True if the range is finished.
-    pub fn take(&mut self, worker: u32, count: u64, simulated: Time, found: Option<Found>) -> bool {
-        let Some(place) = self.given.iter().position(|(of, _)| *of == worker) else { return true };
+    pub fn take(&mut self, worker: u32, count: u64, simulated: Time, found: Option<CounterExample>) -> bool {
+        let Some(index) = self.given.iter().position(|(of, _)| *of == worker) else { return true };
         self.tried += count;
         self.simulated = Time(self.simulated.0 + simulated.0);
-        let slice = &mut self.given[place].1;
+        let slice = &mut self.given[index].1;
         slice.start += count;
         let done = found.is_some() || slice.is_empty();
         if done {
-            self.given.remove(place);
+            self.given.remove(index);
         }
         let lowest = self.end();
         self.found = found.filter(|found| found.seed < lowest).or(self.found.take());
@@ -107,9 +107,9 @@ mod tests {
 
     const SECOND: Time = Time(1_000_000);
 
-    fn found(seed: u64) -> Found {
-        let (property, name, why, text) = Default::default();
-        Found { seed, property, name, at: SECOND, why, text }
+    fn found(seed: u64) -> CounterExample {
+        let (property, name, reason, text) = Default::default();
+        CounterExample { seed, property, name, at: SECOND, reason, text }
     }
 
     /// Tries a range of seeds, of which `broken` cause a violation.

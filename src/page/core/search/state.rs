@@ -5,7 +5,7 @@
 //! numbers here, and nothing uses a browser.
 
 use crate::search::seed_queue::{SLICE, SeedQueue};
-use crate::workers::messages::{Answer, Found, Request};
+use crate::workers::messages::{Response, CounterExample, Request};
 use std::ops::Range;
 
 /// A search.
@@ -19,12 +19,12 @@ pub struct SearchState {
     /// The number of schedules in which a property was violated only after a fault that the pattern does
     /// not claim to survive.
     pub beyond: u64,
-    stage: Stage,
+    phase: SearchPhase,
 }
 
 /// The stage of a search.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Stage {
+pub enum SearchPhase {
     /// Seeds are being tried.
     Trying,
     /// A seed has caused a violation, and its scenario is being shrunk.
@@ -36,19 +36,19 @@ pub enum Stage {
         /// The maximum number of them; 0 while it is unknown.
         limit: u64,
         /// The smallest counter-example so far.
-        smallest: Found,
+        smallest: CounterExample,
     },
     /// The search is finished.
     Over {
         /// The smallest counter-example, if there was a violation.
-        smallest: Option<Found>,
+        smallest: Option<CounterExample>,
     },
     /// The search was stopped or has failed.
     Failed {
         /// The reason.
         sentence: String,
         /// The smallest counter-example until then.
-        smallest: Option<Found>,
+        smallest: Option<CounterExample>,
     },
 }
 
@@ -57,7 +57,7 @@ impl SearchState {
     /// these seeds.
     pub fn new(text: String, property: Option<String>, seeds: Range<u64>) -> SearchState {
         let seed_queue = SeedQueue::new(seeds, SLICE);
-        SearchState { text, property, seed_queue, beyond: 0, stage: Stage::Trying }
+        SearchState { text, property, seed_queue, beyond: 0, phase: SearchPhase::Trying }
     }
 
     /// The distribution of the seeds.
@@ -66,73 +66,73 @@ impl SearchState {
     }
 
     /// The current stage.
-    pub fn stage(&self) -> &Stage {
-        &self.stage
+    pub fn phase(&self) -> &SearchPhase {
+        &self.phase
     }
 
     /// Whether there is still work to do.
     pub fn is_running(&self) -> bool {
-        matches!(self.stage, Stage::Trying | Stage::Shrinking { .. })
+        matches!(self.phase, SearchPhase::Trying | SearchPhase::Shrinking { .. })
     }
 
     /// The smallest counter-example so far.
-    pub fn smallest(&self) -> Option<&Found> {
-        match &self.stage {
-            Stage::Trying => self.seed_queue.found(),
-            Stage::Shrinking { smallest, .. } => Some(smallest),
-            Stage::Over { smallest } | Stage::Failed { smallest, .. } => smallest.as_ref(),
+    pub fn smallest(&self) -> Option<&CounterExample> {
+        match &self.phase {
+            SearchPhase::Trying => self.seed_queue.found(),
+            SearchPhase::Shrinking { smallest, .. } => Some(smallest),
+            SearchPhase::Over { smallest } | SearchPhase::Failed { smallest, .. } => smallest.as_ref(),
         }
     }
 
     /// The next request for an idle worker, if there is one.
     pub fn ask(&mut self, of: u32) -> Option<Request> {
-        match &mut self.stage {
-            Stage::Trying => {
+        match &mut self.phase {
+            SearchPhase::Trying => {
                 let seeds = self.seed_queue.give(of)?;
                 let (property, text) = (self.property.clone(), self.text.clone());
                 Some(Request::Try { seeds, property, text })
             }
-            Stage::Shrinking { worker: worker @ None, smallest, .. } => {
+            SearchPhase::Shrinking { worker: worker @ None, smallest, .. } => {
                 *worker = Some(of);
                 Some(Request::Shrink(smallest.clone()))
             }
             // Shrinking takes only one worker.
-            Stage::Shrinking { .. } | Stage::Over { .. } | Stage::Failed { .. } => None,
+            SearchPhase::Shrinking { .. } | SearchPhase::Over { .. } | SearchPhase::Failed { .. } => None,
         }
     }
 
-    /// Takes in an answer. True if the worker is idle again.
-    pub fn receive(&mut self, worker: u32, answer: Answer) -> bool {
-        match answer {
+    /// Handles a response. True if the worker is idle again.
+    pub fn receive(&mut self, worker: u32, response: Response) -> bool {
+        match response {
             // All but the first are answers to other requests.
-            Answer::Ready
-            | Answer::Measuring
-            | Answer::Measured { .. }
-            | Answer::Repeated { .. }
-            | Answer::Charted { .. } => true,
-            Answer::Tried { count, simulated, beyond, found } => {
+            Response::Ready
+            | Response::Measuring
+            | Response::Measured { .. }
+            | Response::Reran { .. }
+            | Response::Charted { .. } => true,
+            Response::Tried { count, simulated, beyond, found } => {
                 self.beyond += beyond;
                 let idle = self.seed_queue.take(worker, count, simulated, found);
-                if self.stage == Stage::Trying && self.seed_queue.is_over() {
-                    self.stage = match self.seed_queue.found() {
-                        None => Stage::Over { smallest: None },
+                if self.phase == SearchPhase::Trying && self.seed_queue.is_over() {
+                    self.phase = match self.seed_queue.found() {
+                        None => SearchPhase::Over { smallest: None },
                         Some(found) => {
                             let smallest = found.clone();
-                            Stage::Shrinking { worker: None, attempts: 0, limit: 0, smallest }
+                            SearchPhase::Shrinking { worker: None, attempts: 0, limit: 0, smallest }
                         }
                     };
                 }
                 idle
             }
-            Answer::Smaller { attempts, limit, done: false, smallest } => {
-                self.stage = Stage::Shrinking { worker: Some(worker), attempts, limit, smallest };
+            Response::Smaller { attempts, limit, done: false, smallest } => {
+                self.phase = SearchPhase::Shrinking { worker: Some(worker), attempts, limit, smallest };
                 false
             }
-            Answer::Smaller { done: true, smallest, .. } => {
-                self.stage = Stage::Over { smallest: Some(smallest) };
+            Response::Smaller { done: true, smallest, .. } => {
+                self.phase = SearchPhase::Over { smallest: Some(smallest) };
                 true
             }
-            Answer::Refused(sentence) => {
+            Response::Refused(sentence) => {
                 self.fail(sentence);
                 true
             }
@@ -141,8 +141,8 @@ impl SearchState {
 
     /// A worker was lost; `how` completes the sentence that reports it.
     pub fn lose(&mut self, worker: u32, how: &str) {
-        let during = match (&self.stage, self.seed_queue.held_by(worker)) {
-            (Stage::Shrinking { worker: Some(of), .. }, _) if *of == worker => {
+        let during = match (&self.phase, self.seed_queue.held_by(worker)) {
+            (SearchPhase::Shrinking { worker: Some(of), .. }, _) if *of == worker => {
                 "while it made the scenario smaller".to_string()
             }
             (_, Some(slice)) if slice.end - slice.start == 1 => format!("at seed {}", slice.start),
@@ -155,7 +155,7 @@ impl SearchState {
 
     /// Stops the search.
     pub fn fail(&mut self, sentence: String) {
-        self.stage = Stage::Failed { sentence, smallest: self.smallest().cloned() };
+        self.phase = SearchPhase::Failed { sentence, smallest: self.smallest().cloned() };
     }
 }
 
@@ -176,8 +176,8 @@ mod tests {
                     *task = state.ask(worker).map(|it| Task::begin(it).expect("can be done"));
                 }
                 let Some(working) = task else { continue };
-                let answer = working.work(&|| true);
-                if state.receive(worker, answer) {
+                let response = working.work(&|| true);
+                if state.receive(worker, response) {
                     *task = None;
                 }
             }
@@ -189,7 +189,7 @@ mod tests {
     fn the_result_does_not_depend_on_the_number_of_workers() {
         let alone = search(UNSAFE, 0..200, 1);
         let found = alone.seed_queue().found().expect("a property breaks").clone();
-        assert!(!found.why.is_empty() && found.text.contains("without majority"), "{found:?}");
+        assert!(!found.reason.is_empty() && found.text.contains("without majority"), "{found:?}");
         for pool in [2, 5] {
             let together = search(UNSAFE, 0..200, pool);
             assert_eq!(together.seed_queue().found(), Some(&found), "{pool} workers");
@@ -201,7 +201,7 @@ mod tests {
     fn without_a_violation_all_seeds_are_tried() {
         let text = "faultline 1\npattern raft\nseed 0\nuntil 2s\n";
         let state = search(text, 100..120, 2);
-        assert_eq!(state.stage(), &Stage::Over { smallest: None });
+        assert_eq!(state.phase(), &SearchPhase::Over { smallest: None });
         assert_eq!(state.seed_queue().tried(), 20);
     }
 
@@ -210,7 +210,7 @@ mod tests {
         let text =
             "faultline 1\npattern raft nodes=3\nwithout durable-vote\nat 0s wipe n0\nuntil 4s\n";
         let state = search(text, 0..100, 2);
-        assert_eq!(state.stage(), &Stage::Over { smallest: None });
+        assert_eq!(state.phase(), &SearchPhase::Over { smallest: None });
         assert!(state.beyond > 0);
     }
 
@@ -219,8 +219,8 @@ mod tests {
         let mut state = SearchState::new("faultline 1\n".into(), None, 0..10);
         let request = state.ask(0).expect("there are seeds");
         let sentence = Task::begin(request).err().expect("there is no pattern");
-        assert!(state.receive(0, Answer::Refused(sentence)));
-        assert!(matches!(state.stage(), Stage::Failed { .. }));
+        assert!(state.receive(0, Response::Refused(sentence)));
+        assert!(matches!(state.phase(), SearchPhase::Failed { .. }));
         assert_eq!(state.ask(0), None);
     }
 
@@ -233,7 +233,7 @@ mod tests {
         state.lose(3, "did not answer for 5 seconds");
         let sentence = "The search stopped: a worker did not answer for 5 seconds \
                         between seeds 0 and 31.";
-        let failed = Stage::Failed { sentence: sentence.into(), smallest: None };
-        assert_eq!(state.stage(), &failed);
+        let failed = SearchPhase::Failed { sentence: sentence.into(), smallest: None };
+        assert_eq!(state.phase(), &failed);
     }
 }

@@ -5,14 +5,14 @@ use std::rc::Rc;
 
 use crate::effect::Effect;
 use crate::model::Model;
-use crate::onboarding::command::{GuideCommand, OnboardingStep};
+use crate::onboarding::command::{TourCommand, OnboardingStep};
 use crate::search::command::SearchCommand;
 use crate::search::panel::{SearchPanel, Searching};
 use crate::search::seed_queue::SLICE;
-use crate::search::state::{SearchState, Stage};
+use crate::search::state::{SearchState, SearchPhase};
 use crate::share::command::Copied;
-use crate::workers::messages::Answer;
-use crate::workers::pool::{Job, WorkerNews, WorkerPool};
+use crate::workers::messages::Response;
+use crate::workers::pool::{Job, WorkerEvent, WorkerPool};
 use scenario::Scenario;
 use scenario::link::Link;
 
@@ -21,8 +21,8 @@ const DRAWN_MS: f64 = 100.0;
 
 impl Model {
     /// Carries out a command for the search; true if the page has to be rendered.
-    pub fn search(&mut self, act: SearchCommand) -> bool {
-        match act {
+    pub fn execute_search(&mut self, command: SearchCommand) -> bool {
+        match command {
             SearchCommand::Schedules(typed) => self.search_panel().schedules = typed,
             SearchCommand::Lasts(typed) => self.search_panel().lasts = Some(typed),
             SearchCommand::Property(id) => self.search_panel().property = id,
@@ -31,7 +31,7 @@ impl Model {
                 let read = self.search.read(&scenario);
                 self.search_panel().mistake = read.as_ref().err().cloned();
                 if let Ok((base, count)) = read {
-                    self.guide(GuideCommand::Done(OnboardingStep::Searched));
+                    self.execute_tour(TourCommand::Done(OnboardingStep::Searched));
                     let property = self.search.property(&scenario).map(str::to_string);
                     self.begin_search(base, property, 0, count);
                 }
@@ -48,7 +48,7 @@ impl Model {
                 self.search_panel().search.iter_mut().for_each(|it| {
                     (it.stopped, it.pool) = (true, None);
                 });
-                self.ask(Effect::DismissWorkers(Job::Search));
+                self.emit(Effect::DismissWorkers(Job::Search));
             }
             SearchCommand::Open => {
                 let example = self.search.search.as_ref().and_then(|it| it.example.as_ref());
@@ -64,21 +64,21 @@ impl Model {
                 match (Link { text, moment: None }).encode() {
                     Ok(fragment) => {
                         let address = format!("{}{fragment}", self.browser.address);
-                        self.ask(Effect::Copy(address, Copied::CounterExample));
+                        self.emit(Effect::Copy(address, Copied::CounterExample));
                     }
-                    Err(_) => return self.search(SearchCommand::Copied(false)),
+                    Err(_) => return self.execute_search(SearchCommand::Copied(false)),
                 }
             }
             SearchCommand::Copied(copied) => {
                 self.search_panel().search.iter_mut().for_each(|it| it.copied = Some(copied));
             }
-            SearchCommand::Workers(WorkerNews::Started(numbers)) => {
-                let pool = WorkerPool::starting(numbers);
+            SearchCommand::Workers(WorkerEvent::Started(ids)) => {
+                let pool = WorkerPool::starting(ids);
                 self.search_panel().search.iter_mut().for_each(|it| {
                     (it.workers, it.pool) = (pool.workers(), Some(pool.clone()));
                 });
             }
-            SearchCommand::Workers(news) => return self.receive(news),
+            SearchCommand::Workers(event) => return self.receive(event),
         }
         true
     }
@@ -105,41 +105,41 @@ impl Model {
             example: None,
             copied: None,
         });
-        self.ask(Effect::StartWorkers(
+        self.emit(Effect::StartWorkers(
             Job::Search,
             usize::try_from(count.div_ceil(SLICE)).unwrap_or(usize::MAX),
         ));
     }
 
-    /// Takes in a message about the workers, and sends new requests to idle ones; true if the page
+    /// Handles a message about the workers, and sends new requests to idle ones; true if the page
     /// has to be rendered.
-    fn receive(&mut self, news: WorkerNews) -> bool {
+    fn receive(&mut self, event: WorkerEvent) -> bool {
         let now = (self.browser.clock)();
         let Some(search) = &mut self.search_panel().search else { return false };
         let Some(pool) = &mut search.pool else { return false };
         let state = &mut search.state;
         let mut effects = Vec::new();
-        let stage = std::mem::discriminant(state.stage());
+        let phase = std::mem::discriminant(state.phase());
         let mut lose = |pool: &mut WorkerPool, state: &mut SearchState, worker: u32, how: &str| {
             if pool.dismiss(worker) {
                 state.lose(worker, how);
             }
             effects.push(Effect::StopWorker(Job::Search, worker));
         };
-        match news {
-            WorkerNews::Answered(worker, answer) => {
-                if answer == Answer::Ready {
+        match event {
+            WorkerEvent::Responded(worker, response) => {
+                if response == Response::Ready {
                     search.began_ms.get_or_insert(now);
                 }
-                let trying = *state.stage() == Stage::Trying;
-                let idle = state.receive(worker, answer);
+                let trying = *state.phase() == SearchPhase::Trying;
+                let idle = state.receive(worker, response);
                 pool.answered(worker, idle);
                 if trying {
                     search.lasted_ms = now - search.began_ms.unwrap_or(now);
                 }
             }
-            WorkerNews::Failed(worker) => lose(pool, state, worker, "has broken down"),
-            WorkerNews::Panicked(worker, reason) => {
+            WorkerEvent::Failed(worker) => lose(pool, state, worker, "has broken down"),
+            WorkerEvent::Panicked(worker, reason) => {
                 lose(pool, state, worker, &format!("hit a bug in Faultline ({reason})"));
             }
             _ => {
@@ -155,7 +155,7 @@ impl Model {
                 effects.push(Effect::AskWorker(Job::Search, worker, request));
             }
         }
-        let turned = stage != std::mem::discriminant(state.stage());
+        let turned = phase != std::mem::discriminant(state.phase());
         if !state.is_running() {
             search.pool = None;
             effects.push(Effect::DismissWorkers(Job::Search));

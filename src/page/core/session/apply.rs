@@ -15,7 +15,7 @@ impl Version {
         let mut next = self.clone();
         match edit {
             Edit::Act(action) => next.act(action, now)?,
-            Edit::ActInWords(text) => {
+            Edit::ActFromText(text) => {
                 let action = self.shown().read_action(&text).map_err(|it| it.message)?;
                 next.act(action, now)?;
             }
@@ -29,19 +29,19 @@ impl Version {
                 let (branch, names) = (next.branch, self.shown().names()?);
                 next.change(|it| it.name_node(branch, names.of(id), &name))?;
             }
-            Edit::RenameBranch(number, name) => {
-                next.change(|it| it.rename_branch(number, name.trim()))?;
+            Edit::RenameBranch(index, name) => {
+                next.change(|it| it.rename_branch(index, name.trim()))?;
             }
-            Edit::RemoveBranch(number) => next.remove(number)?,
-            Edit::Promote(number) => next.promote(number)?,
+            Edit::RemoveBranch(index) => next.remove(index)?,
+            Edit::Promote(index) => next.promote(index)?,
             Edit::Adopt(name, scenario) => {
                 let name = self.document.free_name(&name);
-                let mut place = 0;
+                let mut added = 0;
                 next.change(|it| {
-                    place = it.adopt(&name, Scenario::clone(&scenario))?;
+                    added = it.adopt(&name, Scenario::clone(&scenario))?;
                     Ok(())
                 })?;
-                next.branch = BranchId::Branch(place);
+                next.branch = BranchId::Branch(added);
             }
             Edit::Remove(index) => next.set(now, |it| {
                 // Otherwise the list has changed since the button was rendered.
@@ -85,8 +85,8 @@ impl Version {
             // In milliseconds, like the page's clock.
             let time = Time(now.0 / 1_000 * 1_000);
             let name = document.what_if(self.branch, time, &action);
-            let place = document.fork(now, self.branch, &name)?;
-            self.branch = BranchId::Branch(place);
+            let added = document.fork(now, self.branch, &name)?;
+            self.branch = BranchId::Branch(added);
         }
         document.edit(self.branch, |branch| act(branch, now, action))?;
         self.document = Rc::new(document);
@@ -122,14 +122,14 @@ impl Version {
         Ok(())
     }
 
-    fn remove(&mut self, number: usize) -> Result<(), String> {
-        self.change(|it| it.remove_branch(number))?;
-        let gone = BranchId::Branch(number);
-        if self.watched.len() > place(gone) {
-            self.watched.remove(place(gone));
+    fn remove(&mut self, index: usize) -> Result<(), String> {
+        self.change(|it| it.remove_branch(index))?;
+        let gone = BranchId::Branch(index);
+        if self.watched.len() > watched_index(gone) {
+            self.watched.remove(watched_index(gone));
         }
         let moved = |branch| match branch {
-            BranchId::Branch(other) if other > number => Some(BranchId::Branch(other - 1)),
+            BranchId::Branch(other) if other > index => Some(BranchId::Branch(other - 1)),
             branch if branch == gone => None,
             branch => Some(branch),
         };
@@ -138,17 +138,17 @@ impl Version {
         Ok(())
     }
 
-    fn promote(&mut self, number: usize) -> Result<(), String> {
-        self.change(|it| it.promote(number))?;
-        let promoted = BranchId::Branch(number);
+    fn promote(&mut self, index: usize) -> Result<(), String> {
+        self.change(|it| it.promote(index))?;
+        let promoted = BranchId::Branch(index);
         let swapped = |branch| match branch {
             BranchId::Trunk => promoted,
             branch if branch == promoted => BranchId::Trunk,
             branch => branch,
         };
-        let length = self.watched.len().max(place(promoted) + 1);
+        let length = self.watched.len().max(watched_index(promoted) + 1);
         self.watched.resize(length, Time::ZERO);
-        self.watched.swap(place(BranchId::Trunk), place(promoted));
+        self.watched.swap(watched_index(BranchId::Trunk), watched_index(promoted));
         self.acted = self.acted.map(|(branch, at)| (swapped(branch), at));
         self.branch = swapped(self.branch);
         Ok(())
@@ -170,15 +170,15 @@ impl Version {
     }
 
     fn index(&self) -> usize {
-        place(self.branch)
+        watched_index(self.branch)
     }
 }
 
 /// The index of a branch in the list of watched times.
-fn place(branch: BranchId) -> usize {
+fn watched_index(branch: BranchId) -> usize {
     match branch {
         BranchId::Trunk => 0,
-        BranchId::Branch(number) => number + 1,
+        BranchId::Branch(index) => index + 1,
     }
 }
 

@@ -51,7 +51,7 @@ pub const LONGEST: Time = Time(600_000_000);
 pub const GRACE: Span = Span::millis(50);
 
 /// The number of documents that have been opened.
-static WORKS: AtomicU32 = AtomicU32::new(0);
+static NEXT_DOCUMENT_ID: AtomicU32 = AtomicU32::new(0);
 
 /// A scenario with the run of one of its branches.
 pub struct Session {
@@ -91,8 +91,8 @@ pub struct Version {
     acted: Option<(BranchId, Time)>,
     /// The document as it was opened.
     opened: Rc<Scenario>,
-    /// The number of the document.
-    work: u32,
+    /// The id of the document.
+    document_id: u32,
     /// The number of edits since the document was opened.
     edits: u32,
     /// The time of the cursor when the next version replaced this one.
@@ -229,9 +229,9 @@ impl Session {
         }
     }
 
-    /// The number of the document. No two sessions have the same one.
-    pub fn work(&self) -> u32 {
-        self.version.work
+    /// The id of the document. No two sessions have the same one.
+    pub fn document_id(&self) -> u32 {
+        self.version.document_id
     }
 
     /// Whether the document has not been changed since it was opened.
@@ -264,12 +264,12 @@ impl Session {
     }
 
     /// Stops moving to a distant time.
-    pub fn stay(&mut self) {
+    pub fn cancel_seek(&mut self) {
         self.goal = None;
     }
 
     /// Computes the next portion on the way to the goal.
-    pub fn go_on(&mut self) -> Result<(), String> {
+    pub fn resume(&mut self) -> Result<(), String> {
         let arrived = self.pass();
         self.refresh();
         arrived
@@ -301,7 +301,7 @@ impl Session {
 
     /// Moves the cursor past the next event.
     pub fn step(&mut self) -> bool {
-        self.stay();
+        self.cancel_seek();
         let moved = match self.sim.next_at() {
             Some(at) if at <= LONGEST => self.sim.step(),
             // Nothing more happens within the maximum length of a run.
@@ -317,7 +317,7 @@ impl Session {
 
     /// Moves the cursor to just before the last event.
     pub fn step_back(&mut self) -> bool {
-        self.stay();
+        self.cancel_seek();
         let moved = self.sim.step_back();
         self.refresh();
         moved
@@ -326,15 +326,15 @@ impl Session {
     /// Changes the scenario. Returns the previous version, or `None` if the edit changes nothing.
     /// The error says why the edit is impossible.
     pub fn edit(&mut self, edit: Edit) -> Result<Option<Version>, String> {
-        if matches!(edit, Edit::Act(_) | Edit::ActInWords(_)) {
+        if matches!(edit, Edit::Act(_) | Edit::ActFromText(_)) {
             // The action happens at the time that is shown, not at the goal.
-            self.stay();
+            self.cancel_seek();
         }
         let mut next = self.version.after(edit, self.now())?;
         if next.document == self.version.document {
             return Ok(None);
         }
-        if next.work == self.version.work {
+        if next.document_id == self.version.document_id {
             next.edits += 1;
         }
         let before = self.leave();
@@ -352,7 +352,7 @@ impl Session {
 
     /// The title of the scenario of a version, if returning to it opens another scenario.
     pub fn opens<'a>(&self, version: &'a Version) -> Option<&'a str> {
-        (version.work != self.version.work).then_some(version.document.title.as_str())
+        (version.document_id != self.version.document_id).then_some(version.document.title.as_str())
     }
 
     /// The current version, with the time of the cursor.
@@ -390,10 +390,10 @@ impl Session {
         let mut version = next.version;
         let same = version.document == self.version.document;
         let before = (!same).then(|| self.leave());
-        (version.work, version.edits) = match same {
-            true => (self.version.work, self.version.edits),
+        (version.document_id, version.edits) = match same {
+            true => (self.version.document_id, self.version.edits),
             // Edits from before the document was opened do not count.
-            false => (version.work, 0),
+            false => (version.document_id, 0),
         };
         *self = Session { edition, version, ..next };
         before
@@ -423,7 +423,7 @@ impl Session {
         // The frame's time can be earlier, because there is no new frame while only time passes.
         let here = self.goal.unwrap_or(self.now());
         // Another document opens at the time at which it was left, or at its start.
-        let stays = next.work == self.version.work;
+        let stays = next.document_id == self.version.document_id;
         let now = if stays { here } else { next.left };
         journal::record(&next.document, next.branch, now);
         if next.branch == self.version.branch && runs::same_start(&self.shown, &shown) {
@@ -442,7 +442,7 @@ impl Session {
         (self.known_until, self.halfway) = Default::default();
         if self.seek(now).is_err() {
             // The version is valid, but its run stops before that time. An error here would mean
-            // that nothing has changed, so `go_on` reports it with the next portion.
+            // that nothing has changed, so `resume` reports it with the next portion.
             self.goal = Some(now.min(LONGEST));
         }
         // Other settings can change the nodes and no event.
@@ -508,9 +508,9 @@ impl Version {
     /// A document that has just been opened.
     fn new(document: Rc<Scenario>, branch: BranchId) -> Version {
         let (watched, left) = (Vec::new(), Time::ZERO);
-        let work = WORKS.fetch_add(1, Ordering::Relaxed);
+        let document_id = NEXT_DOCUMENT_ID.fetch_add(1, Ordering::Relaxed);
         let opened = Rc::clone(&document);
-        Version { document, branch, watched, acted: None, opened, work, edits: 0, left }
+        Version { document, branch, watched, acted: None, opened, document_id, edits: 0, left }
     }
 }
 

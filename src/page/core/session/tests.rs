@@ -77,7 +77,7 @@ fn open(at_ms: u64) -> Edited {
 /// Moves the cursor to its goal.
 fn arrive(session: &mut Session) {
     while session.goal().is_some() {
-        session.go_on().expect("in range");
+        session.resume().expect("in range");
     }
 }
 
@@ -148,7 +148,7 @@ fn a_refused_edit_leaves_everything_as_it_was() {
     let before = (session.settle(), session.scenario().to_text());
     for edit in [
         Edit::Seed("not a seed".into()),
-        Edit::ActInWords("crash n99".into()),
+        Edit::ActFromText("crash n99".into()),
         Edit::Param("nodes", "4711".into()),
         Edit::Title("\u{202e}".into()),
     ] {
@@ -438,7 +438,7 @@ fn edits() -> Vec<Edit> {
     let network = LinkSettings { loss: Ppm(5_000), ..LinkSettings::default() };
     vec![
         crash(1),
-        Edit::ActInWords("pause n2".into()),
+        Edit::ActFromText("pause n2".into()),
         Edit::Note(NoteEdit::Write(note("Here it begins"))),
         Edit::Note(NoteEdit::Rewrite(0, note("There it begins"))),
         Edit::Note(NoteEdit::Remove(0)),
@@ -468,7 +468,7 @@ fn every_kind_of_edit_can_be_taken_back_and_made_again() {
         let seen = |session: &mut Session| {
             arrive(session);
             let text = session.document().to_text();
-            (text, session.branch(), session.settle(), session.work())
+            (text, session.branch(), session.settle(), session.document_id())
         };
         let before = seen(session);
         session.edit(edit.clone()).expect("can be done");
@@ -485,13 +485,13 @@ fn every_kind_of_edit_can_be_taken_back_and_made_again() {
 fn undo_returns_to_the_first_document_at_its_time() {
     let mut session = open(1_200);
     session.edit(crash(0)).expect("can be done");
-    let (before, work) = (session.settle(), session.work());
+    let (before, work) = (session.settle(), session.document_id());
     assert!(!session.is_untouched());
     // Its end was moved by watching it, so it is not the same scenario.
     let mut next = open(2_000);
     next.edit(Edit::Title("From a file".into())).expect("a title");
     session.succeed(next.session);
-    assert!(session.is_untouched() && session.work() != work);
+    assert!(session.is_untouched() && session.document_id() != work);
     session.edit(crash(1)).expect("can be done");
     assert!(!session.is_untouched());
     session.undo().expect("can be undone");
@@ -499,7 +499,7 @@ fn undo_returns_to_the_first_document_at_its_time() {
     session.undo().expect("can be undone");
     arrive(&mut session);
     assert_eq!((session.settle(), session.now()), (before, Time(1_200_000)));
-    assert_eq!(session.work(), work);
+    assert_eq!(session.document_id(), work);
     session.redo().expect("can be redone");
     assert_eq!(
         (session.document().title.as_str(), session.now()),
@@ -523,9 +523,9 @@ fn a_story_that_is_begun_starts_at_its_beginning_and_keeps_its_end() {
 #[test]
 fn the_same_document_at_another_moment_is_no_change() {
     let mut session = open(500);
-    let work = session.work();
+    let work = session.document_id();
     session.succeed(open(800).session);
-    assert_eq!((session.now(), session.work()), (Time(800_000), work));
+    assert_eq!((session.now(), session.document_id()), (Time(800_000), work));
     assert_eq!(session.can_undo_redo(), (false, false));
 }
 
@@ -537,12 +537,12 @@ fn a_change_just_before_the_limit_of_records_is_a_change() {
     session.seek(LONGEST).expect("on its way");
     // Stops when fewer records are left than one portion.
     while session.sim().position() < RECORDS_MAX - PORTION {
-        session.go_on().expect("on its way");
+        session.resume().expect("on its way");
     }
     let before = session.edit(Edit::Title("Changed".into())).expect("the title is changed");
     assert!(before.is_some());
     // The next portion reports that the run was stopped.
-    let sentence = session.go_on().expect_err("it is at the limit");
+    let sentence = session.resume().expect_err("it is at the limit");
     assert!(sentence.contains(&format!("at the limit of {RECORDS_MAX} records")), "{sentence}");
     assert_eq!(session.document().title, "Changed");
     session.restore(&before.expect("what was before")).expect("can be undone");

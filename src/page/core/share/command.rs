@@ -2,7 +2,7 @@
 
 /// A tab of the dialog.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Page {
+pub enum ShareTab {
     /// Links, and snippets that embed them.
     #[default]
     Link,
@@ -16,7 +16,7 @@ pub enum Page {
 
 /// Something that can be copied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum What {
+pub enum CopyTarget {
     /// The address.
     Link,
     /// A link in Markdown.
@@ -37,15 +37,15 @@ pub enum ShareCommand {
     /// Closes it.
     Close,
     /// Shows a tab.
-    Turn(Page),
+    Turn(ShareTab),
     /// Whether the link opens the start of the run, instead of the current moment.
     FromStart(bool),
     /// Whether the link opens a presentation.
     Slides(bool),
     /// Copies something.
-    Copy(What),
+    Copy(CopyTarget),
     /// Whether the browser has copied it.
-    Copied(What, bool),
+    Copied(CopyTarget, bool),
     /// Sets the start (0) or the end (1) of the time range, as typed.
     TimeRange(usize, String),
     /// Chooses a predefined time range.
@@ -83,7 +83,7 @@ pub enum Offer {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Copied {
     /// Something in the dialog for sharing.
-    Shared(What),
+    Shared(CopyTarget),
     /// The link to the presentation.
     Slides,
     /// The link to a counter-example.

@@ -10,7 +10,7 @@ use std::rc::Rc;
 use view::image::svg::{DARK, LIGHT};
 
 /// A file for the user.
-pub struct Made {
+pub struct ExportFile {
     /// Its content.
     pub bytes: Rc<Vec<u8>>,
     /// Its media type.
@@ -29,7 +29,7 @@ const RECORDS_MAX: usize = 200_000;
 /// The maximum number of characters in a file name without its extension.
 const NAME_MAX: usize = 48;
 
-impl Made {
+impl ExportFile {
     /// The content as text.
     pub fn text(&self) -> Cow<'_, str> {
         String::from_utf8_lossy(&self.bytes)
@@ -38,12 +38,12 @@ impl Made {
 
 /// Exports a part of a session's run; `edited` says that it is a story that was changed. The error says
 /// why that is impossible.
-pub fn make(
+pub fn create(
     (session, edited): (&mut Session, bool),
     format: &Format,
     time_range: &[String; 2],
     dark: bool,
-) -> Result<Made, String> {
+) -> Result<ExportFile, String> {
     let now = session.now();
     let [from, to] = match format.subject {
         Subject::Moment => [Time::ZERO, now],
@@ -77,19 +77,19 @@ pub fn make(
     let mime = mime(format.extension);
     let title = file_name(&scenario.title, scenario.pattern.info.id);
     let name = format!("{title}{}", ending(format));
-    Ok(Made { bytes: Rc::new(bytes), mime, url: AttrValue::default(), name, pixels: None })
+    Ok(ExportFile { bytes: Rc::new(bytes), mime, url: AttrValue::default(), name, pixels: None })
 }
 
 /// The pictures of two sessions side by side, the left one first.
-pub fn make_both(
+pub fn create_pair(
     sessions: [(&mut Session, bool); 2],
     format: &Format,
     time_range: &[String; 2],
     dark: bool,
-) -> Result<Made, String> {
-    let [left, right] = sessions.map(|session| make(session, format, time_range, dark));
+) -> Result<ExportFile, String> {
+    let [left, right] = sessions.map(|session| create(session, format, time_range, dark));
     let (left, right) = (left?, right?);
-    let [one, two] = [&left, &right].map(Made::text);
+    let [one, two] = [&left, &right].map(ExportFile::text);
     let size = |text: &str, name: &str| {
         let after = text.split_once(&format!("{name}=\""))?.1;
         after.split('"').next()?.parse::<u32>().ok()
@@ -102,7 +102,7 @@ pub fn make_both(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{whole}\" height=\"{height}\" \
          viewBox=\"0 0 {whole} {height}\">\n{one}{two}</svg>\n"
     );
-    Ok(Made { bytes: Rc::new(text.into_bytes()), ..left })
+    Ok(ExportFile { bytes: Rc::new(text.into_bytes()), ..left })
 }
 
 /// Parses the typed start and end of a time range.
@@ -187,13 +187,13 @@ mod tests {
             Session::open(scenario, Time(1_000_000)).expect("a run")
         };
         let (mut left, mut right) = (open("One"), open("Two"));
-        let made = make_both(
+        let export_file = create_pair(
             [(&mut left, false), (&mut right, true)],
             &FORMATS[0],
             &Default::default(),
             false,
         );
-        let text = made.expect("a picture").text().into_owned();
+        let text = export_file.expect("a picture").text().into_owned();
         assert!(text.starts_with("<svg") && text.contains("width=\"2192\""), "{}", &text[..200]);
         assert!(
             text.contains("<title>One</title>") && text.contains("<title>Two (edited)</title>")

@@ -3,9 +3,9 @@
 //! Links are only texts here; other modules use the clipboard and the address bar.
 
 use crate::command::Selection;
-use crate::comparison::{Placed, linked};
+use crate::comparison::{SecondPane, linked};
 use crate::session::Session;
-use crate::share::stamp::{Expected, compare, number_of};
+use crate::share::stamp::{Expected, compare, branch_parameter};
 use kernel::ids::Names;
 use kernel::time::Time;
 use scenario::link::{Link, LinkError, LinkTarget, Stamp};
@@ -30,7 +30,7 @@ pub struct Opened {
     /// The recorded digest, if its time has not been reached yet.
     pub stamp: Option<Expected>,
     /// The second pane of a comparison.
-    pub beside: Option<Placed>,
+    pub beside: Option<SecondPane>,
 }
 
 impl Opened {
@@ -41,7 +41,7 @@ impl Opened {
     }
 
     /// Adds the second pane, or a warning if it cannot be opened.
-    pub fn beside(&mut self, beside: Result<Option<(Placed, Option<String>)>, String>) {
+    pub fn beside(&mut self, beside: Result<Option<(SecondPane, Option<String>)>, String>) {
         match beside {
             Ok(None) => {}
             Ok(Some((placed, warning))) => {
@@ -62,7 +62,7 @@ pub fn fragment(session: &mut Session, selection: Selection) -> Result<String, L
     let digest = session.settle();
     let moment = LinkTarget {
         at: session.now(),
-        branch: number_of(session.branch()),
+        branch: branch_parameter(session.branch()),
         selected: name_of(selection, session.sim().names()),
         stamp: Some(Stamp { engine: kernel::REVISION, digest }),
     };
@@ -72,10 +72,10 @@ pub fn fragment(session: &mut Session, selection: Selection) -> Result<String, L
 /// The fragment of a link to the start of the run.
 pub fn to_the_start(session: &Session) -> Result<String, LinkError> {
     let text = session.document().to_text();
-    let branch = number_of(session.branch());
-    let moment = branch.map(|number| LinkTarget {
+    let branch = branch_parameter(session.branch());
+    let moment = branch.map(|branch| LinkTarget {
         at: Time::ZERO,
-        branch: Some(number),
+        branch: Some(branch),
         selected: None,
         stamp: None,
     });
@@ -168,9 +168,9 @@ fn find(name: &str, names: &Names) -> Selection {
 
 /// Parses the name of a message, `n0>n1#17` or `n0>n1#17+1`.
 fn message(name: &str, names: &Names) -> Option<Selection> {
-    let (ends, number) = name.split_once('#')?;
+    let (ends, suffix) = name.split_once('#')?;
     let (from, to) = ends.split_once('>')?;
-    let (nth, copy) = number.split_once('+').unwrap_or((number, "0"));
+    let (nth, copy) = suffix.split_once('+').unwrap_or((suffix, "0"));
     let (from, to) = (names.find(from)?, names.find(to)?);
     let id = kernel::ids::MessageId { from, to, nth: nth.parse().ok()?, copy: copy.parse().ok()? };
     Some(Selection::Message(id))

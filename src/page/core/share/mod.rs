@@ -8,8 +8,8 @@ pub mod time_range;
 pub mod update;
 
 use crate::session::Session;
-use crate::share::command::{Page, What};
-use crate::share::export_file::Made;
+use crate::share::command::{ShareTab, CopyTarget};
+use crate::share::export_file::ExportFile;
 use export::Format;
 use kernel::time::Time;
 
@@ -31,17 +31,17 @@ pub struct Sharing {
     /// The formats of exports. Their code is loaded with the dialog.
     pub formats: &'static [Format],
     /// What is being shared, while the dialog is open.
-    pub shared: Option<Shared>,
+    pub shared: Option<ShareContent>,
     /// The tab that was open last.
-    pub page: Page,
+    pub page: ShareTab,
     /// The index of the format that was chosen last.
     pub format: Option<usize>,
     /// What was copied last, and whether the browser allowed it.
-    pub copied: Option<(What, bool)>,
+    pub copied: Option<(CopyTarget, bool)>,
 }
 
 /// What is shared.
-pub struct Shared {
+pub struct ShareContent {
     /// The address of the current moment, and the address of the start.
     pub addresses: [String; 2],
     /// Whether the link opens the start of the run.
@@ -59,15 +59,15 @@ pub struct Shared {
     /// Whether pictures are dark.
     pub dark: bool,
     /// The file of the open tab, or why it cannot be created.
-    pub made: Option<Result<Made, String>>,
+    pub export_file: Option<Result<ExportFile, String>>,
 }
 
 /// The tabs in order, with their names.
-pub const PAGES: [(Page, &str); 4] = [
-    (Page::Link, "Link"),
-    (Page::Picture, "Picture"),
-    (Page::Animation, "Animation"),
-    (Page::Export, "Export"),
+pub const TABS: [(ShareTab, &str); 4] = [
+    (ShareTab::Link, "Link"),
+    (ShareTab::Picture, "Picture"),
+    (ShareTab::Animation, "Animation"),
+    (ShareTab::Export, "Export"),
 ];
 
 impl Sharing {
@@ -85,15 +85,15 @@ impl Sharing {
     pub fn format(&self) -> Option<usize> {
         let find = |id: &str| self.formats.iter().position(|format| format.id == id);
         match self.page {
-            Page::Link => None,
-            Page::Picture => find("svg"),
-            Page::Animation => find("animated-svg"),
-            Page::Export => self.format.or_else(|| find("mermaid")),
+            ShareTab::Link => None,
+            ShareTab::Picture => find("svg"),
+            ShareTab::Animation => find("animated-svg"),
+            ShareTab::Export => self.format.or_else(|| find("mermaid")),
         }
     }
 }
 
-impl Shared {
+impl ShareContent {
     /// The shared address, depending on the options.
     pub fn address(&self) -> String {
         let address = &self.addresses[usize::from(self.from_start)];

@@ -65,7 +65,7 @@ pub fn warning(stamp: Stamp, digest: u64) -> Option<String> {
 }
 
 /// The text for a branch in a link: its number, or `None` for the trunk.
-pub fn number_of(branch: BranchId) -> Option<String> {
+pub fn branch_parameter(branch: BranchId) -> Option<String> {
     match branch {
         BranchId::Trunk => None,
         BranchId::Branch(index) => Some((index + 1).to_string()),

@@ -7,11 +7,11 @@ use crate::panels::layout::Panel;
 use pattern::declare::Info;
 
 use crate::command::Selection;
-use crate::comparison::table::Shown;
+use crate::comparison::table::ComparisonTable;
 use crate::events::Listing;
 use crate::inspector::Past;
 use crate::session::compared::Compared;
-use crate::shared::Same;
+use crate::shared::ByAddress;
 use compare::services::Service;
 use kernel::flights::Flight;
 use kernel::ids::{Names, NodeId};
@@ -30,7 +30,7 @@ use view::charts::waterfall::Waterfall;
 /// The data that the panels show. While the run plays, it is updated a few times per second.
 pub struct Snapshot {
     /// The moment.
-    pub frame: Same<Frame>,
+    pub frame: ByAddress<Frame>,
     /// The results of the properties then.
     pub assessments: Rc<[Assessment]>,
     /// A sentence for each parameter that does not run as it is written.
@@ -48,11 +48,11 @@ pub struct Snapshot {
     /// The nodes' names.
     pub names: Names,
     /// The scenario of the shown branch.
-    pub scenario: Same<Scenario>,
+    pub scenario: ByAddress<Scenario>,
     /// For each note, whether it was written for another run.
     pub outdated: Vec<bool>,
     /// The scenario with all its branches.
-    pub document: Same<Scenario>,
+    pub document: ByAddress<Scenario>,
     /// The shown branch.
     pub branch: BranchId,
     /// The result of comparing it with another branch.
@@ -60,11 +60,11 @@ pub struct Snapshot {
     /// The texts of the records that violated properties refer to.
     pub blamed: Vec<Line>,
     /// The pattern's charts.
-    pub plots: Same<Plots>,
+    pub plots: ByAddress<Plots>,
     /// The selected trace; `None` if there are no spans.
     pub waterfall: Option<Waterfall>,
     /// The content of the tab Compare, while there are two panes.
-    pub beside: Option<Rc<Shown>>,
+    pub beside: Option<Rc<ComparisonTable>>,
     /// How long the services of a design take, if that was measured in production.
     pub services: Vec<Service>,
     /// Whether there are operations of clients.
@@ -87,7 +87,7 @@ pub struct Snapshot {
 
 impl Snapshot {
     /// Whether a panel has any content.
-    pub fn is_there(&self, info: &Info, panel: Panel) -> bool {
+    pub fn has_content(&self, info: &Info, panel: Panel) -> bool {
         match panel {
             Panel::Message => self.selected_flight().is_some(),
             Panel::Branches => !self.document.branches.is_empty(),
@@ -130,14 +130,14 @@ pub fn snapshot(pane: &mut Pane) -> Snapshot {
         message,
         listing: Listing::default(),
         names: Names::clone(&pane.names),
-        scenario: Same(Rc::clone(session.scenario())),
+        scenario: ByAddress(Rc::clone(session.scenario())),
         outdated: pane.outdated.clone(),
-        document: Same(Rc::clone(session.document())),
+        document: ByAddress(Rc::clone(session.document())),
         branch: session.branch(),
         fault_error: None,
         compared: None,
         blamed: Vec::new(),
-        plots: Same::new(Plots::new(session.info())),
+        plots: ByAddress::new(Plots::new(session.info())),
         waterfall: None,
         beside: None,
         services: Vec::new(),
@@ -148,7 +148,7 @@ pub fn snapshot(pane: &mut Pane) -> Snapshot {
         past: None,
         because: Vec::new(),
         idle: session.idle(),
-        frame: Same(frame),
+        frame: ByAddress(frame),
         assessments: Rc::clone(session.assessments()),
         remarks: session.sim().remarks().to_vec(),
     }

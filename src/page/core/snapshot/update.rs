@@ -4,7 +4,7 @@ use crate::events;
 use crate::events::FRAME_MS;
 use crate::model::Model;
 use crate::panels::layout::Panel;
-use crate::shared::Same;
+use crate::shared::ByAddress;
 use crate::snapshot::{Snapshot, snapshot};
 use compare::services::services;
 use std::rc::Rc;
@@ -21,15 +21,15 @@ impl Model {
         let charts = self.panes.active().session.info().charts.len() as u8;
         let seen = (0..charts).any(|chart| self.shows(Panel::Chart(chart)));
         let bands = self.bands();
-        let plots = Same(self.panes.active_mut().plots(seen, bands));
+        let plots = ByAddress(self.panes.active_mut().plots(seen, bands));
         let waterfall = self.panes.active_mut().waterfall();
         let beside = self.comparison_shown();
-        let (past, because) = (self.past(), self.because());
+        let (past, because) = (self.past(), self.message_causes());
         let seen = self.shows(Panel::History);
         let history = self.panes.active_mut().history(seen);
         let seen = self.shows(Panel::Events);
-        let late = self.lasting(FRAME_MS);
-        let late_again = self.lasting(2.0 * FRAME_MS);
+        let late = self.deadline_after(FRAME_MS);
+        let late_again = self.deadline_after(2.0 * FRAME_MS);
         let (table, before) = (&mut self.panels.table, &self.snapshot.listing);
         let listing = table.list(self.panes.active_mut(), seen, [&late, &late_again], before);
         let pane = self.panes.active_mut();
@@ -43,7 +43,7 @@ impl Model {
             summary::describe(info, &pane.names, (&frame, pane.session.assessments()), now);
         let situation = situation.iter().map(|it| frame.labels.put_into(it)).collect();
         let snapshot = snapshot(pane);
-        self.snapshot = Same::new(Snapshot {
+        self.snapshot = ByAddress::new(Snapshot {
             fault_error,
             compared,
             blamed,

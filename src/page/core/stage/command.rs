@@ -8,7 +8,7 @@ use view::layout::DragTarget;
 #[derive(Clone, Debug, PartialEq)]
 pub enum StageCommand {
     /// Zooms in (`true`) or out.
-    Nearer(bool),
+    ZoomIn(bool),
     /// Shows the whole stage.
     Fit,
     /// Scrolls the stage by so many steps to the right, and down.

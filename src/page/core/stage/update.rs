@@ -23,10 +23,10 @@ const PUSH: f64 = 60.0;
 
 impl Model {
     /// Carries out a command for the stage; true if the page has to be rendered.
-    pub fn look(&mut self, act: StageCommand) -> bool {
-        let instant = self.browser.reduced;
-        match act {
-            StageCommand::Nearer(nearer) => {
+    pub fn execute_stage(&mut self, command: StageCommand) -> bool {
+        let instant = self.browser.reduced_motion;
+        match command {
+            StageCommand::ZoomIn(nearer) => {
                 self.panes
                     .active_mut()
                     .gestures
@@ -66,7 +66,7 @@ impl Model {
                 self.close_menu();
                 self.menu.naming = node;
                 if node.is_some() {
-                    self.ask(Effect::Focus(NODE_NAME.into()));
+                    self.emit(Effect::Focus(NODE_NAME.into()));
                 }
             }
             StageCommand::Name(name) => {
@@ -89,7 +89,7 @@ impl Model {
         true
     }
 
-    /// Takes in a pointer event on the stage; true if the page has to be rendered.
+    /// Handles a pointer event on the stage; true if the page has to be rendered.
     pub fn point_at(&mut self, raw: PointerInput) -> bool {
         if self.browser.embedded {
             return false;
@@ -113,7 +113,7 @@ impl Model {
         }
         let busy = swiped || before.0 || self.panes.active().picture.is_busy();
         busy || before.1 != self.panes.active().gestures.is_pushing()
-            || self.looks_otherwise(before.2)
+            || self.zoom_needs_render(before.2)
     }
 
     /// An animation frame of the gesture recogniser; true if the page has to be rendered.
@@ -127,12 +127,12 @@ impl Model {
             .and_then(|pointer| self.panes.active_mut().picture.point(pointer))
         {
             Some(command) => self.execute(command),
-            None => self.looks_otherwise(before),
+            None => self.zoom_needs_render(before),
         }
     }
 
     /// Whether the changed zoom affects anything besides the motion layer.
-    fn looks_otherwise(&self, before: Zoom) -> bool {
+    fn zoom_needs_render(&self, before: Zoom) -> bool {
         let now = self.panes.active().gestures.zoom();
         // An open menu moves with the stage.
         now != before && (self.menu.open.is_some() || (now == Zoom::FIT) != (before == Zoom::FIT))

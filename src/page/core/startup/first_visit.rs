@@ -1,19 +1,19 @@
-//! Opens the page at the first visit, and plays the run while the rest of the page's program is being
+//! Opens the page at the first visit, and plays the run while the interactive chunk is being
 //! loaded. The timeline appears with the rest.
 
 use crate::command::{Command, Measures};
 use crate::model::{Browser, Model};
 use crate::pane::Pane;
-use crate::startup::update::Found;
-use crate::startup::{Arrival, Opening};
+use crate::startup::update::StartupSources;
+use crate::startup::{Startup, PendingStartup};
 use std::rc::Rc;
 
 /// Opens the page with the opening scenario.
-pub fn open(found: &Found, browser: Browser) -> Model {
-    Model::new(Arrival::first(!browser.reduced), &found.stored, browser)
+pub fn open(sources: &StartupSources, browser: Browser) -> Model {
+    Model::new(Startup::first(!browser.reduced_motion), &sources.stored, browser)
 }
 
-/// Carries out a command that does not need the rest of the program; true if the page has to be
+/// Carries out a command that does not need the interactive chunk; true if the page has to be
 /// rendered. `None` if the command has to wait.
 pub fn update(model: &mut Model, command: &Command) -> Option<bool> {
     let changed = match command {
@@ -27,9 +27,9 @@ pub fn update(model: &mut Model, command: &Command) -> Option<bool> {
     Some(changed)
 }
 
-/// Whether the stage has the same place and size before and after the rest of the program is loaded.
+/// Whether the stage has the same place and size before and after the interactive chunk is loaded.
 pub fn has_usual_layout(model: &Model) -> bool {
-    let Opening { beside, link, .. } = &model.opening;
+    let PendingStartup { beside, link, .. } = &model.opening;
     let presents = link.as_deref().is_some_and(scenario::link::is_presented);
     beside.is_none() && !presents && !model.panes.active().timeline_state.diagram
 }

@@ -5,7 +5,7 @@ pub mod opening;
 pub mod update;
 
 use crate::command::Selection;
-use crate::comparison::Placed;
+use crate::comparison::SecondPane;
 use crate::notices::Notice;
 use crate::session::Session;
 use crate::share::link::Opened;
@@ -14,7 +14,7 @@ use crate::storage::entry::Entry;
 use crate::storage::{convert, format};
 
 /// What the page opens with.
-pub struct Arrival {
+pub struct Startup {
     /// The scenario and its run.
     pub session: Session,
     /// What is selected.
@@ -30,18 +30,18 @@ pub struct Arrival {
     /// The saved value that it came from, if it is saved.
     pub entry: Option<Entry>,
     /// The scenario for the second pane of a comparison, if there is one.
-    pub beside: Option<Placed>,
+    pub beside: Option<SecondPane>,
 }
 
-impl Arrival {
+impl Startup {
     /// The opening scenario.
-    pub fn first(playing: bool) -> Arrival {
-        Arrival { playing, ..Arrival::paused(opening::session()) }
+    pub fn first(playing: bool) -> Startup {
+        Startup { playing, ..Startup::paused(opening::session()) }
     }
 
     /// A paused session without notices.
-    pub fn paused(session: Session) -> Arrival {
-        Arrival {
+    pub fn paused(session: Session) -> Startup {
+        Startup {
             session,
             selection: Selection::Nothing,
             playing: false,
@@ -56,9 +56,9 @@ impl Arrival {
 
 /// The steps of opening the page that can wait until the run is visible.
 #[derive(Default)]
-pub struct Opening {
+pub struct PendingStartup {
     /// The second pane of a comparison.
-    pub beside: Option<Placed>,
+    pub beside: Option<SecondPane>,
     /// The saved value of the scenario.
     pub entry: Option<Entry>,
     /// The fragment of the link with which the page was opened.
@@ -72,18 +72,18 @@ pub struct Opening {
 }
 
 /// Opens a link, a file or a saved value.
-pub fn from(opened: Opened) -> Arrival {
+pub fn from(opened: Opened) -> Startup {
     let Opened { session, selection, warnings, stamp, beside } = opened;
     let warnings: Vec<String> = warnings.into_iter().map(|it| Notice::alert(it).text).collect();
     let notice = (!warnings.is_empty()).then(|| Notice::alert(warnings.join(" ")));
     let notices = notice.into_iter().collect();
-    Arrival { selection, notices, stamp, beside, ..Arrival::paused(session) }
+    Startup { selection, notices, stamp, beside, ..Startup::paused(session) }
 }
 
 /// Opens a stored value. Later changes are saved under its key if all of it could be opened.
-pub fn from_entry(entry: Entry) -> Result<Arrival, String> {
+pub fn from_entry(entry: Entry) -> Result<Startup, String> {
     let saved = format::decode(&entry.value)?;
     let opened = convert::open(&saved)?;
     let whole = opened.beside.is_some() == (saved.panes.len() > 1);
-    Ok(Arrival { entry: whole.then_some(entry), ..from(opened) })
+    Ok(Startup { entry: whole.then_some(entry), ..from(opened) })
 }

@@ -56,8 +56,8 @@ pub fn stories(entry: &'static Entry) -> Vec<Rc<Scenario>> {
 }
 
 /// A story of a pattern, by its number in the gallery; the start of a search if there is none.
-pub fn nth(entry: &Entry, number: usize) -> Option<Scenario> {
-    stories_of(entry).nth(number).or_else(|| search::trial(entry, [], catalogue::loaded()).ok())
+pub fn nth(entry: &Entry, index: usize) -> Option<Scenario> {
+    stories_of(entry).nth(index).or_else(|| search::trial(entry, [], catalogue::loaded()).ok())
 }
 
 fn stories_of(entry: &Entry) -> impl Iterator<Item = Scenario> {

@@ -11,8 +11,8 @@ use crate::model::{Browser, Model};
 use crate::notices::Notice;
 use crate::share::link;
 use crate::startup::opening;
-use crate::startup::{self, Arrival, Opening};
-use crate::storage::command::SavedWorkCommand;
+use crate::startup::{self, Startup, PendingStartup};
+use crate::storage::command::StorageCommand;
 use crate::storage::crashed::{self, Crashed};
 use crate::storage::entry::{self, Entry, PREFIX, Saving};
 use crate::storage::format;
@@ -25,7 +25,7 @@ use catalogue::Card;
 const EARLIER: [&str; 2] = ["faultline.kept", "faultline.work"];
 
 /// What the page can open.
-pub struct Found {
+pub struct StartupSources {
     /// The fragment in the address bar.
     pub fragment: Option<String>,
     /// Everything that the page has stored in this browser.
@@ -34,7 +34,7 @@ pub struct Found {
     pub tab: Option<String>,
 }
 
-impl Found {
+impl StartupSources {
     /// Whether there is nothing to open but the opening scenario.
     pub fn is_first_visit(&self) -> bool {
         self.fragment.is_none() && self.tab.is_none() && !self.stored.iter().any(is_work)
@@ -75,49 +75,49 @@ impl Found {
 
 impl Model {
     /// Opens the page. [`finish_opening`](Model::finish_opening) does the rest later.
-    pub fn open(found: &Found, browser: Browser) -> Model {
+    pub fn open(sources: &StartupSources, browser: Browser) -> Model {
         let mut effects = Vec::new();
-        let stored = found.stored.iter().cloned().map(|it| migrated(it, &browser, &mut effects));
+        let stored = sources.stored.iter().cloned().map(|it| migrated(it, &browser, &mut effects));
         let mut stored: Vec<Entry> = stored.collect();
         let has_just_crashed = adopt_crashed(&mut stored, &browser, &mut effects);
         let crashed = Crashed::among(&stored);
         let (saved, stored): (Vec<Entry>, Vec<Entry>) =
             stored.into_iter().partition(|it| it.key.starts_with(PREFIX));
         let mut saved = entry::saved(saved);
-        let tab = found.tab.as_deref().and_then(entry_of_tab);
+        let tab = sources.tab.as_deref().and_then(entry_of_tab);
         let first = tab.iter().chain(&saved).map(|it| it.value.as_str());
-        let first = found.fragment.as_deref().into_iter().chain(first).next();
+        let first = sources.fragment.as_deref().into_iter().chain(first).next();
         let passes_over = first.is_some_and(|it| would_crash(&crashed, it));
-        let fragment = found.fragment.as_deref().filter(|_| !passes_over);
-        if fragment != found.fragment.as_deref() {
+        let fragment = sources.fragment.as_deref().filter(|_| !passes_over);
+        if fragment != sources.fragment.as_deref() {
             effects.push(Effect::SetFragment(None));
         }
         let tab = tab.filter(|it| !crashed.is_in_value(&it.value));
         saved.retain(|it| !crashed.is_in_value(&it.value));
         let mut notices = Vec::new();
         let linked = match fragment.map(link::open) {
-            Some(Ok(opened)) => Some(Arrival { linked: true, ..startup::from(opened) }),
+            Some(Ok(opened)) => Some(Startup { linked: true, ..startup::from(opened) }),
             Some(Err(sentence)) => {
                 notices.push(Notice::alert(sentence));
                 None
             }
             None => None,
         };
-        let mut arrival = linked
-            .or_else(|| of_tab(tab.clone()?, &saved))
+        let mut startup = linked
+            .or_else(|| from_tab(tab.clone()?, &saved))
             .or_else(|| latest(&saved, &mut notices))
-            .unwrap_or_else(|| Arrival::first(!browser.reduced));
-        arrival.notices.append(&mut notices);
-        arrival.notices.extend((has_just_crashed || passes_over).then(crash_notice));
-        let opening = Opening {
-            beside: arrival.beside.take(),
-            entry: arrival.entry.take(),
-            link: found.fragment.clone().filter(|_| arrival.linked),
+            .unwrap_or_else(|| Startup::first(!browser.reduced_motion));
+        startup.notices.append(&mut notices);
+        startup.notices.extend((has_just_crashed || passes_over).then(crash_notice));
+        let opening = PendingStartup {
+            beside: startup.beside.take(),
+            entry: startup.entry.take(),
+            link: sources.fragment.clone().filter(|_| startup.linked),
             offered: entry::find(&stored, settings::OFFERED).map(str::to_string),
             saved,
             tab,
         };
-        let mut model = Model::new(arrival, &stored, browser);
+        let mut model = Model::new(startup, &stored, browser);
         model.opening = opening;
         model.effects = effects;
         model
@@ -128,7 +128,7 @@ impl Model {
     pub fn finish_opening(&mut self) {
         let mut opening = std::mem::take(&mut self.opening);
         self.panes.active_mut().session.look_ahead();
-        opening.beside.take().into_iter().for_each(|it| self.place(it));
+        opening.beside.take().into_iter().for_each(|it| self.add_second_pane(it));
         if opening.link.is_some() {
             opening.entry = self.look_for_work(&opening);
         }
@@ -145,20 +145,20 @@ impl Model {
 
     /// Finds the saved scenario that belongs to the opened link, and returns it. Otherwise offers
     /// to return to earlier work: always in the tab that showed it, and once in other tabs.
-    fn look_for_work(&mut self, opening: &Opening) -> Option<Entry> {
+    fn look_for_work(&mut self, opening: &PendingStartup) -> Option<Entry> {
         let linked = self.as_saved(0);
-        let of_tab = |it: &&Entry| opening.tab.as_ref().is_some_and(|tab| tab.key == it.key);
+        let is_of_tab = |it: &&Entry| opening.tab.as_ref().is_some_and(|tab| tab.key == it.key);
         let is_same =
             |it: &&Entry| format::decode(&it.value).is_ok_and(|saved| saved.is_same_work(&linked));
         let same = opening.saved.iter().find(is_same);
-        let earlier = opening.saved.iter().find(of_tab).or(opening.saved.first());
+        let earlier = opening.saved.iter().find(is_of_tab).or(opening.saved.first());
         if let (None, Some(earlier)) = (same, earlier) {
             let is_new = opening.offered.as_ref() != Some(&earlier.key);
-            if of_tab(&earlier) || is_new {
-                self.say(Notice::earlier_work(earlier.key.clone()));
+            if is_of_tab(&earlier) || is_new {
+                self.notify(Notice::earlier_work(earlier.key.clone()));
             }
-            if !of_tab(&earlier) && is_new {
-                self.ask(Effect::Store(settings::OFFERED, earlier.key.clone()));
+            if !is_of_tab(&earlier) && is_new {
+                self.emit(Effect::Store(settings::OFFERED, earlier.key.clone()));
             }
         }
         same.cloned()
@@ -168,10 +168,10 @@ impl Model {
     pub fn follow_link(&mut self, fragment: &str) {
         match link::open(fragment) {
             Ok(opened) => {
-                self.take(Arrival { linked: true, ..startup::from(opened) });
+                self.replace_scenario(Startup { linked: true, ..startup::from(opened) });
                 self.present_linked(fragment);
             }
-            Err(sentence) => self.say(Notice::alert(sentence)),
+            Err(sentence) => self.notify(Notice::alert(sentence)),
         }
     }
 }
@@ -205,7 +205,7 @@ fn would_crash(crashed: &Crashed, text: &str) -> bool {
 
 fn crash_notice() -> Notice {
     Notice {
-        remedy: Some(("Show", Command::Keep(SavedWorkCommand::Recent(true)))),
+        action: Some(("Show", Command::Storage(StorageCommand::Recent(true)))),
         ..Notice::alert(
             "A scenario made Faultline crash or hang, so it was not opened again; it is saved in the list of recent \
              scenarios",
@@ -236,23 +236,23 @@ pub fn entry_of_tab(text: &str) -> Option<Entry> {
 }
 
 /// What this tab showed before it was reloaded, or left.
-pub fn of_tab(tab: Entry, saved: &[Entry]) -> Option<Arrival> {
+pub fn from_tab(tab: Entry, saved: &[Entry]) -> Option<Startup> {
     let shown = format::decode(&tab.value).ok()?;
     // If another tab has changed the saved value since, it belongs to that tab.
     let same = |it: &&Entry| format::decode(&it.value).is_ok_and(|it| it.is_same_work(&shown));
     let entry = saved.iter().find(|it| it.key == tab.key).filter(same).cloned();
-    let arrival = startup::from_entry(tab).ok()?;
-    Some(Arrival { entry: arrival.entry.and(entry), ..arrival })
+    let startup = startup::from_entry(tab).ok()?;
+    Some(Startup { entry: startup.entry.and(entry), ..startup })
 }
 
 /// The latest saved scenario. Unreadable values are kept, because another version of the page may
 /// have written them.
-fn latest(saved: &[Entry], notices: &mut Vec<Notice>) -> Option<Arrival> {
+fn latest(saved: &[Entry], notices: &mut Vec<Notice>) -> Option<Startup> {
     for entry in saved {
         match startup::from_entry(entry.clone()) {
-            Ok(arrival) => return Some(arrival),
+            Ok(startup) => return Some(startup),
             Err(_) if notices.is_empty() => notices.push(Notice {
-                remedy: Some(("Show", Command::Keep(SavedWorkCommand::Recent(true)))),
+                action: Some(("Show", Command::Storage(StorageCommand::Recent(true)))),
                 ..Notice::alert(
                     "The scenario that you worked on last cannot be read by this page; it stays in the \
                      list of recent scenarios",

@@ -4,7 +4,7 @@ use crate::storage::entry::{Entry, Saving};
 
 /// What a user does with saved scenarios and files.
 #[derive(Clone, Debug, PartialEq)]
-pub enum SavedWorkCommand {
+pub enum StorageCommand {
     /// Opens or closes the list of recent scenarios.
     Recent(bool),
     /// Shows older scenarios in that list too.
@@ -44,7 +44,7 @@ pub enum SavedWorkCommand {
     /// the stored value.
     SaveLeft(Entry, Saving),
     /// Carries out a command that depends on what the browser has stored, which is the first field.
-    Stored(Vec<Entry>, Box<SavedWorkCommand>),
+    Stored(Vec<Entry>, Box<StorageCommand>),
     /// The browser has stored a value, or refused to.
     Saved(Saving, bool),
 }

@@ -1,7 +1,7 @@
 //! Converts the open panes to what is saved, and back. This module uses no browser.
 
 use super::saved::{SavedPane, SavedScenario, SavedStamp};
-use crate::comparison::{Placed, linked};
+use crate::comparison::{SecondPane, linked};
 use crate::session::Session;
 use crate::share::link::Opened;
 use crate::share::stamp::{self, Expected};
@@ -60,7 +60,7 @@ pub fn open(saved: &SavedScenario) -> Result<Opened, String> {
         let (warning, stamp) = compare(pane, &mut right);
         let here = if saved.active == 1 { Side::B } else { Side::A };
         let both = saved.faults_to_both;
-        Ok((Placed { session: right, here, both, stamp }, warning))
+        Ok((SecondPane { session: right, here, both, stamp }, warning))
     });
     let mut opened =
         Opened { warnings: warning.into_iter().collect(), stamp, ..Opened::paused(session) };
@@ -189,10 +189,10 @@ mod tests {
             assert!(opened.warnings.is_empty(), "{:?}", opened.warnings);
             opened
         });
-        let place = |it: &Opened| (it.session.branch(), it.session.now());
-        assert_eq!(place(&opened[0]), (BranchId::Trunk, Time::ZERO));
-        assert_eq!(place(&opened[1]), (BranchId::Branch(0), Time(1_500_000)));
-        assert_eq!(place(&opened[2]), (BranchId::Trunk, Time(1_517_113)));
+        let position = |it: &Opened| (it.session.branch(), it.session.now());
+        assert_eq!(position(&opened[0]), (BranchId::Trunk, Time::ZERO));
+        assert_eq!(position(&opened[1]), (BranchId::Branch(0), Time(1_500_000)));
+        assert_eq!(position(&opened[2]), (BranchId::Trunk, Time(1_517_113)));
         let right = opened[2].beside.as_ref().expect("a right pane");
         assert_eq!(right.session.now(), Time(1_517_113));
         assert_eq!(right.session.document().title, "Old comparison");

@@ -54,8 +54,8 @@ pub fn write(saved: &SavedScenario) -> String {
 /// Reads the output of [`write()`], or any other scenario. It never fails: errors in the scenario
 /// are reported when it is opened.
 pub fn read(text: &str) -> SavedScenario {
-    let place = comment(text, AT).unwrap_or_default();
-    let (at, branch) = place.split_once(" in ").unwrap_or((place, TRUNK));
+    let position = comment(text, AT).unwrap_or_default();
+    let (at, branch) = position.split_once(" in ").unwrap_or((position, TRUNK));
     let stamp = comment(text, ENGINE).and_then(stamp);
     let pane = SavedPane { stamp, ..SavedPane::new(without_comments(text), branch) };
     let mut saved = SavedScenario::new(pane);

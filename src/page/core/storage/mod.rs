@@ -7,6 +7,7 @@
 //!   back.
 //! - [`import`]: reads text that the user gives to the page.
 //! - [`crashed`]: scenarios on which the page has panicked or hung.
+//! - [`settings`]: the keys of preferences.
 //! - [`known`]: what the page knows of its saved scenarios. [`recent`]: the list of them.
 
 pub mod command;

@@ -11,8 +11,8 @@ use crate::effect::Effect;
 use crate::model::{Browser, Model};
 use crate::session::journal;
 use crate::stage::picture::USUAL_SIZE;
-use crate::startup::update::Found;
-use crate::storage::command::SavedWorkCommand;
+use crate::startup::update::StartupSources;
+use crate::storage::command::StorageCommand;
 use crate::storage::entry::{Entry, PREFIX};
 use crate::storage::{crashed, file, format};
 use crate::update::update;
@@ -83,9 +83,9 @@ impl Tab {
     fn load(storage: &Storage, remembered: Option<String>, link: Option<&str>) -> Tab {
         let browser = Browser {
             embedded: false,
-            reduced: true,
+            reduced_motion: true,
             dark: false,
-            singles: true,
+            single_keys: true,
             full_screen: false,
             stage: USUAL_SIZE,
             address: "https://here/".into(),
@@ -94,7 +94,7 @@ impl Tab {
         };
         let fragment =
             link.map(|text| format!("#{}", text.replace(' ', "%20").replace('\n', "%0A")));
-        let found = Found { fragment, stored: storage.all(), tab: remembered.clone() };
+        let found = StartupSources { fragment, stored: storage.all(), tab: remembered.clone() };
         let mut model = Model::open(&found, browser);
         model.finish_opening();
         let effects = std::mem::take(&mut model.effects);
@@ -109,15 +109,15 @@ impl Tab {
         self.carry_out(effects);
     }
 
-    fn keep(&mut self, command: SavedWorkCommand) {
-        self.run(Command::Keep(command));
+    fn keep(&mut self, command: StorageCommand) {
+        self.run(Command::Storage(command));
     }
 
     fn carry_out(&mut self, effects: Vec<Effect>) {
         for effect in effects {
             match effect {
                 Effect::ReadStored(command) => {
-                    self.keep(SavedWorkCommand::Stored(self.storage.all(), Box::new(command)));
+                    self.keep(StorageCommand::Stored(self.storage.all(), Box::new(command)));
                 }
                 Effect::Save(saving) => {
                     let stored = self.storage.write(&saving.entry.key, &saving.entry.value);
@@ -125,12 +125,12 @@ impl Tab {
                         let mut values = self.storage.values.borrow_mut();
                         saving.in_place_of.iter().for_each(|key| drop(values.remove(key)));
                     }
-                    self.keep(SavedWorkCommand::Saved(saving, stored));
+                    self.keep(StorageCommand::Saved(saving, stored));
                 }
                 Effect::Store(key, text) => drop(self.storage.write(key, &text)),
-                Effect::Forget(key) => drop(self.storage.values.borrow_mut().remove(&key)),
+                Effect::RemoveStored(key) => drop(self.storage.values.borrow_mut().remove(&key)),
                 Effect::RememberTab(text) => self.remembered = Some(text),
-                Effect::AddVisit => self.visits.extend(self.remembered.clone()),
+                Effect::PushHistory => self.visits.extend(self.remembered.clone()),
                 Effect::AskBeforeLeaving(asks) => self.asks = asks,
                 // Effects for rendering are ignored.
                 _ => {}
@@ -171,7 +171,7 @@ fn changes_are_saved_at_once_but_unchanged_stories_are_not() {
     tab.run(Command::OpenPattern("saga-orchestration", 0));
     assert_eq!(storage.titles(), ["Mine"]);
     let offered = tab.offered().expect("to go back");
-    tab.keep(SavedWorkCommand::Open(offered));
+    tab.keep(StorageCommand::Open(offered));
     assert_eq!((tab.title(), tab.offered()), ("Mine", None));
     tab.name("Still mine");
     assert_eq!(storage.titles(), ["Still mine"]);
@@ -182,7 +182,7 @@ fn undo_returns_to_the_previous_document_and_its_saved_value() {
     let storage = Storage::default();
     let mut tab = Tab::open(&storage);
     tab.name("Mine");
-    tab.keep(SavedWorkCommand::Paste(RAFT.into()));
+    tab.keep(StorageCommand::Paste(RAFT.into()));
     assert_eq!(tab.title(), "A link");
     tab.run(Command::Undo);
     assert_eq!((tab.title(), tab.offered()), ("Mine", None));
@@ -253,11 +253,11 @@ fn however_many_scenarios_there_are_none_is_removed_and_all_are_listed() {
     tab.run(Command::OpenPattern("raft", 0));
     tab.name("One more");
     assert_eq!(storage.titles().len(), 251);
-    tab.keep(SavedWorkCommand::Recent(true));
+    tab.keep(StorageCommand::Recent(true));
     for listed in [100, 200, 251] {
         let recent = tab.model.saved.recent.as_ref().expect("an open list");
         assert_eq!((recent.items.len(), recent.older), (listed, 251 - listed));
-        tab.keep(SavedWorkCommand::Older);
+        tab.keep(StorageCommand::Older);
     }
 }
 
@@ -269,7 +269,7 @@ fn the_browser_returns_to_what_was_open_before_and_to_its_saved_value() {
     tab.run(Command::OpenPattern("saga-orchestration", 0));
     tab.run(Command::OpenPattern("raft", 0));
     assert_eq!(tab.visits.len(), 2);
-    tab.keep(SavedWorkCommand::Return(tab.visits[0].clone()));
+    tab.keep(StorageCommand::Return(tab.visits[0].clone()));
     assert_eq!((tab.title(), tab.visits.len()), ("Mine", 2));
     tab.name("Still mine");
     assert_eq!(storage.titles(), ["Still mine"]);
@@ -285,7 +285,7 @@ fn one_error_is_shown_at_a_time() {
     assert!(linked.offered().is_some() && linked.model.notices.iter().any(|it| it.alert));
     tab.run(Command::OpenPattern("saga-orchestration", 0));
     for at in 0..7 {
-        let unreadable = SavedWorkCommand::OpenFile(format!("{at}\u{202e}"), Ok("nothing".into()));
+        let unreadable = StorageCommand::OpenFile(format!("{at}\u{202e}"), Ok("nothing".into()));
         tab.keep(unreadable);
     }
     let shown: Vec<_> = tab.model.notices.iter().map(|it| it.text.as_str()).collect();
@@ -334,7 +334,7 @@ fn a_tab_that_is_loaded_anew_shows_what_it_showed() {
     tab.name("Mine");
     tab.run(Command::OpenPattern("saga-orchestration", 0));
     let story = tab.title().to_string();
-    tab.keep(SavedWorkCommand::Leave);
+    tab.keep(StorageCommand::Leave);
     let mut again = Tab::load(&storage, tab.remembered, None);
     assert_eq!(again.title(), story);
     again.name("Another");
@@ -348,24 +348,24 @@ fn the_list_removes_puts_back_and_renames() {
     tab.name("One");
     tab.run(Command::OpenPattern("saga-orchestration", 0));
     tab.name("Two");
-    tab.keep(SavedWorkCommand::Recent(true));
+    tab.keep(StorageCommand::Recent(true));
     let one = tab.listed("One");
-    tab.keep(SavedWorkCommand::Remove(one.clone()));
+    tab.keep(StorageCommand::Remove(one.clone()));
     assert_eq!(storage.titles(), ["Two"]);
     storage.is_full.set(true);
-    tab.keep(SavedWorkCommand::Remove(tab.listed("One")));
+    tab.keep(StorageCommand::Remove(tab.listed("One")));
     let refused = |tab: &Tab| tab.model.saved.recent.as_ref().and_then(|it| it.refused.clone());
     assert_eq!(refused(&tab).as_deref(), Some("The browser has no room for it"));
     storage.is_full.set(false);
-    tab.keep(SavedWorkCommand::Remove(tab.listed("One")));
+    tab.keep(StorageCommand::Remove(tab.listed("One")));
     assert_eq!((storage.titles(), refused(&tab)), (vec!["One".to_string(), "Two".into()], None));
 
     let mut rename = |title: &str, to: &str| {
         let key = tab.listed(title).key;
-        tab.keep(SavedWorkCommand::EditTitle(Some(key.clone())));
-        tab.keep(SavedWorkCommand::Rename(key.clone(), to.into()));
+        tab.keep(StorageCommand::EditTitle(Some(key.clone())));
+        tab.keep(StorageCommand::Rename(key.clone(), to.into()));
         // This happens when the removed field loses the focus.
-        tab.keep(SavedWorkCommand::Rename(key, "Nothing".into()));
+        tab.keep(StorageCommand::Rename(key, "Nothing".into()));
         (tab.title().to_string(), refused(&tab).is_some())
     };
     assert_eq!(rename("One", "Uno"), ("Two".into(), false));
@@ -398,7 +398,7 @@ fn a_value_of_format_1_opens_and_is_rewritten_only_when_it_changes() {
 fn a_run_of_another_engine_is_reported_when_its_distant_time_is_reached() {
     let stamp = format!("# engine {} digest 1\n", kernel::REVISION - 1);
     let mut tab = Tab::open(&Storage::default());
-    tab.keep(SavedWorkCommand::Paste(format!("{RAFT}# at 200s\n{stamp}")));
+    tab.keep(StorageCommand::Paste(format!("{RAFT}# at 200s\n{stamp}")));
     let warns =
         |tab: &Tab| tab.model.notices.iter().any(|it| it.text.contains("saved with engine"));
     assert!(!warns(&tab));
@@ -452,12 +452,12 @@ fn work_that_has_crashed_is_only_run_again_when_the_user_opens_it() {
     for remembered in [tab.remembered.take(), None] {
         tab = Tab::load(&storage, remembered, None);
         assert!(reports_crash(&tab));
-        tab.keep(SavedWorkCommand::Recent(true));
+        tab.keep(StorageCommand::Recent(true));
         (0..10).for_each(|_| tab.run(Command::Frame(0.0)));
         assert!(JOURNAL.take().iter().all(|it| !it.contains("Fatal")));
         assert_eq!(storage.titles(), ["Fatal"]);
     }
-    tab.keep(SavedWorkCommand::Open(tab.listed("Fatal").key));
+    tab.keep(StorageCommand::Open(tab.listed("Fatal").key));
     let again = Tab::open(&storage);
     assert_eq!((again.title(), reports_crash(&again)), ("Fatal", false));
 }
@@ -469,7 +469,7 @@ fn work_is_recognised_however_it_is_written() {
     let storage = Storage::with(&[("faultline.work.1-1", &value)]);
     assert_eq!(Tab::open(&storage).title(), "Fatal");
     crash(&storage);
-    let found = Found { fragment: None, stored: storage.all(), tab: None };
+    let found = StartupSources { fragment: None, stored: storage.all(), tab: None };
     assert!(found.first_choice().is_err(), "the opening scenario is next");
     assert_ne!(Tab::open(&storage).title(), "Fatal");
 }

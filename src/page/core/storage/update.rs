@@ -15,8 +15,8 @@ use crate::notices::Notice;
 use crate::panels::tab::Tab;
 use crate::share::link::Opened;
 use crate::startup;
-use crate::startup::update::{entry_of_tab, of_tab};
-use crate::storage::command::SavedWorkCommand;
+use crate::startup::update::{entry_of_tab, from_tab};
+use crate::storage::command::StorageCommand;
 use crate::storage::entry::{self, Documents, Entry, Saving};
 use crate::storage::recent::{NAME, Recent, title_button};
 use crate::storage::saved::SavedScenario;
@@ -28,52 +28,52 @@ const GONE: &str = "This scenario is no longer saved";
 
 impl Model {
     /// Carries out a command for saved scenarios; true if the page has to be rendered.
-    pub fn keep(&mut self, command: SavedWorkCommand) -> bool {
+    pub fn execute_storage(&mut self, command: StorageCommand) -> bool {
         match command {
-            SavedWorkCommand::Recent(false) => self.saved.recent = None,
-            SavedWorkCommand::Older => {
+            StorageCommand::Recent(false) => self.saved.recent = None,
+            StorageCommand::Older => {
                 self.saved.recent.iter_mut().for_each(|it| it.further += 1);
-                self.ask(Effect::ReadStored(SavedWorkCommand::Changed));
-                self.ask(Effect::Frame);
+                self.emit(Effect::ReadStored(StorageCommand::Changed));
+                self.emit(Effect::Frame);
                 return false;
             }
-            SavedWorkCommand::EditTitle(key) => {
+            StorageCommand::EditTitle(key) => {
                 let Some(recent) = &mut self.saved.recent else { return false };
                 let before = std::mem::replace(&mut recent.renaming, key);
                 let focus = match (&recent.renaming, before) {
                     (None, Some(before)) => title_button(&before).into(),
                     _ => NAME.into(),
                 };
-                self.ask(Effect::Focus(focus));
+                self.emit(Effect::Focus(focus));
             }
-            SavedWorkCommand::DownloadValue(entry) => {
+            StorageCommand::DownloadValue(entry) => {
                 let name = file_name(entry.scenario().as_ref().map_or("kept", |it| &it.title));
                 let readable = entry.scenario().and_then(|_| format::decode(&entry.value));
-                self.ask(Effect::Download(
+                self.emit(Effect::Download(
                     name,
                     readable.map_or(entry.value, |it| file::write(&it)),
                 ));
                 return false;
             }
-            SavedWorkCommand::ChooseFile => {
-                self.ask(Effect::ChooseFile);
+            StorageCommand::ChooseFile => {
+                self.emit(Effect::ChooseFile);
                 return false;
             }
-            SavedWorkCommand::Download => {
+            StorageCommand::Download => {
                 let name = file_name(&self.panes.active().session.document().title);
-                self.ask(Effect::Download(name, file::write(&self.as_saved(0))));
-                self.ask(Effect::AskBeforeLeaving(false));
+                self.emit(Effect::Download(name, file::write(&self.as_saved(0))));
+                self.emit(Effect::AskBeforeLeaving(false));
                 return false;
             }
-            SavedWorkCommand::Dragged(dragged) => {
+            StorageCommand::Dragged(dragged) => {
                 return std::mem::replace(&mut self.saved.dragged, dragged) != dragged;
             }
-            SavedWorkCommand::OpenFile(name, text) => {
+            StorageCommand::OpenFile(name, text) => {
                 self.saved.dragged = false;
                 let opened = text.and_then(|text| import::open(&text));
                 self.open_imported(opened.map_err(|it| format!("“{name}” cannot be opened: {it}")));
             }
-            SavedWorkCommand::Paste(text) => {
+            StorageCommand::Paste(text) => {
                 let meant = "What was pasted is neither a scenario nor a link to one";
                 let opened = match import::is_meant(&text) {
                     true => import::open(&text),
@@ -81,26 +81,26 @@ impl Model {
                 };
                 self.open_imported(opened);
             }
-            SavedWorkCommand::Imported(text, remarks) => {
+            StorageCommand::Imported(text, remarks) => {
                 self.saved.dragged = false;
                 self.open_imported(import::open(&text));
                 self.tab = Tab::Design;
-                self.set_playing(!self.browser.reduced);
+                self.set_playing(!self.browser.reduced_motion);
                 if !remarks.is_empty() {
-                    self.say(Notice::news(&remarks.join(". "), None));
+                    self.notify(Notice::info(&remarks.join(". "), None));
                 }
             }
-            SavedWorkCommand::Leave => {
+            StorageCommand::Leave => {
                 self.remember_tab();
                 return false;
             }
-            SavedWorkCommand::Stored(stored, command) => {
-                return self.keep_by(entry::saved(stored), *command);
+            StorageCommand::Stored(stored, command) => {
+                return self.execute_with_stored(entry::saved(stored), *command);
             }
-            SavedWorkCommand::Saved(saving, stored) => return self.was_saved(saving, stored),
-            SavedWorkCommand::Changed if self.saved.recent.is_none() => return false,
+            StorageCommand::Saved(saving, stored) => return self.was_saved(saving, stored),
+            StorageCommand::Changed if self.saved.recent.is_none() => return false,
             command => {
-                self.ask(Effect::ReadStored(command));
+                self.emit(Effect::ReadStored(command));
                 return false;
             }
         }
@@ -109,58 +109,58 @@ impl Model {
 
     /// Carries out a command that depends on the saved scenarios, which are sorted with the latest
     /// first; true if the page has to be rendered.
-    fn keep_by(&mut self, saved: Vec<Entry>, command: SavedWorkCommand) -> bool {
+    fn execute_with_stored(&mut self, saved: Vec<Entry>, command: StorageCommand) -> bool {
         let find = |key: &str| saved.iter().find(|it| it.key == key);
         match command {
-            SavedWorkCommand::Recent(_) => {
+            StorageCommand::Recent(_) => {
                 self.close_menu();
                 self.set_playing(false);
                 let mut recent = Recent::default();
                 recent.renew(saved, self.browser.now_ms());
                 self.saved.recent = Some(recent);
-                self.ask(Effect::Frame);
+                self.emit(Effect::Frame);
             }
-            SavedWorkCommand::Changed => {
+            StorageCommand::Changed => {
                 let now_ms = self.browser.now_ms();
                 self.saved.recent.iter_mut().for_each(|it| it.renew(saved.clone(), now_ms));
             }
-            SavedWorkCommand::Open(key) => {
+            StorageCommand::Open(key) => {
                 self.saved.recent = None;
                 match find(&key).map(|entry| startup::from_entry(entry.clone())) {
-                    Some(Ok(arrival)) => {
-                        self.add_visit();
-                        self.take(arrival);
+                    Some(Ok(startup)) => {
+                        self.push_history();
+                        self.replace_scenario(startup);
                         // If it crashes again, it is marked again.
                         if find(&key).is_some_and(Entry::has_crashed) {
                             self.save_work();
                         }
                     }
                     Some(Err(sentence)) => {
-                        self.say(Notice::alert(format!("It cannot be opened: {sentence}")));
+                        self.notify(Notice::alert(format!("It cannot be opened: {sentence}")));
                     }
-                    None => self.say(Notice::alert(GONE)),
+                    None => self.notify(Notice::alert(GONE)),
                 }
             }
             // Back closes the gallery, and the run stays.
-            SavedWorkCommand::Return(_) if self.gallery.is_some() => {
+            StorageCommand::Return(_) if self.gallery.is_some() => {
                 self.show_gallery(false);
-                self.ask(Effect::AddVisit);
+                self.emit(Effect::PushHistory);
                 self.remember_tab();
             }
-            SavedWorkCommand::Return(text) => {
-                let shown = entry_of_tab(&text).and_then(|tab| of_tab(tab, &saved));
-                let Some(arrival) = shown else { return false };
-                self.take(arrival);
+            StorageCommand::Return(text) => {
+                let shown = entry_of_tab(&text).and_then(|tab| from_tab(tab, &saved));
+                let Some(startup) = shown else { return false };
+                self.replace_scenario(startup);
             }
-            SavedWorkCommand::Remove(entry) => {
+            StorageCommand::Remove(entry) => {
                 self.refuse(None);
-                self.ask(match find(&entry.key) {
-                    Some(_) => Effect::Forget(entry.key),
+                self.emit(match find(&entry.key) {
+                    Some(_) => Effect::RemoveStored(entry.key),
                     None => Effect::Save(Saving { entry, of: None, in_place_of: None }),
                 });
-                self.ask(Effect::ReadStored(SavedWorkCommand::Changed));
+                self.emit(Effect::ReadStored(StorageCommand::Changed));
             }
-            SavedWorkCommand::Rename(key, title) => {
+            StorageCommand::Rename(key, title) => {
                 // A field that is closed by a key loses the focus afterwards, which sends the
                 // command again.
                 let renaming = self.saved.recent.as_mut().and_then(|it| it.renaming.take());
@@ -169,18 +169,18 @@ impl Model {
                 }
                 let renamed = self.rename(&key, find(&key), &title);
                 self.refuse(renamed.err());
-                self.ask(Effect::ReadStored(SavedWorkCommand::Changed));
-                self.ask(Effect::Focus(title_button(&key).into()));
+                self.emit(Effect::ReadStored(StorageCommand::Changed));
+                self.emit(Effect::Focus(title_button(&key).into()));
             }
-            SavedWorkCommand::Save => self.save(&saved),
-            SavedWorkCommand::SaveLeft(known, saving) => {
+            StorageCommand::Save => self.save(&saved),
+            StorageCommand::SaveLeft(known, saving) => {
                 let Some(stored) = find(&known.key) else { return false };
                 // Another tab may have changed it.
                 if *stored == known {
-                    self.ask(Effect::Save(saving));
+                    self.emit(Effect::Save(saving));
                 }
                 self.notices.retain(|it| it.offered().is_none());
-                self.say(Notice::earlier_work(known.key));
+                self.notify(Notice::earlier_work(known.key));
                 self.drop_offer();
             }
             // These do not depend on stored values.
@@ -191,7 +191,7 @@ impl Model {
 
     /// Asks for the shown scenario to be saved.
     pub fn save_work(&mut self) {
-        self.ask(Effect::ReadStored(SavedWorkCommand::Save));
+        self.emit(Effect::ReadStored(StorageCommand::Save));
     }
 
     /// Closes the shown documents: if they are saved, stores the cursor's position. Afterwards the
@@ -202,27 +202,27 @@ impl Model {
         let value = format::encode(&self.as_saved(known.edited_ms()));
         let entry = Entry { value, key: known.key.clone() };
         let saving = Saving { entry, of: Some(documents), in_place_of: None };
-        self.ask(Effect::ReadStored(SavedWorkCommand::SaveLeft(known, saving)));
+        self.emit(Effect::ReadStored(StorageCommand::SaveLeft(known, saving)));
     }
 
     /// The documents in the panes.
     pub fn documents(&self) -> Documents {
-        let work = |side: Side| self.panes.on(side).map(|pane| pane.session.work());
+        let work = |side: Side| self.panes.on(side).map(|pane| pane.session.document_id());
         (work(Side::A).unwrap_or_default(), work(Side::B))
     }
 
     /// Lets the browser's button Back return to what is open now, because something else is opened.
-    pub fn add_visit(&mut self) {
+    pub fn push_history(&mut self) {
         self.remember_tab();
-        self.ask(Effect::AddVisit);
+        self.emit(Effect::PushHistory);
     }
 
     /// Stores what this tab shows, for a reload and for the browser's buttons.
     pub fn remember_tab(&mut self) {
         let key = self.saved.of(self.documents()).map_or("", |it| it.key.as_str());
         let shown = self.as_saved(0);
-        self.ask(Effect::RememberTab(format!("{key}\n{}", format::encode(&shown))));
-        self.ask(Effect::Showing(file::write(&shown)));
+        self.emit(Effect::RememberTab(format!("{key}\n{}", format::encode(&shown))));
+        self.emit(Effect::Showing(file::write(&shown)));
     }
 
     /// Removes the offer of earlier work once that work is shown.
@@ -236,8 +236,8 @@ impl Model {
         let documents = self.documents();
         // A comparison replaces the saved value of its first scenario.
         let known = self.saved.of(documents).or_else(|| self.saved.of((documents.0, None)));
-        let made = self.comparison.pair.as_ref().is_some_and(|pair| pair.made);
-        let touched = made || self.panes.iter().any(|pane| !pane.session.is_untouched());
+        let user_created = self.comparison.pair.as_ref().is_some_and(|pair| pair.user_created);
+        let touched = user_created || self.panes.iter().any(|pane| !pane.session.is_untouched());
         if known.is_none() && !touched {
             self.remember_tab();
             return self.drop_offer();
@@ -246,7 +246,7 @@ impl Model {
         let known = known.filter(|it| saved.contains(it)).map(|it| it.key.clone());
         let key = known.unwrap_or_else(|| self.browser.new_key());
         let entry = Entry { key, value: format::encode(&self.as_saved(now_ms)) };
-        self.ask(Effect::Save(Saving { entry, of: Some(documents), in_place_of: None }));
+        self.emit(Effect::Save(Saving { entry, of: Some(documents), in_place_of: None }));
     }
 
     /// The browser has stored a value or refused to; true if the page has to be rendered.
@@ -266,13 +266,13 @@ impl Model {
             self.saved.know(documents, entry);
         }
         if documents == self.documents() {
-            self.ask(Effect::AskBeforeLeaving(!stored));
+            self.emit(Effect::AskBeforeLeaving(!stored));
             self.remember_tab();
             self.drop_offer();
             let warned = std::mem::replace(&mut self.saved.warned, !stored);
             if !stored && !warned {
-                self.say(Notice {
-                    remedy: Some(("Download", Command::Keep(SavedWorkCommand::Download))),
+                self.notify(Notice {
+                    action: Some(("Download", Command::Storage(StorageCommand::Download))),
                     ..Notice::alert(
                         "This browser does not save your work, or has no room for more: download what you want to keep, \
                          or remove recent scenarios",
@@ -297,10 +297,10 @@ impl Model {
         match opened {
             Ok(opened) => {
                 self.saved.recent = None;
-                self.add_visit();
-                self.take(startup::from(opened));
+                self.push_history();
+                self.replace_scenario(startup::from(opened));
             }
-            Err(sentence) => self.say(Notice::alert(sentence)),
+            Err(sentence) => self.notify(Notice::alert(sentence)),
         }
     }
 
@@ -310,16 +310,16 @@ impl Model {
         if self.saved.of(self.documents()).is_some_and(|it| it.key == key) {
             let here = self.panes.side();
             // A comparison is saved under the title of the left pane.
-            self.turn_left();
+            self.activate_left_pane();
             let renamed = self.change(Edit::Title(title.into()));
             if here != self.panes.side() {
-                self.turn();
+                self.switch_pane();
             }
             self.changed();
             return renamed;
         }
         let entry = saved.ok_or(GONE)?.retitled(title.trim())?;
-        self.ask(Effect::Save(Saving { entry, of: None, in_place_of: None }));
+        self.emit(Effect::Save(Saving { entry, of: None, in_place_of: None }));
         Ok(())
     }
 

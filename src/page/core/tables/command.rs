@@ -1,6 +1,6 @@
 //! Commands for the tables that compare patterns by measurements.
 
-use crate::workers::pool::WorkerNews;
+use crate::workers::pool::WorkerEvent;
 
 /// What a user does with a table, and what the workers report.
 #[derive(Clone, Debug, PartialEq)]
@@ -11,6 +11,6 @@ pub enum TablesCommand {
     Close,
     /// Opens the run in which a cell of the open table was measured, by the cell's index.
     OpenRun(usize),
-    /// News about the workers.
-    Workers(WorkerNews),
+    /// An event of the workers.
+    Workers(WorkerEvent),
 }

@@ -3,8 +3,8 @@
 pub mod command;
 pub mod update;
 
-use crate::workers::messages::{Answer, Request};
-use crate::workers::pool::{Work, WorkerPool};
+use crate::workers::messages::{Response, Request};
+use crate::workers::pool::{JobState, WorkerPool};
 use compare::measured::{Column, Summary, TABLES, Table};
 use run::entry::Entry;
 
@@ -44,11 +44,11 @@ impl Tables {
     /// The table with an index; it is added if it is new.
     pub fn get_or_add(&mut self, index: usize) -> &mut MeasuredTable {
         let known = self.measured.iter().position(|it| it.index == index);
-        let place = known.unwrap_or_else(|| {
+        let position = known.unwrap_or_else(|| {
             self.measured.push(MeasuredTable::new(index));
             self.measured.len() - 1
         });
-        &mut self.measured[place]
+        &mut self.measured[position]
     }
 
     /// The table with an index, if it was opened.
@@ -102,24 +102,24 @@ impl MeasuredTable {
     }
 }
 
-impl Work for MeasuredTable {
+impl JobState for MeasuredTable {
     fn ask(&mut self, worker: u32) -> Option<Request> {
         let columns = self.table().columns.len();
-        let place = self.cells.iter().position(|it| *it == Cell::Waiting)?;
-        self.cells[place] = Cell::Asked(worker);
-        let pattern = self.rows[place / columns].info.id.into();
+        let position = self.cells.iter().position(|it| *it == Cell::Waiting)?;
+        self.cells[position] = Cell::Asked(worker);
+        let pattern = self.rows[position / columns].info.id.into();
         Some(Request::Measure {
             table: self.index as u64,
-            column: (place % columns) as u64,
+            column: (position % columns) as u64,
             pattern,
         })
     }
 
-    fn receive(&mut self, worker: u32, answer: Answer) -> bool {
-        let cell = match answer {
-            Answer::Measuring => return false,
-            Answer::Measured { summary, text } => Cell::Known(summary, text),
-            Answer::Refused(sentence) => Cell::Failed(sentence),
+    fn receive(&mut self, worker: u32, response: Response) -> bool {
+        let cell = match response {
+            Response::Measuring => return false,
+            Response::Measured { summary, text } => Cell::Known(summary, text),
+            Response::Refused(sentence) => Cell::Failed(sentence),
             // These answer other requests.
             _ => return true,
         };

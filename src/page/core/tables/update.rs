@@ -4,7 +4,7 @@ use crate::effect::Effect;
 use crate::model::Model;
 use crate::tables::Cell;
 use crate::tables::command::TablesCommand;
-use crate::workers::pool::{Job, WorkerNews, WorkerPool};
+use crate::workers::pool::{Job, WorkerEvent, WorkerPool};
 use crate::workers::update::drive;
 use compare::measured::TABLES;
 use kernel::time::Span;
@@ -16,7 +16,7 @@ const BEFORE: Span = Span::millis(500);
 
 impl Model {
     /// Carries out a command for a table; true if the page has to be rendered.
-    pub fn tables(&mut self, command: TablesCommand) -> bool {
+    pub fn execute_tables(&mut self, command: TablesCommand) -> bool {
         match command {
             TablesCommand::Open(index) => {
                 self.show_gallery(true);
@@ -27,7 +27,7 @@ impl Model {
                 }
                 let left = self.tables.get_or_add(index).left();
                 if left > 0 {
-                    self.ask(Effect::StartWorkers(Job::Tables, left));
+                    self.emit(Effect::StartWorkers(Job::Tables, left));
                 }
             }
             TablesCommand::Close => {
@@ -46,13 +46,13 @@ impl Model {
                 self.gallery = None;
                 let fault = scenario.setup.actions.first().map(|timed| timed.at);
                 self.open_story(Rc::new(scenario));
-                // Before the fault there is only a long calm.
+                // Skips the uneventful time before the fault.
                 if let Some(at) = fault {
                     self.seek(at - BEFORE);
-                    self.set_playing(!self.browser.reduced);
+                    self.set_playing(!self.browser.reduced_motion);
                 }
             }
-            TablesCommand::Workers(news) => self.measure(news),
+            TablesCommand::Workers(event) => self.measure(event),
         }
         true
     }
@@ -61,20 +61,20 @@ impl Model {
     pub fn stop_measuring(&mut self) {
         self.tables.measured.iter_mut().for_each(|it| it.pause());
         if self.tables.pool.take().is_some() {
-            self.ask(Effect::DismissWorkers(Job::Tables));
+            self.emit(Effect::DismissWorkers(Job::Tables));
         }
     }
 
-    /// Takes in news about the workers, and sends new requests to idle ones.
-    fn measure(&mut self, news: WorkerNews) {
-        if let WorkerNews::Started(numbers) = news {
-            self.tables.pool = Some(WorkerPool::starting(numbers));
+    /// Handles an event of the workers, and sends new requests to idle ones.
+    fn measure(&mut self, event: WorkerEvent) {
+        if let WorkerEvent::Started(ids) = event {
+            self.tables.pool = Some(WorkerPool::starting(ids));
             return;
         }
         let open = self.gallery.as_ref().and_then(|it| it.table);
         let table = self.tables.measured.iter_mut().find(|it| Some(it.index) == open);
         let (Some(table), Some(pool)) = (table, &mut self.tables.pool) else { return };
-        let mut effects = drive(pool, Job::Tables, table, news);
+        let mut effects = drive(pool, Job::Tables, table, event);
         let left = table.left();
         self.effects.append(&mut effects);
         if left == 0 {

@@ -3,10 +3,10 @@
 
 use crate::pane::Pane;
 use crate::session::Session;
-use crate::shared::Same;
+use crate::shared::ByAddress;
 use crate::timeline::chart::{lane_name, names_width};
 use crate::timeline::highlighted;
-use crate::timeline::scene::{Highlight, Made, Scene};
+use crate::timeline::scene::{Highlight, SceneKey, Scene};
 use kernel::ids::{Names, NodeId};
 use kernel::record::What;
 use pattern::declare::Tone;
@@ -29,7 +29,7 @@ impl Pane {
     pub fn draw_diagram(&mut self) -> bool {
         if !self.timeline_state.diagram {
             let had = self.timeline_state.scene.take().is_some();
-            (self.timeline_state.made, self.timeline_state.highlight) = (None, None);
+            (self.timeline_state.scene_key, self.timeline_state.highlight) = (None, None);
             return had;
         }
         let close = self.timeline_state.close;
@@ -45,7 +45,7 @@ impl Pane {
         };
         let known = self.session.known_until();
         let records = if known > time_range.to { 0 } else { self.session.sim().records().len() };
-        let made = Made {
+        let scene_key = SceneKey {
             edition: self.session.edition(),
             visible: close.span().0,
             height: self.timeline_state.height(self.width),
@@ -55,17 +55,17 @@ impl Pane {
         };
         let stands =
             self.timeline_state.scene.as_ref().is_some_and(|it| it.time_range == time_range);
-        let fresh = !stands || self.timeline_state.made != Some(made);
+        let fresh = !stands || self.timeline_state.scene_key != Some(scene_key);
         if fresh {
             // A change of the length needs a new layout anyway, so the computed range is centred
             // again.
             let time_range = close.widened(BESIDE);
             let cone = self.cone(&time_range);
-            let scene = scene(self, (time_range, made), left, cone.as_ref());
-            self.timeline_state.scene = Some(Same::new(scene));
-            self.timeline_state.made = Some(made);
+            let scene = scene(self, (time_range, scene_key), left, cone.as_ref());
+            self.timeline_state.scene = Some(ByAddress::new(scene));
+            self.timeline_state.scene_key = Some(scene_key);
         }
-        self.light(made) || fresh
+        self.light(scene_key) || fresh
     }
 
     /// The selected node, which must have a lane if there are more nodes than lanes.
@@ -86,13 +86,13 @@ impl Pane {
     }
 
     /// Highlights the causes and effects of an event; true if the highlight has changed.
-    fn light(&mut self, made: Made) -> bool {
+    fn light(&mut self, scene_key: SceneKey) -> bool {
         let edition = self.session.edition();
         let Some(scene) = self.timeline_state.scene.clone() else { return false };
         let Some(record) = highlighted(&self.timeline_state, edition) else {
             return self.timeline_state.highlight.take().is_some();
         };
-        let key = (record, made, scene.time_range);
+        let key = (record, scene_key, scene.time_range);
         if self.timeline_state.highlight.as_ref().is_some_and(|highlight| highlight.key == key) {
             return false;
         }
@@ -110,14 +110,14 @@ impl Pane {
             n => format!("{} follow", text::count(n as u64)),
         };
         self.timeline_state.highlight =
-            Some(Same::new(Highlight { key, events, arrows, reaches, place, text, before, after }));
+            Some(ByAddress::new(Highlight { key, events, arrows, reaches, place, text, before, after }));
         true
     }
 }
 
 fn scene(
     pane: &mut Pane,
-    (time_range, made): (Window, Made),
+    (time_range, scene_key): (Window, SceneKey),
     left: f64,
     cone: Option<&Cone>,
 ) -> Scene {
@@ -126,8 +126,8 @@ fn scene(
     let frame = Rc::clone(pane.session.frame());
     let sim = pane.session.sim();
     let (info, roles) = (sim.info(), sim.roles());
-    let source = Source { records: sim.records(), info, roles, wanted: made.wanted };
-    let room = Extent { time_range, visible: made.visible, width: made.width, height: made.height };
+    let source = Source { records: sim.records(), info, roles, wanted: scene_key.wanted };
+    let room = Extent { time_range, visible: scene_key.visible, width: scene_key.width, height: scene_key.height };
     let diagram = Diagram::of(source, room, cone);
     let tone = |node: NodeId, state: u8| {
         let role = roles.get(node.index()).and_then(|it| info.roles.get(usize::from(*it)));
@@ -141,7 +141,7 @@ fn scene(
     });
     let names = diagram.lanes.iter().map(|lane| match lane.node {
         Some(node) => lane_name(&frame, node, left),
-        None if made.width < 600.0 => "acts".to_string(),
+        None if scene_key.width < 600.0 => "acts".to_string(),
         None => "actions".to_string(),
     });
     let near = |x: f64| within(x, diagram.scale.left - 4.0, diagram.scale.right + 4.0);
@@ -164,8 +164,8 @@ fn scene(
         states: states.collect(),
         names: names.collect(),
         link_faults: link_faults.filter(|(from, to)| to > from).collect(),
-        width: made.width,
-        height: made.height,
+        width: scene_key.width,
+        height: scene_key.height,
         time_range,
         diagram,
         left,

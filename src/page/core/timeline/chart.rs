@@ -29,7 +29,7 @@ pub enum VisiblePart {
     /// The whole run.
     Whole,
     /// A time range.
-    Part(Window),
+    Range(Window),
     /// The whole run without lanes, above a space-time diagram.
     Slim,
 }
@@ -79,12 +79,12 @@ pub struct Lane {
     /// Its height in pixels.
     pub height: f64,
     /// Its content.
-    pub shown: Shown,
+    pub shown: LaneContent,
 }
 
 /// The content of a lane.
 #[derive(Debug)]
-pub enum Shown {
+pub enum LaneContent {
     /// A node and its states over time.
     Node(NodeId, Vec<(Segment, Tone)>),
     /// A node group: the number of nodes in each state over time.
@@ -140,11 +140,11 @@ impl TimelineView {
         let until = session.scenario().until;
         let whole = Scale { from: Time::ZERO, to: until, left, right: right.max(left + 1.0) };
         let scale = match visible {
-            VisiblePart::Part(part) => Scale { from: part.from, to: part.to, ..whole },
+            VisiblePart::Range(part) => Scale { from: part.from, to: part.to, ..whole },
             VisiblePart::Whole | VisiblePart::Slim => whole,
         };
         let slim = visible == VisiblePart::Slim;
-        let overview = matches!(visible, VisiblePart::Part(_)).then_some(whole);
+        let overview = matches!(visible, VisiblePart::Range(_)).then_some(whole);
         let top = TOP + if overview.is_some() { OVERVIEW } else { 0.0 };
         let info = session.info();
         let frame = session.frame();
@@ -152,7 +152,7 @@ impl TimelineView {
         let alone = || frame.nodes.iter().filter(|node| !slim && timeline.has_lane(node.id));
         let pitch = pitch(alone().count(), narrow);
         let mut floor = top;
-        let mut lane = |name: &str, role: u8, height: f64, shown: Shown| {
+        let mut lane = |name: &str, role: u8, height: f64, shown: LaneContent| {
             let top = floor;
             floor += height;
             Lane { name: AttrValue::from(name.to_string()), role, top, height, shown }
@@ -162,27 +162,27 @@ impl TimelineView {
                 let stretches = timeline.lane(node.id, &scale, end).into_iter();
                 let toned = stretches.map(|it| (it, tone(info, node.role, it.state))).collect();
                 let name = lane_name(frame, node.id, left);
-                lane(&name, node.role, pitch, Shown::Node(node.id, toned))
+                lane(&name, node.role, pitch, LaneContent::Node(node.id, toned))
             })
             .collect();
         for tally in timeline.state_counts().iter().filter(|_| !slim) {
             let height = group_height(pitch);
             let role = info.roles.get(usize::from(tally.role));
             let name = role.map_or(String::new(), |role| format!("{}…", role.prefix));
-            let mut lane = lane(&name, tally.role, height, Shown::NodeGroup(Vec::new()));
+            let mut lane = lane(&name, tally.role, height, LaneContent::NodeGroup(Vec::new()));
             let layers = tally.layers(&scale, end, (lane.top + 2.0, lane.top + height - 2.0));
             let toned = layers.into_iter().map(|it| {
                 let tone = tone(info, tally.role, it.state);
                 (it, tone)
             });
-            lane.shown = Shown::NodeGroup(toned.collect());
+            lane.shown = LaneContent::NodeGroup(toned.collect());
             lanes.push(lane);
         }
         let floor = if slim { top + SLIM } else { floor };
         let clocks = ImpairedPeriods::of_clocks(actions(session));
         let impairment = |it: &ImpairedPeriod| {
             let to = it.to.map_or(scale.x(end.min(until)), |to| scale.x(to));
-            let own = |lane: &Lane| matches!(lane.shown, Shown::Node(id, _) if id == it.node);
+            let own = |lane: &Lane| matches!(lane.shown, LaneContent::Node(id, _) if id == it.node);
             let (from, to) = (scale.x(it.from).max(scale.left), to.min(scale.right));
             (from <= to).then_some(())?;
             Some((lanes.iter().position(own)?, it.kind, from, to))
@@ -230,7 +230,7 @@ impl TimelineView {
         }
         let clock = text::clock(self.scale.at(at.x));
         let lane = self.lanes.iter().find(|it| it.top <= at.y && at.y < it.top + it.height);
-        let Some(Lane { name, role, shown: Shown::Node(_, stretches), .. }) = lane else {
+        let Some(Lane { name, role, shown: LaneContent::Node(_, stretches), .. }) = lane else {
             return Some(clock);
         };
         let there = stretches.iter().find(|(it, _)| it.from <= at.x && at.x <= it.to);

@@ -51,7 +51,7 @@ pub enum TimelineCommand {
 
 impl TimelineCommand {
     /// Whether the pointer only hovers.
-    pub fn only_passes(self) -> bool {
+    pub fn is_hover(self) -> bool {
         matches!(
             self,
             TimelineCommand::Hint(_)

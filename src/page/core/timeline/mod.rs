@@ -13,10 +13,10 @@ pub mod pinch;
 pub mod scene;
 pub mod update;
 
-use crate::shared::Same;
+use crate::shared::ByAddress;
 use crate::timeline::chart::VisiblePart;
 use crate::timeline::marks::Dragged;
-use crate::timeline::scene::{Highlight, Made, Scene};
+use crate::timeline::scene::{Highlight, SceneKey, Scene};
 use kernel::time::{Span, Time};
 use view::geometry::{Point, within};
 use view::timeline::window::Window;
@@ -45,11 +45,11 @@ pub struct TimelineState {
     /// The visible range of the diagram.
     pub close: Window,
     /// The diagram, if it is shown.
-    pub scene: Option<Same<Scene>>,
+    pub scene: Option<ByAddress<Scene>>,
     /// The inputs from which `scene` was computed.
-    pub made: Option<Made>,
+    pub scene_key: Option<SceneKey>,
     /// The highlighted causes and effects of an event, with descriptions.
-    pub highlight: Option<Same<Highlight>>,
+    pub highlight: Option<ByAddress<Highlight>>,
     /// The edition of the run, and a record of the selected event.
     pub chosen: Option<(u32, u32)>,
     /// A record of the event under the pointer.
@@ -85,7 +85,7 @@ impl TimelineState {
             part: None,
             close: Window::about(Time::ZERO, USUAL),
             scene: None,
-            made: None,
+            scene_key: None,
             highlight: None,
             chosen: None,
             hovered: None,
@@ -103,7 +103,7 @@ impl TimelineState {
     pub fn visible(&self) -> VisiblePart {
         match (self.diagram, self.part) {
             (true, _) => VisiblePart::Slim,
-            (false, Some(part)) => VisiblePart::Part(part),
+            (false, Some(part)) => VisiblePart::Range(part),
             (false, None) => VisiblePart::Whole,
         }
     }

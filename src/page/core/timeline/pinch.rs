@@ -18,7 +18,7 @@ impl Pane {
     /// A pointer moves, pressed or not.
     pub fn pinch_or_drag(&mut self, id: i32, at: Point) {
         let timeline_state = &mut self.timeline_state;
-        let before = [0, 1].map(|place| timeline_state.fingers.get(place).map(|it| it.1));
+        let before = [0, 1].map(|index| timeline_state.fingers.get(index).map(|it| it.1));
         if let Some(finger) = timeline_state.fingers.iter_mut().find(|it| it.0 == id) {
             finger.1 = at;
         }

@@ -10,7 +10,7 @@ use view::timeline::window::Window;
 
 /// The inputs from which a scene is computed.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Made {
+pub struct SceneKey {
     /// The run's edition.
     pub edition: u32,
     /// The number of computed records, as long as the run has not been computed beyond the range.
@@ -50,7 +50,7 @@ pub struct Scene {
 /// How events and messages relate to a highlighted event.
 pub struct Highlight {
     /// The highlighted record, the inputs of the scene, and its time range.
-    pub key: (u32, Made, Window),
+    pub key: (u32, SceneKey, Window),
     /// The relation of each event.
     pub events: Vec<Relation>,
     /// The relation of each message.

@@ -22,9 +22,9 @@ const REACH: f64 = 14.0;
 
 impl Pane {
     /// Carries out a command. Returns whether to render, and a command that follows from it.
-    pub fn execute_timeline(&mut self, act: TimelineCommand) -> (bool, Option<Command>) {
+    pub fn execute_timeline(&mut self, command: TimelineCommand) -> (bool, Option<Command>) {
         let mut next = None;
-        match act {
+        match command {
             // The browser layer shows tooltips.
             TimelineCommand::Hint(_) => return (false, None),
             TimelineCommand::Grab(mark, x) => {
@@ -70,7 +70,7 @@ impl Pane {
         // Hovering without a new highlight changes nothing, and scrolling only changes transforms.
         let rendered = drawn
             || !matches!(
-                act,
+                command,
                 TimelineCommand::Move(..) | TimelineCommand::Leave(_) | TimelineCommand::Press(..)
             );
         (rendered, next)

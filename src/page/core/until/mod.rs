@@ -58,7 +58,7 @@ pub struct ConditionSearch {
 
 impl Until {
     /// Whether a search is in progress.
-    pub fn is_looking(&self) -> bool {
+    pub fn is_searching(&self) -> bool {
         self.search.is_some()
     }
 
@@ -109,7 +109,7 @@ impl Until {
         let sim = session.sim().fork();
         let watch = Watch::after_cursor(goal, limit, &*sim);
         self.result.clear();
-        let of = (session.work(), session.edition());
+        let of = (session.document_id(), session.edition());
         self.search = Some(ConditionSearch { sim, watch, words, limit, of, side });
         None
     }

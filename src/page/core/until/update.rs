@@ -8,7 +8,7 @@ impl Model {
     /// Opens or closes the form, and moves the focus.
     pub fn open_until(&mut self, open: bool) {
         self.until.set_open(open);
-        self.ask(Effect::Focus((if open { FIELD } else { BUTTON }).into()));
+        self.emit(Effect::Focus((if open { FIELD } else { BUTTON }).into()));
     }
 
     /// Moves to the time at which a typed condition becomes true, or starts to search for it.
@@ -22,22 +22,22 @@ impl Model {
 
     /// An animation frame of a search; true if the search is finished.
     pub fn continue_until(&mut self) -> bool {
-        if !self.until.is_looking() {
+        if !self.until.is_searching() {
             return false;
         }
         // If the user has switched to the other pane, the result still names the searched one.
         let meant = self.until.search.as_ref().and_then(|search| search.side);
         let pane = meant.and_then(|side| self.panes.on(side)).unwrap_or(self.panes.active());
-        let late = self.lasting(FRAME_MS);
-        let of = (pane.session.work(), pane.session.edition());
+        let late = self.deadline_after(FRAME_MS);
+        let of = (pane.session.document_id(), pane.session.edition());
         if let Some((node, at)) = self.until.look(of, &late) {
             if meant.is_some_and(|side| side != self.panes.side()) {
-                self.turn();
+                self.switch_pane();
             }
             self.open_until(false);
             self.execute(Command::Seek(at));
             self.panes.active_mut().selection = Selection::Node(node);
         }
-        !self.until.is_looking()
+        !self.until.is_searching()
     }
 }

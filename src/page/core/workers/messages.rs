@@ -21,7 +21,7 @@ pub enum Request {
         text: String,
     },
     /// Find a smaller scenario that violates the same property.
-    Shrink(Found),
+    Shrink(CounterExample),
     /// Measure a cell of a table.
     Measure {
         /// The index of the table.
@@ -58,9 +58,9 @@ pub enum Request {
     },
 }
 
-/// An answer of a worker. A request gets several answers; the last one says that it is done.
+/// A response of a worker. A request gets several responses; the last one says that it is done.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Answer {
+pub enum Response {
     /// The worker has started and is idle.
     Ready,
     /// It has tried some more seeds.
@@ -73,7 +73,7 @@ pub enum Answer {
         /// survive.
         beyond: u64,
         /// The violation that the last of these seeds caused. The seeds after it are not tried.
-        found: Option<Found>,
+        found: Option<CounterExample>,
     },
     /// It has tried to shrink a counter-example.
     Smaller {
@@ -84,7 +84,7 @@ pub enum Answer {
         /// Whether it has finished.
         done: bool,
         /// The smallest counter-example so far.
-        smallest: Found,
+        smallest: CounterExample,
     },
     /// It has measured some runs for a cell of a table.
     Measuring,
@@ -95,8 +95,8 @@ pub enum Answer {
         /// The scenario of the run that stands for them.
         text: String,
     },
-    /// It has repeated a run with other random numbers.
-    Repeated {
+    /// It has repeated a run with other seeds.
+    Reran {
         /// What has become of the runs so far.
         runs: Recoveries,
         /// Whether it has finished.
@@ -113,7 +113,7 @@ pub enum Answer {
 
 /// A violation, and the scenario that causes it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Found {
+pub struct CounterExample {
     /// The seed of the faults.
     pub seed: u64,
     /// The property's id.
@@ -123,7 +123,7 @@ pub struct Found {
     /// The time of the violation.
     pub at: Time,
     /// The reason, as a sentence.
-    pub why: String,
+    pub reason: String,
     /// The scenario.
     pub text: String,
 }
@@ -167,7 +167,7 @@ impl Request {
                 let property = words.next().filter(|id| *id != ANY).map(str::to_string);
                 Some(Request::Try { seeds, property, text: text.into() })
             }
-            "shrink" => Found::read(rest).map(Request::Shrink),
+            "shrink" => CounterExample::read(rest).map(Request::Shrink),
             "measure" => {
                 let mut words = rest.split(' ');
                 let (table, column) = (number(&mut words)?, number(&mut words)?);
@@ -191,7 +191,7 @@ impl Request {
     }
 }
 
-impl Answer {
+impl Response {
     /// What a worker sends when it has started.
     pub const READY: &str = "ready ";
 
@@ -203,8 +203,8 @@ impl Answer {
     /// Encodes the answer as a message.
     pub fn write(&self) -> String {
         match self {
-            Answer::Ready => Answer::READY.into(),
-            Answer::Tried { count, simulated, beyond, found } => {
+            Response::Ready => Response::READY.into(),
+            Response::Tried { count, simulated, beyond, found } => {
                 let found = found.as_ref().map(|found| format!(" {}", found.write()));
                 format!(
                     "tried {count} {} {beyond}{}",
@@ -212,51 +212,51 @@ impl Answer {
                     found.unwrap_or_default()
                 )
             }
-            Answer::Smaller { attempts, limit, done, smallest } => {
+            Response::Smaller { attempts, limit, done, smallest } => {
                 format!("smaller {attempts} {limit} {} {}", u8::from(*done), smallest.write())
             }
-            Answer::Measuring => "measuring ".into(),
-            Answer::Measured { summary, text } => {
+            Response::Measuring => "measuring ".into(),
+            Response::Measured { summary, text } => {
                 let [min, median, max] = summary.values.unwrap_or_default();
                 format!(
                     "measured {} {} {min} {median} {max}\n{text}",
                     summary.runs, summary.occurred
                 )
             }
-            Answer::Repeated { runs: Recoveries { seeds, unharmed, recovered }, done } => {
+            Response::Reran { runs: Recoveries { seeds, unharmed, recovered }, done } => {
                 format!("repeated {seeds} {unharmed} {recovered} {}", u8::from(*done))
             }
-            Answer::Charted { runs } => {
+            Response::Charted { runs } => {
                 let runs: Vec<String> = runs.iter().map(write_charted).collect();
                 format!("charted {}", runs.join("\n"))
             }
-            Answer::Refused(sentence) => Answer::refuse(sentence),
+            Response::Refused(sentence) => Response::refuse(sentence),
         }
     }
 
     /// Decodes a message; `None` if it is not an answer.
-    pub fn read(message: &str) -> Option<Answer> {
+    pub fn read(message: &str) -> Option<Response> {
         let (kind, rest) = message.split_once(' ')?;
         match kind {
-            "ready" => Some(Answer::Ready),
+            "ready" => Some(Response::Ready),
             "tried" => {
                 let mut words = rest.splitn(4, ' ');
                 let (count, simulated) = (number(&mut words)?, Time(number(&mut words)?));
                 let beyond = number(&mut words)?;
                 let found = match words.next() {
-                    Some(rest) => Some(Found::read(rest)?),
+                    Some(rest) => Some(CounterExample::read(rest)?),
                     None => None,
                 };
-                Some(Answer::Tried { count, simulated, beyond, found })
+                Some(Response::Tried { count, simulated, beyond, found })
             }
             "smaller" => {
                 let mut words = rest.splitn(4, ' ');
                 let (attempts, limit) = (number(&mut words)?, number(&mut words)?);
                 let done = number(&mut words)? == 1;
-                let smallest = Found::read(words.next()?)?;
-                Some(Answer::Smaller { attempts, limit, done, smallest })
+                let smallest = CounterExample::read(words.next()?)?;
+                Some(Response::Smaller { attempts, limit, done, smallest })
             }
-            "measuring" => Some(Answer::Measuring),
+            "measuring" => Some(Response::Measuring),
             "measured" => {
                 let (line, text) = rest.split_once('\n')?;
                 let mut words = line.split(' ');
@@ -264,40 +264,40 @@ impl Answer {
                 let (runs, occurred, values) = (next()?, next()?, [next()?, next()?, next()?]);
                 let summary =
                     Summary::new(runs as u32, occurred as u32, (occurred > 0).then_some(values));
-                Some(Answer::Measured { summary, text: text.into() })
+                Some(Response::Measured { summary, text: text.into() })
             }
             "repeated" => {
                 let mut words = rest.split(' ');
                 let (seeds, unharmed) = (number(&mut words)?, number(&mut words)?);
                 let runs = Recoveries { seeds, unharmed, recovered: number(&mut words)? };
-                Some(Answer::Repeated { runs, done: number(&mut words)? == 1 })
+                Some(Response::Reran { runs, done: number(&mut words)? == 1 })
             }
             "charted" => {
                 let runs: Option<_> = rest.lines().map(read_charted).collect();
-                Some(Answer::Charted { runs: runs? })
+                Some(Response::Charted { runs: runs? })
             }
-            "refused" => Some(Answer::Refused(rest.into())),
+            "refused" => Some(Response::Refused(rest.into())),
             // A message from another program.
             _ => None,
         }
     }
 }
 
-impl Found {
+impl CounterExample {
     fn write(&self) -> String {
-        let Found { seed, property, name, at, why, text } = self;
+        let CounterExample { seed, property, name, at, reason, text } = self;
         // The format allows one line per field.
-        let why = why.replace('\n', " ");
-        format!("{seed} {property} {}\n{name}\n{why}\n{text}", at.micros())
+        let reason = reason.replace('\n', " ");
+        format!("{seed} {property} {}\n{name}\n{reason}\n{text}", at.micros())
     }
 
-    fn read(message: &str) -> Option<Found> {
+    fn read(message: &str) -> Option<CounterExample> {
         let mut lines = message.splitn(4, '\n');
         let mut words = lines.next()?.split(' ');
         let (seed, property) = (number(&mut words)?, words.next()?.into());
         let at = Time(number(&mut words)?);
-        let (name, why) = (lines.next()?.into(), lines.next()?.into());
-        Some(Found { seed, property, name, at, why, text: lines.next()?.into() })
+        let (name, reason) = (lines.next()?.into(), lines.next()?.into());
+        Some(CounterExample { seed, property, name, at, reason, text: lines.next()?.into() })
     }
 }
 
@@ -325,13 +325,13 @@ fn number<'a>(words: &mut impl Iterator<Item = &'a str>) -> Option<u64> {
 mod tests {
     use super::*;
 
-    fn found() -> Found {
-        Found {
+    fn found() -> CounterExample {
+        CounterExample {
             seed: u64::MAX,
             property: "election-safety".into(),
             name: "At most one leader in a term".into(),
             at: Time(1_200_000),
-            why: "n0 and n1 both lead term 2".into(),
+            reason: "n0 and n1 both lead term 2".into(),
             text: "faultline 1\npattern raft\nat 1s crash n0\nuntil 2s\n".into(),
         }
     }
@@ -361,32 +361,32 @@ mod tests {
     #[test]
     fn answers_arrive_as_they_were_sent() {
         let simulated = Time(30_000_000);
-        for answer in [
-            Answer::Ready,
-            Answer::Tried { count: 3, simulated, beyond: 2, found: None },
-            Answer::Tried { count: 1, simulated, beyond: 0, found: Some(found()) },
-            Answer::Smaller { attempts: 12, limit: 99, done: false, smallest: found() },
-            Answer::Smaller { attempts: 99, limit: 99, done: true, smallest: found() },
-            Answer::Measuring,
-            Answer::Measured {
+        for response in [
+            Response::Ready,
+            Response::Tried { count: 3, simulated, beyond: 2, found: None },
+            Response::Tried { count: 1, simulated, beyond: 0, found: Some(found()) },
+            Response::Smaller { attempts: 12, limit: 99, done: false, smallest: found() },
+            Response::Smaller { attempts: 99, limit: 99, done: true, smallest: found() },
+            Response::Measuring,
+            Response::Measured {
                 summary: Summary::new(9, 3, Some([1, 4, 5])),
                 text: "faultline 1\n".into(),
             },
-            Answer::Measured { summary: Summary::new(9, 0, None), text: "faultline 1\n".into() },
-            Answer::Repeated {
+            Response::Measured { summary: Summary::new(9, 0, None), text: "faultline 1\n".into() },
+            Response::Reran {
                 runs: Recoveries { seeds: 5, unharmed: 1, recovered: 3 },
                 done: true,
             },
-            Answer::Charted { runs: Vec::new() },
-            Answer::Charted {
+            Response::Charted { runs: Vec::new() },
+            Response::Charted {
                 runs: vec![
                     ChartedSeed { seed: 3, values: vec![Some(0), None, Some(12)] },
                     ChartedSeed { seed: 4, values: Vec::new() },
                 ],
             },
-            Answer::Refused("There is no node “n9”.".into()),
+            Response::Refused("There is no node “n9”.".into()),
         ] {
-            assert_eq!(Answer::read(&answer.write()), Some(answer));
+            assert_eq!(Response::read(&response.write()), Some(response));
         }
     }
 
@@ -396,7 +396,7 @@ mod tests {
             ["", "try", "try 1", "try 1 2 *", "tried 1", "smaller 1 1", "shrink 1 x", "measure 1 2"]
         {
             assert_eq!(Request::read(message), None, "{message}");
-            assert_eq!(Answer::read(message), None, "{message}");
+            assert_eq!(Response::read(message), None, "{message}");
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The workers of a search or a table: which are idle, and which have stopped answering. If no web
 //! workers can be started, the page itself is the only worker.
 
-use crate::workers::messages::{Answer, Request};
+use crate::workers::messages::{Response, Request};
 
 /// The number of the page itself as a worker.
 pub const PAGE: u32 = u32::MAX;
@@ -9,7 +9,7 @@ pub const PAGE: u32 = u32::MAX;
 /// A worker is given up after this many checks without an answer. Checks are counted instead of
 /// time, because nobody can answer while the machine sleeps or the page is blocked, and then there
 /// are no checks either.
-const PATIENCE: u8 = 5;
+const MAX_MISSED_CHECKS: u8 = 5;
 
 /// What workers are for. Each job has its own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -18,29 +18,29 @@ pub enum Job {
     Search,
     /// A table that compares patterns.
     Tables,
-    /// Runs that are repeated with other random numbers.
-    Repeats,
+    /// Runs that are repeated with other seeds.
+    Reruns,
     /// Runs of which only the charts are kept.
     Charts,
 }
 
 /// Work that can be divided among workers.
-pub trait Work {
+pub trait JobState {
     /// The next request for an idle worker, if there is one.
     fn ask(&mut self, worker: u32) -> Option<Request>;
-    /// Takes in an answer. True if the worker is idle again.
-    fn receive(&mut self, worker: u32, answer: Answer) -> bool;
+    /// Handles a response. True if the worker is idle again.
+    fn receive(&mut self, worker: u32, response: Response) -> bool;
     /// A worker has stopped answering.
     fn lose(&mut self, worker: u32);
 }
 
-/// News about workers.
+/// An event of a worker pool.
 #[derive(Clone, Debug, PartialEq)]
-pub enum WorkerNews {
+pub enum WorkerEvent {
     /// The workers with these numbers have been started.
     Started(Vec<u32>),
     /// A worker has answered.
-    Answered(u32, Answer),
+    Responded(u32, Response),
     /// A worker has failed.
     Failed(u32),
     /// A worker has panicked, for this reason.
@@ -57,14 +57,14 @@ pub struct WorkerPool {
 
 #[derive(Clone, Debug)]
 struct Worker {
-    number: u32,
-    state: State,
+    id: u32,
+    state: WorkerState,
     /// The number of checks since its last answer.
     silent: u8,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum State {
+enum WorkerState {
     Starting,
     Idle,
     Working,
@@ -72,44 +72,44 @@ enum State {
 
 impl WorkerPool {
     /// Workers that are starting.
-    pub fn starting(numbers: impl IntoIterator<Item = u32>) -> WorkerPool {
-        let worker = |number| Worker { number, state: State::Starting, silent: 0 };
-        WorkerPool { list: numbers.into_iter().map(worker).collect() }
+    pub fn starting(ids: impl IntoIterator<Item = u32>) -> WorkerPool {
+        let worker = |id| Worker { id, state: WorkerState::Starting, silent: 0 };
+        WorkerPool { list: ids.into_iter().map(worker).collect() }
     }
 
     /// The number of web workers; 0 if the page does the work.
     pub fn workers(&self) -> usize {
-        self.list.iter().filter(|worker| worker.number != PAGE).count()
+        self.list.iter().filter(|worker| worker.id != PAGE).count()
     }
 
     /// The idle workers.
     pub fn idle(&self) -> Vec<u32> {
-        let idle = self.list.iter().filter(|worker| worker.state == State::Idle);
-        idle.map(|worker| worker.number).collect()
+        let idle = self.list.iter().filter(|worker| worker.state == WorkerState::Idle);
+        idle.map(|worker| worker.id).collect()
     }
 
     /// Records that a worker was sent a request, or has answered. `idle` says whether it can be
     /// sent another one.
-    pub fn answered(&mut self, number: u32, idle: bool) {
-        let state = if idle { State::Idle } else { State::Working };
-        let worker = self.list.iter_mut().find(|worker| worker.number == number);
+    pub fn answered(&mut self, id: u32, idle: bool) {
+        let state = if idle { WorkerState::Idle } else { WorkerState::Working };
+        let worker = self.list.iter_mut().find(|worker| worker.id == id);
         worker.into_iter().for_each(|worker| (worker.state, worker.silent) = (state, 0));
     }
 
     /// Counts a check, and returns the workers that have not answered for too long.
     pub fn look(&mut self) -> Vec<u32> {
-        let busy = self.list.iter_mut().filter(|worker| worker.state != State::Idle);
+        let busy = self.list.iter_mut().filter(|worker| worker.state != WorkerState::Idle);
         busy.filter_map(|worker| {
             worker.silent += 1;
-            (worker.silent >= PATIENCE).then_some(worker.number)
+            (worker.silent >= MAX_MISSED_CHECKS).then_some(worker.id)
         })
         .collect()
     }
 
     /// Removes a worker. True if it was busy. If no worker is left, the page itself becomes one.
-    pub fn dismiss(&mut self, number: u32) -> bool {
-        let at = self.list.iter().position(|worker| worker.number == number);
-        let worked = at.is_some_and(|at| self.list.remove(at).state == State::Working);
+    pub fn dismiss(&mut self, id: u32) -> bool {
+        let at = self.list.iter().position(|worker| worker.id == id);
+        let worked = at.is_some_and(|at| self.list.remove(at).state == WorkerState::Working);
         if self.list.is_empty() {
             *self = WorkerPool::starting([PAGE]);
         }
@@ -127,7 +127,7 @@ mod tests {
         pool.answered(0, true);
         pool.answered(1, false);
         assert_eq!(pool.idle(), [0]);
-        let looks = (0..PATIENCE).map(|_| pool.look()).collect::<Vec<_>>();
+        let looks = (0..MAX_MISSED_CHECKS).map(|_| pool.look()).collect::<Vec<_>>();
         assert_eq!(looks.concat(), [1]);
         assert!(pool.dismiss(1) && !pool.dismiss(0));
         assert_eq!((pool.workers(), pool.idle()), (0, Vec::new()));

@@ -1,7 +1,7 @@
 //! Carries out the requests to a worker in portions, and reports progress in between. If there are
 //! no web workers, the page does the same on its own thread and stays responsive.
 
-use crate::workers::messages::{Answer, Found, Request};
+use crate::workers::messages::{Response, CounterExample, Request};
 
 use compare::measured::{CellMeasurement, Measurement, TABLES};
 use kernel::time::Time;
@@ -27,8 +27,8 @@ enum Kind {
     Shrinking(u64, Box<Shrink>),
     /// A cell of a table is being measured.
     Measuring(Box<CellMeasurement>),
-    /// A run is being repeated with other random numbers.
-    Repeating(Repeating),
+    /// A run is being repeated with other seeds.
+    Rerunning(Rerunning),
     /// A scenario is run under several seeds for its charts.
     Charting(Box<Charting>),
 }
@@ -43,8 +43,8 @@ struct Charting {
 /// The number of records after which a run can be interrupted: some milliseconds of work.
 const PORTION: u32 = 8_192;
 
-/// The seeds that are left, what has become of the runs so far, and what is done with a seed.
-struct Repeating {
+/// The remaining seeds, the results so far, and the function that runs one seed.
+struct Rerunning {
     seeds: Range<u64>,
     runs: Recoveries,
     run: Box<dyn Fn(u64) -> Result<Recovery, String>>,
@@ -61,7 +61,7 @@ impl Task {
                 let options = Options { property, ..Options::default() };
                 Kind::Trying(Box::new(RandomSearch::new(read(&text)?, seeds, options)?))
             }
-            Request::Shrink(Found { seed, property, text, .. }) => {
+            Request::Shrink(CounterExample { seed, property, text, .. }) => {
                 Kind::Shrinking(seed, Box::new(Shrink::new(&read(&text)?, &property)?))
             }
             Request::Measure { table, column, pattern } => {
@@ -78,11 +78,11 @@ impl Task {
                     let share = futures.share(at, seed..seed + 1)?;
                     Ok(if share.broken == 0 { Recovery::Unharmed } else { Recovery::Down })
                 };
-                Kind::Repeating(Repeating::new(seeds, run))
+                Kind::Rerunning(Rerunning::new(seeds, run))
             }
             Request::Recover { seeds, text } => {
                 let scenario = read(&text)?;
-                Kind::Repeating(Repeating::new(seeds, move |seed| recovery(&scenario, seed)))
+                Kind::Rerunning(Rerunning::new(seeds, move |seed| recovery(&scenario, seed)))
             }
             Request::Charts { seeds, text } => {
                 Kind::Charting(Box::new(Charting { scenario: read(&text)?, seeds, run: None }))
@@ -97,23 +97,23 @@ impl Task {
     }
 
     /// Works until `time_is_up` returns true, but for at least one run or a part of a long one. Returns an answer.
-    pub fn work(&mut self, time_is_up: &dyn Fn() -> bool) -> Answer {
-        let (answer, done) = match &mut self.kind {
+    pub fn work(&mut self, time_is_up: &dyn Fn() -> bool) -> Response {
+        let (response, done) = match &mut self.kind {
             Kind::Trying(random_search) => continue_search(random_search, time_is_up),
             Kind::Shrinking(seed, shrink) => shrink_on(*seed, shrink, time_is_up),
             Kind::Measuring(cell) => measure_on(cell, time_is_up),
-            Kind::Repeating(repeating) => repeating.go_on(time_is_up),
-            Kind::Charting(charting) => charting.go_on(time_is_up),
+            Kind::Rerunning(rerunning) => rerunning.resume(time_is_up),
+            Kind::Charting(charting) => charting.resume(time_is_up),
         };
         self.done = done;
-        answer
+        response
     }
 }
 
 fn continue_search(
     random_search: &mut RandomSearch,
     time_is_up: &dyn Fn() -> bool,
-) -> (Answer, bool) {
+) -> (Response, bool) {
     let (mut count, mut simulated, mut beyond, mut found) = (0, Time::ZERO, 0, None);
     for trial in &mut *random_search {
         count += 1;
@@ -125,10 +125,10 @@ fn continue_search(
         }
     }
     let done = found.is_some() || random_search.left().is_empty();
-    (Answer::Tried { count, simulated, beyond, found }, done)
+    (Response::Tried { count, simulated, beyond, found }, done)
 }
 
-fn shrink_on(seed: u64, shrink: &mut Shrink, time_is_up: &dyn Fn() -> bool) -> (Answer, bool) {
+fn shrink_on(seed: u64, shrink: &mut Shrink, time_is_up: &dyn Fn() -> bool) -> (Response, bool) {
     let mut progress = shrink.next();
     while progress.is_some() && !time_is_up() {
         progress = shrink.next();
@@ -136,67 +136,67 @@ fn shrink_on(seed: u64, shrink: &mut Shrink, time_is_up: &dyn Fn() -> bool) -> (
     let done = progress.is_none();
     let (attempts, limit) = progress.map_or((0, 0), |it| (it.attempts.into(), it.limit.into()));
     let violation = shrink.violation();
-    let smallest = Found {
+    let smallest = CounterExample {
         seed,
         property: violation.property.into(),
         name: violation.name.into(),
         at: violation.at,
-        why: violation.why.clone(),
+        reason: violation.why.clone(),
         text: shrink.best().to_text(),
     };
-    (Answer::Smaller { attempts, limit, done, smallest }, done)
+    (Response::Smaller { attempts, limit, done, smallest }, done)
 }
 
-fn measure_on(cell: &mut CellMeasurement, time_is_up: &dyn Fn() -> bool) -> (Answer, bool) {
+fn measure_on(cell: &mut CellMeasurement, time_is_up: &dyn Fn() -> bool) -> (Response, bool) {
     loop {
         match cell.measure_next() {
             Ok(Some(Measurement { scenario, .. })) => {
                 return (
-                    Answer::Measured { summary: cell.summary(), text: scenario.to_text() },
+                    Response::Measured { summary: cell.summary(), text: scenario.to_text() },
                     true,
                 );
             }
-            Ok(None) if time_is_up() => return (Answer::Measuring, false),
+            Ok(None) if time_is_up() => return (Response::Measuring, false),
             Ok(None) => {}
-            Err(sentence) => return (Answer::Refused(sentence), true),
+            Err(sentence) => return (Response::Refused(sentence), true),
         }
     }
 }
 
-impl Repeating {
+impl Rerunning {
     fn new(
         seeds: Range<u64>,
         run: impl Fn(u64) -> Result<Recovery, String> + 'static,
-    ) -> Repeating {
-        Repeating { seeds, runs: Recoveries::default(), run: Box::new(run) }
+    ) -> Rerunning {
+        Rerunning { seeds, runs: Recoveries::default(), run: Box::new(run) }
     }
 
-    fn go_on(&mut self, time_is_up: &dyn Fn() -> bool) -> (Answer, bool) {
+    fn resume(&mut self, time_is_up: &dyn Fn() -> bool) -> (Response, bool) {
         for seed in &mut self.seeds {
             match (self.run)(seed) {
                 Ok(run) => self.runs.count(run),
-                Err(sentence) => return (Answer::Refused(sentence), true),
+                Err(sentence) => return (Response::Refused(sentence), true),
             }
             if time_is_up() {
                 break;
             }
         }
         let done = self.seeds.is_empty();
-        (Answer::Repeated { runs: self.runs, done }, done)
+        (Response::Reran { runs: self.runs, done }, done)
     }
 }
 
 impl Charting {
-    fn go_on(&mut self, time_is_up: &dyn Fn() -> bool) -> (Answer, bool) {
+    fn resume(&mut self, time_is_up: &dyn Fn() -> bool) -> (Response, bool) {
         let mut runs = Vec::new();
         loop {
             match self.next() {
                 Ok(run) => runs.extend(run),
-                Err(sentence) => return (Answer::Refused(sentence), true),
+                Err(sentence) => return (Response::Refused(sentence), true),
             }
             let done = self.run.is_none() && self.seeds.is_empty();
             if done || time_is_up() {
-                return (Answer::Charted { runs }, done);
+                return (Response::Charted { runs }, done);
             }
         }
     }
@@ -216,8 +216,8 @@ impl Charting {
     }
 }
 
-fn in_words(finding: Finding) -> Found {
-    let Finding { seed, property, name, at, why, scenario } = finding;
+fn in_words(finding: Finding) -> CounterExample {
+    let Finding { seed, property, name, at, why: reason, scenario } = finding;
     let text = scenario.to_text();
-    Found { seed, property: property.into(), name: name.into(), at, why, text }
+    CounterExample { seed, property: property.into(), name: name.into(), at, reason, text }
 }

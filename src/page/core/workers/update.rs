@@ -1,24 +1,24 @@
 //! Divides work among the workers of a job.
 
 use crate::effect::Effect;
-use crate::workers::pool::{Job, Work, WorkerNews, WorkerPool};
+use crate::workers::pool::{Job, JobState, WorkerEvent, WorkerPool};
 
-/// Takes in news about the workers, and sends new requests to idle ones.
+/// Handles an event of the workers, and sends new requests to idle ones.
 pub fn drive(
     pool: &mut WorkerPool,
     job: Job,
-    work: &mut dyn Work,
-    news: WorkerNews,
+    work: &mut dyn JobState,
+    event: WorkerEvent,
 ) -> Vec<Effect> {
     let mut effects = Vec::new();
-    let lost = match news {
-        WorkerNews::Answered(worker, answer) => {
-            let idle = work.receive(worker, answer);
+    let lost = match event {
+        WorkerEvent::Responded(worker, response) => {
+            let idle = work.receive(worker, response);
             pool.answered(worker, idle);
             Vec::new()
         }
-        WorkerNews::Failed(worker) | WorkerNews::Panicked(worker, _) => vec![worker],
-        WorkerNews::Started(_) | WorkerNews::Tick => pool.look(),
+        WorkerEvent::Failed(worker) | WorkerEvent::Panicked(worker, _) => vec![worker],
+        WorkerEvent::Started(_) | WorkerEvent::Tick => pool.look(),
     };
     for worker in lost {
         pool.dismiss(worker);

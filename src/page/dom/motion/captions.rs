@@ -19,7 +19,7 @@ pub struct Captions {
 pub struct Caption {
     pub element: Element,
     /// Its position.
-    pub place: Transform,
+    pub transform: Transform,
     /// Its text; empty while it is hidden.
     pub words: &'static str,
 }
@@ -32,7 +32,7 @@ pub struct Label {
     pub room: Element,
     pub text: Element,
     /// Its position.
-    pub place: Transform,
+    pub transform: Transform,
     pub words: String,
 }
 
@@ -71,7 +71,7 @@ impl Caption {
             self.words = words;
             self.element.set_text_content(Some(words));
         }
-        self.place.move_to(foot);
+        self.transform.move_to(foot);
     }
 
     fn hide(&mut self) {
@@ -99,7 +99,7 @@ impl Label {
         let x = within(at.x - width / 2.0, 4.0, right - width - 4.0);
         let above = at.y - 40.0;
         let y = if above < 4.0 { at.y + 16.0 } else { above };
-        self.place.move_to(point(x, y));
+        self.transform.move_to(point(x, y));
     }
 
     /// Hides the label.

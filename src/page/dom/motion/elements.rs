@@ -42,7 +42,7 @@ pub struct Moment<'a> {
 }
 
 /// The elements that the components render once.
-pub struct Parts {
+pub struct Elements {
     pub document: Document,
     pub root: Element,
     pub svg: SvgsvgElement,
@@ -70,12 +70,12 @@ pub struct Parts {
 
 pub struct Cross {
     pub element: Element,
-    pub place: Transform,
+    pub transform: Transform,
     /// The last written opacity, in twentieths.
     pub strength: u8,
 }
 
-impl Parts {
+impl Elements {
     pub fn draw_look(&mut self, zoom: Zoom) {
         if self.looked != zoom {
             self.looked = zoom;
@@ -100,11 +100,11 @@ impl Parts {
             readout.set_node_value(Some(&text::clock(moment.now)));
             self.read = millisecond;
         }
-        // Nobody sees smaller steps than a quarter of a pixel.
+        // Steps of less than a quarter of a pixel are invisible.
         let x = (moment.scale.x(moment.now).min(moment.scale.right) * 4.0).floor() / 4.0;
         if std::mem::replace(&mut self.reached, x) != x {
-            for place in [&self.playhead, &self.passed].into_iter().flatten() {
-                place.move_to(point(x, 0.0));
+            for transform in [&self.playhead, &self.passed].into_iter().flatten() {
+                transform.move_to(point(x, 0.0));
             }
         }
         // Not while the run plays, because screen readers would read it out all the time.
@@ -137,21 +137,21 @@ impl Parts {
     pub fn caption(&self) -> Option<Caption> {
         let element = self.element(&self.words, "text", "caption")?;
         element.set_attribute("display", "none").ok()?;
-        let place = Transform::of(&self.svg, &element)?;
-        Some(Caption { element, place, words: "" })
+        let transform = Transform::of(&self.svg, &element)?;
+        Some(Caption { element, transform, words: "" })
     }
 
     pub fn cross(&self) -> Option<Cross> {
         let element = self.element(&self.crosses, "path", "cross-mark")?;
         element.set_attribute("d", "M-5 -5L5 5M5 -5L-5 5").ok()?;
-        let place = Transform::of(&self.svg, &element)?;
-        Some(Cross { element, place, strength: u8::MAX })
+        let transform = Transform::of(&self.svg, &element)?;
+        Some(Cross { element, transform, strength: u8::MAX })
     }
 }
 
 impl Cross {
     pub fn show(&mut self, at: Point, opacity: f64) {
-        self.place.move_to(at);
+        self.transform.move_to(at);
         self.fade((opacity * 20.0) as u8);
     }
 

@@ -10,7 +10,7 @@ pub mod elements;
 pub mod slot;
 
 use crate::dom::motion::captions::{Captions, Label};
-use crate::dom::motion::elements::{Cross, Moment, Parts, text_of};
+use crate::dom::motion::elements::{Cross, Moment, Elements, text_of};
 use crate::dom::motion::slot::Slot;
 use crate::dom::transform::Transform;
 use kernel::ids::{MessageId, NodeId};
@@ -37,7 +37,7 @@ const CROSSES: usize = 48;
 /// The elements of the layer.
 #[derive(Default)]
 pub struct Motion {
-    parts: Option<Parts>,
+    elements: Option<Elements>,
     slots: Vec<Slot>,
     /// What new slots are copies of.
     template: Option<Element>,
@@ -87,12 +87,12 @@ impl Motion {
         let playhead = transform("playhead");
         // The attributes with the current time are on the page, or for the right pane on the pane.
         let half = svg.closest(".half").ok().flatten().filter(|_| second);
-        let label = transform("label").and_then(|place| {
+        let label = transform("label").and_then(|transform| {
             let element = find("label")?;
             let part = |name: &str| element.query_selector(name).ok().flatten();
             let (room, text) = (part("rect")?, part("text")?);
             let _ = element.set_attribute("display", "none");
-            Some(Label { element, room, place, text, words: String::new() })
+            Some(Label { element, room, transform, text, words: String::new() })
         });
         self.rings = Vec::new();
         words.set_text_content(None);
@@ -116,7 +116,7 @@ impl Motion {
                 }));
             }
         }
-        self.parts = Some(Parts {
+        self.elements = Some(Elements {
             readout: find("readout").and_then(|it| text_of(&it)),
             passed: transform("passed"),
             timeline: find("timeline"),
@@ -149,7 +149,7 @@ impl Motion {
 
     /// Draws a moment of the run.
     pub fn draw(&mut self, moment: &Moment) {
-        if self.parts.is_none() {
+        if self.elements.is_none() {
             return;
         }
         let key = (moment.frame.records, moment.frame.digest);
@@ -162,8 +162,8 @@ impl Motion {
             self.slots.iter_mut().for_each(|slot| slot.track = None);
         }
         let mut held: Vec<(NodeId, NodeId)> = Vec::new();
-        for (_, index, place) in &self.used {
-            let flight = &moment.frame.flights[*place];
+        for (_, index, flight_index) in &self.used {
+            let flight = &moment.frame.flights[*flight_index];
             let way = (flight.id.from, flight.id.to);
             let ahead = held.iter().filter(|it| **it == way).count() as u32;
             self.slots[*index].follow(flight, moment, ahead);
@@ -175,15 +175,15 @@ impl Motion {
         self.draw_captions(moment);
         self.draw_label(moment);
         self.draw_crosses(moment);
-        // Rings turn slowly, and nobody reads sixty times a second what time it is.
+        // The rings of timers and the clock need no update in every animation frame.
         self.played = if moment.playing { self.played.wrapping_add(1) } else { 0 };
         if self.played.is_multiple_of(2) {
             self.draw_rings(moment);
         }
         self.offer_stops(moment);
-        if let Some(parts) = &mut self.parts {
-            parts.draw_look(moment.zoom);
-            parts.draw_clock(moment, self.played.is_multiple_of(4));
+        if let Some(elements) = &mut self.elements {
+            elements.draw_look(moment.zoom);
+            elements.draw_clock(moment, self.played.is_multiple_of(4));
         }
     }
 
@@ -198,8 +198,8 @@ impl Motion {
         let mut from = 0;
         let shown = self.sample(moment);
         let count = shown.len();
-        let find = |place: usize| {
-            let id = flights[place].id;
+        let find = |flight_index: usize| {
+            let id = flights[flight_index].id;
             let ahead = old[from..].iter().position(|it| it.0 == id)?;
             from += ahead + 1;
             kept[from - 1] = true;
@@ -208,8 +208,8 @@ impl Motion {
         let found: Vec<Option<usize>> = shown.iter().copied().map(find).collect();
         let left = old.iter().zip(&kept).filter(|(_, kept)| !**kept);
         self.free.extend(left.map(|((_, index, _), _)| *index));
-        for (place, found) in shown.into_iter().zip(found) {
-            let flight = &flights[place];
+        for (flight_index, found) in shown.into_iter().zip(found) {
+            let flight = &flights[flight_index];
             let kind = moment.info.messages.get(usize::from(flight.kind));
             let enough = self.slots.len() > 2 * count + SPARE;
             let free = found.or_else(|| self.take(kind, enough)).or_else(|| self.grow());
@@ -220,7 +220,7 @@ impl Motion {
             }
             // A message looks different once its link has been cut.
             slot.wear(kind, flight.doom.is_some());
-            self.used.push((flight.id, index, place));
+            self.used.push((flight.id, index, flight_index));
         }
         // This comes last, because most freed slots already show another message.
         for index in &self.free {
@@ -243,21 +243,21 @@ impl Motion {
     /// drawn, and the stage says so.
     fn sample(&mut self, moment: &Moment) -> Vec<usize> {
         let flights = &moment.frame.flights;
-        let seen = |place: &usize| {
-            let id = flights[*place].id;
+        let seen = |flight_index: &usize| {
+            let id = flights[*flight_index].id;
             flight::is_visible(moment.layout, id.from, id.to)
         };
         let mut shown: Vec<usize> = (0..flights.len()).filter(seen).collect();
         let share = sampling::share(shown.len(), self.share.max(1));
         if share > 1 {
             let label = moment.label.map(|(id, _)| id);
-            shown.retain(|place| {
-                let flight = &flights[*place];
+            shown.retain(|flight_index| {
+                let flight = &flights[*flight_index];
                 sampling::is_shown(flight.record, share) || label == Some(flight.id)
             });
         }
         if share != self.share
-            && let Some(sampled) = self.parts.as_ref().and_then(|parts| parts.sampled.as_ref())
+            && let Some(sampled) = self.elements.as_ref().and_then(|elements| elements.sampled.as_ref())
         {
             let words = if share > 1 { sampling::notice(share) } else { String::new() };
             sampled.set_text_content(Some(&words));
@@ -268,9 +268,9 @@ impl Motion {
 
     /// Creates one more slot.
     fn grow(&mut self) -> Option<usize> {
-        let parts = self.parts.as_ref()?;
-        self.template = self.template.take().or_else(|| Slot::template(parts));
-        self.slots.push(Slot::new(parts, self.template.as_ref()?)?);
+        let elements = self.elements.as_ref()?;
+        self.template = self.template.take().or_else(|| Slot::template(elements));
+        self.slots.push(Slot::new(elements, self.template.as_ref()?)?);
         Some(self.slots.len() - 1)
     }
 
@@ -293,17 +293,17 @@ impl Motion {
         let mut messages = Vec::new();
         if moment.slow && self.used.len() <= MOST {
             let kinds = moment.info.messages;
-            for (_, index, place) in &self.used {
-                let kind = kinds.get(usize::from(moment.frame.flights[*place].kind));
+            for (_, index, flight_index) in &self.used {
+                let kind = kinds.get(usize::from(moment.frame.flights[*flight_index].kind));
                 messages.push((self.slots[*index].at, kind.map_or("", |kind| kind.name)));
             }
         }
-        let parts = self.parts.as_ref();
-        self.captions.draw(moment.layout, &messages, || parts?.caption());
+        let elements = self.elements.as_ref();
+        self.captions.draw(moment.layout, &messages, || elements?.caption());
     }
 
     fn draw_label(&mut self, moment: &Moment) {
-        let Some(label) = self.parts.as_mut().and_then(|parts| parts.label.as_mut()) else {
+        let Some(label) = self.elements.as_mut().and_then(|elements| elements.label.as_mut()) else {
             return;
         };
         let flights = &moment.frame.flights;
@@ -327,12 +327,12 @@ impl Motion {
         let mut count = 0;
         for death in fresh.take(CROSSES) {
             if count == self.crosses.len() {
-                let Some(cross) = self.parts.as_ref().and_then(Parts::cross) else { return };
+                let Some(cross) = self.elements.as_ref().and_then(Elements::cross) else { return };
                 self.crosses.push(cross);
             }
             let age = moment.now.since(death.at).0 as f64 / moment.cross_us;
             let track = MessagePath::of(moment.layout, death.from, death.to);
-            self.crosses[count].show(track.lost_at(death.why), 1.0 - age * age);
+            self.crosses[count].show(track.lost_at(death.reason), 1.0 - age * age);
             count += 1;
         }
         for cross in &mut self.crosses[count..] {

@@ -4,7 +4,7 @@
 //! message, and details that can only be read in a paused run are written only then. Slots do not
 //! know which messages exist.
 
-use crate::dom::motion::elements::{Moment, Parts};
+use crate::dom::motion::elements::{Moment, Elements};
 use crate::dom::pointer::carry;
 use crate::dom::transform::Transform;
 use js_sys::JsString;
@@ -50,7 +50,7 @@ impl Hideable {
 pub(super) struct Slot {
     pub(super) element: Element,
     shape: Element,
-    place: Transform,
+    transform: Transform,
     turn: Transform,
     angle: f64,
     /// Its position.
@@ -68,29 +68,29 @@ pub(super) struct Slot {
 
 impl Slot {
     /// The elements of a slot, which are not on the page. Copying them is faster than making them.
-    pub(super) fn template(parts: &Parts) -> Option<Element> {
-        let element = parts.element(&parts.flights, "g", "flight")?;
+    pub(super) fn template(elements: &Elements) -> Option<Element> {
+        let element = elements.element(&elements.flights, "g", "flight")?;
         element.set_attribute("role", "button").ok()?;
         element.set_attribute("aria-haspopup", "dialog").ok()?;
-        let hit = parts.element(&element, "circle", "hit")?;
+        let hit = elements.element(&element, "circle", "hit")?;
         hit.set_attribute("r", "15").ok()?;
-        let aim = parts.element(&element, "circle", "aim")?;
+        let aim = elements.element(&element, "circle", "aim")?;
         aim.set_attribute("r", "13").ok()?;
-        let glyph = parts.element(&element, "g", "glyph")?;
-        parts.element(&glyph, "path", "fill")?;
+        let glyph = elements.element(&element, "g", "glyph")?;
+        elements.element(&glyph, "path", "fill")?;
         element.remove();
         Some(element)
     }
 
     /// Creates a free slot.
-    pub(super) fn new(parts: &Parts, template: &Element) -> Option<Slot> {
+    pub(super) fn new(elements: &Elements, template: &Element) -> Option<Slot> {
         let element: Element = template.clone_node_with_deep(true).ok()?.unchecked_into();
-        parts.flights.append_child(&element).ok()?;
+        elements.flights.append_child(&element).ok()?;
         let glyph = element.last_element_child()?;
         let shape = glyph.last_element_child()?;
         Some(Slot {
-            place: Transform::of(&parts.svg, &element)?,
-            turn: Transform::of(&parts.svg, &glyph)?,
+            transform: Transform::of(&elements.svg, &element)?,
+            turn: Transform::of(&elements.svg, &glyph)?,
             angle: f64::NAN,
             at: Point::default(),
             worn: None,
@@ -171,7 +171,7 @@ impl Slot {
             false => track.at(flight::progress(flight, moment.now.0 as f64)),
         };
         if std::mem::replace(&mut self.at, at) != at {
-            self.place.move_to(at);
+            self.transform.move_to(at);
         }
         let is_round = self.worn.is_some_and(|(kind, _)| glyphs::is_round(kind.glyph));
         if track.angle != self.angle && !is_round {

@@ -10,8 +10,8 @@ use crate::dom::workers::tasks;
 use gloo_timers::callback::{Interval, Timeout};
 use gloo_timers::future::TimeoutFuture;
 use js_sys::{Object, Reflect};
-use page_core::workers::messages::{Answer, Request};
-use page_core::workers::pool::{PAGE, WorkerNews};
+use page_core::workers::messages::{Response, Request};
+use page_core::workers::pool::{PAGE, WorkerEvent};
 use std::rc::{Rc, Weak};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::spawn_local;
@@ -32,13 +32,13 @@ pub const PANICKED: &str = "panicked ";
 
 /// The workers of a search.
 pub struct WebWorkers {
-    workers: Vec<(u32, Place)>,
-    report: Callback<WorkerNews>,
+    workers: Vec<(u32, WorkerHost)>,
+    report: Callback<WorkerEvent>,
     _ticking: Interval,
 }
 
 /// Where a worker runs.
-enum Place {
+enum WorkerHost {
     /// In a web worker, with the listener for its answers.
     Worker(Worker, #[expect(dead_code, reason = "owned, not used")] [Listener; 2]),
     /// On the page itself. Dropping the `Rc` cancels the request.
@@ -47,14 +47,14 @@ enum Place {
 
 impl WebWorkers {
     /// Starts one worker for each processor, but at most `most`.
-    pub fn start(most: usize, report: Callback<WorkerNews>) -> WebWorkers {
+    pub fn start(most: usize, report: Callback<WorkerEvent>) -> WebWorkers {
         let processors = browser::window().map_or(1.0, |it| it.navigator().hardware_concurrency());
         let count = (processors as usize).min(WORKERS_MAX).min(most).max(1);
         let tick = report.clone();
-        let worker = |number| Some((number, worker(number, &report)?));
+        let worker = |id| Some((id, worker(id, &report)?));
         let mut web_workers = WebWorkers {
             workers: (0..).take(count).filter_map(worker).collect(),
-            _ticking: Interval::new(TICK_MS, move || tick.emit(WorkerNews::Tick)),
+            _ticking: Interval::new(TICK_MS, move || tick.emit(WorkerEvent::Tick)),
             report,
         };
         web_workers.help_out();
@@ -62,19 +62,19 @@ impl WebWorkers {
     }
 
     /// The numbers of the workers.
-    pub fn numbers(&self) -> Vec<u32> {
+    pub fn ids(&self) -> Vec<u32> {
         self.workers.iter().map(|it| it.0).collect()
     }
 
     /// Sends a request to a worker.
-    pub fn ask(&mut self, number: u32, request: Request) {
+    pub fn ask(&mut self, id: u32, request: Request) {
         let report = self.report.clone();
-        match self.workers.iter_mut().find(|it| it.0 == number) {
-            Some((_, Place::Worker(worker, _))) => {
+        match self.workers.iter_mut().find(|it| it.0 == id) {
+            Some((_, WorkerHost::Worker(worker, _))) => {
                 // This cannot fail for texts.
                 let _ = worker.post_message(&request.write().into());
             }
-            Some((_, Place::Page(wanted))) => {
+            Some((_, WorkerHost::Page(wanted))) => {
                 let wanted = wanted.insert(Rc::new(()));
                 spawn_local(work(request, Rc::downgrade(wanted), report));
             }
@@ -84,41 +84,41 @@ impl WebWorkers {
     }
 
     /// Stops a worker.
-    pub fn dismiss(&mut self, number: u32) {
-        self.workers.retain(|it| it.0 != number);
+    pub fn dismiss(&mut self, id: u32) {
+        self.workers.retain(|it| it.0 != id);
         self.help_out();
     }
 
     /// If no worker is left, the page does the work.
     fn help_out(&mut self) {
         if self.workers.is_empty() {
-            self.workers.push((PAGE, Place::Page(None)));
+            self.workers.push((PAGE, WorkerHost::Page(None)));
             let report = self.report.clone();
-            Timeout::new(0, move || report.emit(WorkerNews::Answered(PAGE, Answer::Ready)))
+            Timeout::new(0, move || report.emit(WorkerEvent::Responded(PAGE, Response::Ready)))
                 .forget();
         }
     }
 }
 
-impl Drop for Place {
+impl Drop for WorkerHost {
     fn drop(&mut self) {
-        if let Place::Worker(worker, _) = self {
+        if let WorkerHost::Worker(worker, _) = self {
             worker.terminate();
         }
     }
 }
 
 /// Carries out a request in portions whenever the browser has time, until it is done or cancelled.
-async fn work(request: Request, wanted: Weak<()>, report: Callback<WorkerNews>) {
-    let say = |answer| report.emit(WorkerNews::Answered(PAGE, answer));
+async fn work(request: Request, wanted: Weak<()>, report: Callback<WorkerEvent>) {
+    let say = |response| report.emit(WorkerEvent::Responded(PAGE, response));
     let mut answers = match tasks::load().await {
         Ok(tasks) => (tasks.answers)(request, PORTION_MS),
-        Err(sentence) => return say(Answer::Refused(sentence)),
+        Err(sentence) => return say(Response::Refused(sentence)),
     };
     loop {
         TimeoutFuture::new(0).await;
-        let Some(answer) = wanted.upgrade().and_then(|_| answers.next()) else { return };
-        say(answer);
+        let Some(response) = wanted.upgrade().and_then(|_| answers.next()) else { return };
+        say(response);
     }
 }
 
@@ -128,35 +128,35 @@ extern "C" {
     #[wasm_bindgen(thread_local_v2, js_namespace = ["import", "meta"], js_name = url)]
     static MODULE_URL: JsValue;
 
-    /// The compiled parts of the program that the page has loaded, by file name.
+    /// The compiled chunks that the page has loaded, by file name.
     #[wasm_bindgen(thread_local_v2, js_namespace = ["import", "meta"], js_name = parts)]
     static PARTS: JsValue;
 }
 
 /// Starts a web worker with the page's own program; `None` if the browser refuses.
-fn worker(number: u32, report: &Callback<WorkerNews>) -> Option<Place> {
+fn worker(id: u32, report: &Callback<WorkerEvent>) -> Option<WorkerHost> {
     let worker = Worker::new("static/worker.js").ok()?;
     let (on_message, on_error) = (report.clone(), report.clone());
     let listeners = [
         Listener::on(&worker, "message", move |event| {
             let message = text_of(&event).unwrap_or_default();
-            let answer = Answer::read(&message);
+            let response = Response::read(&message);
             let broken = match message.strip_prefix(PANICKED) {
-                Some(reason) => WorkerNews::Panicked(number, reason.into()),
-                None => WorkerNews::Failed(number),
+                Some(reason) => WorkerEvent::Panicked(id, reason.into()),
+                None => WorkerEvent::Failed(id),
             };
-            on_message.emit(answer.map_or(broken, |answer| WorkerNews::Answered(number, answer)));
+            on_message.emit(response.map_or(broken, |response| WorkerEvent::Responded(id, response)));
         }),
-        Listener::on(&worker, "error", move |_| on_error.emit(WorkerNews::Failed(number))),
+        Listener::on(&worker, "error", move |_| on_error.emit(WorkerEvent::Failed(id))),
     ];
-    let place = Place::Worker(worker.clone(), listeners);
+    let host = WorkerHost::Worker(worker.clone(), listeners);
     let program = Object::new();
     let put = |key: &str, value: &JsValue| Reflect::set(&program, &key.into(), value);
     MODULE_URL.with(|url| put("js", url)).ok()?;
     put("module", &wasm_bindgen::module()).ok()?;
     PARTS.with(|parts| put("parts", parts)).ok()?;
     worker.post_message(&program).ok()?;
-    Some(place)
+    Some(host)
 }
 
 /// The text in a message event.

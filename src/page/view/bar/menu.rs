@@ -107,13 +107,13 @@ fn walk(id: &str, event: &KeyboardEvent) {
         "End" => -1,
         "Tab" => return close(id),
         _ if key.chars().count() == 1 && key != " " && !event.ctrl_key() && !event.meta_key() => {
-            let begins = |place: &usize| {
-                let name = items[*place].text_content().unwrap_or_default();
+            let begins = |index: &usize| {
+                let name = items[*index].text_content().unwrap_or_default();
                 name.to_lowercase().starts_with(&key.to_lowercase())
             };
             let next = (1..=items.len()).map(|by| (at as usize + by) % items.len()).find(begins);
             match next {
-                Some(place) => place as i32,
+                Some(index) => index as i32,
                 None => return,
             }
         }
@@ -127,8 +127,8 @@ fn walk(id: &str, event: &KeyboardEvent) {
 /// Focuses an entry; the index wraps around.
 fn focus(id: &str, at: i32) {
     let items = items(id);
-    let place = at.rem_euclid(items.len().max(1) as i32);
-    if let Some(item) = items.get(place as usize) {
+    let index = at.rem_euclid(items.len().max(1) as i32);
+    if let Some(item) = items.get(index as usize) {
         let _ = item.focus();
     }
 }

@@ -7,11 +7,11 @@ pub mod menu;
 pub mod more;
 use crate::view::bar::menu::{Menu, Row, menu};
 use crate::view::controls::{icon, typed, value_of};
-use crate::view::memo::Part;
+use crate::view::memo::MemoView;
 use page_core::command::{Command, Edit};
 use page_core::comparison::command::ComparisonCommand;
 use page_core::present::command::PresentCommand;
-use page_core::shared::Same;
+use page_core::shared::ByAddress;
 use scenario::Scenario;
 use std::rc::Rc;
 use view::icons;
@@ -56,11 +56,11 @@ pub struct Bar {
     pub redo: Option<String>,
     pub dark: bool,
     /// The stories of the pattern.
-    pub stories: Same<Vec<Rc<Scenario>>>,
+    pub stories: ByAddress<Vec<Rc<Scenario>>>,
     pub run: Callback<Command>,
 }
 
-impl Part for Bar {
+impl MemoView for Bar {
     fn view(&self) -> Html {
         let run = &self.run;
         let title = run.reform(|event: Event| Command::Edit(Edit::Title(value_of(&event))));

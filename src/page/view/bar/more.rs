@@ -5,8 +5,8 @@ use crate::view::bar::VIEWS;
 use crate::view::bar::menu::{Menu, Row, menu};
 use crate::view::controls::icon;
 use page_core::command::Command;
-use page_core::onboarding::command::GuideCommand;
-use page_core::storage::command::SavedWorkCommand;
+use page_core::onboarding::command::TourCommand;
+use page_core::storage::command::StorageCommand;
 use view::icons;
 use yew::prelude::*;
 
@@ -24,11 +24,11 @@ fn rows(dark: bool) -> Vec<Row> {
     let mut rows: Vec<Row> = views.collect();
     rows.extend([
         row(icons::PLUS, "New from a pattern…", Command::Gallery(true)),
-        row(icons::DELAY, "Recent…", Command::Keep(SavedWorkCommand::Recent(true))),
-        row(icons::INPUT, "Open file…", Command::Keep(SavedWorkCommand::ChooseFile)),
-        row(icons::DOWNLOAD, "Download .faultline", Command::Keep(SavedWorkCommand::Download)),
+        row(icons::DELAY, "Recent…", Command::Storage(StorageCommand::Recent(true))),
+        row(icons::INPUT, "Open file…", Command::Storage(StorageCommand::ChooseFile)),
+        row(icons::DOWNLOAD, "Download .faultline", Command::Storage(StorageCommand::Download)),
         Row { class: "apart", ..row(look, name, Command::ToggleTheme) },
-        row(icons::FLAG, "Take the tour", Command::Guide(GuideCommand::Start)),
+        row(icons::FLAG, "Take the tour", Command::Tour(TourCommand::Start)),
         row(icons::HELP, "Keys and gestures", Command::Help(true)),
     ]);
     rows

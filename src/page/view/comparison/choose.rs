@@ -4,13 +4,13 @@ use crate::view::controls::{field_of, icon};
 use catalogue::CARDS;
 use page_core::command::Command;
 use page_core::comparison::CHOOSER;
-use page_core::comparison::command::{ComparisonCommand, With};
+use page_core::comparison::command::{ComparisonCommand, CompareWith};
 use page_core::session::Session;
 use std::rc::Rc;
 use view::icons;
 use yew::prelude::*;
 
-pub struct Shown<'a> {
+pub struct ChooserProps<'a> {
     /// Why the last choice was refused; the outer `None` means that the dialog is closed.
     pub error: Option<&'a Option<String>>,
     /// The session in the first pane.
@@ -18,7 +18,7 @@ pub struct Shown<'a> {
     pub run: &'a Callback<Command>,
 }
 
-pub fn chooser(shown: &Shown) -> Html {
+pub fn chooser(shown: &ChooserProps) -> Html {
     let close =
         shown.run.reform(|_: MouseEvent| Command::Comparison(ComparisonCommand::Choose(false)));
     let cancel = shown.run.reform(|_| Command::Comparison(ComparisonCommand::Choose(false)));
@@ -42,12 +42,12 @@ pub fn chooser(shown: &Shown) -> Html {
     }
 }
 
-fn open(with: With, run: &Callback<Command>) -> Callback<MouseEvent> {
+fn open(with: CompareWith, run: &Callback<Command>) -> Callback<MouseEvent> {
     run.reform(move |_| Command::Comparison(ComparisonCommand::Open(with.clone())))
 }
 
 /// A copy with one change.
-fn same(shown: &Shown) -> Html {
+fn same(shown: &ChooserProps) -> Html {
     let scenario = shown.session.scenario();
     let guards = (scenario.pattern.safeguards)();
     let guards = guards.iter().map(|guard| {
@@ -56,7 +56,7 @@ fn same(shown: &Shown) -> Html {
         html! {
             <li key={guard.id}>
                 <button type="button" class="button" title={guard.lesson} data-guard={guard.id}
-                    onclick={open(With::Safeguard(guard.id), shown.run)}>
+                    onclick={open(CompareWith::Safeguard(guard.id), shown.run)}>
                     { format!("{word}: {}", guard.name) }
                 </button>
             </li>
@@ -69,7 +69,7 @@ fn same(shown: &Shown) -> Html {
                 { for guards }
                 <li key="copy">
                     <button type="button" class="button" title="An unchanged copy, to try other faults"
-                        onclick={open(With::Copy, shown.run)}>{ "A copy" }</button>
+                        onclick={open(CompareWith::Copy, shown.run)}>{ "A copy" }</button>
                 </li>
             </ul>
             { params(shown) }
@@ -77,7 +77,7 @@ fn same(shown: &Shown) -> Html {
     }
 }
 
-fn params(shown: &Shown) -> Html {
+fn params(shown: &ChooserProps) -> Html {
     let params = (shown.session.scenario().pattern.params)();
     if params.is_empty() {
         return html! {};
@@ -92,7 +92,7 @@ fn params(shown: &Shown) -> Html {
     let onsubmit = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
         let field = |name: &str| field_of(&event, name).unwrap_or_default();
-        let with = With::Param(field("select"), field("input"));
+        let with = CompareWith::Param(field("select"), field("input"));
         run.emit(Command::Comparison(ComparisonCommand::Open(with)));
     });
     html! {
@@ -105,14 +105,14 @@ fn params(shown: &Shown) -> Html {
 }
 
 /// Other branches of the scenario.
-fn branch_ids(shown: &Shown) -> Html {
+fn branch_ids(shown: &ChooserProps) -> Html {
     let document = Rc::clone(shown.session.document());
     let others = document.branch_ids().filter(|it| *it != shown.session.branch());
     let buttons = others.map(|branch| {
         let name = document.branch_name(branch).to_string();
         html! {
             <li key={name.clone()}>
-                <button type="button" class="button" onclick={open(With::Branch(branch), shown.run)}>{ name }</button>
+                <button type="button" class="button" onclick={open(CompareWith::Branch(branch), shown.run)}>{ name }</button>
             </li>
         }
     });
@@ -128,7 +128,7 @@ fn branch_ids(shown: &Shown) -> Html {
 }
 
 /// Other patterns.
-fn patterns(shown: &Shown) -> Html {
+fn patterns(shown: &ChooserProps) -> Html {
     let options = CARDS.iter().map(|card| {
         html! { <option key={card.id} value={card.id}>{ card.name }</option> }
     });
@@ -136,7 +136,7 @@ fn patterns(shown: &Shown) -> Html {
     let onsubmit = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
         let id = field_of(&event, "select").unwrap_or_default();
-        run.emit(Command::Comparison(ComparisonCommand::Open(With::Pattern(id))));
+        run.emit(Command::Comparison(ComparisonCommand::Open(CompareWith::Pattern(id))));
     });
     html! {
         <section aria-labelledby="beside-pattern">
@@ -153,12 +153,12 @@ fn patterns(shown: &Shown) -> Html {
 }
 
 /// A pasted link or scenario.
-fn paste(shown: &Shown) -> Html {
+fn paste(shown: &ChooserProps) -> Html {
     let run = shown.run.clone();
     let onsubmit = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
         let text = field_of(&event, "textarea").unwrap_or_default();
-        run.emit(Command::Comparison(ComparisonCommand::Open(With::Text(text))));
+        run.emit(Command::Comparison(ComparisonCommand::Open(CompareWith::Text(text))));
     });
     html! {
         <section aria-labelledby="beside-text">

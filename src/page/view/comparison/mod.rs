@@ -10,7 +10,7 @@ use crate::view::timeline::chart::Lanes;
 use crate::view::timeline::marks::MarksView;
 use compare::Side;
 use page_core::comparison::names;
-use page_core::shared::Same;
+use page_core::shared::ByAddress;
 use yew::prelude::*;
 
 impl Page<'_> {
@@ -55,9 +55,9 @@ impl Page<'_> {
                 self.model.panes.on(side).filter(|_| !whole || side == self.model.panes.side())?;
             let run = self.send.on(side, pair.is_some()).0.clone();
             Some(html! {
-                <div class="lanes" ref={self.places.timelines[side.index()].clone()} key={page_core::comparison::divergence::word(side)}>
+                <div class="lanes" ref={self.refs.timelines[side.index()].clone()} key={page_core::comparison::divergence::word(side)}>
                     { memo(MarksView { chart: pane.chart.clone(), dragged: pane.timeline_state.dragged, run: run.clone() }) }
-                    { memo(Lanes { chart: Same::clone(&pane.chart), second: side == Side::B, run }) }
+                    { memo(Lanes { chart: ByAddress::clone(&pane.chart), second: side == Side::B, run }) }
                 </div>
             })
         };

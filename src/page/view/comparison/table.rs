@@ -5,13 +5,13 @@ use compare::statistics::{Statistic, Unit};
 use compare::{Comparison, Side};
 use kernel::time::{Span, Time};
 use page_core::command::Command;
-use page_core::comparison::divergence::{Found, describe, word};
-use page_core::comparison::table::Shown;
+use page_core::comparison::divergence::{DivergenceKind, describe, word};
+use page_core::comparison::table::ComparisonTable;
 use view::text;
 use yew::prelude::*;
 
 /// The statistics of both runs.
-pub fn figures(shown: &Shown) -> Html {
+pub fn figures(shown: &ComparisonTable) -> Html {
     let head = Side::BOTH.map(|side| {
         html! { <th scope="col" title={shown.names[side.index()].clone()}>{ word(side) }</th> }
     });
@@ -55,14 +55,14 @@ fn value(value: u64, unit: Unit) -> String {
 }
 
 /// The first difference, and the different settings.
-pub fn divergence(shown: &Shown, run: &Callback<Command>) -> Html {
+pub fn divergence(shown: &ComparisonTable, run: &Callback<Command>) -> Html {
     let Some(divergence) = &shown.divergence else { return html! { <p>{ "Comparing …" }</p> } };
     let go = |at: Time| {
         let onclick = run.reform(move |_: MouseEvent| Command::Seek(at));
         html! { <button type="button" class="go" {onclick}>{ text::clock(at) }</button> }
     };
     let first = match (&divergence.found, divergence.at()) {
-        (Found::Alike(comparison), Some(at)) => alike(comparison, at, &go),
+        (DivergenceKind::Alike(comparison), Some(at)) => alike(comparison, at, &go),
         (_, Some(at)) => html! {
             <div class="compared"><p>{ "At " }{ go(at) }{ ": " }{ divergence.sentence() }{ "." }</p></div>
         },
@@ -101,7 +101,7 @@ fn alike(found: &Comparison, at: Time, go: &dyn Fn(Time) -> Html) -> Html {
     }
 }
 
-fn settings(shown: &Shown) -> Html {
+fn settings(shown: &ComparisonTable) -> Html {
     if shown.settings.is_empty() {
         return html! { <p class="help">{ "Both have the same parameters, safeguards, network and seed." }</p> };
     }

@@ -7,7 +7,7 @@ use crate::dom::browser;
 use crate::dom::browser::Listener;
 use crate::view::controls::icon_button;
 use page_core::command::Command;
-use page_core::onboarding::command::GuideCommand;
+use page_core::onboarding::command::TourCommand;
 use page_core::onboarding::{STEPS, TOUR};
 use view::geometry::{Rect, within};
 use view::icons;
@@ -32,26 +32,26 @@ pub fn Callout(props: &CalloutProps) -> Html {
         let at = props.at;
         use_effect_with(at, move |at| {
             // On small screens the place can be outside of the visible part.
-            if let Some(place) = found(*at) {
-                place.scroll_into_view_with_bool(false);
+            if let Some(element) = found(*at) {
+                element.scroll_into_view_with_bool(false);
             }
         });
         let (here, there) = ((ring.clone(), card.clone()), (ring.clone(), card.clone()));
         let grown = there.clone();
-        use_effect(move || place(&here.0, &here.1, at));
+        use_effect(move || position_callout(&here.0, &here.1, at));
         use_effect_with(at, move |at| {
             let at = *at;
             let scrolled = browser::window().map(|window| {
-                Listener::on(&window, "scroll", move |_| place(&there.0, &there.1, at))
+                Listener::on(&window, "scroll", move |_| position_callout(&there.0, &there.1, at))
             });
             let sized =
-                found(at).and_then(|it| Listener::size(&it, move || place(&grown.0, &grown.1, at)));
+                found(at).and_then(|it| Listener::size(&it, move || position_callout(&grown.0, &grown.1, at)));
             move || drop((scrolled, sized))
         });
     }
     let step = &STEPS[props.at];
     let act =
-        |act: GuideCommand| props.run.reform(move |_: MouseEvent| Command::Guide(act.clone()));
+        |act: TourCommand| props.run.reform(move |_: MouseEvent| Command::Tour(act.clone()));
     let count = STEPS.len();
     let last = props.at + 1 == count || !props.all;
     html! {
@@ -70,9 +70,9 @@ pub fn Callout(props: &CalloutProps) -> Html {
                         <span class="count">{ format!("{} of {count}", props.at + 1) }</span>
                     }
                     <button type="button" class="button" title={if last { "End the tour (Esc)" } else { "The next step" }}
-                        onclick={act(GuideCommand::Next)}>{ if last { "Done" } else { "Next" } }</button>
+                        onclick={act(TourCommand::Next)}>{ if last { "Done" } else { "Next" } }</button>
                 </div>
-                <span class="close">{ icon_button(icons::CLOSE, "Leave the tour (Esc)", act(GuideCommand::Leave)) }</span>
+                <span class="close">{ icon_button(icons::CLOSE, "Leave the tour (Esc)", act(TourCommand::Leave)) }</span>
             </section>
         </>
     }
@@ -81,13 +81,13 @@ pub fn Callout(props: &CalloutProps) -> Html {
 /// The element of a step.
 fn found(at: usize) -> Option<Element> {
     let document = web_sys::window()?.document()?;
-    let mut places = STEPS[at].places.iter();
-    places.find_map(|place| document.query_selector(place).ok().flatten())
+    let mut selectors = STEPS[at].selectors.iter();
+    selectors.find_map(|selector| document.query_selector(selector).ok().flatten())
 }
 
 /// Positions the frame around the place, and the box below it, above it, or wherever there is
 /// space.
-fn place(ring: &NodeRef, card: &NodeRef, at: usize) {
+fn position_callout(ring: &NodeRef, card: &NodeRef, at: usize) {
     const AROUND: f64 = 6.0;
     const GAP: f64 = 12.0;
     let (Some(ring), Some(card)) = (ring.cast::<HtmlElement>(), card.cast::<HtmlElement>()) else {

@@ -3,7 +3,7 @@
 pub mod callout;
 use crate::view::guide::callout::Callout;
 use page_core::command::Command;
-use page_core::onboarding::command::GuideCommand;
+use page_core::onboarding::command::TourCommand;
 use page_core::onboarding::{Onboarding, OnboardingSteps};
 use yew::prelude::*;
 
@@ -13,18 +13,18 @@ pub fn hint(guide: &Onboarding, partitioned: bool, linked: bool, run: &Callback<
     let Some(hint) = guide.done.hint(partitioned).filter(|_| guide.step.is_none()) else {
         return html! {};
     };
-    let act = |act: GuideCommand| run.reform(move |_: MouseEvent| Command::Guide(act.clone()));
+    let act = |act: TourCommand| run.reform(move |_: MouseEvent| Command::Tour(act.clone()));
     let fresh = guide.done == OnboardingSteps::default() && !linked;
     html! {
         <>
             { hint.text }
             if let Some(step) = hint.points_at {
                 { " " }<button type="button" class="inline" title="Point at it"
-                    onclick={act(GuideCommand::Point(step))}>{ "Show me" }</button>
+                    onclick={act(TourCommand::Point(step))}>{ "Show me" }</button>
             }
             if fresh {
                 { " " }<button type="button" class="inline" title="Five things to try, on the page itself"
-                    onclick={act(GuideCommand::Start)}>{ "Take the tour" }</button>
+                    onclick={act(TourCommand::Start)}>{ "Take the tour" }</button>
             }
         </>
     }

@@ -1,7 +1,7 @@
 //! The tab About: the documentation of a pattern, with its stories.
 
 use crate::view::controls::icon;
-use crate::view::memo::Part;
+use crate::view::memo::MemoView;
 
 use page_core::command::Command;
 use page_core::comparison::command::ComparisonCommand;
@@ -23,7 +23,7 @@ pub struct About {
     pub run: Callback<Command>,
 }
 
-impl Part for About {
+impl MemoView for About {
     fn view(&self) -> Html {
         let info = self.info.0;
         let whole = self.docs.of(info.id);

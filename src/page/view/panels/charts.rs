@@ -5,7 +5,7 @@ use crate::view::panels::many_runs;
 use crate::view::shapes::shapes;
 use kernel::time::Time;
 use page_core::command::Command;
-use page_core::shared::{Declared, Same, px};
+use page_core::shared::{Declared, ByAddress, px};
 use page_core::snapshot::Snapshot;
 use pattern::declare::{Form, Info};
 use view::charts::plot::{Plots, SIZE, describe, place};
@@ -18,7 +18,7 @@ use yew::prelude::*;
 pub fn chart(
     info: Declared<Info>,
     index: usize,
-    snapshot: &Same<Snapshot>,
+    snapshot: &ByAddress<Snapshot>,
     run: &Callback<Command>,
 ) -> Html {
     html! { <Plotted {info} {index} plots={snapshot.plots.clone()} now={snapshot.now} run={run.clone()} /> }
@@ -29,7 +29,7 @@ pub fn chart(
 struct PlottedProps {
     info: Declared<Info>,
     index: usize,
-    plots: Same<Plots>,
+    plots: ByAddress<Plots>,
     now: Time,
     run: Callback<Command>,
 }

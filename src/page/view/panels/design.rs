@@ -8,7 +8,7 @@ use crate::view::panels::services::in_words;
 use page_core::command::{Command, Edit};
 use page_core::design::slider::Slider;
 use page_core::design::{mistake, selected};
-use page_core::shared::Same;
+use page_core::shared::ByAddress;
 use page_core::snapshot::Snapshot;
 use page_core::stage::command::StageCommand;
 use pattern::editor::{Change, Form, Part, Setting, SettingKind};
@@ -115,7 +115,7 @@ struct PartFormProps {
     form: Form,
     /// How long it takes, if that was measured in production.
     times: Option<String>,
-    scenario: Same<Scenario>,
+    scenario: ByAddress<Scenario>,
     run: Callback<Command>,
 }
 
@@ -259,8 +259,8 @@ pub fn promises(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     let Some(editor) = snapshot.scenario.pattern.editor else { return html! {} };
     let lines: Vec<&str> = snapshot.scenario.setup.statements.iter().map(String::as_str).collect();
     let promises = (editor.promises)(&lines);
-    let row = |(place, promise): (usize, &String)| {
-        let id = format!("promise-{place}");
+    let row = |(index, promise): (usize, &String)| {
+        let id = format!("promise-{index}");
         let old = promise.clone();
         let onchange = run.reform(move |event: Event| {
             Command::Design(Change::Promise(old.clone(), value_of(&event)))

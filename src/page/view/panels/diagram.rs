@@ -2,7 +2,7 @@
 
 use kernel::host::Status;
 use kernel::ids::NodeId;
-use page_core::shared::{Declared, Same, px, tone_class};
+use page_core::shared::{Declared, ByAddress, px, tone_class};
 use pattern::declare::Info;
 use run::frame::{Frame, NodeFrame};
 use view::diagram::{DiagramScene, EdgeShape, StateShape};
@@ -12,7 +12,7 @@ use yew::prelude::*;
 #[derive(Properties)]
 pub struct StateMachineProps {
     pub info: Declared<Info>,
-    pub frame: Same<Frame>,
+    pub frame: ByAddress<Frame>,
     pub node: NodeId,
 }
 

@@ -11,7 +11,7 @@ use page_core::command::Command;
 use page_core::events::command::EventsCommand;
 use page_core::events::{Listing, Row, clock};
 use page_core::panels::command::PanelCommand;
-use page_core::shared::{Declared, Same};
+use page_core::shared::{Declared, ByAddress};
 use page_core::snapshot::Snapshot;
 use pattern::declare::Info;
 use run::frame::PropertyStatus;
@@ -27,16 +27,16 @@ fn act(act: EventsCommand) -> Command {
 }
 
 /// The table, with the filter and the search above it.
-pub fn events(info: &'static Info, snapshot: &Same<Snapshot>, run: &Callback<Command>) -> Html {
+pub fn events(info: &'static Info, snapshot: &ByAddress<Snapshot>, run: &Callback<Command>) -> Html {
     let (snapshot, run) = (snapshot.clone(), run.clone());
     let listing = snapshot.listing.clone();
     // Only a search, and the way back to the cursor, show more than the rows.
-    let more = (listing.found.is_some() || listing.strayed).then(|| snapshot.clone());
+    let more = (listing.found.is_some() || listing.scrolled_away).then(|| snapshot.clone());
     let data = (Declared(info), listing, more, Arc::clone(&snapshot.frame.labels));
     memo_of(data, move || panel(info, &snapshot, &run))
 }
 
-fn panel(info: &'static Info, snapshot: &Same<Snapshot>, run: &Callback<Command>) -> Html {
+fn panel(info: &'static Info, snapshot: &ByAddress<Snapshot>, run: &Callback<Command>) -> Html {
     let Listing { filter, of_selected, .. } = snapshot.listing;
     let data = (Declared(info), filter, of_selected, Arc::clone(&snapshot.frame.labels));
     let filters = {
@@ -69,8 +69,8 @@ fn search(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     let count_text = match listing.found {
         None => String::new(),
         Some((0, _, 100)) => "none".into(),
-        Some((count, Some(place), 100)) => {
-            format!("{} of {}", place + 1, text::count(count as u64))
+        Some((count, Some(index), 100)) => {
+            format!("{} of {}", index + 1, text::count(count as u64))
         }
         Some((count, None, 100)) => text::count(count as u64),
         Some((count, _, share)) => format!("{}, {share} % read", text::count(count as u64)),
@@ -103,8 +103,8 @@ fn elsewhere(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     };
     let notes = snapshot.scenario.notes.iter().filter(|it| has(&it.text)).take(3);
     let notes = notes.map(|it| go(it.at, format!("Note at {}: {}", text::clock(it.at), it.text)));
-    let status_text = |why: &PropertyStatus| match why {
-        PropertyStatus::Pending(why) | PropertyStatus::Stuck { awaited: why, .. } => why.clone(),
+    let status_text = |status: &PropertyStatus| match status {
+        PropertyStatus::Pending(awaited) | PropertyStatus::Stuck { awaited, .. } => awaited.clone(),
         PropertyStatus::Violated(breach) => breach.why.clone(),
         PropertyStatus::Holds => String::new(),
     };
@@ -310,7 +310,7 @@ fn foot(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     html! {
         <p class="event-foot">
             <span>{ rows }</span>
-            if listing.strayed {
+            if listing.scrolled_away {
                 <button type="button" class="go" onclick={back}>
                     { format!("Back to {}", text::clock(snapshot.now)) }
                 </button>

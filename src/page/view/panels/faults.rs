@@ -19,7 +19,7 @@ pub fn new_action(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     let onsubmit = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
         if let Some(text) = field_of(&event, "input") {
-            done.emit(Command::ActInWords(text));
+            done.emit(Command::ActFromText(text));
             browser::select("new-action");
         }
     });
@@ -93,7 +93,7 @@ fn several(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
         };
         let rest = VERBS.iter().find(|it| it.0 == verb).map_or("", |it| it.1);
         let text = format!("{verb} {nodes} {rest}");
-        run.emit(Command::ActInWords(text.trim().into()));
+        run.emit(Command::ActFromText(text.trim().into()));
     });
     html! {
         <details class="several">
@@ -127,7 +127,7 @@ fn row(snapshot: &Snapshot, index: usize, run: &Callback<Command>) -> Html {
     let label = format!("Remove {words}");
     let retime = run.reform(move |event: Event| {
         time(&value_of(&event))
-            .map_or_else(Command::Refuse, |at| Command::Edit(Edit::Retime(index, at)))
+            .map_or_else(Command::ReportError, |at| Command::Edit(Edit::Retime(index, at)))
     });
     html! {
         <li key={index} class={classes!((at > snapshot.now).then_some("future"))} data-action={words.clone()}>

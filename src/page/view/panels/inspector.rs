@@ -38,7 +38,7 @@ fn choice(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
         let name = crate::view::controls::value_of(&event);
         match names.find(name.trim()) {
             Some(id) => Command::Select(Selection::Node(id)),
-            None => Command::Refuse(format!("There is no node “{}”", name.trim())),
+            None => Command::ReportError(format!("There is no node “{}”", name.trim())),
         }
     });
     let nodes = &snapshot.frame.nodes;

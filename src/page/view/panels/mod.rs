@@ -24,11 +24,11 @@ pub mod trace;
 use crate::dom::browser;
 use crate::view::comparison::table;
 use crate::view::controls::{open_list, value_of};
-use crate::view::memo::{Part, keyed, memo};
+use crate::view::memo::{MemoView, keyed, memo};
 use crate::view::notes::list::list as notes;
 use crate::view::panels::about::About;
 use crate::view::panels::diagram::StateMachine;
-use crate::view::panels::section::{Place, section};
+use crate::view::panels::section::{SectionContext, section};
 use crate::view::panels::setup::Setup;
 use crate::view::search;
 use page_core::command::Command;
@@ -39,7 +39,7 @@ use page_core::panels::command::PanelCommand;
 use page_core::panels::layout::{Panel, PanelLayout};
 use page_core::panels::tab::Tab;
 use page_core::search::panel::SearchPanel;
-use page_core::shared::{Declared, Same};
+use page_core::shared::{Declared, ByAddress};
 use page_core::snapshot::Snapshot;
 use pattern::declare::Info;
 use view::text;
@@ -52,13 +52,13 @@ use yew::prelude::*;
 #[derive(PartialEq)]
 pub struct Side {
     pub info: Declared<Info>,
-    pub snapshot: Same<Snapshot>,
+    pub snapshot: ByAddress<Snapshot>,
     /// The tabs that the run has, with their names.
     pub tabs: Vec<(Tab, &'static str)>,
     /// The open one.
     pub tab: Tab,
     pub layout: PanelLayout,
-    pub search: Same<SearchPanel>,
+    pub search: ByAddress<SearchPanel>,
     pub docs: Docs,
     /// `None` until they are loaded.
     pub details: Option<Declared<Details>>,
@@ -67,7 +67,7 @@ pub struct Side {
 
 /// The content of tabs and panels that is loaded later: all but what Watch shows by itself, so that nothing moves there.
 pub struct Details {
-    tab: fn(&Side, Place) -> Html,
+    tab: fn(&Side, SectionContext) -> Html,
     panel: fn(&Side, Panel) -> Html,
     search: fn(&Side, bool) -> Html,
 }
@@ -78,7 +78,7 @@ pub static DETAILS: Details = Details {
     search: |side, open| search::panel(&side.search, &side.snapshot, open, &side.run),
 };
 
-impl Part for Side {
+impl MemoView for Side {
     fn view(&self) -> Html {
         let Side { snapshot, tabs, tab, layout, run, .. } = self;
         let tab = *tab;
@@ -107,15 +107,15 @@ impl Part for Side {
 impl Side {
     /// The panels of a tab.
     fn body(&self, tab: Tab) -> Html {
-        let place = Place { layout: &self.layout, tab, run: &self.run };
+        let context = SectionContext { layout: &self.layout, tab, run: &self.run };
         match tab {
             Tab::Watch => html! {
                 <>
-                    { for self.layout.watched(self.info.0).into_iter().map(|it| self.panel(place, it)) }
+                    { for self.layout.watched(self.info.0).into_iter().map(|it| self.panel(context, it)) }
                     { self.foot() }
                 </>
             },
-            _ => self.detail(|it| (it.tab)(self, place)),
+            _ => self.detail(|it| (it.tab)(self, context)),
         }
     }
 
@@ -127,40 +127,40 @@ impl Side {
         )
     }
 
-    fn other_tab(&self, place: Place<'_>) -> Html {
-        match place.tab {
+    fn other_tab(&self, context: SectionContext<'_>) -> Html {
+        match context.tab {
             Tab::About => {
                 memo(About { info: self.info, docs: self.docs.clone(), run: self.run.clone() })
             }
             Tab::Inspect => html! {
                 <>
                     { inspector::pick(&self.snapshot, &self.run) }
-                    { self.panels(place) }
+                    { self.panels(context) }
                 </>
             },
             // The search panel is rendered separately, because it always exists.
             Tab::Break => html! {},
-            _ => self.panels(place),
+            _ => self.panels(context),
         }
     }
 
-    fn panels(&self, place: Place<'_>) -> Html {
-        let own = Panel::all().filter(|panel| panel.home() == place.tab);
-        own.map(|panel| self.panel(place, panel)).collect()
+    fn panels(&self, context: SectionContext<'_>) -> Html {
+        let own = Panel::all().filter(|panel| panel.home() == context.tab);
+        own.map(|panel| self.panel(context, panel)).collect()
     }
 
     /// Whether a panel has any content.
-    fn is_there(&self, panel: Panel) -> bool {
-        self.snapshot.is_there(self.info.0, panel)
+    fn has_content(&self, panel: Panel) -> bool {
+        self.snapshot.has_content(self.info.0, panel)
     }
 
-    fn panel(&self, place: Place<'_>, panel: Panel) -> Html {
-        if !self.is_there(panel) {
+    fn panel(&self, context: SectionContext<'_>, panel: Panel) -> Html {
+        if !self.has_content(panel) {
             return html! {};
         }
         let Side { info, snapshot, run, .. } = self;
         let title = self.title(panel);
-        section(place, panel, title, || match panel {
+        section(context, panel, title, || match panel {
             Panel::Properties => properties::properties(snapshot, run),
             Panel::StateMachine => html! {
                 <StateMachine info={*info} frame={snapshot.frame.clone()} node={snapshot.node} />
@@ -239,7 +239,7 @@ impl Side {
     /// The end of Watch.
     fn foot(&self) -> Html {
         let shown = self.layout.watched(self.info.0);
-        let others = Panel::all().filter(|it| !shown.contains(it) && self.is_there(*it));
+        let others = Panel::all().filter(|it| !shown.contains(it) && self.has_content(*it));
         let named = |panel: Panel| match panel {
             Panel::Chart(_) => (panel, self.title(panel)),
             // Titles change with the run.
@@ -259,7 +259,7 @@ struct Top {
     run: Callback<Command>,
 }
 
-impl Part for Top {
+impl MemoView for Top {
     fn view(&self) -> Html {
         html! { <>{ edge::edge(&self.layout, &self.run) }{ edge::tabs(&self.tabs, self.tab, &self.run) }</> }
     }
@@ -273,14 +273,14 @@ struct Foot {
     run: Callback<Command>,
 }
 
-impl Part for Foot {
+impl MemoView for Foot {
     fn view(&self) -> Html {
         let options = self.others.iter().map(|(panel, name)| {
             html! { <option key={panel.id()} value={panel.id()}>{ name.clone() }</option> }
         });
         let onchange = self.run.reform(|event: Event| {
             let panel = Panel::of(&value_of(&event));
-            Command::Panels(panel.map_or(PanelCommand::Drop, |it| PanelCommand::Keep(it, true)))
+            Command::Panels(panel.map_or(PanelCommand::Drop, |it| PanelCommand::Pin(it, true)))
         });
         let reset = self.run.reform(|_: MouseEvent| Command::Panels(PanelCommand::Reset));
         html! {

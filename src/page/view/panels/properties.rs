@@ -8,7 +8,7 @@ use kernel::verdicts::Breach;
 use page_core::command::Command;
 use page_core::panels::command::PanelCommand;
 use page_core::panels::tab::Tab;
-use page_core::shared::Same;
+use page_core::shared::ByAddress;
 use page_core::snapshot::Snapshot;
 use run::assessment::{Assessment, PropertyResult, count};
 use run::frame::PropertyStatus;
@@ -23,7 +23,7 @@ const PENDING: &str = "M3.5 8h.01M8 8h.01M12.5 8h.01";
 /// A dash, for properties that this run says nothing about.
 const UNTESTED: &str = "M4.5 8h7";
 
-pub fn properties(snapshot: &Same<Snapshot>, run: &Callback<Command>) -> Html {
+pub fn properties(snapshot: &ByAddress<Snapshot>, run: &Callback<Command>) -> Html {
     let Snapshot { frame, assessments, remarks, blamed, misplaced, .. } = &**snapshot;
     let labels = Arc::clone(&frame.labels);
     let data = (assessments.clone(), remarks.clone(), labels, blamed.clone(), misplaced.clone());

@@ -3,14 +3,14 @@
 //! A change restarts the run with the same faults. The cursor stays at its time.
 
 use crate::view::controls::{checked_of, icon_button, order, typed, value_of};
-use crate::view::memo::Part;
+use crate::view::memo::MemoView;
 use kernel::action::LinkSettings;
 use kernel::dist::Latency;
 use kernel::quantity::parse_share;
 use kernel::time::Span;
 use page_core::command::{Command, Edit};
 use page_core::panels::layout::Panel;
-use page_core::shared::Same;
+use page_core::shared::ByAddress;
 use pattern::value::{ParamKind, Value};
 use run::entry::{ParamInfo, SafeguardInfo};
 use scenario::Scenario;
@@ -21,11 +21,11 @@ use yew::prelude::*;
 pub struct Setup {
     /// The panel that contains the form.
     pub of: Panel,
-    pub scenario: Same<Scenario>,
+    pub scenario: ByAddress<Scenario>,
     pub run: Callback<Command>,
 }
 
-impl Part for Setup {
+impl MemoView for Setup {
     fn view(&self) -> Html {
         let Setup { of, scenario, run } = self;
         match of {
@@ -148,15 +148,15 @@ fn network(settings: LinkSettings, run: &Callback<Command>) -> Html {
     let latency =
         run.reform(move |event: Event| match value_of(&event).trim().parse::<Latency>() {
             Ok(latency) => Command::Edit(Edit::Network(LinkSettings { latency, ..settings })),
-            Err(error) => Command::Refuse(format!("Latency: {error}.")),
+            Err(error) => Command::ReportError(format!("Latency: {error}.")),
         });
     let loss = run.reform(move |event: Event| match parse_share(value_of(&event).trim()) {
         Ok(loss) => Command::Edit(Edit::Network(LinkSettings { loss, ..settings })),
-        Err(error) => Command::Refuse(format!("Loss: {error}.")),
+        Err(error) => Command::ReportError(format!("Loss: {error}.")),
     });
     let duplication = run.reform(move |event: Event| match parse_share(value_of(&event).trim()) {
         Ok(share) => Command::Edit(Edit::Network(LinkSettings { duplication: share, ..settings })),
-        Err(error) => Command::Refuse(format!("Duplication: {error}.")),
+        Err(error) => Command::ReportError(format!("Duplication: {error}.")),
     });
     let ordered = run.reform(move |event: Event| {
         let order = value_of(&event).parse().unwrap_or_default();

@@ -4,8 +4,8 @@ use crate::view::controls::{checked_of, icon};
 use crate::view::share::pages;
 use page_core::command::Command;
 use page_core::session::Session;
-use page_core::share::command::{Page, ShareCommand, What};
-use page_core::share::{PAGES, SHARE_DIALOG, SHARE_LINK, Shared, Sharing, link, title};
+use page_core::share::command::{ShareTab, ShareCommand, CopyTarget};
+use page_core::share::{TABS, SHARE_DIALOG, SHARE_LINK, ShareContent, Sharing, link, title};
 use view::{icons, text};
 use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
@@ -40,12 +40,12 @@ pub fn dialog(sharing: &Sharing, session: &Session, run: &Callback<Command>) -> 
 
 fn body(
     sharing: &Sharing,
-    shared: &Shared,
+    shared: &ShareContent,
     session: &Session,
     act: &Callback<ShareCommand>,
 ) -> Html {
     let page = sharing.page;
-    let tabs = PAGES.iter().map(|(it, name)| {
+    let tabs = TABS.iter().map(|(it, name)| {
         let (it, selected) = (*it, *it == page);
         html! {
             <button key={*name} type="button" role="tab" id={format!("share-{name}")}
@@ -54,12 +54,12 @@ fn body(
                 onclick={act.reform(move |_| ShareCommand::Turn(it))}>{ *name }</button>
         }
     });
-    let name = PAGES.iter().find(|it| it.0 == page).map_or("", |it| it.1);
+    let name = TABS.iter().find(|it| it.0 == page).map_or("", |it| it.1);
     let shown = match page {
-        Page::Link => links(sharing, shared, session, act),
-        Page::Picture => pages::picture(sharing, shared, act),
-        Page::Animation => pages::animation(shared, act),
-        Page::Export => pages::export(sharing, shared, act),
+        ShareTab::Link => links(sharing, shared, session, act),
+        ShareTab::Picture => pages::picture(sharing, shared, act),
+        ShareTab::Animation => pages::animation(shared, act),
+        ShareTab::Export => pages::export(sharing, shared, act),
     };
     html! {
         <>
@@ -80,38 +80,38 @@ fn body(
 }
 
 /// Arrow keys move between the tabs.
-fn walk(page: Page, act: &Callback<ShareCommand>) -> Callback<KeyboardEvent> {
-    let at = PAGES.iter().position(|it| it.0 == page).unwrap_or(0);
-    let (act, last) = (act.clone(), PAGES.len() - 1);
+fn walk(page: ShareTab, act: &Callback<ShareCommand>) -> Callback<KeyboardEvent> {
+    let at = TABS.iter().position(|it| it.0 == page).unwrap_or(0);
+    let (act, last) = (act.clone(), TABS.len() - 1);
     Callback::from(move |event: KeyboardEvent| {
         let to = match event.key().as_str() {
-            "ArrowRight" => (at + 1) % PAGES.len(),
+            "ArrowRight" => (at + 1) % TABS.len(),
             "ArrowLeft" => at.checked_sub(1).unwrap_or(last),
             "Home" => 0,
             "End" => last,
             _ => return,
         };
         event.prevent_default();
-        act.emit(ShareCommand::Turn(PAGES[to].0));
-        crate::dom::browser::select(&format!("share-{}", PAGES[to].1));
+        act.emit(ShareCommand::Turn(TABS[to].0));
+        crate::dom::browser::select(&format!("share-{}", TABS[to].1));
     })
 }
 
 /// The result of copying.
 fn result(sharing: &Sharing) -> &'static str {
     match sharing.copied {
-        Some((What::Trace, false)) => "Perfetto did not answer: save the file, and open it there",
+        Some((CopyTarget::Trace, false)) => "Perfetto did not answer: save the file, and open it there",
         Some((_, false)) => "The browser did not allow that to be copied",
-        Some((What::Link, true)) => "Link copied",
-        Some((What::Picture, true)) => "Picture copied",
-        Some((What::Markdown | What::Frame | What::Text, true)) => "Copied",
-        Some((What::Trace, true)) | None => "",
+        Some((CopyTarget::Link, true)) => "Link copied",
+        Some((CopyTarget::Picture, true)) => "Picture copied",
+        Some((CopyTarget::Markdown | CopyTarget::Frame | CopyTarget::Text, true)) => "Copied",
+        Some((CopyTarget::Trace, true)) | None => "",
     }
 }
 
 fn links(
     sharing: &Sharing,
-    shared: &Shared,
+    shared: &ShareContent,
     session: &Session,
     act: &Callback<ShareCommand>,
 ) -> Html {
@@ -141,14 +141,14 @@ fn links(
                     { "Opens as slides" }
                 </label>
             }
-            { copied(sharing, What::Link, "Link", &address, act) }
+            { copied(sharing, CopyTarget::Link, "Link", &address, act) }
             <p class="quiet">{ link::reach(&address) }</p>
             <p>{ "Everyone who opens it sees this run. The scenario is in the link itself: browsers do not send it to a server. " }
                 if !shared.from_start { { stamp } }
             </p>
             <h3>{ "For documents" }</h3>
-            { copied(sharing, What::Markdown, "Markdown", &link::markdown(&title, &address), act) }
-            { copied(sharing, What::Frame, "Embed (iframe)", &link::frame(&title, &address), act) }
+            { copied(sharing, CopyTarget::Markdown, "Markdown", &link::markdown(&title, &address), act) }
+            { copied(sharing, CopyTarget::Frame, "Embed (iframe)", &link::frame(&title, &address), act) }
             <div class="row">
                 <button type="button" class="button" onclick={act.reform(|_| ShareCommand::Scenario)}>
                     { icon(icons::DOWNLOAD) }{ "Save .faultline" }
@@ -162,15 +162,15 @@ fn links(
 /// A text with a button that copies it.
 fn copied(
     sharing: &Sharing,
-    what: What,
+    what: CopyTarget,
     name: &'static str,
     text: &str,
     act: &Callback<ShareCommand>,
 ) -> Html {
     let (id, primary) = match what {
-        What::Link => (SHARE_LINK, Some("primary")),
-        What::Markdown => ("link-markdown", None),
-        What::Frame | What::Picture | What::Text | What::Trace => ("link-frame", None),
+        CopyTarget::Link => (SHARE_LINK, Some("primary")),
+        CopyTarget::Markdown => ("link-markdown", None),
+        CopyTarget::Frame | CopyTarget::Picture | CopyTarget::Text | CopyTarget::Trace => ("link-frame", None),
     };
     let done = sharing.copied == Some((what, true));
     html! {

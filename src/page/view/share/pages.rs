@@ -3,10 +3,10 @@
 use crate::view::controls::{icon, typed, value_of};
 use crate::view::memo::fresh;
 use export::{FORMATS, Format, Subject};
-use page_core::share::command::{ShareCommand, What};
-use page_core::share::export_file::Made;
+use page_core::share::command::{ShareCommand, CopyTarget};
+use page_core::share::export_file::ExportFile;
 use page_core::share::time_range::OFFERS;
-use page_core::share::{Shared, Sharing};
+use page_core::share::{ShareContent, Sharing};
 use view::text::short;
 use view::{icons, text};
 use yew::prelude::*;
@@ -14,11 +14,11 @@ use yew::prelude::*;
 /// The maximum number of characters in the preview of a text.
 const PREVIEW_CHARS: usize = 6_000;
 
-pub fn picture(sharing: &Sharing, shared: &Shared, act: &Callback<ShareCommand>) -> Html {
-    let pixels = made(shared).and_then(|made| made.pixels.clone());
-    let done = sharing.copied == Some((What::Picture, true));
-    let save = pixels.clone().zip(made(shared)).map(|(url, made)| {
-        let name = made.name.replace(".svg", ".png");
+pub fn picture(sharing: &Sharing, shared: &ShareContent, act: &Callback<ShareCommand>) -> Html {
+    let pixels = export_file(shared).and_then(|export_file| export_file.pixels.clone());
+    let done = sharing.copied == Some((CopyTarget::Picture, true));
+    let save = pixels.clone().zip(export_file(shared)).map(|(url, export_file)| {
+        let name = export_file.name.replace(".svg", ".png");
         html! { <a class="button" href={url.clone()} download={name}>{ "Save PNG" }</a> }
     });
     html! {
@@ -27,7 +27,7 @@ pub fn picture(sharing: &Sharing, shared: &Shared, act: &Callback<ShareCommand>)
             { preview_picture(shared, "The moment as a picture") }
             <div class="row">
                 <button type="button" class="button primary" disabled={pixels.is_none()}
-                    onclick={act.reform(|_| ShareCommand::Copy(What::Picture))}>
+                    onclick={act.reform(|_| ShareCommand::Copy(CopyTarget::Picture))}>
                     { icon(if done { icons::CHECK } else { icons::COPY }) }{ "Copy as PNG" }
                 </button>
                 { for save }
@@ -39,7 +39,7 @@ pub fn picture(sharing: &Sharing, shared: &Shared, act: &Callback<ShareCommand>)
     }
 }
 
-pub fn animation(shared: &Shared, act: &Callback<ShareCommand>) -> Html {
+pub fn animation(shared: &ShareContent, act: &Callback<ShareCommand>) -> Html {
     html! {
         <>
             { time_range(shared, act) }
@@ -54,29 +54,29 @@ pub fn animation(shared: &Shared, act: &Callback<ShareCommand>) -> Html {
     }
 }
 
-pub fn export(sharing: &Sharing, shared: &Shared, act: &Callback<ShareCommand>) -> Html {
+pub fn export(sharing: &Sharing, shared: &ShareContent, act: &Callback<ShareCommand>) -> Html {
     let chosen = sharing.format();
     let formats = FORMATS.iter().enumerate().filter(|(_, it)| is_listed(it));
-    let formats = formats.map(|(place, format)| {
+    let formats = formats.map(|(index, format)| {
         html! {
             <label key={format.id}><input type="radio" name="format" value={format.id}
-                checked={chosen == Some(place)} onchange={act.reform(move |_| ShareCommand::Format(place))} />
+                checked={chosen == Some(index)} onchange={act.reform(move |_| ShareCommand::Format(index))} />
                 <span>{ format.name }</span></label>
         }
     });
-    let format = chosen.and_then(|place| FORMATS.get(place));
+    let format = chosen.and_then(|index| FORMATS.get(index));
     let description = format.map_or("", |format| format.summary);
     let perfetto = format.filter(|it| it.id == "perfetto").map(|_| {
         html! {
             <button type="button" class="button" title="Opens ui.perfetto.dev beside this page"
-                disabled={made(shared).is_none()} onclick={act.reform(|_| ShareCommand::OpenPerfetto)}>
+                disabled={export_file(shared).is_none()} onclick={act.reform(|_| ShareCommand::OpenPerfetto)}>
                 { "Open in Perfetto" }</button>
         }
     });
     let schema = format.filter(|it| it.id == "jsonl").map(|_| {
         html! { <a href="trace.schema.json" target="_blank" rel="noopener">{ "JSON schema" }</a> }
     });
-    let done = sharing.copied == Some((What::Text, true));
+    let done = sharing.copied == Some((CopyTarget::Text, true));
     html! {
         <>
             <div class="formats" role="radiogroup" aria-label="Format">{ for formats }</div>
@@ -85,8 +85,8 @@ pub fn export(sharing: &Sharing, shared: &Shared, act: &Callback<ShareCommand>) 
                 { for schema }</p>
             { preview(shared, format) }
             <div class="row">
-                <button type="button" class="button primary" disabled={made(shared).is_none()}
-                    onclick={act.reform(|_| ShareCommand::Copy(What::Text))}>
+                <button type="button" class="button primary" disabled={export_file(shared).is_none()}
+                    onclick={act.reform(|_| ShareCommand::Copy(CopyTarget::Text))}>
                     { icon(if done { icons::CHECK } else { icons::COPY }) }{ "Copy" }
                 </button>
                 { for saved(shared, "Save file") }
@@ -102,12 +102,12 @@ fn is_listed(format: &Format) -> bool {
     matches!(format.subject, Subject::Records | Subject::Operations | Subject::Traces)
 }
 
-fn made(shared: &Shared) -> Option<&Made> {
-    shared.made.as_ref()?.as_ref().ok()
+fn export_file(shared: &ShareContent) -> Option<&ExportFile> {
+    shared.export_file.as_ref()?.as_ref().ok()
 }
 
 /// The fields for the start and the end.
-fn time_range(shared: &Shared, act: &Callback<ShareCommand>) -> Html {
+fn time_range(shared: &ShareContent, act: &Callback<ShareCommand>) -> Html {
     let field = |end: usize, name: &'static str| {
         let id = ["stretch-from", "stretch-to"][end];
         let text = shared.time_range[end].clone();
@@ -137,7 +137,7 @@ fn time_range(shared: &Shared, act: &Callback<ShareCommand>) -> Html {
     }
 }
 
-fn colours(shared: &Shared, act: &Callback<ShareCommand>) -> Html {
+fn colours(shared: &ShareContent, act: &Callback<ShareCommand>) -> Html {
     let choice = |dark: bool, name: &'static str| {
         html! {
             <label><input type="radio" name="colours" checked={shared.dark == dark}
@@ -151,28 +151,28 @@ fn colours(shared: &Shared, act: &Callback<ShareCommand>) -> Html {
     }
 }
 
-fn preview_picture(shared: &Shared, alt: &'static str) -> Html {
-    match &shared.made {
-        Some(Ok(made)) => html! {
-            <div class="shown"><img key={made.url.to_string()} src={made.url.clone()} {alt} /></div>
+fn preview_picture(shared: &ShareContent, alt: &'static str) -> Html {
+    match &shared.export_file {
+        Some(Ok(export_file)) => html! {
+            <div class="shown"><img key={export_file.url.to_string()} src={export_file.url.clone()} {alt} /></div>
         },
         Some(Err(sentence)) => refusal(sentence),
         None => html! {},
     }
 }
 
-fn preview(shared: &Shared, format: Option<&Format>) -> Html {
-    match &shared.made {
+fn preview(shared: &ShareContent, format: Option<&Format>) -> Html {
+    match &shared.export_file {
         // A drawing is shown as a picture.
         Some(Ok(_)) if format.is_some_and(|it| it.extension == "svg") => {
             preview_picture(shared, "The time range as a drawing")
         }
-        Some(Ok(made)) => {
+        Some(Ok(export_file)) => {
             // A file can have megabytes, so only its beginning is decoded.
-            let some = &made.bytes[..made.bytes.len().min(4 * PREVIEW_CHARS)];
+            let some = &export_file.bytes[..export_file.bytes.len().min(4 * PREVIEW_CHARS)];
             let text = String::from_utf8_lossy(some);
             let mut shown: String = text.chars().take(PREVIEW_CHARS).collect();
-            if shown.len() < made.bytes.len() {
+            if shown.len() < export_file.bytes.len() {
                 shown.push('…');
             }
             html! { <pre class="shown mono" tabindex="0" role="region" aria-label="Preview">{ shown }</pre> }
@@ -186,15 +186,15 @@ fn refusal(sentence: &str) -> Html {
     html! { <p class="shown refusal" role="alert">{ sentence }{ "." }</p> }
 }
 
-fn saved(shared: &Shared, name: &'static str) -> Option<Html> {
-    let made = made(shared)?;
+fn saved(shared: &ShareContent, name: &'static str) -> Option<Html> {
+    let export_file = export_file(shared)?;
     Some(html! {
-        <a class="button" href={made.url.clone()} download={made.name.clone()}>{ name }</a>
+        <a class="button" href={export_file.url.clone()} download={export_file.name.clone()}>{ name }</a>
     })
 }
 
-fn size(shared: &Shared) -> String {
-    match made(shared).map(|made| made.bytes.len()) {
+fn size(shared: &ShareContent) -> String {
+    match export_file(shared).map(|export_file| export_file.bytes.len()) {
         None => String::new(),
         Some(bytes @ 0..1_000) => format!("{bytes} bytes"),
         Some(bytes @ 1_000..1_000_000) => format!("{} kB", short(bytes as f64 / 1e3, 1)),

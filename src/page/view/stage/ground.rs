@@ -1,10 +1,10 @@
 //! The background of the stage: partitions and links.
 
-use crate::view::memo::Part;
+use crate::view::memo::MemoView;
 use kernel::ids::NodeId;
 use page_core::command::{Command, Selection};
 use page_core::pane::looks::ground_looks_same;
-use page_core::shared::{Same, px};
+use page_core::shared::{ByAddress, px};
 use run::frame::Frame;
 use view::geometry::Point;
 use view::glyphs::BARRED_ARROW;
@@ -17,8 +17,8 @@ use yew::prelude::*;
 
 /// The groups of connected nodes, the links, and the lines between partitions.
 pub struct Ground {
-    pub frame: Same<Frame>,
-    pub layout: Same<Layout>,
+    pub frame: ByAddress<Frame>,
+    pub layout: ByAddress<Layout>,
     pub selection: Selection,
     /// Whether the label of a partition line heals it.
     pub heals: bool,
@@ -35,7 +35,7 @@ impl PartialEq for Ground {
     }
 }
 
-impl Part for Ground {
+impl MemoView for Ground {
     fn view(&self) -> Html {
         let islands = self.layout.islands.iter().enumerate();
         let shapes = links::links(&self.layout, &self.frame);

@@ -23,11 +23,11 @@ const STAGE: &str = ".canvas > svg";
 
 /// Handles keys on the stage. `back` converts a point of the window to a point of the stage.
 pub fn pressed(
-    place: &NodeRef,
+    canvas: &NodeRef,
     run: &Callback<Command>,
     back: impl Fn(Point) -> Point + 'static,
 ) -> Callback<KeyboardEvent> {
-    let (place, run) = (place.clone(), run.clone());
+    let (canvas, run) = (canvas.clone(), run.clone());
     Callback::from(move |event: KeyboardEvent| {
         let element = event.target().and_then(|it| it.dyn_into::<Element>().ok());
         let Some(element) = element.filter(|_| !event.default_prevented()) else { return };
@@ -38,7 +38,7 @@ pub fn pressed(
         let cutting = is_cutting(&event);
         let command = match (event.key().as_str(), arrow(&event.key())) {
             ("Enter" | " ", _) => {
-                let at = || back(place_of(&place, &element).unwrap_or_default().centre());
+                let at = || back(place_of(&canvas, &element).unwrap_or_default().centre());
                 // Nodes and node groups handle other keys themselves.
                 match target {
                     Target::Node(id) if cutting => {
@@ -82,8 +82,8 @@ pub fn pressed(
 }
 
 /// Shows the content of the focused message, and scrolls to the focused element.
-pub fn focused(place: &NodeRef, run: &Callback<Command>) -> Callback<FocusEvent> {
-    let (place, run) = (place.clone(), run.clone());
+pub fn focused(canvas: &NodeRef, run: &Callback<Command>) -> Callback<FocusEvent> {
+    let (canvas, run) = (canvas.clone(), run.clone());
     Callback::from(move |event: FocusEvent| {
         let element = event.target().and_then(|it| it.dyn_into::<Element>().ok());
         let Some(element) = element.filter(|it| it.matches(":focus-visible").unwrap_or(false))
@@ -96,7 +96,7 @@ pub fn focused(place: &NodeRef, run: &Callback<Command>) -> Callback<FocusEvent>
         };
         run.emit(Command::Hover(message));
         if !is_stage(&element)
-            && let Some(rect) = place_of(&place, &element)
+            && let Some(rect) = place_of(&canvas, &element)
         {
             run.emit(Command::Stage(StageCommand::Show(rect.grown(12.0))));
         }
@@ -108,8 +108,8 @@ fn is_stage(element: &Element) -> bool {
 }
 
 /// The rectangle of an element in the window.
-fn place_of(place: &NodeRef, element: &Element) -> Option<Rect> {
-    let corner = place.cast::<Element>()?.get_bounding_client_rect();
+fn place_of(canvas: &NodeRef, element: &Element) -> Option<Rect> {
+    let corner = canvas.cast::<Element>()?.get_bounding_client_rect();
     let rect = rect(&element.get_bounding_client_rect());
     Some(rect.moved(point(-corner.left(), -corner.top())))
 }

@@ -23,7 +23,7 @@ use crate::view::stage::note::Bubbles;
 use kernel::ids::NodeId;
 use page_core::command::{Command, Selection};
 use page_core::notes::NoteShown;
-use page_core::shared::{Declared, Same};
+use page_core::shared::{Declared, ByAddress};
 use page_core::stage::gestures::Gestures;
 use page_core::stage::pointer::PointerInput;
 use pattern::declare::Info;
@@ -38,8 +38,8 @@ pub struct Stage<'a> {
     pub info: Declared<Info>,
     /// Whether this is the right pane.
     pub second: bool,
-    pub frame: &'a Same<Frame>,
-    pub layout: &'a Same<Layout>,
+    pub frame: &'a ByAddress<Frame>,
+    pub layout: &'a ByAddress<Layout>,
     pub selection: Selection,
     /// The nodes of the row under the pointer.
     pub marked: &'a [NodeId],
@@ -62,7 +62,7 @@ pub struct Stage<'a> {
     /// The settings that differ from the defaults.
     pub settings: String,
     /// The element by which the stage is measured.
-    pub place: &'a NodeRef,
+    pub canvas: &'a NodeRef,
     pub point: &'a Callback<PointerInput>,
     pub run: &'a Callback<Command>,
     pub notices: Html,
@@ -72,7 +72,7 @@ pub struct Stage<'a> {
 pub fn stage(props: &Stage) -> Html {
     let info = props.info;
     let size = point(props.layout.size.0, props.layout.size.1);
-    let listen = Listeners::new(props.place, props.point);
+    let listen = Listeners::new(props.canvas, props.point);
     let node_groups: Html =
         (0..props.layout.node_groups.len()).map(|index| node_group_box(props, index)).collect();
     let drawn = props.layout.drawn.iter().map(|id| id.index());
@@ -88,13 +88,13 @@ pub fn stage(props: &Stage) -> Html {
         gestures.is_ready().then_some("ready"),
         gestures.is_pushing().then_some("pushing"),
     );
-    let onkeydown = keys::pressed(props.place, props.run, move |at| zoom.back(at));
-    let onfocusin = keys::focused(props.place, props.run);
+    let onkeydown = keys::pressed(props.canvas, props.run, move |at| zoom.back(at));
+    let onfocusin = keys::focused(props.canvas, props.run);
     html! {
         <section {class} aria-label={if props.second { "Stage on the right" } else { "Stage" }}>
             <div class="strip">{ props.strip.clone() }</div>
             { props.notices.clone() }
-            <div class="canvas" ref={props.place.clone()}>
+            <div class="canvas" ref={props.canvas.clone()}>
                 <svg id={id("stage")} viewBox={format!("0 0 {size}")} role="group" tabindex="0"
                     aria-label={format!("{} cluster", info.0.name)}
                     onpointerdown={listen.down} onpointermove={listen.moved}

@@ -2,13 +2,13 @@
 //!
 //! [`crate::dom::motion`] draws the ring of its timer.
 
-use crate::view::memo::{Part, memo};
+use crate::view::memo::{MemoView, memo};
 use crate::view::shapes::piece;
 use kernel::host::Status;
 use kernel::ids::NodeId;
 use page_core::command::{Command, Selection};
 use page_core::pane::looks::node_looks_same;
-use page_core::shared::{Declared, Same, px, tone_class};
+use page_core::shared::{Declared, ByAddress, px, tone_class};
 use pattern::declare::{Info, Outline, Role, State, Tone};
 use pattern::labels::Labels;
 use pattern::view::Badge;
@@ -25,7 +25,7 @@ use yew::prelude::*;
 /// A node at its position. It can be reached by keyboard.
 pub struct Node {
     pub info: Declared<Info>,
-    pub frame: Same<Frame>,
+    pub frame: ByAddress<Frame>,
     /// The index of the node in the frame.
     pub index: usize,
     pub at: Point,
@@ -61,7 +61,7 @@ impl Node {
     }
 }
 
-impl Part for Node {
+impl MemoView for Node {
     fn view(&self) -> Html {
         let node = &self.frame.nodes[self.index];
         let role = &self.info.0.roles[usize::from(node.role)];
@@ -147,7 +147,7 @@ struct Body {
     marked: bool,
 }
 
-impl Part for Body {
+impl MemoView for Body {
     fn view(&self) -> Html {
         let Body { role: Declared(role), measures, build, .. } = *self;
         let (radius, ring) = (measures.radius(build), measures.ring(build));

@@ -1,10 +1,10 @@
 //! The box of a node group: it shows the number of nodes in each state, and can be dragged and
 //! opened.
 
-use crate::view::memo::Part;
+use crate::view::memo::MemoView;
 use crate::view::shapes::piece;
 use page_core::command::{Command, Selection};
-use page_core::shared::{Declared, Same, px};
+use page_core::shared::{Declared, ByAddress, px};
 use pattern::declare::Info;
 use view::layout::Layout;
 use view::layout::node_group::{Count, pieces, words};
@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 pub struct NodeGroupBox {
     pub info: Declared<Info>,
-    pub layout: Same<Layout>,
+    pub layout: ByAddress<Layout>,
     /// The index of the group in the layout.
     pub index: usize,
     /// The number of nodes in each state.
@@ -30,7 +30,7 @@ impl PartialEq for NodeGroupBox {
     }
 }
 
-impl Part for NodeGroupBox {
+impl MemoView for NodeGroupBox {
     fn view(&self) -> Html {
         let node_group = &self.layout.node_groups[self.index];
         let role = &self.info.0.roles[usize::from(node_group.role)];

@@ -1,10 +1,10 @@
 //! Notes on the stage: bubbles that open the form. [`view::stage::bubble`] positions them.
 
-use crate::view::memo::Part;
+use crate::view::memo::MemoView;
 use page_core::command::Command;
 use page_core::notes::NoteShown;
 use page_core::notes::command::NoteCommand;
-use page_core::shared::{Same, px};
+use page_core::shared::{ByAddress, px};
 use pattern::labels::Labels;
 use run::frame::Frame;
 use view::layout::Layout;
@@ -14,10 +14,10 @@ use yew::prelude::*;
 
 /// The bubbles of the visible notes.
 pub struct Bubbles {
-    pub layout: Same<Layout>,
+    pub layout: ByAddress<Layout>,
     pub notes: Vec<NoteShown>,
     /// It has the labels of the nodes.
-    pub frame: Same<Frame>,
+    pub frame: ByAddress<Frame>,
     pub run: Callback<Command>,
 }
 
@@ -32,7 +32,7 @@ impl PartialEq for Bubbles {
     }
 }
 
-impl Part for Bubbles {
+impl MemoView for Bubbles {
     fn view(&self) -> Html {
         let labels = &self.frame.labels;
         let label = |it: &NoteShown| it.node.map_or("", |id| labels.of(id));

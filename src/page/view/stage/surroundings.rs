@@ -1,8 +1,8 @@
 //! What is above and below the stage: the verdict or a hint, the tools, the legend, and the buttons
-//! for zooming. This is loaded with the rest of the program.
+//! for zooming. This is loaded with the interactive chunk.
 
 use crate::view::controls::icon;
-use crate::view::memo::{Part, memo};
+use crate::view::memo::{MemoView, memo};
 use crate::view::stage::verdict;
 use page_core::command::Command;
 use page_core::pane::Pane;
@@ -65,7 +65,7 @@ pub fn foot(pane: &Pane, lesson: Option<Lesson>, run: &Callback<Command>) -> Htm
 #[derive(PartialEq)]
 struct Ending(Lesson, Callback<Command>);
 
-impl Part for Ending {
+impl MemoView for Ending {
     fn view(&self) -> Html {
         let Ending(lesson, run) = self;
         let next = lesson.next.clone().map(|story| {
@@ -99,10 +99,10 @@ struct Legend {
     kinds: MessageKinds,
 }
 
-impl Part for Legend {
+impl MemoView for Legend {
     fn view(&self) -> Html {
         let declared = self.info.0.messages.iter().enumerate();
-        let occurring = declared.filter(|(place, _)| self.kinds.has(*place)).map(|(_, kind)| {
+        let occurring = declared.filter(|(index, _)| self.kinds.has(*index)).map(|(_, kind)| {
             let look = glyphs::glyph(kind.glyph);
             let class = classes!("glyph", tone_class(kind.tone));
             html! {
@@ -156,19 +156,19 @@ struct ZoomButtons {
     run: Callback<Command>,
 }
 
-impl Part for ZoomButtons {
+impl MemoView for ZoomButtons {
     fn view(&self) -> Html {
         let look =
             |act: StageCommand| self.run.reform(move |_: MouseEvent| Command::Stage(act.clone()));
         html! {
             <div class="looks" role="group" aria-label="Zoom">
                 <button type="button" class="button plain" aria-label="Zoom out" title="Zoom out (−)"
-                    onclick={look(StageCommand::Nearer(false))}>{ icon(icons::MINUS) }</button>
+                    onclick={look(StageCommand::ZoomIn(false))}>{ icon(icons::MINUS) }</button>
                 <button type="button" class="button plain" aria-label="Fit" disabled={self.fits}
                     title="Show the whole stage (0)"
                     onclick={look(StageCommand::Fit)}>{ icon(icons::ALL) }</button>
                 <button type="button" class="button plain" aria-label="Zoom in" title="Zoom in (+), or Ctrl and the wheel"
-                    onclick={look(StageCommand::Nearer(true))}>{ icon(icons::PLUS) }</button>
+                    onclick={look(StageCommand::ZoomIn(true))}>{ icon(icons::PLUS) }</button>
             </div>
         }
     }
@@ -184,7 +184,7 @@ struct Tools {
     run: Callback<Command>,
 }
 
-impl Part for Tools {
+impl MemoView for Tools {
     fn view(&self) -> Html {
         let run = &self.run;
         html! {

@@ -3,13 +3,13 @@
 //! [`crate::dom::motion`] moves the edge.
 
 use crate::view::controls::side_id;
-use crate::view::memo::Part;
+use crate::view::memo::MemoView;
 use kernel::host::Status;
 use kernel::time::{Span, Time};
 use page_core::command::Command;
-use page_core::shared::{Same, px, tone_class};
+use page_core::shared::{ByAddress, px, tone_class};
 use page_core::timeline::branches;
-use page_core::timeline::chart::{Lane, OVERVIEW, SLIM, Shown, TimelineView};
+use page_core::timeline::chart::{Lane, OVERVIEW, SLIM, LaneContent, TimelineView};
 use page_core::timeline::command::TimelineCommand;
 use pattern::declare::Tone;
 use scenario::BranchId;
@@ -26,13 +26,13 @@ use yew::prelude::*;
 
 #[derive(PartialEq)]
 pub struct Lanes {
-    pub chart: Same<TimelineView>,
+    pub chart: ByAddress<TimelineView>,
     /// Whether this is the right pane.
     pub second: bool,
     pub run: Callback<Command>,
 }
 
-impl Part for Lanes {
+impl MemoView for Lanes {
     fn view(&self) -> Html {
         let chart = &self.chart;
         let (width, height) = (chart.scale.right + 26.0, chart.height());
@@ -110,8 +110,8 @@ fn brush(chart: &TimelineView, floor: f64, second: bool) -> Html {
 
 fn lane(chart: &TimelineView, at: usize, lane: &Lane) -> Html {
     let stretches = match &lane.shown {
-        Shown::Node(_, stretches) => stretches,
-        Shown::NodeGroup(layers) => return node_group(at, layers),
+        LaneContent::Node(_, stretches) => stretches,
+        LaneContent::NodeGroup(layers) => return node_group(at, layers),
     };
     let middle = lane.top + lane.height / 2.0;
     let piece = |(index, (it, tone)): (usize, &(Segment, Tone))| {
@@ -203,7 +203,7 @@ fn scrubbing(props: &Lanes) -> (Callback<PointerEvent>, Callback<PointerEvent>) 
             let svg = target.and_then(|it| it.closest("svg.timeline").ok().flatten());
             if let Some(svg) = svg {
                 let _ = svg.set_pointer_capture(event.pointer_id());
-                let Some(Point { x, y }) = place(event) else { return };
+                let Some(Point { x, y }) = pointer_position(event) else { return };
                 match overview {
                     Some((whole, (from, to))) if (from <= y && y < to) || on_rail.get() => {
                         on_rail.set(true);
@@ -232,14 +232,14 @@ fn scrubbing(props: &Lanes) -> (Callback<PointerEvent>, Callback<PointerEvent>) 
             if event.is_primary() && event.buttons() & 1 == 1 && is_held(&event) {
                 moved(&event);
             } else if event.buttons() == 0 && event.pointer_type() == "mouse" {
-                hinted.emit(Command::Timeline(TimelineCommand::Hint(place(&event))));
+                hinted.emit(Command::Timeline(TimelineCommand::Hint(pointer_position(&event))));
             }
         }),
     )
 }
 
 /// The position of an event in the timeline.
-fn place(event: &PointerEvent) -> Option<Point> {
+fn pointer_position(event: &PointerEvent) -> Option<Point> {
     let target = event.target()?.dyn_into::<Element>().ok()?;
     let bounds = target.closest("svg.timeline").ok()??.get_bounding_client_rect();
     let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));

@@ -1,9 +1,9 @@
 //! The markers above the timeline as buttons. A click goes to the time of a marker. Dragging, or
 //! Shift with an arrow key, moves an action or a note in time.
 
-use crate::view::memo::Part;
+use crate::view::memo::MemoView;
 use page_core::command::Command;
-use page_core::shared::{Same, px};
+use page_core::shared::{ByAddress, px};
 use page_core::timeline::chart::TimelineView;
 use page_core::timeline::command::TimelineCommand;
 use page_core::timeline::marks::{Dragged, SIZE};
@@ -20,13 +20,13 @@ const STEP: f64 = 4.0;
 
 #[derive(PartialEq)]
 pub struct MarksView {
-    pub chart: Same<TimelineView>,
+    pub chart: ByAddress<TimelineView>,
     /// The marker that is being dragged.
     pub dragged: Option<Dragged>,
     pub run: Callback<Command>,
 }
 
-impl Part for MarksView {
+impl MemoView for MarksView {
     fn view(&self) -> Html {
         let chart = &self.chart;
         let whole = chart.scale.right + 26.0;

@@ -33,7 +33,7 @@ pub fn pointers(run: &Callback<Command>) -> Pointers {
     let act = |make: fn(i32, Point) -> TimelineCommand| {
         let run = run.clone();
         Callback::from(move |event: PointerEvent| {
-            if let Some((svg, at)) = place(&event) {
+            if let Some((svg, at)) = pointer_position(&event) {
                 if event.type_() == "pointerdown" {
                     if event.button() != 0 {
                         return;
@@ -65,7 +65,7 @@ fn wheel(run: &Callback<Command>) -> Callback<WheelEvent> {
         let act = match event.ctrl_key() || event.meta_key() {
             true => {
                 let times = within(event.delta_y() / DOUBLE, -2.0, 2.0).exp2();
-                TimelineCommand::Zoom(times, place(&event).map(|(_, at)| at.x))
+                TimelineCommand::Zoom(times, pointer_position(&event).map(|(_, at)| at.x))
             }
             false => TimelineCommand::Pan(by / WHEEL),
         };
@@ -74,7 +74,7 @@ fn wheel(run: &Callback<Command>) -> Callback<WheelEvent> {
 }
 
 /// The diagram of an event, and the position in it.
-fn place(event: &web_sys::MouseEvent) -> Option<(Element, Point)> {
+fn pointer_position(event: &web_sys::MouseEvent) -> Option<(Element, Point)> {
     let target = event.target()?.dyn_into::<Element>().ok()?;
     let svg = target.closest(&format!("#{SPACETIME}")).ok()??;
     let bounds = svg.get_bounding_client_rect();

@@ -1,10 +1,10 @@
 //! The space-time diagram, its caption, and the edge that changes the height of the timeline.
 
-use crate::view::memo::{Part, memo};
+use crate::view::memo::{MemoView, memo};
 use crate::view::timeline::pointer::{keys, pointers};
 use kernel::host::Status;
 use page_core::command::Command;
-use page_core::shared::{Same, px, tone_class};
+use page_core::shared::{ByAddress, px, tone_class};
 use page_core::timeline::command::TimelineCommand;
 use page_core::timeline::scene::{Highlight, Scene};
 use page_core::timeline::{SHARE, SPACETIME, TimelineState};
@@ -97,12 +97,12 @@ fn caption(scene: &Scene, highlight: Option<&Highlight>) -> Html {
 
 #[derive(PartialEq)]
 struct Picture {
-    scene: Same<Scene>,
-    highlight: Option<Same<Highlight>>,
+    scene: ByAddress<Scene>,
+    highlight: Option<ByAddress<Highlight>>,
     run: Callback<Command>,
 }
 
-impl Part for Picture {
+impl MemoView for Picture {
     fn view(&self) -> Html {
         let (scene, diagram) = (&self.scene, &self.scene.diagram);
         let (floor, height) = (diagram.floor, scene.height);

@@ -1,14 +1,14 @@
 //! The controls for time: buttons that move the cursor, and the timeline.
 
 use crate::view::controls::{icon, icon_button, value_of};
-use crate::view::memo::{Part, memo};
+use crate::view::memo::{MemoView, memo};
 use crate::view::timeline::spacetime;
 use crate::view::timeline::tools::tools;
 use compare::Side;
 use page_core::command::Command;
 use page_core::playback::moments::Nearby;
 use page_core::playback::{Pace, SPEEDS};
-use page_core::shared::Same;
+use page_core::shared::ByAddress;
 use page_core::timeline::TimelineState;
 use scenario::{BranchId, Scenario};
 use std::rc::Rc;
@@ -56,11 +56,11 @@ pub struct Transport {
     /// The interesting moments before and after the cursor.
     pub moments: [Option<Nearby>; 2],
     /// The scenario with all its branches.
-    pub document: Same<Scenario>,
+    pub document: ByAddress<Scenario>,
     /// The shown branch.
     pub branch: BranchId,
     /// The scenario of the shown branch.
-    pub scenario: Same<Scenario>,
+    pub scenario: ByAddress<Scenario>,
     /// Whether the space-time diagram is shown.
     pub diagram: bool,
     /// The active pane, if there are two.
@@ -72,7 +72,7 @@ pub struct Transport {
 #[derive(PartialEq)]
 struct Buttons(Rc<Transport>);
 
-impl Part for Buttons {
+impl MemoView for Buttons {
     fn view(&self) -> Html {
         let props = &self.0;
         let run = &props.run;
@@ -110,7 +110,7 @@ impl Part for Buttons {
 #[derive(PartialEq)]
 struct Speed(usize, Callback<Command>);
 
-impl Part for Speed {
+impl MemoView for Speed {
     fn view(&self) -> Html {
         let Speed(chosen, run) = self;
         let speed =
@@ -131,7 +131,7 @@ impl Part for Speed {
 #[derive(PartialEq)]
 struct Choices(Rc<Transport>);
 
-impl Part for Choices {
+impl MemoView for Choices {
     fn view(&self) -> Html {
         let props = &self.0;
         let next = props.run.reform(|_: MouseEvent| Command::NextMoment);

@@ -28,7 +28,7 @@ pub struct Gestures {
     size: (f64, f64),
     /// The pressed pointers with their positions.
     fingers: Vec<(i32, Point)>,
-    doing: Doing,
+    doing: GestureState,
     /// A press that may become a long press, and the timestamp at which it began.
     long: Option<(Press, Option<f64>)>,
     glide: Option<Glide>,
@@ -38,7 +38,7 @@ pub struct Gestures {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-enum Doing {
+enum GestureState {
     Nothing,
     /// The pointer with this id acts on something on the stage.
     Pointing(i32),
@@ -65,7 +65,7 @@ impl Default for Gestures {
             zoom: Zoom::FIT,
             size: (1.0, 1.0),
             fingers: Vec::new(),
-            doing: Doing::Nothing,
+            doing: GestureState::Nothing,
             long: None,
             glide: None,
             space: None,
@@ -81,7 +81,7 @@ impl Gestures {
 
     /// Whether a pointer is scrolling the stage.
     pub fn is_pushing(&self) -> bool {
-        matches!(self.doing, Doing::Pushing { .. } | Doing::Pinching)
+        matches!(self.doing, GestureState::Pushing { .. } | GestureState::Pinching)
     }
 
     /// Whether the main button would scroll the stage.
@@ -156,7 +156,7 @@ impl Gestures {
         self.space.take() == Some(false)
     }
 
-    /// Takes in an event of the browser, and returns the event for the stage, if there is one.
+    /// Handles an event of the browser, and returns the event for the stage, if there is one.
     /// `drawing` says whether fingers draw cuts.
     pub fn handle(&mut self, raw: PointerInput, drawing: bool) -> Option<Pointer> {
         match raw {
@@ -173,7 +173,7 @@ impl Gestures {
                 None
             }
             PointerInput::Menu(target, at) => {
-                (self.doing, self.long) = (Doing::Nothing, None);
+                (self.doing, self.long) = (GestureState::Nothing, None);
                 Some(Pointer::Menu(target, self.zoom.back(at)))
             }
         }
@@ -195,7 +195,7 @@ impl Gestures {
             return None;
         }
         let pointer = Pointer::Menu(press.target, self.zoom.back(press.at));
-        (self.doing, self.long) = (Doing::Nothing, None);
+        (self.doing, self.long) = (GestureState::Nothing, None);
         Some(pointer)
     }
 
@@ -207,14 +207,14 @@ impl Gestures {
         self.long = None;
         if self.fingers.len() > 1 {
             // A second finger begins to pinch, which cancels what the first one did.
-            let pointed = matches!(self.doing, Doing::Pointing(_));
-            self.doing = Doing::Pinching;
+            let pointed = matches!(self.doing, GestureState::Pointing(_));
+            self.doing = GestureState::Pinching;
             return pointed.then_some(Pointer::Cancel);
         }
         let pushes = press.button == 1 || (press.button == 0 && self.space.is_some());
         if pushes {
             self.space = self.space.map(|_| true);
-            self.doing = Doing::Pushing { id, from: at, tap: None };
+            self.doing = GestureState::Pushing { id, from: at, tap: None };
             return None;
         }
         if press.button != 0 {
@@ -223,10 +223,10 @@ impl Gestures {
         self.long = (!press.mouse).then_some((press, None));
         let movable = matches!(target, Target::Node(_) | Target::NodeGroup(_));
         if touch && !drawing && !movable {
-            self.doing = Doing::Pushing { id, from: at, tap: Some(target) };
+            self.doing = GestureState::Pushing { id, from: at, tap: Some(target) };
             return None;
         }
-        self.doing = Doing::Pointing(id);
+        self.doing = GestureState::Pointing(id);
         Some(Pointer::Down(target, self.zoom.back(at), press.shift))
     }
 
@@ -235,21 +235,21 @@ impl Gestures {
             self.long = None;
         }
         // A mouse also moves while it is not pressed.
-        let place = self.fingers.iter().position(|it| it.0 == id)?;
+        let index = self.fingers.iter().position(|it| it.0 == id)?;
         let before = self.fingers.clone();
-        self.fingers[place].1 = at;
+        self.fingers[index].1 = at;
         match self.doing {
-            Doing::Pointing(it) if it == id => Some(Pointer::Move(self.zoom.back(at))),
-            Doing::Pushing { id: it, from, tap } if it == id => {
+            GestureState::Pointing(it) if it == id => Some(Pointer::Move(self.zoom.back(at))),
+            GestureState::Pushing { id: it, from, tap } if it == id => {
                 if tap.is_some() && from.distance(at) <= SLACK {
-                    self.fingers[place].1 = before[place].1;
+                    self.fingers[index].1 = before[index].1;
                     return None;
                 }
-                self.doing = Doing::Pushing { id, from, tap: None };
-                self.zoom = self.zoom.pushed(at - before[place].1, self.size);
+                self.doing = GestureState::Pushing { id, from, tap: None };
+                self.zoom = self.zoom.pushed(at - before[index].1, self.size);
                 None
             }
-            Doing::Pinching if place < 2 && before.len() > 1 => {
+            GestureState::Pinching if index < 2 && before.len() > 1 => {
                 let span = |it: &[(i32, Point)]| it[0].1.distance(it[1].1).max(1.0);
                 let middle = |it: &[(i32, Point)]| it[0].1.towards(it[1].1, 0.5);
                 let (from, to) = (middle(&before), middle(&self.fingers));
@@ -257,7 +257,7 @@ impl Gestures {
                 self.zoom = self.zoom.pushed(to - from, self.size).pinched(factor, to, self.size);
                 None
             }
-            Doing::Pointing(_) | Doing::Pushing { .. } | Doing::Pinching | Doing::Nothing => None,
+            GestureState::Pointing(_) | GestureState::Pushing { .. } | GestureState::Pinching | GestureState::Nothing => None,
         }
     }
 
@@ -266,25 +266,25 @@ impl Gestures {
         self.long = None;
         let known = self.fingers.len();
         self.fingers.retain(|it| it.0 != id);
-        let doing = std::mem::replace(&mut self.doing, Doing::Nothing);
+        let doing = std::mem::replace(&mut self.doing, GestureState::Nothing);
         match (doing, at) {
-            (Doing::Pointing(it), Some(at)) if it == id => Some(Pointer::Up(self.zoom.back(at))),
-            (Doing::Pointing(it), None) if it == id => Some(Pointer::Cancel),
-            (Doing::Pushing { id: it, tap, .. }, at) if it == id => {
+            (GestureState::Pointing(it), Some(at)) if it == id => Some(Pointer::Up(self.zoom.back(at))),
+            (GestureState::Pointing(it), None) if it == id => Some(Pointer::Cancel),
+            (GestureState::Pushing { id: it, tap, .. }, at) if it == id => {
                 Some(Pointer::Tap(tap?, self.zoom.back(at?)))
             }
-            (Doing::Pinching, _) => {
+            (GestureState::Pinching, _) => {
                 if self.zoom.nearly_fits() {
                     self.zoom = Zoom::FIT;
                 }
                 if let Some((id, from)) = self.fingers.first().copied() {
-                    self.doing = Doing::Pushing { id, from, tap: None };
+                    self.doing = GestureState::Pushing { id, from, tap: None };
                 }
                 None
             }
             // Another pointer continues its gesture.
             (doing, _) => {
-                self.doing = if known > 0 { doing } else { Doing::Nothing };
+                self.doing = if known > 0 { doing } else { GestureState::Nothing };
                 None
             }
         }

@@ -28,9 +28,9 @@ impl Picture {
         by_key(&mut ends, |it| ((off(*it).y.atan2(off(*it).x) + 4.0) * 1e6) as u64);
         let known = self.aim.filter(|it| it.0 == node);
         let next = match known.and_then(|(_, end)| ends.iter().position(|it| *it == end)) {
-            Some(place) => {
+            Some(index) => {
                 let by = if way.x + way.y > 0.0 { 1 } else { ends.len() - 1 };
-                ends.get((place + by) % ends.len()).copied()
+                ends.get((index + by) % ends.len()).copied()
             }
             None => {
                 let ahead = |it: NodeId| off(it).dot(way) / off(it).length().max(1.0);

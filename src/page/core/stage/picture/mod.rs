@@ -1,4 +1,4 @@
-//! The stage apart from the run: the layout, its animation, and what the pointer drags.
+//! The view state of the stage: the layout, its animation, and what the pointer drags.
 //!
 //! Pointer events come in as points of the stage, and commands are returned. Nothing here uses a
 //! browser.
@@ -241,7 +241,7 @@ impl Picture {
         }
     }
 
-    /// Takes in a pointer event, and returns the command of a completed gesture.
+    /// Handles a pointer event, and returns the command of a completed gesture.
     pub fn point(&mut self, pointer: Pointer) -> Option<Command> {
         match (pointer, std::mem::replace(&mut self.hold, Gesture::Nothing)) {
             (Pointer::Down(target, from, shift), _) => {
@@ -327,7 +327,7 @@ impl Picture {
 
     /// The command for dropping something at a point.
     fn drop(&self, grip: DragTarget, at: Point) -> Option<Command> {
-        made(gesture::drop(&self.rest, grip, at))
+        drop_command(gesture::drop(&self.rest, grip, at))
     }
 
     /// Deselects the link that was selected by keyboard.
@@ -337,13 +337,13 @@ impl Picture {
 
     /// The command that moves something to the next partition on the right or left.
     pub fn move_sideways(&self, grip: DragTarget, right: bool) -> Option<Command> {
-        made(gesture::move_sideways(&self.rest, grip, right))
+        drop_command(gesture::move_sideways(&self.rest, grip, right))
     }
 
     /// The command that moves something to a partition, by its index from the left; `None`
     /// reconnects it to all nodes.
     pub fn join(&self, grip: DragTarget, island: Option<usize>) -> Option<Command> {
-        made(gesture::join(&self.rest, grip, island))
+        drop_command(gesture::join(&self.rest, grip, island))
     }
 
     /// The command that partitions a node or a node group from all others.
@@ -397,7 +397,7 @@ impl Picture {
 }
 
 /// The command for a drop.
-fn made(drop: Drop) -> Option<Command> {
+fn drop_command(drop: Drop) -> Option<Command> {
     let action = match drop {
         Drop::Stay => return None,
         Drop::Heal => Action::Heal(Vec::new()),

@@ -99,7 +99,7 @@ fn submit(menu: &Menu, a: NodeId, b: NodeId) -> Callback<SubmitEvent> {
         }
         run.emit(match text.len() == unchanged {
             true => Command::CloseMenu,
-            false => Command::Edit(Edit::ActInWords(text)),
+            false => Command::Edit(Edit::ActFromText(text)),
         });
     })
 }

@@ -164,7 +164,7 @@ fn speed(node: &NodeFrame, run: &Callback<Command>) -> Html {
     let onsubmit = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
         if let Some(by) = field_of(&event, "input") {
-            sender.emit(Command::Edit(Edit::ActInWords(format!("slow {name} by {by}"))));
+            sender.emit(Command::Edit(Edit::ActFromText(format!("slow {name} by {by}"))));
         }
     });
     let choices = SLOW.iter().filter(|by| **by != node.slow);
@@ -195,7 +195,7 @@ fn clock(node: &NodeFrame, run: &Callback<Command>) -> Html {
         event.prevent_default();
         let field = |id| field_of(&event, id).unwrap_or_default();
         let text = format!("clock {name} offset={} drift={}", field("#offset"), field("#drift"));
-        sender.emit(Command::Edit(Edit::ActInWords(text)));
+        sender.emit(Command::Edit(Edit::ActFromText(text)));
     });
     let set = |label: &str, offset, drift| {
         let change = ClockChange { offset, drift };
@@ -255,7 +255,7 @@ fn input_form(entry: &'static Entry, node: &NodeFrame, run: &Callback<Command>) 
     let onsubmit = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
         if let Some(value) = field_of(&event, "input") {
-            run.emit(Command::Edit(Edit::ActInWords(format!("input {name} {value}"))));
+            run.emit(Command::Edit(Edit::ActFromText(format!("input {name} {value}"))));
         }
     });
     let helps = known.iter().map(|it| {

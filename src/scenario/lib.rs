@@ -40,6 +40,8 @@
 
 mod blocks;
 mod branch;
+#[doc(hidden)]
+pub mod checkpoints;
 mod differences;
 mod edit;
 mod end;

@@ -16,7 +16,8 @@
 //! `&embed=1` opens an embedded page that only shows the run, and `&present=1` opens a
 //! presentation: see [`embedded`] and [`presented`]. For a comparison, `&with=` has the second
 //! scenario, `&wc=` its hash, `&wb=` its branch, and `&wd=` the digest of its run at the same time:
-//! see [`ComparedScenario`].
+//! see [`ComparedScenario`]. `&k=` and `&wk=` have short digests of the two runs at regular times,
+//! which show from when a run differs under another engine.
 //!
 //! This module does not parse the scenario or compare the digest.
 
@@ -149,6 +150,11 @@ fn intact(text: String, key: &'static str, parameters: &str) -> Result<String, L
 /// The value of a parameter.
 fn find<'a>(key: &str, parameters: &'a str) -> Option<&'a str> {
     parameters.split('&').find_map(|it| it.strip_prefix(key)?.strip_prefix('='))
+}
+
+/// The value of a parameter in a fragment.
+pub(crate) fn parameter(fragment: &str, key: &str) -> Option<String> {
+    find(key, cut(&once(fragment)).1).map(str::to_string)
 }
 
 /// The 64-bit FNV-1a hash. It must never change, or published links would not open.
@@ -289,6 +295,7 @@ impl LinkTarget {
                 "sel" => selected = Some(plain(value)?),
                 "e" => engine = Some(value.parse().map_err(|_| LinkError::Parameter("e"))?),
                 "d" => digest = Some(read_digest("d", value)?),
+                "k" | "wk" if !value.ends_with('z') => return Err(LinkError::CutOff),
                 // Unknown parameters come from newer versions.
                 _ => {}
             }

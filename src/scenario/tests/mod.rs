@@ -2,6 +2,7 @@
 
 mod branches;
 mod catalog;
+mod checkpoints;
 mod differences;
 mod edits;
 mod ends;

@@ -1,8 +1,13 @@
-//! Writes JSON field by field.
-//!
-//! The usual crate would add a fifth to the size of the page, and reading JSON is not needed here.
+//! Composes a JSON object from fields that several functions contribute, such as those of
+//! [`crate::jsonl`]. All values are written by `serde_json`.
 
+use serde::Serialize;
 use std::io::{self, Write};
+
+/// Writes any value.
+pub(crate) fn value(out: &mut dyn Write, value: &(impl Serialize + ?Sized)) -> io::Result<()> {
+    Ok(serde_json::to_writer(out, value)?)
+}
 
 /// An object that is being written.
 pub struct Object<'a> {
@@ -40,25 +45,7 @@ pub fn array<T>(
 
 /// Writes a string.
 pub fn text(out: &mut dyn Write, text: &str) -> io::Result<()> {
-    out.write_all(b"\"")?;
-    let mut done = 0;
-    for (at, byte) in text.bytes().enumerate() {
-        if byte >= b' ' && byte != b'"' && byte != b'\\' {
-            continue;
-        }
-        out.write_all(&text.as_bytes()[done..at])?;
-        done = at + 1;
-        match byte {
-            b'"' => out.write_all(b"\\\"")?,
-            b'\\' => out.write_all(b"\\\\")?,
-            b'\n' => out.write_all(b"\\n")?,
-            b'\r' => out.write_all(b"\\r")?,
-            b'\t' => out.write_all(b"\\t")?,
-            control => write!(out, "\\u{control:04x}")?,
-        }
-    }
-    out.write_all(&text.as_bytes()[done..])?;
-    out.write_all(b"\"")
+    value(out, text)
 }
 
 impl Object<'_> {
@@ -68,30 +55,23 @@ impl Object<'_> {
     }
 
     /// Writes a field with a number.
-    pub fn number(&mut self, name: &str, value: impl Into<u64>) -> io::Result<()> {
-        let value: u64 = value.into();
-        write!(self.field(name)?, "{value}")
+    pub fn number(&mut self, name: &str, number: impl Into<u64>) -> io::Result<()> {
+        value(self.field(name)?, &number.into())
     }
 
     /// Writes a field with a boolean.
-    pub fn truth(&mut self, name: &str, value: bool) -> io::Result<()> {
-        write!(self.field(name)?, "{value}")
+    pub fn truth(&mut self, name: &str, truth: bool) -> io::Result<()> {
+        value(self.field(name)?, &truth)
     }
 
     /// Writes a field with a string or null.
-    pub fn maybe_text(&mut self, name: &str, value: Option<&str>) -> io::Result<()> {
-        match value {
-            Some(value) => self.text(name, value),
-            None => self.null(name),
-        }
+    pub fn maybe_text(&mut self, name: &str, text: Option<&str>) -> io::Result<()> {
+        value(self.field(name)?, &text)
     }
 
     /// Writes a field with a number or null.
-    pub fn maybe_number(&mut self, name: &str, value: Option<impl Into<u64>>) -> io::Result<()> {
-        match value {
-            Some(value) => self.number(name, value),
-            None => self.null(name),
-        }
+    pub fn maybe_number(&mut self, name: &str, number: Option<impl Into<u64>>) -> io::Result<()> {
+        value(self.field(name)?, &number.map(Into::<u64>::into))
     }
 
     /// Writes a field with an object.
@@ -123,26 +103,11 @@ impl Object<'_> {
         self.out.write_all(b":")?;
         Ok(self.out)
     }
-
-    fn null(&mut self, name: &str) -> io::Result<()> {
-        self.field(name)?.write_all(b"null")
-    }
 }
 
 #[cfg(test)]
 mod tests {
-    use proptest::prelude::*;
-
     use super::*;
-
-    proptest! {
-        #[test]
-        fn any_text_is_read_back_as_it_was(words: String) {
-            let mut out = Vec::new();
-            text(&mut out, &words).expect("memory can be written");
-            prop_assert_eq!(serde_json::from_slice::<String>(&out).expect("JSON"), words);
-        }
-    }
 
     #[test]
     fn objects_and_arrays_nest() {

@@ -14,6 +14,7 @@ use run::assessment::Assessment;
 use run::frame::{PropertyFrame, PropertyStatus};
 use run::syntax;
 use scenario::Scenario;
+use serde::Serialize;
 
 /// Writes the scenario, the records, the final status of each property, and the end.
 pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
@@ -56,31 +57,52 @@ pub fn kind(what: &What) -> &'static str {
     }
 }
 
+/// A line that has the same fields in every output.
+#[derive(Serialize)]
+#[serde(tag = "type", rename_all = "lowercase")]
+enum Row<'a> {
+    Scenario {
+        title: &'a str,
+        pattern: &'a str,
+        nodes: Vec<&'a str>,
+        text: String,
+    },
+    Record {
+        id: u32,
+        at: u64,
+        kind: &'a str,
+        node: &'a str,
+        cause: Option<u32>,
+        message: Option<String>,
+        place: &'a str,
+        text: &'a str,
+    },
+}
+
 fn scenario(out: &mut dyn Write, scenario: &Scenario, nodes: &[Arc<str>]) -> io::Result<()> {
-    json::object(out, |row| {
-        row.text("type", "scenario")?;
-        row.text("title", &scenario.title)?;
-        row.text("pattern", scenario.pattern.info.id)?;
-        row.array("nodes", nodes, |out, name| json::text(out, name))?;
-        row.text("text", &scenario.to_text())
-    })?;
+    let row = Row::Scenario {
+        title: &scenario.title,
+        pattern: scenario.pattern.info.id,
+        nodes: nodes.iter().map(|name| &**name).collect(),
+        text: scenario.to_text(),
+    };
+    json::value(out, &row)?;
     writeln!(out)
 }
 
 fn record(out: &mut dyn Write, sim: &dyn Sim, record: &Record, line: &Line) -> io::Result<()> {
     let names = sim.names();
-    let message = record.message().map(|id| syntax::write_message(id, names));
-    json::object(out, |row| {
-        row.text("type", "record")?;
-        row.number("id", line.record.0)?;
-        row.number("at", record.at.0)?;
-        row.text("kind", kind(&record.what))?;
-        row.text("node", names.of(record.node))?;
-        row.maybe_number("cause", (record.cause != RecordId::NONE).then_some(record.cause.0))?;
-        row.maybe_text("message", message.as_deref())?;
-        row.text("place", &line.place)?;
-        row.text("text", &line.text)
-    })?;
+    let row = Row::Record {
+        id: line.record.0,
+        at: record.at.0,
+        kind: kind(&record.what),
+        node: names.of(record.node),
+        cause: (record.cause != RecordId::NONE).then_some(record.cause.0),
+        message: record.message().map(|id| syntax::write_message(id, names)),
+        place: &line.place,
+        text: &line.text,
+    };
+    json::value(out, &row)?;
     writeln!(out)
 }
 

@@ -24,6 +24,7 @@ use kernel::span::SpanStatus;
 use kernel::time::Time;
 use pattern::declare::Role;
 use run::Sim;
+use serde::{Serialize, Serializer};
 
 /// The microseconds from 1970 to 2020.
 const EPOCH: i64 = 1_577_836_800_000_000;
@@ -46,9 +47,8 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     let clocks = clocks(excerpt.sim);
     let writer = SpanWriter { run, end: excerpt.to(), clocks, spans: &traces.spans };
     let sim = &*excerpt.sim;
-    json::object(out, |all| {
-        all.array("resourceSpans", sim.names().ids(), |out, node| writer.resource(out, sim, node))
-    })?;
+    let resource_spans = Lazy(|| sim.names().ids().map(|node| writer.resource(sim, node)));
+    json::value(out, &TracesData { resource_spans })?;
     writeln!(out)
 }
 
@@ -306,58 +306,38 @@ struct SpanWriter<'a> {
 }
 
 impl SpanWriter<'_> {
-    fn resource(&self, out: &mut dyn Write, sim: &dyn Sim, node: NodeId) -> io::Result<()> {
-        let spans = self.spans.iter().filter(|span| span.node == node);
-        json::object(out, |resource| {
-            resource.object("resource", |it| {
-                let name = sim.names().of(node);
-                let fields = [
-                    ("service.name", name),
-                    ("service.namespace", sim.info().id),
-                    ("faultline.role", role(sim, node).name),
-                ];
-                it.array("attributes", fields, |out, (key, value)| attribute(out, key, value))
-            })?;
-            resource.array("scopeSpans", [()], |out, ()| {
-                json::object(out, |scope| {
-                    scope.object("scope", |it| it.text("name", "faultline"))?;
-                    scope.array("spans", spans.clone(), |out, span| self.span(out, span))
-                })
-            })
-        })
+    fn resource(&self, sim: &dyn Sim, node: NodeId) -> impl Serialize {
+        let attributes = [
+            attribute("service.name", sim.names().of(node)),
+            attribute("service.namespace", sim.info().id),
+            attribute("faultline.role", role(sim, node).name),
+        ];
+        let own = move || self.spans.iter().filter(move |span| span.node == node);
+        let spans = Lazy(move || own().map(move |span| self.span(span)));
+        let scope_spans = [ScopeSpans { scope: Scope { name: "faultline" }, spans }];
+        ResourceSpans { resource: Resource { attributes }, scope_spans }
     }
 
-    fn span(&self, out: &mut dyn Write, span: &Span) -> io::Result<()> {
-        json::object(out, |it| {
-            let trace = span.trace;
-            it.text("traceId", &format!("{:016x}{:016x}", self.id(1, trace), self.id(2, trace)))?;
-            it.text("spanId", &format!("{:016x}", self.id(3, span.number as u64)))?;
-            if let Some(parent) = span.parent {
-                it.text("parentSpanId", &format!("{:016x}", self.id(3, parent as u64)))?;
-            }
-            it.text("name", &span.name)?;
-            it.number("kind", span.kind as u32)?;
-            it.text("startTimeUnixNano", &self.nanoseconds(span, span.from))?;
-            it.text("endTimeUnixNano", &self.nanoseconds(span, span.to.unwrap_or(self.end)))?;
-            it.array("attributes", &span.fields, |out, (key, value)| attribute(out, key, value))?;
-            it.array("events", &span.events, |out, (at, name)| {
-                json::object(out, |event| {
-                    event.text("timeUnixNano", &self.nanoseconds(span, *at))?;
-                    event.text("name", name)
-                })
-            })?;
-            it.object("status", |status| match (&span.failure, span.to) {
-                (Some(failure), _) => {
-                    status.number("code", 2_u32)?;
-                    status.text("message", failure)
-                }
-                (None, None) => {
-                    status.number("code", 2_u32)?;
-                    status.text("message", "still running at the end of the export")
-                }
-                (None, Some(_)) => status.number("code", 1_u32),
-            })
-        })
+    fn span<'a>(&self, span: &'a Span) -> SpanData<'a> {
+        let span_id = |index: usize| format!("{:016x}", self.id(3, index as u64));
+        let event = |(at, name): &'a (Time, String)| SpanEvent {
+            time_unix_nano: self.nanoseconds(span, *at),
+            name,
+        };
+        let running = span.to.is_none().then_some("still running at the end of the export");
+        let message = span.failure.as_deref().or(running);
+        SpanData {
+            trace_id: format!("{:016x}{:016x}", self.id(1, span.trace), self.id(2, span.trace)),
+            span_id: span_id(span.number),
+            parent_span_id: span.parent.map(span_id),
+            name: &span.name,
+            kind: span.kind as u32,
+            start_time_unix_nano: self.nanoseconds(span, span.from),
+            end_time_unix_nano: self.nanoseconds(span, span.to.unwrap_or(self.end)),
+            attributes: span.fields.iter().map(|(key, value)| attribute(key, value)).collect(),
+            events: span.events.iter().map(event).collect(),
+            status: Status { code: if message.is_some() { 2 } else { 1 }, message },
+        }
     }
 
     /// A time in a span, in the format of the protocol: nanoseconds as a string of digits. A node reads its
@@ -381,9 +361,89 @@ impl SpanWriter<'_> {
     }
 }
 
-fn attribute(out: &mut dyn Write, key: &str, value: &str) -> io::Result<()> {
-    json::object(out, |it| {
-        it.text("key", key)?;
-        it.object("value", |it| it.text("stringValue", value))
-    })
+fn attribute<'a>(key: &'a str, string_value: &'a str) -> KeyValue<'a> {
+    KeyValue { key, value: AnyValue { string_value } }
+}
+
+/// An array whose items are created while they are written, so that they are never all in memory.
+struct Lazy<F>(F);
+
+impl<F: Fn() -> I, I: Iterator<Item: Serialize>> Serialize for Lazy<F> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_seq((self.0)())
+    }
+}
+
+// The messages of the protocol.
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct TracesData<R> {
+    resource_spans: R,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct ResourceSpans<'a, S> {
+    resource: Resource<'a>,
+    scope_spans: [ScopeSpans<S>; 1],
+}
+
+#[derive(Serialize)]
+struct Resource<'a> {
+    attributes: [KeyValue<'a>; 3],
+}
+
+#[derive(Serialize)]
+struct ScopeSpans<S> {
+    scope: Scope,
+    spans: S,
+}
+
+#[derive(Serialize)]
+struct Scope {
+    name: &'static str,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct SpanData<'a> {
+    trace_id: String,
+    span_id: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    parent_span_id: Option<String>,
+    name: &'a str,
+    kind: u32,
+    start_time_unix_nano: String,
+    end_time_unix_nano: String,
+    attributes: Vec<KeyValue<'a>>,
+    events: Vec<SpanEvent<'a>>,
+    status: Status<'a>,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct SpanEvent<'a> {
+    time_unix_nano: String,
+    name: &'a str,
+}
+
+#[derive(Serialize)]
+struct Status<'a> {
+    /// 1 is success, and 2 an error.
+    code: u32,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    message: Option<&'a str>,
+}
+
+#[derive(Serialize)]
+struct KeyValue<'a> {
+    key: &'a str,
+    value: AnyValue<'a>,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct AnyValue<'a> {
+    string_value: &'a str,
 }

@@ -17,6 +17,7 @@ use kernel::narrate::Line;
 use kernel::record::{Record, What};
 use kernel::time::Time;
 use run::Sim;
+use serde::Serialize;
 
 /// The process of the nodes, whose threads are numbered from 1.
 const CLUSTER: u32 = 1;
@@ -125,57 +126,81 @@ struct Trace<'a> {
 /// An asynchronous slice: its process, and its number there.
 type Slice = (u32, u32);
 
+/// An event of the trace. Its phase decides which of the optional fields it has.
+#[derive(Default, Serialize)]
+struct Event<'a> {
+    ph: &'a str,
+    pid: u32,
+    tid: u32,
+    ts: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    dur: Option<u64>,
+    /// The scope of an instant.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    s: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cat: Option<&'a str>,
+    name: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    id: Option<u32>,
+    /// The binding point of an arrow.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    bp: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    args: Option<Args<'a>>,
+}
+
+#[derive(Serialize)]
+#[serde(untagged)]
+enum Args<'a> {
+    Name { name: &'a str },
+    Order { sort_index: u32 },
+    Record { place: &'a str, text: &'a str, record: u32 },
+}
+
+impl<'a> Event<'a> {
+    /// An event with its phase, its process and thread, its time and its name.
+    fn new(ph: &'a str, (pid, tid): (u32, u32), at: Time, name: &'a str) -> Event<'a> {
+        Event { ph, pid, tid, ts: at.0, name, ..Event::default() }
+    }
+
+    /// An event for a record, on the thread of its node.
+    fn of(ph: &'a str, record: &Record, line: &'a Line) -> Event<'a> {
+        let event = Event::new(ph, (CLUSTER, thread(record.node)), record.at, &line.text);
+        Event { cat: Some(kind(&record.what)), args: Some(about(line)), ..event }
+    }
+}
+
 impl Trace<'_> {
-    /// Writes an event: its phase, process and thread, its time, and further fields.
-    fn event(
-        &mut self,
-        phase: &str,
-        (process, thread): (u32, u32),
-        at: Time,
-        more: impl FnOnce(&mut json::Object) -> io::Result<()>,
-    ) -> io::Result<()> {
+    fn event(&mut self, event: Event) -> io::Result<()> {
         if !self.empty {
             self.out.write_all(b",\n")?;
         }
         self.empty = false;
-        json::object(self.out, |event| {
-            event.text("ph", phase)?;
-            event.number("pid", process)?;
-            event.number("tid", thread)?;
-            event.number("ts", at.0)?;
-            more(event)
-        })
+        json::value(self.out, &event)
     }
 
     fn names(&mut self, sim: &dyn Sim) -> io::Result<()> {
         let processes = [(CLUSTER, "cluster"), (NETWORK, "network"), (CLIENTS, "clients")];
         let work = (!sim.spans().is_empty()).then_some((WORK, "work"));
         for (process, name) in processes.into_iter().chain(work) {
-            self.name("process_name", (process, 0), name)?;
+            self.metadata("process_name", (process, 0), Args::Name { name })?;
         }
         for id in sim.names().ids() {
-            self.name("thread_name", (CLUSTER, thread(id)), sim.names().of(id))?;
-            self.event("M", (CLUSTER, thread(id)), Time::ZERO, |event| {
-                event.text("name", "thread_sort_index")?;
-                event.object("args", |args| args.number("sort_index", thread(id)))
-            })?;
+            let track = (CLUSTER, thread(id));
+            self.metadata("thread_name", track, Args::Name { name: sim.names().of(id) })?;
+            self.metadata("thread_sort_index", track, Args::Order { sort_index: thread(id) })?;
         }
         Ok(())
     }
 
-    fn name(&mut self, what: &str, place: (u32, u32), name: &str) -> io::Result<()> {
-        self.event("M", place, Time::ZERO, |event| {
-            event.text("name", what)?;
-            event.object("args", |args| args.text("name", name))
-        })
+    fn metadata(&mut self, name: &str, track: (u32, u32), args: Args) -> io::Result<()> {
+        self.event(Event { args: Some(args), ..Event::new("M", track, Time::ZERO, name) })
     }
 
     fn state(&mut self, state: &State) -> io::Result<()> {
-        self.event("X", (CLUSTER, thread(state.node)), state.from, |event| {
-            event.number("dur", state.to.since(state.from).0)?;
-            event.text("cat", "state")?;
-            event.text("name", state.name)
-        })
+        let event = Event::new("X", (CLUSTER, thread(state.node)), state.from, state.name);
+        self.event(Event { dur: Some(state.to.since(state.from).0), cat: Some("state"), ..event })
     }
 
     fn take(&mut self, sim: &dyn Sim, record: &Record, line: &Line) -> io::Result<()> {
@@ -229,52 +254,31 @@ impl Trace<'_> {
     /// Writes an event that a node handles. It takes no virtual time, but gets a microsecond to be
     /// visible.
     fn handle(&mut self, record: &Record, line: &Line) -> io::Result<()> {
-        self.event("X", (CLUSTER, thread(record.node)), record.at, |event| {
-            event.number("dur", 1_u32)?;
-            event.text("cat", kind(&record.what))?;
-            event.text("name", &line.text)?;
-            about(event, line)
-        })
+        self.event(Event { dur: Some(1), ..Event::of("X", record, line) })
     }
 
     /// Writes an end of an arrow, which is connected to the event that the node handles at this
     /// time.
     fn arrow(&mut self, phase: &str, place: (u32, u32), at: Time, id: RecordId) -> io::Result<()> {
-        self.event(phase, place, at, |event| {
-            event.text("cat", "message")?;
-            event.text("name", "message")?;
-            event.number("id", id.0)?;
-            event.text("bp", "e")
-        })
+        let event = Event::new(phase, place, at, "message");
+        self.event(Event { cat: Some("message"), id: Some(id.0), bp: Some("e"), ..event })
     }
 
     fn instant(&mut self, record: &Record, line: &Line, scope: &str) -> io::Result<()> {
-        self.event("i", (CLUSTER, thread(record.node)), record.at, |event| {
-            event.text("s", scope)?;
-            event.text("cat", kind(&record.what))?;
-            event.text("name", &line.text)?;
-            about(event, line)
-        })
+        self.event(Event { s: Some(scope), ..Event::of("i", record, line) })
     }
 
     fn begin(&mut self, slice: Slice, name: &str, at: Time, line: &Line) -> io::Result<()> {
         self.open.insert(slice, name.to_string());
-        self.event("b", (slice.0, 0), at, |event| {
-            event.text("cat", category(slice))?;
-            event.text("name", name)?;
-            event.number("id", slice.1)?;
-            about(event, line)
-        })
+        let event = Event { args: Some(about(line)), ..Event::new("b", (slice.0, 0), at, name) };
+        self.event(Event { cat: Some(category(slice)), id: Some(slice.1), ..event })
     }
 
     /// Ends a slice; false if it began before the excerpt and so was not written.
     fn end(&mut self, slice: Slice, at: Time) -> io::Result<bool> {
         let Some(name) = self.open.remove(&slice) else { return Ok(false) };
-        self.event("e", (slice.0, 0), at, |event| {
-            event.text("cat", category(slice))?;
-            event.text("name", &name)?;
-            event.number("id", slice.1)
-        })?;
+        let event = Event::new("e", (slice.0, 0), at, &name);
+        self.event(Event { cat: Some(category(slice)), id: Some(slice.1), ..event })?;
         Ok(true)
     }
 
@@ -301,11 +305,7 @@ fn category((process, _): Slice) -> &'static str {
     }
 }
 
-/// Writes the record number and the text.
-fn about(event: &mut json::Object, line: &Line) -> io::Result<()> {
-    event.object("args", |args| {
-        args.text("place", &line.place)?;
-        args.text("text", &line.text)?;
-        args.number("record", line.record.0)
-    })
+/// The id and the text of a record.
+fn about(line: &Line) -> Args<'_> {
+    Args::Record { place: &line.place, text: &line.text, record: line.record.0 }
 }

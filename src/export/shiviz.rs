@@ -7,8 +7,9 @@
 use std::io::{self, Write};
 
 use super::clocks::Clocks;
-use super::{Excerpt, json, plain};
+use super::{Excerpt, plain};
 use kernel::ids::Names;
+use serde::Serializer;
 
 /// The regular expression that ShiViz proposes.
 const PARSER: &str = r"(?<event>.*)\n(?<host>\S*) (?<clock>{.*})";
@@ -29,10 +30,9 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "{place}{gap}{} at {}", flat(&line.text), line.at)?;
         let names = sim.names();
         write!(out, "{} ", host(process, names))?;
-        json::object(out, |fields| {
-            let known = clock.iter().enumerate().filter(|(_, count)| **count > 0);
-            known.into_iter().try_for_each(|(it, count)| fields.number(host(it, names), *count))
-        })?;
+        let known = clock.iter().enumerate().filter(|(_, count)| **count > 0);
+        let known = known.map(|(process, count)| (host(process, names), count));
+        serde_json::Serializer::new(&mut *out).collect_map(known)?;
         writeln!(out)
     })
 }

@@ -25,7 +25,7 @@ const START: &str = "{\"faultline_saved\":";
 /// The text to be stored.
 pub fn encode(saved: &SavedScenario) -> String {
     // This cannot fail: all fields are numbers, texts or lists.
-    serde_json_wasm::to_string(saved).unwrap_or_default()
+    serde_json::to_string(saved).unwrap_or_default()
 }
 
 /// Reads a stored value of this or an earlier version; the error says why it cannot be read. The
@@ -42,7 +42,7 @@ pub fn decode(value: &str) -> Result<SavedScenario, String> {
              formats up to {VERSION}"
         ));
     }
-    let saved: Option<SavedScenario> = serde_json_wasm::from_str(value).ok();
+    let saved: Option<SavedScenario> = serde_json::from_str(value).ok();
     let saved = saved.ok_or_else(damaged)?;
     match (1..=2).contains(&saved.panes.len()) && saved.active < saved.panes.len() as u64 {
         true => Ok(SavedScenario { version: VERSION, ..saved }),

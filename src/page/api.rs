@@ -36,7 +36,8 @@ fn answer(
     let answer = async move {
         let text = given.as_string().ok_or("This function takes a text")?;
         catalogue::load(missing(&text)).await?;
-        let interactive = rest().await.map_err(|_| catalogue::not_loaded("The rest of the page"))?;
+        let interactive =
+            rest().await.map_err(|_| catalogue::not_loaded("The rest of the page"))?;
         compute(interactive, &text)
     };
     future_to_promise(async move {

@@ -11,7 +11,7 @@ use crate::dom::browser::{self, Frames, Listener};
 use crate::dom::screen::Screen;
 use crate::dom::services::Services;
 use crate::dom::{crash_guard, embed, pointer, storage, theme};
-use crate::view::props::{LazyChunks, Page, NodeRefs, Senders, View};
+use crate::view::props::{LazyChunks, NodeRefs, Page, Senders, View};
 use compare::Side;
 use page_core::command::{Command, Measure, Measures};
 use page_core::model::{Browser, Model};

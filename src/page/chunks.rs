@@ -6,7 +6,7 @@
 // The macro links chunks by functions that the compiler cannot check.
 #![allow(unsafe_code)]
 
-use crate::app::{App, Open, InteractiveChunk};
+use crate::app::{App, InteractiveChunk, Open};
 use crate::view::props::{Share, Tools};
 use crate::view::share::dialog::dialog;
 use crate::view::tools::TOOLS;

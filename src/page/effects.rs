@@ -20,7 +20,7 @@ use page_core::present::command::PresentCommand;
 use page_core::reruns::command::RerunsCommand;
 use page_core::search::command::SearchCommand;
 use page_core::session::journal;
-use page_core::share::command::{Copied, ShareCommand, CopyTarget};
+use page_core::share::command::{Copied, CopyTarget, ShareCommand};
 use page_core::storage::command::StorageCommand;
 use page_core::storage::{convert, file};
 use page_core::tables::command::TablesCommand;
@@ -84,7 +84,9 @@ impl App {
             edge::reveal(tab);
         }
         let sight = &mut self.services.table;
-        if self.model.panels.table.visible && sight.as_ref().is_none_or(table::VisibilityObserver::is_outdated) {
+        if self.model.panels.table.visible
+            && sight.as_ref().is_none_or(table::VisibilityObserver::is_outdated)
+        {
             *sight = table::VisibilityObserver::observe(self.send.run.clone());
         }
         // Which cards of the gallery are visible is known now, and some may need pictures.
@@ -228,6 +230,9 @@ impl App {
             }
             Effect::LoadPatterns => {
                 docs::load_patterns(self.send.run.reform(|()| Command::PatternLoaded));
+            }
+            Effect::FetchReleases(address) => {
+                browser::fetch(&address, self.send.run.reform(Command::Releases))
             }
             Effect::FetchDocs => docs::fetch(self.send.run.reform(Command::Docs)),
         }

@@ -89,7 +89,8 @@ impl App {
 
     /// Installs a loaded chunk, and returns which one it is.
     fn install(&mut self, LazyChunks { tools, share }: LazyChunks) -> Chunk {
-        self.chunks = LazyChunks { tools: tools.or(self.chunks.tools), share: share.or(self.chunks.share) };
+        self.chunks =
+            LazyChunks { tools: tools.or(self.chunks.tools), share: share.or(self.chunks.share) };
         self.model.sharing.formats = self.chunks.share.map_or(&[], |share| share.formats);
         let chunk = if tools.is_some() { Chunk::Tools } else { Chunk::Share };
         self.model.notices.retain(|notice| !notice.text.starts_with(&chunk.not_loaded()));

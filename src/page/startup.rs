@@ -18,8 +18,11 @@ const FIRST_PICTURE_MS: u32 = 50;
 /// Finds everything that the page can open, and loads what is needed for it: at the first visit, only
 /// the pattern of the opening scenario.
 pub async fn find() -> Result<Start, String> {
-    let sources =
-        StartupSources { fragment: browser::fragment(), stored: storage::all(), tab: storage::of_tab() };
+    let sources = StartupSources {
+        fragment: browser::fragment(),
+        stored: storage::all(),
+        tab: storage::of_tab(),
+    };
     if sources.is_first_visit() {
         catalogue::load(opening::missing()).await?;
         return Ok(start(sources, first_visit::open));

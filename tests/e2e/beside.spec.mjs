@@ -185,7 +185,7 @@ test("a link contains the digests of both panes, and a different run is reported
   await page.locator("#share").click();
   const link = await page.locator("#link").inputValue();
   const { digest } = await there(page);
-  expect(link).toMatch(new RegExp(`&wd=${digest}&c=\\w+&t=1.5s&e=\\d+&d=`));
+  expect(link).toMatch(new RegExp(`&wd=${digest}&c=\\w+&k=[^&]+&wk=[^&]+&t=1.5s&e=\\d+&d=`));
   for (const [text, alerts] of [
     [link, 0],
     // Older links have no data about the right pane.

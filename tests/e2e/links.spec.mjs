@@ -54,6 +54,7 @@ test("a title stays plain text, whatever it contains", async ({ page }) => {
 });
 
 test("a different digest is reported", async ({ page }) => {
+  await page.route("**/releases.json", (route) => route.fulfill({ json: [] }));
   await open(page, written(RAFT));
   await seek(page, 1);
   const link = await share(page);

@@ -108,7 +108,7 @@ test("a link opens as slides, at the slide of its time, and can be copied", asyn
   await page.getByRole("button", { name: "Copy a link to these slides" }).click();
   await expect(page.getByRole("button", { name: "Copied" })).toBeVisible();
   const link = await page.evaluate(() => navigator.clipboard.readText());
-  expect(link).toMatch(/z&present=1&c=[0-9a-f]{16}&t=1\.3s&e=\d+&d=[0-9a-f]{16}$/);
+  expect(link).toMatch(/z&present=1&c=[0-9a-f]{16}&k=[^&]+&t=1\.3s&e=\d+&d=[0-9a-f]{16}$/);
   await page.goto("about:blank");
   await page.goto(link);
   await running(page);

@@ -102,6 +102,8 @@ pub enum Command {
     FragmentChanged(String),
     /// The documentation has been loaded, or could not be.
     Docs(Docs),
+    /// The text of the site's list of releases; `None` if it could not be fetched.
+    Releases(Option<String>),
     /// Undoes the last change.
     Undo,
     /// Redoes the change that was undone last.

@@ -95,4 +95,6 @@ pub enum Effect {
     LoadPatterns,
     /// Fetch the patterns' documentation.
     FetchDocs,
+    /// Fetch the site's list of releases from this address.
+    FetchReleases(String),
 }

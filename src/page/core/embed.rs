@@ -20,7 +20,11 @@ pub fn allows(command: &Command) -> bool {
         | Command::Sharing(ShareCommand::OpenWhole) => true,
         Command::Present(command) => command.is_navigation(),
         // Events of the browser, not of the user.
-        Command::Frame(_) | Command::Measured(_) | Command::Docs(_) | Command::FragmentChanged(_) => true,
+        Command::Frame(_)
+        | Command::Measured(_)
+        | Command::Docs(_)
+        | Command::Releases(_)
+        | Command::FragmentChanged(_) => true,
         Command::On(_, command) => allows(command),
         _ => false,
     }

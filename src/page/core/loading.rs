@@ -1,7 +1,7 @@
 //! Finds what has to be loaded before a command can be carried out, or a scenario can be read.
 
 use crate::command::Command;
-use crate::comparison::command::{ComparisonCommand, CompareWith};
+use crate::comparison::command::{CompareWith, ComparisonCommand};
 use crate::storage::command::StorageCommand;
 use crate::storage::entry::PREFIX;
 use crate::storage::saved::{SavedPane, SavedScenario};
@@ -79,7 +79,8 @@ fn brings_scenario(command: &Command) -> bool {
     use StorageCommand::{Imported, OpenFile, Paste, Return};
     matches!(
         command,
-        Command::FragmentChanged(_) | Command::Storage(Return(_) | OpenFile(..) | Paste(_) | Imported(..))
+        Command::FragmentChanged(_)
+            | Command::Storage(Return(_) | OpenFile(..) | Paste(_) | Imported(..))
     )
 }
 
@@ -90,7 +91,9 @@ pub fn missing(command: &Command) -> Vec<&'static Card> {
         // A table has a row for each pattern that fits.
         Command::Tables(TablesCommand::Open(_)) => catalogue::missing(""),
         Command::FragmentChanged(fragment) => missing_in(fragment),
-        Command::Comparison(ComparisonCommand::Open(CompareWith::Pattern(id))) if !id.is_empty() => {
+        Command::Comparison(ComparisonCommand::Open(CompareWith::Pattern(id)))
+            if !id.is_empty() =>
+        {
             catalogue::missing_pattern(id)
         }
         Command::Comparison(ComparisonCommand::Open(CompareWith::Text(text)))
@@ -104,9 +107,7 @@ pub fn missing(command: &Command) -> Vec<&'static Card> {
         Command::Storage(StorageCommand::Stored(stored, command)) => {
             let read = |key: &str| match &**command {
                 StorageCommand::Recent(_) | StorageCommand::Changed => true,
-                StorageCommand::Open(wanted) | StorageCommand::Rename(wanted, _) => {
-                    key == wanted
-                }
+                StorageCommand::Open(wanted) | StorageCommand::Rename(wanted, _) => key == wanted,
                 _ => false,
             };
             let read = stored.iter().filter(|it| it.key.starts_with(PREFIX) && read(&it.key));

@@ -23,7 +23,7 @@ use crate::session::compared::Compared;
 use crate::share::{SHARE_DIALOG, Sharing};
 use crate::shared::ByAddress;
 use crate::snapshot::Snapshot;
-use crate::startup::{Startup, PendingStartup};
+use crate::startup::{PendingStartup, Startup};
 use crate::storage::entry::{self, Entry, PREFIX};
 use crate::storage::known::SavedWork;
 use crate::storage::recent::RECENT;

@@ -62,6 +62,7 @@ pub fn settle(model: &mut Model, changed: bool, is_frame: bool) -> Vec<Effect> {
         || model.draws_slides()
         || model.is_comparing_with_before()
         || model.thumbnails.is_busy();
+    model.request_releases();
     if moving || busy {
         model.emit(Effect::Frame);
     }
@@ -89,6 +90,7 @@ impl Model {
             Command::Frame(stamp_ms) => return self.frame(stamp_ms),
             Command::Measured(measures) => return self.measured(&measures),
             Command::Docs(docs) => self.docs = docs,
+            Command::Releases(list) => self.offer_releases(list.as_deref()),
             Command::FragmentChanged(fragment) => self.follow_link(&fragment),
             Command::Step if self.panes.are_two() => self.step_both(),
             Command::StepBack if self.panes.are_two() => self.step_both_back(),

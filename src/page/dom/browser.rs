@@ -255,11 +255,12 @@ pub fn push_history() {
     }
 }
 
-/// Loads a text file from the page's own folder; `None` on failure.
-pub fn fetch(file: &'static str, done: Callback<Option<String>>) {
+/// Loads a text file from the page's own host; `None` on failure.
+pub fn fetch(address: &str, done: Callback<Option<String>>) {
+    let address = address.to_string();
     spawn_local(async move {
         let text = async {
-            let response = JsFuture::from(window()?.fetch_with_str(file)).await.ok()?;
+            let response = JsFuture::from(window()?.fetch_with_str(&address)).await.ok()?;
             let response: Response = response.dyn_into().ok().filter(Response::ok)?;
             JsFuture::from(response.text().ok()?).await.ok()?.as_string()
         };

@@ -8,7 +8,7 @@ use yew::Callback;
 use crate::dom::browser;
 use page_core::command::Command;
 use page_core::events::command::EventsCommand;
-use page_core::events::{SCROLLER, EventTable};
+use page_core::events::{EventTable, SCROLLER};
 use page_core::panels::command::PanelCommand;
 
 /// Reports when the table comes onto the screen or leaves it, until this is dropped.

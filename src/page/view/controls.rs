@@ -146,8 +146,9 @@ pub fn Floating(props: &FloatingProps) -> Html {
             let closing = node.cast::<Element>();
             move || {
                 // Unless the user has focused something else.
-                let here =
-                    |it: &Element| closing.as_ref().is_some_and(|element| element.contains(Some(it)));
+                let here = |it: &Element| {
+                    closing.as_ref().is_some_and(|element| element.contains(Some(it)))
+                };
                 let left = focused().is_none_or(|it| here(&it));
                 if let (Some(before), true) = (before, left) {
                     give_focus(&before);

@@ -4,7 +4,7 @@
 use crate::view::props::Page;
 use crate::view::stage::{self, Stage};
 use compare::Side;
-use page_core::shared::{Declared, ByAddress};
+use page_core::shared::{ByAddress, Declared};
 use page_core::timeline::chart::expected_height;
 use std::rc::Rc;
 use view::stage::verdict::Verdict;
@@ -35,8 +35,9 @@ impl Page<'_> {
             expected_height(&pane.session, &pane.picture.grouped_roles(), pane.width) as u32;
         // An embedded page whose link cannot be opened shows no other run.
         let verdicts = pane.session.verdicts();
-        let stage = (!embedded || self.model.linked)
-            .then(|| self.stage_view(Side::A, StageSlots { notices, verdicts, ..StageSlots::default() }));
+        let stage = (!embedded || self.model.linked).then(|| {
+            self.stage_view(Side::A, StageSlots { notices, verdicts, ..StageSlots::default() })
+        });
         html! {
             <div class={classes!("app", embedded.then_some("embed"), self.model.panels.layout.hidden.then_some("wide"))} aria-busy="true" ref={self.refs.root.clone()}>
                 <header class="bar">

@@ -119,9 +119,8 @@ fn families(found: &[SearchHit], query: &str, shown: &GalleryProps) -> Html {
 
 fn card(found: &SearchHit, shown: &GalleryProps) -> Html {
     let info = &CARDS[found.index];
-    let choose = |index: usize| {
-        shown.run.reform(move |_: MouseEvent| Command::OpenPattern(info.id, index))
-    };
+    let choose =
+        |index: usize| shown.run.reform(move |_: MouseEvent| Command::OpenPattern(info.id, index));
     let current = shown.current == info.id;
     let picture = shown.thumbnails.of(info.id).cloned();
     html! {

@@ -3,6 +3,7 @@
 use crate::view::controls::icon;
 use page_core::command::Command;
 use page_core::notices::Notice;
+use page_core::share::releases::ReleaseOffer;
 use view::icons;
 use yew::prelude::*;
 
@@ -14,11 +15,17 @@ pub fn notices(notices: &[Notice], run: &Callback<Command>) -> Html {
             let onclick = run.reform(move |_| command.clone());
             html! { <button key="remedy" type="button" class="button" {onclick}>{ label }</button> }
         });
+        let release = match &notice.release {
+            Some(ReleaseOffer::Available { version, address }) => Some(html! {
+                <a key="release" class="button" href={address.clone()}>{ format!("Open in Faultline {version}") }</a>
+            }),
+            Some(ReleaseOffer::Pending { .. }) | None => None,
+        };
         html! {
             <div key={index.to_string()} class={classes!("banner", notice.alert.then_some("alert"))}
                 role={if notice.alert { "alert" } else { "status" }}>
                 <p>{ &notice.text }</p>
-                <span>{ for action }</span>
+                <span>{ for action.or(release) }</span>
                 <button type="button" class="button plain" aria-label="Dismiss" title="Dismiss" onclick={dismiss}>
                     { icon(icons::CLOSE) }
                 </button>

@@ -15,7 +15,7 @@ use crate::view::timeline::transport::{self, Timing, Transport};
 use crate::view::until::{self, UntilProps};
 use compare::Side;
 use page_core::panels::tab::Tab;
-use page_core::shared::{Declared, ByAddress};
+use page_core::shared::{ByAddress, Declared};
 use std::rc::Rc;
 use yew::prelude::*;
 

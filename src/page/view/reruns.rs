@@ -3,7 +3,7 @@
 
 use page_core::command::Command;
 use page_core::reruns::command::RerunsCommand;
-use page_core::reruns::{RerunCell, FAULTS, LOADS, Question, Reruns, violated};
+use page_core::reruns::{FAULTS, LOADS, Question, RerunCell, Reruns, violated};
 use page_core::snapshot::Snapshot;
 use search::recovery::Stability;
 use view::text;
@@ -35,9 +35,8 @@ fn section(
     run: &Callback<Command>,
     answer: fn(&Reruns, &Callback<Command>) -> Html,
 ) -> Html {
-    let act = |command: RerunsCommand| {
-        run.reform(move |_: MouseEvent| Command::Reruns(command.clone()))
-    };
+    let act =
+        |command: RerunsCommand| run.reform(move |_: MouseEvent| Command::Reruns(command.clone()));
     let help = if possible { help } else { "Move to a time at which a property is violated." };
     let left = reruns.map_or(0, Reruns::left);
     html! {

@@ -7,7 +7,7 @@ use crate::view::reruns::questions;
 use page_core::command::Command;
 use page_core::search::command::SearchCommand;
 use page_core::search::panel::{Example, SearchPanel, Searching};
-use page_core::search::state::{SearchState, SearchPhase};
+use page_core::search::state::{SearchPhase, SearchState};
 use page_core::snapshot::Snapshot;
 use page_core::workers::messages::CounterExample;
 use run::syntax;
@@ -145,7 +145,9 @@ fn count(state: &SearchState) -> u64 {
 fn bar(under: &Searching) -> Html {
     let (label, value, max) = match under.state.phase() {
         _ if under.pool.is_none() => return html! {},
-        SearchPhase::Shrinking { attempts, limit, .. } => ("Scenarios tried", *attempts, (*limit).max(1)),
+        SearchPhase::Shrinking { attempts, limit, .. } => {
+            ("Scenarios tried", *attempts, (*limit).max(1))
+        }
         _ => ("Schedules tried", under.state.seed_queue().tried(), count(&under.state)),
     };
     html! {

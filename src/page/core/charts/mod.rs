@@ -4,7 +4,7 @@ pub mod command;
 pub mod update;
 
 use crate::search::seed_queue::SeedQueue;
-use crate::workers::messages::{Response, Request};
+use crate::workers::messages::{Request, Response};
 use crate::workers::pool::{JobState, WorkerPool};
 use kernel::time::Time;
 use run::entry::Setup;
@@ -127,7 +127,8 @@ mod tests {
                         .map(|it| Task::begin(it.expect("it can be read")).expect("it can be run"));
                 }
                 let Some(working) = task else { continue };
-                let response = Response::read(&working.work(&|| true).write()).expect("it can be read");
+                let response =
+                    Response::read(&working.work(&|| true).write()).expect("it can be read");
                 if runs.receive(worker, response) {
                     *task = None;
                 }

@@ -19,7 +19,8 @@ pub struct SecondScenario {
 /// Creates the scenario to compare with a session; the error says why that is impossible.
 pub fn make(session: &Session, with: &CompareWith) -> Result<SecondScenario, String> {
     let shown = Scenario::clone(session.scenario());
-    let second = |scenario| Ok(SecondScenario { scenario, branch: BranchId::Trunk, left_out: Vec::new() });
+    let second =
+        |scenario| Ok(SecondScenario { scenario, branch: BranchId::Trunk, left_out: Vec::new() });
     match with {
         CompareWith::Copy => second(titled(shown, session)),
         CompareWith::Safeguard(id) => {
@@ -80,5 +81,9 @@ fn pasted(text: &str) -> Result<SecondScenario, String> {
     let opened = crate::share::link::open(link::fragment(text).unwrap_or(text))?;
     let branch = opened.session.branch();
     let scenario = Scenario::clone(opened.session.document());
-    Ok(SecondScenario { scenario, branch, left_out: opened.warnings })
+    Ok(SecondScenario {
+        scenario,
+        branch,
+        left_out: opened.warnings.into_iter().map(|it| it.text).collect(),
+    })
 }

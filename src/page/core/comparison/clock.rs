@@ -4,7 +4,7 @@
 //! so two equal runs move together.
 
 use crate::model::Model;
-use crate::notices::Notice;
+
 use crate::pane::Pane;
 use crate::session::Session;
 use kernel::time::Time;
@@ -99,7 +99,7 @@ impl Model {
             other.follow();
         }
         let warning = other.session.goal().is_none().then(|| other.warning()).flatten();
-        let warned = warning.map(|warning| self.notify(Notice::alert(warning))).is_some();
+        let warned = warning.map(|warning| self.notify(warning)).is_some();
         compared || glided || turned || warned
     }
 

@@ -65,7 +65,9 @@ impl Divergence {
                     "Both runs have the same violations and the same answers to clients up to {until}"
                 )
             }
-            DivergenceKind::Apart(Some(VisibleDifference::Violated { side, name, limit, .. })) => {
+            DivergenceKind::Apart(Some(VisibleDifference::Violated {
+                side, name, limit, ..
+            })) => {
                 let what = if *limit { "known limitation reached" } else { "broken" };
                 format!("{what} on the {}: {name}", word(*side))
             }

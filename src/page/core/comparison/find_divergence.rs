@@ -94,7 +94,8 @@ impl Model {
             query.map(|()| DivergenceKind::Apart(visible_difference(&*left, &*right)))
         };
         let editions = both.each_ref().map(|pane| pane.session.edition());
-        let divergence = Divergence { editions, until, found: found.unwrap_or_else(DivergenceKind::Failed) };
+        let divergence =
+            Divergence { editions, until, found: found.unwrap_or_else(DivergenceKind::Failed) };
         let at = divergence.at();
         both.into_iter().for_each(|pane| pane.mark_divergence(at));
         self.comparison.pair.iter_mut().for_each(|pair| pair.divergence = Some(divergence.clone()));

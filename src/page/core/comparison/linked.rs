@@ -2,11 +2,13 @@
 //! inside it.
 
 use crate::comparison::SecondPane;
+use crate::notices::Notice;
 use crate::session::Session;
 use crate::share::stamp::{self, Expected};
 use compare::Side;
 
-use scenario::link::{ComparedScenario, Stamp};
+use scenario::checkpoints::Fingerprint;
+use scenario::link::ComparedScenario;
 use scenario::{BranchId, Scenario};
 
 /// Opens the right scenario of a link at the time of the left one, if the link has one. Also
@@ -14,15 +16,19 @@ use scenario::{BranchId, Scenario};
 /// be opened.
 pub fn open(
     fragment: &str,
-    stamp: Option<Stamp>,
+
     left: &Session,
-) -> Result<Option<(SecondPane, Option<String>)>, String> {
+) -> Result<Option<(SecondPane, Option<Notice>)>, String> {
     let Some(with) = ComparedScenario::read(fragment).map_err(|error| error.to_string())? else {
         return Ok(None);
     };
     let mut session = open_branch(&with.text, with.branch.as_deref(), left)?;
-    let stamp = stamp.zip(with.digest).map(|(stamp, digest)| Stamp { digest, ..stamp });
-    let (warning, stamp) = stamp::compare(stamp.map(Expected::Link), &mut session);
+    let expected = Fingerprint::of_second(fragment).map(|fingerprint| Expected {
+        fingerprint,
+        link: Some(fragment.into()),
+        second: true,
+    });
+    let (warning, stamp) = stamp::compare(expected, &mut session);
     Ok(Some((SecondPane { session, here: Side::A, both: true, stamp }, warning)))
 }
 

@@ -4,7 +4,7 @@ use crate::share::stamp::Expected;
 use std::rc::Rc;
 
 use crate::command::{Command, Selection};
-use crate::comparison::command::{ComparisonCommand, CompareWith};
+use crate::comparison::command::{CompareWith, ComparisonCommand};
 use crate::comparison::{ClosedPane, Pair, SecondPane, choose, names, table};
 use crate::effect::Effect;
 use crate::model::Model;
@@ -164,8 +164,12 @@ impl Model {
         other.timeline_state.diagram = false;
         other.picture.cut_tool = cut_tool;
         self.panes.open_beside(other, Side::A);
-        self.comparison.pair =
-            Some(Pair { both, user_created: false, divergence: None, statistics: Default::default() });
+        self.comparison.pair = Some(Pair {
+            both,
+            user_created: false,
+            divergence: None,
+            statistics: Default::default(),
+        });
         self.tab = Tab::Compare;
         self.align_ends();
         self.emit(Effect::Frame);

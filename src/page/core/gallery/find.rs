@@ -95,8 +95,11 @@ mod tests {
     #[test]
     fn a_property_or_a_safeguard_is_given_as_the_reason() {
         let property = Some("Election Safety: at most one leader per term".to_string());
-        assert!(found("per term").iter().any(|(id, snippet)| *id == "raft" && *snippet == property));
-        let (_, snippet) = found("forgets vote").into_iter().find(|it| it.0 == "raft").expect("Raft");
+        assert!(
+            found("per term").iter().any(|(id, snippet)| *id == "raft" && *snippet == property)
+        );
+        let (_, snippet) =
+            found("forgets vote").into_iter().find(|it| it.0 == "raft").expect("Raft");
         assert!(snippet.expect("a reason").contains("its term and its vote"));
     }
 

@@ -198,7 +198,10 @@ mod tests {
     #[test]
     fn space_presses_the_button_that_has_the_focus() {
         assert_eq!(command(&KeyPress { on_control: true, ..press(" ") }, true), None);
-        assert_eq!(command(&KeyPress { on_control: true, ..press("h") }, true), Some(Command::Heal));
+        assert_eq!(
+            command(&KeyPress { on_control: true, ..press("h") }, true),
+            Some(Command::Heal)
+        );
     }
 
     #[test]

@@ -59,7 +59,7 @@ impl Model {
         self.panes.active_mut().long_seek.began_ms = None;
         self.notices.retain(|notice| !is_seek_notice(notice));
         let warning = self.panes.active_mut().warning();
-        warning.into_iter().for_each(|warning| self.notify(Notice::alert(warning)));
+        warning.into_iter().for_each(|warning| self.notify(warning));
     }
 }
 

@@ -6,6 +6,7 @@ pub mod outdated;
 pub mod update;
 
 use crate::notes::form::Form;
+use crate::notes::outdated::Outdated;
 use kernel::ids::NodeId;
 use kernel::time::{Span, Time};
 use scenario::{Note, Scenario};
@@ -47,15 +48,20 @@ pub struct Notes {
 /// The notes that are visible at a time, while the run plays at a rate in virtual seconds per
 /// second. For each node, and for notes without a node, only the latest is shown. The latest comes
 /// first, because bubbles are placed in this order. `outdated` says which notes are.
-pub fn shown(scenario: &Scenario, outdated: &[bool], now: Time, rate: f64) -> Vec<NoteShown> {
+pub fn shown(
+    scenario: &Scenario,
+    outdated: &[Option<Outdated>],
+    now: Time,
+    rate: f64,
+) -> Vec<NoteShown> {
     let mut shown: Vec<NoteShown> = Vec::new();
     let behind = scenario.notes.iter().enumerate().rev().filter(|(_, note)| note.at <= now);
     for (index, note) in behind {
         let lasts = now.since(note.at) <= stays(note, rate);
         if lasts && !shown.iter().any(|other| other.node == note.node) {
-            let outdated = outdated.get(index) == Some(&true);
+            let outdated = outdated.get(index).copied().flatten();
             let text = outdated::words(&note.text, outdated);
-            shown.push(NoteShown { index, node: note.node, text, outdated });
+            shown.push(NoteShown { index, node: note.node, text, outdated: outdated.is_some() });
         }
         if shown.len() == AT_A_TIME {
             break;

@@ -2,11 +2,34 @@
 //!
 //! A note is outdated if something that comes before its moment was changed after it was written: an
 //! action, a parameter, the network or the seed. Whether the note is still true nevertheless is for its
-//! reader to decide.
+//! reader to decide. The same holds for a note of a link whose run another engine computed differently.
 
 use crate::pane::Pane;
 use kernel::time::Time;
-use scenario::{Scenario, same_run_until};
+use scenario::{BranchId, Scenario, same_run_until};
+
+/// Why a note may no longer be true.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Outdated {
+    /// The scenario was changed before the note's time.
+    Edited,
+    /// At the note's time, the run is not known to be the one that was shared or saved.
+    Unverified,
+}
+
+impl Outdated {
+    /// The reason as a sentence, for a tooltip.
+    pub fn explanation(self) -> &'static str {
+        match self {
+            Outdated::Edited => {
+                "Something before this moment was changed after the note was written"
+            }
+            Outdated::Unverified => {
+                "At this moment, the run may differ from the one that the note was written for"
+            }
+        }
+    }
+}
 
 impl Pane {
     /// Compares the shown scenario with those from which it has its notes and its title: the story with
@@ -16,9 +39,17 @@ impl Pane {
         let titled = |it: &&Scenario| !it.title.is_empty() && it.title == document.title;
         let story = self.stories.iter().map(|it| &**it).find(titled);
         let originals = [story, Some(self.session.opened()), Some(document)];
-        let outdated = outdated(shown, originals.into_iter().flatten());
+        let changed = outdated(shown, originals.into_iter().flatten());
         self.edited = story.is_some_and(|it| same_run_until(it, shown) < Time::NEVER);
-        self.outdated = outdated;
+        let opened = self.session.opened();
+        let branches =
+            (0..opened.branches.len()).filter_map(|it| opened.branch(BranchId::Branch(it)));
+        let reasons = shown.notes.iter().zip(changed).map(|(note, changed)| {
+            let unverified = note.at >= self.session.unverified_from()
+                && branches.clone().chain([opened]).any(|it| it.notes.contains(note));
+            changed.then_some(Outdated::Edited).or(unverified.then_some(Outdated::Unverified))
+        });
+        self.outdated = reasons.collect();
     }
 }
 
@@ -36,8 +67,12 @@ fn outdated<'a>(scenario: &Scenario, originals: impl Iterator<Item = &'a Scenari
 }
 
 /// The text of a note, which says so if it is outdated.
-pub fn words(text: &str, outdated: bool) -> String {
-    if outdated { format!("From before a change: {text}") } else { text.into() }
+pub fn words(text: &str, outdated: Option<Outdated>) -> String {
+    match outdated {
+        None => text.into(),
+        Some(Outdated::Edited) => format!("From before a change: {text}"),
+        Some(Outdated::Unverified) => format!("May no longer be true: {text}"),
+    }
 }
 
 #[cfg(test)]

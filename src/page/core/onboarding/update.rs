@@ -7,7 +7,7 @@
 use crate::command::{Command, Edit};
 use crate::effect::Effect;
 use crate::model::Model;
-use crate::onboarding::command::{TourCommand, OnboardingStep};
+use crate::onboarding::command::{OnboardingStep, TourCommand};
 use crate::onboarding::{STEPS, TOUR};
 use crate::panels::tab::Tab;
 use crate::storage::settings;

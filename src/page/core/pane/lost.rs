@@ -47,7 +47,9 @@ impl LostMessages {
         let is_recent = |at: Time| now.since(at) <= LONGEST_CROSS;
         let records = session.sim().records().range(read as usize..end as usize).rev();
         let new = records.take_while(|it| is_recent(it.at)).filter_map(|it| match it.what {
-            What::Lost { from, why, .. } => Some(LostMessage { from, to: it.node, at: it.at, reason: why }),
+            What::Lost { from, why, .. } => {
+                Some(LostMessage { from, to: it.node, at: it.at, reason: why })
+            }
             _ => None,
         });
         let old = self.list.iter().copied().filter(|it| is_recent(it.at));

@@ -12,6 +12,7 @@ pub mod lost;
 use crate::command::Selection;
 use crate::long_seek::LongSeek;
 use crate::notes::NoteShown;
+use crate::notes::outdated::Outdated;
 use crate::pane::lost::LostMessages;
 use crate::session::Session;
 use crate::session::Version;
@@ -62,8 +63,8 @@ pub struct Pane {
     pub pattern: &'static Entry,
     /// The stories of that pattern.
     pub stories: ByAddress<Vec<Rc<Scenario>>>,
-    /// For each note, whether it was written for another run.
-    pub outdated: Vec<bool>,
+    /// For each note, why it may no longer be true.
+    pub outdated: Vec<Option<Outdated>>,
     /// Whether the title is that of a story whose run was changed.
     pub edited: bool,
     /// The edition for which these two were computed.

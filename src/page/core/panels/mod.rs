@@ -7,7 +7,7 @@ pub mod update;
 
 use crate::announcements::Announced;
 use crate::events::EventTable;
-use crate::inspector::{PastKey, Past};
+use crate::inspector::{Past, PastKey};
 use crate::panels::layout::{Panel, PanelLayout};
 use std::rc::Rc;
 

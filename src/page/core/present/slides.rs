@@ -4,7 +4,7 @@
 //! For a comparison, a note that both scenarios have becomes one slide. A note of only one of them
 //! names its pane. This module uses no browser.
 
-use crate::notes::outdated::words;
+use crate::notes::outdated::{Outdated, words};
 use compare::Side;
 use kernel::ids::{Names, NodeId};
 use kernel::order::by_key;
@@ -50,7 +50,7 @@ impl Slide {
 pub fn slides(
     title: &str,
     scenario: &Scenario,
-    outdated: &[bool],
+    outdated: &[Option<Outdated>],
     timeline: &Timeline,
     frame: &Frame,
     names: &Names,
@@ -60,7 +60,7 @@ pub fn slides(
     let labels = &frame.labels;
     let mut slides = vec![Slide::new(Time::ZERO, None, title, labels)];
     slides.extend(scenario.notes.iter().enumerate().map(|(index, it)| {
-        let text = words(&it.text, outdated.get(index) == Some(&true));
+        let text = words(&it.text, outdated.get(index).copied().flatten());
         Slide::new(it.at, it.node, &text, labels)
     }));
     if slides.len() > 1 {

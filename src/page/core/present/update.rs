@@ -94,7 +94,9 @@ impl Model {
             }
             // In full screen, Escape is handled by the browser. The user meant to end the
             // presentation.
-            PresentCommand::FullScreenChanged(full) if present.full && !full => self.stop_presenting(),
+            PresentCommand::FullScreenChanged(full) if present.full && !full => {
+                self.stop_presenting()
+            }
             PresentCommand::FullScreenChanged(full) => present.full = full,
             PresentCommand::Press(x) => present.pressed = Some(x),
             PresentCommand::Release(x) => {
@@ -125,7 +127,9 @@ impl Model {
             self.menu.open.is_none() && self.panes.active_mut().selection == Selection::Nothing;
         match command {
             // A click on the background.
-            Command::Unselect if idle && !present.is_aside() => self.execute_present(PresentCommand::Next),
+            Command::Unselect if idle && !present.is_aside() => {
+                self.execute_present(PresentCommand::Next)
+            }
             Command::Escape if present.overview => present.overview = false,
             _ => return None,
         }
@@ -337,7 +341,7 @@ impl Model {
         self.activate_left_pane();
         let fragment =
             crate::share::link::fragment(&mut self.panes.active_mut().session, Selection::Nothing);
-        match fragment.and_then(|it| self.with_beside(it, true)) {
+        match fragment.and_then(|it| self.complete_link(it, true)) {
             Ok(fragment) => {
                 let address = format!("{}{}", self.browser.address, link::presented(&fragment));
                 self.emit(Effect::Copy(address, Copied::Slides));

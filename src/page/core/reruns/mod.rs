@@ -4,7 +4,7 @@
 pub mod command;
 pub mod update;
 
-use crate::workers::messages::{Response, Request};
+use crate::workers::messages::{Request, Response};
 use crate::workers::pool::{JobState, WorkerPool};
 use kernel::time::Time;
 use pattern::editor::Change;
@@ -107,7 +107,12 @@ impl Reruns {
                 varied.change_design(&Change::Load(load))?;
                 let request = Request::Recover { seeds: 0..RUNS, text: varied.to_text() };
                 let scenario = Rc::new(varied);
-                cells.push(RerunCell { at: Time::ZERO, scenario, request, state: CellState::Waiting });
+                cells.push(RerunCell {
+                    at: Time::ZERO,
+                    scenario,
+                    request,
+                    state: CellState::Waiting,
+                });
             }
         }
         Ok(Reruns::new(Question::Map, scenario, cells, faults.len()))
@@ -181,7 +186,8 @@ impl JobState for Reruns {
     }
 
     fn receive(&mut self, worker: u32, response: Response) -> bool {
-        let is_own = |it: &&mut RerunCell| matches!(it.state, CellState::Asked(own, _) if own == worker);
+        let is_own =
+            |it: &&mut RerunCell| matches!(it.state, CellState::Asked(own, _) if own == worker);
         let Some(cell) = self.cells.iter_mut().find(is_own) else { return true };
         cell.state = match response {
             Response::Reran { runs, done: true } => CellState::Known(runs),

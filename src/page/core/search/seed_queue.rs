@@ -74,7 +74,13 @@ impl SeedQueue {
     }
 
     /// Records that a worker has tried the next seeds of its range. True if the range is finished.
-    pub fn take(&mut self, worker: u32, count: u64, simulated: Time, found: Option<CounterExample>) -> bool {
+    pub fn take(
+        &mut self,
+        worker: u32,
+        count: u64,
+        simulated: Time,
+        found: Option<CounterExample>,
+    ) -> bool {
         let Some(index) = self.given.iter().position(|(of, _)| *of == worker) else { return true };
         self.tried += count;
         self.simulated = Time(self.simulated.0 + simulated.0);

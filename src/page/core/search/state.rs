@@ -5,7 +5,7 @@
 //! numbers here, and nothing uses a browser.
 
 use crate::search::seed_queue::{SLICE, SeedQueue};
-use crate::workers::messages::{Response, CounterExample, Request};
+use crate::workers::messages::{CounterExample, Request, Response};
 use std::ops::Range;
 
 /// A search.
@@ -80,7 +80,9 @@ impl SearchState {
         match &self.phase {
             SearchPhase::Trying => self.seed_queue.found(),
             SearchPhase::Shrinking { smallest, .. } => Some(smallest),
-            SearchPhase::Over { smallest } | SearchPhase::Failed { smallest, .. } => smallest.as_ref(),
+            SearchPhase::Over { smallest } | SearchPhase::Failed { smallest, .. } => {
+                smallest.as_ref()
+            }
         }
     }
 
@@ -97,7 +99,9 @@ impl SearchState {
                 Some(Request::Shrink(smallest.clone()))
             }
             // Shrinking takes only one worker.
-            SearchPhase::Shrinking { .. } | SearchPhase::Over { .. } | SearchPhase::Failed { .. } => None,
+            SearchPhase::Shrinking { .. }
+            | SearchPhase::Over { .. }
+            | SearchPhase::Failed { .. } => None,
         }
     }
 
@@ -125,7 +129,8 @@ impl SearchState {
                 idle
             }
             Response::Smaller { attempts, limit, done: false, smallest } => {
-                self.phase = SearchPhase::Shrinking { worker: Some(worker), attempts, limit, smallest };
+                self.phase =
+                    SearchPhase::Shrinking { worker: Some(worker), attempts, limit, smallest };
                 false
             }
             Response::Smaller { done: true, smallest, .. } => {

@@ -5,11 +5,11 @@ use std::rc::Rc;
 
 use crate::effect::Effect;
 use crate::model::Model;
-use crate::onboarding::command::{TourCommand, OnboardingStep};
+use crate::onboarding::command::{OnboardingStep, TourCommand};
 use crate::search::command::SearchCommand;
 use crate::search::panel::{SearchPanel, Searching};
 use crate::search::seed_queue::SLICE;
-use crate::search::state::{SearchState, SearchPhase};
+use crate::search::state::{SearchPhase, SearchState};
 use crate::share::command::Copied;
 use crate::workers::messages::Response;
 use crate::workers::pool::{Job, WorkerEvent, WorkerPool};
@@ -63,6 +63,7 @@ impl Model {
                 let Some(text) = example.map(|it| it.found.text.clone()) else { return false };
                 match (Link { text, moment: None }).encode() {
                     Ok(fragment) => {
+                        let fragment = scenario::checkpoints::add(&fragment, catalogue::loaded());
                         let address = format!("{}{fragment}", self.browser.address);
                         self.emit(Effect::Copy(address, Copied::CounterExample));
                     }

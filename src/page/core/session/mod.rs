@@ -91,6 +91,8 @@ pub struct Version {
     acted: Option<(BranchId, Time)>,
     /// The document as it was opened.
     opened: Rc<Scenario>,
+    /// The time from which its notes may be about another run, because another engine computed it.
+    unverified_from: Time,
     /// The id of the document.
     document_id: u32,
     /// The number of edits since the document was opened.
@@ -158,6 +160,17 @@ impl Session {
     /// The document as it was opened.
     pub fn opened(&self) -> &Scenario {
         &self.version.opened
+    }
+
+    /// The time from which the notes of that document may be about another run.
+    pub fn unverified_from(&self) -> Time {
+        self.version.unverified_from
+    }
+
+    /// Records that the run may differ from the one that the notes were written for, from a time on.
+    pub fn flag_notes_from(&mut self, at: Time) {
+        self.version.unverified_from = at;
+        self.edition += 1;
     }
 
     /// The shown branch.
@@ -510,7 +523,17 @@ impl Version {
         let (watched, left) = (Vec::new(), Time::ZERO);
         let document_id = NEXT_DOCUMENT_ID.fetch_add(1, Ordering::Relaxed);
         let opened = Rc::clone(&document);
-        Version { document, branch, watched, acted: None, opened, document_id, edits: 0, left }
+        Version {
+            document,
+            branch,
+            watched,
+            acted: None,
+            opened,
+            unverified_from: Time::NEVER,
+            document_id,
+            edits: 0,
+            left,
+        }
     }
 }
 

@@ -4,10 +4,12 @@
 
 use crate::command::Selection;
 use crate::comparison::{SecondPane, linked};
+use crate::notices::Notice;
 use crate::session::Session;
-use crate::share::stamp::{Expected, compare, branch_parameter};
+use crate::share::stamp::{Expected, branch_parameter, compare};
 use kernel::ids::Names;
 use kernel::time::Time;
+use scenario::checkpoints::Fingerprint;
 use scenario::link::{Link, LinkError, LinkTarget, Stamp};
 use scenario::{BranchId, Scenario, link};
 use view::image::svg::escape;
@@ -26,7 +28,7 @@ pub struct Opened {
     /// The selection.
     pub selection: Selection,
     /// Warnings, if the run or the scenario differs from what was shared.
-    pub warnings: Vec<String>,
+    pub warnings: Vec<Notice>,
     /// The recorded digest, if its time has not been reached yet.
     pub stamp: Option<Expected>,
     /// The second pane of a comparison.
@@ -41,17 +43,16 @@ impl Opened {
     }
 
     /// Adds the second pane, or a warning if it cannot be opened.
-    pub fn beside(&mut self, beside: Result<Option<(SecondPane, Option<String>)>, String>) {
+    pub fn beside(&mut self, beside: Result<Option<(SecondPane, Option<Notice>)>, String>) {
         match beside {
             Ok(None) => {}
             Ok(Some((placed, warning))) => {
-                // The same warning can apply to both panes.
-                let warning = warning.filter(|it| !self.warnings.contains(it));
                 self.warnings.extend(warning);
                 self.beside = Some(placed);
             }
             Err(sentence) => {
-                self.warnings.push(format!("The second scenario cannot be opened: {sentence}"));
+                let text = format!("The second scenario cannot be opened: {sentence}");
+                self.warnings.push(Notice::alert(text));
             }
         }
     }
@@ -139,13 +140,17 @@ pub fn open(fragment: &str) -> Result<Opened, String> {
     let mut session = Session::open_branch(scenario, branch.clone().unwrap_or_default(), at)?;
     let selected = link.moment.as_ref().and_then(|moment| moment.selected.as_deref());
     let selection = selected.map_or(Selection::Nothing, |name| find(name, session.sim().names()));
-    let promised = link.moment.and_then(|moment| moment.stamp);
+    let expected = Fingerprint::of_first(fragment).map(|fingerprint| Expected {
+        fingerprint,
+        link: Some(fragment.into()),
+        second: false,
+    });
     // The digest belongs to another branch, so it cannot be compared.
     let (warning, stamp) = match branch {
-        Err(sentence) => (Some(format!("{sentence}: this is the trunk")), None),
-        Ok(_) => compare(promised.map(Expected::Link), &mut session),
+        Err(sentence) => (Some(Notice::alert(format!("{sentence}: this is the trunk"))), None),
+        Ok(_) => compare(expected, &mut session),
     };
-    let beside = linked::open(fragment, promised, &session);
+    let beside = linked::open(fragment, &session);
     let warnings = warning.into_iter().collect();
     let mut opened = Opened { session, selection, warnings, stamp, beside: None };
     opened.beside(beside);
@@ -179,7 +184,7 @@ fn message(name: &str, names: &Names) -> Option<Selection> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::share::stamp::warning;
+
     use kernel::ids::{MessageId, NodeId};
 
     #[test]
@@ -205,7 +210,7 @@ mod tests {
         assert_eq!((opened.session.branch(), opened.warnings), (BranchId::Branch(1), Vec::new()));
         let opened = open(&link.replace("&b=2", "&b=7")).expect("still a link");
         assert_eq!(opened.session.branch(), BranchId::Trunk);
-        assert!(opened.warnings[0].starts_with("There is no branch “7”"));
+        assert!(opened.warnings[0].text.starts_with("There is no branch “7”"));
     }
 
     #[test]
@@ -249,12 +254,10 @@ mod tests {
     }
 
     #[test]
-    fn another_outcome_is_never_passed_over() {
-        let stamp = Stamp { engine: kernel::REVISION, digest: 1 };
-        assert_eq!(warning(stamp, 1), None);
-        assert!(warning(stamp, 2).is_some_and(|text| text.contains("does not come out")));
-        let other = Stamp { engine: kernel::REVISION + 1, digest: 1 };
-        assert_eq!(warning(other, 1), None);
-        assert!(warning(other, 2).is_some_and(|text| text.contains("engine")));
+    fn another_digest_of_the_same_engine_is_reported_without_a_release() {
+        let link =
+            format!("#faultline%201%0Apattern%20raft&t=1s&e={}&d={:016x}", kernel::REVISION, 1);
+        let warnings = open(&link).expect("a link").warnings;
+        assert!(warnings[0].text.contains("does not come out") && warnings[0].release.is_none());
     }
 }

@@ -3,12 +3,15 @@
 pub mod command;
 pub mod export_file;
 pub mod link;
+pub mod releases;
 pub mod stamp;
+#[cfg(test)]
+mod tests;
 pub mod time_range;
 pub mod update;
 
 use crate::session::Session;
-use crate::share::command::{ShareTab, CopyTarget};
+use crate::share::command::{CopyTarget, ShareTab};
 use crate::share::export_file::ExportFile;
 use export::Format;
 use kernel::time::Time;

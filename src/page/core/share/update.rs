@@ -9,24 +9,47 @@ use crate::command::Command;
 use crate::effect::Effect;
 use crate::model::Model;
 use crate::notices::Notice;
-use crate::share::command::{Copied, ShareTab, ShareCommand, CopyTarget};
+use crate::share::command::{Copied, CopyTarget, ShareCommand, ShareTab};
+use crate::share::releases::{self, ReleaseOffer};
 use crate::share::{SHARE_LINK, ShareContent, export_file, link, stamp, time_range, title};
 use crate::shared::AttrValue;
 use crate::storage::command::StorageCommand;
 use compare::Side;
+use scenario::checkpoints;
 use scenario::link::{ComparedScenario, LinkError};
 
 impl Model {
-    /// Adds the right pane of a comparison to the fragment of a link. `now` says whether the link
-    /// opens the current moment; then the digest of the right run is added.
-    pub fn with_beside(&mut self, fragment: String, now: bool) -> Result<String, LinkError> {
+    /// Completes the fragment of a link with the right pane of a comparison, and with the checkpoint
+    /// digests. `now` says whether the link opens the current moment; then the digest of the right run
+    /// is added.
+    pub fn complete_link(&mut self, mut fragment: String, now: bool) -> Result<String, LinkError> {
         let left = self.panes.active().session.now();
-        let Some([_, right]) = self.panes.both_mut() else { return Ok(fragment) };
-        let right = &mut right.session;
-        // While the right run is still being computed, it has no digest.
-        let digest = (now && right.goal().is_none() && right.now() == left).then(|| right.settle());
-        let (text, branch) = (right.document().to_text(), stamp::branch_parameter(right.branch()));
-        ComparedScenario { text, branch, digest }.add_to(&fragment)
+        if let Some([_, right]) = self.panes.both_mut() {
+            let right = &mut right.session;
+            // While the right run is still being computed, it has no digest.
+            let digest =
+                (now && right.goal().is_none() && right.now() == left).then(|| right.settle());
+            let (text, branch) =
+                (right.document().to_text(), stamp::branch_parameter(right.branch()));
+            fragment = ComparedScenario { text, branch, digest }.add_to(&fragment)?;
+        }
+        Ok(checkpoints::add(&fragment, catalogue::loaded()))
+    }
+
+    /// Fetches the list of releases if a notice has begun to wait for it.
+    pub fn request_releases(&mut self) {
+        let mut offers = self.notices.iter_mut().filter_map(|notice| notice.release.as_mut());
+        if offers.any(ReleaseOffer::request) {
+            self.emit(Effect::FetchReleases(releases::list_address(&self.browser.address)));
+        }
+    }
+
+    /// Offers the releases that notices wait for, as far as the list has them.
+    pub fn offer_releases(&mut self, list: Option<&str>) {
+        for notice in &mut self.notices {
+            notice.release =
+                notice.release.take().and_then(|it| it.resolve(list, &self.browser.address));
+        }
     }
 
     /// Makes the left pane active, because a link has its time and selection.
@@ -43,8 +66,8 @@ impl Model {
         let pane = self.panes.active_mut();
         let start = link::to_the_start(&pane.session);
         let here = link::fragment(&mut pane.session, pane.selection);
-        let start = start.and_then(|it| self.with_beside(it, false));
-        let both = here.and_then(|it| Ok((self.with_beside(it, true)?, start?)));
+        let start = start.and_then(|it| self.complete_link(it, false));
+        let both = here.and_then(|it| Ok((self.complete_link(it, true)?, start?)));
         let (here, start) = match both {
             Ok(both) => both,
             Err(error) => return self.notify(Notice::alert(error.to_string())),
@@ -170,7 +193,9 @@ impl Model {
             CopyTarget::Markdown => link::markdown(&title, &shared.address()),
             CopyTarget::Frame => link::frame(&title, &shared.address()),
             CopyTarget::Text | CopyTarget::Picture => match &shared.export_file {
-                Some(Ok(export_file)) if what == CopyTarget::Text => export_file.text().into_owned(),
+                Some(Ok(export_file)) if what == CopyTarget::Text => {
+                    export_file.text().into_owned()
+                }
                 Some(Ok(_)) => return self.emit(Effect::CopyPicture),
                 Some(Err(_)) | None => return,
             },
@@ -183,7 +208,7 @@ impl Model {
     fn open_whole(&mut self) -> bool {
         let pane = self.panes.active_mut();
         let fragment = link::fragment(&mut pane.session, pane.selection);
-        if let Ok(fragment) = fragment.and_then(|it| self.with_beside(it, true)) {
+        if let Ok(fragment) = fragment.and_then(|it| self.complete_link(it, true)) {
             self.emit(Effect::OpenTab(format!("{}{fragment}", self.browser.address)));
         }
         false

@@ -2,6 +2,7 @@
 
 pub mod update;
 
+use crate::notes::outdated::Outdated;
 use crate::pane::Pane;
 use crate::panels::layout::Panel;
 use pattern::declare::Info;
@@ -49,8 +50,8 @@ pub struct Snapshot {
     pub names: Names,
     /// The scenario of the shown branch.
     pub scenario: ByAddress<Scenario>,
-    /// For each note, whether it was written for another run.
-    pub outdated: Vec<bool>,
+    /// For each note, why it may no longer be true.
+    pub outdated: Vec<Option<Outdated>>,
     /// The scenario with all its branches.
     pub document: ByAddress<Scenario>,
     /// The shown branch.

@@ -5,7 +5,7 @@ use crate::command::{Command, Measures};
 use crate::model::{Browser, Model};
 use crate::pane::Pane;
 use crate::startup::update::StartupSources;
-use crate::startup::{Startup, PendingStartup};
+use crate::startup::{PendingStartup, Startup};
 use std::rc::Rc;
 
 /// Opens the page with the opening scenario.

@@ -74,9 +74,7 @@ pub struct PendingStartup {
 /// Opens a link, a file or a saved value.
 pub fn from(opened: Opened) -> Startup {
     let Opened { session, selection, warnings, stamp, beside } = opened;
-    let warnings: Vec<String> = warnings.into_iter().map(|it| Notice::alert(it).text).collect();
-    let notice = (!warnings.is_empty()).then(|| Notice::alert(warnings.join(" ")));
-    let notices = notice.into_iter().collect();
+    let notices = warnings.into_iter().reduce(Notice::join).into_iter().collect();
     Startup { selection, notices, stamp, beside, ..Startup::paused(session) }
 }
 

@@ -11,7 +11,7 @@ use crate::model::{Browser, Model};
 use crate::notices::Notice;
 use crate::share::link;
 use crate::startup::opening;
-use crate::startup::{self, Startup, PendingStartup};
+use crate::startup::{self, PendingStartup, Startup};
 use crate::storage::command::StorageCommand;
 use crate::storage::crashed::{self, Crashed};
 use crate::storage::entry::{self, Entry, PREFIX, Saving};

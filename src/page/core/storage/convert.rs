@@ -2,12 +2,14 @@
 
 use super::saved::{SavedPane, SavedScenario, SavedStamp};
 use crate::comparison::{SecondPane, linked};
+use crate::notices::Notice;
 use crate::session::Session;
 use crate::share::link::Opened;
 use crate::share::stamp::{self, Expected};
 use compare::Side;
 
 use kernel::time::Time;
+use scenario::checkpoints::Fingerprint;
 use scenario::{BranchId, Scenario};
 
 /// What is saved of a session. For a comparison, `right` has the second session, the side of the
@@ -42,8 +44,18 @@ fn pane(session: &Session, at: Time) -> SavedPane {
     }
 }
 
-fn compare(pane: &SavedPane, session: &mut Session) -> (Option<String>, Option<Expected>) {
-    stamp::compare(pane.stamp.map(|it| Expected::Saved(it.into())), session)
+/// Compares the run of the pane with this index with the one that was saved.
+fn compare(
+    saved: &SavedScenario,
+    index: usize,
+    session: &mut Session,
+) -> (Option<Notice>, Option<Expected>) {
+    let expected = saved.panes[index].stamp.map(|stamp| Expected {
+        fingerprint: Fingerprint::of_stamp(Time(saved.at_us), stamp.into()),
+        link: None,
+        second: index == 1,
+    });
+    stamp::compare(expected, session)
 }
 
 /// Opens a saved scenario. If the right pane cannot be opened, only the left one is, and a warning
@@ -54,10 +66,10 @@ pub fn open(saved: &SavedScenario) -> Result<Opened, String> {
         Scenario::parse(&left.scenario, catalogue::loaded()).map_err(|it| it.to_string())?;
     let branch = scenario.find(&left.branch).unwrap_or_default();
     let mut session = Session::open_branch(scenario, branch, Time(saved.at_us))?;
-    let (warning, stamp) = compare(left, &mut session);
+    let (warning, stamp) = compare(saved, 0, &mut session);
     let right = saved.panes.get(1).map(|pane| {
         let mut right = linked::open_branch(&pane.scenario, Some(&pane.branch), &session)?;
-        let (warning, stamp) = compare(pane, &mut right);
+        let (warning, stamp) = compare(saved, 1, &mut right);
         let here = if saved.active == 1 { Side::B } else { Side::A };
         let both = saved.faults_to_both;
         Ok((SecondPane { session: right, here, both, stamp }, warning))
@@ -128,7 +140,7 @@ mod tests {
         for text in lines {
             let again = open(&file::read(&text)).expect("the left pane");
             assert!(again.beside.is_none() && again.warnings.len() == 1, "{text}");
-            assert!(again.warnings[0].starts_with("The second scenario cannot be opened: "));
+            assert!(again.warnings[0].text.starts_with("The second scenario cannot be opened: "));
         }
     }
 
@@ -141,7 +153,7 @@ mod tests {
                 (stamp.engine, stamp.digest) = (engine, stamp.digest ^ u64::from(other_run));
                 let of_file = open(&file::read(&file::write(&saved))).expect("a file").warnings;
                 assert_eq!(stored(&saved).warnings, of_file);
-                of_file
+                of_file.into_iter().map(|it| it.text).collect::<Vec<_>>()
             };
             assert_eq!(warnings(kernel::REVISION - 1, false), [""; 0]);
             assert_eq!(warnings(kernel::REVISION, true), [""; 0], "a file that was edited");

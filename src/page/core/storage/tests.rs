@@ -244,6 +244,28 @@ fn unreadable_values_are_reported_and_kept() {
 }
 
 #[test]
+fn work_of_a_newer_release_survives_a_visit_to_this_one() {
+    let unknown = format::encode(&file::read("faultline 1\npattern raft\nteleport n0\n"));
+    let newer = [
+        ("faultline.work.9-9", "{\"faultline_saved\":3,\"edited_ms\":99999999999999,\"grid\":[]}"),
+        ("faultline.work.8-8", unknown.as_str()),
+    ];
+    let storage = Storage::with(&newer);
+    // The newer release has shown its work in the same tab.
+    let remembered = format!("{}\n{}", newer[0].0, newer[0].1);
+    let mut tab = Tab::load(&storage, Some(remembered), Some(RAFT));
+    tab.name("Mine");
+    newer.iter().for_each(|(key, _)| tab.keep(StorageCommand::Open(key.to_string())));
+    tab.name("Still mine");
+    tab.run(Command::OpenPattern("raft", 0));
+    tab.keep(StorageCommand::Leave);
+    assert_eq!(storage.titles(), ["?", "?", "Still mine"]);
+    for (key, value) in newer {
+        assert_eq!(storage.get(key).as_deref(), Some(value));
+    }
+}
+
+#[test]
 fn however_many_scenarios_there_are_none_is_removed_and_all_are_listed() {
     let value = |at: usize| (format!("{PREFIX}{at}-1"), format!("{RAFT}# kept {at}\n"));
     let many: Vec<_> = (0..250).map(value).collect();

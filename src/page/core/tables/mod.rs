@@ -3,7 +3,7 @@
 pub mod command;
 pub mod update;
 
-use crate::workers::messages::{Response, Request};
+use crate::workers::messages::{Request, Response};
 use crate::workers::pool::{JobState, WorkerPool};
 use compare::measured::{Column, Summary, TABLES, Table};
 use run::entry::Entry;

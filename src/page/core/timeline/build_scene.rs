@@ -6,7 +6,7 @@ use crate::session::Session;
 use crate::shared::ByAddress;
 use crate::timeline::chart::{lane_name, names_width};
 use crate::timeline::highlighted;
-use crate::timeline::scene::{Highlight, SceneKey, Scene};
+use crate::timeline::scene::{Highlight, Scene, SceneKey};
 use kernel::ids::{Names, NodeId};
 use kernel::record::What;
 use pattern::declare::Tone;
@@ -109,8 +109,16 @@ impl Pane {
             1 => "1 follows".to_string(),
             n => format!("{} follow", text::count(n as u64)),
         };
-        self.timeline_state.highlight =
-            Some(ByAddress::new(Highlight { key, events, arrows, reaches, place, text, before, after }));
+        self.timeline_state.highlight = Some(ByAddress::new(Highlight {
+            key,
+            events,
+            arrows,
+            reaches,
+            place,
+            text,
+            before,
+            after,
+        }));
         true
     }
 }
@@ -127,7 +135,12 @@ fn scene(
     let sim = pane.session.sim();
     let (info, roles) = (sim.info(), sim.roles());
     let source = Source { records: sim.records(), info, roles, wanted: scene_key.wanted };
-    let room = Extent { time_range, visible: scene_key.visible, width: scene_key.width, height: scene_key.height };
+    let room = Extent {
+        time_range,
+        visible: scene_key.visible,
+        width: scene_key.width,
+        height: scene_key.height,
+    };
     let diagram = Diagram::of(source, room, cone);
     let tone = |node: NodeId, state: u8| {
         let role = roles.get(node.index()).and_then(|it| info.roles.get(usize::from(*it)));

@@ -16,7 +16,7 @@ pub mod update;
 use crate::shared::ByAddress;
 use crate::timeline::chart::VisiblePart;
 use crate::timeline::marks::Dragged;
-use crate::timeline::scene::{Highlight, SceneKey, Scene};
+use crate::timeline::scene::{Highlight, Scene, SceneKey};
 use kernel::time::{Span, Time};
 use view::geometry::{Point, within};
 use view::timeline::window::Window;

@@ -1,7 +1,7 @@
 //! The workers of a search or a table: which are idle, and which have stopped answering. If no web
 //! workers can be started, the page itself is the only worker.
 
-use crate::workers::messages::{Response, Request};
+use crate::workers::messages::{Request, Response};
 
 /// The number of the page itself as a worker.
 pub const PAGE: u32 = u32::MAX;

@@ -1,7 +1,7 @@
 //! Carries out the requests to a worker in portions, and reports progress in between. If there are
 //! no web workers, the page does the same on its own thread and stays responsive.
 
-use crate::workers::messages::{Response, CounterExample, Request};
+use crate::workers::messages::{CounterExample, Request, Response};
 
 use compare::measured::{CellMeasurement, Measurement, TABLES};
 use kernel::time::Time;

@@ -10,7 +10,7 @@ pub mod elements;
 pub mod slot;
 
 use crate::dom::motion::captions::{Captions, Label};
-use crate::dom::motion::elements::{Cross, Moment, Elements, text_of};
+use crate::dom::motion::elements::{Cross, Elements, Moment, text_of};
 use crate::dom::motion::slot::Slot;
 use crate::dom::transform::Transform;
 use kernel::ids::{MessageId, NodeId};
@@ -257,7 +257,8 @@ impl Motion {
             });
         }
         if share != self.share
-            && let Some(sampled) = self.elements.as_ref().and_then(|elements| elements.sampled.as_ref())
+            && let Some(sampled) =
+                self.elements.as_ref().and_then(|elements| elements.sampled.as_ref())
         {
             let words = if share > 1 { sampling::notice(share) } else { String::new() };
             sampled.set_text_content(Some(&words));
@@ -303,7 +304,8 @@ impl Motion {
     }
 
     fn draw_label(&mut self, moment: &Moment) {
-        let Some(label) = self.elements.as_mut().and_then(|elements| elements.label.as_mut()) else {
+        let Some(label) = self.elements.as_mut().and_then(|elements| elements.label.as_mut())
+        else {
             return;
         };
         let flights = &moment.frame.flights;

@@ -4,7 +4,7 @@
 //! message, and details that can only be read in a paused run are written only then. Slots do not
 //! know which messages exist.
 
-use crate::dom::motion::elements::{Moment, Elements};
+use crate::dom::motion::elements::{Elements, Moment};
 use crate::dom::pointer::carry;
 use crate::dom::transform::Transform;
 use js_sys::JsString;

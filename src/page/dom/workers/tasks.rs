@@ -6,7 +6,7 @@
 
 use crate::dom::browser::lasting;
 use page_core::loading;
-use page_core::workers::messages::{Response, Request};
+use page_core::workers::messages::{Request, Response};
 use page_core::workers::task::Task;
 use wasm_split_helpers::{SplitLoaderError, wasm_split};
 

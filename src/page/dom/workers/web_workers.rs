@@ -10,7 +10,7 @@ use crate::dom::workers::tasks;
 use gloo_timers::callback::{Interval, Timeout};
 use gloo_timers::future::TimeoutFuture;
 use js_sys::{Object, Reflect};
-use page_core::workers::messages::{Response, Request};
+use page_core::workers::messages::{Request, Response};
 use page_core::workers::pool::{PAGE, WorkerEvent};
 use std::rc::{Rc, Weak};
 use wasm_bindgen::prelude::*;
@@ -145,7 +145,8 @@ fn worker(id: u32, report: &Callback<WorkerEvent>) -> Option<WorkerHost> {
                 Some(reason) => WorkerEvent::Panicked(id, reason.into()),
                 None => WorkerEvent::Failed(id),
             };
-            on_message.emit(response.map_or(broken, |response| WorkerEvent::Responded(id, response)));
+            on_message
+                .emit(response.map_or(broken, |response| WorkerEvent::Responded(id, response)));
         }),
         Listener::on(&worker, "error", move |_| on_error.emit(WorkerEvent::Failed(id))),
     ];

@@ -4,7 +4,7 @@ use crate::view::controls::{field_of, icon};
 use catalogue::CARDS;
 use page_core::command::Command;
 use page_core::comparison::CHOOSER;
-use page_core::comparison::command::{ComparisonCommand, CompareWith};
+use page_core::comparison::command::{CompareWith, ComparisonCommand};
 use page_core::session::Session;
 use std::rc::Rc;
 use view::icons;

@@ -44,14 +44,14 @@ pub fn Callout(props: &CalloutProps) -> Html {
             let scrolled = browser::window().map(|window| {
                 Listener::on(&window, "scroll", move |_| position_callout(&there.0, &there.1, at))
             });
-            let sized =
-                found(at).and_then(|it| Listener::size(&it, move || position_callout(&grown.0, &grown.1, at)));
+            let sized = found(at).and_then(|it| {
+                Listener::size(&it, move || position_callout(&grown.0, &grown.1, at))
+            });
             move || drop((scrolled, sized))
         });
     }
     let step = &STEPS[props.at];
-    let act =
-        |act: TourCommand| props.run.reform(move |_: MouseEvent| Command::Tour(act.clone()));
+    let act = |act: TourCommand| props.run.reform(move |_: MouseEvent| Command::Tour(act.clone()));
     let count = STEPS.len();
     let last = props.at + 1 == count || !props.all;
     html! {

@@ -3,13 +3,10 @@
 use crate::view::controls::icon;
 use page_core::command::Command;
 use page_core::notes::command::NoteCommand;
-use page_core::notes::outdated::words;
+use page_core::notes::outdated::{Outdated, words};
 use page_core::snapshot::Snapshot;
 use view::{icons, text};
 use yew::prelude::*;
-
-/// Why a note may no longer be true.
-const OUTDATED: &str = "Something before this moment was changed after the note was written";
 
 /// The list, with a button for a new note.
 pub fn list(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
@@ -20,10 +17,10 @@ pub fn list(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
         let name = note.node.map(|id| labels.of(id).to_string());
         let name = name.filter(|name| !text::mentions(&labels.put_into(&note.text), name));
         let (edit, remove) = (format!("Edit note: {}", note.text), format!("Remove note: {}", note.text));
-        let outdated = snapshot.outdated.get(index) == Some(&true);
-        let help = if outdated { OUTDATED } else { "Edit this note" };
+        let outdated = snapshot.outdated.get(index).copied().flatten();
+        let help = outdated.map_or("Edit this note", Outdated::explanation);
         html! {
-            <li key={index} class={classes!((at > snapshot.now).then_some("future"), outdated.then_some("outdated"))} data-note={index.to_string()}>
+            <li key={index} class={classes!((at > snapshot.now).then_some("future"), outdated.map(|_| "outdated"))} data-note={index.to_string()}>
                 <button type="button" class="go" title="Go to this moment"
                     onclick={run.reform(move |_| Command::Seek(at))}>{ text::clock(at) }</button>
                 <button type="button" class="words" title={help} aria-label={edit}

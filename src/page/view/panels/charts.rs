@@ -5,7 +5,7 @@ use crate::view::panels::many_runs;
 use crate::view::shapes::shapes;
 use kernel::time::Time;
 use page_core::command::Command;
-use page_core::shared::{Declared, ByAddress, px};
+use page_core::shared::{ByAddress, Declared, px};
 use page_core::snapshot::Snapshot;
 use pattern::declare::{Form, Info};
 use view::charts::plot::{Plots, SIZE, describe, place};

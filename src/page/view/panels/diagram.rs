@@ -2,7 +2,7 @@
 
 use kernel::host::Status;
 use kernel::ids::NodeId;
-use page_core::shared::{Declared, ByAddress, px, tone_class};
+use page_core::shared::{ByAddress, Declared, px, tone_class};
 use pattern::declare::Info;
 use run::frame::{Frame, NodeFrame};
 use view::diagram::{DiagramScene, EdgeShape, StateShape};

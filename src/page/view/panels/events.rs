@@ -11,7 +11,7 @@ use page_core::command::Command;
 use page_core::events::command::EventsCommand;
 use page_core::events::{Listing, Row, clock};
 use page_core::panels::command::PanelCommand;
-use page_core::shared::{Declared, ByAddress};
+use page_core::shared::{ByAddress, Declared};
 use page_core::snapshot::Snapshot;
 use pattern::declare::Info;
 use run::frame::PropertyStatus;
@@ -27,7 +27,11 @@ fn act(act: EventsCommand) -> Command {
 }
 
 /// The table, with the filter and the search above it.
-pub fn events(info: &'static Info, snapshot: &ByAddress<Snapshot>, run: &Callback<Command>) -> Html {
+pub fn events(
+    info: &'static Info,
+    snapshot: &ByAddress<Snapshot>,
+    run: &Callback<Command>,
+) -> Html {
     let (snapshot, run) = (snapshot.clone(), run.clone());
     let listing = snapshot.listing.clone();
     // Only a search, and the way back to the cursor, show more than the rows.

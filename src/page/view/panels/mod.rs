@@ -39,7 +39,7 @@ use page_core::panels::command::PanelCommand;
 use page_core::panels::layout::{Panel, PanelLayout};
 use page_core::panels::tab::Tab;
 use page_core::search::panel::SearchPanel;
-use page_core::shared::{Declared, ByAddress};
+use page_core::shared::{ByAddress, Declared};
 use page_core::snapshot::Snapshot;
 use pattern::declare::Info;
 use view::text;

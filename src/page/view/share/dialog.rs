@@ -4,8 +4,8 @@ use crate::view::controls::{checked_of, icon};
 use crate::view::share::pages;
 use page_core::command::Command;
 use page_core::session::Session;
-use page_core::share::command::{ShareTab, ShareCommand, CopyTarget};
-use page_core::share::{TABS, SHARE_DIALOG, SHARE_LINK, ShareContent, Sharing, link, title};
+use page_core::share::command::{CopyTarget, ShareCommand, ShareTab};
+use page_core::share::{SHARE_DIALOG, SHARE_LINK, ShareContent, Sharing, TABS, link, title};
 use view::{icons, text};
 use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
@@ -100,7 +100,9 @@ fn walk(page: ShareTab, act: &Callback<ShareCommand>) -> Callback<KeyboardEvent>
 /// The result of copying.
 fn result(sharing: &Sharing) -> &'static str {
     match sharing.copied {
-        Some((CopyTarget::Trace, false)) => "Perfetto did not answer: save the file, and open it there",
+        Some((CopyTarget::Trace, false)) => {
+            "Perfetto did not answer: save the file, and open it there"
+        }
         Some((_, false)) => "The browser did not allow that to be copied",
         Some((CopyTarget::Link, true)) => "Link copied",
         Some((CopyTarget::Picture, true)) => "Picture copied",
@@ -170,7 +172,9 @@ fn copied(
     let (id, primary) = match what {
         CopyTarget::Link => (SHARE_LINK, Some("primary")),
         CopyTarget::Markdown => ("link-markdown", None),
-        CopyTarget::Frame | CopyTarget::Picture | CopyTarget::Text | CopyTarget::Trace => ("link-frame", None),
+        CopyTarget::Frame | CopyTarget::Picture | CopyTarget::Text | CopyTarget::Trace => {
+            ("link-frame", None)
+        }
     };
     let done = sharing.copied == Some((what, true));
     html! {

@@ -3,7 +3,7 @@
 use crate::view::controls::{icon, typed, value_of};
 use crate::view::memo::fresh;
 use export::{FORMATS, Format, Subject};
-use page_core::share::command::{ShareCommand, CopyTarget};
+use page_core::share::command::{CopyTarget, ShareCommand};
 use page_core::share::export_file::ExportFile;
 use page_core::share::time_range::OFFERS;
 use page_core::share::{ShareContent, Sharing};

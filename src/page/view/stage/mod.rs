@@ -23,7 +23,7 @@ use crate::view::stage::note::Bubbles;
 use kernel::ids::NodeId;
 use page_core::command::{Command, Selection};
 use page_core::notes::NoteShown;
-use page_core::shared::{Declared, ByAddress};
+use page_core::shared::{ByAddress, Declared};
 use page_core::stage::gestures::Gestures;
 use page_core::stage::pointer::PointerInput;
 use pattern::declare::Info;

@@ -8,7 +8,7 @@ use kernel::host::Status;
 use kernel::ids::NodeId;
 use page_core::command::{Command, Selection};
 use page_core::pane::looks::node_looks_same;
-use page_core::shared::{Declared, ByAddress, px, tone_class};
+use page_core::shared::{ByAddress, Declared, px, tone_class};
 use pattern::declare::{Info, Outline, Role, State, Tone};
 use pattern::labels::Labels;
 use pattern::view::Badge;

@@ -4,7 +4,7 @@
 use crate::view::memo::MemoView;
 use crate::view::shapes::piece;
 use page_core::command::{Command, Selection};
-use page_core::shared::{Declared, ByAddress, px};
+use page_core::shared::{ByAddress, Declared, px};
 use pattern::declare::Info;
 use view::layout::Layout;
 use view::layout::node_group::{Count, pieces, words};

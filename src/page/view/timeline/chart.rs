@@ -9,7 +9,7 @@ use kernel::time::{Span, Time};
 use page_core::command::Command;
 use page_core::shared::{ByAddress, px, tone_class};
 use page_core::timeline::branches;
-use page_core::timeline::chart::{Lane, OVERVIEW, SLIM, LaneContent, TimelineView};
+use page_core::timeline::chart::{Lane, LaneContent, OVERVIEW, SLIM, TimelineView};
 use page_core::timeline::command::TimelineCommand;
 use pattern::declare::Tone;
 use scenario::BranchId;

@@ -257,7 +257,10 @@ impl Gestures {
                 self.zoom = self.zoom.pushed(to - from, self.size).pinched(factor, to, self.size);
                 None
             }
-            GestureState::Pointing(_) | GestureState::Pushing { .. } | GestureState::Pinching | GestureState::Nothing => None,
+            GestureState::Pointing(_)
+            | GestureState::Pushing { .. }
+            | GestureState::Pinching
+            | GestureState::Nothing => None,
         }
     }
 
@@ -268,7 +271,9 @@ impl Gestures {
         self.fingers.retain(|it| it.0 != id);
         let doing = std::mem::replace(&mut self.doing, GestureState::Nothing);
         match (doing, at) {
-            (GestureState::Pointing(it), Some(at)) if it == id => Some(Pointer::Up(self.zoom.back(at))),
+            (GestureState::Pointing(it), Some(at)) if it == id => {
+                Some(Pointer::Up(self.zoom.back(at)))
+            }
             (GestureState::Pointing(it), None) if it == id => Some(Pointer::Cancel),
             (GestureState::Pushing { id: it, tap, .. }, at) if it == id => {
                 Some(Pointer::Tap(tap?, self.zoom.back(at?)))

@@ -119,8 +119,8 @@ pub fn open(address: &str, io: &mut Io) -> Result<Source, Failure> {
     let fragment = fragment(address).unwrap_or(address);
     let Link { text, moment } = Link::decode(fragment).map_err(|error| error.to_string())?;
     let scenario = parse(&text, "link", 0)?;
-    let first = stamp::of_first(&scenario, moment.as_ref());
-    for warning in first.iter().chain(&stamp::of_second(fragment, moment.as_ref())) {
+    let first = stamp::of_first(fragment, &scenario, moment.as_ref());
+    for warning in first.iter().chain(&stamp::of_second(fragment)) {
         writeln!(io.err, "link: warning: {warning}")?;
     }
     Ok(Source { name: "link".into(), scenario, moment, differs: first.is_some() })

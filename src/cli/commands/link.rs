@@ -69,7 +69,7 @@ fn link(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
             fragment.and_then(|fragment| with.add_to(&fragment))
         }
     };
-    let fragment = fragment.map_err(|error| error.to_string())?;
+    let fragment = crate::stamp::with_checkpoints(fragment.map_err(|error| error.to_string())?);
     let base = args.value("--base").unwrap_or_default();
     if base.contains('#') {
         return Err(format!("The address {base} has a fragment already").into());

@@ -20,8 +20,8 @@ fn of_earlier_engine(link: &str) -> String {
 
 fn warning(run: &str) -> String {
     format!(
-        "link: warning: {run} of “A forgotten vote” differs from the one that the link recorded at 0.65s: it was \
-         made with engine {}, and this is engine {REVISION}\n",
+        "link: warning: {run} of “A forgotten vote” differs from the one that the link recorded (it is the same until \
+         0.6s and diverges by 0.65s): it was made with engine {}, and this is engine {REVISION}\n",
         REVISION - 1
     )
 }
@@ -78,4 +78,18 @@ fn a_new_link_says_that_it_replaces_the_digest() {
     let replaced = err.strip_prefix(&warning("the run")).expect("a warning");
     assert!(replaced.contains("the new link does not keep the old digest"), "{err}");
     assert_eq!(printed(&["link", &fresh, "--with", &changed], "").2, err);
+}
+
+#[test]
+fn a_link_to_the_start_says_from_when_its_notes_are_in_doubt() {
+    let story = "faultline 1\npattern raft\nseed 1\nat 3s note - Late\nuntil 4s\n";
+    let other_run = out(&["link", "-"], &story.replace("until", "at 2.5s crash n0\nuntil"));
+    let (_, digests) =
+        other_run.trim_end().split_once(&format!("&k={REVISION}-")).expect("digests");
+    let own = out(&["link", "-"], story);
+    let link = format!("{}&k=1-{digests}", own.split_once("&k=").expect("digests").0);
+    let (status, text, err) = printed(&["unlink", &link], "");
+    assert_eq!((status, text), (Some(0), out(&["unlink", own.trim_end()], "")));
+    let expected = "(it is the same until 2.4s and diverges by 2.6s, so notes may no longer be true): it was made with engine 1,";
+    assert!(err.contains(expected), "{err}");
 }

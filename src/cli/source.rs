@@ -127,9 +127,9 @@ pub fn open(address: &str, cx: &mut Context) -> Result<Source, Failure> {
     let Link { text, moment } = Link::decode(fragment).map_err(|error| error.to_string())?;
     let scenario = parse(&text, "link", 0, cx.catalogue)?;
     let _task = cx.progress.spinner("verifying the link");
-    let first = stamp::check_main_run(&scenario, moment.as_ref());
+    let first = stamp::check_main_run(fragment, &scenario, moment.as_ref());
     for warning in
-        first.iter().chain(&stamp::check_compared_run(fragment, moment.as_ref(), cx.catalogue))
+        first.iter().chain(&stamp::check_compared_run(fragment, cx.catalogue))
     {
         writeln!(cx.err, "link: warning: {warning}")?;
     }

@@ -77,6 +77,7 @@ pub fn link(args: &LinkArgs, cx: &mut Context) -> Result<Exit, Failure> {
         }
     };
     let fragment = fragment.map_err(|error| error.to_string())?;
+    let fragment = crate::stamp::with_checkpoints(fragment, cx.catalogue);
     let base = args.base.base.as_deref().unwrap_or_default();
     if base.contains('#') {
         return Err(format!("The address {base} has a fragment already").into());

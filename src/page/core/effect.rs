@@ -2,13 +2,13 @@
 
 use std::rc::Rc;
 
-use crate::command::keep::SavedWorkCommand;
-use crate::command::share::Copied;
-use crate::keep::entry::Saving;
 use crate::panels::layout::Panel;
-use crate::search::messages::Request;
-use crate::search::pool::Job;
+use crate::share::command::Copied;
 use crate::shared::AttrValue;
+use crate::storage::command::StorageCommand;
+use crate::storage::entry::Saving;
+use crate::workers::messages::Request;
+use crate::workers::pool::Job;
 use kernel::ids::NodeId;
 
 /// One thing that the browser has to do.
@@ -49,17 +49,17 @@ pub enum Effect {
     /// Store a setting.
     Store(&'static str, String),
     /// Read everything that is stored, and carry out a command with it.
-    ReadStored(SavedWorkCommand),
+    ReadStored(StorageCommand),
     /// Store a saved scenario, and report whether that succeeded.
     Save(Saving),
     /// Delete the value under a key.
-    Forget(String),
+    RemoveStored(String),
     /// Store what this tab shows, for a reload and for the browser's buttons Back and Forward.
     RememberTab(String),
     /// The page shows the scenario in this file, which the user gets after a crash.
     Showing(String),
     /// Add an entry to the browser's history, because something else is opened.
-    AddVisit,
+    PushHistory,
     /// Whether to ask the user before the page is closed.
     AskBeforeLeaving(bool),
     /// Open the file dialog.
@@ -95,4 +95,6 @@ pub enum Effect {
     LoadPatterns,
     /// Fetch the patterns' documentation.
     FetchDocs,
+    /// Fetch the site's list of releases from this address.
+    FetchReleases(String),
 }

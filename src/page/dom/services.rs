@@ -3,10 +3,10 @@
 use crate::dom::browser::Listener;
 use crate::dom::files::Files;
 use crate::dom::focus::FocusKeeper;
-use crate::dom::table::Sight;
+use crate::dom::table::VisibilityObserver;
 use crate::dom::workers::web_workers::WebWorkers;
-use page_core::command::tab::Tab;
 use page_core::effect::Effect;
+use page_core::panels::tab::Tab;
 
 /// The browser services that are in use.
 #[derive(Default)]
@@ -22,11 +22,11 @@ pub struct Services {
     /// Makes the browser ask before the page is closed.
     pub asking: Option<Listener>,
     /// Observes the table of events.
-    pub table: Option<Sight>,
+    pub table: Option<VisibilityObserver>,
     /// The tab that was open when the page was rendered last.
     pub tab: Tab,
     /// Whether a dialog was open then.
     pub dialog: bool,
-    /// The workers of each [`Job`](page_core::search::pool::Job).
+    /// The workers of each [`Job`](page_core::workers::pool::Job).
     pub web_workers: [Option<WebWorkers>; 4],
 }

@@ -3,10 +3,14 @@
 
 pub mod before;
 pub mod choose;
+pub mod clock;
+pub mod command;
 pub mod divergence;
+pub mod find_divergence;
 pub mod linked;
 pub mod names;
 pub mod table;
+pub mod update;
 
 use crate::comparison::before::Before;
 use crate::comparison::divergence::Divergence;
@@ -37,7 +41,7 @@ pub struct Pair {
     /// Whether faults are applied to both.
     pub both: bool,
     /// Whether the user has created the comparison, so that it is saved even without a change.
-    pub made: bool,
+    pub user_created: bool,
     /// The first difference between the runs.
     pub divergence: Option<Divergence>,
     /// The statistics of each run, with the edition that they were computed for.
@@ -55,7 +59,7 @@ pub struct ClosedPane {
 }
 
 /// The second pane of an opened comparison.
-pub struct Placed {
+pub struct SecondPane {
     /// The scenario, at the time of the first pane.
     pub session: Session,
     /// The side of the active pane.

@@ -18,6 +18,7 @@ pub mod journal;
 pub mod runs;
 #[cfg(test)]
 mod tests;
+
 use crate::command::Edit;
 use crate::session::runs::{Run, Runs};
 use kernel::ids::NodeId;
@@ -50,7 +51,7 @@ pub const LONGEST: Time = Time(600_000_000);
 pub const GRACE: Span = Span::millis(50);
 
 /// The number of documents that have been opened.
-static WORKS: AtomicU32 = AtomicU32::new(0);
+static NEXT_DOCUMENT_ID: AtomicU32 = AtomicU32::new(0);
 
 /// A scenario with the run of one of its branches.
 pub struct Session {
@@ -90,8 +91,10 @@ pub struct Version {
     acted: Option<(BranchId, Time)>,
     /// The document as it was opened.
     opened: Rc<Scenario>,
-    /// The number of the document.
-    work: u32,
+    /// The time from which its notes may be about another run, because another engine computed it.
+    unverified_from: Time,
+    /// The id of the document.
+    document_id: u32,
     /// The number of edits since the document was opened.
     edits: u32,
     /// The time of the cursor when the next version replaced this one.
@@ -157,6 +160,17 @@ impl Session {
     /// The document as it was opened.
     pub fn opened(&self) -> &Scenario {
         &self.version.opened
+    }
+
+    /// The time from which the notes of that document may be about another run.
+    pub fn unverified_from(&self) -> Time {
+        self.version.unverified_from
+    }
+
+    /// Records that the run may differ from the one that the notes were written for, from a time on.
+    pub fn flag_notes_from(&mut self, at: Time) {
+        self.version.unverified_from = at;
+        self.edition += 1;
     }
 
     /// The shown branch.
@@ -228,9 +242,9 @@ impl Session {
         }
     }
 
-    /// The number of the document. No two sessions have the same one.
-    pub fn work(&self) -> u32 {
-        self.version.work
+    /// The id of the document. No two sessions have the same one.
+    pub fn document_id(&self) -> u32 {
+        self.version.document_id
     }
 
     /// Whether the document has not been changed since it was opened.
@@ -263,12 +277,12 @@ impl Session {
     }
 
     /// Stops moving to a distant time.
-    pub fn stay(&mut self) {
+    pub fn cancel_seek(&mut self) {
         self.goal = None;
     }
 
     /// Computes the next portion on the way to the goal.
-    pub fn go_on(&mut self) -> Result<(), String> {
+    pub fn resume(&mut self) -> Result<(), String> {
         let arrived = self.pass();
         self.refresh();
         arrived
@@ -300,7 +314,7 @@ impl Session {
 
     /// Moves the cursor past the next event.
     pub fn step(&mut self) -> bool {
-        self.stay();
+        self.cancel_seek();
         let moved = match self.sim.next_at() {
             Some(at) if at <= LONGEST => self.sim.step(),
             // Nothing more happens within the maximum length of a run.
@@ -316,7 +330,7 @@ impl Session {
 
     /// Moves the cursor to just before the last event.
     pub fn step_back(&mut self) -> bool {
-        self.stay();
+        self.cancel_seek();
         let moved = self.sim.step_back();
         self.refresh();
         moved
@@ -325,15 +339,15 @@ impl Session {
     /// Changes the scenario. Returns the previous version, or `None` if the edit changes nothing.
     /// The error says why the edit is impossible.
     pub fn edit(&mut self, edit: Edit) -> Result<Option<Version>, String> {
-        if matches!(edit, Edit::Act(_) | Edit::ActInWords(_)) {
+        if matches!(edit, Edit::Act(_) | Edit::ActFromText(_)) {
             // The action happens at the time that is shown, not at the goal.
-            self.stay();
+            self.cancel_seek();
         }
         let mut next = self.version.after(edit, self.now())?;
         if next.document == self.version.document {
             return Ok(None);
         }
-        if next.work == self.version.work {
+        if next.document_id == self.version.document_id {
             next.edits += 1;
         }
         let before = self.leave();
@@ -351,7 +365,7 @@ impl Session {
 
     /// The title of the scenario of a version, if returning to it opens another scenario.
     pub fn opens<'a>(&self, version: &'a Version) -> Option<&'a str> {
-        (version.work != self.version.work).then_some(version.document.title.as_str())
+        (version.document_id != self.version.document_id).then_some(version.document.title.as_str())
     }
 
     /// The current version, with the time of the cursor.
@@ -389,10 +403,10 @@ impl Session {
         let mut version = next.version;
         let same = version.document == self.version.document;
         let before = (!same).then(|| self.leave());
-        (version.work, version.edits) = match same {
-            true => (self.version.work, self.version.edits),
+        (version.document_id, version.edits) = match same {
+            true => (self.version.document_id, self.version.edits),
             // Edits from before the document was opened do not count.
-            false => (version.work, 0),
+            false => (version.document_id, 0),
         };
         *self = Session { edition, version, ..next };
         before
@@ -422,7 +436,7 @@ impl Session {
         // The frame's time can be earlier, because there is no new frame while only time passes.
         let here = self.goal.unwrap_or(self.now());
         // Another document opens at the time at which it was left, or at its start.
-        let stays = next.work == self.version.work;
+        let stays = next.document_id == self.version.document_id;
         let now = if stays { here } else { next.left };
         journal::record(&next.document, next.branch, now);
         if next.branch == self.version.branch && runs::same_start(&self.shown, &shown) {
@@ -441,7 +455,7 @@ impl Session {
         (self.known_until, self.halfway) = Default::default();
         if self.seek(now).is_err() {
             // The version is valid, but its run stops before that time. An error here would mean
-            // that nothing has changed, so `go_on` reports it with the next portion.
+            // that nothing has changed, so `resume` reports it with the next portion.
             self.goal = Some(now.min(LONGEST));
         }
         // Other settings can change the nodes and no event.
@@ -507,9 +521,19 @@ impl Version {
     /// A document that has just been opened.
     fn new(document: Rc<Scenario>, branch: BranchId) -> Version {
         let (watched, left) = (Vec::new(), Time::ZERO);
-        let work = WORKS.fetch_add(1, Ordering::Relaxed);
+        let document_id = NEXT_DOCUMENT_ID.fetch_add(1, Ordering::Relaxed);
         let opened = Rc::clone(&document);
-        Version { document, branch, watched, acted: None, opened, work, edits: 0, left }
+        Version {
+            document,
+            branch,
+            watched,
+            acted: None,
+            opened,
+            unverified_from: Time::NEVER,
+            document_id,
+            edits: 0,
+            left,
+        }
     }
 }
 

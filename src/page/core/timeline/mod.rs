@@ -4,13 +4,19 @@
 //! None of it is part of the scenario. All of it except the selection is stored in the browser.
 
 pub mod branches;
+pub mod build_scene;
 pub mod chart;
+pub mod command;
+pub mod drag_marks;
 pub mod marks;
+pub mod pinch;
 pub mod scene;
-use crate::shared::Same;
+pub mod update;
+
+use crate::shared::ByAddress;
 use crate::timeline::chart::VisiblePart;
 use crate::timeline::marks::Dragged;
-use crate::timeline::scene::{Highlight, Made, Scene};
+use crate::timeline::scene::{Highlight, Scene, SceneKey};
 use kernel::time::{Span, Time};
 use view::geometry::{Point, within};
 use view::timeline::window::Window;
@@ -39,11 +45,11 @@ pub struct TimelineState {
     /// The visible range of the diagram.
     pub close: Window,
     /// The diagram, if it is shown.
-    pub scene: Option<Same<Scene>>,
+    pub scene: Option<ByAddress<Scene>>,
     /// The inputs from which `scene` was computed.
-    pub made: Option<Made>,
+    pub scene_key: Option<SceneKey>,
     /// The highlighted causes and effects of an event, with descriptions.
-    pub highlight: Option<Same<Highlight>>,
+    pub highlight: Option<ByAddress<Highlight>>,
     /// The edition of the run, and a record of the selected event.
     pub chosen: Option<(u32, u32)>,
     /// A record of the event under the pointer.
@@ -79,7 +85,7 @@ impl TimelineState {
             part: None,
             close: Window::about(Time::ZERO, USUAL),
             scene: None,
-            made: None,
+            scene_key: None,
             highlight: None,
             chosen: None,
             hovered: None,
@@ -97,7 +103,7 @@ impl TimelineState {
     pub fn visible(&self) -> VisiblePart {
         match (self.diagram, self.part) {
             (true, _) => VisiblePart::Slim,
-            (false, Some(part)) => VisiblePart::Part(part),
+            (false, Some(part)) => VisiblePart::Range(part),
             (false, None) => VisiblePart::Whole,
         }
     }

@@ -1,15 +1,15 @@
 //! The properties with their status and, if they are violated, the causes.
 
+use crate::view::controls::icon;
 use crate::view::memo::memo_of;
-use crate::view::parts::icon;
 use crate::view::stage::verdict::sign;
 use kernel::ids::RecordId;
 use kernel::verdicts::Breach;
 use page_core::command::Command;
-use page_core::command::panels::PanelCommand;
-use page_core::command::tab::Tab;
-use page_core::panels::snapshot::Snapshot;
-use page_core::shared::Same;
+use page_core::panels::command::PanelCommand;
+use page_core::panels::tab::Tab;
+use page_core::shared::ByAddress;
+use page_core::snapshot::Snapshot;
 use run::assessment::{Assessment, PropertyResult, count};
 use run::frame::PropertyStatus;
 use std::sync::Arc;
@@ -23,7 +23,7 @@ const PENDING: &str = "M3.5 8h.01M8 8h.01M12.5 8h.01";
 /// A dash, for properties that this run says nothing about.
 const UNTESTED: &str = "M4.5 8h7";
 
-pub fn properties(snapshot: &Same<Snapshot>, run: &Callback<Command>) -> Html {
+pub fn properties(snapshot: &ByAddress<Snapshot>, run: &Callback<Command>) -> Html {
     let Snapshot { frame, assessments, remarks, blamed, misplaced, .. } = &**snapshot;
     let labels = Arc::clone(&frame.labels);
     let data = (assessments.clone(), remarks.clone(), labels, blamed.clone(), misplaced.clone());

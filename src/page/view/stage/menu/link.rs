@@ -1,6 +1,6 @@
 //! The form of a link: it cuts the link, or changes how messages travel, in one or both directions.
 
-use crate::view::parts::{field_of, order};
+use crate::view::controls::{field_of, order};
 use crate::view::stage::menu::{Menu, act, row};
 use kernel::action::{Action, Link, LinkSettings};
 use kernel::ids::NodeId;
@@ -99,7 +99,7 @@ fn submit(menu: &Menu, a: NodeId, b: NodeId) -> Callback<SubmitEvent> {
         }
         run.emit(match text.len() == unchanged {
             true => Command::CloseMenu,
-            false => Command::Edit(Edit::ActInWords(text)),
+            false => Command::Edit(Edit::ActFromText(text)),
         });
     })
 }

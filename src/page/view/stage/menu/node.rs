@@ -1,17 +1,17 @@
 //! The menu of a node: its faults and repairs, its timers, and the pattern's inputs.
 
-use crate::view::parts::field_of;
+use crate::view::controls::field_of;
 use crate::view::stage::menu::{Menu, act, button, group, node_group, row};
 use kernel::action::Action;
 use kernel::clock::{ClockChange, Drift, Offset};
 use kernel::host::Status;
 use kernel::ids::NodeId;
 use kernel::time::Span;
-use page_core::command::notes::NoteCommand;
-use page_core::command::stage::StageCommand;
-use page_core::command::tab::Tab;
 use page_core::command::{Command, Edit, Selection};
-use page_core::panels::design::block;
+use page_core::design::block;
+use page_core::notes::command::NoteCommand;
+use page_core::panels::tab::Tab;
+use page_core::stage::command::StageCommand;
 use pattern::declare::InputSpec;
 use pattern::editor::Change;
 use run::entry::Entry;
@@ -164,7 +164,7 @@ fn speed(node: &NodeFrame, run: &Callback<Command>) -> Html {
     let onsubmit = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
         if let Some(by) = field_of(&event, "input") {
-            sender.emit(Command::Edit(Edit::ActInWords(format!("slow {name} by {by}"))));
+            sender.emit(Command::Edit(Edit::ActFromText(format!("slow {name} by {by}"))));
         }
     });
     let choices = SLOW.iter().filter(|by| **by != node.slow);
@@ -195,7 +195,7 @@ fn clock(node: &NodeFrame, run: &Callback<Command>) -> Html {
         event.prevent_default();
         let field = |id| field_of(&event, id).unwrap_or_default();
         let text = format!("clock {name} offset={} drift={}", field("#offset"), field("#drift"));
-        sender.emit(Command::Edit(Edit::ActInWords(text)));
+        sender.emit(Command::Edit(Edit::ActFromText(text)));
     });
     let set = |label: &str, offset, drift| {
         let change = ClockChange { offset, drift };
@@ -255,7 +255,7 @@ fn input_form(entry: &'static Entry, node: &NodeFrame, run: &Callback<Command>) 
     let onsubmit = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
         if let Some(value) = field_of(&event, "input") {
-            run.emit(Command::Edit(Edit::ActInWords(format!("input {name} {value}"))));
+            run.emit(Command::Edit(Edit::ActFromText(format!("input {name} {value}"))));
         }
     });
     let helps = known.iter().map(|it| {

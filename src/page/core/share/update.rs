@@ -1,0 +1,216 @@
+//! Sharing: links, pictures and exports, in one dialog.
+//!
+//! The link is copied when the dialog opens. The file of another tab is created when the tab is
+//! opened.
+
+use std::rc::Rc;
+
+use crate::command::Command;
+use crate::effect::Effect;
+use crate::model::Model;
+use crate::notices::Notice;
+use crate::share::command::{Copied, CopyTarget, ShareCommand, ShareTab};
+use crate::share::releases::{self, ReleaseOffer};
+use crate::share::{SHARE_LINK, ShareContent, export_file, link, stamp, time_range, title};
+use crate::shared::AttrValue;
+use crate::storage::command::StorageCommand;
+use compare::Side;
+use scenario::checkpoints;
+use scenario::link::{ComparedScenario, LinkError};
+
+impl Model {
+    /// Completes the fragment of a link with the right pane of a comparison, and with the checkpoint
+    /// digests. `now` says whether the link opens the current moment; then the digest of the right run
+    /// is added.
+    pub fn complete_link(&mut self, mut fragment: String, now: bool) -> Result<String, LinkError> {
+        let left = self.panes.active().session.now();
+        if let Some([_, right]) = self.panes.both_mut() {
+            let right = &mut right.session;
+            // While the right run is still being computed, it has no digest.
+            let digest =
+                (now && right.goal().is_none() && right.now() == left).then(|| right.settle());
+            let (text, branch) =
+                (right.document().to_text(), stamp::branch_parameter(right.branch()));
+            fragment = ComparedScenario { text, branch, digest }.add_to(&fragment)?;
+        }
+        Ok(checkpoints::add(&fragment, catalogue::loaded()))
+    }
+
+    /// Fetches the list of releases if a notice has begun to wait for it.
+    pub fn request_releases(&mut self) {
+        let mut offers = self.notices.iter_mut().filter_map(|notice| notice.release.as_mut());
+        if offers.any(ReleaseOffer::request) {
+            self.emit(Effect::FetchReleases(releases::list_address(&self.browser.address)));
+        }
+    }
+
+    /// Offers the releases that notices wait for, as far as the list has them.
+    pub fn offer_releases(&mut self, list: Option<&str>) {
+        for notice in &mut self.notices {
+            notice.release =
+                notice.release.take().and_then(|it| it.resolve(list, &self.browser.address));
+        }
+    }
+
+    /// Makes the left pane active, because a link has its time and selection.
+    pub fn activate_left_pane(&mut self) {
+        if self.panes.side() == Side::B {
+            self.switch_pane();
+        }
+    }
+
+    /// Copies a link to the current moment, and opens the dialog.
+    pub fn share(&mut self) {
+        self.set_playing(false);
+        self.activate_left_pane();
+        let pane = self.panes.active_mut();
+        let start = link::to_the_start(&pane.session);
+        let here = link::fragment(&mut pane.session, pane.selection);
+        let start = start.and_then(|it| self.complete_link(it, false));
+        let both = here.and_then(|it| Ok((self.complete_link(it, true)?, start?)));
+        let (here, start) = match both {
+            Ok(both) => both,
+            Err(error) => return self.notify(Notice::alert(error.to_string())),
+        };
+        self.emit(Effect::SetFragment(Some(here.clone())));
+        self.linked = true;
+        let addresses = [here, start].map(|it| format!("{}{it}", self.browser.address));
+        let noted = self.panes.iter().any(|pane| !pane.session.scenario().notes.is_empty());
+        let pane = self.panes.active_mut();
+        let time_range = time_range::around(&mut pane.session, pane.timeline.moments());
+        self.sharing.shared = Some(ShareContent {
+            addresses,
+            from_start: false,
+            slides: false,
+            noted,
+            at: pane.session.now(),
+            digest: pane.session.frame().digest,
+            time_range: time_range.map(|it| it.to_string()),
+            dark: self.browser.dark,
+            export_file: None,
+        });
+        self.sharing.page = ShareTab::Link;
+        self.sharing.copied = None;
+        self.copy(CopyTarget::Link);
+        self.emit(Effect::Focus(SHARE_LINK.into()));
+    }
+
+    /// Carries out a command in the dialog; true if the page has to be rendered.
+    pub fn execute_share(&mut self, command: ShareCommand) -> bool {
+        if command == ShareCommand::OpenWhole {
+            return self.open_whole();
+        }
+        if command == ShareCommand::Scenario {
+            return self.execute(Command::Storage(StorageCommand::Download));
+        }
+        let sharing = &mut self.sharing;
+        let Some(shared) = &mut sharing.shared else { return false };
+        let mut stale = false;
+        match command {
+            ShareCommand::Close => {
+                sharing.shared = None;
+                self.emit(Effect::WithdrawFile);
+            }
+            ShareCommand::Turn(page) => (sharing.page, stale) = (page, true),
+            ShareCommand::FromStart(from_start) => shared.from_start = from_start,
+            ShareCommand::Slides(slides) => shared.slides = slides,
+            ShareCommand::Copy(what) => self.copy(what),
+            ShareCommand::Copied(what, taken) => sharing.copied = Some((what, taken)),
+            ShareCommand::TimeRange(end, text) => {
+                (shared.time_range[end.min(1)], stale) = (text, true)
+            }
+            ShareCommand::Offered(offer) => {
+                let pane = self.panes.active_mut();
+                let time_range = offer.time_range(&mut pane.session, pane.timeline.moments());
+                (shared.time_range, stale) = (time_range.map(|it| it.to_string()), true);
+            }
+            ShareCommand::Format(index) => (sharing.format, stale) = (Some(index), true),
+            ShareCommand::Dark(dark) => (shared.dark, stale) = (dark, true),
+            ShareCommand::FileOffered(url) => {
+                if let Some(Ok(export_file)) = &mut shared.export_file {
+                    export_file.url = url.into();
+                }
+            }
+            ShareCommand::Drawn(url) => {
+                if let Some(Ok(export_file)) = &mut shared.export_file {
+                    export_file.pixels = url.map(AttrValue::from);
+                }
+            }
+            ShareCommand::OpenPerfetto => {
+                if let Some(Ok(export_file)) = &shared.export_file {
+                    let title = self.panes.active().session.document().title.clone();
+                    let bytes = Rc::clone(&export_file.bytes);
+                    self.emit(Effect::OpenPerfetto(bytes, title));
+                }
+            }
+            ShareCommand::NoPerfetto => sharing.copied = Some((CopyTarget::Trace, false)),
+            ShareCommand::Scenario | ShareCommand::OpenWhole => {}
+        }
+        if stale {
+            self.sharing.copied = None;
+            self.create_export_file();
+        }
+        true
+    }
+
+    /// Creates the file of the open tab.
+    fn create_export_file(&mut self) {
+        let (page, format) = (self.sharing.page, self.sharing.format());
+        let Some(shared) = &mut self.sharing.shared else { return };
+        // Frees the previous file first, because it can be large.
+        shared.export_file = None;
+        self.effects.push(Effect::WithdrawFile);
+        let Some(format) = format.and_then(|index| self.sharing.formats.get(index)) else { return };
+        let export_file = match self.panes.both_mut() {
+            Some(both) if page == ShareTab::Picture => {
+                let sessions = both.map(|pane| (&mut pane.session, pane.edited));
+                export_file::create_pair(sessions, format, &shared.time_range, shared.dark)
+            }
+            _ => {
+                let pane = self.panes.active_mut();
+                export_file::create(
+                    (&mut pane.session, pane.edited),
+                    format,
+                    &shared.time_range,
+                    shared.dark,
+                )
+            }
+        };
+        if let Ok(export_file) = &export_file {
+            self.effects.push(Effect::OfferFile(Rc::clone(&export_file.bytes), export_file.mime));
+            if page == ShareTab::Picture {
+                self.effects.push(Effect::DrawPixels);
+            }
+        }
+        shared.export_file = Some(export_file);
+    }
+
+    fn copy(&mut self, what: CopyTarget) {
+        let Some(shared) = &self.sharing.shared else { return };
+        let title = title(&self.panes.active().session);
+        let text = match what {
+            CopyTarget::Link => shared.address(),
+            CopyTarget::Markdown => link::markdown(&title, &shared.address()),
+            CopyTarget::Frame => link::frame(&title, &shared.address()),
+            CopyTarget::Text | CopyTarget::Picture => match &shared.export_file {
+                Some(Ok(export_file)) if what == CopyTarget::Text => {
+                    export_file.text().into_owned()
+                }
+                Some(Ok(_)) => return self.emit(Effect::CopyPicture),
+                Some(Err(_)) | None => return,
+            },
+            CopyTarget::Trace => return,
+        };
+        self.emit(Effect::Copy(text, Copied::Shared(what)));
+    }
+
+    /// Opens the full page at the current moment, in another tab.
+    fn open_whole(&mut self) -> bool {
+        let pane = self.panes.active_mut();
+        let fragment = link::fragment(&mut pane.session, pane.selection);
+        if let Ok(fragment) = fragment.and_then(|it| self.complete_link(it, true)) {
+            self.emit(Effect::OpenTab(format!("{}{fragment}", self.browser.address)));
+        }
+        false
+    }
+}

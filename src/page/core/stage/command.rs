@@ -1,0 +1,35 @@
+//! Commands that zoom and scroll the stage, or move things on it, by button or key.
+
+use kernel::ids::NodeId;
+use view::geometry::{Point, Rect};
+use view::layout::DragTarget;
+
+/// What a user does with the stage by button or key.
+#[derive(Clone, Debug, PartialEq)]
+pub enum StageCommand {
+    /// Zooms in (`true`) or out.
+    ZoomIn(bool),
+    /// Shows the whole stage.
+    Fit,
+    /// Scrolls the stage by so many steps to the right, and down.
+    Push(i8, i8),
+    /// Scrolls so that a rectangle of the window is visible, because it has the focus.
+    Show(Rect),
+    /// Space was pressed or released. Held, it lets the pointer scroll the stage; otherwise it
+    /// plays.
+    Space(bool),
+    /// Moves something to the next partition on the right (`true`) or left.
+    MoveSideways(DragTarget, bool),
+    /// Selects a link of the focused node for the cut tool, by a direction.
+    Aim(NodeId, Point),
+    /// Cuts the selected link, in one direction if `true`. Opens the node's menu if no link is
+    /// selected.
+    Cut(NodeId, bool),
+    /// Opens the field for the name of a node, or closes it.
+    EditName(Option<NodeId>),
+    /// Names the node whose field is open, and closes the field.
+    Name(String),
+    /// Moves something to a partition, by its index from the left; `None` reconnects it to all
+    /// nodes.
+    Join(DragTarget, Option<usize>),
+}

@@ -1,0 +1,90 @@
+//! The first view of the page: the stage of the opening run. Meanwhile the interactive chunk is
+//! loaded, which then renders the whole page.
+
+use crate::view::props::Page;
+use crate::view::stage::{self, Stage};
+use compare::Side;
+use page_core::shared::{ByAddress, Declared};
+use page_core::timeline::chart::expected_height;
+use std::rc::Rc;
+use view::stage::verdict::Verdict;
+use yew::prelude::*;
+
+/// The elements around a stage.
+#[derive(Default)]
+pub struct StageSlots {
+    pub notices: Html,
+    /// The properties that do not hold.
+    pub verdicts: Vec<Verdict>,
+    /// What is above and below the picture.
+    pub strip: Html,
+    pub foot: Html,
+    /// The settings that differ from the defaults.
+    pub settings: String,
+    /// The menu or form over the stage.
+    pub over: Html,
+}
+
+impl Page<'_> {
+    /// The page before the interactive chunk is loaded.
+    pub fn first(&self) -> Html {
+        let embedded = self.model.browser.embedded;
+        let notices = html! { <div class="banners" /> };
+        let pane = self.pane();
+        let height =
+            expected_height(&pane.session, &pane.picture.grouped_roles(), pane.width) as u32;
+        // An embedded page whose link cannot be opened shows no other run.
+        let verdicts = pane.session.verdicts();
+        let stage = (!embedded || self.model.linked).then(|| {
+            self.stage_view(Side::A, StageSlots { notices, verdicts, ..StageSlots::default() })
+        });
+        html! {
+            <div class={classes!("app", embedded.then_some("embed"), self.model.panels.layout.hidden.then_some("wide"))} aria-busy="true" ref={self.refs.root.clone()}>
+                <header class="bar">
+                    <svg class="logo" viewBox="0 0 18 24" aria-hidden="true"><path d="M5 2l7 9-5 3 8 8" /></svg>
+                    <h1>{ "Faultline" }</h1>
+                </header>
+                // A pane has a row for its name, which is empty here.
+                <div class="stages"><div class="half"><div />{ for stage }</div></div>
+                <aside class="side" />
+                // This has the final height, so that the stage does not change its size.
+                <footer class="time">
+                    <div class="transport" />
+                    <svg class="timeline" height={height.to_string()} ref={self.refs.timelines[0].clone()} />
+                </footer>
+            </div>
+        }
+    }
+
+    /// The stage of a pane.
+    pub fn stage_view(&self, side: Side, around: StageSlots) -> Html {
+        let Some(pane) = self.model.panes.on(side) else { return html! {} };
+        let here = side == self.model.panes.side();
+        let (run, point) = self.send.on(side, self.model.comparison.pair.is_some());
+        let marked =
+            self.model.present.as_ref().map_or(&self.model.marked[..], |it| it.about(side));
+        stage::stage(&Stage {
+            info: Declared(pane.session.info()),
+            second: side == Side::B,
+            frame: &ByAddress(Rc::clone(pane.session.frame())),
+            gestures: &pane.gestures,
+            layout: &ByAddress(Rc::clone(pane.picture.shown())),
+            selection: pane.selection,
+            marked: if here || self.model.present.is_some() { marked } else { &[] },
+            dragged: pane.picture.dragged(),
+            stroke: pane.picture.stroke(),
+            cutting: pane.picture.cut_tool,
+            verdicts: &around.verdicts,
+            notes: &pane.shown.notes,
+            watched: self.model.present.is_some() || self.model.browser.embedded,
+            strip: around.strip,
+            foot: around.foot,
+            settings: around.settings,
+            canvas: &self.refs.stages[side.index()],
+            point,
+            run,
+            notices: around.notices,
+            menu: around.over,
+        })
+    }
+}

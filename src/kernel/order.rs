@@ -34,10 +34,29 @@ fn swaps(count: usize, key: &dyn Fn(usize) -> u64) -> Vec<u32> {
     swaps
 }
 
-/// A quantile of a sorted list, in thousandths.
+/// Which item is a quantile that lies between two. The names are those of NumPy's `quantile`.
+#[derive(Clone, Copy, Debug)]
+pub enum QuantileMethod {
+    /// The item of rank ⌈n·q⌉, counted from 1. The median of two items is the lower one.
+    InvertedCdf,
+    /// The item whose index is nearest to (n − 1)·q. The median of two items is the upper one.
+    Nearest,
+}
+
+impl QuantileMethod {
+    /// A quantile of a sorted list, in thousandths; `None` if the list is empty.
+    pub fn of<T: Copy>(self, sorted: &[T], thousandths: usize) -> Option<T> {
+        let index = match self {
+            Self::InvertedCdf => (sorted.len() * thousandths).div_ceil(1_000).saturating_sub(1),
+            Self::Nearest => (sorted.len().saturating_sub(1) * thousandths + 500) / 1_000,
+        };
+        sorted.get(index).copied()
+    }
+}
+
+/// A quantile of a sorted list, in thousandths, by the default method.
 pub fn quantile<T: Copy>(sorted: &[T], of_thousand: usize) -> Option<T> {
-    let rank = (sorted.len() * of_thousand).div_ceil(1_000).max(1);
-    sorted.get(rank - 1).copied()
+    QuantileMethod::InvertedCdf.of(sorted, of_thousand)
 }
 
 /// Removes an item, and keeps the order of the others. [`Vec::remove`] calls a function that moves memory
@@ -51,6 +70,18 @@ pub fn remove<T>(list: &mut Vec<T>, place: usize) -> T {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn quantile_methods_differ_only_between_two_items() {
+        let both = |sorted: &[u8], thousandths| {
+            [QuantileMethod::InvertedCdf, QuantileMethod::Nearest].map(|it| it.of(sorted, thousandths))
+        };
+        assert_eq!(both(&[1, 2, 3, 4], 500), [Some(2), Some(3)]);
+        assert_eq!(both(&[1, 2, 3], 500), [Some(2); 2]);
+        assert_eq!(both(&[1, 2, 3], 0), [Some(1); 2]);
+        assert_eq!(both(&[1, 2, 3], 1_000), [Some(3); 2]);
+        assert_eq!(both(&[], 500), [None; 2]);
+    }
 
     #[test]
     fn equal_keys_keep_their_order() {

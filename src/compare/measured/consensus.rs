@@ -9,7 +9,7 @@ use kernel::action::Action;
 use kernel::dist::Latency;
 use kernel::history::Outcome;
 use kernel::ids::{NodeId, Seed};
-use kernel::order::by_key;
+use kernel::order::{QuantileMethod::Nearest, by_key};
 use kernel::record::What;
 use kernel::time::{Span, Time};
 use pattern::widget::{LogView, Widget};
@@ -132,7 +132,7 @@ fn steady(pattern: &'static Entry, seed: Seed) -> Result<Steady, String> {
 fn latency(pattern: &'static Entry, seed: Seed) -> Result<Measurement, String> {
     let Steady { scenario, mut latencies, .. } = steady(pattern, seed)?;
     by_key(&mut latencies, |it| *it);
-    Ok(Measurement { value: latencies.get(latencies.len() / 2).copied(), scenario })
+    Ok(Measurement { value: Nearest.of(&latencies, 500), scenario })
 }
 
 /// Measures the messages that requests add to those that the pattern sends anyway.

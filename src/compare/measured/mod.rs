@@ -17,7 +17,7 @@ mod trial;
 
 use conclusion::Results;
 use kernel::ids::Seed;
-use kernel::order::by_key;
+use kernel::order::{QuantileMethod::Nearest, by_key};
 use kernel::rng::{Purpose, Rng};
 use kernel::time::Span;
 use run::entry::Entry;
@@ -224,7 +224,7 @@ impl CellMeasurement {
         if self.runs < self.wanted {
             return Ok(None);
         }
-        measure(self.values.get(self.values.len() / 2).map_or(Seed(0), |(_, seed)| *seed)).map(Some)
+        measure(Nearest.of(&self.values, 500).map_or(Seed(0), |(_, seed)| seed)).map(Some)
     }
 
     /// The summary of the runs so far.

@@ -2,19 +2,13 @@
 
 use design::delay::Delay;
 use kernel::dist::{LONG_TAIL, Latency};
-use kernel::order::by_key;
+use kernel::order::{QuantileMethod::Nearest, by_key};
 use kernel::quantity::LONGEST_LATENCY;
 use kernel::time::Span;
 
 /// The quantiles of the exponential distribution at 1/16 … 15/16, in thousandths of its mean.
 const EXPONENTIAL: [u64; 15] =
     [65, 134, 208, 288, 375, 470, 575, 693, 827, 981, 1_163, 1_386, 1_674, 2_079, 2_773];
-
-/// A quantile of sorted times, in thousandths.
-pub fn quantile(sorted: &[u64], thousandths: usize) -> u64 {
-    let last = sorted.len().saturating_sub(1);
-    sorted.get((last * thousandths + 500) / 1_000).copied().unwrap_or(0)
-}
 
 /// A number with two digits and zeros, because a trace says no more.
 pub fn two_digits(number: u64) -> u64 {
@@ -34,8 +28,9 @@ pub fn rounded(time: u64) -> Span {
 /// long tail, or an exponential one.
 pub fn fit(mut times: Vec<u64>) -> Delay {
     by_key(&mut times, |time| *time);
-    let median = quantile(&times, 500);
-    let found: Vec<u64> = (1..16).map(|nth| quantile(&times, nth * 1_000 / 16)).collect();
+    let at = |thousandths| Nearest.of(&times, thousandths).unwrap_or(0);
+    let median = at(500);
+    let found: Vec<u64> = (1..16).map(|nth| at(nth * 1_000 / 16)).collect();
     let (low, high) = (found[0], found[14]);
     // A fifth more or less is nothing that a design has to know; and few times have no distribution.
     if times.len() < 8 || (high - low) * 5 <= median {

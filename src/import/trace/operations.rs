@@ -1,8 +1,8 @@
 //! Sums spans up: the parts of a system, their operations, and what these call.
 
-use kernel::order::by_key;
+use kernel::order::{QuantileMethod::Nearest, by_key};
 
-use super::fit::{quantile, two_digits};
+use super::fit::two_digits;
 use super::spans::{Kind, Peer, SERVICES, Span, Spans};
 use crate::words::split;
 
@@ -194,12 +194,12 @@ impl System {
     /// work of databases.
     fn find_network(&mut self, mut trips: Vec<u64>) {
         by_key(&mut trips, |time| *time);
-        let mut network = if trips.is_empty() { 250 } else { quantile(&trips, 500) / 2 };
+        let mut network = Nearest.of(&trips, 500).map_or(250, |median| median / 2);
         for operation in &self.operations {
             if matches!(self.parts[operation.part].kind, PartKind::Store | PartKind::External) {
                 let mut times = operation.times.clone();
                 by_key(&mut times, |time| *time);
-                network = network.min(quantile(&times, 500) / 4);
+                network = network.min(Nearest.of(&times, 500).unwrap_or(0) / 4);
             }
         }
         self.network = two_digits(network.clamp(50, 1_000_000));

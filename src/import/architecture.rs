@@ -1,14 +1,14 @@
 //! Reads Mermaid's architecture diagrams: services with icons, groups, and edges between their sides.
 
-use crate::graph::{ARROWS, Graph};
+use crate::graph::{Graph, MAX_ARROWS};
 use crate::mermaid::plain;
-use crate::words::{Role, role};
+use crate::names::{Role, role};
 
 /// An end of an edge: a part, whether the edge leaves it at the right or at the bottom, and whether it has an
 /// arrow there.
 #[derive(Clone, Copy)]
 struct End {
-    part: usize,
+    component: usize,
     first: bool,
     arrow: bool,
 }
@@ -24,20 +24,20 @@ pub fn read(text: &str) -> Graph {
         match word {
             "service" | "junction" => {
                 let id = rest.split([' ', '(', '[']).next().unwrap_or_default();
-                let part = graph.part(id);
+                let component = graph.component(id);
                 if word == "junction" {
-                    junctions.push(part);
+                    junctions.push(component);
                 }
                 let between = |open, close| {
                     let (_, inside) = rest.split_once(open)?;
                     Some(inside.split(close).next().unwrap_or_default())
                 };
                 if let Some(label) = between('[', ']') {
-                    graph.parts[part].label = plain(label);
+                    graph.components[component].label = plain(label);
                 }
                 let icon = between('(', ')').unwrap_or_default();
-                let label = role(&graph.parts[part].label);
-                graph.parts[part].role = match icon {
+                let label = role(&graph.components[component].label);
+                graph.components[component].role = match icon {
                     "database" | "disk" => Some(Role::Store),
                     "internet" => label.or(Some(Role::Client)),
                     "cloud" => label.or(Some(Role::External)),
@@ -47,7 +47,7 @@ pub fn read(text: &str) -> Graph {
             "" | "group" | "title" | "accTitle:" | "accDescr:" => {}
             _ if word.starts_with("%%") => {}
             _ => match edge(&mut graph, line) {
-                Some(_) if edges.len() >= ARROWS => {}
+                Some(_) if edges.len() >= MAX_ARROWS => {}
                 Some(edge) => edges.push(edge),
                 None => graph.remark(format!(
                     "“{}” was not understood",
@@ -58,7 +58,7 @@ pub fn read(text: &str) -> Graph {
     }
     join(&mut graph, &mut edges, &junctions);
     for (from, to, label) in edges {
-        let passive = |end: End| graph.is_passive(end.part);
+        let passive = |end: End| graph.is_passive(end.component);
         // Without an arrow, services use what keeps data, and the left or upper part calls the other.
         let forwards = match (from.arrow, to.arrow) {
             (false, true) => true,
@@ -66,7 +66,8 @@ pub fn read(text: &str) -> Graph {
             _ if passive(from) != passive(to) => passive(to),
             _ => from.first,
         };
-        let (from, to) = if forwards { (from.part, to.part) } else { (to.part, from.part) };
+        let (from, to) =
+            if forwards { (from.component, to.component) } else { (to.component, from.component) };
         graph.connect(from, to, &label);
     }
     graph
@@ -85,8 +86,8 @@ fn edge(graph: &mut Graph, line: &str) -> Option<Edge> {
     let (other, to) = rest.split_once(':')?;
     let end_at = |id: &str, side: &str, arrow| {
         let id = id.trim().trim_end_matches("{group}");
-        let known = graph.parts.iter().position(|part| part.id == id)?;
-        Some(End { part: known, first: matches!(side, "R" | "B"), arrow })
+        let known = graph.components.iter().position(|component| component.id == id)?;
+        Some(End { component: known, first: matches!(side, "R" | "B"), arrow })
     };
     let from = end_at(from, side.to_string().as_str(), start)?;
     let to = end_at(to, other.trim(), end)?;
@@ -95,14 +96,15 @@ fn edge(graph: &mut Graph, line: &str) -> Option<Edge> {
 
 /// Replaces the edges of each junction by edges between the parts that it connects.
 fn join(graph: &mut Graph, edges: &mut Vec<Edge>, junctions: &[usize]) {
-    let passive: Vec<bool> = (0..graph.parts.len()).map(|part| graph.is_passive(part)).collect();
+    let passive: Vec<bool> =
+        (0..graph.components.len()).map(|component| graph.is_passive(component)).collect();
     for junction in junctions {
-        graph.parts[*junction].gone = true;
+        graph.components[*junction].omitted = true;
         let mut ends = Vec::new();
         edges.retain(|(from, to, _)| {
             let other = match *junction {
-                it if it == from.part => *to,
-                it if it == to.part => *from,
+                it if it == from.component => *to,
+                it if it == to.component => *from,
                 _ => return true,
             };
             ends.push(other);
@@ -110,13 +112,13 @@ fn join(graph: &mut Graph, edges: &mut Vec<Edge>, junctions: &[usize]) {
         });
         for (nth, from) in ends.iter().enumerate() {
             for to in &ends[nth + 1..] {
-                let (from_passive, to_passive) = (passive[from.part], passive[to.part]);
+                let (from_passive, to_passive) = (passive[from.component], passive[to.component]);
                 // Parts on the same side of a junction do not call each other.
                 let apart = from.first != to.first || from_passive != to_passive;
-                if from.part != to.part
+                if from.component != to.component
                     && apart
                     && !(from_passive && to_passive)
-                    && edges.len() < ARROWS
+                    && edges.len() < MAX_ARROWS
                 {
                     edges.push((*from, *to, String::new()));
                 }

@@ -1,9 +1,9 @@
 //! Reads Mermaid's flowcharts: nodes in all their shapes, chains of edges, and subgraphs. Styles and
 //! directions say nothing about a system.
 
-use crate::graph::{Graph, Part};
+use crate::graph::{Component, Graph};
 use crate::mermaid::plain;
-use crate::words::{Role, role};
+use crate::names::{Role, role};
 
 /// The brackets around the labels of nodes; longer ones first.
 const SHAPES: [(&str, &str); 10] = [
@@ -20,8 +20,8 @@ const SHAPES: [(&str, &str); 10] = [
 ];
 const CYLINDER: &str = "[(";
 
-/// Statements that only concern the look, or people who cannot see it.
-const LOOK: [&str; 10] = [
+/// Statements for styling and accessibility, which are skipped.
+const STYLING: [&str; 10] = [
     "direction",
     "style",
     "classDef",
@@ -58,7 +58,7 @@ struct Reader<'a> {
 struct Group {
     id: String,
     title: String,
-    parts: Vec<usize>,
+    components: Vec<usize>,
 }
 
 /// What connects two nodes.
@@ -83,7 +83,7 @@ impl<'a> Reader<'a> {
                 self.rest = &self.rest[word.len()..];
                 return true;
             }
-            _ if word.starts_with("%%") || LOOK.contains(&word) => {}
+            _ if word.starts_with("%%") || STYLING.contains(&word) => {}
             _ => {
                 let read = self.chain().is_some();
                 let left = self.rest.trim_start_matches([' ', '\t', '\r']);
@@ -106,7 +106,7 @@ impl<'a> Reader<'a> {
             None => (text.trim_matches('"'), text),
         };
         self.open.push(self.groups.len());
-        self.groups.push(Group { id: id.into(), title: plain(title), parts: Vec::new() });
+        self.groups.push(Group { id: id.into(), title: plain(title), components: Vec::new() });
     }
 
     /// Reads `A --> B & C --> D`.
@@ -154,32 +154,32 @@ impl<'a> Reader<'a> {
             return None;
         }
         self.rest = rest;
-        let node = self.graph.part(id);
+        let node = self.graph.component(id);
         if let Some((open, close)) = SHAPES.iter().find(|(open, _)| rest.starts_with(open)) {
             let inside = &rest[open.len()..];
             let quoted = inside.trim_start().strip_prefix('"').and_then(|it| it.find('"'));
             let quoted = quoted.map_or(0, |end| inside.len() - inside.trim_start().len() + end + 2);
             let end = quoted + inside[quoted..].find(close)?;
-            let part = &mut self.graph.parts[node];
-            part.label = plain(inside[..end].trim_matches(['/', '\\']));
+            let component = &mut self.graph.components[node];
+            component.label = plain(inside[..end].trim_matches(['/', '\\']));
             if *open == CYLINDER {
-                part.role = Some(Role::Store);
+                component.role = Some(Role::Store);
             }
             self.rest = &inside[end + close.len()..];
         }
         if let Some(inside) = self.rest.strip_prefix("@{") {
             let (settings, rest) = inside.split_once('}')?;
             self.rest = rest;
-            shape(&mut self.graph.parts[node], settings);
+            shape(&mut self.graph.components[node], settings);
         }
         while let Some(class) = self.rest.strip_prefix(":::") {
             let end = class.find(|c: char| !c.is_alphanumeric() && c != '_');
             self.rest = &class[end.unwrap_or(class.len())..];
         }
         for group in &self.open {
-            let parts = &mut self.groups[*group].parts;
-            if !parts.contains(&node) {
-                parts.push(node);
+            let components = &mut self.groups[*group].components;
+            if !components.contains(&node) {
+                components.push(node);
             }
         }
         Some(node)
@@ -208,9 +208,9 @@ impl<'a> Reader<'a> {
         if !whole && !after.starts_with(heads) {
             // The label is between the two halves of the edge.
             let half = if dotted { ".-".into() } else { String::from_iter([mark, mark]) };
-            let place = after.split('\n').next()?.find(&half)?;
-            label = &after[..place];
-            end = after[place..].trim_start_matches(inner);
+            let index = after.split('\n').next()?.find(&half)?;
+            label = &after[..index];
+            end = after[index..].trim_start_matches(inner);
         }
         let head = end.starts_with(heads);
         end = if head { &end[1..] } else { end };
@@ -226,47 +226,54 @@ impl<'a> Reader<'a> {
     /// external.
     fn join_groups(&mut self) {
         let graph = &mut self.graph;
-        for Group { id, title, parts } in &self.groups {
+        for Group { id, title, components } in &self.groups {
             if role(title) == Some(Role::External)
                 || title.to_ascii_lowercase().starts_with("external")
             {
-                for part in parts {
-                    let part = &mut graph.parts[*part];
-                    let known = part.role.or(role(&part.label));
-                    part.role = known.filter(|it| *it != Role::Service).or(Some(Role::External));
+                for component in components {
+                    let component = &mut graph.components[*component];
+                    let known = component.role.or(role(&component.label));
+                    component.role =
+                        known.filter(|it| *it != Role::Service).or(Some(Role::External));
                 }
             }
-            let whole = graph.parts.iter().position(|part| part.id == *id);
-            let Some(whole) = whole.filter(|whole| !parts.contains(whole)) else { continue };
-            let called = |part: &usize| {
-                graph.arrows.iter().any(|it| it.to == *part && parts.contains(&it.from))
+            let whole = graph.components.iter().position(|component| component.id == *id);
+            let Some(whole) = whole.filter(|whole| !components.contains(whole)) else { continue };
+            let called = |component: &usize| {
+                graph.arrows.iter().any(|it| it.to == *component && components.contains(&it.from))
             };
-            let first = parts.iter().find(|part| !called(part)).or(parts.first()).copied();
+            let first = components
+                .iter()
+                .find(|component| !called(component))
+                .or(components.first())
+                .copied();
             for arrow in &mut graph.arrows {
                 for end in [&mut arrow.from, &mut arrow.to] {
                     *end = first.filter(|_| *end == whole).unwrap_or(*end);
                 }
             }
             if first.is_some() {
-                graph.parts[whole].gone = true;
+                graph.components[whole].omitted = true;
             }
         }
     }
 }
 
 /// Reads the settings of a node: `shape: cyl, label: "Orders"`.
-fn shape(part: &mut Part, settings: &str) {
+fn shape(component: &mut Component, settings: &str) {
     for setting in settings.split([',', '\n']) {
         let Some((key, value)) = setting.split_once(':') else { continue };
         match (key.trim(), value.trim().trim_matches('"')) {
-            ("label", label) => part.label = plain(label),
+            ("label", label) => component.label = plain(label),
             (
                 "shape",
                 "cyl" | "cylinder" | "db" | "database" | "disk" | "lin-cyl" | "datastore",
             ) => {
-                part.role = Some(Role::Store);
+                component.role = Some(Role::Store);
             }
-            ("shape", "das" | "h-cyl" | "horizontal-cylinder") => part.role = Some(Role::Broker),
+            ("shape", "das" | "h-cyl" | "horizontal-cylinder") => {
+                component.role = Some(Role::Broker)
+            }
             _ => {}
         }
     }

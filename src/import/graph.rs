@@ -1,7 +1,7 @@
-//! A system as diagrams show it: parts, and arrows between them. Makes a design of it.
+//! A system as components and arrows, and its conversion into a design.
 //!
-//! Arrows mean different things in different diagrams. Here, each becomes a call: of the part at its end, or, if
-//! it comes from a database, of the database by the part that it leads to.
+//! Arrows mean different things in different diagrams. Here, each becomes a call: of the component at its end, or, if
+//! it comes from a database, of the database by the component that it leads to.
 
 use design::blueprint::{Act, Arrivals, BlockKind, Keys, Target};
 use design::delay::{Delay, Rate};
@@ -10,46 +10,46 @@ use kernel::action::Ppm;
 use kernel::dist::Latency;
 use kernel::time::Span;
 
-use crate::sketch::{Sketch, always};
-use crate::words::{Names, Role, mentions, name, role, split};
+use crate::draft::{Draft, unconditional};
+use crate::names::{Names, Role, has_word_prefix, name, role, split};
 
-/// What a service does if nothing is known: `work 2..5ms`.
-const WORK: Delay = Delay::Latency(Latency::Uniform(Span::millis(2), Span::millis(5)));
-/// How long a dependency of somebody else takes: `latency=80ms~`.
-const ELSEWHERE: Delay = Delay::Latency(Latency::LongTail(Span::millis(80)));
+/// The work of a service: `work 2..5ms`.
+const DEFAULT_WORK: Delay = Delay::Latency(Latency::Uniform(Span::millis(2), Span::millis(5)));
+/// The latency of an external dependency: `latency=80ms~`.
+const EXTERNAL_LATENCY: Delay = Delay::Latency(Latency::LongTail(Span::millis(80)));
 /// How often each load sends a request: ten times a second.
-const RATE: Rate = Rate(10_000);
-/// More parts and arrows than any diagram that somebody drew.
-const PARTS: usize = 500;
-pub const ARROWS: usize = 2_000;
+const DEFAULT_RATE: Rate = Rate(10_000);
+/// Limits on the size of a diagram.
+const MAX_COMPONENTS: usize = 500;
+pub const MAX_ARROWS: usize = 2_000;
 
-/// Parts and arrows.
+/// Components and arrows.
 #[derive(Default)]
 pub struct Graph {
     pub title: String,
-    pub parts: Vec<Part>,
+    pub components: Vec<Component>,
     pub arrows: Vec<Arrow>,
     pub remarks: Vec<String>,
 }
 
-/// A part of a system.
+/// A component of a system.
 #[derive(Default)]
-pub struct Part {
+pub struct Component {
     /// Its name in the text.
     pub id: String,
     /// Its label. What follows the first line explains it.
     pub label: String,
-    /// What it is, if its shape or icon says so.
+    /// Its role, if its shape or icon gives one.
     pub role: Option<Role>,
     /// The number of its nodes.
     pub replicas: u16,
     /// Whether it can be called from outside.
-    pub open: bool,
+    pub exposed: bool,
     /// Whether it is left out.
-    pub gone: bool,
+    pub omitted: bool,
 }
 
-/// An arrow from a part to another.
+/// An arrow from a component to another.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Arrow {
     pub from: usize,
@@ -58,17 +58,24 @@ pub struct Arrow {
 }
 
 impl Graph {
-    /// The index of the part with this name, which exists from its first mention on.
-    pub fn part(&mut self, id: &str) -> usize {
-        if let Some(known) = self.parts.iter().position(|part| part.id == id) {
+    /// The index of the component with this id, which is created on first use.
+    pub fn component(&mut self, id: &str) -> usize {
+        if let Some(known) = self.components.iter().position(|component| component.id == id) {
             return known;
         }
-        if self.parts.len() >= PARTS {
-            self.remark(format!("There are more than {PARTS} parts, and the others are left out"));
-            return PARTS - 1;
+        if self.components.len() >= MAX_COMPONENTS {
+            self.remark(format!(
+                "There are more than {MAX_COMPONENTS} parts, and the others are left out"
+            ));
+            return MAX_COMPONENTS - 1;
         }
-        self.parts.push(Part { id: id.into(), label: id.into(), replicas: 1, ..Part::default() });
-        self.parts.len() - 1
+        self.components.push(Component {
+            id: id.into(),
+            label: id.into(),
+            replicas: 1,
+            ..Component::default()
+        });
+        self.components.len() - 1
     }
 
     /// Adds an arrow, unless there is the same one.
@@ -77,9 +84,9 @@ impl Graph {
         if self.arrows.contains(&arrow) {
             return;
         }
-        if self.arrows.len() >= ARROWS {
+        if self.arrows.len() >= MAX_ARROWS {
             return self.remark(format!(
-                "There are more than {ARROWS} arrows, and the others are left out"
+                "There are more than {MAX_ARROWS} arrows, and the others are left out"
             ));
         }
         self.arrows.push(arrow);
@@ -92,15 +99,15 @@ impl Graph {
         }
     }
 
-    /// What people call a part.
-    pub fn name(&self, part: usize) -> String {
-        let label = self.parts[part].label.lines().next().unwrap_or_default();
+    /// The name of a component in remarks.
+    pub fn name(&self, component: usize) -> String {
+        let label = self.components[component].label.lines().next().unwrap_or_default();
         label.chars().take(40).collect()
     }
 
-    /// What a part is: its shape says it, or else its name.
-    pub fn role(&self, part: usize) -> Role {
-        let Part { id, label, role: shape, .. } = &self.parts[part];
+    /// The role of a component, from its shape or else from its name.
+    pub fn role(&self, component: usize) -> Role {
+        let Component { id, label, role: shape, .. } = &self.components[component];
         let technology = || label.lines().skip(1).find(|line| line.starts_with('[')).and_then(role);
         let words = role(label.lines().next().unwrap_or_default());
         let words = words.or_else(technology).or_else(|| role(id));
@@ -113,70 +120,72 @@ impl Graph {
         }
     }
 
-    /// Whether a part is only called by others.
-    pub fn is_passive(&self, part: usize) -> bool {
-        !matches!(self.role(part), Role::Client | Role::Service | Role::Tool)
+    /// Whether a component is only called by others.
+    pub fn is_passive(&self, component: usize) -> bool {
+        !matches!(self.role(component), Role::Client | Role::Service | Role::Tool)
     }
 
-    fn is(&self, part: usize, role: Role) -> bool {
-        self.parts[part].role == Some(role)
+    fn is(&self, component: usize, role: Role) -> bool {
+        self.components[component].role == Some(role)
     }
 
     fn calls(&self, from: usize) -> impl Iterator<Item = &Arrow> {
         self.arrows.iter().filter(move |arrow| arrow.from == from)
     }
 
-    fn is_called(&self, part: usize) -> bool {
-        self.arrows.iter().any(|arrow| arrow.to == part)
+    fn is_called(&self, component: usize) -> bool {
+        self.arrows.iter().any(|arrow| arrow.to == component)
     }
 
     /// Makes a design.
-    pub fn sketch(mut self) -> Result<Sketch, String> {
+    pub fn into_draft(mut self) -> Result<Draft, String> {
         self.decide_roles();
-        self.turn_arrows();
-        self.find_receivers();
-        self.leave_out();
+        self.arrows_to_calls();
+        self.find_consumers();
+        self.omit_unconnected_and_excess();
         self.decide_caches();
-        self.add_users();
-        if !self.parts.iter().any(|part| !part.gone) {
+        self.add_loads();
+        if !self.components.iter().any(|component| !component.omitted) {
             return Err("There is no service in this text that could run".into());
         }
         Ok(self.build())
     }
 
     fn decide_roles(&mut self) {
-        for part in 0..self.parts.len() {
-            self.parts[part].role = Some(self.role(part));
-            if self.is(part, Role::Tool) && !self.parts[part].gone {
-                self.parts[part].gone = true;
-                let name = self.name(part);
+        for component in 0..self.components.len() {
+            self.components[component].role = Some(self.role(component));
+            if self.is(component, Role::Tool) && !self.components[component].omitted {
+                self.components[component].omitted = true;
+                let name = self.name(component);
                 self.remark(format!("{name} watches or manages the others, and is left out"));
             }
         }
-        let gone: Vec<bool> = self.parts.iter().map(|part| part.gone).collect();
-        self.arrows.retain(|it| it.from != it.to && !gone[it.from] && !gone[it.to]);
-        for part in 0..self.parts.len() {
-            let calls = self.calls(part).next().is_some();
-            let called = self.is_called(part);
+        let omitted: Vec<bool> =
+            self.components.iter().map(|component| component.omitted).collect();
+        self.arrows.retain(|it| it.from != it.to && !omitted[it.from] && !omitted[it.to]);
+        for component in 0..self.components.len() {
+            let calls = self.calls(component).next().is_some();
+            let called = self.is_called(component);
             // A browser between a person and a service does work for the person.
-            let between = |it: &Arrow| it.to == part && self.is(it.from, Role::Client);
-            let role = match self.parts[part].role {
+            let between = |it: &Arrow| it.to == component && self.is(it.from, Role::Client);
+            let role = match self.components[component].role {
                 Some(Role::Client) if calls && self.arrows.iter().any(between) => Role::Service,
                 Some(Role::Client) if called && !calls => Role::External,
                 Some(Role::External) if calls && !called => Role::Client,
                 _ => continue,
             };
-            self.parts[part].role = Some(role);
+            self.components[component].role = Some(role);
         }
     }
 
-    /// Turns arrows that show the way of data into calls, and leaves out those that are none.
-    fn turn_arrows(&mut self) {
+    /// Reverses arrows that show data flow, so that they are calls, and drops those that cannot be
+    /// calls.
+    fn arrows_to_calls(&mut self) {
         let mut turned: Vec<Arrow> = Vec::new();
         for arrow in std::mem::take(&mut self.arrows) {
             let Arrow { from, to, ref label } = arrow;
-            let role = |part: usize| self.parts[part].role.unwrap_or(Role::Service);
-            let why = match (role(from), role(to)) {
+            let role = |component: usize| self.components[component].role.unwrap_or(Role::Service);
+            let reason = match (role(from), role(to)) {
                 (Role::Store | Role::Cache, Role::Service) => {
                     let known = |it: &Arrow| (it.from, it.to) == (to, from);
                     if !turned.iter().any(known) {
@@ -198,32 +207,37 @@ impl Graph {
                 _ => "databases and caches only answer",
             };
             let (from, to) = (self.name(from), self.name(to));
-            self.remark(format!("The arrow from {from} to {to} is left out, because {why}"));
+            self.remark(format!("The arrow from {from} to {to} is left out, because {reason}"));
         }
         self.arrows = turned;
     }
 
-    /// Services with an arrow to a broker send events, or receive them.
-    fn find_receivers(&mut self) {
-        for broker in 0..self.parts.len() {
+    /// Decides which services with an arrow to a broker are consumers, and reverses their arrows.
+    fn find_consumers(&mut self) {
+        for broker in 0..self.components.len() {
             if !self.is(broker, Role::Broker) {
                 continue;
             }
             let silent = self.calls(broker).next().is_none();
-            let known = |part: usize| self.is_called(part) || self.parts[part].open;
+            let known =
+                |component: usize| self.is_called(component) || self.components[component].exposed;
             let senders = || self.arrows.iter().filter(|it| it.to == broker).map(|it| it.from);
             let clear = silent && senders().any(known);
             let receives = |it: &Arrow| {
-                let part = &self.parts[it.from];
+                let component = &self.components[it.from];
                 it.to == broker
-                    && part.role == Some(Role::Service)
-                    && (mentions(&it.label, "consum subscri listen receiv poll pull")
+                    && component.role == Some(Role::Service)
+                    && (has_word_prefix(&it.label, "consum subscri listen receiv poll pull")
                         || clear && !known(it.from)
-                        || silent && mentions(&part.label, "consumer worker listener processor"))
+                        || silent
+                            && has_word_prefix(
+                                &component.label,
+                                "consumer worker listener processor",
+                            ))
             };
             let found: Vec<usize> =
                 (0..self.arrows.len()).filter(|at| receives(&self.arrows[*at])).collect();
-            // If all of them seem to receive events, nobody knows.
+            // If all of them look like consumers, the guess is useless.
             let sure = found.len() < senders().count() || !silent;
             for at in found.into_iter().filter(|_| sure) {
                 let Arrow { from, to, .. } = self.arrows[at];
@@ -235,40 +249,43 @@ impl Graph {
         }
     }
 
-    /// Leaves out parts that nothing is known of, and those that are too many.
-    fn leave_out(&mut self) {
+    /// Omits unconnected components, and those beyond the limit of blocks.
+    fn omit_unconnected_and_excess(&mut self) {
         let mut left = Vec::new();
         let mut count = 0;
-        for part in 0..self.parts.len() {
-            let alone = self.calls(part).next().is_none() && !self.is_called(part);
-            let idle = if self.arrows.is_empty() { !self.is(part, Role::Service) } else { alone };
-            if self.parts[part].gone {
+        for component in 0..self.components.len() {
+            let alone = self.calls(component).next().is_none() && !self.is_called(component);
+            let idle =
+                if self.arrows.is_empty() { !self.is(component, Role::Service) } else { alone };
+            if self.components[component].omitted {
                 continue;
             }
             // One load is needed besides.
             if idle || count + 1 >= limits::BLOCKS {
-                self.parts[part].gone = true;
-                left.push((idle, self.name(part)));
+                self.components[component].omitted = true;
+                left.push((idle, self.name(component)));
             } else {
                 count += 1;
             }
         }
-        for (alone, why) in [
+        for (alone, reason) in [
             (true, "is left out, because it is connected with nothing"),
             (false, "is left out, because a design has at most 32 blocks"),
         ] {
             for (_, name) in left.iter().filter(|(it, _)| *it == alone) {
-                self.remark(format!("{name} {why}"));
+                self.remark(format!("{name} {reason}"));
             }
         }
-        let gone: Vec<bool> = self.parts.iter().map(|part| part.gone).collect();
-        self.arrows.retain(|it| !gone[it.from] && !gone[it.to]);
+        let omitted: Vec<bool> =
+            self.components.iter().map(|component| component.omitted).collect();
+        self.arrows.retain(|it| !omitted[it.from] && !omitted[it.to]);
     }
 
-    /// A cache stands in front of something else. If one of its users calls nothing else, it keeps data itself.
+    /// A cache needs something behind it. If one of its callers calls nothing else, it is treated
+    /// as a store.
     fn decide_caches(&mut self) {
-        for part in 0..self.parts.len() {
-            if !self.is(part, Role::Cache) {
+        for component in 0..self.components.len() {
+            if !self.is(component, Role::Cache) {
                 continue;
             }
             let fits = |user: usize| {
@@ -277,63 +294,72 @@ impl Graph {
                 let others = others.iter().filter(|it| !self.is(it.to, Role::Broker));
                 others.count() >= caches.len()
             };
-            if !self.arrows.iter().filter(|it| it.to == part).all(|it| fits(it.from)) {
-                self.parts[part].role = Some(Role::Store);
+            if !self.arrows.iter().filter(|it| it.to == component).all(|it| fits(it.from)) {
+                self.components[component].role = Some(Role::Store);
             }
         }
     }
 
-    /// Adds loads for what nobody calls.
-    fn add_users(&mut self) {
-        let alive = |graph: &Graph| graph.parts.iter().filter(|part| !part.gone).count();
-        for part in 0..self.parts.len() {
-            let active = self.is(part, Role::Service) || self.is(part, Role::Broker);
-            if self.parts[part].gone || !active || self.is_called(part) {
+    /// Adds a load for each service or broker that has no caller.
+    fn add_loads(&mut self) {
+        let alive =
+            |graph: &Graph| graph.components.iter().filter(|component| !component.omitted).count();
+        for component in 0..self.components.len() {
+            let active = self.is(component, Role::Service) || self.is(component, Role::Broker);
+            if self.components[component].omitted || !active || self.is_called(component) {
                 continue;
             }
-            let loads = self.parts.iter().rposition(|it| !it.gone && it.role == Some(Role::Client));
+            let loads =
+                self.components.iter().rposition(|it| !it.omitted && it.role == Some(Role::Client));
             let from = match loads {
                 Some(last) if alive(self) >= limits::BLOCKS => last,
                 _ => {
                     let label = if loads.is_none() {
                         "users".into()
                     } else {
-                        format!("{} users", self.name(part))
+                        format!("{} users", self.name(component))
                     };
-                    let id = format!("users of {}", self.parts[part].id);
+                    let id = format!("users of {}", self.components[component].id);
                     let role = Some(Role::Client);
-                    self.parts.push(Part { id, label, role, replicas: 1, ..Part::default() });
-                    self.parts.len() - 1
+                    self.components.push(Component {
+                        id,
+                        label,
+                        role,
+                        replicas: 1,
+                        ..Component::default()
+                    });
+                    self.components.len() - 1
                 }
             };
-            self.arrows.push(Arrow { from, to: part, label: String::new() });
-            let name = self.name(part);
+            self.arrows.push(Arrow { from, to: component, label: String::new() });
+            let name = self.name(component);
             self.remark(format!("Nobody calls {name}, so it gets requests from a load"));
         }
     }
 
-    fn build(mut self) -> Sketch {
-        let mut sketch = Sketch::new(std::mem::take(&mut self.title));
-        let cached =
-            (0..self.parts.len()).any(|it| !self.parts[it].gone && self.is(it, Role::Cache));
+    fn build(mut self) -> Draft {
+        let mut draft = Draft::new(std::mem::take(&mut self.title));
+        let cached = (0..self.components.len())
+            .any(|it| !self.components[it].omitted && self.is(it, Role::Cache));
         let mut names = Names::default();
-        let mut blocks = vec![0; self.parts.len()];
+        let mut blocks = vec![0; self.components.len()];
         for clients in [true, false] {
-            for (part, block) in blocks.iter_mut().enumerate() {
-                if self.parts[part].gone || self.is(part, Role::Client) != clients {
+            for (component, block) in blocks.iter_mut().enumerate() {
+                if self.components[component].omitted || self.is(component, Role::Client) != clients
+                {
                     continue;
                 }
-                let kind = match self.parts[part].role {
-                    Some(Role::Client) => BlockKind::Load(Arrivals::Open(RATE)),
-                    Some(Role::External) => BlockKind::External(ELSEWHERE, Ppm(0)),
+                let kind = match self.components[component].role {
+                    Some(Role::Client) => BlockKind::Load(Arrivals::Open(DEFAULT_RATE)),
+                    Some(Role::External) => BlockKind::External(EXTERNAL_LATENCY, Ppm(0)),
                     Some(Role::Store) => BlockKind::Store(defaults::READ, defaults::WRITE, false),
                     Some(Role::Cache) => BlockKind::CACHE,
                     Some(Role::Broker) => BlockKind::Broker(defaults::READ),
                     _ => BlockKind::Service,
                 };
-                let Part { id, replicas, .. } = &self.parts[part];
-                *block = sketch.add(names.choose(&[&self.name(part), id]), kind);
-                let added = &mut sketch.design.blocks[usize::from(*block)];
+                let Component { id, replicas, .. } = &self.components[component];
+                *block = draft.add(names.choose(&[&self.name(component), id]), kind);
+                let added = &mut draft.design.blocks[usize::from(*block)];
                 if !matches!(kind, BlockKind::Cache { .. } | BlockKind::Broker(_)) {
                     added.replicas = *replicas;
                 }
@@ -342,71 +368,76 @@ impl Graph {
                 }
             }
         }
-        self.add_operations(&mut sketch, &blocks);
-        for part in (0..self.parts.len()).filter(|part| !self.parts[*part].gone) {
-            self.add_steps(&mut sketch, &blocks, part);
+        self.add_operations(&mut draft, &blocks);
+        for component in
+            (0..self.components.len()).filter(|component| !self.components[*component].omitted)
+        {
+            self.add_steps(&mut draft, &blocks, component);
         }
-        sketch.remarks = self.remarks;
-        sketch
+        draft.remarks = self.remarks;
+        draft
     }
 
     /// The operation that an arrow calls.
-    fn target(&self, sketch: &mut Sketch, blocks: &[u8], arrow: &Arrow) -> Target {
-        let usual = match self.parts[arrow.to].role {
+    fn target(&self, draft: &mut Draft, blocks: &[u8], arrow: &Arrow) -> Target {
+        let default = match self.components[arrow.to].role {
             Some(Role::Broker) => "message",
             Some(Role::External) => "call",
             _ => "handle",
         };
-        sketch.operation(blocks[arrow.to], &verb(&arrow.label, usual))
+        draft.operation(blocks[arrow.to], &operation_name(&arrow.label, default))
     }
 
-    fn add_operations(&self, sketch: &mut Sketch, blocks: &[u8]) {
-        let keeps = |part| self.is(part, Role::Store) || self.is(part, Role::Cache);
+    fn add_operations(&self, draft: &mut Draft, blocks: &[u8]) {
+        let stores_data =
+            |component| self.is(component, Role::Store) || self.is(component, Role::Cache);
         let calls =
-            self.arrows.iter().filter(|it| !self.is(it.from, Role::Broker) && !keeps(it.to));
+            self.arrows.iter().filter(|it| !self.is(it.from, Role::Broker) && !stores_data(it.to));
         for arrow in calls {
-            self.target(sketch, blocks, arrow);
+            self.target(draft, blocks, arrow);
         }
         for arrow in self.arrows.iter().filter(|it| self.is(it.from, Role::Broker)) {
             let (broker, to) = (blocks[arrow.from], blocks[arrow.to]);
-            let Sketch { design, .. } = sketch;
+            let Draft { design, .. } = draft;
             let block = &design.blocks[usize::from(broker)];
             let mut events: Vec<String> =
                 block.operations.iter().map(|it| it.name.clone()).collect();
-            let label = verb(&arrow.label, "");
+            let label = operation_name(&arrow.label, "");
             if events.contains(&label) {
                 events = vec![label];
             }
             for event in events {
-                let event = sketch.operation(broker, &event);
-                let name = sketch.call((broker, event.operation));
-                let receiver = sketch.operation(to, &name);
-                sketch.subscribe(event, receiver);
+                let event = draft.operation(broker, &event);
+                let name = draft.qualified_name((broker, event.operation));
+                let receiver = draft.operation(to, &name);
+                draft.subscribe(event, receiver);
             }
         }
     }
 
-    /// Adds what a part does: some work, then its calls, in the order of the arrows.
-    fn add_steps(&self, sketch: &mut Sketch, blocks: &[u8], part: usize) {
-        if self.is(part, Role::Broker) {
+    /// Adds what a component does: some work, then its calls, in the order of the arrows.
+    fn add_steps(&self, draft: &mut Draft, blocks: &[u8], component: usize) {
+        if self.is(component, Role::Broker) {
             return;
         }
         let mut steps = Vec::new();
         let mut caches = Vec::new();
-        for arrow in self.calls(part) {
+        for arrow in self.calls(component) {
             let block = blocks[arrow.to];
-            match self.parts[arrow.to].role {
+            match self.components[arrow.to].role {
                 Some(Role::Cache) => caches.push(Target { block, operation: 0, edge: 0 }),
                 Some(Role::Store) => {
-                    let reads =
-                        mentions(&arrow.label, "read quer get fetch load search select look");
-                    let writes = mentions(
+                    let reads = has_word_prefix(
+                        &arrow.label,
+                        "read quer get fetch load search select look",
+                    );
+                    let writes = has_word_prefix(
                         &arrow.label,
                         "writ save stor insert updat persist put record append",
                     );
                     for (operation, wanted) in [(0, reads || !writes), (1, writes || !reads)] {
                         if wanted {
-                            steps.push(always(Act::Call(vec![Target {
+                            steps.push(unconditional(Act::Call(vec![Target {
                                 block,
                                 operation,
                                 edge: 0,
@@ -415,14 +446,14 @@ impl Graph {
                     }
                 }
                 _ => {
-                    let target = self.target(sketch, blocks, arrow);
-                    steps.push(always(Act::Call(vec![target])));
+                    let target = self.target(draft, blocks, arrow);
+                    steps.push(unconditional(Act::Call(vec![target])));
                 }
             }
         }
         // A cache is asked before the first call that it can save.
         let broker = |target: &Target| {
-            matches!(sketch.design.blocks[usize::from(target.block)].kind, BlockKind::Broker(_))
+            matches!(draft.design.blocks[usize::from(target.block)].kind, BlockKind::Broker(_))
         };
         let saved = steps
             .iter_mut()
@@ -430,25 +461,25 @@ impl Graph {
         for (step, get) in saved.zip(caches) {
             step.cache = Some((get, Target { operation: 1, ..get }));
         }
-        let block = usize::from(blocks[part]);
-        match self.parts[part].role {
+        let block = usize::from(blocks[component]);
+        match self.components[component].role {
             Some(Role::Client) => {
-                sketch.operation(blocks[part], "");
-                sketch.design.blocks[block].operations[0].steps = steps;
+                draft.operation(blocks[component], "");
+                draft.design.blocks[block].operations[0].steps = steps;
             }
             Some(Role::Service) => {
-                steps.insert(0, always(Act::Work(WORK)));
-                for operation in &mut sketch.design.blocks[block].operations {
+                steps.insert(0, unconditional(Act::Work(DEFAULT_WORK)));
+                for operation in &mut draft.design.blocks[block].operations {
                     operation.steps = steps.clone();
                 }
             }
             // What a database sends to a broker, it sends after each write.
             Some(Role::Store) => {
                 let events = steps.into_iter().filter_map(|step| match step.act {
-                    Act::Call(targets) => Some(always(Act::Post(targets))),
+                    Act::Call(targets) => Some(unconditional(Act::Post(targets))),
                     _ => None,
                 });
-                sketch.design.blocks[block].operations[1].steps.extend(events.take(1));
+                draft.design.blocks[block].operations[1].steps.extend(events.take(1));
             }
             _ => {}
         }
@@ -456,12 +487,12 @@ impl Graph {
 }
 
 /// The name of an operation, if the label of an arrow is one: one or two words that say what is done.
-fn verb(label: &str, usual: &str) -> String {
+fn operation_name(label: &str, default: &str) -> String {
     const VAGUE: &str = "use call request response http grpc rest json api tcp sql graphql websocket yes no sync async \
                          amqp event message read write publish send";
     let text = label.split(['[', '(', '\n']).next().unwrap_or_default();
     let words = split(text.trim_start_matches(|c: char| !c.is_alphabetic()));
     let vague = VAGUE.split(' ').any(|it| words.first().is_some_and(|word| word.starts_with(it)));
     let short = (1..=2).contains(&words.len()) && !vague;
-    short.then(|| name(text)).flatten().unwrap_or_else(|| usual.into())
+    short.then(|| name(text)).flatten().unwrap_or_else(|| default.into())
 }

@@ -1,40 +1,40 @@
 //! Designs from the files of other tools: Mermaid diagrams, Compose files, and traces.
 //!
-//! [`import`] recognises what a text is, and writes a scenario with the pattern `design` that runs at
-//! once: a skeleton, which the user completes. What a text does not say is assumed, and told in sentences.
+//! [`import`] detects the format of a text and writes a runnable scenario with the pattern
+//! `design`: a skeleton for the user to complete. Each assumption is reported as a remark.
 //!
-//! Diagrams and Compose files are read into a `graph` of parts and arrows. Traces say more: `trace` finds
-//! operations, the order of their calls, and times. Both become a `sketch`, which is held to the limits of
-//! designs and written. `words` guesses from a name what a part is.
+//! Diagrams and Compose files are read into a `graph` of components and arrows. `trace` also finds
+//! operations, the order of their calls, and latencies. Both become a `draft`, which is cut to the
+//! limits of designs and printed. `names` guesses the role of a component from its name.
 //!
 //! This crate reads no files and knows no browser. The same text always gives the same design.
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
 mod architecture;
 mod compose;
-mod data;
+mod draft;
 mod flowchart;
 mod graph;
 mod json;
 mod mermaid;
-mod sketch;
+mod names;
 mod trace;
-mod words;
+mod value;
 mod yaml;
 
 #[cfg(test)]
 mod tests;
 
-/// What a text has become.
+/// The result of an import.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Imported {
     /// The text of the scenario.
     pub scenario: String,
-    /// What could not be read, and what was assumed: a sentence each.
+    /// What was skipped or assumed, one sentence each.
     pub remarks: Vec<String>,
 }
 
-/// The limits of what is read.
+/// Limits on the input.
 pub mod limits {
     /// The maximum size of a diagram or a Compose file in bytes.
     pub const TEXT_BYTES: usize = 256 * 1024;
@@ -64,5 +64,5 @@ pub fn import(text: &str) -> Result<Imported, String> {
         Some(diagram) => diagram.read()?,
         None => compose::read(text)?,
     };
-    graph.sketch()?.finish()
+    graph.into_draft()?.finish()
 }

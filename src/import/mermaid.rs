@@ -3,7 +3,7 @@
 use crate::graph::Graph;
 use crate::{architecture, flowchart};
 
-/// The beginnings of the names of diagrams that are no architecture.
+/// Prefixes of the diagram types that cannot be imported.
 const OTHERS: &str = "sequenceDiagram classDiagram stateDiagram erDiagram requirementDiagram C4 gantt mindmap pie \
                       journey gitGraph block timeline quadrantChart sankey xychart kanban packet zenuml radar treemap";
 
@@ -29,7 +29,7 @@ pub fn diagram(text: &str) -> Option<Diagram<'_>> {
     Some(all.swap_remove(first))
 }
 
-/// Goes past the settings and comments before a diagram.
+/// Skips the front matter and comments before a diagram.
 fn open(text: &str) -> Diagram<'_> {
     let mut body = text.trim_start();
     let mut title = "";
@@ -75,7 +75,7 @@ impl Diagram<'_> {
     }
 }
 
-/// A label without marks: `"<b>Orders</b><br/>[PostgreSQL]"` has two lines.
+/// A label without markup: `"<b>Orders</b><br/>[PostgreSQL]"` has two lines.
 pub fn plain(label: &str) -> String {
     let mut text = String::new();
     for (nth, part) in label.trim().trim_matches(['"', '`']).split('<').enumerate() {

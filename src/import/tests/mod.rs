@@ -106,10 +106,12 @@ fn what_cannot_be_read_is_told_in_a_sentence() {
         ("sequenceDiagram\n A->>B: hi", "Mermaid's sequenceDiagram is no architecture"),
         ("flowchart TD", "no service in this text"),
         ("flowchart TD\n  db[(Orders)]", "no service in this text"),
-        ("services:\n  web: [\n", "is no valid YAML"),
-        ("{\"resourceSpans\": [{]}", "Line 1 is no valid JSON"),
+        ("services:\n  web: [\n", "is not valid YAML"),
+        ("{\"resourceSpans\": [{]}", "Line 1 is not valid JSON"),
+        ("{\"a\":\n[1,", "cut off in line 2"),
+        (&format!("{}{}", "[".repeat(70), "]".repeat(70)), "more than 64 levels"),
         ("{\"a\": 1}", "has no spans"),
-        (&"[".repeat(100_000), "Line 1 is no valid JSON"),
+        (&"[".repeat(100_000), "Line 1 is not valid JSON"),
         (&format!("services:\n  a: {}", "[".repeat(100_000)), "YAML"),
         (&"A-->B\n".repeat(60_000), "at most 256 KiB"),
     ] {
@@ -137,4 +139,14 @@ fn too_large_systems_are_cut() {
     }
     let error = import(&format!("{laughs}services:\n  web: *a39\n")).expect_err("it is too large");
     assert!(error.contains("too many values"), "{error}");
+}
+
+#[test]
+fn times_with_a_decimal_point_are_read() {
+    let trace = |duration: &str| {
+        let span = format!(r#"{{"spanID": "1", "duration": {duration}, "tags": [{SERVER}]}}"#);
+        import(&format!(r#"{{"spans": [{span}]}}"#)).expect("it is a trace").scenario
+    };
+    const SERVER: &str = r#"{"key": "span.kind", "value": "server"}"#;
+    assert!(trace("730000.0").contains("measured=730ms"), "{}", trace("730000.0"));
 }

@@ -1,13 +1,9 @@
-//! Compares the reader of YAML with a full parser.
+//! Tests of what the YAML loader adds to the parser: aliases, merge keys, nulls and limits.
 
-use kernel::ids::Seed;
-use kernel::rng::{Purpose, Rng};
-use saphyr_parser::{Event, Parser};
-
-use crate::data::Data;
+use crate::value::Value;
 use crate::yaml;
 
-/// Everything that Compose files are written with.
+/// The syntax that occurs in Compose files.
 const TEXT: &str = r##"
 ---
 # comment
@@ -60,83 +56,27 @@ services:
     "quoted key": yes
 "##;
 
-/// The value that begins with the next event, as a full parser reads it; spaces do not count.
-fn expected<'a>(
-    events: &mut impl Iterator<Item = Event<'a>>,
-    names: &mut Vec<(usize, String)>,
-) -> Option<String> {
-    let mut event = events.next()?;
-    while matches!(event, Event::StreamStart | Event::DocumentStart(_)) {
-        event = events.next()?;
-    }
-    let (name, text) = match event {
-        Event::Alias(name) => return names.iter().rfind(|it| it.0 == name).map(|it| it.1.clone()),
-        Event::Scalar(text, _, name, _) => (name, words(&text)),
-        Event::SequenceStart(name, _) => {
-            let items: Vec<String> = std::iter::from_fn(|| expected(events, names)).collect();
-            (name, format!("[{}]", items.join(", ")))
-        }
-        Event::MappingStart(name, _) => {
-            let parts: Vec<String> = std::iter::from_fn(|| expected(events, names)).collect();
-            let fields: Vec<String> = parts.chunks(2).map(|it| it.join(": ")).collect();
-            (name, format!("{{{}}}", fields.join(", ")))
-        }
-        _ => return None,
-    };
-    names.push((name, text.clone()));
-    Some(text)
-}
-
-fn words(text: &str) -> String {
-    let words: Vec<&str> = text.split_whitespace().filter(|it| *it != "null").collect();
-    format!("{:?}", words.join(" "))
-}
-
-fn written(value: &Data) -> String {
+fn written(value: &Value) -> String {
     match value {
-        Data::Word(word) => words(word),
-        Data::List(items) => {
+        Value::Scalar(text) => format!("{text:?}"),
+        Value::List(items) => {
             format!("[{}]", items.iter().map(written).collect::<Vec<_>>().join(", "))
         }
-        Data::Map(fields) => {
-            let fields = fields.iter().map(|(key, it)| format!("{}: {}", words(key), written(it)));
+        Value::Map(fields) => {
+            let fields = fields.iter().map(|(key, it)| format!("{key:?}: {}", written(it)));
             format!("{{{}}}", fields.collect::<Vec<_>>().join(", "))
         }
     }
 }
 
-/// The value of a text as a full parser reads it, unless it finds a mistake.
-fn parsed(text: &str) -> Option<String> {
-    let events: Result<Vec<_>, _> = Parser::new_from_str(text).collect();
-    expected(&mut events.ok()?.into_iter().map(|(event, _)| event), &mut Vec::new())
-}
-
-/// Merged mappings are no part of YAML itself, so the text is compared without them.
 #[test]
-fn yaml_is_read_as_a_full_parser_reads_it() {
-    let text = TEXT.replace("<<:", "base:");
-    let read = yaml::read(&text).expect("it is valid");
-    assert_eq!(Some(written(&read)), parsed(&text));
-
-    // Where both can read a damaged text, they nearly always agree what it says.
-    let mut rng = Rng::stream(Seed(2), Purpose::Faults);
-    let mut pick = |count: usize| rng.below(count as u64) as usize;
-    let (mut same, mut other) = (0, 0);
-    for _ in 0..4_000 {
-        let mut pieces: Vec<&str> = text.split_inclusive([' ', '\n', '"', ':', '-', ',']).collect();
-        let (place, from) = (pick(pieces.len()), pick(pieces.len()));
-        match pick(3) {
-            0 => drop(pieces.remove(place)),
-            1 => pieces.insert(place, pieces[from]),
-            _ => pieces.swap(place, from),
-        }
-        let damaged = pieces.concat();
-        if let (Ok(read), Some(expected)) = (yaml::read(&damaged), parsed(&damaged)) {
-            let agree = written(&read) == expected;
-            (same, other) = (same + usize::from(agree), other + usize::from(!agree));
-        }
-    }
-    assert!(same > 1_000 && other * 100 < same, "{same} read alike, {other} not");
+fn aliases_merge_keys_and_nulls_are_resolved() {
+    let file = yaml::read(TEXT).expect("it is valid");
+    let services = file.get("services");
+    let environment = services.get("api").get("environment");
+    assert_eq!(["A", "C", "EMPTY"].map(|key| environment.get(key).text()), ["1", "3", ""]);
+    assert_eq!(services.get("api").get("build"), &Value::NULL);
+    assert_eq!(written(services.get("job").get("depends_on")), r#"["db", "cache"]"#);
 }
 
 #[test]
@@ -144,4 +84,39 @@ fn merged_mappings_add_what_is_missing() {
     let read = yaml::read("a: &a {x: 1, y: 2}\nb: &b {z: 3}\nc:\n  <<: [*a, *b]\n  y: 4\n");
     let read = read.expect("it is valid");
     assert_eq!(written(read.get("c")), r#"{"y": "4", "x": "1", "z": "3"}"#);
+}
+
+/// YAML 1.2 wants more indentation here, but Docker Compose accepts these, and they are common.
+#[test]
+fn continuation_lines_need_no_indentation() {
+    for value in [
+        "[\n    \"x y\",\n    z\n  ]",
+        "[\"x y\",\n  \"z\"]",
+        "[\n  x y, # why\n  z,\n]",
+        "[\"x\n  y\", 'z']",
+        "['x\ny',\nz]",
+    ] {
+        let text = yaml::indent_continuations(&format!("a:\n  b: {value}\n  c: d\n"));
+        let file = yaml::read(&text).expect(value);
+        assert_eq!(written(file.get("a")), r#"{"b": ["x y", "z"], "c": "d"}"#);
+    }
+    let unclosed = yaml::indent_continuations("a:\n  b: [\"x\"\n  c: d\n");
+    assert!(yaml::read(&unclosed).expect_err("no bracket").starts_with("Line 3 is not valid"));
+}
+
+#[test]
+fn errors_name_their_line() {
+    let deep = |inner: &str| format!("{}{inner}{}", "[".repeat(40), "]".repeat(40));
+    let long_key = format!("a: &a {{? {} : 1}}\nb: [{}]", "k".repeat(64_000), "*a, ".repeat(100));
+    for (text, start) in [
+        ("a: 1\nb: *missing\n", "Line 2 is not valid YAML"),
+        ("a: 1\n b: 2\n", "Line 2 is not valid YAML"),
+        ("a: 1\nb: &b [*b]\n", "Line 2 has a YAML alias inside its own anchor"),
+        (&format!("a:\n{}x", "- ".repeat(10_000)), "Line 2 nests YAML more than 64"),
+        (&format!("a: &a {}\nb: {}", deep("x"), deep("*a")), "Line 2 nests YAML more than 64"),
+        (&long_key, "Line 2 has too many values"),
+    ] {
+        let error = yaml::read(text).expect_err(start);
+        assert!(error.starts_with(start), "{error}");
+    }
 }

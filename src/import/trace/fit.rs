@@ -1,4 +1,4 @@
-//! Finds the distribution of measured times that a design can name.
+//! Fits one of the distributions of the design language to measured latencies.
 
 use design::delay::Delay;
 use kernel::dist::{LONG_TAIL, Latency};
@@ -10,8 +10,8 @@ use kernel::time::Span;
 const EXPONENTIAL: [u64; 15] =
     [65, 134, 208, 288, 375, 470, 575, 693, 827, 981, 1_163, 1_386, 1_674, 2_079, 2_773];
 
-/// A number with two digits and zeros, because a trace says no more.
-pub fn two_digits(number: u64) -> u64 {
+/// Rounds to two significant digits; a trace supports no more precision.
+pub fn round_to_two_digits(number: u64) -> u64 {
     let mut unit = 1;
     while number / unit >= 100 {
         unit *= 10;
@@ -19,36 +19,37 @@ pub fn two_digits(number: u64) -> u64 {
     (number + unit / 2) / unit * unit
 }
 
-/// A time with two digits.
+/// A duration with two significant digits.
 pub fn rounded(time: u64) -> Span {
-    Span(two_digits(time.min(LONGEST_LATENCY.0)))
+    Span(round_to_two_digits(time.min(LONGEST_LATENCY.0)))
 }
 
-/// The distribution whose quantiles are closest to those of measured times: a constant, an even one, one with a
-/// long tail, or an exponential one.
+/// The distribution whose quantiles are closest to those of the samples: constant, uniform,
+/// long-tailed or exponential.
 pub fn fit(mut times: Vec<u64>) -> Delay {
     by_key(&mut times, |time| *time);
     let at = |thousandths| Nearest.of(&times, thousandths).unwrap_or(0);
     let median = at(500);
     let found: Vec<u64> = (1..16).map(|nth| at(nth * 1_000 / 16)).collect();
     let (low, high) = (found[0], found[14]);
-    // A fifth more or less is nothing that a design has to know; and few times have no distribution.
+    // A spread within 20% of the median, or too few samples, gives a constant.
     if times.len() < 8 || (high - low) * 5 <= median {
         return Delay::Latency(Latency::Fixed(rounded(median)));
     }
     let mean = times.iter().sum::<u64>() / times.len() as u64;
-    // The ends of an even distribution lie a fifteenth beyond what is compared.
+    // The compared quantiles cover 14/16 of a uniform distribution; its bounds lie one sixteenth
+    // beyond them.
     let beyond = (high - low) / 14;
     let (first, last) = (low.saturating_sub(beyond), high + beyond);
     let distance = |expected: &dyn Fn(usize) -> u64| -> u64 {
         found.iter().enumerate().map(|(nth, time)| time.abs_diff(expected(nth))).sum()
     };
-    let even = distance(&|nth| first + (last - first) * (nth as u64 + 1) / 16);
+    let uniform = distance(&|nth| first + (last - first) * (nth as u64 + 1) / 16);
     let tailed = distance(&|nth| median * LONG_TAIL[nth + 1] / 1_000);
     let exponential = distance(&|nth| mean * EXPONENTIAL[nth] / 1_000);
-    if exponential <= even && exponential <= tailed {
+    if exponential <= uniform && exponential <= tailed {
         Delay::Exponential(rounded(mean))
-    } else if tailed <= even {
+    } else if tailed <= uniform {
         Delay::Latency(Latency::LongTail(rounded(median)))
     } else {
         Delay::Latency(Latency::Uniform(rounded(first), rounded(last)))

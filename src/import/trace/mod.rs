@@ -15,119 +15,122 @@ use kernel::action::Ppm;
 use kernel::order::by_key;
 use kernel::time::Span;
 
-use crate::sketch::{Sketch, always};
-use crate::words::Names;
+use crate::draft::{Draft, unconditional};
+use crate::names::Names;
 
-use fit::{fit, rounded, two_digits};
-use operations::{Operation, PartKind, System};
+use fit::{fit, round_to_two_digits, rounded};
+use operations::{ComponentKind, Operation, System};
 
-/// Fewer requests in a second than this show nothing.
-const LEAST: u64 = 5_000;
-/// What loads send instead: ten requests a second.
-const USUAL: u64 = 10_000;
-/// The most that loads send in a second, all together.
-const MOST: u64 = 500_000;
-/// The least number of requests that show how often something fails.
-const ENOUGH: u32 = 20;
-/// The maximum number of blocks that are no loads.
-const BLOCKS: usize = 24;
+/// Rates are in requests per 1,000 s. Below this one, a run would show too little.
+const MIN_RATE: u64 = 5_000;
+/// The rate that replaces one below the minimum.
+const DEFAULT_RATE: u64 = 10_000;
+/// The maximum rate of all loads together.
+const MAX_RATE: u64 = 500_000;
+/// The number of requests needed to estimate an error rate.
+const MIN_SAMPLES: u32 = 20;
+/// The maximum number of blocks, not counting loads.
+const MAX_BLOCKS: usize = 24;
 
 /// Reads a trace in the JSON of OpenTelemetry or Jaeger.
-pub fn read(text: &str) -> Result<Sketch, String> {
+pub fn read(text: &str) -> Result<Draft, String> {
     let spans = spans::read(text)?;
     if spans.all.is_empty() {
         return Err("This JSON has no spans: expected traces of OpenTelemetry or Jaeger".into());
     }
     let system = System::of(&spans);
     let mut builder =
-        Builder { blocks: vec![None; system.parts.len()], system, ..Builder::default() };
-    builder.sketch.title = "A design from a trace".into();
-    if builder.system.lost > 0 {
-        let lost = builder.system.lost;
+        Builder { blocks: vec![None; system.components.len()], system, ..Builder::default() };
+    builder.draft.title = "A design from a trace".into();
+    if builder.system.orphans > 0 {
+        let orphans = builder.system.orphans;
         builder.remark(format!(
-            "The trace lacks the parents of {lost} spans, which begin requests here"
+            "The trace lacks the parents of {orphans} spans, which begin requests here"
         ));
     }
     builder.add_blocks();
     builder.add_operations();
     builder.add_loads()?;
-    for it in builder.system.operations.iter().filter(|it| it.failed > 0 && it.count < ENOUGH) {
-        let Operation { part, failed, count, .. } = it;
-        let name = &builder.system.parts[*part].name;
-        builder.sketch.remark(format!(
+    for it in builder.system.operations.iter().filter(|it| it.failed > 0 && it.count < MIN_SAMPLES)
+    {
+        let Operation { component, failed, count, .. } = it;
+        let name = &builder.system.components[*component].name;
+        builder.draft.remark(format!(
             "{name} failed in {failed} of {count} requests, too few to know how often it fails"
         ));
     }
-    Ok(builder.sketch)
+    Ok(builder.draft)
 }
 
 #[derive(Default)]
 struct Builder {
     system: System,
-    sketch: Sketch,
+    draft: Draft,
     names: Names,
-    /// The block of each part, unless it is left out.
+    /// The block of each component, unless it is left out.
     blocks: Vec<Option<u8>>,
-    /// What calls an operation in the design.
+    /// The call target of each operation, unless it is left out.
     targets: Vec<Option<Target>>,
 }
 
 impl Builder {
     fn remark(&mut self, sentence: String) {
-        self.sketch.remark(sentence);
+        self.draft.remark(sentence);
     }
 
     fn add_blocks(&mut self) {
-        let System { parts, operations, network, .. } = &self.system;
+        let System { components, operations, network, .. } = &self.system;
         let network = Span(*network);
-        self.sketch.network = Some(network);
-        let mut order: Vec<usize> = (0..parts.len()).filter(|part| !parts[*part].sends).collect();
-        by_key(&mut order, |part| u64::MAX - u64::from(parts[*part].count));
-        let left = order.split_off(order.len().min(BLOCKS));
-        by_key(&mut order, |part| *part as u64);
-        for part in order {
-            let found = &parts[part];
-            let of_part = |it: &&Operation| it.part == part;
+        self.draft.network = Some(network);
+        let mut order: Vec<usize> =
+            (0..components.len()).filter(|component| !components[*component].is_client).collect();
+        by_key(&mut order, |component| u64::MAX - u64::from(components[*component].count));
+        let left = order.split_off(order.len().min(MAX_BLOCKS));
+        by_key(&mut order, |component| *component as u64);
+        for component in order {
+            let found = &components[component];
+            let of_component = |it: &&Operation| it.component == component;
             // A call takes the time of the work, and that of two messages.
             let times = |name: &str| {
                 let known = operations
                     .iter()
-                    .filter(of_part)
+                    .filter(of_component)
                     .filter(|it| name.is_empty() || it.name == name);
                 let times =
                     known.flat_map(|it| &it.times).map(|time| time.saturating_sub(2 * network.0));
                 times.collect::<Vec<u64>>()
             };
-            let or = |times: Vec<u64>, usual| if times.is_empty() { usual } else { fit(times) };
+            let or = |times: Vec<u64>, default| if times.is_empty() { default } else { fit(times) };
             let kind = match found.kind {
-                PartKind::Service => BlockKind::Service,
-                PartKind::Store => BlockKind::Store(
+                ComponentKind::Service => BlockKind::Service,
+                ComponentKind::Store => BlockKind::Store(
                     or(times("read"), defaults::READ),
                     or(times("write"), defaults::WRITE),
                     false,
                 ),
-                PartKind::Broker => BlockKind::Broker(or(times(""), defaults::READ)),
-                PartKind::External => {
-                    let all = || operations.iter().filter(of_part);
+                ComponentKind::Broker => BlockKind::Broker(or(times(""), defaults::READ)),
+                ComponentKind::External => {
+                    let all = || operations.iter().filter(of_component);
                     let failed =
                         errors(all().map(|it| it.failed).sum(), all().map(|it| it.count).sum());
                     BlockKind::External(or(times(""), Delay::NONE), failed)
                 }
             };
-            let block = self.sketch.add(self.names.choose(&[&found.name]), kind);
-            self.blocks[part] = Some(block);
-            let added = &mut self.sketch.design.blocks[usize::from(block)];
-            if found.kind != PartKind::Service {
+            let block = self.draft.add(self.names.choose(&[&found.name]), kind);
+            self.blocks[component] = Some(block);
+            let added = &mut self.draft.design.blocks[usize::from(block)];
+            if found.kind != ComponentKind::Service {
                 continue;
             }
             added.replicas = (found.instances.len() as u16).max(1);
-            let took = operations.iter().filter(of_part).flat_map(|it| &it.durations).copied();
+            let took = operations.iter().filter(of_component).flat_map(|it| &it.durations).copied();
             // Designs have no shorter times.
             let shown = |time: Span| rounded(time.0).max(Span::micros(100));
             added.measured = AnswerTimes::of(took.collect())
                 .map(|it| AnswerTimes { median: shown(it.median), high: it.high.map(shown) });
         }
-        let left: Vec<String> = left.iter().map(|part| parts[*part].name.clone()).collect();
+        let left: Vec<String> =
+            left.iter().map(|component| components[*component].name.clone()).collect();
         for name in left {
             self.remark(format!("{name} is left out, because there are too many services"));
         }
@@ -143,31 +146,33 @@ impl Builder {
         by_key(&mut order, |it| u64::MAX - u64::from(self.system.operations[*it].count));
         by_key(&mut order, |it| self.system.operations[*it].event.is_some().into());
         for at in order {
-            let Operation { part, name, event, .. } = &self.system.operations[at];
-            let Some(block) = self.blocks[*part] else { continue };
-            let known = &self.sketch.design.blocks[usize::from(block)];
+            let Operation { component, name, event, .. } = &self.system.operations[at];
+            let Some(block) = self.blocks[*component] else { continue };
+            let known = &self.draft.design.blocks[usize::from(block)];
             if known.operations.len() >= limits::PARTS {
                 let name = format!("{}: {name}", known.name);
                 self.remark(format!("{name} is left out, because there are too many operations"));
                 continue;
             }
             let source = event.and_then(|event| self.targets[event]);
-            let name = match (self.system.parts[*part].kind, source) {
-                (PartKind::Store, _) => name.clone(),
-                (_, Some(event)) => self.sketch.call((event.block, event.operation)),
-                _ => names[*part].choose(&[name, "handle"]),
+            let name = match (self.system.components[*component].kind, source) {
+                (ComponentKind::Store, _) => name.clone(),
+                (_, Some(event)) => self.draft.qualified_name((event.block, event.operation)),
+                _ => names[*component].choose(&[name, "handle"]),
             };
-            let target = self.sketch.operation(block, &name);
+            let target = self.draft.operation(block, &name);
             self.targets[at] = Some(target);
             if let Some(event) = source {
-                self.sketch.subscribe(event, target);
+                self.draft.subscribe(event, target);
             }
         }
         for at in 0..count {
             let Some(target) = self.targets[at] else { continue };
-            if self.system.parts[self.system.operations[at].part].kind == PartKind::Service {
+            if self.system.components[self.system.operations[at].component].kind
+                == ComponentKind::Service
+            {
                 let steps = self.steps(at, true);
-                let block = &mut self.sketch.design.blocks[usize::from(target.block)];
+                let block = &mut self.draft.design.blocks[usize::from(target.block)];
                 block.operations[usize::from(target.operation)].steps = steps;
             }
         }
@@ -178,10 +183,10 @@ impl Builder {
         let operation = &mut self.system.operations[at];
         let mut steps = Vec::new();
         if works {
-            steps.push(always(Act::Work(fit(std::mem::take(&mut operation.times)))));
+            steps.push(unconditional(Act::Work(fit(std::mem::take(&mut operation.times)))));
             let failed = errors(operation.failed, operation.count);
             if failed.0 > 0 {
-                steps.push(Step { share: failed, ..always(Act::Fail) });
+                steps.push(Step { share: failed, ..unconditional(Act::Fail) });
             }
         }
         let mut calls = std::mem::take(&mut operation.calls);
@@ -200,7 +205,7 @@ impl Builder {
             {
                 targets.push(target);
             } else {
-                steps.push(Step { share: often, ..always(Act::Call(vec![target])) });
+                steps.push(Step { share: often, ..unconditional(Act::Call(vec![target])) });
                 // Calls are made at the same time if they begin in the first half of each other.
                 until = (start + end) / 2;
             }
@@ -223,8 +228,8 @@ impl Builder {
         let window = last.saturating_sub(*first).max(1);
         let rate = requests.saturating_mul(1_000_000_000) / window;
         let total = match (rate, requests) {
-            (_, 0..5) | (0..LEAST, _) => USUAL,
-            _ => rate.min(MOST),
+            (_, 0..5) | (0..MIN_RATE, _) => DEFAULT_RATE,
+            _ => rate.min(MAX_RATE),
         };
         if total != rate {
             let found = match requests {
@@ -238,29 +243,29 @@ impl Builder {
         let single = roots.len() == 1;
         let mut loads = 0;
         for at in roots {
-            let Operation { part, name, event, roots, .. } = &self.system.operations[at];
+            let Operation { component, name, event, roots, .. } = &self.system.operations[at];
             let (name, roots) = (name.clone(), *roots);
-            let sends = self.system.parts[*part].sends;
+            let is_client = self.system.components[*component].is_client;
             let target = event.map_or(self.targets[at], |event| self.targets[event]);
-            if self.sketch.design.blocks.len() >= limits::BLOCKS {
+            if self.draft.design.blocks.len() >= limits::BLOCKS {
                 self.remark(format!(
                     "Requests for {name} are left out, because there are too many kinds"
                 ));
                 continue;
             }
             let steps = match target {
-                _ if sends => self.steps(at, false),
-                Some(target) => vec![always(Act::Call(vec![target]))],
+                _ if is_client => self.steps(at, false),
+                Some(target) => vec![unconditional(Act::Call(vec![target]))],
                 None => continue,
             };
             if steps.is_empty() {
                 continue;
             }
-            let rate = Rate(two_digits(total * u64::from(roots) / requests.max(1)).max(1));
+            let rate = Rate(round_to_two_digits(total * u64::from(roots) / requests.max(1)).max(1));
             let name = self.names.choose(&[if single { "users" } else { &name }, "users"]);
-            let load = self.sketch.add(name, BlockKind::Load(Arrivals::Open(rate)));
-            let operation = self.sketch.operation(load, "");
-            self.sketch.design.blocks[usize::from(load)].operations
+            let load = self.draft.add(name, BlockKind::Load(Arrivals::Open(rate)));
+            let operation = self.draft.operation(load, "");
+            self.draft.design.blocks[usize::from(load)].operations
                 [usize::from(operation.operation)]
             .steps = steps;
             loads += 1;
@@ -272,9 +277,9 @@ impl Builder {
     }
 }
 
-/// The share of errors. Of a few requests, it says nothing.
+/// The error rate; zero if there are too few requests to estimate it.
 fn errors(failed: u32, requests: u32) -> Ppm {
-    if requests < ENOUGH { Ppm(0) } else { share(failed, requests) }
+    if requests < MIN_SAMPLES { Ppm(0) } else { share(failed, requests) }
 }
 
 /// A share, in whole percents if it is more than one.

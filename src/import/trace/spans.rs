@@ -4,24 +4,24 @@ use std::hash::Hasher;
 
 use kernel::digest::Digest;
 
-use crate::data::Data;
-use crate::json::Reader;
-use crate::words::{mentions, name, split};
+use crate::json;
+use crate::names::{has_word_prefix, name, split};
+use crate::value::Value;
 
-/// More services than a design can have. Further ones count as the last one.
-pub const SERVICES: usize = 250;
+/// Services beyond this limit are merged into the last one.
+pub const MAX_SERVICES: usize = 250;
 
-/// The part that a span has in the communication between services.
+/// The span kind of OpenTelemetry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kind {
-    Inner,
+pub enum SpanKind {
+    Internal,
     Server,
     Client,
     Producer,
     Consumer,
 }
 
-/// What a span without other spans below it calls.
+/// The callee of a leaf span.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Peer {
     /// A database, and whether it is written.
@@ -33,14 +33,14 @@ pub enum Peer {
 }
 
 /// A span. Times are in microseconds.
-pub struct Span {
+pub struct TraceSpan {
     pub id: u64,
     /// The id of its parent; 0 if it has none.
     pub parent: u64,
     /// The index of its service.
     pub service: usize,
     pub name: String,
-    pub kind: Kind,
+    pub kind: SpanKind,
     pub start: u64,
     pub end: u64,
     pub failed: bool,
@@ -57,14 +57,14 @@ pub struct Service {
 #[derive(Default)]
 pub struct Spans {
     pub services: Vec<Service>,
-    pub all: Vec<Span>,
+    pub all: Vec<TraceSpan>,
 }
 
 /// Reads all spans.
 pub fn read(text: &str) -> Result<Spans, String> {
     let mut spans = Spans::default();
-    let mut reader = Reader::new(text);
-    while let Some(value) = reader.read()? {
+    for value in json::read(text) {
+        let value = value?;
         let whole = std::slice::from_ref(&value);
         for it in if value.items().is_empty() { whole } else { value.items() } {
             spans.read_resources(it);
@@ -78,14 +78,14 @@ pub fn read(text: &str) -> Result<Spans, String> {
 }
 
 /// The value of an attribute. Jaeger writes it as it is, OpenTelemetry with its type.
-fn attribute<'a>(attributes: &'a Data, key: &str) -> &'a str {
-    let found = attributes.items().iter().find(|it| it.get("key").word() == key);
-    let value = found.map_or(&Data::NONE, |it| it.get("value"));
-    value.fields().first().map_or(value, |(_, value)| value).word()
+fn attribute<'a>(attributes: &'a Value, key: &str) -> &'a str {
+    let found = attributes.items().iter().find(|it| it.get("key").text() == key);
+    let value = found.map_or(&Value::NULL, |it| it.get("value"));
+    value.fields().first().map_or(value, |(_, value)| value).text()
 }
 
 /// The first of several attributes that can be a name.
-fn named<'a>(attributes: &'a Data, keys: &[&str]) -> Option<&'a str> {
+fn named<'a>(attributes: &'a Value, keys: &[&str]) -> Option<&'a str> {
     keys.iter().map(|key| attribute(attributes, key)).find(|it| name(it).is_some())
 }
 
@@ -101,96 +101,96 @@ fn id(trace: &str, span: &str) -> u64 {
 }
 
 impl Spans {
-    fn service(&mut self, name: &str, attributes: &Data) -> usize {
+    fn service(&mut self, name: &str, attributes: &Value) -> usize {
         let name = if name.is_empty() { "service" } else { name };
         let known = self.services.iter().position(|it| it.name == name);
-        let place = known.unwrap_or(self.services.len().min(SERVICES - 1));
-        if place == self.services.len() {
+        let index = known.unwrap_or(self.services.len().min(MAX_SERVICES - 1));
+        if index == self.services.len() {
             self.services.push(Service { name: name.into(), instances: Vec::new() });
         }
         let node =
             named(attributes, &["service.instance.id", "k8s.pod.name", "host.name", "hostname"]);
-        let instances = &mut self.services[place].instances;
+        let instances = &mut self.services[index].instances;
         if let Some(node) =
             node.filter(|node| instances.len() < 100 && !instances.iter().any(|it| it == node))
         {
             instances.push(node.into());
         }
-        place
+        index
     }
 
     /// Reads spans of OpenTelemetry, which are grouped by service and by library.
-    fn read_resources(&mut self, value: &Data) {
+    fn read_resources(&mut self, value: &Value) {
         for resource in value.get("resourceSpans").items() {
             let attributes = resource.get("resource").get("attributes");
             let service = self.service(attribute(attributes, "service.name"), attributes);
             let scopes =
                 ["scopeSpans", "instrumentationLibrarySpans"].map(|key| resource.get(key).items());
             for span in scopes.concat().iter().flat_map(|scope| scope.get("spans").items()) {
-                let word = |key| span.get(key).word();
-                let time = |key| word(key).parse::<u64>().unwrap_or(0) / 1_000;
-                let kind = match word("kind") {
-                    "2" | "SPAN_KIND_SERVER" => Kind::Server,
-                    "3" | "SPAN_KIND_CLIENT" => Kind::Client,
-                    "4" | "SPAN_KIND_PRODUCER" => Kind::Producer,
-                    "5" | "SPAN_KIND_CONSUMER" => Kind::Consumer,
-                    _ => Kind::Inner,
+                let text = |key| span.get(key).text();
+                let time = |key| text(key).parse::<u64>().unwrap_or(0) / 1_000;
+                let kind = match text("kind") {
+                    "2" | "SPAN_KIND_SERVER" => SpanKind::Server,
+                    "3" | "SPAN_KIND_CLIENT" => SpanKind::Client,
+                    "4" | "SPAN_KIND_PRODUCER" => SpanKind::Producer,
+                    "5" | "SPAN_KIND_CONSUMER" => SpanKind::Consumer,
+                    _ => SpanKind::Internal,
                 };
-                let trace = word("traceId");
+                let trace = text("traceId");
                 let (start, end) = (time("startTimeUnixNano"), time("endTimeUnixNano"));
-                self.all.push(Span {
-                    id: id(trace, word("spanId")),
-                    parent: id(trace, word("parentSpanId")),
+                self.all.push(TraceSpan {
+                    id: id(trace, text("spanId")),
+                    parent: id(trace, text("parentSpanId")),
                     service,
-                    name: word("name").into(),
+                    name: text("name").into(),
                     kind,
                     start,
                     end: end.max(start),
                     failed: matches!(
-                        span.get("status").get("code").word(),
+                        span.get("status").get("code").text(),
                         "2" | "STATUS_CODE_ERROR"
                     ),
-                    peer: peer(span.get("attributes"), word("name"), kind),
+                    peer: peer(span.get("attributes"), text("name"), kind),
                 });
             }
         }
     }
 
     /// Reads a trace of Jaeger.
-    fn read_jaeger(&mut self, trace: &Data) {
+    fn read_jaeger(&mut self, trace: &Value) {
         for span in trace.get("spans").items() {
-            let process = trace.get("processes").get(span.get("processID").word());
-            let service = self.service(process.get("serviceName").word(), process.get("tags"));
+            let process = trace.get("processes").get(span.get("processID").text());
+            let service = self.service(process.get("serviceName").text(), process.get("tags"));
             let tags = span.get("tags");
             let kind = match attribute(tags, "span.kind") {
-                "server" => Kind::Server,
-                "client" => Kind::Client,
-                "producer" => Kind::Producer,
-                "consumer" => Kind::Consumer,
-                _ => Kind::Inner,
+                "server" => SpanKind::Server,
+                "client" => SpanKind::Client,
+                "producer" => SpanKind::Producer,
+                "consumer" => SpanKind::Consumer,
+                _ => SpanKind::Internal,
             };
-            let word = |key| span.get(key).word();
-            let time = |key| word(key).parse::<u64>().unwrap_or(0);
+            let text = |key| span.get(key).text();
+            let time = |key| text(key).parse::<u64>().unwrap_or(0);
             let parent = span.get("references").items().first();
-            let parent = parent.map_or(word("parentSpanID"), |it| it.get("spanID").word());
+            let parent = parent.map_or(text("parentSpanID"), |it| it.get("spanID").text());
             let start = time("startTime");
-            self.all.push(Span {
-                id: id(word("traceID"), word("spanID")),
-                parent: id(word("traceID"), parent),
+            self.all.push(TraceSpan {
+                id: id(text("traceID"), text("spanID")),
+                parent: id(text("traceID"), parent),
                 service,
-                name: word("operationName").into(),
+                name: text("operationName").into(),
                 kind,
                 start,
                 end: start.saturating_add(time("duration")),
                 failed: attribute(tags, "error") == "true",
-                peer: peer(tags, word("operationName"), kind),
+                peer: peer(tags, text("operationName"), kind),
             });
         }
     }
 }
 
 /// What the attributes of a span say about the other side.
-fn peer(attributes: &Data, span: &str, kind: Kind) -> Peer {
+fn peer(attributes: &Value, span: &str, kind: SpanKind) -> Peer {
     if let Some(system) = named(attributes, &["db.system.name", "db.system"]) {
         let keys = ["peer.service", "db.namespace", "db.name", "db.system.name", "db.system"];
         let operation = ["db.operation.name", "db.operation", "db.query.text", "db.statement"];
@@ -202,11 +202,12 @@ fn peer(attributes: &Data, span: &str, kind: Kind) -> Peer {
         return Peer::Store(name.into(), writes.split_whitespace().any(|it| first == it));
     }
     let system = named(attributes, &["messaging.system"]);
-    if system.is_some() || matches!(kind, Kind::Producer | Kind::Consumer) {
+    if system.is_some() || matches!(kind, SpanKind::Producer | SpanKind::Consumer) {
         let keys = ["messaging.destination.name", "messaging.destination", "messaging.kafka.topic"];
         let words = split(span);
-        let own =
-            |word: &&String| !mentions(word, "publish send receiv process consum deliver creat");
+        let own = |word: &&String| {
+            !has_word_prefix(word, "publish send receiv process consum deliver creat")
+        };
         let event = words.iter().filter(own).map(String::as_str).collect::<Vec<_>>().join(" ");
         let event = named(attributes, &keys).map_or(event, str::to_string);
         return Peer::Broker(system.unwrap_or("events").into(), event);

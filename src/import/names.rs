@@ -1,27 +1,27 @@
-//! What names say: which part of a system has such a name, and how a design can call it.
+//! Guesses the role of a component from its name, and derives valid names for blocks.
 
 use design::language::limits;
 
-/// What a part of a system is.
+/// The role of a component.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
-    /// Requests come from it.
+    /// Sends requests.
     Client,
-    /// It does work.
+    /// Handles requests.
     Service,
-    /// It belongs to somebody else.
+    /// A third-party dependency.
     External,
-    /// It keeps data.
+    /// A database or an object store.
     Store,
-    /// It keeps copies of data.
+    /// A cache.
     Cache,
-    /// It passes on events.
+    /// A message broker.
     Broker,
-    /// It watches or manages the system, and takes no part in its work.
+    /// Monitoring or administration, outside the path of requests.
     Tool,
 }
 
-/// The words by which roles are recognised. Those with more than four letters also stand for longer ones.
+/// Keywords for each role. Those with more than four letters also match as prefixes.
 const WORDS: [(Role, &str); 7] = [
     (
         Role::Service,
@@ -56,7 +56,7 @@ const WORDS: [(Role, &str); 7] = [
     ),
 ];
 
-/// The role that a name suggests. Its last words say most: a queue worker is no queue.
+/// The role that a name suggests. The last keyword wins: a queue worker is not a queue.
 pub fn role(text: &str) -> Option<Role> {
     split(text).iter().rev().find_map(|word| {
         let alike = |known: &str| word == known || known.len() > 4 && word.starts_with(known);
@@ -72,8 +72,8 @@ pub fn role(text: &str) -> Option<Role> {
     })
 }
 
-/// Whether a text has one of some beginnings of words.
-pub fn mentions(text: &str, beginnings: &str) -> bool {
+/// Whether a word of the text starts with one of the space-separated prefixes.
+pub fn has_word_prefix(text: &str, beginnings: &str) -> bool {
     let words = split(text);
     beginnings.split(' ').any(|start| words.iter().any(|word| word.starts_with(start)))
 }
@@ -100,7 +100,8 @@ pub fn split(text: &str) -> Vec<String> {
 pub fn name(text: &str) -> Option<String> {
     let mut name = String::new();
     let mut words = split(text);
-    // A personal customer is called customer.
+    // A long name of a client is shortened to its last word: "personal banking customer" to
+    // "customer".
     if text.len() > limits::NAME
         && words.last().is_some_and(|word| role(word) == Some(Role::Client))
     {
@@ -122,7 +123,8 @@ pub fn name(text: &str) -> Option<String> {
     if name == "s3" {
         return Some("s3-bucket".into());
     }
-    // A name ends with a letter, because nodes have it with a number: kafka-2 is called kafka-b.
+    // Nodes are named by appending a number, so a name must end with a letter: kafka-2 becomes
+    // kafka-b.
     let digit = name.bytes().last().filter(u8::is_ascii_digit);
     let name = match digit {
         Some(digit) => {
@@ -144,11 +146,11 @@ pub fn name(text: &str) -> Option<String> {
 pub struct Names(Vec<String>);
 
 impl Names {
-    /// A name that nothing else has, after the first text that allows one.
+    /// A unique name, derived from the first text that gives a valid one.
     pub fn choose(&mut self, texts: &[&str]) -> String {
         let name = texts.iter().find_map(|text| name(text)).unwrap_or_else(|| "part".into());
         let base = name[..name.len().min(limits::NAME - 3)].trim_end_matches('-');
-        // There are more of them than a design has blocks.
+        // There are more suffixes than a design has blocks.
         let mut others = (b'a'..=b'z').flat_map(|a| (b'a'..=b'z').map(move |b| (a, b)));
         let mut chosen = name.clone();
         while self.0.contains(&chosen) {

@@ -1,4 +1,5 @@
-//! A design in the making. Holds it to the limits of designs, decides on time limits, and writes the scenario.
+//! A design under construction: enforces the limits of designs, derives timeouts and worker counts,
+//! and prints the scenario.
 
 use design::blueprint::{
     Act, Arrivals, Block, BlockKind, Blueprint, Edge, Operation, Policy, Promise, Step, Target,
@@ -15,26 +16,26 @@ use kernel::time::Span;
 use crate::Imported;
 
 /// The maximum number of calls that one request causes.
-const CALLS: u64 = 300;
+const MAX_CALLS: u64 = 300;
 /// The maximum number of pairs of blocks that call each other.
-const EDGES: usize = 200;
+const MAX_EDGES: usize = 200;
 /// The maximum number of nodes of a block, so that all together are not too many.
-const REPLICAS: u16 = 30;
+const MAX_REPLICAS: u16 = 30;
 /// The longest title of a scenario in characters.
-const TITLE: usize = 120;
+const MAX_TITLE: usize = 120;
 
 /// A design without its edges and promises.
 #[derive(Default)]
-pub struct Sketch {
+pub struct Draft {
     pub title: String,
     pub design: Blueprint,
-    /// How long messages travel; as usual if it is unknown.
+    /// The network latency, if it is known.
     pub network: Option<Span>,
     pub remarks: Vec<String>,
-    /// What is known of operations, by block and operation.
+    /// The costs computed so far, by block and operation.
     costs: Vec<Vec<Option<Cost>>>,
-    /// The operations that wait for the one that is looked at.
-    waiting: Vec<(u8, u8)>,
+    /// The operations being resolved, to detect cycles.
+    call_stack: Vec<(u8, u8)>,
 }
 
 /// What a request of an operation causes.
@@ -42,21 +43,21 @@ pub struct Sketch {
 struct Cost {
     /// The number of calls.
     calls: u64,
-    /// How long it usually takes, in microseconds.
-    usual: u64,
-    /// How long it takes if everything is slow.
+    /// The typical latency in microseconds.
+    typical: u64,
+    /// The latency if every step is slow.
     longest: u64,
 }
 
 /// A step that happens for each request.
-pub fn always(act: Act) -> Step {
+pub fn unconditional(act: Act) -> Step {
     Step { act, cache: None, undo: None, share: Ppm::ONE, steady: false }
 }
 
-impl Sketch {
+impl Draft {
     /// A design without blocks.
-    pub fn new(title: String) -> Sketch {
-        Sketch { title, ..Sketch::default() }
+    pub fn new(title: String) -> Draft {
+        Draft { title, ..Draft::default() }
     }
 
     /// Adds a remark, once.
@@ -79,8 +80,8 @@ impl Sketch {
         (self.design.blocks.len() - 1) as u8
     }
 
-    /// The operation of a block with this name, which exists from its first use on. If there are too many, the
-    /// first one stands for the others.
+    /// The operation of a block with this name, which is created on first use. Beyond the limit,
+    /// the first operation is returned.
     pub fn operation(&mut self, block: u8, name: &str) -> Target {
         let operations = &mut self.design.blocks[usize::from(block)].operations;
         let known = operations.iter().position(|it| it.name == name);
@@ -94,13 +95,13 @@ impl Sketch {
         Target { block, operation: operation as u8, edge: 0 }
     }
 
-    /// An operation receives an event of a broker.
+    /// Subscribes an operation to an event of a broker.
     pub fn subscribe(&mut self, event: Target, receiver: Target) {
         let broker = &mut self.design.blocks[usize::from(event.block)];
         let event = &mut broker.operations[usize::from(event.operation)];
         match event.steps.first_mut() {
             Some(Step { act: Act::Post(receivers), .. }) => receivers.push(receiver),
-            _ => event.steps.push(always(Act::Post(vec![receiver]))),
+            _ => event.steps.push(unconditional(Act::Post(vec![receiver]))),
         }
     }
 
@@ -109,13 +110,13 @@ impl Sketch {
         self.put_loads_first();
         let blocks = || (0..).zip(&self.design.blocks);
         self.costs = blocks().map(|(_, block)| vec![None; block.operations.len()]).collect();
-        // Events come before what receives them, so that a circle is cut where an event is sent.
+        // Brokers come before their consumers, so that a cycle is cut where the event is published.
         let is_first = |it: &Block| it.is_load() || matches!(it.kind, BlockKind::Broker(_));
         let (first, others): (Vec<_>, Vec<_>) = blocks().partition(|(_, block)| is_first(block));
         let all = first.into_iter().chain(others);
         let all = all.flat_map(|(at, it)| (0..it.operations.len() as u8).map(move |nth| (at, nth)));
         for at in all.collect::<Vec<(u8, u8)>>() {
-            self.settle(at);
+            self.resolve(at);
         }
         self.add_workers();
         self.sort_edges();
@@ -127,7 +128,7 @@ impl Sketch {
         self.design.promises.push(promise);
         self.design.recovery = defaults::RECOVERY;
         let title: String = self.title.split_whitespace().collect::<Vec<_>>().join(" ");
-        let title: String = title.chars().filter(|c| !c.is_control()).take(TITLE).collect();
+        let title: String = title.chars().filter(|c| !c.is_control()).take(MAX_TITLE).collect();
         let mut scenario = "faultline 1\n".to_string();
         if !title.trim().is_empty() {
             scenario += &format!("title {}\n", title.trim());
@@ -149,16 +150,16 @@ impl Sketch {
         let Blueprint { blocks, .. } = &mut self.design;
         let mut order: Vec<usize> = (0..blocks.len()).collect();
         by_key(&mut order, |at| u64::from(!blocks[*at].is_load()));
-        let place =
+        let index =
             |old: u8| order.iter().position(|at| *at == usize::from(old)).unwrap_or_default() as u8;
         let steps =
             blocks.iter_mut().flat_map(|block| &mut block.operations).flat_map(|it| &mut it.steps);
         for step in steps {
             if let Some((get, put)) = &mut step.cache {
-                (get.block, put.block) = (place(get.block), place(put.block));
+                (get.block, put.block) = (index(get.block), index(put.block));
             }
             if let Act::Call(targets) | Act::Post(targets) = &mut step.act {
-                targets.iter_mut().for_each(|target| target.block = place(target.block));
+                targets.iter_mut().for_each(|target| target.block = index(target.block));
             }
         }
         by_key(blocks, |block| u64::from(!block.is_load()));
@@ -175,30 +176,30 @@ impl Sketch {
                 }
             }
         }
-        let place = |edge: &Edge| calls.iter().position(|call| *call == (edge.from, edge.to));
-        by_key(&mut self.design.edges, |edge| place(edge).unwrap_or(calls.len()) as u64);
+        let index = |edge: &Edge| calls.iter().position(|call| *call == (edge.from, edge.to));
+        by_key(&mut self.design.edges, |edge| index(edge).unwrap_or(calls.len()) as u64);
     }
 
     fn cost(&self, (block, operation): (u8, u8)) -> Cost {
         self.costs[usize::from(block)][usize::from(operation)].unwrap_or_default()
     }
 
-    /// Looks at an operation and everything that it calls: leaves out calls that never end or are too many, and
-    /// sets the time limits of the others.
-    fn settle(&mut self, at: (u8, u8)) -> Cost {
+    /// Computes the cost of an operation and its callees. Drops recursive and excess calls, and
+    /// sets the timeouts of the others.
+    fn resolve(&mut self, at: (u8, u8)) -> Cost {
         let (block, operation) = (usize::from(at.0), usize::from(at.1));
         if let Some(known) = self.costs[block][operation] {
             return known;
         }
-        self.waiting.push(at);
+        self.call_stack.push(at);
         let mut cost = self.own_cost(at);
-        let trip = 2 * self.network.unwrap_or(Span::millis(20)).0;
+        let round_trip = 2 * self.network.unwrap_or(Span::millis(20)).0;
         let mut steps = std::mem::take(&mut self.design.blocks[block].operations[operation].steps);
         for step in &mut steps {
             let (targets, awaited) = match &mut step.act {
                 Act::Work(delay) => {
-                    let (usual, longest) = times(*delay);
-                    cost.usual += usual;
+                    let (typical, longest) = times(*delay);
+                    cost.typical += typical;
                     cost.longest += longest;
                     continue;
                 }
@@ -206,40 +207,44 @@ impl Sketch {
                 Act::Post(targets) => (targets, false),
                 _ => continue,
             };
-            let (mut usual, mut longest) = (0, 0);
+            let (mut typical, mut longest) = (0, 0);
             if let Some((get, _)) = &step.cache {
-                self.limit(at.0, *get, 0);
-                longest += 2 * (trip + 1_000);
+                self.set_timeout(at.0, *get, 0);
+                longest += 2 * (round_trip + 1_000);
             }
             for target in std::mem::take(targets) {
                 let to = (target.block, target.operation);
-                if self.waiting.contains(&to) || to.0 == at.0 {
-                    let (from, to) = (self.call(at), self.call(to));
+                if self.call_stack.contains(&to) || to.0 == at.0 {
+                    let (from, to) = (self.qualified_name(at), self.qualified_name(to));
                     self.remark(format!(
                         "{from} does not call {to} here: {to} leads to it already, and that would never end"
                     ));
                     continue;
                 }
-                let inner = self.settle(to);
-                let many = cost.calls > 0 && cost.calls + inner.calls >= CALLS;
+                let inner = self.resolve(to);
+                let many = cost.calls > 0 && cost.calls + inner.calls >= MAX_CALLS;
                 let full = |edges: &Vec<Edge>| {
-                    edges.len() >= EDGES && !self.design.blocks[block].is_load()
+                    edges.len() >= MAX_EDGES && !self.design.blocks[block].is_load()
                 };
                 if many || full(&self.design.edges) {
-                    let (from, to) = (self.call(at), self.call(to));
+                    let (from, to) = (self.qualified_name(at), self.qualified_name(to));
                     self.remark(format!(
                         "{from} does not call {to} here: that would be too many calls"
                     ));
                     continue;
                 }
                 cost.calls += inner.calls + 1;
-                usual = usual.max(inner.usual + trip);
-                longest = longest.max(inner.longest + trip);
-                self.limit(at.0, target, if awaited { inner.longest + trip } else { 0 });
+                typical = typical.max(inner.typical + round_trip);
+                longest = longest.max(inner.longest + round_trip);
+                self.set_timeout(
+                    at.0,
+                    target,
+                    if awaited { inner.longest + round_trip } else { 0 },
+                );
                 targets.push(target);
             }
             if awaited {
-                cost.usual += usual * u64::from(step.share.0) / 1_000_000;
+                cost.typical += typical * u64::from(step.share.0) / 1_000_000;
                 cost.longest += longest;
             }
         }
@@ -250,16 +255,16 @@ impl Sketch {
             _ => true,
         });
         if steps.len() > limits::PARTS {
-            let from = self.call(at);
+            let from = self.qualified_name(at);
             for step in steps.split_off(limits::PARTS) {
                 let Act::Call(targets) = step.act else { continue };
-                let to = targets.iter().map(|it| self.call((it.block, it.operation)));
+                let to = targets.iter().map(|it| self.qualified_name((it.block, it.operation)));
                 let to = to.collect::<Vec<_>>().join(" and ");
                 self.remark(format!("{from} does not call {to} here: it has too many steps"));
             }
         }
         self.design.blocks[block].operations[operation].steps = steps;
-        self.waiting.pop();
+        self.call_stack.pop();
         self.costs[block][operation] = Some(cost);
         cost
     }
@@ -271,21 +276,21 @@ impl Sketch {
             BlockKind::External(latency, _) | BlockKind::Broker(latency) => latency,
             _ => Delay::NONE,
         };
-        let (usual, longest) = times(delay);
-        Cost { calls: 0, usual, longest }
+        let (typical, longest) = times(delay);
+        Cost { calls: 0, typical, longest }
     }
 
-    /// Sets the time limit of a call to one that its answer keeps.
-    fn limit(&mut self, from: u8, target: Target, longest: u64) {
+    /// Raises the timeout of an edge above the longest latency of a call.
+    fn set_timeout(&mut self, from: u8, target: Target, longest: u64) {
         let is_load = self.design.blocks[usize::from(from)].is_load();
         let timeout = match longest {
-            // Events are delivered when there is time.
+            // Nobody waits for an event, so the default applies.
             0 if !self.is_cache(target) => Policy::PLAIN.timeout,
             _ => round_up(longest, if is_load { 2_000_000 } else { 1_000_000 }),
         };
         let edges = &mut self.design.edges;
         let known = edges.iter().position(|edge| (edge.from, edge.to) == (from, target.block));
-        let place = known.unwrap_or_else(|| {
+        let index = known.unwrap_or_else(|| {
             edges.push(Edge {
                 from,
                 to: target.block,
@@ -293,7 +298,7 @@ impl Sketch {
             });
             edges.len() - 1
         });
-        let known = &mut edges[place].policy.timeout;
+        let known = &mut edges[index].policy.timeout;
         *known = (*known).max(timeout);
     }
 
@@ -306,11 +311,11 @@ impl Sketch {
         let mut busy = vec![0; self.design.blocks.len()];
         for (at, block) in (0..).zip(&self.design.blocks) {
             if let BlockKind::Load(Arrivals::Open(rate)) = block.kind {
-                self.flow((at, 0), rate.0, &mut busy);
+                self.add_busy_time((at, 0), rate.0, &mut busy);
             }
         }
         for (block, busy) in self.design.blocks.iter_mut().zip(busy) {
-            block.replicas = block.replicas.clamp(1, REPLICAS);
+            block.replicas = block.replicas.clamp(1, MAX_REPLICAS);
             let needed = (2 * busy / 1_000_000_000 / u64::from(block.replicas)) as u16;
             if block.workers > 0 && needed > block.workers {
                 block.workers = needed.next_power_of_two().min(limits::COUNT);
@@ -319,20 +324,22 @@ impl Sketch {
     }
 
     /// Adds the work of requests that arrive with a rate, in microseconds per thousand seconds.
-    fn flow(&self, (block, operation): (u8, u8), rate: u64, busy: &mut [u64]) {
+    fn add_busy_time(&self, (block, operation): (u8, u8), rate: u64, busy: &mut [u64]) {
         let sum = &mut busy[usize::from(block)];
-        *sum = sum.saturating_add(rate.saturating_mul(self.cost((block, operation)).usual));
+        *sum = sum.saturating_add(rate.saturating_mul(self.cost((block, operation)).typical));
         for step in &self.design.blocks[usize::from(block)].operations[usize::from(operation)].steps
         {
             if let Act::Call(targets) | Act::Post(targets) = &step.act {
                 let rate = rate * u64::from(step.share.0) / 1_000_000;
-                targets.iter().for_each(|it| self.flow((it.block, it.operation), rate, busy));
+                targets
+                    .iter()
+                    .for_each(|it| self.add_busy_time((it.block, it.operation), rate, busy));
             }
         }
     }
 
-    /// An operation in a sentence.
-    pub fn call(&self, (block, operation): (u8, u8)) -> String {
+    /// The name of an operation, as `block.operation`.
+    pub fn qualified_name(&self, (block, operation): (u8, u8)) -> String {
         let block = &self.design.blocks[usize::from(block)];
         match block.operations[usize::from(operation)].name.as_str() {
             "" => block.name.clone(),
@@ -341,7 +348,7 @@ impl Sketch {
     }
 }
 
-/// How long something usually takes, and how long at most, in microseconds.
+/// The typical and the longest duration of a delay, in microseconds.
 fn times(delay: Delay) -> (u64, u64) {
     match delay {
         Delay::Latency(Latency::Fixed(span)) => (span.0, span.0),
@@ -352,7 +359,7 @@ fn times(delay: Delay) -> (u64, u64) {
     }
 }
 
-/// The next round time from a least one on: 1, 2, 5, 10 …
+/// Rounds a time up to at least `least`, in the series 1, 2, 5, 10, 20, …
 pub fn round_up(time: u64, least: u64) -> Span {
     let round = [1, 2, 5].iter().cycle().scan((0, 1), |(nth, unit), digit| {
         *nth += 1;

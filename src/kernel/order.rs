@@ -74,7 +74,8 @@ mod tests {
     #[test]
     fn quantile_methods_differ_only_between_two_items() {
         let both = |sorted: &[u8], thousandths| {
-            [QuantileMethod::InvertedCdf, QuantileMethod::Nearest].map(|it| it.of(sorted, thousandths))
+            [QuantileMethod::InvertedCdf, QuantileMethod::Nearest]
+                .map(|it| it.of(sorted, thousandths))
         };
         assert_eq!(both(&[1, 2, 3, 4], 500), [Some(2), Some(3)]);
         assert_eq!(both(&[1, 2, 3], 500), [Some(2); 2]);

@@ -128,7 +128,7 @@ macro_rules! charts {
 /// run, so it blames no fault: the faults of the run are added to it. If what breaks the property is a state,
 /// which can end, `until` and a check follow: it is over when that check holds for all nodes.
 ///
-/// ```ignore
+/// ```text
 /// properties! {
 ///     pub const PROPERTIES: [Property<Lock>];
 ///

@@ -175,17 +175,16 @@ fn peak_kibibytes() -> u64 {
     peak.and_then(|it| it.split_whitespace().next()?.parse().ok()).unwrap_or(0)
 }
 
-/// Histories of other systems, if the folder exists.
+/// Histories of other systems, if `FAULTLINE_CORPORA` names their folder.
 fn corpora() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../shared/corpora");
+    let Some(folder) = std::env::var_os("FAULTLINE_CORPORA").map(PathBuf::from) else {
+        return println!("corpora: skipped, because FAULTLINE_CORPORA is not set\n");
+    };
     let mut files = Vec::new();
     for part in ["porcupine", "knossos"] {
         collect(&folder.join(part), &mut files);
     }
-    if files.is_empty() {
-        println!("the corpora are not there\n");
-        return;
-    }
+    assert!(!files.is_empty(), "{} has no histories", folder.display());
     let mut slowest = (Duration::ZERO, String::new());
     let mut operations = 0;
     let start = Instant::now();

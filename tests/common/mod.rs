@@ -4,7 +4,6 @@
 #![allow(dead_code)]
 
 pub mod program;
-pub mod vectors;
 
 use faultline::catalogue::ALL;
 use faultline::run::Sim;

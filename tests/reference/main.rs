@@ -4,6 +4,7 @@
 mod cases;
 #[path = "../common/mod.rs"]
 mod common;
+mod corpora;
 mod explore;
 mod figures;
 mod judges;

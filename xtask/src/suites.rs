@@ -58,8 +58,7 @@ pub fn test(extent: Extent) -> ExitCode {
     }
     report.check("Documentation", document);
     report.check("Licences, sources and duplicates", deny::check);
-    let args = ["test", "--workspace", "--no-fail-fast"];
-    report.tests("Tests", sh::cargo().args(args));
+    report.tests("Tests", &mut native_tests());
     if extent == Extent::Everything {
         report.page_and_browser_tests("test");
     }
@@ -69,8 +68,7 @@ pub fn test(extent: Extent) -> ExitCode {
 /// Runs what `test` does not.
 pub fn soak() -> ExitCode {
     let mut report = Report::default();
-    let args = ["test", "--workspace", "--no-fail-fast"];
-    report.tests("Tests, more seeds", sh::cargo().args(args).env("FAULTLINE_SEEDS", SOAK_SEEDS));
+    report.tests("Tests, more seeds", native_tests().env("FAULTLINE_SEEDS", SOAK_SEEDS));
     report.runs_on_arm();
     for target in fuzz::TARGETS {
         report.check(&format!("Any {target}"), || fuzz::run(target));
@@ -87,6 +85,16 @@ pub fn bench(ratios: Ratios) -> ExitCode {
     let mut report = Report::default();
     report.benchmarks(ratios);
     report.close()
+}
+
+/// All native tests. Those that read the corpora are skipped unless `FAULTLINE_CORPORA` is set.
+fn native_tests() -> Command {
+    let mut cargo = sh::cargo();
+    cargo.args(["test", "--workspace", "--no-fail-fast"]);
+    if std::env::var_os("FAULTLINE_CORPORA").is_some() {
+        cargo.args(["--", "--include-ignored"]);
+    }
+    cargo
 }
 
 /// The path of the native program in a build profile.

@@ -77,6 +77,9 @@ fn no_file_is_too_long_to_read() {
     none(long.map(|file| format!("{}: past 600 lines", file.path)).collect());
 }
 
+/// The only reason for which a test may be skipped.
+const NEEDS_CORPORA: &str = concat!("#[", "ignore = \"needs the corpora\"]");
+
 #[test]
 fn nothing_is_unfinished_or_switched_off() {
     // They are joined here, so that this file itself does not contain them.
@@ -90,7 +93,10 @@ fn nothing_is_unfinished_or_switched_off() {
         concat!("FIX", "ME"),
         concat!("XX", "X"),
     ];
-    none(containing(&marks));
+    let mut found = containing(&marks);
+    found
+        .retain(|place| !(place.starts_with("tests/reference/") && place.ends_with(NEEDS_CORPORA)));
+    none(found);
 }
 
 #[test]
@@ -104,13 +110,13 @@ fn nothing_names_a_place_on_one_machine() {
     none(containing(&places));
 }
 
-/// The places with one of these texts.
+/// The lines that contain one of these texts, each after its path and number.
 fn containing(marks: &[&str]) -> Vec<String> {
     let mut found = Vec::new();
     for file in texts() {
         for (at, line) in file.text.lines().enumerate() {
-            for mark in marks.iter().filter(|mark| line.contains(*mark)) {
-                found.push(format!("{}:{}: {mark}", file.path, at + 1));
+            if marks.iter().any(|mark| line.contains(mark)) {
+                found.push(format!("{}:{}: {}", file.path, at + 1, line.trim()));
             }
         }
     }

@@ -1,7 +1,7 @@
 //! The breaker with the test scripts of other implementations: Sony's gobreaker with default and
 //! custom settings, and the sliding window of resilience4j.
 
-use crate::common::vectors::{self, number};
+use crate::corpora::{self, number};
 use faultline::kernel::action::Ppm;
 use faultline::kernel::time::{Span, Time};
 use faultline::patterns::common::breaker::{Breaker, Config, Counts, Permit, Refusal, State, Trip};
@@ -84,8 +84,9 @@ fn play(mut script: Script, steps: &Value) -> usize {
 }
 
 #[test]
+#[ignore = "needs the corpora"]
 fn gobreaker_s_scripts_are_played_to_their_ends() {
-    let Some(file) = vectors::json("circuit_breaker_gobreaker.json") else { return };
+    let file = corpora::json("vectors/circuit_breaker_gobreaker.json");
     let defaults = &file["defaults"];
     let config = Config {
         // More than five failures in a row.
@@ -115,8 +116,9 @@ fn outcome(letter: &str) -> Outcome {
 }
 
 #[test]
+#[ignore = "needs the corpora"]
 fn resilience4j_s_windows_have_its_rates() {
-    let Some(file) = vectors::json("circuit_breaker_resilience4j.json") else { return };
+    let file = corpora::json("vectors/circuit_breaker_resilience4j.json");
     let table = &file["count_window"];
     let mut window = Window::new(number(&table["size"]) as u16);
     let least = number(&table["min_calls"]) as u16;

@@ -1,6 +1,6 @@
 //! φ compared with the tests of Akka's failure detector and with Cassandra's formula.
 
-use crate::common::vectors;
+use crate::corpora;
 use faultline::kernel::time::Span;
 use faultline::patterns::common::detector::{Intervals, exponential, normal};
 use serde_json::Value;
@@ -15,8 +15,9 @@ fn list(value: &Value) -> &Vec<Value> {
 }
 
 #[test]
+#[ignore = "needs the corpora"]
 fn phi_has_the_values_of_akka_s_table() {
-    let Some(file) = vectors::json("failure_detector_phi.json") else { return };
+    let file = corpora::json("vectors/failure_detector_phi.json");
     let (mean, deviation) = (Span::millis(1_000), Span::millis(100));
     let phi = |silence| f64::from(normal(millis(silence), mean, deviation)) / 1_000.0;
     for (name, tolerance) in [("phi_mean1000_sd100", 0.1), ("exact_values_mean1000_sd100", 0.005)] {
@@ -32,8 +33,9 @@ fn phi_has_the_values_of_akka_s_table() {
 
 /// The mean and the variance of a window, in milliseconds.
 #[test]
+#[ignore = "needs the corpora"]
 fn the_window_has_akka_s_statistics() {
-    let Some(file) = vectors::json("failure_detector_phi.json") else { return };
+    let file = corpora::json("vectors/failure_detector_phi.json");
     let stats = &file["stats"];
     let mut cases = vec![(&stats["samples"], &stats["mean"], &stats["variance"])];
     cases.extend(list(&file["window3"]).iter().map(|row| (&row[0], &row[1], &row[2])));

@@ -1,7 +1,7 @@
 //! The limiters with the tests of other implementations: Go's and Envoy's token buckets,
 //! redis-cell's generic cell rate algorithm, and Uber's leaky bucket.
 
-use crate::common::vectors::{self, number};
+use crate::corpora::{self, number};
 use faultline::kernel::time::{Span, Time};
 use faultline::patterns::common::limiter::gcra::{Gcra, Quota};
 use faultline::patterns::common::limiter::leaky_bucket::{Leak, LeakyBucket};
@@ -32,8 +32,9 @@ fn go_bucket(case: &Value) -> (Bucket, TokenBucket) {
 }
 
 #[test]
+#[ignore = "needs the corpora"]
 fn the_token_bucket_decides_and_reserves_as_go_s_does() {
-    let Some(file) = vectors::json("token_bucket_go_xtime.json") else { return };
+    let file = corpora::json("vectors/token_bucket_go_xtime.json");
     assert_eq!(list(&file["allow"]).len(), 3);
     for case in list(&file["allow"]) {
         let (bucket, mut tokens) = go_bucket(case);
@@ -63,8 +64,9 @@ fn envoy_bucket(case: &Value) -> (Bucket, TokenBucket) {
 }
 
 #[test]
+#[ignore = "needs the corpora"]
 fn the_token_bucket_grants_as_envoy_s_does() {
-    let Some(file) = vectors::json("token_bucket_envoy.json") else { return };
+    let file = corpora::json("vectors/token_bucket_envoy.json");
     assert_eq!(list(&file["cases"]).len(), 4);
     for case in list(&file["cases"]) {
         let (bucket, mut tokens) = envoy_bucket(case);
@@ -91,8 +93,9 @@ fn the_token_bucket_grants_as_envoy_s_does() {
 }
 
 #[test]
+#[ignore = "needs the corpora"]
 fn gcra_answers_as_redis_cell_does() {
-    let Some(file) = vectors::json("gcra_redis_cell.json") else { return };
+    let file = corpora::json("vectors/gcra_redis_cell.json");
     let limit = number(&file["quota"]["limit"]) as u32;
     let quota = Quota { rate: Rate { count: 1, per: Span::secs(1) }, limit, capped: true };
     let mut gcra = Gcra::default();
@@ -142,8 +145,9 @@ fn passed(leaks: &[Leak], consumers: &[Consumer], times: &[Time]) -> Vec<u64> {
 }
 
 #[test]
+#[ignore = "needs the corpora"]
 fn the_leaky_bucket_lets_pass_as_many_as_uber_s() {
-    let Some(file) = vectors::json("leaky_bucket_uber_ratelimit.json") else { return };
+    let file = corpora::json("vectors/leaky_bucket_uber_ratelimit.json");
     let leak = |count: u64, per: Span, slack: u64| {
         let rate = Rate { count: count as u32, per };
         Leak { rate, room: None, slack: slack as u32 }

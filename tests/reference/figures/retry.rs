@@ -4,7 +4,7 @@
 //!
 //! The seeds are fixed, so the results do not change; each tolerance has a reason.
 
-use crate::common::{self, vectors};
+use crate::{common, corpora};
 use faultline::kernel::ids::Seed;
 use faultline::kernel::record::What;
 use faultline::kernel::time::Span;
@@ -53,8 +53,9 @@ fn contend(strategy: &str, clients: u64, seed: u64) -> (f64, f64) {
 }
 
 #[test]
+#[ignore = "needs the corpora"]
 fn strategies_cost_what_the_article_s_simulation_says() {
-    let Some(table) = vectors::text("aws_backoff_reference.csv") else { return };
+    let table = corpora::text("vectors/aws_backoff_reference.csv");
     for row in table.lines().skip(1) {
         let fields: Vec<&str> = row.split(',').collect();
         let number = |at: usize| -> f64 { fields[at].parse().expect("a number") };
@@ -107,28 +108,27 @@ fn attempts_at_independent_failures_are_a_geometric_sum() {
 }
 
 #[test]
+#[ignore = "needs the corpora"]
 fn doubling_is_that_of_other_libraries() {
     let of = |base, cap| Backoff { strategy: Strategy::Exponential, base, cap };
     // Polly and resilience4j wait for the base before the first retry; the article waits for twice
     // the base.
-    if let Some(polly) = vectors::json("retry_polly.json") {
-        let waits = polly["no_jitter_base_1s"]["exponential"].as_array().expect("a list");
-        let backoff = of(Span::secs(1), Backoff::UNCAPPED);
-        assert_eq!(waits.len(), 3);
-        for (retry, seconds) in (0..).zip(waits) {
-            let seconds = seconds.as_u64().expect("a number");
-            assert_eq!(backoff.exponential(retry), Span::secs(seconds));
-        }
+    let polly = corpora::json("vectors/retry_polly.json");
+    let waits = polly["no_jitter_base_1s"]["exponential"].as_array().expect("a list");
+    let backoff = of(Span::secs(1), Backoff::UNCAPPED);
+    assert_eq!(waits.len(), 3);
+    for (retry, seconds) in (0..).zip(waits) {
+        let seconds = seconds.as_u64().expect("a number");
+        assert_eq!(backoff.exponential(retry), Span::secs(seconds));
     }
-    if let Some(table) = vectors::json("circuit_breaker_resilience4j.json") {
-        let table = &table["exponential_capped"];
-        let ms = |key: &str| table[key].as_u64().expect("a number");
-        let backoff = of(Span::millis(ms("initial_ms")), Span::millis(ms("cap_ms")));
-        let attempt = |number: u64| backoff.exponential(number as u16 - 1);
-        assert_eq!(attempt(12), Span::millis(ms("attempt_12")));
-        assert_eq!(attempt(13), Span::millis(ms("attempt_13")));
-        let last = ms("strictly_increasing_until");
-        assert!((1..last).all(|number| attempt(number) < attempt(number + 1)));
-        assert_eq!(attempt(last), attempt(last + 1));
-    }
+    let table = corpora::json("vectors/circuit_breaker_resilience4j.json");
+    let table = &table["exponential_capped"];
+    let ms = |key: &str| table[key].as_u64().expect("a number");
+    let backoff = of(Span::millis(ms("initial_ms")), Span::millis(ms("cap_ms")));
+    let attempt = |number: u64| backoff.exponential(number as u16 - 1);
+    assert_eq!(attempt(12), Span::millis(ms("attempt_12")));
+    assert_eq!(attempt(13), Span::millis(ms("attempt_13")));
+    let last = ms("strictly_increasing_until");
+    assert!((1..last).all(|number| attempt(number) < attempt(number + 1)));
+    assert_eq!(attempt(last), attempt(last + 1));
 }

@@ -4,7 +4,7 @@
 //! Hashes and rings are functions of numbers, so every run has the same results. The tolerances are
 //! four standard errors, so that the test does not depend on the chosen numbers.
 
-use crate::common::vectors;
+use crate::corpora;
 use faultline::patterns::common::placement::{
     Position, hash, jump, modulo, position, ring, successor,
 };
@@ -116,10 +116,10 @@ fn parts(ring: &[(Position, u16)], first: u16, shards: u16) -> Vec<f64> {
     parts
 }
 
-/// The vectors are in `../shared/corpora`; if that folder is missing, this test does nothing.
 #[test]
+#[ignore = "needs the corpora"]
 fn jump_hash_puts_keys_where_its_authors_do() {
-    let Some(vectors) = vectors::json("jump_hash.json") else { return };
+    let vectors = corpora::json("vectors/jump_hash.json");
     let mut compared = 0;
     for case in vectors["cases"].as_array().expect("a list of cases") {
         let key = case[0].as_str().expect("a key");

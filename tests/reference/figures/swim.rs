@@ -1,7 +1,7 @@
 //! How fast SWIM finds a failure and spreads the news, compared with its paper and with memberlist.
 
 use crate::common;
-use crate::common::vectors::{self, number};
+use crate::corpora::{self, number};
 use faultline::kernel::ids::NodeId;
 use faultline::kernel::record::{Record, What};
 use faultline::kernel::time::{Span, Time};
@@ -89,8 +89,9 @@ fn news_reaches_everybody_in_a_logarithmic_number_of_periods() {
 }
 
 #[test]
+#[ignore = "needs the corpora"]
 fn timeouts_and_retransmissions_are_those_of_memberlist() {
-    let Some(file) = vectors::json("swim_memberlist.json") else { return };
+    let file = corpora::json("vectors/swim_memberlist.json");
     let group = |members: u64| Swim {
         members: members as u16,
         suspicion_mult: 3,

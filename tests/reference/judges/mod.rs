@@ -2,10 +2,10 @@
 //! construction.
 
 mod collections;
-mod corpora;
 mod database;
 mod guarantees;
 mod isolation;
 mod linearizable;
+mod published;
 mod store;
 mod workloads;

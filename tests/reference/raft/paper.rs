@@ -1,11 +1,10 @@
 //! Raft compared with the examples in its paper: which servers get votes, the result of one round
 //! of an election, when entries are committed, how a follower handles entries, and Figure 7.
 //!
-//! The cases come from a corpus of vectors next to the project; a few of them are here, for when it
-//! is missing. They use the real protocol: servers boot from disks with the logs of the case.
+//! A few cases are in this file, and all of etcd's are in the corpora.
+//! They use the real protocol: servers boot from disks with the logs of the case.
 
 use std::collections::BTreeSet;
-use std::path::Path;
 
 use faultline::kernel::action::{Action, Link, LinkSettings, Timed};
 use faultline::kernel::dist::Latency;
@@ -24,7 +23,7 @@ use faultline::run::entry::Setup;
 use faultline::run::frame::PropertyStatus;
 use serde_json::Value;
 
-const CORPUS: &str = "../shared/corpora/vectors/raft_paper_vectors.json";
+use crate::corpora;
 
 const EXCERPT: &str = r#"{
   "voter": [["header"], [[1], 1, 2, false], [[1, 1], 1, 1, true], [[2], 1, 2, true]],
@@ -38,17 +37,22 @@ const EXCERPT: &str = r#"{
     [1, 1, 1, false, 0, 0], [3, 3, 3, true, 2, 2]]}
 }"#;
 
-/// The cases here and in the corpus.
-fn vectors() -> Vec<Value> {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(CORPUS);
-    let excerpt = serde_json::from_str(EXCERPT).expect("the excerpt is JSON");
-    match std::fs::read_to_string(path) {
-        Ok(text) => vec![excerpt, serde_json::from_str(&text).expect("the corpus is JSON")],
-        Err(_) => {
-            println!("The corpus of vectors is not there; only the cases in this file are tried.");
-            vec![excerpt]
-        }
-    }
+fn check_all(vectors: &Value) {
+    check_votes(vectors);
+    check_election_round(vectors);
+    check_commitment(vectors);
+    check_append_entries(vectors);
+}
+
+#[test]
+fn raft_passes_an_excerpt_of_etcd_s_cases() {
+    check_all(&serde_json::from_str(EXCERPT).expect("the excerpt is JSON"));
+}
+
+#[test]
+#[ignore = "needs the corpora"]
+fn raft_passes_all_of_etcd_s_cases() {
+    check_all(&corpora::json("vectors/raft_paper_vectors.json"));
 }
 
 /// The cases under a key, without their header.
@@ -127,62 +131,53 @@ fn put(number: u16) -> Action {
 }
 
 /// 5.4.1: a candidate in a cluster of three asks one voter; the third server is down.
-#[test]
-fn votes_go_to_logs_that_are_up_to_date() {
-    for vectors in vectors() {
-        for case in cases(&vectors["voter"]) {
-            let (last_term, last_index) = (number(&case[1]), number(&case[2]));
-            let candidate = vec![last_term; last_index as usize];
-            let logs = [candidate, terms(&case[0]), vec![]];
-            let down = Action::Crash(vec![NodeId(2)]);
-            let run = at(cluster(2, &logs, vec![(0, down), (1, timeout(0))]), 30);
-            let refused = case[3].as_bool().expect("a verdict");
-            assert_eq!(leads(&run, 0), !refused, "{case:?}");
-        }
+fn check_votes(vectors: &Value) {
+    for case in cases(&vectors["voter"]) {
+        let (last_term, last_index) = (number(&case[1]), number(&case[2]));
+        let candidate = vec![last_term; last_index as usize];
+        let logs = [candidate, terms(&case[0]), vec![]];
+        let down = Action::Crash(vec![NodeId(2)]);
+        let run = at(cluster(2, &logs, vec![(0, down), (1, timeout(0))]), 30);
+        let refused = case[3].as_bool().expect("a verdict");
+        assert_eq!(leads(&run, 0), !refused, "{case:?}");
     }
 }
 
 /// 5.2: one round of an election, with voters that grant, refuse, or do not answer. A refused
 /// candidate stays candidate, as in the paper; etcd's steps down.
-#[test]
-fn one_round_of_an_election_ends_as_the_votes_say() {
-    for vectors in vectors() {
-        for case in cases(&vectors["election_one_round"]) {
-            let size = number(&case[0]) as u16;
-            let votes = case[1].as_object().expect("votes by server, from 1");
-            let vote = |n: u16| votes.get(&(n + 1).to_string()).and_then(Value::as_bool);
-            if size == 1 {
-                // The smallest cluster has three servers.
-                continue;
-            }
-            let logs: Vec<Vec<Term>> =
-                (0..size).map(|n| if vote(n) == Some(false) { vec![2] } else { vec![] }).collect();
-            let silent = (1..size).filter(|n| vote(*n).is_none()).map(NodeId).collect();
-            let actions = vec![(0, Action::Crash(silent)), (1, timeout(0))];
-            let run = at(cluster(2, &logs, actions), 30);
-            assert_eq!(leads(&run, 0), case[2] == "leader", "{case:?}");
+fn check_election_round(vectors: &Value) {
+    for case in cases(&vectors["election_one_round"]) {
+        let size = number(&case[0]) as u16;
+        let votes = case[1].as_object().expect("votes by server, from 1");
+        let vote = |n: u16| votes.get(&(n + 1).to_string()).and_then(Value::as_bool);
+        if size == 1 {
+            // The smallest cluster has three servers.
+            continue;
         }
+        let logs: Vec<Vec<Term>> =
+            (0..size).map(|n| if vote(n) == Some(false) { vec![2] } else { vec![] }).collect();
+        let silent = (1..size).filter(|n| vote(*n).is_none()).map(NodeId).collect();
+        let actions = vec![(0, Action::Crash(silent)), (1, timeout(0))];
+        let run = at(cluster(2, &logs, actions), 30);
+        assert_eq!(leads(&run, 0), case[2] == "leader", "{case:?}");
     }
 }
 
 /// 5.3: an entry is committed when a majority has stored it.
-#[test]
-fn an_entry_is_committed_when_a_majority_has_it() {
-    for vectors in vectors() {
-        for case in cases(&vectors["ack_commit"]) {
-            let size = number(&case[0]) as u16;
-            let acceptors: BTreeSet<u64> = terms(&case[1]).into_iter().collect();
-            if size == 1 {
-                continue;
-            }
-            let cut = (1..size).filter(|n| !acceptors.contains(&(u64::from(*n) + 1)));
-            let link = |n| Link { from: NodeId(0), to: NodeId(n), both: true };
-            let cut = Action::Cut(cut.map(link).collect());
-            let logs = vec![vec![]; usize::from(size)];
-            let run = at(cluster(0, &logs, vec![(1, timeout(0)), (40, cut), (41, put(0))]), 100);
-            let committed = case[2].as_bool().expect("a verdict");
-            assert_eq!(server(&run, 0).commit, u64::from(committed), "{case:?}");
+fn check_commitment(vectors: &Value) {
+    for case in cases(&vectors["ack_commit"]) {
+        let size = number(&case[0]) as u16;
+        let acceptors: BTreeSet<u64> = terms(&case[1]).into_iter().collect();
+        if size == 1 {
+            continue;
         }
+        let cut = (1..size).filter(|n| !acceptors.contains(&(u64::from(*n) + 1)));
+        let link = |n| Link { from: NodeId(0), to: NodeId(n), both: true };
+        let cut = Action::Cut(cut.map(link).collect());
+        let logs = vec![vec![]; usize::from(size)];
+        let run = at(cluster(0, &logs, vec![(1, timeout(0)), (40, cut), (41, put(0))]), 100);
+        let committed = case[2].as_bool().expect("a verdict");
+        assert_eq!(server(&run, 0).commit, u64::from(committed), "{case:?}");
     }
 }
 
@@ -201,26 +196,23 @@ fn only_entries_of_the_current_term_are_committed_by_counting() {
 }
 
 /// 5.3: how a follower with a given log handles entries and the consistency check.
-#[test]
-fn followers_take_in_entries_and_keep_what_does_not_conflict() {
-    for vectors in vectors() {
-        let table = &vectors["append_entries"];
-        for case in cases(&table["cases"]) {
-            let mut follower = log(&terms(&table["follower_log"]));
-            let prev = number(&case[0]);
-            assert!(follower.holds(prev, number(&case[1])), "{case:?}");
-            let new: Vec<Entry> =
-                terms(&case[2]).into_iter().zip(prev + 1..).map(|(t, i)| entry(t, i)).collect();
-            follower.merge(prev, &new);
-            assert_eq!(terms_of(&follower), terms(&case[3]), "{case:?}");
-        }
-        let table = &vectors["append_check"];
-        for case in cases(&table["cases"]) {
-            let follower = log(&terms(&table["follower_log"]));
-            let refused = case[3].as_bool().expect("a verdict");
-            let holds = follower.holds(number(&case[1]), number(&case[0]));
-            assert_eq!(holds, !refused, "{case:?}");
-        }
+fn check_append_entries(vectors: &Value) {
+    let table = &vectors["append_entries"];
+    for case in cases(&table["cases"]) {
+        let mut follower = log(&terms(&table["follower_log"]));
+        let prev = number(&case[0]);
+        assert!(follower.holds(prev, number(&case[1])), "{case:?}");
+        let new: Vec<Entry> =
+            terms(&case[2]).into_iter().zip(prev + 1..).map(|(t, i)| entry(t, i)).collect();
+        follower.merge(prev, &new);
+        assert_eq!(terms_of(&follower), terms(&case[3]), "{case:?}");
+    }
+    let table = &vectors["append_check"];
+    for case in cases(&table["cases"]) {
+        let follower = log(&terms(&table["follower_log"]));
+        let refused = case[3].as_bool().expect("a verdict");
+        let holds = follower.holds(number(&case[1]), number(&case[0]));
+        assert_eq!(holds, !refused, "{case:?}");
     }
 }
 

@@ -1,17 +1,12 @@
 //! How much a configuration has committed, compared with the test tables of etcd's implementation
 //! of Raft: majorities, and the joint configurations of a transition.
-//!
-//! The tables are in a folder next to the project; a few of their rows are here, for when it is
-//! missing.
-
-use std::path::Path;
 
 use faultline::kernel::ids::NodeId;
 use faultline::patterns::common::quorum::NodeSet;
 use faultline::patterns::raft::Raft;
 use faultline::patterns::raft::quorum::Config;
 
-const TABLES: &str = "../shared/corpora/etcd-raft/quorum/testdata";
+use crate::corpora;
 
 /// Cases with their results, in the format of the tables.
 const EXCERPT: &str = "\
@@ -82,33 +77,31 @@ fn servers(ids: &[u64]) -> NodeSet {
     ids.iter().map(|id| NodeId(*id as u16)).collect()
 }
 
-fn tables() -> Vec<(&'static str, String)> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(TABLES);
-    let mut tables = vec![("excerpt", EXCERPT.to_owned())];
-    for name in ["majority_commit.txt", "joint_commit.txt"] {
-        match std::fs::read_to_string(folder.join(name)) {
-            Ok(table) => tables.push((name, table)),
-            Err(_) => println!("{name} is not there; only the rows in this file are tried."),
-        }
+fn check_table(name: &str, table: &str) {
+    let raft = Raft::default();
+    let rows = rows(table);
+    println!("{name}: {} rows", rows.len());
+    assert!(rows.len() > 3, "{name}");
+    for Row { question, config, stored, answer } in rows {
+        let stored = |id: NodeId| {
+            let found = stored.iter().find(|(other, _)| *other == id);
+            found.map_or(0, |(_, index)| *index)
+        };
+        let expected =
+            if answer.ends_with('∞') { u64::MAX } else { answer.parse().expect("a number") };
+        assert_eq!(config.reached(&raft, &[], &stored), expected, "{name}: {question}");
     }
-    tables
 }
 
 #[test]
-fn what_is_committed_is_what_etcd_commits() {
-    let raft = Raft::default();
-    for (name, table) in tables() {
-        let rows = rows(&table);
-        println!("{name}: {} rows", rows.len());
-        assert!(rows.len() > 3, "{name}");
-        for Row { question, config, stored, answer } in rows {
-            let stored = |id: NodeId| {
-                let found = stored.iter().find(|(other, _)| *other == id);
-                found.map_or(0, |(_, index)| *index)
-            };
-            let expected =
-                if answer.ends_with('∞') { u64::MAX } else { answer.parse().expect("a number") };
-            assert_eq!(config.reached(&raft, &[], &stored), expected, "{name}: {question}");
-        }
+fn commit_indexes_match_an_excerpt_of_etcd_s_tables() {
+    check_table("excerpt", EXCERPT);
+}
+
+#[test]
+#[ignore = "needs the corpora"]
+fn commit_indexes_match_all_of_etcd_s_tables() {
+    for name in ["majority_commit.txt", "joint_commit.txt"] {
+        check_table(name, &corpora::text(&format!("etcd-raft/quorum/testdata/{name}")));
     }
 }

@@ -1,26 +1,12 @@
 //! Histories of other systems with known results: the check gets the same results, and finds the
 //! same operation as Knossos.
-//!
-//! The files are in `../shared/corpora`; if that folder is missing, this test prints that and does
-//! nothing.
-
-use std::fs;
-use std::path::{Path, PathBuf};
 
 use faultline::check::history::Operation;
 use faultline::check::import::{History, edn, jepsen_log, kv_log};
 use faultline::check::linear::{CheckResult, check_history};
 use faultline::check::model::{Mutex, Register, Registers};
 
-/// The folder, if it exists.
-pub fn corpora() -> Option<PathBuf> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../shared/corpora");
-    if !folder.is_dir() {
-        println!("skipped: there is no {}", folder.display());
-        return None;
-    }
-    Some(folder)
-}
+use crate::corpora;
 
 /// A history of the corpora with its expected result.
 struct Labelled {
@@ -28,10 +14,9 @@ struct Labelled {
     linearizable: bool,
 }
 
-/// Those whose verdict is about linearizability.
-fn labelled(folder: &Path) -> Vec<Labelled> {
-    let manifest = fs::read_to_string(folder.join("MANIFEST.json")).expect("there is a manifest");
-    let manifest: serde_json::Value = serde_json::from_str(&manifest).expect("it is JSON");
+/// The histories that the manifest labels as linearizable or not.
+fn labelled() -> Vec<Labelled> {
+    let manifest = corpora::json("MANIFEST.json");
     let entries = manifest.as_array().expect("a list").iter();
     entries
         .filter_map(|entry| {
@@ -46,8 +31,8 @@ fn labelled(folder: &Path) -> Vec<Labelled> {
 }
 
 /// Reads a file in the format of its folder.
-fn read(folder: &Path, path: &str) -> History {
-    let text = fs::read_to_string(folder.join(path)).expect("the manifest's file is there");
+fn read(path: &str) -> History {
+    let text = corpora::text(path);
     let read = match path.split('/').next() {
         Some("knossos") => edn::read(&text),
         Some("porcupine") if path.contains("/kv/") => kv_log::read(&text),
@@ -68,12 +53,12 @@ fn verdict(path: &str, History { operations, initial, .. }: &History) -> CheckRe
 }
 
 #[test]
+#[ignore = "needs the corpora"]
 fn every_history_gets_its_verdict() {
-    let Some(folder) = corpora() else { return };
-    let all = labelled(&folder);
+    let all = labelled();
     assert!(!all.is_empty(), "the manifest names no verdict");
     for Labelled { path, linearizable } in all {
-        match verdict(&path, &read(&folder, &path)) {
+        match verdict(&path, &read(&path)) {
             CheckResult::Linearizable => assert!(linearizable, "{path} is not linearizable"),
             CheckResult::NotLinearizable(_) => assert!(!linearizable, "{path} is linearizable"),
             CheckResult::GaveUp(_) => panic!("{path}: gave up with steps left"),
@@ -84,10 +69,10 @@ fn every_history_gets_its_verdict() {
 /// The order in a counterexample is a linearization itself: each operation fits after those before
 /// it, and none comes before one that had returned when it was invoked.
 #[test]
+#[ignore = "needs the corpora"]
 fn every_prefix_can_be_replayed() {
-    let Some(folder) = corpora() else { return };
-    for Labelled { path, .. } in labelled(&folder) {
-        let history = read(&folder, &path);
+    for Labelled { path, .. } in labelled() {
+        let history = read(&path);
         let CheckResult::NotLinearizable(found) = verdict(&path, &history) else { continue };
         let all = &history.operations;
         let placed = |number: usize| found.prefix.contains(&number);
@@ -115,15 +100,11 @@ const EXPLAINED: &[(&str, u64, &str, u32, &str)] = &[
 ];
 
 #[test]
+#[ignore = "needs the corpora"]
 fn the_operation_to_blame_is_the_one_that_knossos_blames() {
-    let Some(folder) = corpora() else { return };
     for (name, process, operation, returned, after) in EXPLAINED {
         let path = format!("knossos/data/cas-register/bad/{name}.edn");
-        if !folder.join(&path).is_file() {
-            println!("skipped: there is no {path}");
-            continue;
-        }
-        let history = read(&folder, &path);
+        let history = read(&path);
         let CheckResult::NotLinearizable(found) = verdict(&path, &history) else {
             panic!("{path} is not linearizable");
         };

@@ -1,7 +1,7 @@
 //! Joins the patterns' documentation to one file, which the page fetches after its start.
 //!
-//! Trunk runs this with every build; the command is in `Trunk.toml`. `src/page/docs.rs` reads the
-//! file.
+//! Trunk runs this with every build; the command is in `Trunk.toml`. `src/page/core/docs.rs` reads
+//! the file.
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -1,5 +1,6 @@
-//! The project's own files: crates and what they may use, versions, and rules for its text.
+//! The project's own files: dependencies between crates, versions, the manual, and rules for text.
 
 mod arrows;
+mod manual;
 mod text;
 mod versions;

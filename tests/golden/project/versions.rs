@@ -21,15 +21,16 @@ fn wasm_bindgen_is_one_version() {
     let wanted = quoted(&read("Cargo.toml"), "\nwasm-bindgen = \"=").to_string();
     let locked = read("Cargo.lock");
     assert_eq!(quoted(&locked, "name = \"wasm-bindgen\"\nversion = \""), wanted, "Cargo.lock");
-    let readme = read("README.md");
-    assert!(readme.contains(&format!("wasm-bindgen {wanted}")), "README.md names another");
+    let manual = read("CONTRIBUTING.md");
+    assert!(manual.contains(&format!("wasm-bindgen {wanted}")), "CONTRIBUTING.md names another");
 }
 
 #[test]
 fn trunk_is_one_version() {
     let fetched = quoted(&read("xtask/src/tools.rs"), "pub const TRUNK: &str = \"").to_string();
     assert_eq!(quoted(&read("Trunk.toml"), "trunk-version = \"^"), fetched, "Trunk.toml");
-    assert!(read("README.md").contains(&format!("Trunk {fetched}")), "README.md names another");
+    let manual = read("CONTRIBUTING.md");
+    assert!(manual.contains(&format!("Trunk {fetched}")), "CONTRIBUTING.md names another");
 }
 
 #[test]

@@ -17,9 +17,9 @@ use std::time::{Duration, Instant};
 use database::{Database, Dice};
 use faultline::check::history::{Call, NEVER, Operation, Outcome, Value};
 use faultline::check::import::{edn, jepsen_log, kv_log};
-use faultline::check::linear::{CheckResult, check_history};
+use faultline::check::linearizability::{CheckResult, check_history};
 use faultline::check::model::{Mutex, Queue, Register, Registers, Set};
-use faultline::check::online::Online;
+use faultline::check::online::OnlineChecker;
 use faultline::check::workloads::isolation::ConsistencyModel;
 use faultline::check::workloads::{list_append, rw_register};
 use faultline::kernel::history as simulated;
@@ -336,7 +336,7 @@ fn online(history: &[Operation]) -> f64 {
         }
     }
     events.sort_by_key(|(at, ..)| *at);
-    let mut judge = Online::new(Register::default());
+    let mut judge = OnlineChecker::new(Register::default());
     let start = Stopwatch::start();
     for (_, id, operation) in &events {
         match operation.answer {

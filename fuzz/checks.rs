@@ -3,7 +3,7 @@
 
 use faultline::catalogue::ALL;
 use faultline::check::import::{edn, jepsen_log, kv_log};
-use faultline::check::linear::check_history;
+use faultline::check::linearizability::check_history;
 use faultline::check::model::{Queue, Register, Set};
 use faultline::check::workloads::isolation::ConsistencyModel;
 use faultline::check::workloads::{counter, list_append, long_fork, rw_register, set};
@@ -81,7 +81,7 @@ pub fn history(input: &str) {
     for analyze in [list_append::analyze, rw_register::analyze] {
         let _ = analyze(&recorded, ConsistencyModel::ALL);
     }
-    for judge in [counter::judge, long_fork::judge, set::judge_all, set::judge_last] {
+    for judge in [counter::check, long_fork::check, set::check_all_reads, set::check_final_read] {
         let _ = judge(&recorded);
     }
 }

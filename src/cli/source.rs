@@ -128,9 +128,7 @@ pub fn open(address: &str, cx: &mut Context) -> Result<Source, Failure> {
     let scenario = parse(&text, "link", 0, cx.catalogue)?;
     let _task = cx.progress.spinner("verifying the link");
     let first = stamp::check_main_run(fragment, &scenario, moment.as_ref());
-    for warning in
-        first.iter().chain(&stamp::check_compared_run(fragment, cx.catalogue))
-    {
+    for warning in first.iter().chain(&stamp::check_compared_run(fragment, cx.catalogue)) {
         writeln!(cx.err, "link: warning: {warning}")?;
     }
     Ok(Source { name: "link".into(), scenario, moment, differs: first.is_some() })

@@ -13,7 +13,7 @@ use faultline::search;
 use faultline::search::Finding;
 use faultline::search::random::{Options, RandomSearch};
 use faultline::search::shrink::Shrink;
-use faultline::search::violation::broken;
+use faultline::search::violation::find_violations;
 
 /// The largest number of schedules that are tried.
 const SEEDS: u64 = 1_000;
@@ -84,7 +84,7 @@ fn without_a_safeguard_the_search_finds_a_short_violation() {
             let (seed, actions) = (finding.seed, small.setup.actions.len());
             println!("{}: without {}: seed {seed}, {actions} actions", entry.info.id, guard.id);
             complaints.check(actions <= ACTIONS, entry, || format!("it is long\n{small}"));
-            complaints.check(broken(&small, Some(guard.breaks)).len() == 1, entry, || {
+            complaints.check(find_violations(&small, Some(guard.breaks)).len() == 1, entry, || {
                 format!("it does not break {}\n{small}", guard.breaks)
             });
             // The clients' requests are all in the actions.
@@ -93,7 +93,7 @@ fn without_a_safeguard_the_search_finds_a_short_violation() {
                 format!("{own} requests that nobody sees in the actions\n{small}")
             });
             small.set_safeguard(guard.id, true).expect("the safeguard is declared");
-            let still = broken(&small, None);
+            let still = find_violations(&small, None);
             complaints.check(still.is_empty(), entry, || format!("{still:?} with it\n{small}"));
         }
     }

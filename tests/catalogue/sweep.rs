@@ -22,7 +22,7 @@ use faultline::run::entry::Entry;
 use faultline::scenario::Scenario;
 use faultline::search::random::{Options, RandomSearch};
 use faultline::search::shrink::Shrink;
-use faultline::search::violation::{broken, run_until_decided, up_to};
+use faultline::search::violation::{find_violations, run_until_decided, up_to};
 
 /// A run is judged up to so many records. Some settings have millions.
 const RECORDS: u32 = 100_000;
@@ -160,7 +160,10 @@ fn run(scenario: &Scenario) -> Result<(Vec<Assessment>, Scenario), Failure> {
     for it in &results {
         let Some(violation) = &it.violation else { continue };
         if it.property.id == "state-diagram" {
-            return Err(fail("an undeclared move or a broken invariant".into(), violation.message.clone()));
+            return Err(fail(
+                "an undeclared move or a broken invariant".into(),
+                violation.message.clone(),
+            ));
         }
         if let Some(node) =
             named(&violation.message, sim.as_ref()).find(|it| !violation.nodes.contains(it))
@@ -182,7 +185,7 @@ fn named<'a>(message: &'a str, sim: &'a dyn Sim) -> impl Iterator<Item = NodeId>
 
 /// The smallest scenario that breaks a property, with as many default parameters as possible.
 fn smallest(scenario: &Scenario, id: &'static str) -> String {
-    let breaks = |it: &Scenario| broken(it, None).into_iter().find(|it| it.property == id);
+    let breaks = |it: &Scenario| find_violations(it, None).into_iter().find(|it| it.property == id);
     let mut small = scenario.clone();
     if let Ok(shrink) = Shrink::new(scenario, id) {
         let mut shrink = shrink.limited_to(400);

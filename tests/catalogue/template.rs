@@ -16,7 +16,7 @@ use faultline::run::frame::PropertyStatus;
 use faultline::scenario::Scenario;
 use faultline::scenario::stories::stories;
 use faultline::search::random::{Options, RandomSearch};
-use faultline::search::violation::broken;
+use faultline::search::violation::find_violations;
 
 const GOLDEN: &str = include_str!("../../xtask/templates/pattern/golden.txt");
 const NOTES: &str = include_str!("../../xtask/templates/pattern/notes.txt");
@@ -35,7 +35,8 @@ fn its_stories_are_canonical_and_show_what_they_say() {
     for story in stories {
         let block = format!("```faultline\n{}```", story.to_text());
         assert!(ALL[0].info.doc.contains(&block), "{block}");
-        let found: Vec<_> = broken(&story, None).into_iter().map(|it| it.property).collect();
+        let found: Vec<_> =
+            find_violations(&story, None).into_iter().map(|it| it.property).collect();
         let expected = if story.setup.without.is_empty() { vec![] } else { vec!["taken-once"] };
         assert_eq!(found, expected, "{}", story.title);
     }

@@ -13,7 +13,7 @@ use faultline::pattern::fault::Fault;
 use faultline::scenario::Scenario;
 use faultline::search::random::{Options, RandomSearch};
 use faultline::search::shrink::Shrink;
-use faultline::search::violation::{Judgement, broken, judge};
+use faultline::search::violation::{CheckReport, check_scenario, find_violations};
 use faultline::search::{Finding, trial};
 
 /// Raft's trial without a safeguard.
@@ -41,7 +41,7 @@ fn shrunk(finding: &Finding) -> Scenario {
 
 /// The ids of the properties that a scenario violates.
 fn breaks(scenario: &Scenario) -> Vec<&'static str> {
-    broken(scenario, None).into_iter().map(|violation| violation.property).collect()
+    find_violations(scenario, None).into_iter().map(|violation| violation.property).collect()
 }
 
 /// How many commands begin in a run, by clients or as inputs for servers.
@@ -68,7 +68,7 @@ fn every_safeguard_has_a_small_scenario_that_needs_it() {
         let mut read = common::scenario(&small.to_text());
         assert!(breaks(&read).contains(&guard.breaks), "{small}");
         read.set_safeguard(guard.id, true).expect("the safeguard is declared");
-        assert_eq!(broken(&read, None), [], "{small}");
+        assert_eq!(find_violations(&read, None), [], "{small}");
         if guard.id == "current-term-commit" {
             is_no_longer_than_figure_8(&finding.scenario, &small);
         }
@@ -123,7 +123,7 @@ fn what_never_happens_is_found_and_shrunk_like_what_must_not_happen() {
     let finding = find(silent, "leader-elected", 1);
     assert!(!finding.scenario.setup.actions.is_empty(), "faults come on top");
     let small = shrunk(&finding);
-    assert_eq!(broken(&small, Some("leader-elected")).len(), 1, "{small}");
+    assert_eq!(find_violations(&small, Some("leader-elected")).len(), 1, "{small}");
     assert_eq!(small.setup.actions, [], "{small}");
     assert_eq!(small.setup.network.loss, Ppm::ONE, "{small}");
 }
@@ -183,7 +183,7 @@ fn no_fault_is_too_much_for_the_search() {
     assert!(!found.is_empty(), "disks were lost");
     for finding in found.iter().take(20) {
         let read = common::scenario(&finding.scenario.to_text());
-        assert!(!broken(&read, Some(finding.property)).is_empty(), "{read}");
+        assert!(!find_violations(&read, Some(finding.property)).is_empty(), "{read}");
     }
 }
 
@@ -191,7 +191,7 @@ fn no_fault_is_too_much_for_the_search() {
 #[test]
 fn the_limit_of_records_is_no_violation() {
     let crowd = common::scenario("pattern rate-limiter clients=1000 every=100ms\nuntil 30s\n");
-    let Judgement { violations, stopped, .. } = judge(&crowd, None);
+    let CheckReport { violations, stopped, .. } = check_scenario(&crowd, None);
     assert!(stopped && violations.is_empty(), "{violations:?}");
 }
 

@@ -3,11 +3,11 @@
 //! incremental check of a run agrees with the check of a whole history.
 
 use crate::common::{pattern, scenario, seeds, stories};
-use faultline::check::differentiated::Differentiated;
 use faultline::check::history::of_run;
 use faultline::check::session;
 use faultline::check::session::GUARANTEES;
-use faultline::check::sessions::Sessions;
+use faultline::check::session::SessionChecker;
+use faultline::check::unique_writes::UniqueWrites;
 use faultline::kernel::history::{Call, HistoryChecker, Key, Operation, Outcome};
 use faultline::kernel::ids::{NodeId, OpId, RecordId, Seed};
 use faultline::patterns::session::primary::State::Replicated;
@@ -15,7 +15,7 @@ use faultline::patterns::session::replica::State::Current;
 use faultline::run::entry::Setup;
 use faultline::scenario::Scenario;
 use faultline::search::random::{Options, RandomSearch};
-use faultline::search::violation::{breach, broken};
+use faultline::search::violation::{find_violations, violation_of};
 use proptest::prelude::*;
 
 /// The stories, and the properties that each of them violates, with known limitations.
@@ -45,7 +45,7 @@ fn breaches(story: &Scenario) -> Vec<&'static str> {
     let mut sim = story.start().expect("the story is in order");
     sim.seek(story.until).expect("the story does not run away");
     let known = (pattern("session").properties)(&Setup::default()).into_iter().map(|(id, _)| id);
-    known.filter(|id| breach(sim.as_ref(), id).is_some()).collect()
+    known.filter(|id| violation_of(sim.as_ref(), id).is_some()).collect()
 }
 
 #[test]
@@ -90,7 +90,7 @@ fn a_cache_answers_where_no_server_does() {
          at 0.1s input c0 append 1 to t\nat 0.5s partition c0 | p0 r0 r1\n\
          at 0.6s input c0 get t\nuntil 2s",
     );
-    assert_eq!(broken(&cut_off, Some("available")), []);
+    assert_eq!(find_violations(&cut_off, Some("available")), []);
     let mut sim = cut_off.start().expect("it starts");
     sim.seek(cut_off.until).expect("it ends");
     let answers: Vec<_> = sim.history().iter().filter_map(|it| it.answer.clone()).collect();
@@ -173,7 +173,7 @@ fn history(moves: &[Move]) -> Vec<Operation> {
 }
 
 /// How many operations an incremental check accepts before it finds an anomaly.
-fn first_anomaly(mut judge: Sessions, operations: &[Operation]) -> Option<usize> {
+fn first_anomaly(mut judge: SessionChecker, operations: &[Operation]) -> Option<usize> {
     operations.iter().zip(0..).position(|(operation, number)| {
         let asked = Operation { answer: None, ..operation.clone() };
         judge.invoke(OpId(number), &asked);
@@ -190,11 +190,11 @@ proptest! {
         let whole = of_run(&operations);
         for guarantee in GUARANTEES {
             let objects = |end: usize| {
-                let history = Differentiated::of(&whole[..end]).expect("values are unique");
+                let history = UniqueWrites::of(&whole[..end]).expect("values are unique");
                 session::check_history(guarantee, &history, |a, b| history.answered_before(a, b)).is_err()
             };
             let expected = (0..whole.len()).find(|last| objects(last + 1));
-            let found = first_anomaly(Sessions::new(guarantee), &operations);
+            let found = first_anomaly(SessionChecker::new(guarantee), &operations);
             prop_assert_eq!(found, expected, "{:?} in {:?}", guarantee, operations);
         }
     }

@@ -100,11 +100,11 @@ enum Checker {
 const MODELS: &[(&str, Checker)] = &[
     ("list-append", Checker::Transactions(list_append::analyze)),
     ("rw-register", Checker::Transactions(rw_register::analyze)),
-    ("bank", Checker::Other(|it, bank| bank::judge(bank, it))),
-    ("counter", Checker::Other(|it, _| counter::judge(it))),
-    ("set", Checker::Other(|it, _| set::judge_last(it))),
-    ("set-full", Checker::Other(|it, _| set::judge_all(it))),
-    ("long-fork", Checker::Other(|it, _| long_fork::judge(it))),
+    ("bank", Checker::Other(|it, bank| bank::check(bank, it))),
+    ("counter", Checker::Other(|it, _| counter::check(it))),
+    ("set", Checker::Other(|it, _| set::check_final_read(it))),
+    ("set-full", Checker::Other(|it, _| set::check_all_reads(it))),
+    ("long-fork", Checker::Other(|it, _| long_fork::check(it))),
 ];
 
 pub fn check_history(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {

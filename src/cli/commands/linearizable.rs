@@ -11,8 +11,8 @@ use check::history::{self, Call, NEVER, Operation, Value};
 use check::import;
 use check::import::History;
 use check::import::pairing::UNNUMBERED;
-use check::linear;
-use check::linear::{CheckResult, Counterexample, Reached};
+use check::linearizability;
+use check::linearizability::{CheckResult, Counterexample, SearchProgress};
 use check::model::{Mutex, Queue, Register, Registers, Set};
 
 /// Checks whether the history of a store's clients is linearizable
@@ -107,7 +107,7 @@ struct Model {
 }
 
 /// A callback for the progress of a search.
-type OnProgress<'a> = &'a mut dyn FnMut(&Reached);
+type OnProgress<'a> = &'a mut dyn FnMut(&SearchProgress);
 
 const MODELS: &[Model] = &[
     Model {
@@ -162,7 +162,7 @@ fn check_with<M: check::model::Model + Clone>(
     steps: u64,
     on_progress: OnProgress,
 ) -> CheckResult {
-    linear::watch_history(model, &history.operations, steps, on_progress)
+    linearizability::watch_history(model, &history.operations, steps, on_progress)
 }
 
 fn steps(text: &str) -> Result<u64, String> {
@@ -182,7 +182,7 @@ pub fn linearizable(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
         history.initial = value(initial);
     }
     check_operations(model, &history).map_err(|reason| format!("{file}: {reason}"))?;
-    let mut on_progress = |reached: &Reached| task.detail(|| describe_progress(reached));
+    let mut on_progress = |reached: &SearchProgress| task.detail(|| describe_progress(reached));
     let verdict = (model.check)(&history, steps, &mut on_progress);
     let notes = notes(&verdict, &history.operations);
     if args.json {
@@ -237,7 +237,7 @@ fn explain_dequeue(found: &Counterexample, history: &[Operation]) -> Option<Stri
     for operation in found.prefix.iter().map(|index| &history[*index]) {
         match &operation.call {
             Call::Enqueue(value) => enqueued.push(value),
-            _ => dequeued += usize::from(!operation.observes()),
+            _ => dequeued += usize::from(!operation.is_read_only()),
         }
     }
     let (gone, left) = enqueued.split_at_checked(dequeued)?;
@@ -284,8 +284,8 @@ fn count_checked(history: &[Operation]) -> usize {
     history.iter().filter(|it| it.matters()).count()
 }
 
-fn describe_progress(reached: &Reached) -> String {
-    let Reached { steps, objects, decided, returned, ordered } = reached;
+fn describe_progress(reached: &SearchProgress) -> String {
+    let SearchProgress { steps, objects, decided, returned, ordered } = reached;
     let keys = match objects {
         1 => String::new(),
         _ => format!("{decided} of {objects} keys are linearizable; of the others, "),
@@ -401,7 +401,7 @@ impl Row {
             prefix: it.prefix.iter().copied().map(row).collect(),
         };
         let reached = match verdict {
-            CheckResult::GaveUp(Reached { steps, returned, ordered, .. }) => {
+            CheckResult::GaveUp(SearchProgress { steps, returned, ordered, .. }) => {
                 Some(ReachedRow { steps: *steps, answers: *returned, explained: *ordered })
             }
             CheckResult::Linearizable | CheckResult::NotLinearizable(_) => None,

@@ -5,7 +5,7 @@ use std::ops::ControlFlow;
 
 use crate::parallel::{cores, for_each};
 use crate::{Context, Exit, Failure, flags};
-use compare::measured::{Column, Measurement, RUNS, Summary, TABLES, Table, Unit};
+use compare::measured::{Column, ComparisonTable, Measurement, RUNS, Summary, TABLES, Unit};
 use export::json;
 use run::entry::Entry;
 
@@ -15,7 +15,7 @@ use run::entry::Entry;
 pub struct Args {
     /// A table
     #[arg(value_parser = flags::one_of(TABLES, |table| table.id))]
-    table: &'static Table,
+    table: &'static ComparisonTable,
     /// The number of runs for each cell
     #[arg(long, value_name = "N", value_parser = flags::number, default_value_t = RUNS)]
     runs: u32,
@@ -121,7 +121,7 @@ fn write_json(
 
 /// Writes the titles on two lines, and two lines for each row. Each column is as wide as it has to be.
 fn write_grid(
-    table: &Table,
+    table: &ComparisonTable,
     rows: &[&Entry],
     cells: &[Summary],
     out: &mut dyn Write,

@@ -9,7 +9,7 @@ use super::run::{self, Args};
 use crate::parallel;
 use crate::{Context, Exit, Failure, crash, pipe};
 use ::run::assessment::PropertyResult;
-use compare::spread::{self, SeedRun, Spread, Standing, Tally};
+use compare::spread::{self, FinalStatus, SeedRun, Spread, Tally};
 use compare::statistics::Unit;
 use export::json;
 use kernel::ids::Seed;
@@ -235,7 +235,7 @@ fn write_tally(it: &Tally, all: &ResultCounts, out: &mut dyn Write) -> io::Resul
         row.text("id", it.property.id)?;
         row.text("name", it.property.name)?;
         row.truth("limited", it.property.limited)?;
-        let mut counts = Standing::ALL.iter().zip(it.counts);
+        let mut counts = FinalStatus::ALL.iter().zip(it.counts);
         counts.try_for_each(|(standing, count)| row.number(standing.word(), count))?;
         row.maybe_number("first", it.first)?;
         let mut results = all[it.property.id].iter();

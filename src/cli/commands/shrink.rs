@@ -6,7 +6,7 @@ use crate::{Context, Exit, Failure, crash, source};
 use scenario::Scenario;
 use scenario::link::Link;
 use search::shrink::Shrink;
-use search::violation::{Judgement, judge};
+use search::violation::{CheckReport, check_scenario};
 
 /// Shrinks a scenario that violates a property
 #[derive(clap::Args)]
@@ -95,7 +95,7 @@ pub fn shrink(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
         Some(id) => id.clone(),
         None => {
             let _task = cx.progress.spinner("running");
-            let Judgement { violations, beyond, .. } = judge(&scenario, None);
+            let CheckReport { violations, beyond, .. } = check_scenario(&scenario, None);
             match violations.first() {
                 Some(first) => first.property.into(),
                 None if beyond => {

@@ -10,7 +10,7 @@ use export::{Excerpt, json};
 use kernel::time::{Span, Time};
 use run::syntax;
 use scenario::Scenario;
-use search::futures::{Futures, Share};
+use search::reruns::{RerunAnalysis, ViolationRate};
 
 /// Finds the moment from which a violation can hardly be avoided
 #[derive(clap::Args)]
@@ -73,7 +73,7 @@ pub fn when(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let (moments, seeds) = (args.moments, &args.seeds);
     let task = cx.progress.spinner("running");
     let futures =
-        Futures::new(&scenario, property).map_err(|reason| format!("{name}: {reason}"))?;
+        RerunAnalysis::new(&scenario, property).map_err(|reason| format!("{name}: {reason}"))?;
     let Some(futures) = futures else {
         return Err(match property {
             Some(id) => format!("{name}: {id} is not violated").into(),
@@ -82,9 +82,9 @@ pub fn when(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     };
     drop(task);
     let (threads, progress) = (args.threads.count(), &cx.progress);
-    let sample = |between, out: &mut dyn Write, report: fn(&Share, &mut dyn Write) -> _| {
-        let moments = Futures::moments(between, moments);
-        let rerun = |index: u64| futures.share(moments[index as usize], seeds.clone());
+    let sample = |between, out: &mut dyn Write, report: fn(&ViolationRate, &mut dyn Write) -> _| {
+        let moments = RerunAnalysis::moments(between, moments);
+        let rerun = |index: u64| futures.rate_at(moments[index as usize], seeds.clone());
         let task = progress.bar("rerunning", moments.len() as u64, "moments");
         let mut shares = Vec::new();
         parallel::for_each(0..moments.len() as u64, threads, rerun, |share| {
@@ -108,13 +108,14 @@ pub fn when(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let report = if is_json { write_moment } else { print_moment };
     let mut shares = sample([Time::ZERO, violation.at], cx.out, report)?;
     shares.push(futures.end(reruns));
-    let mut jump = search::futures::jump(&shares);
+    let mut jump = search::reruns::steepest_rise(&shares);
     if let Some([before, after]) = jump {
         // Samples the interval of the jump again, more finely.
-        let report = if is_json { write_moment } else { |_: &Share, _: &mut dyn Write| Ok(()) };
+        let report =
+            if is_json { write_moment } else { |_: &ViolationRate, _: &mut dyn Write| Ok(()) };
         let mut shares = sample([before.at, after.at], cx.out, report)?;
         shares.push(after);
-        jump = search::futures::jump(&shares).or(jump);
+        jump = search::reruns::steepest_rise(&shares).or(jump);
     }
     if is_json {
         write_violation(&futures, jump, cx.out)?;
@@ -124,11 +125,11 @@ pub fn when(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     Ok(Exit::Passed)
 }
 
-fn percent(share: &Share) -> u64 {
+fn percent(share: &ViolationRate) -> u64 {
     share.broken * 100 / share.futures
 }
 
-fn print_moment(share: &Share, out: &mut dyn Write) -> io::Result<()> {
+fn print_moment(share: &ViolationRate, out: &mut dyn Write) -> io::Result<()> {
     let bar = "█".repeat((share.broken * BAR_WIDTH).div_ceil(share.futures) as usize);
     let line = format!("{:>10}  {:>3} %  {bar}", share.at.to_string(), percent(share));
     writeln!(out, "{}", line.trim_end())
@@ -137,7 +138,7 @@ fn print_moment(share: &Share, out: &mut dyn Write) -> io::Result<()> {
 /// Prints where the share jumps most, and what happens there.
 fn print_jump(
     scenario: &Scenario,
-    jump: Option<[Share; 2]>,
+    jump: Option<[ViolationRate; 2]>,
     out: &mut dyn Write,
 ) -> Result<(), Failure> {
     let Some([before, after]) = jump else {
@@ -165,7 +166,7 @@ fn print_jump(
     Ok(())
 }
 
-fn write_moment(share: &Share, out: &mut dyn Write) -> io::Result<()> {
+fn write_moment(share: &ViolationRate, out: &mut dyn Write) -> io::Result<()> {
     json::object(out, |row| {
         row.text("type", "moment")?;
         row.number("at", share.at.0)?;
@@ -176,8 +177,8 @@ fn write_moment(share: &Share, out: &mut dyn Write) -> io::Result<()> {
 }
 
 fn write_violation(
-    futures: &Futures,
-    jump: Option<[Share; 2]>,
+    futures: &RerunAnalysis,
+    jump: Option<[ViolationRate; 2]>,
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let violation = &futures.violation;

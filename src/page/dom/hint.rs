@@ -3,7 +3,7 @@
 
 use page_core::pane::Pane;
 use page_core::shared::px;
-use view::geometry::{Point, point, within};
+use view::geometry::{Point, clamp, point};
 use view::text::decimal::decimal;
 use web_sys::Element;
 
@@ -23,7 +23,7 @@ pub fn show(timeline: &Element, pane: &Pane, at: Option<Point>) {
     };
     let scale = &pane.chart.scale;
     let width = words.chars().count() as f64 * CHARACTER.0 + CHARACTER.1;
-    let left = within(at.x - width / 2.0, scale.left - 8.0, scale.right + 20.0 - width);
+    let left = clamp(at.x - width / 2.0, scale.left - 8.0, scale.right + 20.0 - width);
     let pixels = |x: f64| decimal(x, 1).to_string();
     let set = |selector: &str, values: &[(&str, String)]| {
         if let Ok(Some(part)) = hint.query_selector(selector) {

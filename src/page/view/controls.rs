@@ -3,7 +3,7 @@
 use crate::dom::focus::{focused, give_focus};
 use js_sys::{Function, Reflect};
 use kernel::action::Order;
-use view::geometry::{Point, within};
+use view::geometry::{Point, clamp};
 use view::text::decimal::decimal;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Element, Event, HtmlElement, HtmlInputElement, HtmlSelectElement};
@@ -178,14 +178,14 @@ fn place_beside(element: &HtmlElement, at: Point) {
     let right = at.x + BESIDE;
     let left = at.x - BESIDE - size.0;
     let x = if right + size.0 + MARGIN <= room.0 { right } else { left };
-    let x = within(x, MARGIN, room.0 - size.0 - MARGIN);
+    let x = clamp(x, MARGIN, room.0 - size.0 - MARGIN);
     // Without space on either side, it is below or above.
     let y = match x == right || x == left {
         true => at.y - size.1 / 3.0,
         false if at.y + BESIDE + size.1 + MARGIN <= room.1 => at.y + BESIDE,
         false => at.y - BESIDE - size.1,
     };
-    let y = within(y, MARGIN, room.1 - size.1 - MARGIN);
+    let y = clamp(y, MARGIN, room.1 - size.1 - MARGIN);
     let style = element.style();
     let _ = style.set_property("left", &format!("{}px", decimal(x, 0)));
     let _ = style.set_property("top", &format!("{}px", decimal(y, 0)));

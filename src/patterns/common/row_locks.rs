@@ -70,7 +70,7 @@ impl<T: Copy + PartialEq, R: Rows> RowLocks<T, R> {
 mod tests {
     use super::*;
     use check::history::{Access, Call, Operation, Outcome, Value};
-    use check::linear::{CheckResult, check_history};
+    use check::linearizability::{CheckResult, check_history};
     use check::model::Registers;
     use kernel::ids::Seed;
     use kernel::rng::{Purpose, Rng};

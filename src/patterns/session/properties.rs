@@ -7,7 +7,7 @@ use super::memory::Mechanism;
 use super::{Node, Request, SessionGuarantees, THE_PRIMARY};
 use crate::common::unhashed::Unhashed;
 use check::session::Guarantee;
-use check::sessions::Sessions;
+use check::session::SessionChecker;
 use kernel::history::Key;
 use kernel::table::Table;
 use pattern::prelude::*;
@@ -19,26 +19,26 @@ properties! {
 
     /// Read Your Writes: a session sees what it has written
     "read-your-writes" from "Terry et al. 1994, 2.1: Read Your Writes":
-        history(|| Box::new(Sessions::new(Guarantee::ReadYourWrites)))
+        history(|| Box::new(SessionChecker::new(Guarantee::ReadYourWrites)))
         .subject("no session has read a list after writing to it", |_, audit, _, _| audit.seen.0.read_after_write);
 
     /// Monotonic Reads: a session sees again what it has seen
     "monotonic-reads" from "Terry et al. 1994, 2.2: Monotonic Reads":
-        history(|| Box::new(Sessions::new(Guarantee::MonotonicReads)))
+        history(|| Box::new(SessionChecker::new(Guarantee::MonotonicReads)))
         .subject("no session has read a list again after seeing a value", |_, audit, _, _| {
             audit.seen.0.read_after_read
         });
 
     /// Writes Follow Reads: in a list, a write appears only after what its session had seen
     "writes-follow-reads" from "Terry et al. 1994, 2.3: Writes Follow Reads":
-        history(|| Box::new(Sessions::new(Guarantee::WritesFollowReads)))
+        history(|| Box::new(SessionChecker::new(Guarantee::WritesFollowReads)))
         .subject("no read has shown a write whose session had seen another", |_, audit, _, _| {
             audit.seen.0.write_after_read.is_shown
         });
 
     /// Monotonic Writes: in a list, a write appears only after the earlier writes of its session
     "monotonic-writes" from "Terry et al. 1994, 2.4: Monotonic Writes":
-        history(|| Box::new(Sessions::new(Guarantee::MonotonicWrites)))
+        history(|| Box::new(SessionChecker::new(Guarantee::MonotonicWrites)))
         .subject("no read has shown a second write of a session", |_, audit, _, _| {
             audit.seen.0.write_after_write.is_shown
         });

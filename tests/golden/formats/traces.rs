@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultline::check::import::edn;
-use faultline::check::linear::{CheckResult, check_history};
+use faultline::check::linearizability::{CheckResult, check_history};
 use faultline::check::model::Register;
 use faultline::export::FORMATS;
 use faultline::export::sequence::{Arrow, End, Sequence, Step};

@@ -2,7 +2,7 @@
 //! states, and depth. If the explorer missed a state or counted one twice, the numbers would
 //! differ.
 
-use faultline::explore::breadth_first::{CounterExample, Outcome, explore};
+use faultline::explore::breadth_first::{ErrorTrace, StopReason, explore};
 use faultline::explore::model::Model;
 use faultline::run::exploration::Bounds;
 
@@ -19,7 +19,7 @@ use super::two_phase::TwoPhase;
 fn counts<M: Model>(model: &M, expected: (u64, u64, u32)) {
     for threads in [1, 2, 3] {
         let explored = explore(model, Bounds { threads, ..Bounds::default() }, |_| {});
-        assert!(matches!(explored.ending, Outcome::Exhausted), "it is broken, or unfinished");
+        assert!(matches!(explored.ending, StopReason::Exhausted), "it is broken, or unfinished");
         let found = explored.progress;
         assert_eq!((found.distinct, found.generated, found.depth), expected, "{threads} threads");
     }
@@ -97,7 +97,7 @@ fn atomic_commitment_with_a_timeout_breaks_agreement_in_twelve_steps() {
     let wrong = AtomicCommit { participants: 2, broadcast: Broadcast::Timeout };
     let mut ways = [1, 2, 3].map(|threads| {
         let explored = explore(&wrong, Bounds { threads, ..Bounds::default() }, |_| {});
-        let Outcome::Violated(CounterExample { property, steps, .. }) = explored.ending else {
+        let StopReason::Violated(ErrorTrace { property, steps, .. }) = explored.ending else {
             panic!("a timeout is taken for a reliable broadcast")
         };
         assert_eq!((property, steps.len(), explored.progress.depth), ("AC1", 12, 13));

@@ -4,7 +4,7 @@
 //! nor the models with the checker.
 
 use faultline::check::import::edn;
-use faultline::check::linear::{CheckResult, check_history};
+use faultline::check::linearizability::{CheckResult, check_history};
 use faultline::check::model::{Queue, Register, Set};
 
 use super::database::{Dice, End};

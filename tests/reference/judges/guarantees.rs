@@ -7,10 +7,10 @@ use crate::common::seeds;
 use faultline::check::causal;
 use faultline::check::causal::CausalModel;
 use faultline::check::convergence;
-use faultline::check::differentiated::{Anomaly, Differentiated};
 use faultline::check::history::{Access, Call, NEVER, Operation, Outcome, Value};
 use faultline::check::session;
 use faultline::check::session::{GUARANTEES, Guarantee};
+use faultline::check::unique_writes::{Anomaly, UniqueWrites};
 use proptest::prelude::*;
 use proptest::sample::Index;
 
@@ -110,12 +110,12 @@ impl Replicas {
 }
 
 fn judge(guarantee: Guarantee, operations: &[Operation]) -> Result<(), Anomaly> {
-    let history = Differentiated::of(operations).expect("every value is written once");
+    let history = UniqueWrites::of(operations).expect("every value is written once");
     session::check_history(guarantee, &history, |a, b| history.answered_before(a, b))
 }
 
 fn judge_causal(notion: CausalModel, operations: &[Operation]) -> Result<(), Anomaly> {
-    let history = Differentiated::of(operations).expect("every value is written once");
+    let history = UniqueWrites::of(operations).expect("every value is written once");
     causal::check_history(notion, &history)
 }
 
@@ -360,7 +360,7 @@ fn operations_with_unknown_outcome_are_optional() {
 #[test]
 fn equal_values_of_two_writes_are_indistinguishable() {
     let history = in_order([write(0, 1), write(1, 1)]);
-    assert_eq!(Differentiated::of(&history).expect_err("twice"), "1 is written twice to x");
+    assert_eq!(UniqueWrites::of(&history).expect_err("twice"), "1 is written twice to x");
 }
 
 #[test]

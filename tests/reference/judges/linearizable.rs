@@ -8,9 +8,9 @@ use std::fmt::Debug;
 use super::store::{KINDS, Kind, history, moves};
 use crate::common::seeds;
 use faultline::check::history::{Call, NEVER, Operation, Outcome, Value, of_run};
-use faultline::check::linear::{CheckResult, check_history};
+use faultline::check::linearizability::{CheckResult, check_history};
 use faultline::check::model::{Model, Mutex, Queue, Register, Set};
-use faultline::check::online::Online;
+use faultline::check::online::OnlineChecker;
 use faultline::kernel::history as simulated;
 use faultline::kernel::history::{HistoryChecker, Key};
 use faultline::kernel::ids::{NodeId, OpId, RecordId};
@@ -128,7 +128,7 @@ fn incremental<M: Model + Clone + Debug + 'static>(
     model: M,
     history: &[simulated::Operation],
 ) -> IncrementalResult {
-    let mut judge = Online::new(model);
+    let mut judge = OnlineChecker::new(model);
     let all = || (0..).map(OpId).zip(history);
     let mut events: Vec<(RecordId, OpId)> = all().map(|(id, it)| (it.invoked, id)).collect();
     events.extend(all().filter_map(|(id, it)| Some((it.answer.as_ref()?.0, id))));
@@ -156,9 +156,9 @@ fn in_words(history: &[Operation]) -> String {
 #[test]
 fn writes_without_an_answer_do_not_multiply_what_is_possible() {
     let key = Key(b'x');
-    let mut judge = Online::new(Register::default());
+    let mut judge = OnlineChecker::new(Register::default());
     let mut number = 0;
-    let mut ask = |judge: &mut Online<Register>, call| {
+    let mut ask = |judge: &mut OnlineChecker<Register>, call| {
         number += 1;
         let client = NodeId(number as u16);
         let asked =
@@ -166,10 +166,11 @@ fn writes_without_an_answer_do_not_multiply_what_is_possible() {
         judge.invoke(OpId(number), &asked);
         (OpId(number), asked)
     };
-    let answer = |judge: &mut Online<Register>, (id, asked): (OpId, simulated::Operation), seen| {
-        let answer = Some((RecordId(asked.invoked.0 + 1), simulated::Outcome::Done(seen)));
-        judge.complete(id, &simulated::Operation { answer, ..asked })
-    };
+    let answer =
+        |judge: &mut OnlineChecker<Register>, (id, asked): (OpId, simulated::Operation), seen| {
+            let answer = Some((RecordId(asked.invoked.0 + 1), simulated::Outcome::Done(seen)));
+            judge.complete(id, &simulated::Operation { answer, ..asked })
+        };
     for value in 1..=1_000 {
         ask(&mut judge, simulated::Call::Write(key, value));
         let write = ask(&mut judge, simulated::Call::Write(key, 1_000 + value));

@@ -3,7 +3,7 @@
 
 use faultline::check::history::Operation;
 use faultline::check::import::{History, edn, jepsen_log, kv_log};
-use faultline::check::linear::{CheckResult, check_history};
+use faultline::check::linearizability::{CheckResult, check_history};
 use faultline::check::model::{Mutex, Register, Registers};
 
 use crate::corpora;

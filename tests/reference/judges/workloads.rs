@@ -9,22 +9,22 @@ use crate::corpora;
 type Judge = fn(&[Recorded]) -> Result<Report, String>;
 
 fn bank(recorded: &[Recorded]) -> Result<Report, String> {
-    bank::judge(bank::Bank::default(), recorded)
+    bank::check(bank::Bank::default(), recorded)
 }
 
 /// The file, its judge, and the anomalies that are expected: none if it is valid, and `any` if only
 /// that it is not is known.
 const HISTORIES: &[(&str, Judge, &[&str])] = &[
-    ("elle-cli/histories/elle/paper-example.edn", list_append::judge, &["G-single"]),
-    ("elle-cli/histories/elle/paper-example.json", list_append::judge, &["G-single"]),
-    ("elle-cli/histories/elle/rw-register.edn", rw_register::judge, &[]),
-    ("elle-cli/histories/elle/rw-register.json", rw_register::judge, &[]),
+    ("elle-cli/histories/elle/paper-example.edn", list_append::check, &["G-single"]),
+    ("elle-cli/histories/elle/paper-example.json", list_append::check, &["G-single"]),
+    ("elle-cli/histories/elle/rw-register.edn", rw_register::check, &[]),
+    ("elle-cli/histories/elle/rw-register.json", rw_register::check, &[]),
     ("elle-cli/histories/jepsen/bank.edn", bank, &[]),
     ("elle-cli/histories/jepsen/bank.json", bank, &[]),
     ("elle-cli/histories/jepsen/bank-neg.edn", bank, &[]),
-    ("elle-cli/histories/jepsen/counter.edn", counter::judge, &[]),
-    ("elle-cli/histories/jepsen/set.edn", set::judge_last, &[]),
-    ("elle-cli/histories/jepsen/set_full.edn", set::judge_all, &["any"]),
+    ("elle-cli/histories/jepsen/counter.edn", counter::check, &[]),
+    ("elle-cli/histories/jepsen/set.edn", set::check_final_read, &[]),
+    ("elle-cli/histories/jepsen/set_full.edn", set::check_all_reads, &["any"]),
 ];
 
 #[test]

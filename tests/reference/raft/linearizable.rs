@@ -3,7 +3,7 @@
 
 use crate::common::{self, seeds};
 use faultline::check::history::of_run;
-use faultline::check::linear::{CheckResult, check_history};
+use faultline::check::linearizability::{CheckResult, check_history};
 use faultline::check::model::Register;
 use faultline::kernel::time::Time;
 use faultline::kernel::verdicts::Breach;

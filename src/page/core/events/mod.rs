@@ -10,7 +10,7 @@ use crate::pane::Pane;
 use kernel::narrate::Line;
 use kernel::time::Time;
 use view::events;
-use view::events::{EventKind, EventRows, EventText, Filter, TextSearch};
+use view::events::{EventCategory, EventRows, EventText, Filter, TextSearch};
 
 /// A time in seconds with three decimals, without a unit.
 pub fn clock(at: Time) -> String {
@@ -165,7 +165,7 @@ impl EventTable {
         let mut done = true;
         if visible {
             done &= self.rows.extend(sim.records(), sim.info(), PORTION);
-            done &= self.search.as_mut().is_none_or(|search| search.go_on(sim, late));
+            done &= self.search.as_mut().is_none_or(|search| search.resume(sim, late));
         }
         let ids: &[u32] = match &self.search {
             Some(search) if self.only => search.found(),
@@ -208,7 +208,7 @@ impl EventTable {
             Row {
                 record: *id,
                 at: record.at,
-                look: events::look(record),
+                look: events::class(record),
                 line: self.words.of(*id).map(|it| events::labelled(it, labels)),
                 found: found.binary_search(id).is_ok(),
                 selected: match selection {
@@ -322,21 +322,22 @@ fn last_listed(sim: &dyn run::Sim, position: u32) -> Option<u32> {
 }
 
 /// The kinds of records for the filter, each with a key.
-pub fn kinds(info: &pattern::declare::Info) -> Vec<(String, String, EventKind)> {
+pub fn kinds(info: &pattern::declare::Info) -> Vec<(String, String, EventCategory)> {
     let fixed = [
-        ("any", "Everything", EventKind::Any),
-        ("moves", "Changes of state", EventKind::Moves),
-        ("faults", "Faults and losses", EventKind::Faults),
-        ("operations", "Clients’ operations", EventKind::Operations),
-        ("notes", "What nodes say", EventKind::Notes),
-        ("timers", "Timers", EventKind::Timers),
+        ("any", "Everything", EventCategory::Any),
+        ("moves", "Changes of state", EventCategory::Moves),
+        ("faults", "Faults and losses", EventCategory::Faults),
+        ("operations", "Clients’ operations", EventCategory::Operations),
+        ("notes", "What nodes say", EventCategory::Notes),
+        ("timers", "Timers", EventCategory::Timers),
     ];
     let fixed = fixed.into_iter().map(|(key, name, kind)| (key.into(), name.into(), kind));
     let messages = info.messages.iter().zip(0..);
     fixed
         .chain(
-            messages
-                .map(|(it, at): (_, u8)| (at.to_string(), it.name.into(), EventKind::Message(at))),
+            messages.map(|(it, at): (_, u8)| {
+                (at.to_string(), it.name.into(), EventCategory::Message(at))
+            }),
         )
         .collect()
 }

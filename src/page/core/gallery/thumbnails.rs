@@ -69,7 +69,7 @@ impl Thumbnails {
             self.put(what, thumbnail::address(&svg).into());
             return true;
         }
-        match drawing.go_on(PORTION) {
+        match drawing.resume(PORTION) {
             Ok(reached) => self.making = Some((what, drawing, reached)),
             // The list shows the text of rows without a picture.
             Err(_) => self.put(what, AttrValue::default()),

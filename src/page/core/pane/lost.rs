@@ -4,7 +4,7 @@ use crate::session::Session;
 use kernel::ids::NodeId;
 use kernel::record::{Loss, What};
 use kernel::time::{Span, Time};
-use view::geometry::within;
+use view::geometry::clamp;
 
 /// The maximum number of lost messages.
 const LOST_MAX: usize = 64;
@@ -59,7 +59,7 @@ impl LostMessages {
 
 /// How long crosses are shown, in virtual microseconds: about one second of wall time.
 pub fn cross_us(rate: f64) -> f64 {
-    within(1_000_000.0 * rate, 40_000.0, LONGEST_CROSS.0 as f64)
+    clamp(1_000_000.0 * rate, 40_000.0, LONGEST_CROSS.0 as f64)
 }
 
 #[cfg(test)]

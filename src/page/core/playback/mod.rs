@@ -8,7 +8,7 @@ pub mod moments;
 pub mod update;
 
 use kernel::time::Time;
-use view::geometry::within;
+use view::geometry::clamp;
 
 /// The speeds in virtual seconds per second, with their labels.
 pub const SPEEDS: [(f64, &str); 13] = [
@@ -171,8 +171,7 @@ impl Playback {
 
     /// An animation frame: returns the new time of the cursor, which is at `now`.
     pub fn tick(&mut self, stamp_ms: f64, now: Time) -> Time {
-        let passed =
-            self.last_ms.map_or(0.0, |last| within(stamp_ms - last, 0.0, LONGEST_FRAME_MS));
+        let passed = self.last_ms.map_or(0.0, |last| clamp(stamp_ms - last, 0.0, LONGEST_FRAME_MS));
         self.last_ms = Some(stamp_ms);
         if !self.playing {
             return now;
@@ -197,7 +196,7 @@ impl Playback {
 
 /// Eases a share between 0 and 1 in and out.
 fn ease(share: f64) -> f64 {
-    let share = within(share, 0.0, 1.0);
+    let share = clamp(share, 0.0, 1.0);
     share * share * (3.0 - 2.0 * share)
 }
 

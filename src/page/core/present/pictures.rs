@@ -49,7 +49,7 @@ impl SlidePictures {
             let slot = &mut self.pictures[shown(slide)];
             let Some(picture) = slot else { break };
             picture.turn_to(slide.at);
-            match picture.go_on(PORTION) {
+            match picture.resume(PORTION) {
                 Ok(false) => {}
                 Ok(true) => {
                     let svg = picture.draw(if self.dark { &DARK } else { &LIGHT });

@@ -20,7 +20,7 @@ use compare::Side;
 use kernel::time::Time;
 use scenario::{BranchId, link};
 use std::rc::Rc;
-use view::geometry::{Point, within};
+use view::geometry::{Point, clamp};
 use view::stage::zoom::Zoom;
 
 /// The preferred speed between two slides, in virtual seconds per second.
@@ -331,7 +331,7 @@ impl Model {
             return self.seek(goal);
         }
         let span = goal.since(now).0 as f64 / 1e6;
-        let lasts = within(span / RATE, TRANSITION_S.0, TRANSITION_S.1);
+        let lasts = clamp(span / RATE, TRANSITION_S.0, TRANSITION_S.1);
         self.playback.pace = Some(span / lasts);
         self.set_playing(true);
         self.present.iter_mut().for_each(|present| present.playing_to = Some(goal));

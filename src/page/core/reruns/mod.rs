@@ -10,8 +10,8 @@ use kernel::time::Time;
 use pattern::editor::Change;
 use run::frame::{PropertyFrame, PropertyStatus};
 use scenario::Scenario;
-use search::futures::{Futures, Share, jump};
 use search::recovery::Recoveries;
+use search::reruns::{RerunAnalysis, ViolationRate, steepest_rise};
 use std::rc::Rc;
 
 /// The number of times from which the run is forked with other seeds.
@@ -92,7 +92,8 @@ impl Reruns {
             },
             state: CellState::Waiting,
         };
-        let cells = Futures::moments([Time::ZERO, at], MOMENTS).into_iter().map(cell).collect();
+        let cells =
+            RerunAnalysis::moments([Time::ZERO, at], MOMENTS).into_iter().map(cell).collect();
         Reruns::new(Question::When, scenario, cells, 1)
     }
 
@@ -137,10 +138,14 @@ impl Reruns {
     pub fn decided(&self) -> Option<[Time; 2]> {
         let share = |cell: &RerunCell| {
             let runs = cell.runs()?;
-            Some(Share { at: cell.at, futures: runs.seeds, broken: runs.seeds - runs.unharmed })
+            Some(ViolationRate {
+                at: cell.at,
+                futures: runs.seeds,
+                broken: runs.seeds - runs.unharmed,
+            })
         };
-        let shares: Option<Vec<Share>> = self.cells.iter().map(share).collect();
-        jump(&shares?).map(|shares| shares.map(|it| it.at))
+        let shares: Option<Vec<ViolationRate>> = self.cells.iter().map(share).collect();
+        steepest_rise(&shares?).map(|shares| shares.map(|it| it.at))
     }
 
     /// The first reason why something could not be run.

@@ -5,7 +5,7 @@ pub mod update;
 
 use crate::workers::messages::{Request, Response};
 use crate::workers::pool::{JobState, WorkerPool};
-use compare::measured::{Column, Summary, TABLES, Table};
+use compare::measured::{Column, ComparisonTable, Summary, TABLES};
 use run::entry::Entry;
 
 /// The tables that were opened, and the workers of the one that is being measured.
@@ -66,7 +66,7 @@ impl MeasuredTable {
     }
 
     /// Its declaration.
-    pub fn table(&self) -> &'static Table {
+    pub fn table(&self) -> &'static ComparisonTable {
         &TABLES[self.index]
     }
 

@@ -11,7 +11,7 @@ use kernel::ids::{Names, NodeId};
 use kernel::record::What;
 use pattern::declare::Tone;
 use std::rc::Rc;
-use view::geometry::within;
+use view::geometry::clamp;
 use view::spacetime::cone::{Cone, event_of};
 use view::spacetime::{Diagram, Extent, Source};
 use view::timeline::window::Window;
@@ -157,7 +157,7 @@ fn scene(
         None if scene_key.width < 600.0 => "acts".to_string(),
         None => "actions".to_string(),
     });
-    let near = |x: f64| within(x, diagram.scale.left - 4.0, diagram.scale.right + 4.0);
+    let near = |x: f64| clamp(x, diagram.scale.left - 4.0, diagram.scale.right + 4.0);
     let link_faults = actions.iter().map(|shade| {
         let to = shade.to.map_or(diagram.scale.right + 4.0, |to| diagram.scale.x(to));
         (near(diagram.scale.x(shade.from)), near(to))

@@ -11,7 +11,7 @@ use kernel::time::Time;
 use pattern::declare::{Info, Tone};
 use run::frame::Frame;
 use run::syntax::write;
-use view::geometry::{Point, within};
+use view::geometry::{Point, clamp};
 use view::stage::impairments::ImpairmentKind;
 use view::stage::verdict::Severity;
 use view::timeline::branches::BranchLane;
@@ -264,10 +264,10 @@ pub fn expected_height(session: &Session, grouped_roles: &[u8], width: f64) -> f
 pub fn names_width(frame: &Frame, width: f64) -> f64 {
     if is_narrow(width) {
         let lengths = frame.nodes.iter().map(|it| it.name.chars().count());
-        return within(12.0 + LETTER * lengths.max().unwrap_or(0) as f64, 34.0, 66.0);
+        return clamp(12.0 + LETTER * lengths.max().unwrap_or(0) as f64, 34.0, 66.0);
     }
     let lengths = frame.nodes.iter().map(|it| frame.labels.of(it.id).chars().count());
-    within(18.0 + LETTER * lengths.max().unwrap_or(0) as f64, 72.0, 130.0)
+    clamp(18.0 + LETTER * lengths.max().unwrap_or(0) as f64, 72.0, 130.0)
 }
 
 /// What a lane is called in a column of this width: the label of the node, or its name if there is no

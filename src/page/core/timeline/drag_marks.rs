@@ -7,7 +7,7 @@ use crate::session::LONGEST;
 use crate::timeline::marks::Dragged;
 use kernel::time::{Span, Time};
 use scenario::Note;
-use view::geometry::within;
+use view::geometry::clamp;
 use view::timeline::markers::MarkedKind;
 
 /// A pointer that moves further than this, in pixels, drags.
@@ -27,7 +27,7 @@ impl Pane {
         let Some((mark, _)) = chart.marks.get(dragged.mark) else { return false };
         let movable =
             mark.spots.len() == 1 && !matches!(mark.spots[0].what, MarkedKind::Verdict(..));
-        let by = within(to - dragged.from, chart.scale.left - mark.x, chart.scale.right - mark.x);
+        let by = clamp(to - dragged.from, chart.scale.left - mark.x, chart.scale.right - mark.x);
         dragged.moved |= movable && by.abs() > SLACK;
         dragged.by = by;
         dragged.moved

@@ -18,7 +18,7 @@ use crate::timeline::chart::VisiblePart;
 use crate::timeline::marks::Dragged;
 use crate::timeline::scene::{Highlight, Scene, SceneKey};
 use kernel::time::{Span, Time};
-use view::geometry::{Point, within};
+use view::geometry::{Point, clamp};
 use view::timeline::window::Window;
 
 /// The id of the diagram.
@@ -81,7 +81,7 @@ impl TimelineState {
         let share = share.parse().map_or(SHARE.1, |it: u8| f64::from(it) / 100.0);
         TimelineState {
             diagram: mode == "space-time",
-            share: within(share, SHARE.0, SHARE.2),
+            share: clamp(share, SHARE.0, SHARE.2),
             part: None,
             close: Window::about(Time::ZERO, USUAL),
             scene: None,

@@ -7,7 +7,7 @@ use crate::timeline::USUAL;
 use crate::timeline::command::TimelineCommand;
 use kernel::ids::RecordId;
 use kernel::time::{Span, Time};
-use view::geometry::{Point, within};
+use view::geometry::{Point, clamp};
 use view::spacetime::Direction;
 use view::timeline::window::Window;
 
@@ -61,7 +61,7 @@ impl Pane {
             }
             TimelineCommand::Height(height) => {
                 let share = height / self.timeline_state.page_height.max(1.0);
-                self.timeline_state.share = within(share, SHARE.0, SHARE.2);
+                self.timeline_state.share = clamp(share, SHARE.0, SHARE.2);
                 self.timeline_state.unsaved = true;
             }
         }
@@ -190,7 +190,7 @@ impl Pane {
     /// The time at an x coordinate of the diagram.
     pub fn time_at(&self, x: f64) -> Time {
         let Some(scene) = &self.timeline_state.scene else { return self.session.now() };
-        let share = within((x - scene.left) / scene.width.max(1.0), 0.0, 1.0);
+        let share = clamp((x - scene.left) / scene.width.max(1.0), 0.0, 1.0);
         let close = self.timeline_state.close;
         close.from + Span((close.span().0 as f64 * share) as u64)
     }

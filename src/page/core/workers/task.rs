@@ -7,9 +7,9 @@ use compare::measured::{CellMeasurement, Measurement, TABLES};
 use kernel::time::Time;
 use scenario::Scenario;
 use search::Finding;
-use search::futures::Futures;
 use search::random::{Options, RandomSearch};
 use search::recovery::{Recoveries, Recovery, recovery};
+use search::reruns::RerunAnalysis;
 use search::shrink::Shrink;
 use std::ops::Range;
 use view::charts::bands::{ChartedRun, ChartedSeed};
@@ -72,10 +72,10 @@ impl Task {
                 Kind::Measuring(Box::new(column.begin(entry)))
             }
             Request::Futures { at, seeds, property, text } => {
-                let futures = Futures::new(&read(&text)?, Some(&property))?;
+                let futures = RerunAnalysis::new(&read(&text)?, Some(&property))?;
                 let futures = futures.ok_or("This property is not violated")?;
                 let run = move |seed| {
-                    let share = futures.share(at, seed..seed + 1)?;
+                    let share = futures.rate_at(at, seed..seed + 1)?;
                     Ok(if share.broken == 0 { Recovery::Unharmed } else { Recovery::Down })
                 };
                 Kind::Rerunning(Rerunning::new(seeds, run))
@@ -210,7 +210,7 @@ impl Charting {
                 None => return Ok(None),
             },
         };
-        let finished = run.go_on(PORTION)?;
+        let finished = run.resume(PORTION)?;
         self.run = finished.is_none().then_some(run);
         Ok(finished)
     }

@@ -4,7 +4,7 @@
 //! The elements are created once and reused. [`view::stage::captions`] positions them.
 
 use crate::dom::transform::Transform;
-use view::geometry::{Point, point, within};
+use view::geometry::{Point, clamp, point};
 use view::layout::Layout;
 use view::stage::captions::place;
 use web_sys::Element;
@@ -96,7 +96,7 @@ impl Label {
             let _ = self.room.set_attribute("rx", "6");
             let _ = self.element.remove_attribute("display");
         }
-        let x = within(at.x - width / 2.0, 4.0, right - width - 4.0);
+        let x = clamp(at.x - width / 2.0, 4.0, right - width - 4.0);
         let above = at.y - 40.0;
         let y = if above < 4.0 { at.y + 16.0 } else { above };
         self.transform.move_to(point(x, y));

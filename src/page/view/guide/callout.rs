@@ -9,7 +9,7 @@ use crate::view::controls::icon_button;
 use page_core::command::Command;
 use page_core::onboarding::command::TourCommand;
 use page_core::onboarding::{STEPS, TOUR};
-use view::geometry::{Rect, within};
+use view::geometry::{Rect, clamp};
 use view::icons;
 use view::text::decimal::decimal;
 use web_sys::{Element, HtmlElement};
@@ -115,8 +115,8 @@ fn position_callout(ring: &NodeRef, card: &NodeRef, at: usize) {
     } else {
         beside(framed.right + GAP)
     };
-    put(&card, "left", within(x, 8.0, (view.0 - size.0 - 8.0).max(8.0)));
-    put(&card, "top", within(y, 8.0, (view.1 - size.1 - 8.0).max(8.0)));
+    put(&card, "left", clamp(x, 8.0, (view.0 - size.0 - 8.0).max(8.0)));
+    put(&card, "top", clamp(y, 8.0, (view.1 - size.1 - 8.0).max(8.0)));
 }
 
 /// The content security policy forbids style attributes, but properties can be set by scripts.

@@ -12,7 +12,7 @@ use scenario::Scenario;
 use std::rc::Rc;
 use view::icons;
 use view::text::markdown;
-use view::text::markdown::{Block, Look, Span};
+use view::text::markdown::{Block, Inline, InlineStyle};
 use yew::prelude::*;
 
 #[derive(PartialEq)]
@@ -106,14 +106,14 @@ fn story(scenario: Scenario, run: &Callback<Command>) -> Html {
     }
 }
 
-fn spans(words: &[Span]) -> Html {
+fn spans(words: &[Inline]) -> Html {
     let drawn = words.iter().map(|span| {
         let text = &span.text;
         match span.look {
-            Look::Plain => html! { text },
-            Look::Strong => html! { <strong>{ text }</strong> },
-            Look::Emphasized => html! { <em>{ text }</em> },
-            Look::Literal => html! { <code>{ text }</code> },
+            InlineStyle::Plain => html! { text },
+            InlineStyle::Strong => html! { <strong>{ text }</strong> },
+            InlineStyle::Emphasized => html! { <em>{ text }</em> },
+            InlineStyle::Literal => html! { <code>{ text }</code> },
         }
     });
     drawn.collect()

@@ -16,7 +16,7 @@ use page_core::snapshot::Snapshot;
 use pattern::declare::Info;
 use run::frame::PropertyStatus;
 use std::sync::Arc;
-use view::events::{EventKind, Filter, heartbeats};
+use view::events::{EventCategory, Filter, heartbeats};
 use view::{icons, text};
 use wasm_bindgen::JsCast;
 use web_sys::Element;
@@ -136,7 +136,7 @@ fn filters(info: &'static Info, snapshot: &Snapshot, run: &Callback<Command>) ->
     }).collect();
     let onkind = run.reform(move |event: Event| {
         let key = value_of(&event);
-        let kind = kinds.iter().find(|it| it.0 == key).map_or(EventKind::Any, |it| it.2);
+        let kind = kinds.iter().find(|it| it.0 == key).map_or(EventCategory::Any, |it| it.2);
         act(EventsCommand::Filter(Filter { kind, ..filter }))
     });
     let names = snapshot.names.clone();
@@ -164,7 +164,7 @@ fn filters(info: &'static Info, snapshot: &Snapshot, run: &Callback<Command>) ->
                         selected={of == Some(node.id)}>{ snapshot.frame.labels.with_name(node.id) }</option>
                 }) }
             </select>
-            if !passed.is_empty() && filter.kind == EventKind::Any {
+            if !passed.is_empty() && filter.kind == EventCategory::Any {
                 <label class="choice" title={format!("List every {} too", passed.join(" and "))}>
                     <input type="checkbox" checked={filter.all} onchange={onlife} />{ "heartbeats" }
                 </label>

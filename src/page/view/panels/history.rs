@@ -6,7 +6,7 @@ use kernel::ids::RecordId;
 use page_core::command::{Command, Selection};
 use page_core::shared::px;
 use page_core::snapshot::Snapshot;
-use view::charts::history::{BarKind, Fault, HistoryChart, OperationBar, Part};
+use view::charts::history::{BarKind, Blame, HistoryChart, HistoryViolation, OperationBar};
 use view::geometry::{Rect, point};
 use view::text;
 use yew::prelude::*;
@@ -46,7 +46,7 @@ pub fn history(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
 }
 
 /// Why the answers to clients violate a property, with a button that goes to the operation.
-fn fault(fault: &Fault, run: &Callback<Command>) -> Html {
+fn fault(fault: &HistoryViolation, run: &Callback<Command>) -> Html {
     let record = fault.answered.unwrap_or(fault.invoked);
     html! {
         <div class="why" key={fault.property} data-fault={fault.property}>
@@ -97,8 +97,8 @@ fn row(row: &OperationBar, snapshot: &Snapshot, run: &Callback<Command>) -> Html
         row.part.map(|_| "blamed"),
     );
     let part = row.part.map(|part| match part {
-        Part::Misplaced => "contradicts the others",
-        Part::Involved => "leaves it no place",
+        Blame::Misplaced => "contradicts the others",
+        Blame::Involved => "leaves it no place",
     });
     html! {
         <tr key={row.invoked.0} {class} data-operation={row.invoked.0.to_string()}>

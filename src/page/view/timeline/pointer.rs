@@ -5,7 +5,7 @@ use kernel::time::Time;
 use page_core::command::Command;
 use page_core::timeline::SPACETIME;
 use page_core::timeline::command::TimelineCommand;
-use view::geometry::{Point, point, within};
+use view::geometry::{Point, clamp, point};
 use view::spacetime::Direction;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, PointerEvent, WheelEvent};
@@ -64,7 +64,7 @@ fn wheel(run: &Callback<Command>) -> Callback<WheelEvent> {
         let by = if event.delta_x() == 0.0 { event.delta_y() } else { event.delta_x() };
         let act = match event.ctrl_key() || event.meta_key() {
             true => {
-                let times = within(event.delta_y() / DOUBLE, -2.0, 2.0).exp2();
+                let times = clamp(event.delta_y() / DOUBLE, -2.0, 2.0).exp2();
                 TimelineCommand::Zoom(times, pointer_position(&event).map(|(_, at)| at.x))
             }
             false => TimelineCommand::Pan(by / WHEEL),

@@ -11,7 +11,7 @@ use page_core::timeline::{SHARE, SPACETIME, TimelineState};
 use pattern::declare::Tone;
 use view::geometry::point;
 use view::spacetime::cone::Relation;
-use view::spacetime::{Arrow, Event, EventMark, Fate};
+use view::spacetime::{Arrow, Event, EventMark, MessageEnd};
 use view::timeline::Segment;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, PointerEvent};
@@ -194,13 +194,13 @@ fn state((time_range, tone): &(Segment, Tone), y: f64) -> Html {
 }
 
 fn arrow(arrow: &Arrow, relation_class: Option<&'static str>) -> Html {
-    let lost = matches!(arrow.fate, Fate::Lost(_));
+    let lost = matches!(arrow.fate, MessageEnd::Lost(_));
     let class = classes!(
         "st-arrow",
         tone_class(arrow.tone),
         arrow.quiet.then_some("faint"),
         lost.then_some("lost"),
-        (arrow.fate == Fate::Unknown).then_some("open"),
+        (arrow.fate == MessageEnd::Unknown).then_some("open"),
         relation_class
     );
     html! { <path {class} d={arrow.path()} /> }

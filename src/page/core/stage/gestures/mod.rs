@@ -7,7 +7,7 @@
 mod tests;
 use crate::stage::picture::Pointer;
 use crate::stage::pointer::{PointerInput, Press, Target};
-use view::geometry::{Point, Rect, point, within};
+use view::geometry::{Point, Rect, clamp, point};
 use view::stage::zoom::Zoom;
 
 /// A pointer that moves less than this, in pixels, counts as still.
@@ -183,7 +183,7 @@ impl Gestures {
     pub fn tick(&mut self, stamp_ms: f64) -> Option<Pointer> {
         if let Some(glide) = &mut self.glide {
             let since = *glide.since_ms.get_or_insert(stamp_ms);
-            let share = within((stamp_ms - since) / GLIDE_MS, 0.0, 1.0);
+            let share = clamp((stamp_ms - since) / GLIDE_MS, 0.0, 1.0);
             self.zoom = glide.from.towards(glide.to, 1.0 - (1.0 - share).powi(3));
             if share >= 1.0 {
                 (self.zoom, self.glide) = (glide.to, None);

@@ -15,10 +15,10 @@ use pattern::labels::Labels;
 use run::frame::Frame;
 use std::rc::Rc;
 use std::sync::Arc;
-use view::geometry::{Point, polyline, within};
+use view::geometry::{Point, clamp, polyline};
 use view::layout::{DragTarget, Layout, node_group};
 use view::stage::gesture;
-use view::stage::gesture::Drop;
+use view::stage::gesture::DropEffect;
 
 /// The duration of the animation when nodes move to new positions.
 const GLIDE_MS: f64 = 250.0;
@@ -199,7 +199,7 @@ impl Picture {
     pub fn tick(&mut self, stamp_ms: f64) -> bool {
         let Some(glide) = &mut self.glide else { return false };
         let since = *glide.since_ms.get_or_insert(stamp_ms);
-        let share = within((stamp_ms - since) / GLIDE_MS, 0.0, 1.0);
+        let share = clamp((stamp_ms - since) / GLIDE_MS, 0.0, 1.0);
         if share >= 1.0 {
             self.glide = None;
             self.show();
@@ -397,11 +397,11 @@ impl Picture {
 }
 
 /// The command for a drop.
-fn drop_command(drop: Drop) -> Option<Command> {
+fn drop_command(drop: DropEffect) -> Option<Command> {
     let action = match drop {
-        Drop::Stay => return None,
-        Drop::Heal => Action::Heal(Vec::new()),
-        Drop::Partition(groups) => Action::Partition(groups),
+        DropEffect::Stay => return None,
+        DropEffect::Heal => Action::Heal(Vec::new()),
+        DropEffect::Partition(groups) => Action::Partition(groups),
     };
     Some(Command::Edit(Edit::Act(action)))
 }

@@ -9,7 +9,7 @@ use faultline::catalogue::ALL;
 use faultline::compare::compare;
 use faultline::kernel::action::{Action, Timed};
 use faultline::kernel::ids::NodeId;
-use faultline::kernel::time::{Span, Time};
+use faultline::kernel::time::{Duration, Time};
 use faultline::run::Sim;
 use faultline::run::entry::{Entry, Setup};
 use stopwatch::{Stopwatch, ratio};
@@ -58,7 +58,7 @@ fn trunk() -> (Box<dyn Sim>, Time) {
     let mut trunk = (raft().start)(&Setup::default()).expect("no actions");
     let mut end = Time::ZERO;
     while trunk.position() < RECORDS {
-        end += Span::secs(20);
+        end += Duration::secs(20);
         trunk.seek(end).expect("below the limit");
     }
     (trunk, end)

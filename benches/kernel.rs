@@ -13,7 +13,7 @@ use std::hint::black_box;
 use faultline::kernel::action::LinkSettings;
 use faultline::kernel::ids::{NodeId, Seed};
 use faultline::kernel::record::Record;
-use faultline::kernel::time::{Span, Time};
+use faultline::kernel::time::{Duration, Time};
 use faultline::pattern::declare::{
     Diagram, Glyph, Info, InputSpec, MessageKind, ParamSpec, Property, Role, Safeguard, State,
     TimerKind, Tone,
@@ -25,7 +25,7 @@ use faultline::run::Sim;
 use faultline::run::entry::Setup;
 use stopwatch::{Stopwatch, ratio};
 
-const INTERVAL: Span = Span::millis(50);
+const INTERVAL: Duration = Duration::millis(50);
 
 fn main() {
     println!("events/s of the kernel and of the loop, records kept; the ratio is what holds");
@@ -54,7 +54,7 @@ fn main() {
 fn frames() {
     for nodes in [100, 1_000, 10_000] {
         let mut run = start(nodes);
-        run.seek(Time::ZERO + Span::millis(200)).expect("short");
+        run.seek(Time::ZERO + Duration::millis(200)).expect("short");
         let begun = Stopwatch::start();
         for _ in 0..100 {
             black_box(run.frame());
@@ -69,7 +69,7 @@ fn seeks() {
     let mut run = start(5).limited_to(u32::MAX);
     let mut end = Time::ZERO;
     while run.position() < 1_000_000 {
-        end += Span::secs(10);
+        end += Duration::secs(10);
         run.seek(end).expect("no limit");
     }
     let mut times: Vec<f64> = (0..400u64)
@@ -238,7 +238,7 @@ impl Pattern for Heartbeat {
         if cx.me() == NodeId(0) {
             return vec![Time::ZERO; usize::from(self.nodes)];
         }
-        let first = cx.rng().between(Span::ZERO, INTERVAL);
+        let first = cx.rng().between(Duration::ZERO, INTERVAL);
         cx.set_timer(Due, first);
         vec![Time::ZERO]
     }

@@ -6,7 +6,7 @@
 mod stopwatch;
 
 use faultline::catalogue::ALL;
-use faultline::kernel::time::{Span, Time};
+use faultline::kernel::time::{Duration, Time};
 use faultline::pattern::value::Value;
 use faultline::run::entry::{Entry, Setup};
 use faultline::scenario::Scenario;
@@ -25,7 +25,7 @@ fn main() {
 fn faults() -> f64 {
     let search = RandomSearch::new(Scenario::new(raft()), 0..0, Options::default());
     let search = search.expect("the options are valid");
-    let end = Time::ZERO + Span::secs(10);
+    let end = Time::ZERO + Duration::secs(10);
     let runs: Vec<Setup> = (0..2_000).map(|seed| search.scenario(seed).setup).collect();
     let (took, records) = best_of_three(|| runs.iter().map(|setup| run(setup, end)).sum());
     let (per_second, events) = (runs.len() as f64 / took, records as f64);
@@ -35,7 +35,7 @@ fn faults() -> f64 {
 
 /// Without faults: heartbeats and a few commands.
 fn calm() -> f64 {
-    let end = Time::ZERO + Span::secs(600);
+    let end = Time::ZERO + Duration::secs(600);
     let setup = Setup::default();
     let (took, records) = best_of_three(|| run(&setup, end));
     println!("without faults, a command every 400 ms");
@@ -44,8 +44,8 @@ fn calm() -> f64 {
 
 /// Four clients that send the next request as soon as they are answered.
 fn load() -> f64 {
-    let end = Time::ZERO + Span::secs(100);
-    let every = Value::Span(Span::millis(1));
+    let end = Time::ZERO + Duration::secs(100);
+    let every = Value::Span(Duration::millis(1));
     let params = vec![("clients", Value::Count(4)), ("request_every", every)];
     let setup = Setup { params, ..Setup::default() };
     let (took, records) = best_of_three(|| run(&setup, end));

@@ -51,7 +51,7 @@ pub fn run(input: &str) {
         return;
     }
     let Ok(mut sim) = scenario.start() else { return };
-    let _ = sim.seek_some(scenario.until, RECORDS);
+    let _ = sim.seek_bounded(scenario.until, RECORDS);
     for format in FORMATS {
         let mut excerpt = Excerpt::new(sim.as_mut(), &scenario, Time::ZERO);
         if excerpt.refusal(format).is_some() {

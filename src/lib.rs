@@ -9,7 +9,7 @@
 //! ```
 //! use faultline::catalogue;
 //! use faultline::kernel::host::Status;
-//! use faultline::kernel::record::What;
+//! use faultline::kernel::record::EventKind;
 //! use faultline::scenario::Scenario;
 //!
 //! let text = "\
@@ -24,7 +24,7 @@
 //! run.seek(scenario.until)?;
 //!
 //! // Records are in order of time, and each names its cause.
-//! let crash = run.records().iter().position(|record| record.what == What::Crashed);
+//! let crash = run.records().iter().position(|record| record.what == EventKind::Crashed);
 //! let crash = crash.expect("n0 crashes") as u32;
 //! // They hold numbers only; their words are made on demand.
 //! assert_eq!(run.lines(crash..crash + 1)[0].to_string(), "   1.000000s  n0       crashes");

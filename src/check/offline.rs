@@ -11,7 +11,7 @@ use super::unique_writes::Anomaly;
 use kernel::history as simulated;
 use kernel::history::HistoryChecker;
 use kernel::ids::{OpId, RecordId};
-use kernel::verdicts::Suspicion;
+use kernel::verdicts::CheckFailure;
 
 pub use crate::compat::offline::*;
 
@@ -37,13 +37,13 @@ impl HistoryChecker for OfflineChecker {
         self.operations.push(operation.clone());
     }
 
-    fn complete(&mut self, _: OpId, operation: &simulated::Operation) -> Result<(), Suspicion> {
+    fn complete(&mut self, _: OpId, operation: &simulated::Operation) -> Result<(), CheckFailure> {
         let asked = self.operations.iter_mut().rev().find(|it| it.invoked == operation.invoked);
         if let Some(asked) = asked {
             asked.answer = operation.answer.clone();
         }
         let history = super::history::of_run(&self.operations);
-        (self.check)(&history).map_err(|anomaly| Suspicion {
+        (self.check)(&history).map_err(|anomaly| CheckFailure {
             why: anomaly.sentence(&history, |process| format!("client {process}")),
             blame: anomaly.blame.iter().map(|index| RecordId(history[*index].invoked)).collect(),
         })
@@ -94,7 +94,7 @@ mod tests {
         assert_eq!(tell(ask(Call::Read(Key(b'x')), 20), Some(1)), Ok(()));
         let reason =
             "write 1 of x by client 5 is missing from read nil of x by client 5".to_string();
-        let suspicion = Suspicion { why: reason, blame: vec![RecordId(10), RecordId(30)] };
+        let suspicion = CheckFailure { why: reason, blame: vec![RecordId(10), RecordId(30)] };
         assert_eq!(tell(ask(Call::Read(Key(b'x')), 30), None), Err(suspicion));
     }
 }

@@ -21,8 +21,8 @@ use kernel::history as simulated;
 use kernel::history::HistoryChecker;
 use kernel::ids::{OpId, RecordId};
 use kernel::order::by_key;
-use kernel::table::Table;
-use kernel::verdicts::Suspicion;
+use kernel::vec_map::VecMap;
+use kernel::verdicts::CheckFailure;
 
 pub use crate::compat::online::*;
 
@@ -31,7 +31,7 @@ pub use crate::compat::online::*;
 pub struct OnlineChecker<M: Model> {
     model: M,
     /// The objects by key; `None` for one that is no longer checked.
-    objects: Table<simulated::Key, Option<Object<M::State>>>,
+    objects: VecMap<simulated::Key, Option<Object<M::State>>>,
 }
 
 /// The maximum number of configurations that are visited for one response. An object that needs
@@ -56,13 +56,13 @@ struct Object<S> {
     /// operation may rule them out.
     tentative: Vec<Configurations<S>>,
     /// The writes without an outcome, by value and id. There can be many of them.
-    writes: Table<(Value, OpId), OpenOperation>,
+    writes: VecMap<(Value, OpId), OpenOperation>,
     /// The writes without an outcome that were seen to take effect.
     seen: Vec<OpId>,
 }
 
 /// A set of configurations, each with its provenance.
-type Configurations<S> = Table<Configuration<S>, Provenance>;
+type Configurations<S> = VecMap<Configuration<S>, Provenance>;
 
 /// How a configuration was reached.
 #[derive(Clone, Copy, Debug, Default)]
@@ -121,7 +121,7 @@ pub fn registers() -> Box<dyn HistoryChecker> {
 impl<M: Model> OnlineChecker<M> {
     /// Creates a checker for objects with this model.
     pub fn new(model: M) -> OnlineChecker<M> {
-        OnlineChecker { model, objects: Table::default() }
+        OnlineChecker { model, objects: VecMap::default() }
     }
 
     /// Whether it has stopped checking an object.
@@ -134,7 +134,7 @@ impl<M: Model> OnlineChecker<M> {
         &mut self,
         id: OpId,
         operation: &simulated::Operation,
-    ) -> Result<(), Suspicion> {
+    ) -> Result<(), CheckFailure> {
         let Some(slot) = self.objects.get_mut(&operation.call.key()) else { return Ok(()) };
         let Some(object) = slot else { return Ok(()) };
         let result =
@@ -163,7 +163,7 @@ impl<M: Model + Clone + Debug + 'static> HistoryChecker for OnlineChecker<M> {
         }
     }
 
-    fn complete(&mut self, id: OpId, operation: &simulated::Operation) -> Result<(), Suspicion> {
+    fn complete(&mut self, id: OpId, operation: &simulated::Operation) -> Result<(), CheckFailure> {
         self.check_response(id, operation)
     }
 
@@ -182,7 +182,7 @@ impl<S: Clone + Ord> Object<S> {
             open: Vec::new(),
             returned: Vec::new(),
             tentative: Vec::new(),
-            writes: Table::default(),
+            writes: VecMap::default(),
             seen: Vec::new(),
         }
     }
@@ -405,7 +405,7 @@ impl<S: Clone + Ord> Object<S> {
         model: &M,
         culprit: OpId,
         completed: &simulated::Operation,
-    ) -> Suspicion {
+    ) -> CheckFailure {
         let mut states: Vec<String> = Vec::new();
         for (configuration, _) in self.configurations.iter() {
             let words = model.words(&configuration.state);
@@ -439,7 +439,7 @@ impl<S: Clone + Ord> Object<S> {
                 format!("{description} of {key} cannot be right: {key} was {}", states.join(" or "))
             }
         };
-        Suspicion { why: reason, blame }
+        CheckFailure { why: reason, blame }
     }
 }
 

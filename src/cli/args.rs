@@ -8,7 +8,7 @@ use clap::{Arg, ArgAction, CommandFactory, FromArgMatches};
 use crate::commands::Command;
 use crate::help;
 use kernel::REVISION;
-use run::syntax::{quoted, there_is_no};
+use run::syntax::{quoted, unknown_name_error};
 
 /// What a command line asks for.
 pub enum Request {
@@ -74,7 +74,7 @@ pub fn parse(args: &[String]) -> Result<Request, String> {
 
 fn find<'a>(root: &'a clap::Command, name: &str) -> Result<&'a clap::Command, String> {
     let names = root.get_subcommands().map(clap::Command::get_name);
-    root.find_subcommand(name).ok_or_else(|| there_is_no("command", name, names))
+    root.find_subcommand(name).ok_or_else(|| unknown_name_error("command", name, names))
 }
 
 /// An error in the arguments of a command, as one sentence.
@@ -102,7 +102,7 @@ fn sentence(error: &clap::Error, command: &clap::Command) -> String {
         }
         ErrorKind::InvalidValue => {
             let known = context(ContextKind::ValidValue).iter().map(String::as_str);
-            there_is_no(&value_name(arg).to_lowercase(), value, known)
+            unknown_name_error(&value_name(arg).to_lowercase(), value, known)
         }
         ErrorKind::ValueValidation => {
             error.source().map_or_else(|| fallback(error), |reason| format!("{flag}: {reason}"))
@@ -123,7 +123,7 @@ fn unexpected(given: &str, command: &clap::Command) -> String {
     if given.starts_with('-') && given != "-" {
         let flags = command.get_arguments().filter(|arg| !arg.is_positional());
         let flags: Vec<String> = flags.map(name).collect();
-        return there_is_no("flag", given, flags.iter().map(String::as_str));
+        return unknown_name_error("flag", given, flags.iter().map(String::as_str));
     }
     let count = if command.get_positionals().next().is_some() { "only one" } else { "none" };
     format!("Unexpected argument {}: {} takes {count}", quoted(given), command.get_name())

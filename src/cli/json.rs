@@ -9,7 +9,7 @@ use super::Failure;
 use super::commands::explore::{Explored, Omission};
 use run::exploration::{ExplorationEnd, Progress};
 use scenario::Scenario;
-use search::Finding;
+use search::Counterexample;
 
 /// A line. Times are microseconds since the start of the run.
 #[derive(Serialize)]
@@ -57,10 +57,10 @@ struct Unchecked {
 /// Writes a finding, with the text of the shrunk scenario.
 pub fn finding(
     out: &mut dyn Write,
-    finding: &Finding,
+    finding: &Counterexample,
     shrunk: Option<String>,
 ) -> Result<(), Failure> {
-    let Finding { seed, property, name, at, why, scenario } = finding;
+    let Counterexample { seed, property, name, at, why, scenario } = finding;
     let scenario = scenario.to_text();
     row(
         out,

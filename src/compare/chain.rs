@@ -12,7 +12,7 @@ use super::{Cause, Divergence, NodeDivergence, Side, content};
 use kernel::ids::{MessageId, NodeId, RecordId};
 use kernel::narrate::Line;
 use kernel::order::by_key;
-use kernel::record::{Record, What};
+use kernel::record::{EventKind, Record};
 use kernel::time::Time;
 use run::Sim;
 
@@ -70,7 +70,7 @@ impl Pair<'_> {
             } else if self.is_alone(cause) {
                 steps.push(self.step(cause));
                 // A difference between actions has no further cause.
-                let is_action = matches!(self.record(cause).what, What::Acted(_));
+                let is_action = matches!(self.record(cause).what, EventKind::Acted(_));
                 (!is_action).then_some(cause)
             } else {
                 let numbered = self.node(side, record.node);
@@ -112,7 +112,7 @@ impl Pair<'_> {
     /// heartbeat.
     fn is_alone(&mut self, (side, id): Location) -> bool {
         let record = *self.record((side, id));
-        if let What::Acted(action) = record.what {
+        if let EventKind::Acted(action) = record.what {
             return self.alone[side.index()].contains(&action);
         }
         let other = side.other();
@@ -137,7 +137,7 @@ impl Pair<'_> {
     /// If the record is the arrival of a message, what happened to that message in the other run.
     fn other_delivery(&self, location: Location) -> Option<Location> {
         let record = self.record(location);
-        let What::Delivered { .. } = record.what else { return None };
+        let EventKind::Delivered { .. } = record.what else { return None };
         let (side, other) = (location.0, location.0.other());
         let wanted = self.on_other_side(side, record.message()?)?;
         // It was sent at the same time in both runs, so it cannot have ended before.
@@ -145,7 +145,7 @@ impl Pair<'_> {
         let records = self.sims[other.index()].records();
         let from = records.partition_point(|record| record.at < sent);
         let ended = records.range(from..records.len()).position(|record| {
-            matches!(record.what, What::Delivered { .. } | What::Lost { .. })
+            matches!(record.what, EventKind::Delivered { .. } | EventKind::Lost { .. })
                 && record.message() == Some(wanted)
         })?;
         Some((other, RecordId((from + ended) as u32)))
@@ -165,7 +165,7 @@ impl Pair<'_> {
             let records = self.sims[side.index()].records();
             let end = records.partition_point(|record| record.at <= until);
             let index = records.range(0..end).rposition(|record| match record.what {
-                What::Acted(action) => self.alone[side.index()].contains(&action),
+                EventKind::Acted(action) => self.alone[side.index()].contains(&action),
                 // Only actions are searched.
                 _ => false,
             })?;

@@ -3,7 +3,7 @@
 
 use kernel::host::Status;
 use kernel::ids::NodeId;
-use kernel::record::{Record, What};
+use kernel::record::{EventKind, Record};
 use pattern::declare::Info;
 use run::Sim;
 use std::ops::Range;
@@ -27,9 +27,9 @@ impl Leaders {
     pub fn read(&mut self, sim: &dyn Sim, range: Range<usize>) {
         let record = &sim.records()[range.start];
         let state = match record.what {
-            What::Moved { to, .. } => Some(to),
-            What::Booted => booted_into(sim, record, range),
-            What::Crashed => None,
+            EventKind::Moved { to, .. } => Some(to),
+            EventKind::Booted => booted_into(sim, record, range),
+            EventKind::Crashed => None,
             _ => return,
         };
         if let Some(leads) = self.0.get_mut(record.node.index()) {
@@ -54,9 +54,9 @@ fn leads_in(sim: &dyn Sim, node: NodeId, state: u8) -> bool {
 fn booted_into(sim: &dyn Sim, boot: &Record, range: Range<usize>) -> Option<u8> {
     let later = sim.records().range(range).skip(1).filter(|it| it.node == boot.node);
     let mut recorded = later.filter_map(|it| match it.what {
-        What::Moved { from, .. } => Some(Some(from)),
+        EventKind::Moved { from, .. } => Some(Some(from)),
         // The node crashed before its state was known.
-        What::Crashed | What::Booted => Some(None),
+        EventKind::Crashed | EventKind::Booted => Some(None),
         _ => None,
     });
     recorded.next().unwrap_or_else(|| {

@@ -26,7 +26,7 @@ pub use visible::{VisibleDifference, visible_difference};
 use kernel::ids::Names;
 use kernel::narrate::Line;
 use kernel::order::by_key;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use reader::Reader;
 use run::Sim;
 use run::syntax;
@@ -157,7 +157,7 @@ fn first_difference_time(
     };
     // Branches of one scenario are the same up to their first different action.
     let known = acted.unwrap_or(until);
-    if acted.is_some() && (known == Time::ZERO || !differ(known - Span(1))?) {
+    if acted.is_some() && (known == Time::ZERO || !differ(known - Duration(1))?) {
         return Ok(acted);
     }
     if !differ(known)? {
@@ -167,8 +167,8 @@ fn first_difference_time(
         return Ok(Some(Time::ZERO));
     }
     let (mut same, mut different) = (Time::ZERO, known);
-    while different.since(same) > Span(1) {
-        let middle = same + Span(different.since(same).0 / 2);
+    while different.since(same) > Duration(1) {
+        let middle = same + Duration(different.since(same).0 / 2);
         match differ(middle)? {
             true => different = middle,
             false => same = middle,

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use kernel::narrate::Line;
-use kernel::record::What;
+use kernel::record::EventKind;
 use kernel::time::Time;
 use run::Sim;
 use run::line_reader::LineReader;
@@ -27,7 +27,7 @@ impl<'a> Reader<'a> {
         let records = sim.records();
         let next = records.partition_point(|record| record.at < from) as u32;
         let end = records.partition_point(|record| record.at <= until) as u32;
-        Reader { sim, reader: sim.reading(next), last_lines: VecDeque::new(), next, end }
+        Reader { sim, reader: sim.line_reader(next), last_lines: VecDeque::new(), next, end }
     }
 
     /// The time of the next line.
@@ -60,7 +60,7 @@ impl<'a> Reader<'a> {
         let records = self.sim.records();
         let own = |line: &&Line| {
             let record = &records[line.record.index()];
-            !matches!(record.what, What::Acted(_) | What::Lost { .. })
+            !matches!(record.what, EventKind::Acted(_) | EventKind::Lost { .. })
                 && self.sim.names().of(record.node) == node
         };
         lines.iter().filter(own).cloned().collect()

@@ -3,7 +3,7 @@
 
 use kernel::ids::RecordId;
 use kernel::span::SpanStatus;
-use kernel::time::Span;
+use kernel::time::Duration;
 use pattern::editor::AnswerTimes;
 use run::Sim;
 use scenario::Scenario;
@@ -12,7 +12,7 @@ use scenario::Scenario;
 const LATEST: usize = 1_000;
 
 /// The smallest difference that can be significant.
-const LEAST: Span = Span::millis(1);
+const LEAST: Duration = Duration::millis(1);
 
 /// The latencies of a service.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -57,7 +57,7 @@ pub fn services(scenario: &Scenario, sim: &dyn Sim) -> Vec<Service> {
 
 impl Service {
     /// The median and the tail latency, each in production and in the run.
-    pub fn times(&self) -> [[Option<Span>; 2]; 2] {
+    pub fn times(&self) -> [[Option<Duration>; 2]; 2] {
         [
             [Some(self.measured.median), self.run.map(|run| run.median)],
             [self.measured.high, self.run.and_then(|run| run.high)],
@@ -88,7 +88,7 @@ impl Service {
 }
 
 /// Whether one of two times is longer than the other by more than half.
-pub fn is_clear(times: [Option<Span>; 2]) -> bool {
+pub fn is_clear(times: [Option<Duration>; 2]) -> bool {
     let [Some(a), Some(b)] = times else { return false };
     let (less, more) = (a.min(b), a.max(b));
     more.0 * 2 > less.0 * 3 && more.0 - less.0 > LEAST.0

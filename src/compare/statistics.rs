@@ -8,8 +8,8 @@ use crate::leaders::Leaders;
 use kernel::history::Outcome;
 use kernel::ids::NodeId;
 use kernel::order::{by_key, quantile};
-use kernel::record::What;
-use kernel::time::{Span, Time};
+use kernel::record::EventKind;
+use kernel::time::{Duration, Time};
 use pattern::declare::{Info, Source};
 use run::Sim;
 use run::frame::{Frame, PropertyStatus};
@@ -27,7 +27,7 @@ pub struct RunStatistics {
     /// Who leads; `None` before the first record.
     leaders: Option<Leaders>,
     /// The total time without a leader, up to `since`.
-    leaderless: Span,
+    leaderless: Duration,
     since: Time,
     measures: Vec<Measure>,
 }
@@ -111,17 +111,17 @@ impl RunStatistics {
         let read = self.read as usize;
         for (record, index) in records.range(read..known).zip(read..) {
             match record.what {
-                What::Sent { .. } => self.sent += 1,
-                What::Delivered { .. } => self.delivered += 1,
-                What::Lost { .. } => self.lost += 1,
-                What::Moved { .. } | What::Booted | What::Crashed => {
+                EventKind::Sent { .. } => self.sent += 1,
+                EventKind::Delivered { .. } => self.delivered += 1,
+                EventKind::Lost { .. } => self.lost += 1,
+                EventKind::Moved { .. } | EventKind::Booted | EventKind::Crashed => {
                     if leaders.ids().next().is_none() {
                         self.leaderless.0 += record.at.since(self.since).0;
                     }
                     self.since = record.at;
                     leaders.read(sim, index..known);
                 }
-                What::Measured { metric, value } => {
+                EventKind::Measured { metric, value } => {
                     if let Some(measure) = self.measures.get_mut(usize::from(metric)) {
                         measure.take(record.node, value);
                     }
@@ -138,10 +138,10 @@ impl RunStatistics {
     }
 
     /// The total time without a leader; `None` if the pattern has none.
-    fn leaderless(&self, info: &Info, now: Time) -> Option<Span> {
+    fn leaderless(&self, info: &Info, now: Time) -> Option<Duration> {
         let led = self.leaders.as_ref().is_some_and(|it| it.ids().next().is_some());
-        let waiting = if led { Span::ZERO } else { now.since(self.since) };
-        Leaders::exist(info).then(|| Span(self.leaderless.0 + waiting.0))
+        let waiting = if led { Duration::ZERO } else { now.since(self.since) };
+        Leaders::exist(info).then(|| Duration(self.leaderless.0 + waiting.0))
     }
 }
 

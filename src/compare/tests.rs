@@ -3,7 +3,7 @@
 use super::*;
 use kernel::action::{Action, LinkSettings, Ppm, Timed};
 use kernel::ids::{MessageId, NodeId, Seed};
-use kernel::record::What;
+use kernel::record::EventKind;
 use run::Run;
 use run::entry::Setup;
 use run::toy::Toy;
@@ -75,7 +75,7 @@ fn a_message_that_met_another_fate_is_shown_with_it() {
     let delivered = probe.records().iter().find(|it| {
         it.at > after
             && it.node == N[2]
-            && matches!(it.what, What::Delivered { from: NodeId(1), .. })
+            && matches!(it.what, EventKind::Delivered { from: NodeId(1), .. })
     });
     let delivered = *delivered.expect("most arrive");
     let sent = probe.records()[delivered.cause.index()].at;
@@ -126,8 +126,8 @@ fn by_reading_all(a: &mut Run, b: &mut Run) -> Vec<(String, Time)> {
     for (node, name) in N.iter().zip(["n0", "n1", "n2", "n3"]) {
         let own = |side: usize| {
             let lines = nodes[side].iter().filter(|(_, it)| it.node == *node);
-            let lines =
-                lines.filter(|(_, it)| !matches!(it.what, What::Acted(_) | What::Lost { .. }));
+            let lines = lines
+                .filter(|(_, it)| !matches!(it.what, EventKind::Acted(_) | EventKind::Lost { .. }));
             lines.map(|(line, _)| (line.at, line.text.clone(), line.place.clone()))
         };
         let (a, b): (Vec<_>, Vec<_>) = (own(0).collect(), own(1).collect());

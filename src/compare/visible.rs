@@ -3,7 +3,7 @@
 
 use super::Side;
 use kernel::history::Outcome;
-use kernel::record::What;
+use kernel::record::EventKind;
 use kernel::time::Time;
 use run::Sim;
 
@@ -54,7 +54,7 @@ pub fn visible_difference(a: &dyn Sim, b: &dyn Sim) -> Option<VisibleDifference>
 fn broken(sim: &dyn Sim, side: Side) -> Option<VisibleDifference> {
     let frame = sim.frame();
     sim.records().range(0..sim.position() as usize).find_map(|record| match record.what {
-        What::Violated(index) => {
+        EventKind::Violated(index) => {
             let it = frame.properties.get(usize::from(index))?;
             Some(VisibleDifference::Violated {
                 at: record.at,

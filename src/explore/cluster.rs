@@ -20,9 +20,9 @@ use super::fingerprint::fingerprint;
 use super::model::Model;
 use kernel::action::Action;
 use kernel::clock::Clock;
+use kernel::config::Config;
 use kernel::effect::{Effect, Effects};
 use kernel::ids::{MessageId, NodeId, Numbers, RecordId, Seed};
-use kernel::plan::Plan;
 use kernel::rng::{Purpose, Rng};
 use kernel::time::Time;
 use pattern::declare::{Cause, Check, Cluster, Nodes};
@@ -36,7 +36,7 @@ use slab::Slab;
 /// A cluster that gets some inputs, with a budget of timers and faults.
 pub struct ClusterModel<P: Pattern> {
     pattern: P,
-    plan: Plan,
+    config: Config,
     seed: Seed,
     budget: Budget,
     /// The id of the property to check; `None` for all that the pattern guarantees.
@@ -73,8 +73,8 @@ impl<P: Pattern> ClusterModel<P> {
     /// are ignored. The error says what is wrong with it.
     pub fn new(setup: &Setup, question: &ExplorationOptions) -> Result<ClusterModel<P>, String> {
         let pattern: P = configure(setup)?;
-        let plan = run::plan(&pattern);
-        let mut inputs = vec![Vec::new(); plan.roles.len()];
+        let config = run::config(&pattern);
+        let mut inputs = vec![Vec::new(); config.roles.len()];
         for timed in &setup.actions {
             let Action::Input(node, text) = &timed.action else { continue };
             let given = inputs.get_mut(node.index());
@@ -83,13 +83,13 @@ impl<P: Pattern> ClusterModel<P> {
         }
         let ExplorationOptions { budget, only, .. } = *question;
         let probe = Arc::default();
-        Ok(ClusterModel { pattern, plan, seed: setup.seed, budget, only, inputs, probe })
+        Ok(ClusterModel { pattern, config, seed: setup.seed, budget, only, inputs, probe })
     }
 
     /// The properties that it checks, and those that it does not.
     pub(crate) fn coverage(&self) -> Coverage {
         let mut coverage = Coverage::default();
-        for (index, heading) in self.plan.properties.iter().enumerate() {
+        for (index, heading) in self.config.properties.iter().enumerate() {
             match self.unchecked(index) {
                 None => coverage.checked.push(heading.id),
                 Some(reason) => coverage.unchecked.push((heading.id, reason)),
@@ -139,16 +139,16 @@ impl<P: Pattern> ClusterModel<P> {
             messages: &mut messages,
             effects: &mut effects,
         };
-        let handled = dispatch(&self.pattern, &self.plan, subject, event);
+        let handled = dispatch(&self.pattern, &self.config, subject, event);
         if handled.has_read_clock {
             TimeProbe::set(&self.probe.handlers);
         }
         let moved = machine.node.as_ref().map(|node| self.pattern.state(node));
         let undeclared = || match (state, moved, booting) {
-            (Some(from), Some(to), false) if from != to => self.plan.undeclared(id, from, to),
+            (Some(from), Some(to), false) if from != to => self.config.undeclared(id, from, to),
             _ => None,
         };
-        let bug = handled.bug.map(|reason| self.plan.describe_bug(id, reason));
+        let bug = handled.bug.map(|reason| self.config.describe_bug(id, reason));
         if let Some(reason) = bug.or_else(undeclared)
             && self.only.is_none_or(|only| only == DIAGRAMS)
         {
@@ -199,7 +199,7 @@ impl<P: Pattern> ClusterModel<P> {
         now: Time,
     ) -> (P::Audit, Option<(&'static str, String)>) {
         let (mut audit, mut broken) = (next.memory.audit.clone(), None);
-        let node_group = ClusterNodes { plan: &self.plan, machines: &next.machines, cause };
+        let node_group = ClusterNodes { config: &self.config, machines: &next.machines, cause };
         let cluster = Cluster::new(&node_group, id, RecordId::NONE, now);
         self.pattern.observe(&mut audit, &cluster, id);
         let runs = cluster.node(id).is_some();
@@ -276,7 +276,7 @@ impl<P: Pattern> ClusterModel<P> {
 
     /// The possible steps of nodes: inputs, timers, crashes and restarts.
     fn node_steps(&self, now: &Configuration<P>, each: &mut dyn FnMut(Step, Configuration<P>)) {
-        for (id, machine) in self.plan.names.ids().zip(&now.machines) {
+        for (id, machine) in self.config.names.ids().zip(&now.machines) {
             if machine.node.is_none() {
                 each(Step::Restart(id), self.after(now, id, Event::Boot));
                 continue;
@@ -290,7 +290,7 @@ impl<P: Pattern> ClusterModel<P> {
                 let kind = timer.kind();
                 each(Step::Fire(id, kind), self.after(now, id, Event::Timer(timer)));
             }
-            let role = &self.pattern.info().roles[usize::from(self.plan.roles[id.index()])];
+            let role = &self.pattern.info().roles[usize::from(self.config.roles[id.index()])];
             if role.fails && now.left.crashes > 0 {
                 each(Step::Crash(id), self.crash(now, id));
             }
@@ -321,7 +321,7 @@ impl<P: Pattern> Model for ClusterModel<P> {
 
     /// All nodes have booted, one after the other.
     fn initial(&self) -> Vec<Configuration<P>> {
-        let nodes = self.plan.roles.len();
+        let nodes = self.config.roles.len();
         let machine = |id| {
             let mut machine = Machine {
                 node: None,
@@ -338,14 +338,14 @@ impl<P: Pattern> Model for ClusterModel<P> {
         let audit = P::Audit::default();
         let print = fingerprint(&audit);
         let off = Configuration {
-            machines: self.plan.names.ids().map(machine).collect(),
+            machines: self.config.names.ids().map(machine).collect(),
             flights: Vec::new(),
             left: self.budget,
             memory: Arc::new(Memory { audit, print }),
             numbers: Numbers::default(),
             broken: None,
         };
-        let booted = self.plan.names.ids();
+        let booted = self.config.names.ids();
         vec![booted.fold(off, |before, id| self.after(&before, id, Event::Boot))]
     }
 
@@ -361,7 +361,7 @@ impl<P: Pattern> Model for ClusterModel<P> {
 
 /// The nodes of a configuration, for the checks.
 struct ClusterNodes<'a, P: Pattern> {
-    plan: &'a Plan,
+    config: &'a Config,
     machines: &'a [Arc<Machine<P>>],
     cause: &'a Cause<P>,
 }
@@ -380,7 +380,7 @@ impl<P: Pattern> Nodes<P> for ClusterNodes<'_, P> {
     }
 
     fn name(&self, id: NodeId) -> &str {
-        self.plan.names.of(id)
+        self.config.names.of(id)
     }
 
     fn cause(&self) -> Option<&Cause<P>> {

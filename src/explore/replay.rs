@@ -3,22 +3,28 @@
 
 use kernel::action::{Action, LinkSettings, Timed};
 use kernel::dist::Latency;
-use kernel::record::What;
-use kernel::time::{Span, Time};
-use kernel::verdicts::Breach;
+use kernel::record::EventKind;
+use kernel::time::{Duration, Time};
+use kernel::verdicts::ViolationEvent;
 use run::Run;
 use run::Sim;
 use run::entry::Setup;
-use run::exploration::Violation;
+use run::exploration::ErrorTrace;
 use run::frame::PropertyStatus;
 
 /// The latency of messages, which is longer than the longest path.
-const LATENCY: Span = Span::secs(60);
+const LATENCY: Duration = Duration::secs(60);
 
 /// The intervals between steps to try. Longer ones are easier to watch, but shorter ones are needed
 /// if timers would expire in between.
-const APART: [Span; 6] =
-    [Span::millis(100), Span::millis(10), Span::millis(1), Span(100), Span(10), Span(1)];
+const APART: [Duration; 6] = [
+    Duration::millis(100),
+    Duration::millis(10),
+    Duration::millis(1),
+    Duration(100),
+    Duration(10),
+    Duration(1),
+];
 
 /// Starts a run of the explored pattern.
 pub type Start = fn(&Setup) -> Result<Run, String>;
@@ -30,7 +36,7 @@ pub fn violation(
     steps: &[Action],
     property: &'static str,
     reason: String,
-) -> Result<Violation, String> {
+) -> Result<ErrorTrace, String> {
     let latency = Latency::Fixed(LATENCY);
     let network = LinkSettings { latency, ..LinkSettings::default() };
     let mut best = None;
@@ -47,7 +53,7 @@ pub fn violation(
         let breach = confirmed(start, &setup, last, property)?;
         let confirmed = breach.is_some();
         let reason = breach.map_or(reason.clone(), |breach| breach.why);
-        let found = Violation { property, why: reason, setup, until, confirmed };
+        let found = ErrorTrace { property, why: reason, setup, until, confirmed };
         if confirmed {
             return Ok(found);
         }
@@ -63,11 +69,11 @@ fn confirmed(
     setup: &Setup,
     last: Time,
     property: &str,
-) -> Result<Option<Breach>, String> {
+) -> Result<Option<ViolationEvent>, String> {
     let mut run = start(setup)?.forward_only();
     run.seek(last)?;
     let records = run.records();
-    let expired = records.iter().filter(|it| matches!(it.what, What::Expired { .. })).count();
+    let expired = records.iter().filter(|it| matches!(it.what, EventKind::Expired { .. })).count();
     let fired = setup.actions.iter().filter(|it| matches!(it.action, Action::Fire(..))).count();
     let frame = run.frame();
     let status = frame.properties.into_iter().find(|it| it.id == property);

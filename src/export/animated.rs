@@ -11,7 +11,7 @@ use super::Excerpt;
 use super::svg::link;
 use kernel::ids::NodeId;
 use kernel::order::by_key;
-use kernel::record::What;
+use kernel::record::EventKind;
 use kernel::time::Time;
 use pattern::declare::Outline;
 use run::Sim;
@@ -43,7 +43,7 @@ pub fn refusal(excerpt: &Excerpt) -> Option<String> {
     let (from, to) = (excerpt.from, excerpt.to());
     let range = excerpt.range();
     let records = excerpt.sim.records().range(range.start as usize..range.end as usize);
-    let sent = records.filter(|it| matches!(it.what, What::Sent { .. })).count();
+    let sent = records.filter(|it| matches!(it.what, EventKind::Sent { .. })).count();
     if from == to {
         Some(format!("No message is sent from {from} to {to}: choose a longer part"))
     } else if sent > MESSAGES_MAX {
@@ -122,7 +122,7 @@ fn roll(
             }
         }
         for record in sim.records().range(known..sim.position() as usize) {
-            if let What::Lost { from, why, .. } = record.what {
+            if let EventKind::Lost { from, why, .. } = record.what {
                 animation.mark_lost(from, record.node, why, record.at);
             }
         }
@@ -156,8 +156,8 @@ fn event_lines(excerpt: &mut Excerpt) -> io::Result<Vec<EventLine>> {
         lines.push(EventLine { at: note.at, place, text: note.text.clone(), fault: false });
     }
     excerpt.for_each_line(|sim, record, line| {
-        let fault = matches!(record.what, What::Acted(_) | What::Violated(_));
-        let moved = matches!(record.what, What::Moved { .. });
+        let fault = matches!(record.what, EventKind::Acted(_) | EventKind::Violated(_));
+        let moved = matches!(record.what, EventKind::Moved { .. });
         if fault || moved && !is_client(sim, record.node) {
             let (place, text) = (line.place.clone(), line.text.clone());
             lines.push(EventLine { at: line.at, place, text, fault });
@@ -171,8 +171,8 @@ fn event_lines(excerpt: &mut Excerpt) -> io::Result<Vec<EventLine>> {
     by_key(&mut lines, |it| it.at.0);
     let labels = excerpt.sim.labels();
     for line in &mut lines {
-        line.text = labels.put_into(&line.text);
-        line.place = labels.put_into(&line.place);
+        line.text = labels.substitute(&line.text);
+        line.place = labels.substitute(&line.place);
     }
     Ok(lines)
 }

@@ -13,7 +13,7 @@ use std::io::{self, Write};
 use super::{Excerpt, plain};
 use kernel::history::{Call, Operation, Outcome};
 use kernel::ids::{NodeId, OpId, RecordId};
-use kernel::record::{Record, What};
+use kernel::record::{EventKind, Record};
 use kernel::time::Time;
 use run::Sim;
 use run::syntax;
@@ -29,35 +29,35 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     for id in range.clone() {
         let record = &sim.records()[id as usize];
         match record.what {
-            What::Invoked(op) => {
+            EventKind::Invoked(op) => {
                 let operation = &sim.history()[op as usize];
                 let process = history.processes.begin(operation.client, OpId(op));
                 history.event(record.at, process, "invoke", &operation.call, None)?;
             }
-            What::Completed(op) => {
+            EventKind::Completed(op) => {
                 let operation = &sim.history()[op as usize];
                 history.complete(RecordId(id), record.at, OpId(op), operation)?;
             }
-            What::Acted(action) => history.fault(sim, record, action)?,
+            EventKind::Acted(action) => history.fault(sim, record, action)?,
             // These do not concern clients.
-            What::Booted
-            | What::Crashed
-            | What::Paused
-            | What::Resumed
-            | What::Slowed(_)
-            | What::Wiped
-            | What::Clogged
-            | What::Unclogged
-            | What::Sent { .. }
-            | What::Delivered { .. }
-            | What::Lost { .. }
-            | What::Expired { .. }
-            | What::Moved { .. }
-            | What::Noted(_)
-            | What::Measured { .. }
-            | What::Opened(_)
-            | What::Closed(_)
-            | What::Violated(_) => {}
+            EventKind::Booted
+            | EventKind::Crashed
+            | EventKind::Paused
+            | EventKind::Resumed
+            | EventKind::Slowed(_)
+            | EventKind::Wiped
+            | EventKind::Clogged
+            | EventKind::Unclogged
+            | EventKind::Sent { .. }
+            | EventKind::Delivered { .. }
+            | EventKind::Lost { .. }
+            | EventKind::Expired { .. }
+            | EventKind::Moved { .. }
+            | EventKind::Noted(_)
+            | EventKind::Measured { .. }
+            | EventKind::Opened(_)
+            | EventKind::Closed(_)
+            | EventKind::Violated(_) => {}
         }
     }
     Ok(())

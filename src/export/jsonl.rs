@@ -8,7 +8,7 @@ use std::sync::Arc;
 use super::{Excerpt, Goal, json};
 use kernel::ids::{Names, RecordId};
 use kernel::narrate::Line;
-use kernel::record::{Record, What};
+use kernel::record::{EventKind, Record};
 use run::Sim;
 use run::assessment::Assessment;
 use run::frame::{PropertyFrame, PropertyStatus};
@@ -31,29 +31,29 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
 }
 
 /// The name of a kind of record.
-pub fn kind(what: &What) -> &'static str {
+pub fn kind(what: &EventKind) -> &'static str {
     match what {
-        What::Booted => "booted",
-        What::Crashed => "crashed",
-        What::Paused => "paused",
-        What::Resumed => "resumed",
-        What::Sent { .. } => "sent",
-        What::Delivered { .. } => "delivered",
-        What::Lost { .. } => "lost",
-        What::Expired { .. } => "expired",
-        What::Moved { .. } => "moved",
-        What::Noted(_) => "noted",
-        What::Invoked(_) => "invoked",
-        What::Completed(_) => "completed",
-        What::Acted(_) => "acted",
-        What::Violated(_) => "violated",
-        What::Slowed(_) => "slowed",
-        What::Wiped => "wiped",
-        What::Clogged => "clogged",
-        What::Unclogged => "unclogged",
-        What::Measured { .. } => "measured",
-        What::Opened(_) => "opened",
-        What::Closed(_) => "closed",
+        EventKind::Booted => "booted",
+        EventKind::Crashed => "crashed",
+        EventKind::Paused => "paused",
+        EventKind::Resumed => "resumed",
+        EventKind::Sent { .. } => "sent",
+        EventKind::Delivered { .. } => "delivered",
+        EventKind::Lost { .. } => "lost",
+        EventKind::Expired { .. } => "expired",
+        EventKind::Moved { .. } => "moved",
+        EventKind::Noted(_) => "noted",
+        EventKind::Invoked(_) => "invoked",
+        EventKind::Completed(_) => "completed",
+        EventKind::Acted(_) => "acted",
+        EventKind::Violated(_) => "violated",
+        EventKind::Slowed(_) => "slowed",
+        EventKind::Wiped => "wiped",
+        EventKind::Clogged => "clogged",
+        EventKind::Unclogged => "unclogged",
+        EventKind::Measured { .. } => "measured",
+        EventKind::Opened(_) => "opened",
+        EventKind::Closed(_) => "closed",
     }
 }
 

@@ -240,7 +240,7 @@ impl<'a> Excerpt<'a> {
         mut for_each_line: impl FnMut(&dyn Sim, &Record, &Line) -> io::Result<()>,
     ) -> io::Result<()> {
         let Range { start, end } = self.range();
-        let mut reader = self.sim.reading(start);
+        let mut reader = self.sim.line_reader(start);
         loop {
             for line in reader.read(end, PORTION).iter().take_while(|it| it.record.0 < end) {
                 for_each_line(self.sim, &line.data, line)?;

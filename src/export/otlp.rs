@@ -19,7 +19,7 @@ use kernel::digest::Digest;
 use kernel::history::Outcome;
 use kernel::ids::{NodeId, OpId, RecordId};
 use kernel::narrate::Line;
-use kernel::record::{Record, What};
+use kernel::record::{EventKind, Record};
 use kernel::span::SpanStatus;
 use kernel::time::Time;
 use pattern::declare::Role;
@@ -71,9 +71,9 @@ fn node_spans(excerpt: &Excerpt) -> Vec<OtlpSpan> {
         // What the node does in the same event, while the span is open.
         let event = sim.records()[work.opened.index()].cause;
         let records = sim.records().range(work.opened.index()..sim.position() as usize);
-        let mut records =
-            records.take_while(|it| it.cause == event && it.what != What::Closed(index as u32));
-        let calls = records.any(|it| matches!(it.what, What::Sent { .. }));
+        let mut records = records
+            .take_while(|it| it.cause == event && it.what != EventKind::Closed(index as u32));
+        let calls = records.any(|it| matches!(it.what, EventKind::Sent { .. }));
         OtlpSpan {
             kind: if calls { Kind::Client } else { Kind::Internal },
             trace: work.trace.into(),
@@ -185,8 +185,8 @@ impl Traces {
     fn take(&mut self, sim: &dyn Sim, record: &Record, line: &Line) {
         let cause = self.span_index(record.cause);
         let index = match record.what {
-            What::Invoked(op) => Some(self.begin(sim, record, OpId(op))),
-            What::Sent { to, kind, .. } => cause.map(|cause| {
+            EventKind::Invoked(op) => Some(self.begin(sim, record, OpId(op))),
+            EventKind::Sent { to, kind, .. } => cause.map(|cause| {
                 let name = sim.info().messages[usize::from(kind)].name;
                 let mut span = self.span(self.spans[cause].trace, record, name, Some(cause));
                 span.fields.push(("faultline.to", sim.names().of(to).into()));
@@ -194,33 +194,33 @@ impl Traces {
                 self.spans.push(span);
                 self.spans.len() - 1
             }),
-            What::Delivered { .. } => cause.inspect(|at| self.spans[*at].to = Some(record.at)),
-            What::Lost { .. } => cause.inspect(|at| {
+            EventKind::Delivered { .. } => cause.inspect(|at| self.spans[*at].to = Some(record.at)),
+            EventKind::Lost { .. } => cause.inspect(|at| {
                 self.spans[*at].to = Some(record.at);
                 self.spans[*at].failure = Some(line.text.clone());
             }),
-            What::Completed(op) => {
+            EventKind::Completed(op) => {
                 self.complete(sim, record, op);
                 cause
             }
-            What::Expired { .. } => cause.filter(|at| self.is_awaited(sim, *at, record.node)),
-            What::Moved { .. } | What::Noted(_) | What::Violated(_) => {
+            EventKind::Expired { .. } => cause.filter(|at| self.is_awaited(sim, *at, record.node)),
+            EventKind::Moved { .. } | EventKind::Noted(_) | EventKind::Violated(_) => {
                 cause.inspect(|at| self.event(*at, record, line))
             }
-            What::Acted(_) => {
+            EventKind::Acted(_) => {
                 self.add_to_open(record, line);
                 None
             }
-            What::Measured { .. } | What::Opened(_) | What::Closed(_) => cause,
+            EventKind::Measured { .. } | EventKind::Opened(_) | EventKind::Closed(_) => cause,
             // These are caused by actions, and do not belong to an operation.
-            What::Booted
-            | What::Crashed
-            | What::Paused
-            | What::Resumed
-            | What::Slowed(_)
-            | What::Wiped
-            | What::Clogged
-            | What::Unclogged => None,
+            EventKind::Booted
+            | EventKind::Crashed
+            | EventKind::Paused
+            | EventKind::Resumed
+            | EventKind::Slowed(_)
+            | EventKind::Wiped
+            | EventKind::Clogged
+            | EventKind::Unclogged => None,
         };
         self.span_of_record.push(index);
     }

@@ -14,7 +14,7 @@ use kernel::action::Action;
 use kernel::host::Status;
 use kernel::ids::{NodeId, RecordId};
 use kernel::narrate::Line;
-use kernel::record::{Record, What};
+use kernel::record::{EventKind, Record};
 use kernel::time::Time;
 use run::Sim;
 use serde::Serialize;
@@ -85,28 +85,28 @@ fn states(excerpt: &mut Excerpt) -> Vec<State> {
         };
         for record in records.clone().filter(|record| record.node == node.id) {
             let (next, left) = match record.what {
-                What::Booted => (Condition { status: Status::Up, state: None }, None),
-                What::Crashed => (Condition { status: Status::Down, state: None }, None),
-                What::Paused => (Condition { status: Status::Paused, ..now }, None),
-                What::Resumed => (Condition { status: Status::Up, ..now }, None),
-                What::Moved { from, to } => (Condition { state: Some(to), ..now }, Some(from)),
+                EventKind::Booted => (Condition { status: Status::Up, state: None }, None),
+                EventKind::Crashed => (Condition { status: Status::Down, state: None }, None),
+                EventKind::Paused => (Condition { status: Status::Paused, ..now }, None),
+                EventKind::Resumed => (Condition { status: Status::Up, ..now }, None),
+                EventKind::Moved { from, to } => (Condition { state: Some(to), ..now }, Some(from)),
                 // These do not change the state.
-                What::Slowed(_)
-                | What::Wiped
-                | What::Clogged
-                | What::Unclogged
-                | What::Sent { .. }
-                | What::Delivered { .. }
-                | What::Lost { .. }
-                | What::Expired { .. }
-                | What::Noted(_)
-                | What::Invoked(_)
-                | What::Completed(_)
-                | What::Acted(_)
-                | What::Violated(_)
-                | What::Measured { .. }
-                | What::Opened(_)
-                | What::Closed(_) => continue,
+                EventKind::Slowed(_)
+                | EventKind::Wiped
+                | EventKind::Clogged
+                | EventKind::Unclogged
+                | EventKind::Sent { .. }
+                | EventKind::Delivered { .. }
+                | EventKind::Lost { .. }
+                | EventKind::Expired { .. }
+                | EventKind::Noted(_)
+                | EventKind::Invoked(_)
+                | EventKind::Completed(_)
+                | EventKind::Acted(_)
+                | EventKind::Violated(_)
+                | EventKind::Measured { .. }
+                | EventKind::Opened(_)
+                | EventKind::Closed(_) => continue,
             };
             push(now, since, record.at, left);
             (now, since) = (next, record.at);
@@ -207,47 +207,47 @@ impl Trace<'_> {
         let track = (CLUSTER, thread(record.node));
         let id = line.record;
         match record.what {
-            What::Sent { kind, .. } => {
+            EventKind::Sent { kind, .. } => {
                 self.arrow("s", track, record.at, id)?;
                 let name = sim.info().messages[usize::from(kind)].name;
                 self.begin((NETWORK, id.0), name, record.at, line)
             }
-            What::Delivered { .. } => {
+            EventKind::Delivered { .. } => {
                 let began = self.end((NETWORK, record.cause.0), record.at)?;
                 self.handle(record, line)?;
                 if began { self.arrow("f", track, record.at, record.cause) } else { Ok(()) }
             }
-            What::Lost { .. } => {
+            EventKind::Lost { .. } => {
                 self.end((NETWORK, record.cause.0), record.at)?;
                 self.instant(record, line, "t")
             }
-            What::Expired { .. } => self.handle(record, line),
-            What::Invoked(index) => {
+            EventKind::Expired { .. } => self.handle(record, line),
+            EventKind::Invoked(index) => {
                 let name = sim.history()[index as usize].call.to_string();
                 self.begin((CLIENTS, index), &name, record.at, line)
             }
-            What::Completed(index) => self.end((CLIENTS, index), record.at).map(drop),
+            EventKind::Completed(index) => self.end((CLIENTS, index), record.at).map(drop),
             // A node handles an input like a message.
-            What::Acted(index) if is_input(sim, index) => self.handle(record, line),
-            What::Acted(_) | What::Violated(_) => self.instant(record, line, "g"),
-            What::Booted
-            | What::Crashed
-            | What::Paused
-            | What::Resumed
-            | What::Slowed(_)
-            | What::Wiped
-            | What::Clogged
-            | What::Unclogged
-            | What::Noted(_) => self.instant(record, line, "t"),
-            What::Opened(index) => {
+            EventKind::Acted(index) if is_input(sim, index) => self.handle(record, line),
+            EventKind::Acted(_) | EventKind::Violated(_) => self.instant(record, line, "g"),
+            EventKind::Booted
+            | EventKind::Crashed
+            | EventKind::Paused
+            | EventKind::Resumed
+            | EventKind::Slowed(_)
+            | EventKind::Wiped
+            | EventKind::Clogged
+            | EventKind::Unclogged
+            | EventKind::Noted(_) => self.instant(record, line, "t"),
+            EventKind::Opened(index) => {
                 let name = &sim.spans()[index as usize].name;
                 self.begin((WORK, index), name, record.at, line)
             }
-            What::Closed(index) => self.end((WORK, index), record.at).map(drop),
+            EventKind::Closed(index) => self.end((WORK, index), record.at).map(drop),
             // This was written as a slice.
-            What::Moved { .. } => Ok(()),
+            EventKind::Moved { .. } => Ok(()),
             // This belongs to charts.
-            What::Measured { .. } => Ok(()),
+            EventKind::Measured { .. } => Ok(()),
         }
     }
 

@@ -11,7 +11,7 @@ use super::Excerpt;
 use kernel::ids::{NodeId, RecordId};
 use kernel::narrate::Line;
 use kernel::order::by_key;
-use kernel::record::{Record, What};
+use kernel::record::{EventKind, Record};
 use kernel::time::Time;
 use run::Sim;
 use scenario::Note;
@@ -95,7 +95,7 @@ impl Sequence {
         let labels = excerpt.sim.labels();
         for step in &mut sequence.steps {
             let (Step::Arrow(Arrow { text, .. }) | Step::Note { text, .. }) = step;
-            *text = labels.put_into(text);
+            *text = labels.substitute(text);
         }
         Ok(sequence)
     }
@@ -103,37 +103,39 @@ impl Sequence {
     fn take(&mut self, sim: &dyn Sim, record: &Record, line: &Line) {
         let (here, at) = (record.node, record.at);
         match record.what {
-            What::Sent { to, .. } => {
+            EventKind::Sent { to, .. } => {
                 let end = End::UnderWay;
                 let arrow = Arrow { from: here, to, text: line.text.clone(), sent: at, end };
                 if self.has_room() {
                     self.flying.insert(line.record, arrow);
                 }
             }
-            What::Delivered { from, .. } => self.end(sim, record, line, from, End::Arrived(at)),
-            What::Lost { from, .. } => self.end(sim, record, line, from, End::Lost(at)),
+            EventKind::Delivered { from, .. } => {
+                self.end(sim, record, line, from, End::Arrived(at))
+            }
+            EventKind::Lost { from, .. } => self.end(sim, record, line, from, End::Lost(at)),
             // An action on the cluster is shown over all nodes.
-            What::Acted(_) => self.say(None, &line.text, at),
+            EventKind::Acted(_) => self.say(None, &line.text, at),
             // The initial boots are left out.
-            What::Booted if record.cause == RecordId::NONE => {}
-            What::Booted
-            | What::Crashed
-            | What::Paused
-            | What::Resumed
-            | What::Slowed(_)
-            | What::Wiped
-            | What::Clogged
-            | What::Unclogged
-            | What::Moved { .. }
-            | What::Noted(_)
-            | What::Invoked(_)
-            | What::Completed(_)
-            | What::Violated(_) => self.say(Some(here), &line.text, at),
+            EventKind::Booted if record.cause == RecordId::NONE => {}
+            EventKind::Booted
+            | EventKind::Crashed
+            | EventKind::Paused
+            | EventKind::Resumed
+            | EventKind::Slowed(_)
+            | EventKind::Wiped
+            | EventKind::Clogged
+            | EventKind::Unclogged
+            | EventKind::Moved { .. }
+            | EventKind::Noted(_)
+            | EventKind::Invoked(_)
+            | EventKind::Completed(_)
+            | EventKind::Violated(_) => self.say(Some(here), &line.text, at),
             // The effects of timers are shown, but timers and measurements themselves are too
             // frequent.
-            What::Expired { .. } | What::Measured { .. } => {}
+            EventKind::Expired { .. } | EventKind::Measured { .. } => {}
             // Spans are not events.
-            What::Opened(_) | What::Closed(_) => {}
+            EventKind::Opened(_) | EventKind::Closed(_) => {}
         }
     }
 

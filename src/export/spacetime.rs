@@ -9,7 +9,7 @@ use std::io::{self, Write};
 use super::Excerpt;
 use kernel::host::Status;
 use kernel::ids::NodeId;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use pattern::declare::Tone;
 use view::geometry::{clamp, point};
 use view::image::svg::{LIGHT, escape};
@@ -32,7 +32,7 @@ const NAMED: usize = 60;
 /// Writes the diagram of the excerpt.
 pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     let sim = &*excerpt.sim;
-    let to = excerpt.to().max(excerpt.from + Span(1));
+    let to = excerpt.to().max(excerpt.from + Duration(1));
     let time_range = Window { from: excerpt.from, to };
     let source =
         Source { records: &excerpt.known(), info: sim.info(), roles: sim.roles(), wanted: None };

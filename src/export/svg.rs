@@ -8,8 +8,8 @@ use std::io::{self, Write};
 use super::Excerpt;
 use scenario::link::{Link, LinkTarget, Stamp};
 
-use kernel::record::What;
-use kernel::time::Span;
+use kernel::record::EventKind;
+use kernel::time::Duration;
 use view::image::svg::{escape, picture};
 use view::layout::Layout;
 use view::layout::node_group;
@@ -27,7 +27,7 @@ const SENTENCE: u32 = 24;
 /// The number of characters of the settings that fit into the width.
 const SETTINGS: usize = 165;
 /// Messages that were lost within this time are marked.
-const LATELY: Span = Span::millis(40);
+const LATELY: Duration = Duration::millis(40);
 
 /// Writes a picture of the excerpt's last moment.
 pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
@@ -47,7 +47,7 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     let behind = sim.records().range(0..frame.records as usize).rev();
     let lately = behind.take_while(|record| frame.now.since(record.at) <= LATELY);
     let lost = lately.filter_map(|record| match record.what {
-        What::Lost { from, why, .. } => {
+        EventKind::Lost { from, why, .. } => {
             Some(MessagePath::of(&layout, from, record.node).lost_at(why))
         }
         _ => None,

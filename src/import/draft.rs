@@ -11,7 +11,7 @@ use kernel::action::Ppm;
 use kernel::dist::Latency;
 use kernel::order::by_key;
 use kernel::quantity::LONGEST_LATENCY;
-use kernel::time::Span;
+use kernel::time::Duration;
 
 use crate::Imported;
 
@@ -30,7 +30,7 @@ pub struct Draft {
     pub title: String,
     pub design: Blueprint,
     /// The network latency, if it is known.
-    pub network: Option<Span>,
+    pub network: Option<Duration>,
     pub remarks: Vec<String>,
     /// The costs computed so far, by block and operation.
     costs: Vec<Vec<Option<Cost>>>,
@@ -193,7 +193,7 @@ impl Draft {
         }
         self.call_stack.push(at);
         let mut cost = self.own_cost(at);
-        let round_trip = 2 * self.network.unwrap_or(Span::millis(20)).0;
+        let round_trip = 2 * self.network.unwrap_or(Duration::millis(20)).0;
         let mut steps = std::mem::take(&mut self.design.blocks[block].operations[operation].steps);
         for step in &mut steps {
             let (targets, awaited) = match &mut step.act {
@@ -360,7 +360,7 @@ fn times(delay: Delay) -> (u64, u64) {
 }
 
 /// Rounds a time up to at least `least`, in the series 1, 2, 5, 10, 20, …
-pub fn round_up(time: u64, least: u64) -> Span {
+pub fn round_up(time: u64, least: u64) -> Duration {
     let round = [1, 2, 5].iter().cycle().scan((0, 1), |(nth, unit), digit| {
         *nth += 1;
         let round = digit * *unit;
@@ -369,5 +369,5 @@ pub fn round_up(time: u64, least: u64) -> Span {
     });
     let most = 10 * LONGEST_LATENCY.0;
     let mut round = round.take_while(|round| *round < most);
-    Span(round.find(|round| *round >= time.max(least)).unwrap_or(most))
+    Duration(round.find(|round| *round >= time.max(least)).unwrap_or(most))
 }

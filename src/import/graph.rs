@@ -8,15 +8,16 @@ use design::delay::{Delay, Rate};
 use design::language::{defaults, limits};
 use kernel::action::Ppm;
 use kernel::dist::Latency;
-use kernel::time::Span;
+use kernel::time::Duration;
 
 use crate::draft::{Draft, unconditional};
 use crate::names::{Names, Role, has_word_prefix, name, role, split};
 
 /// The work of a service: `work 2..5ms`.
-const DEFAULT_WORK: Delay = Delay::Latency(Latency::Uniform(Span::millis(2), Span::millis(5)));
+const DEFAULT_WORK: Delay =
+    Delay::Latency(Latency::Uniform(Duration::millis(2), Duration::millis(5)));
 /// The latency of an external dependency: `latency=80ms~`.
-const EXTERNAL_LATENCY: Delay = Delay::Latency(Latency::LongTail(Span::millis(80)));
+const EXTERNAL_LATENCY: Delay = Delay::Latency(Latency::LongTail(Duration::millis(80)));
 /// How often each load sends a request: ten times a second.
 const DEFAULT_RATE: Rate = Rate(10_000);
 /// Limits on the size of a diagram.

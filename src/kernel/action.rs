@@ -8,7 +8,7 @@ use std::hash::{Hash, Hasher};
 use crate::clock::ClockChange;
 use crate::dist::Latency;
 use crate::ids::{MessageId, NodeId};
-use crate::time::{Span, Time};
+use crate::time::{Duration, Time};
 
 /// A fault, a repair or an input.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -33,12 +33,12 @@ pub enum Action {
     /// Drops a message in flight.
     Drop(MessageId),
     /// Delays a message in flight.
-    Delay(MessageId, Span),
+    Delay(MessageId, Duration),
     /// Gives a node an input that the pattern defines, such as a command of a client.
     Input(NodeId, String),
     // The index of a variant is part of digests, so new variants have to be added at the end.
     /// Sets the processing time of nodes for each event; zero ends the slowness.
-    Slow(Vec<NodeId>, Span),
+    Slow(Vec<NodeId>, Duration),
     /// Changes the offset or the drift of a node's clock.
     Clock(NodeId, ClockChange),
     /// Deletes the disks of nodes. Nodes that are running crash.
@@ -54,9 +54,9 @@ pub enum Action {
     Clog(Vec<NodeId>),
     /// Delivers the held messages, in the order in which they arrived.
     Unclog(Vec<NodeId>),
-    /// Clogs nodes one by one at random times in the first half of this span, and unclogs them in
+    /// Clogs nodes one by one at random times in the first half of this duration, and unclogs them in
     /// another order in the second half.
-    Swizzle(Vec<NodeId>, Span),
+    Swizzle(Vec<NodeId>, Duration),
 }
 
 impl Action {
@@ -158,7 +158,7 @@ pub enum Order {
 impl Default for LinkSettings {
     fn default() -> LinkSettings {
         LinkSettings {
-            latency: Latency::Uniform(Span::millis(10), Span::millis(20)),
+            latency: Latency::Uniform(Duration::millis(10), Duration::millis(20)),
             loss: Ppm(0),
             duplication: Ppm(0),
             order: Order::Any,

@@ -4,8 +4,8 @@
 //! and leave no record unless a property is violated, so checking never changes what nodes do.
 
 use crate::ids::{NodeId, RecordId};
-use crate::table::Table;
-use crate::time::{Span, Time};
+use crate::time::{Duration, Time};
+use crate::vec_map::VecMap;
 use crate::world::{Env, World};
 
 /// The timers of the checker.
@@ -14,7 +14,7 @@ pub(crate) struct Alarms {
     /// The earliest of them.
     pub(crate) next: Time,
     /// The next deadline of a property at a node, and the event that set it.
-    deadlines: Table<(usize, NodeId), (Time, RecordId)>,
+    deadlines: VecMap<(usize, NodeId), (Time, RecordId)>,
     poll: Time,
     /// The number of steps at the last poll, and the time of the first poll that found this number.
     polled: (u64, Time),
@@ -23,7 +23,7 @@ pub(crate) struct Alarms {
 impl Alarms {
     pub(crate) fn none() -> Alarms {
         let (next, poll) = (Time::NEVER, Time::NEVER);
-        Alarms { next, deadlines: Table::default(), poll, polled: (0, Time::ZERO) }
+        Alarms { next, deadlines: VecMap::default(), poll, polled: (0, Time::ZERO) }
     }
 
     /// Whether one of them is set for this time or before.
@@ -45,12 +45,12 @@ impl Alarms {
 impl World {
     /// Has a safety property checked at a node again at a time, whether or not an event happens then. Only
     /// the earliest such time of a property and a node is kept.
-    pub fn check_at(&mut self, at: Time, number: usize, id: NodeId, cause: RecordId) {
+    pub fn check_at(&mut self, at: Time, index: usize, id: NodeId, cause: RecordId) {
         if at == Time::NEVER {
             return;
         }
         let new = (at.max(self.now), cause);
-        let deadline = self.alarms.deadlines.get_or_insert_with((number, id), || new);
+        let deadline = self.alarms.deadlines.get_or_insert_with((index, id), || new);
         *deadline = new.min(*deadline);
         self.alarms.next = self.alarms.next.min(new.0);
     }
@@ -60,11 +60,11 @@ impl World {
     pub(crate) fn pass_alarm(&mut self, env: &mut Env) {
         self.now = self.alarms.next;
         let due = self.alarms.deadlines.iter().find(|(_, (at, _))| *at <= self.now).copied();
-        let Some(((number, id), (_, cause))) = due else { return self.poll(env) };
-        self.alarms.deadlines.remove(&(number, id));
+        let Some(((index, id), (_, cause))) = due else { return self.poll(env) };
+        self.alarms.deadlines.remove(&(index, id));
         self.alarms.find_next();
         let records = self.records;
-        env.protocol.check_deadline(self, &mut env.scribe, number, id, cause);
+        env.protocol.check_deadline(self, &mut env.scribe, index, id, cause);
         self.steps += u64::from(self.records > records);
     }
 
@@ -78,8 +78,9 @@ impl World {
         // While nothing happens, polls become rare, so that a run can go on to any time.
         let silence = self.now.since(self.alarms.polled.1);
         let event = self.queue.first().map_or(Time::NEVER, |ticket| ticket.at);
-        let next =
-            |period: Span| (self.now + period).max(event.min(self.now + Span(silence.0 / 8)));
+        let next = |period: Duration| {
+            (self.now + period).max(event.min(self.now + Duration(silence.0 / 8)))
+        };
         self.alarms.poll = period.map_or(Time::NEVER, next);
         self.alarms.find_next();
     }

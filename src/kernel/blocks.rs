@@ -85,10 +85,10 @@ impl<T> Blocks<T> {
 
     /// The values of a block; none after the last one.
     #[inline]
-    fn block(&self, number: usize) -> &[T] {
-        match self.full.get(number) {
+    fn block(&self, index: usize) -> &[T] {
+        match self.full.get(index) {
             Some(block) => block,
-            None if number == self.full.len() => &self.last,
+            None if index == self.full.len() => &self.last,
             None => &[],
         }
     }

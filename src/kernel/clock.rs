@@ -9,7 +9,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use crate::time::{Span, Time};
+use crate::time::{Duration, Time};
 
 /// A clock. By default it shows virtual time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,7 +41,7 @@ pub struct ClockChange {
 
 impl Offset {
     /// The maximum offset in either direction.
-    pub const MOST: Span = Span::secs(3_600);
+    pub const MOST: Duration = Duration::secs(3_600);
 }
 
 impl Drift {
@@ -65,17 +65,18 @@ impl Clock {
     #[inline]
     pub fn monotonic(&self, now: Time) -> Time {
         let passed = now.since(self.set).0;
-        self.shown + Span(if self.is_even() { passed } else { scale(passed, self.rate(), MILLION) })
+        self.shown
+            + Duration(if self.is_even() { passed } else { scale(passed, self.rate(), MILLION) })
     }
 
-    /// The virtual time at which a span will have passed on this clock.
+    /// The virtual time at which a duration will have passed on this clock.
     #[inline]
-    pub fn after(&self, now: Time, span: Span) -> Time {
+    pub fn after(&self, now: Time, span: Duration) -> Time {
         if self.is_even() {
             return now + span;
         }
         let shown = (self.monotonic(now) + span).since(self.shown);
-        (self.set + Span(scale_up(shown.0, MILLION, self.rate()))).max(now)
+        (self.set + Duration(scale_up(shown.0, MILLION, self.rate()))).max(now)
     }
 
     /// Changes the offset or the drift.
@@ -130,7 +131,7 @@ fn scale_up(n: u64, factor: u64, divisor: u64) -> u64 {
 /// Formats an offset: `+50ms`, `-1.5s`, `0ms`.
 impl fmt::Display for Offset {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}{}", sign(self.0), Span(self.0.unsigned_abs()))
+        write!(f, "{}{}", sign(self.0), Duration(self.0.unsigned_abs()))
     }
 }
 
@@ -161,7 +162,7 @@ impl FromStr for Offset {
     type Err = String;
     fn from_str(text: &str) -> Result<Offset, String> {
         let (rest, negative) = signed(text);
-        let span: Span = rest
+        let span: Duration = rest
             .parse()
             .map_err(|_| format!("“{text}” is not an offset: write it like +50ms or -1.5s"))?;
         if span > Offset::MOST {
@@ -209,7 +210,7 @@ mod tests {
         let mut clock = Clock::TRUE;
         clock.change(ClockChange { offset: Some(Offset(-50)), drift: None }, Time(10));
         assert_eq!((clock.reading(Time(20)), clock.reading(Time(80))), (Time(0), Time(30)));
-        assert_eq!(clock.after(Time(20), Span(7)), Time(27));
+        assert_eq!(clock.after(Time(20), Duration(7)), Time(27));
         assert_eq!(clock.ahead(Time(20)), Offset(-50));
     }
 
@@ -218,10 +219,10 @@ mod tests {
         let mut clock = drifting(500_000, 1_000);
         assert_eq!(clock.reading(Time(1_000)), Time(1_000));
         assert_eq!(clock.reading(Time(1_100)), Time(1_150));
-        assert_eq!(clock.after(Time(1_100), Span(300)), Time(1_300));
+        assert_eq!(clock.after(Time(1_100), Duration(300)), Time(1_300));
         clock.change(ClockChange { drift: Some(Drift(0)), offset: None }, Time(1_100));
         assert_eq!(clock.reading(Time(2_000)), Time(2_050));
-        assert_eq!(clock.after(Time(2_000), Span(300)), Time(2_300));
+        assert_eq!(clock.after(Time(2_000), Duration(300)), Time(2_300));
         assert_eq!(clock.ahead(Time(2_000)), Offset(50));
     }
 
@@ -233,18 +234,18 @@ mod tests {
             passed in 0..600_000_000u64,
             span in 0..600_000_000u64,
         ) {
-            let (clock, now, span) = (drifting(ppm, since), Time(since + passed), Span(span));
+            let (clock, now, span) = (drifting(ppm, since), Time(since + passed), Duration(span));
             let due = clock.after(now, span);
             let end = clock.monotonic(now) + span;
             prop_assert!(due >= now && clock.monotonic(due) >= end);
-            prop_assert!(due == now || clock.monotonic(due - Span(1)) < end);
+            prop_assert!(due == now || clock.monotonic(due - Duration(1)) < end);
         }
 
         #[test]
         fn no_number_is_too_large(ppm in -500_000..=500_000i32, now: u64, span: u64, set: u64) {
             let mut clock = drifting(ppm, set);
             clock.change(ClockChange { offset: Some(Offset(i64::MIN)), drift: None }, Time(now));
-            let due = clock.after(Time(now), Span(span));
+            let due = clock.after(Time(now), Duration(span));
             prop_assert!(due >= Time(now));
             let _ = (clock.reading(due), clock.ahead(due));
         }

@@ -8,7 +8,7 @@
 use crate::ids::{NodeId, RecordId, Seed};
 use crate::queue::Rank;
 use crate::rng::{Purpose, Rng};
-use crate::time::{Span, Time};
+use crate::time::{Duration, Time};
 
 /// The current clogs.
 #[derive(Clone, Debug)]
@@ -110,17 +110,17 @@ impl Clogs {
     pub fn swizzle(
         &mut self,
         nodes: &[NodeId],
-        (now, over): (Time, Span),
+        (now, over): (Time, Duration),
         cause: RecordId,
         rank: Rank,
     ) -> &[Step] {
         let first = nodes.first().copied().unwrap_or(NodeId(0));
         let mut rng = Rng::stream(self.seed, Purpose::Swizzle(now, first));
-        let (half, before) = (Span(over.0 / 2), self.steps.len());
+        let (half, before) = (Duration(over.0 / 2), self.steps.len());
         for node in nodes {
             let rank = rank + (self.steps.len() - before) as Rank;
-            let clog = now + rng.between(Span::ZERO, half);
-            let unclog = now + half + rng.between(Span::ZERO, Span(over.0 - half.0));
+            let clog = now + rng.between(Duration::ZERO, half);
+            let unclog = now + half + rng.between(Duration::ZERO, Duration(over.0 - half.0));
             let step = Step { at: clog, rank, node: *node, clogs: true, cause };
             self.steps.extend([step, Step { at: unclog, rank: rank + 1, clogs: false, ..step }]);
         }
@@ -134,8 +134,8 @@ impl Clogs {
 
     /// Removes the step with this rank.
     pub fn take(&mut self, rank: Rank) -> Option<Step> {
-        let place = self.steps.iter().position(|step| step.rank == rank)?;
-        Some(self.steps.swap_remove(place))
+        let index = self.steps.iter().position(|step| step.rank == rank)?;
+        Some(self.steps.swap_remove(index))
     }
 
     /// Ends all swizzles.
@@ -169,7 +169,7 @@ mod tests {
             steps.sort_by_key(|step| (step.at, step.rank));
             steps.iter().map(|step| step.node).collect::<Vec<NodeId>>()
         };
-        let over = Span::secs(2);
+        let over = Duration::secs(2);
         let mut orders = Vec::new();
         for seed in 0..20 {
             let mut clogs = Clogs::none(4, Seed(seed));
@@ -177,7 +177,11 @@ mod tests {
             assert_eq!(steps.len(), 8);
             for step in &steps {
                 let passed = step.at.since(Time(5));
-                assert!(if step.clogs { passed <= Span::secs(1) } else { passed >= Span::secs(1) });
+                assert!(if step.clogs {
+                    passed <= Duration::secs(1)
+                } else {
+                    passed >= Duration::secs(1)
+                });
                 assert!(passed <= over && clogs.awaits(step.rank));
             }
             orders.push((order(&steps, true), order(&steps, false)));

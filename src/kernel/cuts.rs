@@ -2,8 +2,8 @@
 
 use crate::action::Link;
 use crate::ids::NodeId;
-use crate::table::Table;
 use crate::time::Time;
+use crate::vec_map::VecMap;
 
 /// The current partition and cuts.
 #[derive(Clone, Debug)]
@@ -12,9 +12,9 @@ pub struct Cuts {
     since: Time,
     /// The group of each node, or [`ALL_SIDES`].
     group_of: Vec<u16>,
-    cut: Table<(NodeId, NodeId), Time>,
+    cut: VecMap<(NodeId, NodeId), Time>,
     /// The links between groups that were healed one by one.
-    healed: Table<(NodeId, NodeId), ()>,
+    healed: VecMap<(NodeId, NodeId), ()>,
 }
 
 /// The value for nodes in no group, which reach all groups.
@@ -27,8 +27,8 @@ impl Cuts {
             groups: Vec::new(),
             since: Time::ZERO,
             group_of: vec![ALL_SIDES; nodes],
-            cut: Table::default(),
-            healed: Table::default(),
+            cut: VecMap::default(),
+            healed: VecMap::default(),
         }
     }
 
@@ -60,7 +60,7 @@ impl Cuts {
             }
         }
         self.groups = groups.to_vec();
-        self.healed = Table::default();
+        self.healed = VecMap::default();
         self.since = now;
     }
 

@@ -1,16 +1,16 @@
 //! Distributions of message latencies, in whole microseconds.
 
-use crate::time::Span;
+use crate::time::Duration;
 
 /// A distribution of latencies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Latency {
     /// A constant latency.
-    Fixed(Span),
+    Fixed(Duration),
     /// Evenly distributed between two values, both included.
-    Uniform(Span, Span),
+    Uniform(Duration, Duration),
     /// Mostly near the median, and sometimes far above it: see [`LONG_TAIL`].
-    LongTail(Span),
+    LongTail(Duration),
 }
 
 /// The quantiles of [`Latency::LongTail`] at 0, 1/16, …, 16/16, in thousandths of the median, with

@@ -8,13 +8,13 @@ use std::fmt::Display;
 use std::hash::Hash;
 use std::mem::take;
 
+use crate::config::Config;
 use crate::history::{Call, Outcome};
 use crate::ids::{NodeId, OpId, RecordId, SpanId};
-use crate::plan::Plan;
-use crate::protocol::Parcel;
-use crate::record::What;
+use crate::protocol::MessageHandle;
+use crate::record::EventKind;
 use crate::span::SpanStatus;
-use crate::time::Span;
+use crate::time::Duration;
 use crate::world::{Env, NO_WORDS, World};
 
 /// An effect of a handler. Each event has a few, so they are small, and need no memory of their own.
@@ -22,10 +22,10 @@ use crate::world::{Env, NO_WORDS, World};
 #[repr(u8)]
 pub enum Effect {
     /// Sends a message of this kind.
-    Send(NodeId, u8, Parcel),
-    /// Sets a timer of this kind to expire after a span on the node's own clock. It replaces the timer
+    Send(NodeId, u8, MessageHandle),
+    /// Sets a timer of this kind to expire after a duration on the node's own clock. It replaces the timer
     /// with the given index, if there is one.
-    SetTimer(u8, Option<u32>, Span),
+    SetTimer(u8, Option<u32>, Duration),
     /// Cancels the timer with this index.
     CancelTimer(u32),
     /// Reports a metric: its new level, or the amount to count.
@@ -79,8 +79,8 @@ impl Effects {
 
     /// Adds a note. If nobody will read it, it has its record, but no text.
     #[inline(never)]
-    pub fn note(&mut self, plan: &Plan, text: &dyn Display) {
-        let text = if plan.is_only_judged { String::new() } else { text.to_string() };
+    pub fn note(&mut self, config: &Config, text: &dyn Display) {
+        let text = if config.is_only_judged { String::new() } else { text.to_string() };
         self.report(Report::Note(text));
     }
 }
@@ -89,9 +89,9 @@ impl World {
     /// Carries out the effects of a node's handler, which was called because of the record `cause`.
     pub(crate) fn carry_out(&mut self, env: &mut Env, id: NodeId, cause: RecordId) {
         let mut reported = 0;
-        let mut place = 0;
-        while let Some(&effect) = self.effects.list.get(place) {
-            place += 1;
+        let mut index = 0;
+        while let Some(&effect) = self.effects.list.get(index) {
+            index += 1;
             match effect {
                 Effect::Send(to, kind, parcel) => {
                     if !env.scribe.plan.is_only_judged {
@@ -100,11 +100,11 @@ impl World {
                     self.send(env, cause, (id, to), kind, parcel);
                 }
                 Effect::SetTimer(kind, old, after) => self.arm(id, cause, kind, old, after),
-                Effect::CancelTimer(place) => {
-                    self.disarm(id, place as usize);
+                Effect::CancelTimer(index) => {
+                    self.disarm(id, index as usize);
                 }
                 Effect::Measure(metric, value) => {
-                    let what = What::Measured { metric, value };
+                    let what = EventKind::Measured { metric, value };
                     self.record(&mut env.scribe, cause, id, what, NO_WORDS);
                 }
                 Effect::Report => {
@@ -121,21 +121,21 @@ impl World {
 
     /// Records the report with this index.
     #[inline(never)]
-    fn report(&mut self, env: &mut Env, id: NodeId, cause: RecordId, place: usize) {
-        let scribe = &mut env.scribe;
-        match take(&mut self.effects.reports[place]) {
+    fn report(&mut self, env: &mut Env, id: NodeId, cause: RecordId, index: usize) {
+        let recorder = &mut env.scribe;
+        match take(&mut self.effects.reports[index]) {
             Report::Made => {}
             Report::Note(text) => {
                 text.hash(&mut self.digest);
-                self.note(scribe, id, cause, text);
+                self.note(recorder, id, cause, text);
             }
-            Report::Workload(input) => self.workload(scribe, id, cause, input),
-            Report::Invoke(op, call) => self.invoke(scribe, id, cause, op, call),
-            Report::Complete(op, outcome) => self.complete(scribe, id, cause, op, outcome),
+            Report::Workload(input) => self.workload(recorder, id, cause, input),
+            Report::Invoke(op, call) => self.invoke(recorder, id, cause, op, call),
+            Report::Complete(op, outcome) => self.complete(recorder, id, cause, op, outcome),
             Report::Open(span, trace, parent, name) => {
-                self.open(scribe, id, cause, span, (trace, parent, name));
+                self.open(recorder, id, cause, span, (trace, parent, name));
             }
-            Report::Close(span, how) => self.close(scribe, id, cause, span, how),
+            Report::Close(span, how) => self.close(recorder, id, cause, span, how),
         }
     }
 }

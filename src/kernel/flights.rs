@@ -4,10 +4,10 @@ use slab::Slab;
 
 use crate::action::Ppm;
 use crate::ids::{MessageId, RecordId};
-use crate::protocol::Parcel;
+use crate::protocol::MessageHandle;
 use crate::queue::Rank;
 use crate::record::Loss;
-use crate::time::{Span, Time};
+use crate::time::{Duration, Time};
 
 /// A message in flight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,7 +47,7 @@ pub struct InFlight {
     /// The rank of its entry in the event queue.
     pub ticket: Rank,
     /// The index of its content in the pattern's instance.
-    pub parcel: Parcel,
+    pub parcel: MessageHandle,
 }
 
 impl Flight {
@@ -57,7 +57,7 @@ impl Flight {
         let left = Ppm::ONE.0 - self.done.0;
         let to_half = (Ppm::ONE.0 / 2).saturating_sub(self.done.0);
         let leg = self.due.since(self.since).0;
-        self.since + Span(leg.saturating_mul(to_half.into()) / u64::from(left.max(1)))
+        self.since + Duration(leg.saturating_mul(to_half.into()) / u64::from(left.max(1)))
     }
 
     /// The share of the path that it has covered.
@@ -102,8 +102,8 @@ impl Flights {
 
     /// Whether the queue entry with this rank is still valid for the message in a slot.
     #[inline]
-    pub fn holds(&self, slot: u32, ticket: Rank) -> bool {
-        self.get(slot).is_some_and(|flight| flight.ticket == ticket)
+    pub fn holds(&self, slot: u32, event: Rank) -> bool {
+        self.get(slot).is_some_and(|flight| flight.ticket == event)
     }
 
     /// All messages in flight with their slots, in the order of the slots.

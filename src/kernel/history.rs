@@ -5,7 +5,7 @@
 use std::borrow::Cow;
 
 use crate::ids::{NodeId, OpId, RecordId};
-use crate::verdicts::Suspicion;
+use crate::verdicts::CheckFailure;
 
 /// A key of a simulated store: a lower-case letter, which is enough for stories and small enough
 /// for pictures.
@@ -106,7 +106,7 @@ pub trait HistoryChecker {
 
     /// Takes in the answer to an operation. The error has the reason and the records to blame, if
     /// no correct system could have given this answer after all earlier ones.
-    fn complete(&mut self, id: OpId, operation: &Operation) -> Result<(), Suspicion>;
+    fn complete(&mut self, id: OpId, operation: &Operation) -> Result<(), CheckFailure>;
 
     /// A copy with the same memory.
     fn another(&self) -> Box<dyn HistoryChecker>;

@@ -9,7 +9,10 @@ use crate::flights::InFlight;
 use crate::ids::{NodeId, RecordId, Seed};
 use crate::queue::Rank;
 use crate::rng::{Purpose, Rng};
-use crate::time::{Span, Time};
+use crate::time::{Duration, Time};
+
+#[allow(deprecated)]
+pub use crate::compat::Armed;
 
 /// Whether a node is running.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -30,7 +33,7 @@ pub struct Host {
     /// Its clock, which a crash does not change.
     pub clock: Clock,
     /// The processing time for each event; zero unless it is slow.
-    pub slow: Span,
+    pub slow: Duration,
     /// While a slow node is processing an event: the rank of the queue entry for the end of that.
     /// Otherwise [`NO_TICKET`].
     pub work: Rank,
@@ -42,7 +45,7 @@ pub struct Host {
     pub rng: Rng,
     /// The active timers in the order in which they were set, which is that of their ranks. They have the
     /// same indexes as in the pattern's instance.
-    pub timers: Vec<Armed>,
+    pub timers: Vec<ActiveTimer>,
     /// The queue entry for the next of them.
     pub(crate) alarm: Alarm,
     /// The events that wait because it is paused or slow.
@@ -51,7 +54,7 @@ pub struct Host {
 
 /// An active timer.
 #[derive(Clone, Copy, Debug)]
-pub struct Armed {
+pub struct ActiveTimer {
     /// The index of its kind.
     pub kind: u8,
     /// The record of the event in which it was set.
@@ -86,8 +89,8 @@ impl Alarm {
     /// A timer is removed. Those after it move up.
     #[inline]
     pub fn without(self, removed: u32) -> Alarm {
-        let place = self.place.filter(|place| *place != removed);
-        Alarm { place: place.map(|place| place - u32::from(removed < place)), ..self }
+        let index = self.place.filter(|index| *index != removed);
+        Alarm { place: index.map(|index| index - u32::from(removed < index)), ..self }
     }
 }
 
@@ -112,7 +115,7 @@ impl Host {
         Host {
             status: Status::Down,
             clock: Clock::TRUE,
-            slow: Span::ZERO,
+            slow: Duration::ZERO,
             work: NO_TICKET,
             state: 0,
             moved: None,
@@ -126,7 +129,7 @@ impl Host {
     /// Whether it handles events immediately: it is running and not slow.
     #[inline]
     pub fn is_prompt(&self) -> bool {
-        self.status == Status::Up && self.slow == Span::ZERO
+        self.status == Status::Up && self.slow == Duration::ZERO
     }
 
     /// Whether it is running and not slow, and its timers take as long as they should.

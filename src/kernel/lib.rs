@@ -3,12 +3,12 @@
 //! A [`world::World`] is the state of all nodes and the network at one moment. It takes the
 //! earliest event from its queue and passes it to the [`protocol::Protocol`]. The protocol's
 //! handler changes a node and asks for effects. The world carries them out, and records everything
-//! with its cause in a [`trace::Trace`]. A [`plan::Plan`] has the constant data of a run: names, roles
+//! with its cause in a [`trace::Trace`]. A [`config::Config`] has the constant data of a run: names, roles
 //! and actions.
 //!
 //! # Rules of the kernel
 //!
-//! * The same plan and seed give the same records on every machine, natively and in WebAssembly.
+//! * The same configuration and seed give the same records on every machine, natively and in WebAssembly.
 //!   There are no floats, no hash maps, no wall clock, and no random numbers except those of
 //!   [`rng`].
 //! * Events are ordered by time, and at the same time by the order in which they were scheduled.
@@ -33,6 +33,8 @@ mod alarms;
 pub mod blocks;
 pub mod clock;
 pub mod clogs;
+mod compat;
+pub mod config;
 pub mod cuts;
 pub mod digest;
 pub mod dist;
@@ -47,16 +49,18 @@ pub mod liveness;
 mod messages;
 pub mod narrate;
 pub mod order;
-pub mod plan;
 pub mod protocol;
 pub mod quantity;
 pub mod queue;
 pub mod record;
 pub mod rng;
 pub mod span;
-pub mod table;
 pub mod time;
 mod timers;
 pub mod trace;
+pub mod vec_map;
 pub mod verdicts;
 pub mod world;
+
+#[allow(deprecated)]
+pub use compat::{plan, table};

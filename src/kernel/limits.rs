@@ -5,8 +5,8 @@
 
 use std::fmt;
 
+use crate::config::Config;
 use crate::history::Outcome;
-use crate::plan::Plan;
 use crate::record::Record;
 use crate::world::World;
 
@@ -44,19 +44,19 @@ impl fmt::Display for Limit {
 impl World {
     /// The limit that the run has reached, if any. It cannot continue then.
     #[inline]
-    pub fn limit(&self, plan: &Plan) -> Option<Limit> {
-        if self.records >= plan.limit {
-            return Some(Limit::Records(plan.limit));
+    pub fn limit(&self, config: &Config) -> Option<Limit> {
+        if self.records >= config.limit {
+            return Some(Limit::Records(config.limit));
         }
         // Few steps need little memory.
         if !self.steps.is_multiple_of(64) {
             return None;
         }
-        let (usual, per_record, kept) = match plan.forgets {
+        let (usual, per_record, kept) = match config.forgets {
             true => (FORGOTTEN_MAX, BYTES_PER_FORGOTTEN, 0),
             false => (RECORDS_MAX, BYTES_PER_RECORD, size_of::<Record>() as u64),
         };
-        let most = u64::from(plan.limit.max(usual)) * per_record;
+        let most = u64::from(config.limit.max(usual)) * per_record;
         let records = u64::from(self.records) * kept;
         // A run has its state twice: at the cursor, and a little ahead.
         let needed = records + self.told + 2 * self.size();

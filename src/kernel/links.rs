@@ -8,7 +8,10 @@
 use crate::action::{Link, LinkChange, LinkSettings, Order};
 use crate::ids::{NodeId, Seed};
 use crate::rng::{Purpose, Rng};
-use crate::time::{Span, Time};
+use crate::time::{Duration, Time};
+
+#[allow(deprecated)]
+pub use crate::compat::Fate;
 
 /// All links of a run.
 #[derive(Clone, Debug)]
@@ -26,7 +29,7 @@ struct Row {
     /// The first receiver in the table.
     first: usize,
     /// The index of the link to each receiver from there on, or [`NONE`].
-    places: Vec<u32>,
+    indices: Vec<u32>,
 }
 
 #[derive(Clone, Debug)]
@@ -44,7 +47,7 @@ const NONE: u32 = u32::MAX;
 
 /// What a link does to a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Fate {
+pub struct Delivery {
     /// The number of the message on its link, beginning with 1.
     pub nth: u32,
     /// When it arrives.
@@ -81,33 +84,33 @@ impl Links {
 
     /// Decides the fate of the next message on a link.
     #[inline]
-    pub fn next(&mut self, from: NodeId, to: NodeId, now: Time) -> Fate {
-        let place = self.place(from, to);
-        let State { sent, last, rng, settings, .. } = &mut self.links[place];
+    pub fn next(&mut self, from: NodeId, to: NodeId, now: Time) -> Delivery {
+        let index = self.index(from, to);
+        let State { sent, last, rng, settings, .. } = &mut self.links[index];
         let settings = settings.as_ref().unwrap_or(&self.defaults);
         *sent += 1;
         let [latency, loss, duplication, second] = rng.four();
         // Each message takes at least a microsecond. Otherwise nodes that answer each other
         // immediately would stop the time.
-        let latency = Rng::latency_of(latency, settings.latency).max(Span(1));
+        let latency = Rng::latency_of(latency, settings.latency).max(Duration(1));
         let lost = Rng::chance_of(loss, settings.loss);
         let copy = Rng::chance_of(duplication, settings.duplication).then(|| {
             // The other half of the bits decides whether the copy is lost.
             (due_again(last, settings, now, second), Rng::chance_of(loss << 32, settings.loss))
         });
-        Fate { nth: *sent, due: line_up(last, settings.order, now + latency), lost, copy }
+        Delivery { nth: *sent, due: line_up(last, settings.order, now + latency), lost, copy }
     }
 
     /// The arrival time of a message that was not sent by its sender, such as a copy.
     pub fn line_up(&mut self, from: NodeId, to: NodeId, due: Time) -> Time {
         let order = self.order(from, to);
-        let place = self.place(from, to);
-        line_up(&mut self.links[place].last, order, due)
+        let index = self.index(from, to);
+        line_up(&mut self.links[index].last, order, due)
     }
 
     /// The settings of a link.
     pub fn settings(&self, from: NodeId, to: NodeId) -> LinkSettings {
-        let link = self.links.get(self.rows[from.index()].place(to) as usize);
+        let link = self.links.get(self.rows[from.index()].index(to) as usize);
         link.and_then(|link| link.settings).unwrap_or(self.defaults)
     }
 
@@ -119,8 +122,8 @@ impl Links {
     /// Changes the settings of a link for future messages.
     pub fn shape(&mut self, link: Link, change: LinkChange) {
         for (from, to) in link.directions() {
-            let place = self.place(from, to);
-            let state = &mut self.links[place];
+            let index = self.index(from, to);
+            let state = &mut self.links[index];
             let now = state.settings.unwrap_or(self.defaults);
             state.settings = Some(now.with(change));
         }
@@ -136,50 +139,50 @@ impl Links {
 
     /// The index of a link, which is created if it is new.
     #[inline]
-    fn place(&mut self, from: NodeId, to: NodeId) -> usize {
+    fn index(&mut self, from: NodeId, to: NodeId) -> usize {
         let row = &self.rows[from.index()];
-        let known = row.place(to) as usize;
+        let known = row.index(to) as usize;
         if known < self.links.len() { known } else { self.add(from, to) }
     }
 
     #[cold]
     fn add(&mut self, from: NodeId, to: NodeId) -> usize {
-        let place = self.links.len();
-        self.rows[from.index()].set_place(to, place as u32);
+        let index = self.links.len();
+        self.rows[from.index()].set_index(to, index as u32);
         let rng = Rng::stream(self.seed, Purpose::Link(from, to));
         self.links.push(State { from, to, sent: 0, last: Time::ZERO, rng, settings: None });
-        place
+        index
     }
 }
 
 impl Row {
     #[inline]
-    fn place(&self, to: NodeId) -> u32 {
+    fn index(&self, to: NodeId) -> u32 {
         let offset = to.index().wrapping_sub(self.first);
-        self.places.get(offset).copied().unwrap_or(NONE)
+        self.indices.get(offset).copied().unwrap_or(NONE)
     }
 
-    fn set_place(&mut self, to: NodeId, place: u32) {
-        if self.places.is_empty() {
+    fn set_index(&mut self, to: NodeId, index: u32) {
+        if self.indices.is_empty() {
             self.first = to.index();
         }
         if to.index() < self.first {
             let before = vec![NONE; self.first - to.index()];
-            self.places.splice(..0, before);
+            self.indices.splice(..0, before);
             self.first = to.index();
         }
         let offset = to.index() - self.first;
-        if self.places.len() <= offset {
-            self.places.resize(offset + 1, NONE);
+        if self.indices.len() <= offset {
+            self.indices.resize(offset + 1, NONE);
         }
-        self.places[offset] = place;
+        self.indices[offset] = index;
     }
 }
 
 /// When the duplicate of a message arrives that is sent now, by these random bits.
 #[cold]
 fn due_again(last: &mut Time, settings: &LinkSettings, now: Time, bits: u64) -> Time {
-    let latency = Rng::latency_of(bits, settings.latency).max(Span(1));
+    let latency = Rng::latency_of(bits, settings.latency).max(Duration(1));
     line_up(last, settings.order, now + latency)
 }
 
@@ -189,7 +192,7 @@ fn due_again(last: &mut Time, settings: &LinkSettings, now: Time, bits: u64) -> 
 fn line_up(last: &mut Time, order: Order, due: Time) -> Time {
     let due = match order {
         Order::Any => due,
-        Order::Fifo => due.max(*last + Span(1)),
+        Order::Fifo => due.max(*last + Duration(1)),
     };
     *last = due.max(*last);
     due
@@ -220,9 +223,9 @@ mod tests {
         for (to, nth) in [(7, 1), (8, 1), (2, 1), (7, 2), (0, 1), (2, 2), (8, 2), (7, 3)] {
             assert_eq!(links.next(A, NodeId(to), Time(9)).nth, nth, "to {to}");
         }
-        assert_eq!(links.rows[0].places.len(), 9);
+        assert_eq!(links.rows[0].indices.len(), 9);
         links.next(B, NodeId(8), Time(9));
-        assert_eq!(links.rows[1].places.len(), 1);
+        assert_eq!(links.rows[1].indices.len(), 1);
     }
 
     #[test]
@@ -231,7 +234,7 @@ mod tests {
         let lossy =
             LinkSettings { loss: Ppm(500_000), duplication: Ppm(500_000), ..Default::default() };
         let mut lossy = Links::new(2, Seed(5), lossy);
-        let fates: Vec<(Fate, Fate)> =
+        let fates: Vec<(Delivery, Delivery)> =
             (0..100).map(|_| (clean.next(A, B, Time(9)), lossy.next(A, B, Time(9)))).collect();
         assert!(fates.iter().all(|(clean, lossy)| clean.due == lossy.due));
         assert!(fates.iter().any(|(_, lossy)| lossy.lost));
@@ -246,7 +249,7 @@ mod tests {
         let mut links = Links::new(2, Seed(5), half);
         let mut seen = [0; 4];
         for _ in 0..10_000 {
-            let Fate { lost, copy, .. } = links.next(A, B, Time(9));
+            let Delivery { lost, copy, .. } = links.next(A, B, Time(9));
             let copy_lost = copy.expect("all are doubled").1;
             seen[usize::from(lost) * 2 + usize::from(copy_lost)] += 1;
         }
@@ -255,7 +258,7 @@ mod tests {
 
     #[test]
     fn ordered_links_keep_the_order_of_messages() {
-        let wide = Latency::Uniform(Span(1), Span::millis(100));
+        let wide = Latency::Uniform(Duration(1), Duration::millis(100));
         let of = |order| LinkSettings {
             latency: wide,
             duplication: Ppm(300_000),
@@ -265,8 +268,9 @@ mod tests {
         let dues = |order| {
             let mut links = Links::new(2, Seed(5), of(order));
             let sendings = (0..100).map(|n| (Time(n * 1_000), links.next(A, B, Time(n * 1_000))));
-            let arrivals = sendings
-                .flat_map(|(_, fate)| fate.copy.map(|(due, _)| due).into_iter().chain([fate.due]));
+            let arrivals = sendings.flat_map(|(_, delivery)| {
+                delivery.copy.map(|(due, _)| due).into_iter().chain([delivery.due])
+            });
             arrivals.collect::<Vec<Time>>()
         };
         let in_order = |dues: Vec<Time>| dues.windows(2).all(|pair| pair[0] < pair[1]);

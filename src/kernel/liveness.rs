@@ -4,7 +4,7 @@
 //! that is outstanding, by keys. Work that stays on the list for its whole allowance is stuck.
 
 use crate::order::by_key;
-use crate::time::{Span, Time};
+use crate::time::{Duration, Time};
 
 /// Outstanding work, or a condition that is not met.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -16,7 +16,7 @@ pub struct Wait {
     pub since: Time,
     /// How long it may take from then on. It is fixed at that poll, because a backlog that builds up
     /// later is no excuse for older work.
-    pub allowance: Span,
+    pub allowance: Duration,
 }
 
 impl Wait {
@@ -32,7 +32,7 @@ pub(crate) struct Waits(Vec<Wait>);
 
 impl Waits {
     /// Replaces the outstanding work. Work that was outstanding before keeps its age.
-    pub(crate) fn update(&mut self, keys: &[u64], since: Time, allowance: Span) {
+    pub(crate) fn update(&mut self, keys: &[u64], since: Time, allowance: Duration) {
         let wait = |key: &u64| self.get(*key).unwrap_or(Wait { key: *key, since, allowance });
         let mut waits: Vec<Wait> = keys.iter().map(wait).collect();
         by_key(&mut waits, |wait| wait.key);

@@ -3,10 +3,10 @@
 use crate::flights::{Flight, InFlight};
 use crate::host::{Pending, Status};
 use crate::ids::{MessageId, NodeId, RecordId};
-use crate::links::Fate;
-use crate::protocol::{Call, Parcel};
+use crate::links::Delivery;
+use crate::protocol::{Call, MessageHandle};
 use crate::queue::Owner;
-use crate::record::{Loss, What};
+use crate::record::{EventKind, Loss};
 use crate::time::Time;
 use crate::trace::Trace;
 use crate::world::{Env, World};
@@ -25,7 +25,7 @@ pub(crate) struct Launch {
     /// The number of its last copy.
     pub copies: u8,
     /// The index of its content.
-    pub parcel: Parcel,
+    pub parcel: MessageHandle,
 }
 
 impl World {
@@ -36,9 +36,9 @@ impl World {
         cause: RecordId,
         (from, to): (NodeId, NodeId),
         kind: u8,
-        parcel: Parcel,
+        parcel: MessageHandle,
     ) {
-        let Fate { nth, due, lost, copy } = self.links.next(from, to, self.now);
+        let Delivery { nth, due, lost, copy } = self.links.next(from, to, self.now);
         let id = MessageId { from, to, nth, copy: 0 };
         let copies = u8::from(copy.is_some());
         let original = Launch { id, kind, due, lost, copies, parcel };
@@ -60,7 +60,7 @@ impl World {
     #[inline(always)]
     fn launch(&mut self, env: &mut Env, cause: RecordId, launch: Launch) {
         let Launch { id, kind, due, lost, copies, parcel } = launch;
-        let what = What::Sent { to: id.to, nth: id.nth, kind, copy: id.copy };
+        let what = EventKind::Sent { to: id.to, nth: id.nth, kind, copy: id.copy };
         let words = |_: &Trace| env.protocol.label(parcel);
         let record = self.record_here(&mut env.scribe, cause, id.from, what, words);
         let mut flight = Flight {
@@ -75,13 +75,13 @@ impl World {
             held: false,
         };
         if lost || self.cuts.blocks(id.from, id.to) {
-            let why = if lost { Loss::Chance } else { Loss::Cut };
-            flight.doom = Some((flight.half_way(), why));
+            let reason = if lost { Loss::Chance } else { Loss::Cut };
+            flight.doom = Some((flight.half_way(), reason));
         }
         self.under_way += 1;
-        let ticket = self.draw();
-        let slot = self.flights.launch(InFlight { flight, copies, ticket, parcel });
-        self.queue.push(flight.end(), ticket, Owner::Flight(slot));
+        let event = self.draw();
+        let slot = self.flights.launch(InFlight { flight, copies, ticket: event, parcel });
+        self.queue.push(flight.end(), event, Owner::Flight(slot));
     }
 
     /// Creates a new queue entry for a message whose end has changed.
@@ -117,7 +117,7 @@ impl World {
         let Some(message) = self.flights.land(slot) else { return };
         let Flight { id, doom, .. } = message.flight;
         match (doom, self.hosts[id.to.index()].status) {
-            (Some((_, why)), _) => self.lose(env, message, why),
+            (Some((_, reason)), _) => self.lose(env, message, reason),
             (None, Status::Down) => self.lose(env, message, Loss::Down),
             (None, Status::Up | Status::Paused) => {
                 self.wait(id.to, Pending::Message(Box::new(message)));
@@ -129,7 +129,7 @@ impl World {
     #[inline(always)]
     pub(crate) fn deliver(&mut self, env: &mut Env, flight: InFlight) {
         let InFlight { flight: Flight { id, kind, record, .. }, parcel, .. } = flight;
-        let what = What::Delivered { from: id.from, nth: id.nth, kind, copy: id.copy };
+        let what = EventKind::Delivered { from: id.from, nth: id.nth, kind, copy: id.copy };
         let words = |_: &Trace| env.protocol.label(parcel);
         let record = self.record_here(&mut env.scribe, record, id.to, what, words);
         self.under_way -= 1;
@@ -138,9 +138,9 @@ impl World {
 
     /// A message is lost.
     #[cold]
-    pub(crate) fn lose(&mut self, env: &mut Env, flight: InFlight, why: Loss) {
+    pub(crate) fn lose(&mut self, env: &mut Env, flight: InFlight, reason: Loss) {
         let InFlight { flight: Flight { id, kind, record, .. }, parcel, .. } = flight;
-        let what = What::Lost { from: id.from, nth: id.nth, kind, copy: id.copy, why };
+        let what = EventKind::Lost { from: id.from, nth: id.nth, kind, copy: id.copy, why: reason };
         let words = |_: &Trace| env.protocol.label(parcel);
         self.record(&mut env.scribe, record, id.to, what, &words);
         self.under_way -= 1;

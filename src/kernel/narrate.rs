@@ -9,8 +9,8 @@ use std::ops::Range;
 use crate::action::Action;
 use crate::history::{Call, Outcome};
 use crate::ids::{Names, NodeId, RecordId};
-use crate::record::{Loss, Record, What};
-use crate::time::{Span, Time};
+use crate::record::{EventKind, Loss, Record};
+use crate::time::{Duration, Time};
 
 /// The number of values that are named of what a client has read.
 const LISTED: usize = 100;
@@ -111,47 +111,49 @@ impl Terms<'_> {
             format!("{} {arrow} {}", self.names.of(from), self.names.of(to))
         };
         match record.what {
-            What::Booted => (here(), "boots".into()),
-            What::Crashed => (here(), "crashes".into()),
-            What::Paused => (here(), "pauses".into()),
-            What::Resumed => (here(), "goes on".into()),
-            What::Sent { to, kind, copy, .. } => {
+            EventKind::Booted => (here(), "boots".into()),
+            EventKind::Crashed => (here(), "crashes".into()),
+            EventKind::Paused => (here(), "pauses".into()),
+            EventKind::Resumed => (here(), "goes on".into()),
+            EventKind::Sent { to, kind, copy, .. } => {
                 let doubled = if copy > 0 { ", doubled" } else { "" };
                 (along(node, "→", to), format!("{}{doubled}", self.message(kind, &detail)))
             }
-            What::Delivered { from, kind, .. } => {
+            EventKind::Delivered { from, kind, .. } => {
                 (along(node, "←", from), self.message(kind, &detail))
             }
-            What::Lost { from, kind, why, .. } => {
-                let why = match why {
+            EventKind::Lost { from, kind, why: reason, .. } => {
+                let reason = match reason {
                     Loss::Chance => "lost",
                     Loss::Cut => "lost: the link is cut",
                     Loss::Down => "lost: the receiver is down",
                     Loss::Dropped => "dropped",
                 };
-                (along(from, "⇥", node), format!("{}, {why}", self.message(kind, &detail)))
+                (along(from, "⇥", node), format!("{}, {reason}", self.message(kind, &detail)))
             }
-            What::Expired { kind } => {
+            EventKind::Expired { kind } => {
                 (here(), self.vocabulary.timers[usize::from(kind)].to_string())
             }
-            What::Moved { from, to } => {
+            EventKind::Moved { from, to } => {
                 let machine = &self.vocabulary.machines[usize::from(self.roles[node.index()])];
                 let name = |state: u8| machine.states[usize::from(state)];
                 (here(), format!("{} → {}", name(from), name(to)))
             }
-            What::Acted(_) => ("action".into(), detail),
-            What::Violated(_)
-            | What::Noted(_)
-            | What::Invoked(_)
-            | What::Completed(_)
-            | What::Opened(_)
-            | What::Closed(_) => (here(), detail),
-            What::Slowed(0) => (here(), "is slow no longer".into()),
-            What::Slowed(by) => (here(), format!("takes {} for every event", Span(u64::from(by)))),
-            What::Wiped => (here(), "loses its disk".into()),
-            What::Clogged => (here(), "is clogged".into()),
-            What::Unclogged => (here(), "is unclogged".into()),
-            What::Measured { metric, value } => {
+            EventKind::Acted(_) => ("action".into(), detail),
+            EventKind::Violated(_)
+            | EventKind::Noted(_)
+            | EventKind::Invoked(_)
+            | EventKind::Completed(_)
+            | EventKind::Opened(_)
+            | EventKind::Closed(_) => (here(), detail),
+            EventKind::Slowed(0) => (here(), "is slow no longer".into()),
+            EventKind::Slowed(by) => {
+                (here(), format!("takes {} for every event", Duration(u64::from(by))))
+            }
+            EventKind::Wiped => (here(), "loses its disk".into()),
+            EventKind::Clogged => (here(), "is clogged".into()),
+            EventKind::Unclogged => (here(), "is unclogged".into()),
+            EventKind::Measured { metric, value } => {
                 let (name, unit) = self.vocabulary.metrics[usize::from(metric)];
                 (here(), format!("{name}: {value}{unit}"))
             }

@@ -8,9 +8,9 @@ use std::collections::BinaryHeap;
 
 /// Sorts by a key. Items with equal keys keep their order.
 pub fn by_key<T>(items: &mut [T], key: impl Fn(&T) -> u64) {
-    let swaps = swaps(items.len(), &|place| key(&items[place]));
-    for (place, from) in swaps.iter().enumerate() {
-        items.swap(place, *from as usize);
+    let swaps = swaps(items.len(), &|index| key(&items[index]));
+    for (index, from) in swaps.iter().enumerate() {
+        items.swap(index, *from as usize);
     }
 }
 
@@ -24,11 +24,11 @@ fn swaps(count: usize, key: &dyn Fn(usize) -> u64) -> Vec<u32> {
         true => keys,
         false => BinaryHeap::from(keys).into_sorted_vec(),
     };
-    let mut swaps: Vec<u32> = sorted.into_iter().map(|(_, place)| place).collect();
-    for place in 0..swaps.len() {
+    let mut swaps: Vec<u32> = sorted.into_iter().map(|(_, index)| index).collect();
+    for index in 0..swaps.len() {
         // What was before this place has been swapped away, maybe several times.
-        while (swaps[place] as usize) < place {
-            swaps[place] = swaps[swaps[place] as usize];
+        while (swaps[index] as usize) < index {
+            swaps[index] = swaps[swaps[index] as usize];
         }
     }
     swaps
@@ -62,9 +62,9 @@ pub fn quantile<T: Copy>(sorted: &[T], of_thousand: usize) -> Option<T> {
 /// Removes an item, and keeps the order of the others. [`Vec::remove`] calls a function that moves memory
 /// even for the last item, and that call is slow in WebAssembly.
 #[inline]
-pub fn remove<T>(list: &mut Vec<T>, place: usize) -> T {
-    let is_last = place + 1 == list.len();
-    list.pop_if(|_| is_last).unwrap_or_else(|| list.remove(place))
+pub fn remove<T>(list: &mut Vec<T>, index: usize) -> T {
+    let is_last = index + 1 == list.len();
+    list.pop_if(|_| is_last).unwrap_or_else(|| list.remove(index))
 }
 
 #[cfg(test)]

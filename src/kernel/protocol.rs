@@ -7,29 +7,47 @@
 
 use std::any::Any;
 
+use crate::config::Config;
 use crate::digest::Digest;
 use crate::ids::{NodeId, RecordId};
-use crate::plan::Plan;
-use crate::time::Span;
-use crate::trace::Scribe;
+use crate::time::Duration;
+use crate::trace::Recorder;
 use crate::world::World;
+
+#[allow(deprecated)]
+pub use crate::compat::Parcel;
 
 /// A running protocol.
 pub trait Protocol: Any {
     /// Lets a node handle an event, and returns the state of the node after that. The effects are added
     /// to those of the world.
-    fn handle(&mut self, world: &mut World, plan: &Plan, id: NodeId, call: &Call) -> u8;
+    fn handle(&mut self, world: &mut World, config: &Config, id: NodeId, call: &Call) -> u8;
     /// Checks the properties after an event of a node.
-    fn check(&mut self, world: &mut World, scribe: &mut Scribe, id: NodeId, record: RecordId);
+    fn check(&mut self, world: &mut World, recorder: &mut Recorder, id: NodeId, record: RecordId);
     /// Tells the world which properties apply, before any node boots.
     fn prepare(&mut self, _world: &mut World) {}
     /// Checks the properties after a node has crashed or lost its disk.
-    fn check_crash(&mut self, _world: &mut World, _: &mut Scribe, _id: NodeId, _record: RecordId) {}
+    fn check_crash(
+        &mut self,
+        _world: &mut World,
+        _: &mut Recorder,
+        _id: NodeId,
+        _record: RecordId,
+    ) {
+    }
     /// Checks the property with this index at a deadline that [`World::check_at`] has set.
-    fn check_deadline(&mut self, _: &mut World, _: &mut Scribe, _: usize, _: NodeId, _: RecordId) {}
+    fn check_deadline(
+        &mut self,
+        _: &mut World,
+        _: &mut Recorder,
+        _: usize,
+        _: NodeId,
+        _: RecordId,
+    ) {
+    }
     /// Tells the world what the liveness properties wait for. Returns the time until the next poll, if
     /// there are any.
-    fn poll(&mut self, _world: &mut World, _plan: &Plan) -> Option<Span> {
+    fn poll(&mut self, _world: &mut World, _plan: &Config) -> Option<Duration> {
         None
     }
     /// Deletes the volatile state and the timers of a node, because it crashes.
@@ -37,13 +55,13 @@ pub trait Protocol: Any {
     /// Deletes the disk of a node.
     fn wipe(&mut self, id: NodeId);
     /// The content of a message in one short line.
-    fn label(&self, parcel: Parcel) -> String;
+    fn label(&self, parcel: MessageHandle) -> String;
     /// Adds the content of a message to a digest.
-    fn hash(&self, parcel: Parcel, digest: &mut Digest);
+    fn hash(&self, parcel: MessageHandle, digest: &mut Digest);
     /// Copies a message, and returns the index of the copy.
-    fn copy(&mut self, parcel: Parcel) -> Parcel;
+    fn copy(&mut self, parcel: MessageHandle) -> MessageHandle;
     /// Deletes a message that will not be handled.
-    fn discard(&mut self, parcel: Parcel);
+    fn discard(&mut self, parcel: MessageHandle);
 }
 
 /// An event that a node handles.
@@ -52,7 +70,7 @@ pub enum Call<'a> {
     /// The node boots.
     Boot,
     /// A message from this sender arrives.
-    Message(NodeId, Parcel),
+    Message(NodeId, MessageHandle),
     /// The timer with this index expires.
     Timer(usize),
     /// The node gets an input.
@@ -60,4 +78,4 @@ pub enum Call<'a> {
 }
 
 /// The index of a message in the protocol's table.
-pub type Parcel = u32;
+pub type MessageHandle = u32;

@@ -7,19 +7,19 @@ use std::str::FromStr;
 
 use crate::action::{Order, Ppm};
 use crate::dist::Latency;
-use crate::time::Span;
+use crate::time::Duration;
 
 /// The maximum latency, except for the tail of [`Latency::LongTail`].
-pub const LONGEST_LATENCY: Span = Span::secs(60);
+pub const LONGEST_LATENCY: Duration = Duration::secs(60);
 
 /// Parses `150..300ms`, `0.9..1.1s`, `900ms..1.1s`, or a single time for both ends.
-pub fn parse_range(text: &str) -> Result<(Span, Span), String> {
+pub fn parse_range(text: &str) -> Result<(Duration, Duration), String> {
     let Some((from, to)) = text.split_once("..") else {
-        let span: Span = text.parse()?;
+        let span: Duration = text.parse()?;
         return Ok((span, span));
     };
-    let end: Span = to.parse()?;
-    let start: Span = if from.ends_with(|c: char| c.is_ascii_digit()) {
+    let end: Duration = to.parse()?;
+    let start: Duration = if from.ends_with(|c: char| c.is_ascii_digit()) {
         let unit = to.trim_start_matches(|c: char| c.is_ascii_digit() || c == '.');
         format!("{from}{unit}").parse()?
     } else {
@@ -32,7 +32,7 @@ pub fn parse_range(text: &str) -> Result<(Span, Span), String> {
 }
 
 /// Writes a range. If both ends have the same unit, it is written once: `150..300ms`.
-pub fn write_range(f: &mut fmt::Formatter<'_>, from: Span, to: Span) -> fmt::Result {
+pub fn write_range(f: &mut fmt::Formatter<'_>, from: Duration, to: Duration) -> fmt::Result {
     if from == to {
         return write!(f, "{from}");
     }

@@ -9,6 +9,9 @@ use std::collections::BinaryHeap;
 use crate::ids::NodeId;
 use crate::time::Time;
 
+#[allow(deprecated)]
+pub use crate::compat::Ticket;
+
 /// The event queue. An entry is one number, which is compared and moved at once: its time, its rank,
 /// the kind of its owner in two bits, and the number of that.
 #[derive(Clone, Debug)]
@@ -29,7 +32,7 @@ pub type Rank = u32;
 /// An entry of the event queue. It can be outdated when it is reached: its owner stores the rank of
 /// the valid entry, which is compared then.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Ticket {
+pub struct ScheduledEvent {
     /// Its time.
     pub at: Time,
     /// Its rank.
@@ -74,9 +77,9 @@ impl Queue {
             return self.defer(entry);
         }
         self.soon.push(entry);
-        let mut places = self.soon.iter_mut().rev();
-        let Some(mut place) = places.next() else { return };
-        for next in places.take_while(|next| **next < entry) {
+        let mut slots = self.soon.iter_mut().rev();
+        let Some(mut place) = slots.next() else { return };
+        for next in slots.take_while(|next| **next < entry) {
             *place = *next;
             place = next;
         }
@@ -119,31 +122,31 @@ impl Queue {
 
     /// The first entry.
     #[inline]
-    pub fn first(&self) -> Option<Ticket> {
-        self.soon.last().copied().map(Ticket::of)
+    pub fn first(&self) -> Option<ScheduledEvent> {
+        self.soon.last().copied().map(ScheduledEvent::of)
     }
 
     /// Whether there is an entry at this time or before.
     #[inline]
     pub fn is_due(&self, until: Time) -> bool {
-        self.first().is_some_and(|ticket| ticket.at <= until)
+        self.first().is_some_and(|event| event.at <= until)
     }
 
     /// Removes the first entry.
     #[inline]
-    pub fn pop(&mut self) -> Option<Ticket> {
+    pub fn pop(&mut self) -> Option<ScheduledEvent> {
         let first = self.soon.pop()?;
         if self.soon.is_empty() {
             self.refill();
         }
-        Some(Ticket::of(first))
+        Some(ScheduledEvent::of(first))
     }
 }
 
-impl Ticket {
+impl ScheduledEvent {
     /// Reads an entry of the queue.
     #[inline]
-    fn of(entry: u128) -> Ticket {
+    fn of(entry: u128) -> ScheduledEvent {
         let (at, rank, owner) = ((entry >> 64) as u64, (entry >> 32) as u32, entry as u32);
         let node = NodeId(owner as u16);
         let owner = match owner >> KIND {
@@ -152,7 +155,7 @@ impl Ticket {
             2 => Owner::Work(node),
             _ => Owner::Swizzle,
         };
-        Ticket { at: Time(at), rank, owner }
+        ScheduledEvent { at: Time(at), rank, owner }
     }
 }
 
@@ -179,7 +182,7 @@ mod tests {
             queue.push(*at, *rank, *owner);
         }
         for (at, rank, owner) in entries {
-            assert_eq!(queue.pop(), Some(Ticket { at, rank, owner }));
+            assert_eq!(queue.pop(), Some(ScheduledEvent { at, rank, owner }));
         }
         assert_eq!(queue.first(), None);
     }

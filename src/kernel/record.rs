@@ -7,6 +7,11 @@ use crate::blocks::Blocks;
 use crate::ids::{MessageId, NodeId, RecordId};
 use crate::time::Time;
 
+#[doc(hidden)]
+#[deprecated]
+#[allow(deprecated)]
+pub use crate::compat::What;
+
 /// The records of a run, by id.
 pub type Records = Blocks<Record>;
 
@@ -22,12 +27,12 @@ pub struct Record {
     /// network: the first of them.
     pub node: NodeId,
     /// What happened.
-    pub what: What,
+    pub what: EventKind,
 }
 
 /// The kinds of records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum What {
+pub enum EventKind {
     /// The node booted.
     Booted,
     /// The node crashed.
@@ -133,40 +138,45 @@ impl Record {
     #[inline]
     pub fn words(&self) -> [u64; 3] {
         let (tag, small, wide) = match self.what {
-            What::Booted => (0, [0; 3], 0),
-            What::Crashed => (1, [0; 3], 0),
-            What::Paused => (2, [0; 3], 0),
-            What::Resumed => (3, [0; 3], 0),
-            What::Sent { to, nth, kind, copy } => (4, [kind, copy, 0], along(to, nth)),
-            What::Delivered { from, nth, kind, copy } => (5, [kind, copy, 0], along(from, nth)),
-            What::Lost { from, nth, kind, copy, why } => {
-                (6, [kind, copy, why as u8], along(from, nth))
+            EventKind::Booted => (0, [0; 3], 0),
+            EventKind::Crashed => (1, [0; 3], 0),
+            EventKind::Paused => (2, [0; 3], 0),
+            EventKind::Resumed => (3, [0; 3], 0),
+            EventKind::Sent { to, nth, kind, copy } => (4, [kind, copy, 0], along(to, nth)),
+            EventKind::Delivered { from, nth, kind, copy } => {
+                (5, [kind, copy, 0], along(from, nth))
             }
-            What::Expired { kind } => (7, [kind, 0, 0], 0),
-            What::Moved { from, to } => (8, [from, to, 0], 0),
-            What::Noted(number) => (9, [0; 3], u64::from(number)),
-            What::Invoked(number) => (10, [0; 3], u64::from(number)),
-            What::Completed(number) => (11, [0; 3], u64::from(number)),
-            What::Acted(number) => (12, [0; 3], u64::from(number)),
-            What::Violated(number) => (13, [number, 0, 0], 0),
-            What::Slowed(by) => (14, [0; 3], u64::from(by)),
-            What::Wiped => (15, [0; 3], 0),
-            What::Clogged => (16, [0; 3], 0),
-            What::Unclogged => (17, [0; 3], 0),
-            What::Measured { metric, value } => (18, [metric, 0, 0], u64::from(value)),
-            What::Opened(number) => (19, [0; 3], u64::from(number)),
-            What::Closed(number) => (20, [0; 3], u64::from(number)),
+            EventKind::Lost { from, nth, kind, copy, why: reason } => {
+                (6, [kind, copy, reason as u8], along(from, nth))
+            }
+            EventKind::Expired { kind } => (7, [kind, 0, 0], 0),
+            EventKind::Moved { from, to } => (8, [from, to, 0], 0),
+            EventKind::Noted(index) => (9, [0; 3], u64::from(index)),
+            EventKind::Invoked(index) => (10, [0; 3], u64::from(index)),
+            EventKind::Completed(index) => (11, [0; 3], u64::from(index)),
+            EventKind::Acted(index) => (12, [0; 3], u64::from(index)),
+            EventKind::Violated(index) => (13, [index, 0, 0], 0),
+            EventKind::Slowed(by) => (14, [0; 3], u64::from(by)),
+            EventKind::Wiped => (15, [0; 3], 0),
+            EventKind::Clogged => (16, [0; 3], 0),
+            EventKind::Unclogged => (17, [0; 3], 0),
+            EventKind::Measured { metric, value } => (18, [metric, 0, 0], u64::from(value)),
+            EventKind::Opened(index) => (19, [0; 3], u64::from(index)),
+            EventKind::Closed(index) => (20, [0; 3], u64::from(index)),
         };
         let small = u64::from(u32::from_le_bytes([tag, small[0], small[1], small[2]]));
-        let place = u64::from(self.cause.0) << 32 | small;
-        [self.at.0, place, wide << 16 | u64::from(self.node.0)]
+        let header = u64::from(self.cause.0) << 32 | small;
+        [self.at.0, header, wide << 16 | u64::from(self.node.0)]
     }
 
     /// The message that this record is about, if any.
     pub fn message(&self) -> Option<MessageId> {
         match self.what {
-            What::Sent { to, nth, copy, .. } => Some(MessageId { from: self.node, to, nth, copy }),
-            What::Delivered { from, nth, copy, .. } | What::Lost { from, nth, copy, .. } => {
+            EventKind::Sent { to, nth, copy, .. } => {
+                Some(MessageId { from: self.node, to, nth, copy })
+            }
+            EventKind::Delivered { from, nth, copy, .. }
+            | EventKind::Lost { from, nth, copy, .. } => {
                 Some(MessageId { from, to: self.node, nth, copy })
             }
             _ => None,

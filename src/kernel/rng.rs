@@ -10,7 +10,7 @@ use rand::{Rng as _, SeedableRng};
 use crate::action::Ppm;
 use crate::dist::{LONG_TAIL, Latency};
 use crate::ids::{NodeId, Seed};
-use crate::time::{Span, Time};
+use crate::time::{Duration, Time};
 
 /// A stream of random numbers.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -72,9 +72,9 @@ impl Rng {
         scale(self.bits(), n)
     }
 
-    /// A random span between `low` and `high`, both included.
-    pub fn between(&mut self, low: Span, high: Span) -> Span {
-        low + Span(self.below(high.0.saturating_sub(low.0) + 1))
+    /// A random duration between `low` and `high`, both included.
+    pub fn between(&mut self, low: Duration, high: Duration) -> Duration {
+        low + Duration(self.below(high.0.saturating_sub(low.0) + 1))
     }
 
     /// True with the given probability. Always draws exactly one value.
@@ -89,7 +89,7 @@ impl Rng {
     }
 
     /// A random latency. Always draws exactly one value.
-    pub fn latency(&mut self, latency: Latency) -> Span {
+    pub fn latency(&mut self, latency: Latency) -> Duration {
         Rng::latency_of(self.bits(), latency)
     }
 
@@ -115,11 +115,11 @@ impl Rng {
     }
 
     /// The latency for a drawn value.
-    pub fn latency_of(bits: u64, latency: Latency) -> Span {
+    pub fn latency_of(bits: u64, latency: Latency) -> Duration {
         match latency {
             Latency::Fixed(span) => span,
             Latency::Uniform(low, high) => {
-                low + Span(scale(bits, high.0.saturating_sub(low.0) + 1))
+                low + Duration(scale(bits, high.0.saturating_sub(low.0) + 1))
             }
             Latency::LongTail(median) => {
                 let sixteenths = LONG_TAIL.len() as u64 - 1;
@@ -128,7 +128,7 @@ impl Rng {
                 debug_assert!(step < sixteenths as usize);
                 let (low, high) = (LONG_TAIL[step], LONG_TAIL[step + 1]);
                 let thousandths = low * 1_000 + (((high - low) * 1_000 * within) >> 32);
-                Span((median.0.min(1 << 40) * thousandths) / 1_000_000)
+                Duration((median.0.min(1 << 40) * thousandths) / 1_000_000)
             }
         }
     }
@@ -195,8 +195,8 @@ mod tests {
     #[test]
     fn long_tailed_latencies_have_their_median_and_their_bounds() {
         let mut rng = Rng::stream(Seed(7), Purpose::Faults);
-        let latency = Latency::LongTail(Span::millis(10));
-        let mut drawn: Vec<Span> = (0..10_001).map(|_| rng.latency(latency)).collect();
+        let latency = Latency::LongTail(Duration::millis(10));
+        let mut drawn: Vec<Duration> = (0..10_001).map(|_| rng.latency(latency)).collect();
         drawn.sort();
         assert!((9_800..10_200).contains(&drawn[5_000].0), "{}", drawn[5_000]);
         assert!(drawn[0].0 >= 5_000 && drawn[10_000].0 <= 40_000);

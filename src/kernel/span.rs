@@ -5,6 +5,9 @@
 
 use crate::ids::{NodeId, RecordId, SpanId};
 
+#[allow(deprecated)]
+pub use crate::compat::Work;
+
 /// How a span ended. The numbers are part of digests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum SpanStatus {
@@ -18,7 +21,7 @@ pub enum SpanStatus {
 
 /// A span.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Work {
+pub struct TraceSpan {
     /// The trace, as known to the node that began the span.
     pub trace: u32,
     /// The parent, as known to that node.

@@ -7,6 +7,11 @@ use std::fmt;
 use std::ops::{Add, AddAssign, Mul, Sub};
 use std::str::FromStr;
 
+#[doc(hidden)]
+#[deprecated]
+#[allow(deprecated)]
+pub use crate::compat::Span;
+
 /// A virtual time: microseconds since the start of the run. Its alignment saves four bytes in each record.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(C, packed(4))]
@@ -14,7 +19,7 @@ pub struct Time(pub u64);
 
 /// A duration in microseconds of virtual time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Span(pub u64);
+pub struct Duration(pub u64);
 
 impl Time {
     /// The start of every run.
@@ -28,64 +33,64 @@ impl Time {
     }
 
     /// The time since `earlier`, or zero if `earlier` is later.
-    pub fn since(self, earlier: Time) -> Span {
-        Span(self.0.saturating_sub(earlier.0))
+    pub fn since(self, earlier: Time) -> Duration {
+        Duration(self.0.saturating_sub(earlier.0))
     }
 }
 
-impl Span {
+impl Duration {
     /// No time at all.
-    pub const ZERO: Span = Span(0);
+    pub const ZERO: Duration = Duration(0);
 
-    /// A span of `n` microseconds.
-    pub const fn micros(n: u64) -> Span {
-        Span(n)
+    /// A duration of `n` microseconds.
+    pub const fn micros(n: u64) -> Duration {
+        Duration(n)
     }
 
-    /// A span of `n` milliseconds.
-    pub const fn millis(n: u64) -> Span {
-        Span(n * 1_000)
+    /// A duration of `n` milliseconds.
+    pub const fn millis(n: u64) -> Duration {
+        Duration(n * 1_000)
     }
 
-    /// A span of `n` seconds.
-    pub const fn secs(n: u64) -> Span {
-        Span(n * 1_000_000)
+    /// A duration of `n` seconds.
+    pub const fn secs(n: u64) -> Duration {
+        Duration(n * 1_000_000)
     }
 }
 
-impl Add<Span> for Time {
+impl Add<Duration> for Time {
     type Output = Time;
-    fn add(self, span: Span) -> Time {
+    fn add(self, span: Duration) -> Time {
         Time(self.0.saturating_add(span.0))
     }
 }
 
-impl AddAssign<Span> for Time {
-    fn add_assign(&mut self, span: Span) {
+impl AddAssign<Duration> for Time {
+    fn add_assign(&mut self, span: Duration) {
         *self = *self + span;
     }
 }
 
-impl Sub<Span> for Time {
+impl Sub<Duration> for Time {
     type Output = Time;
-    fn sub(self, span: Span) -> Time {
+    fn sub(self, span: Duration) -> Time {
         Time(self.0.saturating_sub(span.0))
     }
 }
 
-impl Mul<u64> for Span {
-    type Output = Span;
+impl Mul<u64> for Duration {
+    type Output = Duration;
     // It is long in WebAssembly, which has no product of 128 bits.
     #[inline(never)]
-    fn mul(self, times: u64) -> Span {
-        Span(self.0.saturating_mul(times))
+    fn mul(self, times: u64) -> Duration {
+        Duration(self.0.saturating_mul(times))
     }
 }
 
-impl Add for Span {
-    type Output = Span;
-    fn add(self, other: Span) -> Span {
-        Span(self.0.saturating_add(other.0))
+impl Add for Duration {
+    type Output = Duration;
+    fn add(self, other: Duration) -> Duration {
+        Duration(self.0.saturating_add(other.0))
     }
 }
 
@@ -97,8 +102,8 @@ impl fmt::Display for Time {
     }
 }
 
-/// Formats a span in the largest unit that needs at most three decimals: `150ms`, `1.5s`, `20us`.
-impl fmt::Display for Span {
+/// Formats a duration in the largest unit that needs at most three decimals: `150ms`, `1.5s`, `20us`.
+impl fmt::Display for Duration {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.0 {
             us if us >= 1_000_000 && us % 1_000 == 0 => {
@@ -127,9 +132,9 @@ fn decimal(f: &mut fmt::Formatter<'_>, value: u64, unit: u64, digits: usize) -> 
 }
 
 /// Parses `1.2s`, `150ms` or `20us`. Fractions of a microsecond are an error.
-impl FromStr for Span {
+impl FromStr for Duration {
     type Err = String;
-    fn from_str(text: &str) -> Result<Span, String> {
+    fn from_str(text: &str) -> Result<Duration, String> {
         let bad = || format!("“{text}” is not a time: write it like 1.5s, 150ms or 20us");
         let split = text.find(|c: char| !c.is_ascii_digit() && c != '.').ok_or_else(bad)?;
         let (number, unit) = text.split_at(split);
@@ -152,16 +157,16 @@ impl FromStr for Span {
         whole
             .checked_mul(micros_per_unit)
             .and_then(|us| us.checked_add(scaled / scale))
-            .map(Span)
+            .map(Duration)
             .ok_or_else(|| format!("“{text}” is longer than any run"))
     }
 }
 
-/// A time is written like the span since the start.
+/// A time is written like the duration since the start.
 impl FromStr for Time {
     type Err = String;
     fn from_str(text: &str) -> Result<Time, String> {
-        text.parse::<Span>().map(|span| Time(span.0))
+        text.parse::<Duration>().map(|span| Time(span.0))
     }
 }
 
@@ -181,8 +186,8 @@ mod tests {
             (1_500_001, "1500.001ms"),
             (60_000_000, "60s"),
         ] {
-            assert_eq!(Span(us).to_string(), text);
-            assert_eq!(text.parse(), Ok(Span(us)));
+            assert_eq!(Duration(us).to_string(), text);
+            assert_eq!(text.parse(), Ok(Duration(us)));
         }
     }
 
@@ -197,9 +202,9 @@ mod tests {
     #[test]
     fn malformed_times_are_refused() {
         for text in ["", "s", "5", "1.s", ".5s", "1.2.3s", "-1s", "1m", "0.0000001s", "1e3s"] {
-            assert!(text.parse::<Span>().is_err(), "{text}");
+            assert!(text.parse::<Duration>().is_err(), "{text}");
         }
-        assert!("99999999999999999999s".parse::<Span>().is_err());
-        assert!("18446744073709551615s".parse::<Span>().is_err());
+        assert!("99999999999999999999s".parse::<Duration>().is_err());
+        assert!("18446744073709551615s".parse::<Duration>().is_err());
     }
 }

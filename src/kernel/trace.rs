@@ -3,28 +3,31 @@
 //! It only grows when a world moves beyond its end. If a world was restored and runs through the
 //! recorded part again, all records are already there.
 
+use crate::config::Config;
 use crate::history::{Operation, Outcome, WorkloadRequest};
 use crate::ids::{Numbers, OpId, RecordId, SpanId};
 use crate::narrate::Narrator;
-use crate::plan::Plan;
 use crate::record::{Record, Records};
-use crate::span::{SpanStatus, Work};
+use crate::span::{SpanStatus, TraceSpan};
+
+#[allow(deprecated)]
+pub use crate::compat::{Miss, Scribe};
 
 /// The records of a run, and the data that they refer to.
 #[derive(Clone, Debug, Default)]
 pub struct Trace {
     /// All records, by id.
     pub records: Records,
-    /// The log messages of nodes, by the number in [`crate::record::What::Noted`].
+    /// The log messages of nodes, by the number in [`crate::record::EventKind::Noted`].
     pub notes: Vec<String>,
     /// The requests of the automatic workload, in order.
     pub workload: Vec<WorkloadRequest>,
     /// The operations of clients, by id.
     pub history: Vec<Operation>,
     /// The spans, by id.
-    pub spans: Vec<Work>,
+    pub spans: Vec<TraceSpan>,
     /// What actions did not find, in order.
-    pub misses: Vec<Miss>,
+    pub misses: Vec<NoOpAction>,
     /// Describes records as text while the run passes them, if someone needs the texts.
     pub narrator: Option<Narrator>,
 }
@@ -32,7 +35,7 @@ pub struct Trace {
 /// An action that had no effect, or none on one of its nodes or links, because what it was meant for was
 /// not there.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Miss {
+pub struct NoOpAction {
     /// The index of the action.
     pub action: u32,
     /// The reason: `n0 is down already`.
@@ -40,14 +43,14 @@ pub struct Miss {
 }
 
 /// Writes the records, with the names that are needed for their texts.
-pub struct Scribe<'a> {
+pub struct Recorder<'a> {
     /// The constant data of the run.
-    pub plan: &'a Plan,
+    pub plan: &'a Config,
     /// The recorded data.
     pub trace: &'a mut Trace,
 }
 
-impl Scribe<'_> {
+impl Recorder<'_> {
     /// Describes a record as text, with these words for what only its protocol knows.
     #[cold]
     pub fn write_record(&mut self, id: RecordId, record: &Record, words: String) {
@@ -75,22 +78,22 @@ impl Trace {
     }
 
     /// Adds the note with this number.
-    pub fn note(&mut self, number: u32, text: String) {
-        if self.notes.len() == number as usize {
+    pub fn note(&mut self, index: u32, text: String) {
+        if self.notes.len() == index as usize {
             self.notes.push(text);
         }
     }
 
     /// Adds the miss with this number.
-    pub fn miss(&mut self, number: u32, miss: Miss) {
-        if self.misses.len() == number as usize {
+    pub fn miss(&mut self, index: u32, miss: NoOpAction) {
+        if self.misses.len() == index as usize {
             self.misses.push(miss);
         }
     }
 
     /// Adds the request of the automatic workload with this number.
-    pub fn workload(&mut self, number: u32, request: WorkloadRequest) {
-        if self.workload.len() == number as usize {
+    pub fn workload(&mut self, index: u32, request: WorkloadRequest) {
+        if self.workload.len() == index as usize {
             self.workload.push(request);
         }
     }
@@ -110,7 +113,7 @@ impl Trace {
     }
 
     /// Adds a span.
-    pub fn open(&mut self, span: SpanId, work: Work) {
+    pub fn open(&mut self, span: SpanId, work: TraceSpan) {
         if self.spans.len() == span.0 as usize {
             self.spans.push(work);
         }

@@ -6,26 +6,29 @@
 use crate::history::{Call, HistoryChecker, Operation, Outcome};
 use crate::ids::{NodeId, OpId, RecordId};
 use crate::liveness::{Wait, Waits};
-use crate::time::{Span, Time};
+use crate::time::{Duration, Time};
+
+#[allow(deprecated)]
+pub use crate::compat::{Breach, Suspicion};
 
 /// The result of a check.
-pub type Verdict = Result<(), Suspicion>;
+pub type Verdict = Result<(), CheckFailure>;
 
 /// Why a check failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Suspicion {
+pub struct CheckFailure {
     /// The reason, in a sentence.
     pub why: String,
     /// The earlier records that caused it.
     pub blame: Vec<RecordId>,
 }
 
-impl Suspicion {
-    /// A suspicion because of an event, and of an earlier one if there is one. It is compiled once, not into
+impl CheckFailure {
+    /// A failure because of an event, and of an earlier one if there is one. It is compiled once, not into
     /// each check.
     #[inline(never)]
-    pub fn of(why: String, earlier: Option<RecordId>, record: RecordId) -> Suspicion {
-        Suspicion { why, blame: earlier.into_iter().chain([record]).collect() }
+    pub fn of(reason: String, earlier: Option<RecordId>, record: RecordId) -> CheckFailure {
+        CheckFailure { why: reason, blame: earlier.into_iter().chain([record]).collect() }
     }
 }
 
@@ -43,14 +46,14 @@ pub struct Violation {
 
 impl Violation {
     /// The violation of a failed check that concerns these nodes.
-    pub fn new(Suspicion { why, blame }: Suspicion, nodes: Vec<NodeId>) -> Violation {
-        Violation { nodes, records: blame, message: why }
+    pub fn new(CheckFailure { why: reason, blame }: CheckFailure, nodes: Vec<NodeId>) -> Violation {
+        Violation { nodes, records: blame, message: reason }
     }
 }
 
 /// When and where a property was violated.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Breach {
+pub struct ViolationEvent {
     /// Its time.
     pub at: Time,
     /// The record of the violation.
@@ -68,7 +71,7 @@ pub struct Breach {
 /// A violated property.
 #[derive(Clone, Debug)]
 struct Broken {
-    breach: Breach,
+    breach: ViolationEvent,
     nodes: Vec<NodeId>,
     /// The number of actions up to the violation.
     acted: u32,
@@ -94,7 +97,7 @@ pub struct Verdicts {
     waits: Vec<Waits>,
     /// The history checkers, each with the index of its property. After a violation, a checker is
     /// removed.
-    judges: Vec<(usize, Box<dyn HistoryChecker>)>,
+    checkers: Vec<(usize, Box<dyn HistoryChecker>)>,
     /// The time of the last action, and the number of operations before it.
     calm_since: Time,
     asked: u32,
@@ -111,7 +114,7 @@ fn all(properties: usize) -> u64 {
 
 impl Verdicts {
     /// The initial status of so many properties.
-    pub fn none(properties: usize, judges: Vec<(usize, Box<dyn HistoryChecker>)>) -> Verdicts {
+    pub fn none(properties: usize, checkers: Vec<(usize, Box<dyn HistoryChecker>)>) -> Verdicts {
         Verdicts {
             broken: vec![None; properties + 1],
             open: all(properties),
@@ -121,7 +124,7 @@ impl Verdicts {
             judged: all(properties),
             waiting: 0,
             waits: vec![Waits::default(); properties],
-            judges,
+            checkers,
             calm_since: Time::ZERO,
             asked: 0,
             first_disturbed: None,
@@ -133,7 +136,7 @@ impl Verdicts {
     pub fn restrict(&mut self, applicable: u64, excused: u64) {
         self.open &= applicable;
         self.excused = excused;
-        self.judges.retain(|(number, _)| applicable >> number & 1 > 0);
+        self.checkers.retain(|(index, _)| applicable >> index & 1 > 0);
     }
 
     /// The index of the implicit property that nodes follow their state diagrams.
@@ -148,8 +151,8 @@ impl Verdicts {
     }
 
     /// Whether the parameters or the network do not meet the assumptions of a property.
-    pub fn is_excused(&self, number: usize) -> bool {
-        self.excused >> number & 1 > 0
+    pub fn is_excused(&self, index: usize) -> bool {
+        self.excused >> index & 1 > 0
     }
 
     /// The properties whose subject has occurred.
@@ -165,37 +168,37 @@ impl Verdicts {
     }
 
     /// Whether a history property has judged a response that could have been wrong.
-    pub fn has_observed(&self, number: usize) -> bool {
-        self.observed >> number & 1 > 0
+    pub fn has_observed(&self, index: usize) -> bool {
+        self.observed >> index & 1 > 0
     }
 
     /// When and where a property was violated.
-    pub fn breach(&self, number: usize) -> Option<&Breach> {
-        self.broken[number].as_ref().map(|broken| &broken.breach)
+    pub fn breach(&self, index: usize) -> Option<&ViolationEvent> {
+        self.broken[index].as_ref().map(|broken| &broken.breach)
     }
 
     /// The violation of a property, and the number of actions up to it.
-    pub fn violation(&self, number: usize) -> Option<(Violation, u32)> {
-        let Broken { breach, nodes, acted } = self.broken[number].clone()?;
+    pub fn violation(&self, index: usize) -> Option<(Violation, u32)> {
+        let Broken { breach, nodes, acted } = self.broken[index].clone()?;
         Some((Violation { nodes, records: breach.blame, message: breach.why }, acted))
     }
 
     /// Stores the first violation of a property, which concerns the node of its event.
-    pub fn broken(&mut self, number: usize, breach: Breach) {
+    pub fn broken(&mut self, index: usize, breach: ViolationEvent) {
         let nodes = vec![breach.node];
-        self.violated(number, breach, nodes, 0);
+        self.violated(index, breach, nodes, 0);
     }
 
     /// Stores the first violation of a property, after so many actions.
     pub(crate) fn violated(
         &mut self,
-        number: usize,
-        breach: Breach,
+        index: usize,
+        breach: ViolationEvent,
         nodes: Vec<NodeId>,
         acted: u32,
     ) {
-        self.broken[number].get_or_insert(Broken { breach, nodes, acted });
-        self.open &= !(1 << number);
+        self.broken[index].get_or_insert(Broken { breach, nodes, acted });
+        self.open &= !(1 << index);
     }
 
     /// An action was carried out, so the allowances of liveness properties start again.
@@ -229,16 +232,16 @@ impl Verdicts {
 
     /// Says whether the current faults allow a liveness property to be met. Its allowance starts when
     /// they do.
-    pub fn set_judged(&mut self, number: usize, judged: bool) {
-        if judged && !self.awaits(number) {
-            self.has_met(number);
+    pub fn set_judged(&mut self, index: usize, judged: bool) {
+        if judged && !self.awaits(index) {
+            self.has_met(index);
         }
-        self.judged = self.judged & !(1 << number) | u64::from(judged) << number;
+        self.judged = self.judged & !(1 << index) | u64::from(judged) << index;
     }
 
     /// Whether the current faults allow a liveness property to be met.
-    pub fn awaits(&self, number: usize) -> bool {
-        self.judged >> number & 1 > 0
+    pub fn awaits(&self, index: usize) -> bool {
+        self.judged >> index & 1 > 0
     }
 
     /// The liveness properties that wait for something.
@@ -248,58 +251,58 @@ impl Verdicts {
     }
 
     /// A liveness property waits for nothing at present.
-    pub fn has_met(&mut self, number: usize) {
-        self.wait_for(number, &[], Span::ZERO);
+    pub fn has_met(&mut self, index: usize) {
+        self.wait_for(index, &[], Duration::ZERO);
     }
 
     /// The condition of a liveness property is not met, and may take so long if that is new.
-    pub fn wait(&mut self, number: usize, within: &dyn Fn() -> Span) {
-        self.wait_for(number, &[0], within());
+    pub fn wait(&mut self, index: usize, within: &dyn Fn() -> Duration) {
+        self.wait_for(index, &[0], within());
     }
 
     /// This work is outstanding for a liveness property. What is new of it may take so long.
-    pub fn wait_for(&mut self, number: usize, keys: &[u64], allowance: Span) {
-        self.waits[number].update(keys, self.polled, allowance);
-        self.waiting = self.waiting & !(1 << number) | u64::from(!keys.is_empty()) << number;
+    pub fn wait_for(&mut self, index: usize, keys: &[u64], allowance: Duration) {
+        self.waits[index].update(keys, self.polled, allowance);
+        self.waiting = self.waiting & !(1 << index) | u64::from(!keys.is_empty()) << index;
     }
 
     /// What a liveness property waited for at the last poll.
-    pub fn waits(&self, number: usize) -> &[Wait] {
-        self.waits[number].all()
+    pub fn waits(&self, index: usize) -> &[Wait] {
+        self.waits[index].all()
     }
 
     /// The one of these waits that has a key.
-    pub fn wait_of(&self, number: usize, key: u64) -> Option<Wait> {
-        self.waits[number].get(key)
+    pub fn wait_of(&self, index: usize, key: u64) -> Option<Wait> {
+        self.waits[index].get(key)
     }
 
-    /// Since when a property waits in vain, if it is stuck. Each wait has its own allowance, so the span
+    /// Since when a property waits in vain, if it is stuck. Each wait has its own allowance, so the duration
     /// is ignored.
     #[deprecated(note = "use `waits` and `Wait::deadline`")]
-    pub fn stuck(&self, number: usize, _within: Span, now: Time) -> Option<Time> {
-        let late = self.waits(number).iter().filter(|wait| wait.deadline() <= now);
-        late.map(|wait| wait.since).min().filter(|_| self.awaits(number))
+    pub fn stuck(&self, index: usize, _within: Duration, now: Time) -> Option<Time> {
+        let late = self.waits(index).iter().filter(|wait| wait.deadline() <= now);
+        late.map(|wait| wait.since).min().filter(|_| self.awaits(index))
     }
 
     /// Passes the beginning of an operation to the history checkers.
     #[inline(never)]
     pub fn invoked(&mut self, id: OpId, operation: &Operation) {
-        for (_, judge) in &mut self.judges {
-            judge.invoke(id, operation);
+        for (_, checker) in &mut self.checkers {
+            checker.invoke(id, operation);
         }
     }
 
     /// Passes an answer to the history checkers, and returns the violated properties.
     #[inline(never)]
-    pub fn completed(&mut self, id: OpId, operation: &Operation) -> Vec<(usize, Suspicion)> {
+    pub fn completed(&mut self, id: OpId, operation: &Operation) -> Vec<(usize, CheckFailure)> {
         if is_observation(operation) {
-            self.observed |= self.judges.iter().map(|(number, _)| 1 << number).sum::<u64>();
+            self.observed |= self.checkers.iter().map(|(index, _)| 1 << index).sum::<u64>();
         }
         let mut found = Vec::new();
-        self.judges.retain_mut(|(number, judge)| match judge.complete(id, operation) {
+        self.checkers.retain_mut(|(index, checker)| match checker.complete(id, operation) {
             Ok(()) => true,
-            Err(suspicion) => {
-                found.push((*number, suspicion));
+            Err(failure) => {
+                found.push((*index, failure));
                 false
             }
         });

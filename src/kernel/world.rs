@@ -14,6 +14,7 @@ use std::hash::{Hash, Hasher};
 use crate::action::LinkSettings;
 use crate::alarms::Alarms;
 use crate::clogs::Clogs;
+use crate::config::Config;
 use crate::cuts::Cuts;
 use crate::digest::Digest;
 use crate::effect::Effects;
@@ -25,15 +26,14 @@ use crate::host::Status;
 use crate::ids::{NodeId, Numbers, OpId, RecordId, Seed, SpanId};
 use crate::limits;
 use crate::links::Links;
-use crate::plan::Plan;
 use crate::protocol::{Call, Protocol};
 use crate::queue::{Owner, Queue, Rank};
-use crate::record::{Record, What};
+use crate::record::{EventKind, Record};
 use crate::rng::{Purpose, Rng};
-use crate::span::{SpanStatus, Work};
+use crate::span::{SpanStatus, TraceSpan};
 use crate::time::Time;
-use crate::trace::{Miss, Scribe, Trace};
-use crate::verdicts::{Breach, Suspicion, Verdicts, Violation};
+use crate::trace::{NoOpAction, Recorder, Trace};
+use crate::verdicts::{CheckFailure, Verdicts, Violation, ViolationEvent};
 
 /// The changing state of a run, without that of the pattern. A checkpoint consists of clones of
 /// both.
@@ -90,7 +90,7 @@ pub struct Env<'a> {
     /// The pattern's nodes, messages and timers.
     pub protocol: &'a mut dyn Protocol,
     /// The writer of records.
-    pub scribe: Scribe<'a>,
+    pub scribe: Recorder<'a>,
 }
 
 /// What is said of a property that broke under conditions for which the protocol does not guarantee it.
@@ -100,9 +100,13 @@ pub const BEYOND: &str = "outside the fault model";
 pub(crate) const NO_WORDS: &dyn Fn(&Trace) -> String = &|_| String::new();
 
 impl<'a> Env<'a> {
-    /// A pattern at work, by this plan, recorded in this trace.
-    pub fn new(protocol: &'a mut dyn Protocol, plan: &'a Plan, trace: &'a mut Trace) -> Env<'a> {
-        Env { protocol, scribe: Scribe { plan, trace } }
+    /// What a world needs to run: the handlers, the configuration, and the trace to record in.
+    pub fn new(
+        protocol: &'a mut dyn Protocol,
+        config: &'a Config,
+        trace: &'a mut Trace,
+    ) -> Env<'a> {
+        Env { protocol, scribe: Recorder { plan: config, trace } }
     }
 }
 
@@ -114,11 +118,11 @@ impl World {
         judges: Vec<(usize, Box<dyn HistoryChecker>)>,
         env: &mut Env,
     ) -> World {
-        let plan = env.scribe.plan;
-        let nodes = plan.roles.len();
+        let config = env.scribe.plan;
+        let nodes = config.roles.len();
         let mut world = World {
             now: Time::ZERO,
-            hosts: plan.names.ids().map(|id| Host::new(id, seed)).collect(),
+            hosts: config.names.ids().map(|id| Host::new(id, seed)).collect(),
             links: Links::new(nodes, seed, network),
             cuts: Cuts::none(nodes),
             clogs: Clogs::none(nodes, seed),
@@ -136,13 +140,13 @@ impl World {
             told: 0,
             numbers: Numbers::default(),
             digest: Digest::EMPTY,
-            verdicts: Verdicts::none(plan.properties.len(), judges),
+            verdicts: Verdicts::none(config.properties.len(), judges),
             alarms: Alarms::none(),
             effects: Effects::default(),
             bug: None,
         };
         env.protocol.prepare(&mut world);
-        for id in plan.names.ids() {
+        for id in config.names.ids() {
             world.boot(env, id, RecordId::NONE);
         }
         world.settle();
@@ -161,17 +165,17 @@ impl World {
     }
 
     /// The time of the next event or action.
-    pub fn next_at(&self, plan: &Plan) -> Option<Time> {
+    pub fn next_at(&self, config: &Config) -> Option<Time> {
         let event = self.queue.first().map(|ticket| ticket.at);
-        match (event, self.next_action(plan)) {
+        match (event, self.next_action(config)) {
             (Some(event), Some(action)) => Some(event.min(action)),
             (event, action) => event.or(action),
         }
     }
 
     /// The time of the next action.
-    fn next_action(&self, plan: &Plan) -> Option<Time> {
-        plan.actions.get(self.acted as usize).map(|timed| timed.at.max(self.now))
+    fn next_action(&self, config: &Config) -> Option<Time> {
+        config.actions.get(self.acted as usize).map(|timed| timed.at.max(self.now))
     }
 
     /// Moves past the next event, action or missed deadline; false if there is none or a limit is
@@ -198,11 +202,11 @@ impl World {
     /// Moves past all events and actions up to a time; false if it has stopped before, at this number of
     /// records or at a limit.
     pub fn run(&mut self, env: &mut Env, to: Time, records: u32) -> bool {
-        let plan = env.scribe.plan;
-        let stops = |world: &World| world.records >= records || world.limit(plan).is_some();
+        let config = env.scribe.plan;
+        let stops = |world: &World| world.records >= records || world.limit(config).is_some();
         loop {
             // Actions come after all events of their time: see the rules of the kernel.
-            let action = self.next_action(plan).filter(|at| *at <= to);
+            let action = self.next_action(config).filter(|at| *at <= to);
             let until = action.unwrap_or(to);
             while self.queue.is_due(until.min(self.alarms.next)) {
                 if stops(self) {
@@ -238,10 +242,10 @@ impl World {
     /// outdated ones.
     #[inline(always)]
     fn pass_event(&mut self, env: &mut Env) {
-        let Some(ticket) = self.queue.pop() else { return };
-        self.now = ticket.at;
+        let Some(event) = self.queue.pop() else { return };
+        self.now = event.at;
         self.steps += 1;
-        match ticket.owner {
+        match event.owner {
             Owner::Flight(slot) => {
                 if !(self.clogs.any() && self.hold(slot)) {
                     self.arrive_here(env, slot);
@@ -249,7 +253,7 @@ impl World {
             }
             Owner::Timer(node) => self.ring(env, node),
             Owner::Work(node) => self.finish_work(env, node),
-            Owner::Swizzle => self.swizzle_on(env, ticket.rank),
+            Owner::Swizzle => self.swizzle_on(env, event.rank),
         }
         self.settle();
     }
@@ -257,7 +261,7 @@ impl World {
     /// A node boots with its disk.
     pub(crate) fn boot(&mut self, env: &mut Env, id: NodeId, cause: RecordId) {
         self.hosts[id.index()].status = Status::Up;
-        let record = self.record(&mut env.scribe, cause, id, What::Booted, NO_WORDS);
+        let record = self.record(&mut env.scribe, cause, id, EventKind::Booted, NO_WORDS);
         self.call(env, id, record, &Call::Boot);
     }
 
@@ -286,51 +290,69 @@ impl World {
 
     /// Records a broken invariant as a violation of the implicit property, unless that is violated already.
     #[cold]
-    fn record_bug(&mut self, scribe: &mut Scribe, id: NodeId, cause: RecordId, reason: &str) {
+    fn record_bug(&mut self, recorder: &mut Recorder, id: NodeId, cause: RecordId, reason: &str) {
         self.bug = None;
         let index = self.verdicts.diagrams();
         if self.verdicts.breach(index).is_none() {
-            let why = scribe.plan.describe_bug(id, reason);
-            self.breach(scribe, id, cause, index, Suspicion { why, blame: Vec::new() });
+            let why = recorder.plan.describe_bug(id, reason);
+            self.breach(recorder, id, cause, index, CheckFailure { why, blame: Vec::new() });
         }
     }
 
     /// A node has changed its state. This is a violation if its state diagram has no such
     /// transition.
     #[cold]
-    fn moved(&mut self, scribe: &mut Scribe, id: NodeId, cause: RecordId, to: u8) {
+    fn moved(&mut self, recorder: &mut Recorder, id: NodeId, cause: RecordId, to: u8) {
         let host = &mut self.hosts[id.index()];
         let from = std::mem::replace(&mut host.state, to);
         host.moved = Some((from, self.now));
-        self.record(scribe, cause, id, What::Moved { from, to }, NO_WORDS);
-        let number = self.verdicts.diagrams();
-        if self.verdicts.breach(number).is_none()
-            && let Some(why) = scribe.plan.undeclared(id, from, to)
+        self.record(recorder, cause, id, EventKind::Moved { from, to }, NO_WORDS);
+        let index = self.verdicts.diagrams();
+        if self.verdicts.breach(index).is_none()
+            && let Some(reason) = recorder.plan.undeclared(id, from, to)
         {
-            self.breach(scribe, id, cause, number, Suspicion { why, blame: Vec::new() });
+            self.breach(
+                recorder,
+                id,
+                cause,
+                index,
+                CheckFailure { why: reason, blame: Vec::new() },
+            );
         }
     }
 
     /// Adds a note without including its text in the digest.
-    pub(crate) fn note(&mut self, scribe: &mut Scribe, id: NodeId, cause: RecordId, text: String) {
-        let number = self.notes;
+    pub(crate) fn note(
+        &mut self,
+        recorder: &mut Recorder,
+        id: NodeId,
+        cause: RecordId,
+        text: String,
+    ) {
+        let index = self.notes;
         self.notes += 1;
         self.told += limits::of_text(&text);
-        self.record(scribe, cause, id, What::Noted(number), &|_| text.clone());
-        scribe.trace.note(number, text);
+        self.record(recorder, cause, id, EventKind::Noted(index), &|_| text.clone());
+        recorder.trace.note(index, text);
     }
 
     /// The current action has found nothing to act on at a node. The digest does not need the note,
     /// because it follows from what is already included.
-    pub(crate) fn miss(&mut self, scribe: &mut Scribe, id: NodeId, acted: RecordId, text: &str) {
-        self.miss_silently(scribe, format!("{} {text}", scribe.plan.names.of(id)));
-        self.note(scribe, id, acted, text.into());
+    pub(crate) fn miss(
+        &mut self,
+        recorder: &mut Recorder,
+        id: NodeId,
+        acted: RecordId,
+        text: &str,
+    ) {
+        self.miss_silently(recorder, format!("{} {text}", recorder.plan.names.of(id)));
+        self.note(recorder, id, acted, text.into());
     }
 
     /// The same without a record, for what had none when the first links were published: their runs stay
     /// the same.
-    pub(crate) fn miss_silently(&mut self, scribe: &mut Scribe, why: String) {
-        scribe.trace.miss(self.misses, Miss { action: self.acted - 1, why });
+    pub(crate) fn miss_silently(&mut self, recorder: &mut Recorder, reason: String) {
+        recorder.trace.miss(self.misses, NoOpAction { action: self.acted - 1, why: reason });
         self.misses += 1;
     }
 
@@ -338,20 +360,20 @@ impl World {
     /// itself is not.
     pub(crate) fn workload(
         &mut self,
-        scribe: &mut Scribe,
+        recorder: &mut Recorder,
         node: NodeId,
         record: RecordId,
         input: Cow<'static, str>,
     ) {
         self.told += limits::of_text(&input);
-        scribe.trace.workload(self.requests, WorkloadRequest { node, record, input });
+        recorder.trace.workload(self.requests, WorkloadRequest { node, record, input });
         self.requests += 1;
     }
 
     /// An operation of a client begins.
     pub(crate) fn invoke(
         &mut self,
-        scribe: &mut Scribe,
+        recorder: &mut Recorder,
         id: NodeId,
         cause: RecordId,
         op: OpId,
@@ -359,16 +381,16 @@ impl World {
     ) {
         call.hash(&mut self.digest);
         let words = |_: &Trace| format!("asks: {call}");
-        let invoked = self.record(scribe, cause, id, What::Invoked(op.0), &words);
+        let invoked = self.record(recorder, cause, id, EventKind::Invoked(op.0), &words);
         let operation = Operation { client: id, call, invoked, answer: None };
         self.verdicts.invoked(op, &operation);
-        scribe.trace.invoke(op, operation);
+        recorder.trace.invoke(op, operation);
     }
 
     /// An operation of a client ends.
     pub(crate) fn complete(
         &mut self,
-        scribe: &mut Scribe,
+        recorder: &mut Recorder,
         id: NodeId,
         cause: RecordId,
         op: OpId,
@@ -380,19 +402,19 @@ impl World {
             Some(operation) => format!("{}: {outcome}", operation.call),
             None => outcome.to_string(),
         };
-        let record = self.record(scribe, cause, id, What::Completed(op.0), &words);
-        scribe.trace.complete(op, record, outcome);
-        let Some(answered) = scribe.trace.history.get(op.0 as usize) else { return };
-        for (number, suspicion) in self.verdicts.completed(op, answered) {
-            let nodes = clients(&scribe.trace.history, id, &suspicion.blame);
-            self.violate(scribe, id, record, number, Violation::new(suspicion, nodes));
+        let record = self.record(recorder, cause, id, EventKind::Completed(op.0), &words);
+        recorder.trace.complete(op, record, outcome);
+        let Some(answered) = recorder.trace.history.get(op.0 as usize) else { return };
+        for (index, failure) in self.verdicts.completed(op, answered) {
+            let nodes = clients(&recorder.trace.history, id, &failure.blame);
+            self.violate(recorder, id, record, index, Violation::new(failure, nodes));
         }
     }
 
     /// A span begins.
     pub(crate) fn open(
         &mut self,
-        scribe: &mut Scribe,
+        recorder: &mut Recorder,
         id: NodeId,
         cause: RecordId,
         span: SpanId,
@@ -401,14 +423,16 @@ impl World {
         (trace, parent, &name).hash(&mut self.digest);
         self.told += limits::of_text(&name);
         let words = |_: &Trace| format!("begins {name}");
-        let opened = self.record(scribe, cause, id, What::Opened(span.0), &words);
-        scribe.trace.open(span, Work { trace, parent, name, node: id, opened, closed: None });
+        let opened = self.record(recorder, cause, id, EventKind::Opened(span.0), &words);
+        recorder
+            .trace
+            .open(span, TraceSpan { trace, parent, name, node: id, opened, closed: None });
     }
 
     /// A span ends.
     pub(crate) fn close(
         &mut self,
-        scribe: &mut Scribe,
+        recorder: &mut Recorder,
         id: NodeId,
         cause: RecordId,
         span: SpanId,
@@ -420,8 +444,8 @@ impl World {
             let work = trace.spans.get(span.0 as usize);
             format!("{ended} {}", work.map_or("", |work| &work.name))
         };
-        let record = self.record(scribe, cause, id, What::Closed(span.0), &words);
-        scribe.trace.close(span, record, how);
+        let record = self.record(recorder, cause, id, EventKind::Closed(span.0), &words);
+        recorder.trace.close(span, record, how);
     }
 
     /// Returns the rank for a new queue entry.
@@ -434,13 +458,13 @@ impl World {
     /// The event of the record `cause` has violated a property, which concerns only its node.
     pub fn breach(
         &mut self,
-        scribe: &mut Scribe,
+        recorder: &mut Recorder,
         id: NodeId,
         cause: RecordId,
-        number: usize,
-        suspicion: Suspicion,
+        index: usize,
+        failure: CheckFailure,
     ) {
-        self.violate(scribe, id, cause, number, Violation::new(suspicion, Vec::new()));
+        self.violate(recorder, id, cause, index, Violation::new(failure, Vec::new()));
     }
 
     /// The event of the record `cause` has violated a property. A violation without nodes concerns the
@@ -448,41 +472,41 @@ impl World {
     #[cold]
     pub fn violate(
         &mut self,
-        scribe: &mut Scribe,
+        recorder: &mut Recorder,
         id: NodeId,
         cause: RecordId,
-        number: usize,
-        Violation { mut nodes, records: blame, message: why }: Violation,
+        index: usize,
+        Violation { mut nodes, records: blame, message: reason }: Violation,
     ) {
-        let heading = scribe.plan.properties.get(number);
-        let what = What::Violated(number as u8);
+        let heading = recorder.plan.properties.get(index);
+        let what = EventKind::Violated(index as u8);
         // A move that no diagram has is a mistake after any fault.
         let beyond = heading.is_some()
-            && (scribe.plan.is_beyond(self.acted) || self.verdicts.is_excused(number));
+            && (recorder.plan.is_beyond(self.acted) || self.verdicts.is_excused(index));
         let words = |_: &Trace| match heading.and_then(|heading| heading.limit) {
-            Some(_) => format!("known limitation: {why}"),
-            None if beyond => format!("{BEYOND}: {why}"),
-            None => format!("violation: {why}"),
+            Some(_) => format!("known limitation: {reason}"),
+            None if beyond => format!("{BEYOND}: {reason}"),
+            None => format!("violation: {reason}"),
         };
-        let record = self.record(scribe, cause, id, what, &words);
+        let record = self.record(recorder, cause, id, what, &words);
         if nodes.is_empty() {
             nodes.push(id);
         }
-        let breach = Breach { at: self.now, record, node: id, why, beyond, blame };
-        self.verdicts.violated(number, breach, nodes, self.acted);
+        let breach = ViolationEvent { at: self.now, record, node: id, why: reason, beyond, blame };
+        self.verdicts.violated(index, breach, nodes, self.acted);
     }
 
     /// Adds a record, and includes it in the digest.
     #[inline(never)]
     pub(crate) fn record(
         &mut self,
-        scribe: &mut Scribe,
+        recorder: &mut Recorder,
         cause: RecordId,
         node: NodeId,
-        what: What,
+        what: EventKind,
         words: &dyn Fn(&Trace) -> String,
     ) -> RecordId {
-        self.record_here(scribe, cause, node, what, words)
+        self.record_here(recorder, cause, node, what, words)
     }
 
     /// The same for what happens all the time. It is compiled wherever it is called, which is faster, but
@@ -490,26 +514,26 @@ impl World {
     #[inline(always)]
     pub(crate) fn record_here(
         &mut self,
-        scribe: &mut Scribe,
+        recorder: &mut Recorder,
         cause: RecordId,
         node: NodeId,
-        what: What,
+        what: EventKind,
         words: impl Fn(&Trace) -> String,
     ) -> RecordId {
         let id = RecordId(self.records);
         let record = Record { at: self.now, cause, node, what };
         self.records += 1;
-        if !scribe.plan.forgets {
-            scribe.trace.record(id, record);
-        } else if scribe.plan.is_only_judged {
+        if !recorder.plan.forgets {
+            recorder.trace.record(id, record);
+        } else if recorder.plan.is_only_judged {
             return id;
         }
         for word in record.words() {
             self.digest.word(word);
         }
-        if scribe.trace.wants(id) {
-            let words = words(scribe.trace);
-            scribe.write_record(id, &Record { at: self.now, cause, node, what }, words);
+        if recorder.trace.wants(id) {
+            let words = words(recorder.trace);
+            recorder.write_record(id, &Record { at: self.now, cause, node, what }, words);
         }
         id
     }

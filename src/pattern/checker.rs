@@ -6,9 +6,9 @@
 
 use kernel::ids::{NodeId, RecordId};
 use kernel::liveness::Wait;
-use kernel::time::{Span, Time};
-use kernel::trace::Scribe;
-use kernel::verdicts::{Suspicion, Violation};
+use kernel::time::{Duration, Time};
+use kernel::trace::Recorder;
+use kernel::verdicts::{CheckFailure, Violation};
 use kernel::world::World;
 
 use crate::Pattern;
@@ -20,7 +20,7 @@ use crate::scope::{Network, Scope};
 /// How often a liveness property is polled within its allowance.
 const POLLS: u64 = 16;
 /// The shortest time between two polls.
-const POLL_MIN: Span = Span::millis(10);
+const POLL_MIN: Duration = Duration::millis(10);
 /// Work is reported as pending when it has used up one in so many parts of its allowance.
 const PENDING_AFTER: u64 = 8;
 /// The key under which a condition is waited for.
@@ -62,16 +62,16 @@ enum Change {
     CheckAt(Time),
     Meet,
     /// The first work of a property is outstanding.
-    Begin(Vec<u64>, Span),
+    Begin(Vec<u64>, Duration),
     Exercise,
 }
 
 /// The indexes of the bits that are set.
 fn numbers(mut bits: u64) -> impl Iterator<Item = usize> {
     std::iter::from_fn(move || {
-        let number = (bits != 0).then(|| bits.trailing_zeros() as usize);
+        let index = (bits != 0).then(|| bits.trailing_zeros() as usize);
         bits &= bits.wrapping_sub(1);
-        number
+        index
     })
 }
 
@@ -99,18 +99,18 @@ impl<P: Pattern> Checker<P> {
     /// Tells the world which properties apply, and whose assumptions are not met.
     pub(crate) fn prepare(pattern: &P, world: &mut World) {
         let (mut applicable, mut excused) = (0, 0);
-        for number in 0..P::PROPERTIES.len() {
-            let unmet = Self::unmet_assumption(pattern, world.links.usual().into(), number);
-            applicable |= u64::from(Scope::of(number).inapplicable(pattern).is_none()) << number;
-            excused |= u64::from(unmet.is_some()) << number;
+        for index in 0..P::PROPERTIES.len() {
+            let unmet = Self::unmet_assumption(pattern, world.links.usual().into(), index);
+            applicable |= u64::from(Scope::of(index).inapplicable(pattern).is_none()) << index;
+            excused |= u64::from(unmet.is_some()) << index;
         }
         world.verdicts.restrict(applicable, excused);
     }
 
     /// What a property assumes of the parameters or the network, if that is not so.
-    pub(crate) fn unmet_assumption(pattern: &P, network: Network, number: usize) -> Option<String> {
-        let own = Scope::of(number).assumes.and_then(|assumes| assumes(pattern, network).err());
-        own.or_else(|| network.delivers().err().filter(|_| Self::LIVENESS >> number & 1 > 0))
+    pub(crate) fn unmet_assumption(pattern: &P, network: Network, index: usize) -> Option<String> {
+        let own = Scope::of(index).assumes.and_then(|assumes| assumes(pattern, network).err());
+        own.or_else(|| network.delivers().err().filter(|_| Self::LIVENESS >> index & 1 > 0))
     }
 
     /// Checks these safety properties. After an event of a node, also looks for conditions that are met,
@@ -119,7 +119,7 @@ impl<P: Pattern> Checker<P> {
     pub(crate) fn check(
         &mut self,
         (pattern, members): (&P, &Members<P>),
-        (world, scribe): (&mut World, &mut Scribe),
+        (world, recorder): (&mut World, &mut Recorder),
         occasion: Occasion,
         safety: u64,
     ) {
@@ -139,44 +139,43 @@ impl<P: Pattern> Checker<P> {
         }
         let mut cluster = Cluster::new(members, id, record, world.now).within(world, trigger);
         let mut changes = Vec::new();
-        for number in numbers(safety) {
-            let Check::Always(check) = P::PROPERTIES[number].check else { continue };
+        for index in numbers(safety) {
+            let Check::Always(check) = P::PROPERTIES[index].check else { continue };
             let verdict = check(pattern, &mut self.audit, &cluster, id);
             let requests = &mut cluster.requests;
-            if let Err(suspicion) = verdict {
-                let violation = Violation::new(suspicion, requests.named.take());
-                changes.push((number, Change::Violate(violation)));
+            if let Err(failure) = verdict {
+                let violation = Violation::new(failure, requests.named.take());
+                changes.push((index, Change::Violate(violation)));
             }
             requests.named.get_mut().clear();
             if let Some(deadline) = requests.deadline.take() {
-                changes.push((number, Change::CheckAt(deadline)));
+                changes.push((index, Change::CheckAt(deadline)));
             }
         }
-        for number in numbers(conditions | subjects) {
-            let (scope, is_sought) = (Scope::<P>::of(number), subjects >> number & 1 > 0);
-            if conditions >> number & 1 > 0
-                && self.outstanding(pattern, &cluster, number).is_empty()
+        for index in numbers(conditions | subjects) {
+            let (scope, is_sought) = (Scope::<P>::of(index), subjects >> index & 1 > 0);
+            if conditions >> index & 1 > 0 && self.outstanding(pattern, &cluster, index).is_empty()
             {
-                changes.push((number, Change::Meet));
+                changes.push((index, Change::Meet));
             }
             match scope.subject {
                 _ if !is_sought => {}
                 Some((_, occurs)) if occurs(pattern, &self.audit, &cluster, id) => {
-                    changes.push((number, Change::Exercise));
+                    changes.push((index, Change::Exercise));
                 }
                 Some(_) => {}
                 // Polls could miss all work if it is short.
                 None => {
-                    let keys = self.outstanding(pattern, &cluster, number);
+                    let keys = self.outstanding(pattern, &cluster, index);
                     if !keys.is_empty() {
-                        let allowance = Self::allowance(pattern, &cluster, number);
-                        changes.push((number, Change::Begin(keys, allowance)));
+                        let allowance = Self::allowance(pattern, &cluster, index);
+                        changes.push((index, Change::Begin(keys, allowance)));
                     }
                 }
             }
         }
         if !changes.is_empty() {
-            apply(world, scribe, occasion, changes);
+            apply(world, recorder, occasion, changes);
         }
     }
 
@@ -187,24 +186,24 @@ impl<P: Pattern> Checker<P> {
         (pattern, members): (&P, &Members<P>),
         world: &mut World,
         only_violations: bool,
-    ) -> Option<Span> {
+    ) -> Option<Duration> {
         let open = world.verdicts.open() & Self::LIVENESS;
         let is_whole = open != 0 && world.is_whole();
-        let poll = |number: usize| {
-            let (scope, cluster) = (Scope::<P>::of(number), members.at(world, world.now));
+        let poll = |index: usize| {
+            let (scope, cluster) = (Scope::<P>::of(index), members.at(world, world.now));
             let judged =
                 is_whole || scope.despite.is_some_and(|it| it(pattern, &self.audit, &cluster));
-            let allowance = Self::allowance(pattern, &cluster, number);
+            let allowance = Self::allowance(pattern, &cluster, index);
             let keys = match judged || !only_violations {
-                true => self.outstanding(pattern, &cluster, number),
+                true => self.outstanding(pattern, &cluster, index),
                 false => Vec::new(),
             };
-            if (judged || !only_violations) && Self::has_completed_work(world, number, &keys) {
-                world.verdicts.exercise(1 << number);
+            if (judged || !only_violations) && Self::has_completed_work(world, index, &keys) {
+                world.verdicts.exercise(1 << index);
             }
-            world.verdicts.set_judged(number, judged);
-            world.verdicts.wait_for(number, &keys, allowance);
-            Span(allowance.0 / POLLS).max(POLL_MIN)
+            world.verdicts.set_judged(index, judged);
+            world.verdicts.wait_for(index, &keys, allowance);
+            Duration(allowance.0 / POLLS).max(POLL_MIN)
         };
         numbers(open).map(poll).min()
     }
@@ -222,8 +221,8 @@ impl<P: Pattern> Checker<P> {
         }
         let (verdicts, cluster) = (&world.verdicts, members.at(world, now));
         if let Some(why) = scope.undecided.and_then(|doubt| doubt(pattern, &self.audit, &cluster)) {
-            let suspicion = Suspicion { why, blame: Vec::new() };
-            return Progress::Undecided(Violation::new(suspicion, cluster.requests.named.take()));
+            let failure = CheckFailure { why, blame: Vec::new() };
+            return Progress::Undecided(Violation::new(failure, cluster.requests.named.take()));
         }
         let keys = self.outstanding(pattern, &cluster, number);
         let exercised = verdicts.exercised() >> number & 1 > 0;
@@ -254,14 +253,14 @@ impl<P: Pattern> Checker<P> {
             (None, Check::Eventually { awaited, .. }) => awaited(pattern, &self.audit, &cluster),
             (None, Check::Always(_) | Check::History(_)) => String::new(),
         };
-        let suspicion = Suspicion { why, blame: Vec::new() };
-        Progress::Waits(Violation::new(suspicion, cluster.requests.named.take()), wait)
+        let failure = CheckFailure { why, blame: Vec::new() };
+        Progress::Waits(Violation::new(failure, cluster.requests.named.take()), wait)
     }
 
     /// The keys of what a property waits for.
     #[inline(never)]
-    fn outstanding(&self, pattern: &P, cluster: &Cluster<P>, number: usize) -> Vec<u64> {
-        match (Scope::<P>::of(number).work, &P::PROPERTIES[number].check) {
+    fn outstanding(&self, pattern: &P, cluster: &Cluster<P>, index: usize) -> Vec<u64> {
+        match (Scope::<P>::of(index).work, &P::PROPERTIES[index].check) {
             (Some((keys, _)), _) => keys(pattern, &self.audit, cluster),
             (None, Check::Eventually { happened, .. })
                 if !happened(pattern, &self.audit, cluster) =>
@@ -274,34 +273,39 @@ impl<P: Pattern> Checker<P> {
 
     /// How long something may take that a liveness property begins to wait for now.
     #[inline(never)]
-    fn allowance(pattern: &P, cluster: &Cluster<P>, number: usize) -> Span {
-        match P::PROPERTIES[number].check {
+    fn allowance(pattern: &P, cluster: &Cluster<P>, index: usize) -> Duration {
+        match P::PROPERTIES[index].check {
             Check::Eventually { within, .. } => within(pattern, cluster),
-            Check::Always(_) | Check::History(_) => Span::ZERO,
+            Check::Always(_) | Check::History(_) => Duration::ZERO,
         }
     }
 
     /// Whether a property that completed work exercises was waiting for work that is not among these keys.
-    fn has_completed_work(world: &World, number: usize, keys: &[u64]) -> bool {
+    fn has_completed_work(world: &World, index: usize, keys: &[u64]) -> bool {
         let sought = Self::WORK & !Self::SUBJECTS & !world.verdicts.exercised();
-        let remaining = keys.iter().filter(|key| world.verdicts.wait_of(number, **key).is_some());
-        sought >> number & 1 > 0 && remaining.count() < world.verdicts.waits(number).len()
+        let remaining = keys.iter().filter(|key| world.verdicts.wait_of(index, **key).is_some());
+        sought >> index & 1 > 0 && remaining.count() < world.verdicts.waits(index).len()
     }
 }
 
 /// Carries out what the checks of an event want. It is compiled once, not for each pattern.
 #[inline(never)]
-fn apply(world: &mut World, scribe: &mut Scribe, event: Occasion, changes: Vec<(usize, Change)>) {
-    for (number, change) in changes {
+fn apply(
+    world: &mut World,
+    recorder: &mut Recorder,
+    event: Occasion,
+    changes: Vec<(usize, Change)>,
+) {
+    for (index, change) in changes {
         match change {
-            Change::Violate(it) => world.violate(scribe, event.id, event.record, number, it),
-            Change::CheckAt(at) => world.check_at(at, number, event.id, event.record),
-            Change::Meet => world.verdicts.has_met(number),
+            Change::Violate(it) => world.violate(recorder, event.id, event.record, index, it),
+            Change::CheckAt(at) => world.check_at(at, index, event.id, event.record),
+            Change::Meet => world.verdicts.has_met(index),
             Change::Begin(keys, allowance) => {
                 world.verdicts.begin_poll(world.now);
-                world.verdicts.wait_for(number, &keys, allowance);
+                world.verdicts.wait_for(index, &keys, allowance);
             }
-            Change::Exercise => world.verdicts.exercise(1 << number),
+            Change::Exercise => world.verdicts.exercise(1 << index),
         }
     }
 }

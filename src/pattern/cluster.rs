@@ -6,7 +6,7 @@ use kernel::action::LinkSettings;
 use kernel::host::Status;
 use kernel::ids::{NodeId, OpId, RecordId};
 use kernel::time::Time;
-use kernel::verdicts::{Suspicion, Verdict};
+use kernel::verdicts::{CheckFailure, Verdict};
 use kernel::world::World;
 
 use crate::handler::Event;
@@ -237,8 +237,8 @@ impl<'a, P: Pattern> Cluster<'a, P> {
     }
 
     /// Fails a check because of the current event.
-    pub fn suspect(&self, why: String) -> Verdict {
-        self.suspect_since(why, None)
+    pub fn violation(&self, reason: String) -> Verdict {
+        self.violation_since(reason, None)
     }
 
     /// Another node for which something is true, if it is true for this one.
@@ -246,14 +246,14 @@ impl<'a, P: Pattern> Cluster<'a, P> {
         if is(id) { self.ids().find(|other| *other != id && is(*other)) } else { None }
     }
 
-    /// Fails a check if `found` is `Some`; `why` creates the reason.
-    pub fn refute<T>(&self, found: Option<T>, why: impl FnOnce(T) -> String) -> Verdict {
-        found.map_or(Ok(()), |found| self.suspect(why(found)))
+    /// Fails a check if `found` is `Some`; `reason` describes it.
+    pub fn violation_if<T>(&self, found: Option<T>, reason: impl FnOnce(T) -> String) -> Verdict {
+        found.map_or(Ok(()), |found| self.violation(reason(found)))
     }
 
     /// Fails a check because of the current event and an earlier record.
-    pub fn suspect_since(&self, why: String, earlier: Option<RecordId>) -> Verdict {
-        Err(Suspicion::of(why, earlier, self.record))
+    pub fn violation_since(&self, reason: String, earlier: Option<RecordId>) -> Verdict {
+        Err(CheckFailure::of(reason, earlier, self.record))
     }
 
     /// All nodes.

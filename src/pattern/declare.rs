@@ -4,13 +4,18 @@
 use crate::Pattern;
 use crate::fault::Fault;
 use crate::value::{ParamKind, Slot};
+use kernel::config::PropertyInfo;
 use kernel::history::HistoryChecker;
 use kernel::ids::NodeId;
-use kernel::plan::Heading;
-use kernel::time::Span;
+use kernel::time::Duration;
 use kernel::verdicts::Verdict;
 
 pub use crate::cluster::{Cause, Cluster, Nodes};
+
+#[doc(hidden)]
+#[deprecated]
+#[allow(deprecated)]
+pub use crate::compat::Telling;
 
 /// The declaration of a pattern, without its parameters and properties.
 #[derive(Debug)]
@@ -58,7 +63,7 @@ pub struct Info {
     /// The charts on the page.
     pub charts: &'static [Chart],
     /// The panel that the page shows beside the stage from the start.
-    pub telling: Telling,
+    pub telling: StoryPanel,
     /// How nodes are arranged on the stage.
     pub arrangement: Arrangement,
     /// Pairs of roles that exchange messages. Links are drawn between their nodes. If empty, the
@@ -88,7 +93,7 @@ impl Info {
         timers: &[],
         metrics: &[],
         charts: &[],
-        telling: Telling::States,
+        telling: StoryPanel::States,
         arrangement: Arrangement::Ring,
         links: &[],
     };
@@ -96,7 +101,7 @@ impl Info {
 
 /// The panel that tells what happens in a pattern's stories.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Telling {
+pub enum StoryPanel {
     /// The state diagram of the node that a story is about.
     States,
     /// A chart, by its index.
@@ -301,7 +306,7 @@ pub struct Chart {
     /// Its form.
     pub form: Form,
     /// The length of the intervals in which values are aggregated.
-    pub bucket: Span,
+    pub bucket: Duration,
     /// The series.
     pub series: &'static [Series],
 }
@@ -390,7 +395,7 @@ pub struct SafeguardInfo {
 /// A property of a pattern.
 pub struct Property<P: Pattern> {
     /// Its id, its sentence and its source; for a known limitation, why the protocol does not guarantee it.
-    pub heading: Heading,
+    pub heading: PropertyInfo,
     /// For a known limitation that is a state: the check that holds for all nodes when it is over. What
     /// has happened once and for all has none.
     pub until: Option<AlwaysCheck<P>>,
@@ -410,7 +415,7 @@ pub enum Check<P: Pattern> {
         /// If it has not happened: what is missing, as a sentence.
         awaited: fn(&P, &P::Audit, &Cluster<P>) -> String,
         /// The allowance. It depends on the parameters, and on the backlog when the wait begins.
-        within: fn(&P, &Cluster<P>) -> Span,
+        within: fn(&P, &Cluster<P>) -> Duration,
     },
     /// Checked after each answer to a client: all answers must be possible in a correct system.
     History(fn() -> Box<dyn HistoryChecker>),

@@ -7,7 +7,7 @@
 use std::fmt;
 
 use kernel::order::{by_key, quantile};
-use kernel::time::Span;
+use kernel::time::Duration;
 
 /// Edits the statements of a pattern. Its functions take the statements of a scenario, one a line.
 #[derive(Debug)]
@@ -32,9 +32,9 @@ pub struct Editor {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct AnswerTimes {
     /// The median.
-    pub median: Span,
+    pub median: Duration,
     /// The time that 95 of 100 answers do not exceed; `None` if there are too few to know.
-    pub high: Option<Span>,
+    pub high: Option<Duration>,
 }
 
 impl AnswerTimes {
@@ -45,7 +45,7 @@ impl AnswerTimes {
     pub fn of(mut times: Vec<u64>) -> Option<AnswerTimes> {
         by_key(&mut times, |time| *time);
         let high = quantile(&times, 950).filter(|_| times.len() >= AnswerTimes::ENOUGH);
-        Some(AnswerTimes { median: Span(quantile(&times, 500)?), high: high.map(Span) })
+        Some(AnswerTimes { median: Duration(quantile(&times, 500)?), high: high.map(Duration) })
     }
 }
 

@@ -6,7 +6,7 @@ use std::str::FromStr;
 
 use kernel::action::{Action, LinkChange, LinkSettings, Ppm, Timed};
 use kernel::clock::ClockChange;
-use kernel::time::Span;
+use kernel::time::Duration;
 
 /// A kind of fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -74,7 +74,7 @@ impl Fault {
             Action::Drop(_) => Fault::Loss,
             Action::Delay(..) | Action::Deliver(_) => Fault::Delay,
             Action::Duplicate(_) => Fault::Duplication,
-            Action::Slow(_, by) if *by > Span::ZERO => Fault::Slow,
+            Action::Slow(_, by) if *by > Duration::ZERO => Fault::Slow,
             Action::Clock(_, change) if *change != ClockChange::default() => Fault::Clock,
             Action::Wipe(_) => Fault::Wipe,
             Action::Fire(..) => Fault::Timer,

@@ -6,12 +6,15 @@ use std::sync::atomic::AtomicBool;
 use crate::pattern::DRAWS_MAX;
 use crate::{Cx, Pattern};
 use kernel::clock::Clock;
+use kernel::config::Config;
 use kernel::effect::Effects;
 use kernel::ids::{NodeId, Numbers};
-use kernel::plan::Plan;
 use kernel::rng::Rng;
 use kernel::time::Time;
 use slab::Slab;
+
+#[allow(deprecated)]
+pub use crate::compat::handle;
 
 /// An event for a handler.
 pub enum Event<'a, P: Pattern> {
@@ -64,17 +67,11 @@ pub struct Handled {
 #[inline]
 pub fn dispatch<P: Pattern>(
     pattern: &P,
-    plan: &Plan,
+    config: &Config,
     subject: Subject<P>,
     event: Event<P>,
 ) -> Handled {
-    subject.lend(plan, |node, disk, cx| call(pattern, node, disk, event, cx))
-}
-
-/// Lets a node handle an event, and ignores a broken invariant.
-#[deprecated(note = "use `dispatch`")]
-pub fn handle<P: Pattern>(pattern: &P, plan: &Plan, subject: Subject<P>, event: Event<P>) {
-    let _ = dispatch(pattern, plan, subject, event);
+    subject.lend(config, |node, disk, cx| call(pattern, node, disk, event, cx))
 }
 
 impl<P: Pattern> Subject<'_, P> {
@@ -82,7 +79,7 @@ impl<P: Pattern> Subject<'_, P> {
     #[inline]
     pub(crate) fn lend(
         self,
-        plan: &Plan,
+        config: &Config,
         handler: impl FnOnce(&mut Option<P::Node>, &mut P::Disk, &mut Cx<P>),
     ) -> Handled {
         let Subject { id: me, node, disk, timers, clock, at, rng, numbers, messages, effects } =
@@ -91,7 +88,7 @@ impl<P: Pattern> Subject<'_, P> {
         let (has_read_clock, bug) = (AtomicBool::new(false), None);
         let mut cx = Cx {
             me,
-            plan,
+            config,
             clock,
             at,
             rng,

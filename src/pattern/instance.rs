@@ -8,13 +8,13 @@ use std::mem::replace;
 use std::panic::RefUnwindSafe;
 use std::rc::Rc;
 
+use kernel::config::Config;
 use kernel::digest::Digest;
 use kernel::ids::{Names, NodeId, RecordId};
 use kernel::order::remove;
-use kernel::plan::Plan;
-use kernel::protocol::{Call, Parcel, Protocol};
-use kernel::time::{Span, Time};
-use kernel::trace::Scribe;
+use kernel::protocol::{Call, MessageHandle, Protocol};
+use kernel::time::{Duration, Time};
+use kernel::trace::Recorder;
 use kernel::world::World;
 use slab::Slab;
 
@@ -24,7 +24,7 @@ use crate::checker::{Checker, Occasion};
 use crate::cluster::{Cause, Trigger};
 use crate::declare::{AlwaysCheck, Check, Cluster, Nodes};
 use crate::handler::{Event, Handled, Subject, dispatch};
-use crate::view::{MessageView, NodeView, gathered};
+use crate::view::{MessageView, NodeView, collect};
 
 pub use crate::checker::Progress;
 
@@ -32,12 +32,12 @@ pub use crate::checker::Progress;
 /// of this and of the world.
 pub trait ErasedPattern: Protocol {
     /// The content of a message.
-    fn describe(&self, parcel: Parcel) -> MessageView;
+    fn describe(&self, parcel: MessageHandle) -> MessageView;
     /// The data to show of a node.
     fn view(&self, id: NodeId) -> NodeView;
     /// What a liveness property is waiting for, and its allowance; `None` if it is satisfied, or
     /// is no liveness property.
-    fn awaited(&self, record: RecordId, now: Time, number: usize) -> Option<(String, Span)>;
+    fn awaited(&self, record: RecordId, now: Time, index: usize) -> Option<(String, Duration)>;
     /// What is known of a property that is not violated, at a time up to the world's next event.
     fn progress(&self, _world: &World, _now: Time, _number: usize) -> Progress {
         Progress::Holds
@@ -47,11 +47,11 @@ pub trait ErasedPattern: Protocol {
         None
     }
     /// [`ErasedPattern::is_over`] for checks that read the clocks of a world.
-    fn is_over_in(&self, world: &World, now: Time, number: usize) -> bool {
-        self.is_over(RecordId(world.records), now, number)
+    fn is_over_in(&self, world: &World, now: Time, index: usize) -> bool {
+        self.is_over(RecordId(world.records), now, index)
     }
     /// Whether a known limitation that was reached is over.
-    fn is_over(&self, record: RecordId, now: Time, number: usize) -> bool;
+    fn is_over(&self, record: RecordId, now: Time, index: usize) -> bool;
     /// Checks an input; the error says what is wrong.
     fn check_input(&self, text: &str) -> Result<(), String>;
     /// A copy with the same memory.
@@ -77,7 +77,7 @@ pub struct Instance<P: Pattern> {
 }
 
 /// Changed handlers. As a closure, their code is only in programs that plant bugs.
-type Mutant<P> = dyn Fn(&P, &Plan, Subject<P>, Event<P>) -> Handled + RefUnwindSafe;
+type Mutant<P> = dyn Fn(&P, &Config, Subject<P>, Event<P>) -> Handled + RefUnwindSafe;
 
 /// The nodes, for checks.
 #[derive(Clone)]
@@ -101,13 +101,13 @@ struct Member<P: Pattern> {
 
 impl<P: Pattern> Instance<P> {
     /// A pattern before the boot of its nodes, whose disks are empty.
-    pub fn new(pattern: P, plan: &Plan) -> Instance<P> {
+    pub fn new(pattern: P, config: &Config) -> Instance<P> {
         let member =
             |_| Member { node: None, disk: P::Disk::default(), timers: Vec::new(), checked: None };
-        let list = gathered(plan.roles.iter().map(member));
+        let list = collect(config.roles.iter().map(member));
         Instance {
             pattern,
-            members: Members { list, names: shared(&plan.names), cause: Cause::NONE },
+            members: Members { list, names: shared(&config.names), cause: Cause::NONE },
             messages: Slab::new(),
             checker: Checker { audit: P::Audit::default() },
             mutant: None,
@@ -124,24 +124,24 @@ impl<P: Pattern> Instance<P> {
 
     /// The same with a planted bug.
     pub fn with_mutation(mut self, mutation: &'static Mutation<P>) -> Instance<P> {
-        self.mutant = Some(Rc::new(|pattern, plan, subject, event| {
-            subject.lend(plan, |node, disk, cx| mutation.call(pattern, node, disk, event, cx))
+        self.mutant = Some(Rc::new(|pattern, config, subject, event| {
+            subject.lend(config, |node, disk, cx| mutation.call(pattern, node, disk, event, cx))
         }));
         self
     }
 
     /// Whether the check that ends a known limitation holds for all nodes.
-    fn has_ended(&self, cluster: &Cluster<P>, number: usize) -> bool {
+    fn has_ended(&self, cluster: &Cluster<P>, index: usize) -> bool {
         let holds = |check: AlwaysCheck<P>| {
             let mut audit = self.checker.audit.clone();
             cluster.ids().all(|id| check(&self.pattern, &mut audit, cluster, id).is_ok())
         };
-        P::PROPERTIES.get(number).and_then(|property| property.until).is_some_and(holds)
+        P::PROPERTIES.get(index).and_then(|property| property.until).is_some_and(holds)
     }
 
     /// Checks these safety properties, and what else an occasion calls for.
-    fn check_on(&mut self, world: &mut World, scribe: &mut Scribe, on: Occasion, safety: u64) {
-        self.checker.check((&self.pattern, &self.members), (world, scribe), on, safety);
+    fn check_on(&mut self, world: &mut World, recorder: &mut Recorder, on: Occasion, safety: u64) {
+        self.checker.check((&self.pattern, &self.members), (world, recorder), on, safety);
     }
 
     /// The nodes, for a check outside of an event.
@@ -151,7 +151,7 @@ impl<P: Pattern> Instance<P> {
 }
 
 impl<P: Pattern> ErasedPattern for Instance<P> {
-    fn describe(&self, parcel: Parcel) -> MessageView {
+    fn describe(&self, parcel: MessageHandle) -> MessageView {
         let message = self.messages.get(parcel as usize);
         message.map(|message| self.pattern.describe(message)).unwrap_or_default()
     }
@@ -164,9 +164,9 @@ impl<P: Pattern> ErasedPattern for Instance<P> {
         }
     }
 
-    fn awaited(&self, record: RecordId, now: Time, number: usize) -> Option<(String, Span)> {
+    fn awaited(&self, record: RecordId, now: Time, index: usize) -> Option<(String, Duration)> {
         let (cluster, audit) = (self.cluster(record, now), &self.checker.audit);
-        match P::PROPERTIES.get(number)?.check {
+        match P::PROPERTIES.get(index)?.check {
             Check::Eventually { happened, awaited, within } => {
                 let open = !happened(&self.pattern, audit, &cluster);
                 open.then(|| {
@@ -177,20 +177,20 @@ impl<P: Pattern> ErasedPattern for Instance<P> {
         }
     }
 
-    fn progress(&self, world: &World, now: Time, number: usize) -> Progress {
-        self.checker.progress((&self.pattern, &self.members), (world, now), number)
+    fn progress(&self, world: &World, now: Time, index: usize) -> Progress {
+        self.checker.progress((&self.pattern, &self.members), (world, now), index)
     }
 
-    fn unmet_assumption(&self, world: &World, number: usize) -> Option<String> {
-        Checker::unmet_assumption(&self.pattern, world.links.usual().into(), number)
+    fn unmet_assumption(&self, world: &World, index: usize) -> Option<String> {
+        Checker::unmet_assumption(&self.pattern, world.links.usual().into(), index)
     }
 
-    fn is_over_in(&self, world: &World, now: Time, number: usize) -> bool {
-        self.has_ended(&self.members.at(world, now), number)
+    fn is_over_in(&self, world: &World, now: Time, index: usize) -> bool {
+        self.has_ended(&self.members.at(world, now), index)
     }
 
-    fn is_over(&self, record: RecordId, now: Time, number: usize) -> bool {
-        self.has_ended(&self.cluster(record, now), number)
+    fn is_over(&self, record: RecordId, now: Time, index: usize) -> bool {
+        self.has_ended(&self.cluster(record, now), index)
     }
 
     fn check_input(&self, text: &str) -> Result<(), String> {
@@ -203,7 +203,7 @@ impl<P: Pattern> ErasedPattern for Instance<P> {
 }
 
 impl<P: Pattern> Protocol for Instance<P> {
-    fn handle(&mut self, world: &mut World, plan: &Plan, id: NodeId, call: &Call) -> u8 {
+    fn handle(&mut self, world: &mut World, config: &Config, id: NodeId, call: &Call) -> u8 {
         let member = &mut self.members.list[id.index()];
         let host = &mut world.hosts[id.index()];
         let input;
@@ -213,7 +213,7 @@ impl<P: Pattern> Protocol for Instance<P> {
                 Some(message) => Event::Message(from, message),
                 None => return host.state,
             },
-            Call::Timer(place) => Event::Timer(remove(&mut member.timers, place)),
+            Call::Timer(index) => Event::Timer(remove(&mut member.timers, index)),
             Call::Input(text) => match self.pattern.parse_input(text) {
                 Ok(read) => {
                     input = read;
@@ -237,8 +237,8 @@ impl<P: Pattern> Protocol for Instance<P> {
             effects: &mut world.effects,
         };
         let handled = match &self.mutant {
-            None => dispatch(&self.pattern, plan, subject, event),
-            Some(mutant) => mutant(&self.pattern, plan, subject, event),
+            None => dispatch(&self.pattern, config, subject, event),
+            Some(mutant) => mutant(&self.pattern, config, subject, event),
         };
         let state = member.node.as_ref().map_or(host.state, |node| self.pattern.state(node));
         if let Some(reason) = handled.bug {
@@ -247,14 +247,14 @@ impl<P: Pattern> Protocol for Instance<P> {
         state
     }
 
-    fn check(&mut self, world: &mut World, scribe: &mut Scribe, id: NodeId, record: RecordId) {
+    fn check(&mut self, world: &mut World, recorder: &mut Recorder, id: NodeId, record: RecordId) {
         let member = &mut self.members.list[id.index()];
         let node = member.node.as_ref();
         let now = node.and_then(|node| self.pattern.fingerprint(node, &member.disk));
         let changed = now.is_none() || replace(&mut member.checked, now) != now;
         let safety = if changed { Checker::<P>::SAFETY } else { 0 };
         let trigger = self.members.cause.trigger;
-        self.check_on(world, scribe, Occasion { id, record, trigger }, safety);
+        self.check_on(world, recorder, Occasion { id, record, trigger }, safety);
     }
 
     fn prepare(&mut self, world: &mut World) {
@@ -264,28 +264,28 @@ impl<P: Pattern> Protocol for Instance<P> {
     fn check_crash(
         &mut self,
         world: &mut World,
-        scribe: &mut Scribe,
+        recorder: &mut Recorder,
         id: NodeId,
         record: RecordId,
     ) {
         let crash = Occasion { id, record, trigger: Trigger::Other };
-        self.check_on(world, scribe, crash, Checker::<P>::AFTER_CRASHES);
+        self.check_on(world, recorder, crash, Checker::<P>::AFTER_CRASHES);
     }
 
     fn check_deadline(
         &mut self,
         world: &mut World,
-        scribe: &mut Scribe,
-        number: usize,
+        recorder: &mut Recorder,
+        index: usize,
         id: NodeId,
         record: RecordId,
     ) {
         let deadline = Occasion { id, record, trigger: Trigger::Deadline };
-        self.check_on(world, scribe, deadline, 1 << number);
+        self.check_on(world, recorder, deadline, 1 << index);
     }
 
-    fn poll(&mut self, world: &mut World, plan: &Plan) -> Option<Span> {
-        self.checker.poll((&self.pattern, &self.members), world, plan.is_only_judged)
+    fn poll(&mut self, world: &mut World, config: &Config) -> Option<Duration> {
+        self.checker.poll((&self.pattern, &self.members), world, config.is_only_judged)
     }
 
     fn stop(&mut self, id: NodeId) {
@@ -298,24 +298,24 @@ impl<P: Pattern> Protocol for Instance<P> {
         self.members.list[id.index()].disk = P::Disk::default();
     }
 
-    fn label(&self, parcel: Parcel) -> String {
+    fn label(&self, parcel: MessageHandle) -> String {
         self.describe(parcel).into_label()
     }
 
-    fn hash(&self, parcel: Parcel, digest: &mut Digest) {
+    fn hash(&self, parcel: MessageHandle, digest: &mut Digest) {
         if let Some(message) = self.messages.get(parcel as usize) {
             message.hash(digest);
         }
     }
 
-    fn copy(&mut self, parcel: Parcel) -> Parcel {
+    fn copy(&mut self, parcel: MessageHandle) -> MessageHandle {
         match self.messages.get(parcel as usize).cloned() {
-            Some(message) => self.messages.insert(message) as Parcel,
+            Some(message) => self.messages.insert(message) as MessageHandle,
             None => parcel,
         }
     }
 
-    fn discard(&mut self, parcel: Parcel) {
+    fn discard(&mut self, parcel: MessageHandle) {
         self.messages.try_remove(parcel as usize);
     }
 }

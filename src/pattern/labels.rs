@@ -7,7 +7,7 @@
 use kernel::ids::{Names, NodeId};
 
 use crate::declare::Role;
-use crate::untyped::Untyped;
+use crate::dyn_pattern::DynPattern;
 
 /// The labels of all nodes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -61,7 +61,7 @@ impl Labels {
     }
 
     /// A text with labels instead of names.
-    pub fn put_into(&self, text: &str) -> String {
+    pub fn substitute(&self, text: &str) -> String {
         let mut labelled = String::with_capacity(text.len());
         for piece in text.split_inclusive(|c: char| !c.is_alphanumeric()) {
             let word = piece.trim_end_matches(|c: char| !c.is_alphanumeric());
@@ -80,7 +80,7 @@ impl Labels {
 }
 
 /// What a pattern calls single nodes, each after the name of the node.
-pub fn called(names: &Names, pattern: &dyn Untyped) -> Vec<(String, String)> {
+pub fn called(names: &Names, pattern: &dyn DynPattern) -> Vec<(String, String)> {
     let called = |id| Some((names.of(id).into(), pattern.label(id)?.into()));
     names.ids().filter_map(called).collect()
 }
@@ -110,7 +110,7 @@ mod tests {
         let given = [("p1".to_string(), "payments".to_string())];
         let labels = Labels::new(ROLES, &names(ROLES, &[1, 2, 2, 1]), &given);
         assert_eq!(
-            labels.put_into("p1’s vote: k0→p1, p0; not p11, xp1 or n1."),
+            labels.substitute("p1’s vote: k0→p1, p0; not p11, xp1 or n1."),
             "payments’s vote: coordinator→payments, participant 0; not p11, xp1 or n1."
         );
     }

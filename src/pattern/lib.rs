@@ -1,7 +1,7 @@
 //! What a pattern is: the trait [`Pattern`], which every protocol implements, and the types of its
 //! declaration.
 //!
-//! [`kit`] has macros for declarations. [`declare`] has roles, state diagrams, kinds of messages,
+//! [`macros`] has macros for declarations. [`declare`] has roles, state diagrams, kinds of messages,
 //! parameters, safeguards, properties and charts. [`view`] and [`widget`] define what is shown of a
 //! node, and [`fault`] the kinds of faults. [`instance::Instance`] connects a pattern with the
 //! kernel's [`Protocol`](kernel::protocol::Protocol).
@@ -13,25 +13,28 @@ pub mod adjacency;
 pub mod bugs;
 mod checker;
 mod cluster;
+mod compat;
+pub mod config;
 pub mod declare;
 pub mod doc;
+pub mod dyn_pattern;
 pub mod editor;
 pub mod fault;
 pub mod fault_model;
 pub mod handler;
 pub mod instance;
-pub mod kit;
 pub mod labels;
+pub mod macros;
 pub mod names;
 pub mod odds;
 #[allow(clippy::module_inception, reason = "the file is named for the trait in it")]
 mod pattern;
-pub mod plan;
 pub mod prelude;
 pub mod scope;
-pub mod untyped;
 pub mod value;
 pub mod view;
 pub mod widget;
 
+#[allow(deprecated)]
+pub use compat::{kit, plan, untyped};
 pub use pattern::{Cx, HasKind, Pattern};

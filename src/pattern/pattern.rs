@@ -17,16 +17,16 @@ use crate::scope::Scope;
 use crate::view::{MessageView, NodeView};
 use kernel::action::{Action, Timed};
 use kernel::clock::Clock;
+use kernel::config::{Config, PropertyInfo};
 use kernel::digest::Digest;
 use kernel::effect::{Effect, Effects, Report};
 use kernel::history::{Call, Outcome};
 use kernel::ids::{NodeId, Numbers, OpId, SpanId};
 use kernel::order::remove;
-use kernel::plan::{Heading, Plan};
-use kernel::protocol::Parcel;
+use kernel::protocol::MessageHandle;
 use kernel::rng::Rng;
 use kernel::span::SpanStatus;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use slab::Slab;
 
 /// A pattern. `self` has its parameters, which are constant during a run.
@@ -75,8 +75,8 @@ pub trait Pattern: Clone + Default + Send + Sync + 'static {
     }
     /// Its properties with these parameters and statements: as many of [`Pattern::PROPERTIES`], from
     /// the first one on.
-    fn headings(&self) -> Vec<Heading> {
-        crate::plan::headings::<Self>()
+    fn headings(&self) -> Vec<PropertyInfo> {
+        crate::config::headings::<Self>()
     }
     /// Changes parameters that cannot run as they are written, and returns a remark for users on each
     /// change, such as `voters=9 runs as voters=5, because there are only 5 servers`. Handlers never
@@ -200,7 +200,7 @@ pub(crate) const DRAWS_MAX: u64 = 10_000_000;
 /// the command line and the page can report; a loop they could not interrupt.
 pub struct Cx<'a, P: Pattern> {
     pub(crate) me: NodeId,
-    pub(crate) plan: &'a Plan,
+    pub(crate) config: &'a Config,
     pub(crate) clock: &'a Clock,
     pub(crate) at: Time,
     pub(crate) rng: &'a mut Rng,
@@ -232,17 +232,17 @@ impl<'a, P: Pattern> Cx<'a, P> {
 
     /// The node's role, as an index into [`Info::roles`].
     pub fn role(&self) -> u8 {
-        self.plan.roles[self.me.index()]
+        self.config.roles[self.me.index()]
     }
 
     /// The index of the node among those of its role, beginning with 0.
     pub fn index(&self) -> u16 {
-        self.me.0 - self.plan.ranges[usize::from(self.role())].start
+        self.me.0 - self.config.ranges[usize::from(self.role())].start
     }
 
     /// All nodes of a role, in order.
     pub fn nodes(&self, role: u8) -> impl DoubleEndedIterator<Item = NodeId> + use<P> {
-        self.plan.ranges[usize::from(role)].clone().map(NodeId)
+        self.config.ranges[usize::from(role)].clone().map(NodeId)
     }
 
     /// The other nodes of the node's role, in order.
@@ -253,7 +253,7 @@ impl<'a, P: Pattern> Cx<'a, P> {
 
     /// The name of a node, for texts.
     pub fn name(&self, id: NodeId) -> &'a str {
-        self.plan.names.of(id)
+        self.config.names.of(id)
     }
 
     /// The time on the node's own clock, which may be wrong.
@@ -277,12 +277,12 @@ impl<'a, P: Pattern> Cx<'a, P> {
     /// Sends a message to another node.
     pub fn send(&mut self, to: NodeId, msg: P::Msg) {
         let kind = msg.kind();
-        let parcel = self.messages.insert(msg) as Parcel;
+        let parcel = self.messages.insert(msg) as MessageHandle;
         self.effects().list.push(Effect::Send(to, kind, parcel));
     }
 
-    /// Sets a timer to expire after a span on the node's own clock, replacing an earlier one.
-    pub fn set_timer(&mut self, timer: P::Timer, after: Span) {
+    /// Sets a timer to expire after a duration on the node's own clock, replacing an earlier one.
+    pub fn set_timer(&mut self, timer: P::Timer, after: Duration) {
         let old = self.remove_timer(timer);
         self.timers.push(timer);
         self.effects().list.push(Effect::SetTimer(timer.kind(), old, after));
@@ -290,7 +290,7 @@ impl<'a, P: Pattern> Cx<'a, P> {
 
     /// Sets a timer that is not set already. It looks for no earlier one, which takes long where many are
     /// set.
-    pub fn add_timer(&mut self, timer: P::Timer, after: Span) {
+    pub fn add_timer(&mut self, timer: P::Timer, after: Duration) {
         debug_assert!(!self.timers.contains(&timer), "{timer:?} is set already");
         self.timers.push(timer);
         self.effects().list.push(Effect::SetTimer(timer.kind(), None, after));
@@ -299,39 +299,39 @@ impl<'a, P: Pattern> Cx<'a, P> {
     /// Sets a timer for a periodic task. It first expires at a random time within the period, so
     /// that nodes do not all start at once. If the period is zero, it is not set. A random number
     /// is drawn in any case, so that this does not change others.
-    pub fn set_staggered(&mut self, timer: P::Timer, every: Span) {
-        let first = self.rng.between(Span::ZERO, every);
-        if every > Span::ZERO {
+    pub fn set_staggered(&mut self, timer: P::Timer, every: Duration) {
+        let first = self.rng.between(Duration::ZERO, every);
+        if every > Duration::ZERO {
             self.set_timer(timer, first);
         }
     }
 
     /// Sets a timer for a periodic task. If the period is zero, it is not set.
-    pub fn set_every(&mut self, timer: P::Timer, every: Span) {
-        if every > Span::ZERO {
+    pub fn set_every(&mut self, timer: P::Timer, every: Duration) {
+        if every > Duration::ZERO {
             self.set_timer(timer, every);
         }
     }
 
     /// Cancels a timer, if it is set.
     pub fn cancel_timer(&mut self, timer: P::Timer) {
-        if let Some(place) = self.remove_timer(timer) {
-            self.effects().list.push(Effect::CancelTimer(place));
+        if let Some(index) = self.remove_timer(timer) {
+            self.effects().list.push(Effect::CancelTimer(index));
         }
     }
 
     /// Removes a timer, if it is set, and returns its index.
     fn remove_timer(&mut self, timer: P::Timer) -> Option<u32> {
-        let place = self.timers.iter().position(|set| *set == timer)?;
-        remove(self.timers, place);
-        Some(place as u32)
+        let index = self.timers.iter().position(|set| *set == timer)?;
+        remove(self.timers, index);
+        Some(index as u32)
     }
 
     /// Logs a short text for the table of events. Use `format_args!` for texts with several parts: the
     /// trials of a search do not write them.
     pub fn note(&mut self, text: impl Display) {
-        let plan = self.plan;
-        self.effects().note(plan, &text);
+        let config = self.config;
+        self.effects().note(config, &text);
     }
 
     /// Reports a broken internal invariant: a state that the pattern's code rules out under any fault and
@@ -356,7 +356,7 @@ impl<'a, P: Pattern> Cx<'a, P> {
     /// Marks the beginning of a request that the node makes by itself: see [`Info::workload`].
     /// `input` makes the same request. Nothing is recorded.
     pub fn workload(&mut self, input: impl Into<Cow<'static, str>>) {
-        if !self.plan.forgets {
+        if !self.config.forgets {
             self.effects().report(Report::Workload(input.into()));
         }
     }

@@ -2,17 +2,24 @@
 
 pub use crate::declare::{
     Arrangement, Check, Cluster, Info, InputSpec, Outline, ParamSpec, Property, Role, Room,
-    Safeguard, Telling, Tone,
+    Safeguard, StoryPanel, Tone,
 };
 pub use crate::fault::Fault;
-pub use crate::kit::{
+pub use crate::macros::{
     charts, choices, inputs, kinds, messages, metrics, ms, params, percent, properties, roles,
     secs, states, timers,
 };
 pub use crate::scope::{Network, Scope, longer};
-pub use crate::view::{MessageView, NodeView, gathered, joined};
+pub use crate::view::{MessageView, NodeView, collect, join};
 pub use crate::{Cx, Pattern};
 pub use kernel::action::Ppm;
-pub use kernel::ids::NodeId;
-pub use kernel::time::{Span, Time};
+pub use kernel::ids::{NodeId, RecordId};
+pub use kernel::time::{Duration, Time};
 pub use kernel::verdicts::Verdict;
+
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use {
+    crate::compat::{Telling, gathered, joined},
+    kernel::time::Span,
+};

@@ -5,7 +5,7 @@
 use kernel::action::{LinkSettings, Ppm};
 use kernel::dist::{LONG_TAIL, Latency};
 use kernel::ids::NodeId;
-use kernel::time::Span;
+use kernel::time::Duration;
 
 use crate::Pattern;
 use crate::declare::Cluster;
@@ -51,8 +51,8 @@ impl<P: Pattern> Scope<P> {
     };
 
     /// The scope of the property with this index.
-    pub fn of(number: usize) -> &'static Scope<P> {
-        P::SCOPES.get(number).unwrap_or(const { &Scope::ALL })
+    pub fn of(index: usize) -> &'static Scope<P> {
+        P::SCOPES.get(index).unwrap_or(const { &Scope::ALL })
     }
 
     /// The property applies only with some parameters. With others it is not checked, and is *not
@@ -138,15 +138,15 @@ impl Network {
     }
 
     /// The longest time that a message travels.
-    pub fn delay(self) -> Span {
+    pub fn delay(self) -> Duration {
         match self.0.latency {
             Latency::Fixed(most) | Latency::Uniform(_, most) => most,
-            Latency::LongTail(median) => Span((median * LONG_TAIL[16]).0.div_ceil(1_000)),
+            Latency::LongTail(median) => Duration((median * LONG_TAIL[16]).0.div_ceil(1_000)),
         }
     }
 
     /// The longest time for a request and its response.
-    pub fn round_trip(self) -> Span {
+    pub fn round_trip(self) -> Duration {
         self.delay() * 2
     }
 
@@ -167,7 +167,7 @@ impl Network {
     }
 
     /// Assumes that a parameter is longer than so many round trips.
-    pub fn outlasts(self, key: &str, value: Span, round_trips: u64) -> Result<(), String> {
+    pub fn outlasts(self, key: &str, value: Duration, round_trips: u64) -> Result<(), String> {
         let what = match round_trips {
             1 => "a round trip".into(),
             many => format!("{many} round trips"),
@@ -176,12 +176,12 @@ impl Network {
     }
 
     /// An allowance that suffices on the default network, extended for latency and loss.
-    pub(crate) fn stretch(self, allowance: Span) -> Span {
+    pub(crate) fn stretch(self, allowance: Duration) -> Duration {
         let usual = Network(LinkSettings::default()).delay();
-        let slow = allowance + Span(self.delay().0.saturating_sub(usual.0)) * Network::HOPS;
+        let slow = allowance + Duration(self.delay().0.saturating_sub(usual.0)) * Network::HOPS;
         // Each 5 % of loss add as much again. No allowance makes up for more than liveness assumes.
         let loss = if self.delivers().is_ok() { u64::from(self.0.loss.0) } else { 0 };
-        slow + Span(slow.0 / 50_000) * loss
+        slow + Duration(slow.0 / 50_000) * loss
     }
 
     /// What all liveness properties assume.
@@ -196,7 +196,7 @@ impl Network {
 }
 
 /// Assumes that a parameter is longer than something else; the error says that it is not.
-pub fn longer(key: &str, value: Span, what: &str, than: Span) -> Result<(), String> {
+pub fn longer(key: &str, value: Duration, what: &str, than: Duration) -> Result<(), String> {
     if value > than {
         Ok(())
     } else {

@@ -4,17 +4,17 @@ use std::fmt;
 
 use kernel::action::Ppm;
 use kernel::quantity::{parse_range, parse_share, write_range};
-use kernel::time::Span;
+use kernel::time::Duration;
 
 /// The value of a parameter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Value {
     /// A count: `5`.
     Count(u64),
-    /// A span: `150ms`.
-    Span(Span),
+    /// A duration: `150ms`.
+    Span(Duration),
     /// A time range, from which random times are drawn: `150..300ms`.
-    Range(Span, Span),
+    Range(Duration, Duration),
     /// A share: `0.5%`.
     Share(Ppm),
     /// One of several words.
@@ -26,10 +26,10 @@ pub enum Value {
 pub enum ParamKind {
     /// A count between two limits, both included.
     Count(u64, u64),
-    /// A span between two limits, both included.
-    Span(Span, Span),
+    /// A duration between two limits, both included.
+    Span(Duration, Duration),
     /// A time range within two limits, both included.
-    Range(Span, Span),
+    Range(Duration, Duration),
     /// A share between 0 and 1.
     Share,
     /// One of these words.
@@ -41,9 +41,9 @@ pub enum Slot<'a> {
     /// A count.
     Count(&'a mut u16),
     /// A length of time.
-    Span(&'a mut Span),
+    Span(&'a mut Duration),
     /// A range of time.
-    Range(&'a mut (Span, Span)),
+    Range(&'a mut (Duration, Duration)),
     /// A share.
     Share(&'a mut Ppm),
     /// A word, by its index.
@@ -57,14 +57,14 @@ pub trait Choice {
     /// The index of the variant.
     fn place(&self) -> u8;
     /// Sets the variant with this index, if it exists.
-    fn choose(&mut self, place: u8);
+    fn choose(&mut self, index: u8);
 }
 
 impl Slot<'_> {
     /// Reads the value of a parameter of this kind.
     pub fn get(self, kind: ParamKind) -> Value {
         match (self, kind) {
-            (Slot::Choice(place), kind) => word(*place, kind),
+            (Slot::Choice(index), kind) => word(*index, kind),
             (Slot::Word(choice), kind) => word(choice.place(), kind),
             (Slot::Count(count), _) => Value::Count((*count).into()),
             (Slot::Span(span), _) => Value::Span(*span),
@@ -80,8 +80,8 @@ impl Slot<'_> {
             (Slot::Span(span), Value::Span(value)) => *span = value,
             (Slot::Range(range), Value::Range(low, high)) => *range = (low, high),
             (Slot::Share(share), Value::Share(value)) => *share = value,
-            (Slot::Choice(place), Value::Choice(word)) => *place = place_of(word, kind),
-            (Slot::Word(choice), Value::Choice(word)) => choice.choose(place_of(word, kind)),
+            (Slot::Choice(index), Value::Choice(word)) => *index = index_of(word, kind),
+            (Slot::Word(choice), Value::Choice(word)) => choice.choose(index_of(word, kind)),
             // The parser never returns values of another kind.
             (Slot::Count(_) | Slot::Span(_) | Slot::Range(_), _) => {}
             (Slot::Share(_) | Slot::Choice(_) | Slot::Word(_), _) => {}
@@ -90,17 +90,17 @@ impl Slot<'_> {
 }
 
 /// The word with this index.
-fn word(place: u8, kind: ParamKind) -> Value {
+fn word(index: u8, kind: ParamKind) -> Value {
     match kind {
         ParamKind::Choice(words) => {
-            Value::Choice(words.get(usize::from(place)).copied().unwrap_or_default())
+            Value::Choice(words.get(usize::from(index)).copied().unwrap_or_default())
         }
-        _ => Value::Count(place.into()),
+        _ => Value::Count(index.into()),
     }
 }
 
 /// The index of a word.
-fn place_of(word: &str, kind: ParamKind) -> u8 {
+fn index_of(word: &str, kind: ParamKind) -> u8 {
     match kind {
         ParamKind::Choice(words) => {
             words.iter().position(|it| *it == word).unwrap_or_default() as u8
@@ -118,7 +118,7 @@ impl ParamKind {
                 _ => Err(format!("“{text}” is not a number from {low} to {high}")),
             },
             ParamKind::Span(low, high) => {
-                let span: Span = text.parse()?;
+                let span: Duration = text.parse()?;
                 within(span, low, high)?;
                 Ok(Value::Span(span))
             }
@@ -138,7 +138,7 @@ impl ParamKind {
     }
 }
 
-fn within(span: Span, low: Span, high: Span) -> Result<(), String> {
+fn within(span: Duration, low: Duration, high: Duration) -> Result<(), String> {
     if (low..=high).contains(&span) {
         return Ok(());
     }
@@ -169,9 +169,9 @@ mod tests {
             (15_000, 15_000, "15ms"),
             (500, 2_000, "500us..2ms"),
         ] {
-            let value = Value::Range(Span(from), Span(to));
+            let value = Value::Range(Duration(from), Duration(to));
             assert_eq!(value.to_string(), text);
-            assert_eq!(parse_range(text), Ok((Span(from), Span(to))));
+            assert_eq!(parse_range(text), Ok((Duration(from), Duration(to))));
         }
         assert!(parse_range("300..150ms").is_err());
         assert!(parse_range("..150ms").is_err());
@@ -193,7 +193,7 @@ mod tests {
     fn values_outside_their_bounds_are_refused() {
         assert!(ParamKind::Count(3, 9).parse("2").is_err());
         assert_eq!(ParamKind::Count(3, 9).parse("9"), Ok(Value::Count(9)));
-        let kind = ParamKind::Span(Span::millis(1), Span::secs(1));
+        let kind = ParamKind::Span(Duration::millis(1), Duration::secs(1));
         assert!(kind.parse("2s").is_err());
         assert!(ParamKind::Choice(&["full", "none"]).parse("half").is_err());
     }

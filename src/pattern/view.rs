@@ -5,6 +5,9 @@ use std::fmt::{Display, Write};
 
 use crate::widget::Widget;
 
+#[allow(deprecated)]
+pub use crate::compat::{gathered, joined};
+
 /// What a pattern shows of a node.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct NodeView {
@@ -64,7 +67,7 @@ impl NodeView {
 
     /// Adds a variable with several values, unless there are none.
     pub fn list(&mut self, name: &'static str, values: impl IntoIterator<Item = impl Display>) {
-        add_unless_empty(&mut self.fields, name, joined(values, ", "));
+        add_unless_empty(&mut self.fields, name, join(values, ", "));
     }
 
     /// Adds a widget.
@@ -105,17 +108,17 @@ impl MessageView {
 
 /// The items as a list. It is for iterators that do not know their length, such as those with a filter: `collect` would be
 /// much more code for each of them.
-pub fn gathered<T>(items: impl IntoIterator<Item = T>) -> Vec<T> {
+pub fn collect<T>(items: impl IntoIterator<Item = T>) -> Vec<T> {
     let mut list = Vec::new();
     items.into_iter().for_each(|item| list.push(item));
     list
 }
 
-/// The number of values that [`joined`] names.
+/// The number of values that [`join`] names.
 const NAMED: usize = 100;
 
 /// Joins several values with a separator: `p0, p2`. Of a long list, it names the first ones only.
-pub fn joined(values: impl IntoIterator<Item = impl Display>, between: &str) -> String {
+pub fn join(values: impl IntoIterator<Item = impl Display>, between: &str) -> String {
     let mut line = Line { text: String::new(), between, count: 0 };
     values.into_iter().for_each(|value| line.add(&value));
     line.end()
@@ -202,9 +205,9 @@ mod tests {
 
     #[test]
     fn values_are_joined_by_what_stands_between_them() {
-        assert_eq!(joined([1, 2, 3], ", "), "1, 2, 3");
-        assert_eq!(joined(["one"], ", "), "one");
-        assert_eq!(joined(Vec::<u8>::new(), ", "), "");
-        assert!(joined(0..5_000, " ").ends_with(" 98 99 and 4900 more"));
+        assert_eq!(join([1, 2, 3], ", "), "1, 2, 3");
+        assert_eq!(join(["one"], ", "), "one");
+        assert_eq!(join(Vec::<u8>::new(), ", "), "");
+        assert!(join(0..5_000, " ").ends_with(" 98 99 and 4900 more"));
     }
 }

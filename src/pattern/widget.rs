@@ -7,7 +7,7 @@
 use std::fmt::Display;
 
 use crate::declare::Tone;
-use crate::view::{gathered, written};
+use crate::view::{collect, written};
 
 /// A widget.
 #[derive(Clone, Debug, PartialEq)]
@@ -40,7 +40,7 @@ pub struct LogView {
 impl LogView {
     /// The end of a log, by the index of its first shown cell.
     pub fn new(first: u64, cells: impl IntoIterator<Item = LogCell>) -> LogView {
-        LogView { first, cells: gathered(cells) }
+        LogView { first, cells: collect(cells) }
     }
 }
 
@@ -95,7 +95,7 @@ impl QueueView {
         cells: impl IntoIterator<Item = Cell>,
         length: usize,
     ) -> QueueView {
-        let cells = gathered(cells);
+        let cells = collect(cells);
         QueueView { name, cells, length: length as u32, capacity: None }
     }
 }
@@ -162,7 +162,7 @@ impl TableView {
         rows: impl IntoIterator<Item = Row>,
         length: usize,
     ) -> TableView {
-        TableView { name, columns, rows: gathered(rows), length: length as u32 }
+        TableView { name, columns, rows: collect(rows), length: length as u32 }
     }
 }
 

@@ -1,7 +1,7 @@
 //! The result of each property at a moment of a run, with the evidence for it.
 
 use kernel::time::Time;
-use kernel::verdicts::{Suspicion, Violation};
+use kernel::verdicts::{CheckFailure, Violation};
 use kernel::world::BEYOND;
 
 use crate::frame::{PropertyFrame, PropertyStatus};
@@ -72,7 +72,7 @@ impl From<PropertyFrame> for Assessment {
     /// the violating event.
     fn from(property: PropertyFrame) -> Assessment {
         let violation = |why: &String, blame, nodes| {
-            Some(Violation::new(Suspicion { why: why.clone(), blame }, nodes))
+            Some(Violation::new(CheckFailure { why: why.clone(), blame }, nodes))
         };
         let (result, violation) = match &property.status {
             PropertyStatus::Holds => (PropertyResult::Holds, None),

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use crate::frame::{ClockFrame, NodeFrame, TimerFrame};
-use kernel::host::Armed;
+use kernel::config::Config;
+use kernel::host::ActiveTimer;
 use kernel::ids::NodeId;
 use kernel::order::by_key;
-use kernel::plan::Plan;
 use kernel::time::Time;
 use kernel::trace::Trace;
 use kernel::world::{Env, World};
@@ -29,16 +29,17 @@ impl Checkpoint {
     }
 
     /// The state of a node.
-    pub(crate) fn node(&self, plan: &Plan, now: Time, id: NodeId, detailed: bool) -> NodeFrame {
+    pub(crate) fn node(&self, config: &Config, now: Time, id: NodeId, detailed: bool) -> NodeFrame {
         let host = &self.world.hosts[id.index()];
-        let frame = |armed: &Armed| TimerFrame { kind: armed.kind, set: armed.set, due: armed.due };
+        let frame =
+            |armed: &ActiveTimer| TimerFrame { kind: armed.kind, set: armed.set, due: armed.due };
         let timers = host.timers.iter().filter(|_| detailed);
         let mut timers: Vec<TimerFrame> = timers.map(frame).collect();
         by_key(&mut timers, |timer| timer.due.0 << 8 | u64::from(timer.kind));
         NodeFrame {
             id,
-            name: Arc::clone(&plan.names.0[id.index()]),
-            role: plan.roles[id.index()],
+            name: Arc::clone(&config.names.0[id.index()]),
+            role: config.roles[id.index()],
             status: host.status,
             state: host.state,
             moved: host.moved,
@@ -52,7 +53,7 @@ impl Checkpoint {
 
     /// Moves past the next event or action; false if there is none or a limit is reached.
     #[inline]
-    pub(crate) fn step(&mut self, plan: &Plan, trace: &mut Trace) -> bool {
-        self.world.step(&mut Env::new(self.protocol.as_mut(), plan, trace))
+    pub(crate) fn step(&mut self, config: &Config, trace: &mut Trace) -> bool {
+        self.world.step(&mut Env::new(self.protocol.as_mut(), config, trace))
     }
 }

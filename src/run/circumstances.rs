@@ -4,10 +4,10 @@
 //! run has are named.
 
 use kernel::action::{Action, Link, LinkSettings, Timed};
+use kernel::config::nodes as named;
 use kernel::ids::{Names, NodeId};
 use kernel::order::by_key;
-use kernel::plan::nodes as named;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use pattern::fault::Fault;
 
 /// How many faults are named, how many nodes of each, and how many of the latest faults are considered.
@@ -139,7 +139,7 @@ fn ends(action: &Action, fault: &Action) -> bool {
     match (fault, action) {
         (Action::Crash(earlier), Action::Restart(later))
         | (Action::Pause(earlier), Action::Resume(later) | Action::Crash(later))
-        | (Action::Slow(earlier, _), Action::Slow(later, Span::ZERO) | Action::Crash(later))
+        | (Action::Slow(earlier, _), Action::Slow(later, Duration::ZERO) | Action::Crash(later))
         | (Action::Clog(earlier), Action::Unclog(later)) => covers(later, earlier),
         (Action::Partition(_) | Action::Clog(_), Action::Heal(links)) => links.is_empty(),
         (Action::Cut(cut), Action::Heal(links)) => {

@@ -51,9 +51,9 @@ pub fn write(condition: &Condition, terms: Declarations) -> String {
         Condition::Sends(None, it) => kind(it),
         Condition::Sends(id, it) => format!("{} sends {}", node(id, "any"), kind(it)),
         Condition::Gets(id, it) => format!("{} gets {}", node(id, "any"), kind(it)),
-        Condition::Breaks(number) => {
-            let property = number.map_or("anything", |number| {
-                terms.properties.get(usize::from(number)).copied().unwrap_or(DIAGRAMS)
+        Condition::Breaks(index) => {
+            let property = index.map_or("anything", |index| {
+                terms.properties.get(usize::from(index)).copied().unwrap_or(DIAGRAMS)
             });
             format!("{property} is broken")
         }
@@ -95,9 +95,9 @@ fn read_is(subject: Token, object: Token, terms: Declarations) -> Result<Conditi
         "broken" if ANY.contains(&subject.text) => Ok(Condition::Breaks(None)),
         "broken" => {
             let known = || terms.properties.iter().copied().chain([DIAGRAMS]);
-            let number = known().position(|id| id == subject.text);
-            let number = number.ok_or_else(|| syntax::unknown(subject, "property", known()))?;
-            Ok(Condition::Breaks(Some(number as u8)))
+            let index = known().position(|id| id == subject.text);
+            let index = index.ok_or_else(|| syntax::unknown(subject, "property", known()))?;
+            Ok(Condition::Breaks(Some(index as u8)))
         }
         "answered" => Ok(Condition::Answered(read_node(subject, terms)?)),
         _ => {
@@ -131,9 +131,9 @@ fn read_state(
 
 fn read_kind(word: Token, terms: Declarations) -> Result<u8, SyntaxError> {
     let kinds = || terms.info.messages.iter().map(|kind| kind.name);
-    let place = kinds().position(|kind| is_spelled(word, kind));
-    let place = place.ok_or_else(|| syntax::unknown(word, "kind of message", kinds()))?;
-    Ok(place as u8)
+    let index = kinds().position(|kind| is_spelled(word, kind));
+    let index = index.ok_or_else(|| syntax::unknown(word, "kind of message", kinds()))?;
+    Ok(index as u8)
 }
 
 /// A name without spaces.

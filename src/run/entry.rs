@@ -9,9 +9,9 @@ use kernel::action::{LinkSettings, Timed};
 use kernel::ids::{Names, NodeId, Seed};
 use pattern::Pattern;
 use pattern::declare::{Info, InputSpec, Param, StatementError, StatementSpec};
+use pattern::dyn_pattern::DynPattern;
 use pattern::editor::Editor;
 use pattern::names::names;
-use pattern::untyped::Untyped;
 use pattern::value::{ParamKind, Value};
 
 pub use pattern::declare::SafeguardInfo;
@@ -109,11 +109,11 @@ impl Entry {
 
 /// Starts a run. This is compiled once for all patterns.
 #[inline(never)]
-fn start(pattern: &mut dyn Untyped, setup: &Setup) -> Result<Box<dyn Sim>, String> {
+fn start(pattern: &mut dyn DynPattern, setup: &Setup) -> Result<Box<dyn Sim>, String> {
     let remarks = set_up(pattern, setup)?;
-    let plan = crate::run::plan(pattern);
-    let protocol = pattern.instance(&plan);
-    let mut run = Run::begin(pattern, plan, protocol, setup)?;
+    let config = crate::run::config(pattern);
+    let protocol = pattern.instance(&config);
+    let mut run = Run::begin(pattern, config, protocol, setup)?;
     run.remarks = remarks;
     Ok(Box::new(run))
 }
@@ -126,22 +126,22 @@ pub fn configure<P: Pattern>(setup: &Setup) -> Result<P, String> {
 }
 
 /// Sets the parameters and safeguards of a setup, and returns a remark on each that had to be changed.
-fn set_up(pattern: &mut dyn Untyped, setup: &Setup) -> Result<Vec<String>, String> {
+fn set_up(pattern: &mut dyn DynPattern, setup: &Setup) -> Result<Vec<String>, String> {
     let id = pattern.info().id;
     let unknown = |what, name| format!("{id} has no {what} “{name}”");
     for (key, value) in &setup.params {
-        let mut keys = (0..).map_while(|place| Some(pattern.param(place)?.0.key));
-        let place = keys.position(|known| known == *key);
-        let place = place.ok_or_else(|| unknown("parameter", key))?;
-        if let Some((param, field)) = pattern.param(place) {
+        let mut keys = (0..).map_while(|index| Some(pattern.param(index)?.0.key));
+        let index = keys.position(|known| known == *key);
+        let index = index.ok_or_else(|| unknown("parameter", key))?;
+        if let Some((param, field)) = pattern.param(index) {
             field.set(param.kind, *value);
         }
     }
     for id in &setup.without {
-        let mut ids = (0..).map_while(|place| Some(pattern.safeguard(place)?.0.id));
-        let place = ids.position(|known| known == *id);
-        let place = place.ok_or_else(|| unknown("safeguard", id))?;
-        if let Some((_, is_on)) = pattern.safeguard(place) {
+        let mut ids = (0..).map_while(|index| Some(pattern.safeguard(index)?.0.id));
+        let index = ids.position(|known| known == *id);
+        let index = index.ok_or_else(|| unknown("safeguard", id))?;
+        if let Some((_, is_on)) = pattern.safeguard(index) {
             *is_on = false;
         }
     }
@@ -153,35 +153,35 @@ fn set_up(pattern: &mut dyn Untyped, setup: &Setup) -> Result<Vec<String>, Strin
     pattern.validate().map(|()| remarks)
 }
 
-fn info(pattern: &mut dyn Untyped, usual: &'static Info, setup: &Setup) -> &'static Info {
+fn info(pattern: &mut dyn DynPattern, usual: &'static Info, setup: &Setup) -> &'static Info {
     set_up(pattern, setup).map_or(usual, |_| pattern.info())
 }
 
-fn params(pattern: &mut dyn Untyped) -> Vec<ParamInfo> {
-    let param = |place| {
-        let (Param { key, label, help, kind }, field) = pattern.param(place)?;
+fn params(pattern: &mut dyn DynPattern) -> Vec<ParamInfo> {
+    let param = |index| {
+        let (Param { key, label, help, kind }, field) = pattern.param(index)?;
         Some(ParamInfo { key, label, help, kind: *kind, default: field.get(*kind) })
     };
     (0..).map_while(param).collect()
 }
 
-fn safeguards(pattern: &mut dyn Untyped) -> Vec<SafeguardInfo> {
-    (0..).map_while(|place| Some(*pattern.safeguard(place)?.0)).collect()
+fn safeguards(pattern: &mut dyn DynPattern) -> Vec<SafeguardInfo> {
+    (0..).map_while(|index| Some(*pattern.safeguard(index)?.0)).collect()
 }
 
-fn properties(pattern: &mut dyn Untyped, setup: &Setup) -> Vec<(&'static str, &'static str)> {
+fn properties(pattern: &mut dyn DynPattern, setup: &Setup) -> Vec<(&'static str, &'static str)> {
     // A setup with a mistake has the properties of the pattern.
     let _ = set_up(pattern, setup);
     pattern.headings().iter().map(|heading| (heading.id, heading.name)).collect()
 }
 
-fn node_names(pattern: &mut dyn Untyped, setup: &Setup) -> Result<Names, String> {
+fn node_names(pattern: &mut dyn DynPattern, setup: &Setup) -> Result<Names, String> {
     set_up(pattern, setup)?;
     Ok(names(pattern.info().roles, &pattern.topology()))
 }
 
 fn check_input(
-    pattern: &mut dyn Untyped,
+    pattern: &mut dyn DynPattern,
     setup: &Setup,
     node: NodeId,
     text: &str,

@@ -4,6 +4,9 @@
 use crate::entry::Setup;
 use kernel::time::Time;
 
+#[allow(deprecated)]
+pub use crate::compat::Violation;
+
 /// Explores all states that a setup can reach within a budget. The callback gets the progress after
 /// each level. The error says what is wrong with the setup.
 pub type Explore =
@@ -89,12 +92,12 @@ pub enum ExplorationEnd {
     /// The limit of states was reached without a violation.
     StateLimit,
     /// A property is violated.
-    Violated(Box<Violation>),
+    Violated(Box<ErrorTrace>),
 }
 
 /// A shortest path to a violation, as a run that can be replayed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Violation {
+pub struct ErrorTrace {
     /// The property's id.
     pub property: &'static str,
     /// The reason, as a sentence.

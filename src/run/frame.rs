@@ -11,8 +11,8 @@ use kernel::clock::{Clock, Drift, Offset};
 use kernel::flights::Flight;
 use kernel::host::Status;
 use kernel::ids::NodeId;
-use kernel::time::{Span, Time};
-use kernel::verdicts::Breach;
+use kernel::time::{Duration, Time};
+use kernel::verdicts::ViolationEvent;
 use kernel::world::BEYOND;
 use pattern::labels::Labels;
 use pattern::view::NodeView;
@@ -98,7 +98,7 @@ pub struct NodeFrame {
     /// The number of messages and timers that wait, because the node is paused or slow.
     pub waiting: u32,
     /// The processing time for each event; zero unless the node is slow.
-    pub slow: Span,
+    pub slow: Duration,
     /// Its clock, if it differs from virtual time.
     pub clock: Option<ClockFrame>,
     /// The data that the pattern shows. Empty in the same cases as `timers`.
@@ -158,7 +158,7 @@ pub struct PropertyFrame {
 
 impl PropertyFrame {
     /// An undeclared state transition or a broken internal invariant, as a violated property.
-    pub fn undeclared(breach: &Breach) -> PropertyFrame {
+    pub fn undeclared(breach: &ViolationEvent) -> PropertyFrame {
         PropertyFrame {
             id: "state-diagram",
             name: "Nodes follow their state diagrams and invariants",
@@ -200,11 +200,11 @@ pub enum PropertyStatus {
         since: Time,
     },
     /// It was broken.
-    Violated(Breach),
+    Violated(ViolationEvent),
 }
 
-impl From<Breach> for PropertyStatus {
-    fn from(breach: Breach) -> PropertyStatus {
+impl From<ViolationEvent> for PropertyStatus {
+    fn from(breach: ViolationEvent) -> PropertyStatus {
         PropertyStatus::Violated(breach)
     }
 }

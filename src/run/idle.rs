@@ -27,13 +27,13 @@ pub fn idle(sim: &dyn Sim, end: Time) -> Vec<IdleAction> {
             0 => String::new(),
             more => format!(", and {more} more"),
         };
-        let why = format!("{}{more}", told.join(", "));
-        idle.push(IdleAction { index: misses[0].action as usize, why });
+        let reason = format!("{}{more}", told.join(", "));
+        idle.push(IdleAction { index: misses[0].action as usize, why: reason });
     }
     let late = sim.actions().partition_point(|timed| timed.at <= end);
     idle.retain(|it| it.index < late);
-    let why = || format!("the run ends at {end}");
-    idle.extend((late..sim.actions().len()).map(|index| IdleAction { index, why: why() }));
+    let reason = || format!("the run ends at {end}");
+    idle.extend((late..sim.actions().len()).map(|index| IdleAction { index, why: reason() }));
     idle
 }
 

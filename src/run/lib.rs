@@ -12,6 +12,7 @@
 pub mod assessment;
 mod checkpoint;
 mod circumstances;
+mod compat;
 pub mod condition;
 pub mod entry;
 #[cfg(not(target_arch = "wasm32"))]
@@ -25,7 +26,9 @@ mod sim;
 pub mod syntax;
 pub mod watch;
 
-pub use run::{Run, plan};
+#[allow(deprecated)]
+pub use compat::plan;
+pub use run::{Run, config};
 pub use sim::Sim;
 
 #[cfg(test)]

@@ -4,14 +4,14 @@
 //! processed without moving the cursor. [`kernel::narrate`] creates the texts.
 
 use crate::checkpoint::Checkpoint;
+use kernel::config::Config;
 use kernel::narrate::{Line, Narrator};
-use kernel::plan::Plan;
 use kernel::trace::Trace;
 
 /// A reader of texts.
 pub struct LineReader {
     moment: Checkpoint,
-    plan: Plan,
+    config: Config,
     trace: Trace,
     /// Lines that come before the state of the world.
     before: Vec<Line>,
@@ -23,13 +23,13 @@ impl LineReader {
     /// refer to.
     pub(crate) fn new(
         moment: Checkpoint,
-        plan: Plan,
+        config: Config,
         trace: Trace,
         from: u32,
         before: Vec<Line>,
     ) -> LineReader {
         let trace = Trace { narrator: Some(Narrator::of(from..u32::MAX)), ..trace };
-        LineReader { moment, plan, trace, before }
+        LineReader { moment, config, trace, before }
     }
 
     /// The index of the next record.
@@ -56,7 +56,7 @@ impl LineReader {
         while self.at() < end {
             // The records are known already; only the texts are needed.
             self.trace.records.truncate(0);
-            if !self.moment.step(&self.plan, &mut self.trace) {
+            if !self.moment.step(&self.config, &mut self.trace) {
                 break;
             }
         }

@@ -1,7 +1,7 @@
 //! A run: its records, a world at the cursor, and checkpoints of earlier worlds.
 //!
 //! Only the world at the cursor moves. To go back, the latest checkpoint before the target is
-//! copied and moved forward. It creates the same records again, because the plan determines
+//! copied and moved forward. It creates the same records again, because the configuration determines
 //! everything. When the actions change, all checkpoints before the first difference are kept.
 
 mod future;
@@ -20,36 +20,36 @@ use crate::checkpoint::Checkpoint;
 use crate::frame::{DETAILED, Frame, NodeFrame, PropertyFrame};
 use crate::line_reader::LineReader;
 use kernel::action::Timed;
+use kernel::config::Config;
 use kernel::flights::Flight;
 use kernel::history::{Operation, WorkloadRequest};
 use kernel::ids::{MessageId, Names, NodeId, RecordId, Seed};
 use kernel::limits::{FORGOTTEN_MAX, Limit, RECORDS_MAX};
 use kernel::narrate::{Line, Narrator};
 use kernel::order::by_key;
-use kernel::plan::Plan;
 use kernel::record::Records;
-use kernel::span::Work;
-use kernel::time::{Span, Time};
-use kernel::trace::{Miss, Trace};
+use kernel::span::TraceSpan;
+use kernel::time::{Duration, Time};
+use kernel::trace::{NoOpAction, Trace};
 use kernel::world::{Env, World};
 use pattern::Pattern;
 use pattern::declare::{Cluster, Info};
+use pattern::dyn_pattern::DynPattern;
 use pattern::fault_model::FaultModel;
 use pattern::instance::Instance;
 use pattern::labels::Labels;
-use pattern::untyped::Untyped;
 use pattern::view::MessageView;
 
-/// The plan of a pattern's run, with actions in the syntax of scenarios.
-pub fn plan(pattern: &dyn Untyped) -> Plan {
-    pattern::plan::plan(pattern, crate::syntax::write)
+/// The configuration of a pattern's run, with actions in the syntax of scenarios.
+pub fn config(pattern: &dyn DynPattern) -> Config {
+    pattern::config::config(pattern, crate::syntax::write)
 }
 
 /// A run of a pattern with a cursor.
 #[derive(Clone)]
 pub struct Run {
     info: &'static Info,
-    plan: Plan,
+    config: Config,
     /// What the pattern calls single nodes, each after the name of the node.
     called: Vec<(String, String)>,
     fault_model: FaultModel,
@@ -97,7 +97,7 @@ const NEAR: [u64; 3] = [4_096, 512, 64];
 /// The maximum number of cached lines.
 const CACHED_LINES_MAX: usize = 4_096;
 /// For longer moves of the cursor, only the lines of the last part are computed.
-const LINES_SPAN: Span = Span::secs(2);
+const LINES_SPAN: Duration = Duration::secs(2);
 
 impl Run {
     /// A run without checkpoints, for searches that only move forward.
@@ -113,7 +113,7 @@ impl Run {
 
     /// Sets the maximum number of records, instead of [`RECORDS_MAX`].
     pub fn limited_to(mut self, records: u32) -> Run {
-        self.plan.limit = records;
+        self.config.limit = records;
         self
     }
 
@@ -126,7 +126,7 @@ impl Run {
 
     /// Moves the world by one step, and creates a checkpoint if necessary.
     fn advance(&mut self) -> bool {
-        let stepped = self.here.step(&self.plan, &mut self.trace);
+        let stepped = self.here.step(&self.config, &mut self.trace);
         self.keep_due_checkpoint();
         stepped
     }
@@ -169,7 +169,7 @@ impl Run {
         let end = self.here.world.records.saturating_add(records);
         loop {
             let pause = end.min(self.next_checkpoint());
-            let env = &mut Env::new(self.here.protocol.as_mut(), &self.plan, &mut self.trace);
+            let env = &mut Env::new(self.here.protocol.as_mut(), &self.config, &mut self.trace);
             let arrived = self.here.world.run(env, to, pause);
             self.keep_due_checkpoint();
             let world = &self.here.world;
@@ -177,7 +177,7 @@ impl Run {
             if arrived || world.records >= end {
                 return Ok(arrived);
             }
-            if let Some(limit) = world.limit(&self.plan) {
+            if let Some(limit) = world.limit(&self.config) {
                 return Err(stopped(world.now, limit));
             }
         }
@@ -238,7 +238,7 @@ impl Run {
         let boots = self.boots.get(from as usize..).unwrap_or_default();
         LineReader::new(
             Checkpoint::clone(checkpoint),
-            self.plan.clone(),
+            self.config.clone(),
             trace,
             from,
             boots.to_vec(),
@@ -246,11 +246,11 @@ impl Run {
     }
 
     fn node_frame(&self, id: NodeId, detailed: bool) -> NodeFrame {
-        self.here.node(&self.plan, self.cursor, id, detailed)
+        self.here.node(&self.config, self.cursor, id, detailed)
     }
 
     fn node_frames(&self) -> Vec<NodeFrame> {
-        let roles = self.plan.ranges.iter();
+        let roles = self.config.ranges.iter();
         let nodes = roles.flat_map(|range| {
             let detailed = range.len() <= DETAILED;
             range.clone().map(move |id| self.node_frame(NodeId(id), detailed))
@@ -265,21 +265,21 @@ impl Sim for Run {
     }
 
     fn names(&self) -> &Names {
-        &self.plan.names
+        &self.config.names
     }
 
     fn labels(&self) -> &Arc<Labels> {
-        let label = || Arc::new(Labels::new(self.info.roles, &self.plan.names, &self.called));
+        let label = || Arc::new(Labels::new(self.info.roles, &self.config.names, &self.called));
         self.labels.get_or_init(label)
     }
 
-    fn call(&mut self, given: &[(String, String)]) {
+    fn set_labels(&mut self, given: &[(String, String)]) {
         let all = [&self.called, given].concat();
-        self.labels = Arc::new(Labels::new(self.info.roles, &self.plan.names, &all)).into();
+        self.labels = Arc::new(Labels::new(self.info.roles, &self.config.names, &all)).into();
     }
 
     fn roles(&self) -> &[u8] {
-        &self.plan.roles
+        &self.config.roles
     }
 
     fn first_states(&self) -> Vec<u8> {
@@ -287,7 +287,7 @@ impl Sim for Run {
     }
 
     fn actions(&self) -> &[Timed] {
-        &self.plan.actions
+        &self.config.actions
     }
 
     fn now(&self) -> Time {
@@ -299,7 +299,7 @@ impl Sim for Run {
     }
 
     fn next_at(&self) -> Option<Time> {
-        self.here.world.next_at(&self.plan)
+        self.here.world.next_at(&self.config)
     }
 
     fn step(&mut self) -> bool {
@@ -340,14 +340,14 @@ impl Sim for Run {
     }
 
     fn seek(&mut self, to: Time) -> Result<(), String> {
-        self.seek_some(to, u32::MAX).map(|_| ())
+        self.seek_bounded(to, u32::MAX).map(|_| ())
     }
 
-    fn seek_some(&mut self, to: Time, records: u32) -> Result<bool, String> {
+    fn seek_bounded(&mut self, to: Time, records: u32) -> Result<bool, String> {
         let here = (self.here.world.now <= to).then_some(self.here.world.steps);
         let best = self.checkpoints.iter().rev().find(|moment| moment.world.now <= to);
         // Copying the nodes takes about as long as so many steps.
-        let nodes = self.plan.roles.len() as u64;
+        let nodes = self.config.roles.len() as u64;
         if best.is_some_and(|best| here.is_none_or(|here| best.world.steps > here + nodes)) {
             self.go_back(&|world| world.now <= to);
         }
@@ -365,16 +365,16 @@ impl Sim for Run {
     }
 
     fn limit(&mut self, records: u32) {
-        self.plan.limit = records;
+        self.config.limit = records;
     }
 
     fn forget(&mut self) {
-        (self.plan.forgets, self.plan.limit) = (true, FORGOTTEN_MAX);
+        (self.config.forgets, self.config.limit) = (true, FORGOTTEN_MAX);
     }
 
-    fn judge_only(&mut self) {
-        (self.plan.forgets, self.plan.limit) = (true, RECORDS_MAX);
-        self.plan.is_only_judged = true;
+    fn check_only(&mut self) {
+        (self.config.forgets, self.config.limit) = (true, RECORDS_MAX);
+        self.config.is_only_judged = true;
         self.checkpoint_every(u32::MAX);
     }
 
@@ -392,13 +392,13 @@ impl Sim for Run {
     }
 
     fn set_actions(&mut self, actions: Vec<Timed>) -> Result<(), String> {
-        let mut plan = self.plan.clone();
-        plan.set_actions(actions, &|text| self.here.protocol.check_input(text))?;
+        let mut config = self.config.clone();
+        config.set_actions(actions, &|text| self.here.protocol.check_input(text))?;
         let network = self.here.world.links.usual();
-        plan.beyond = self.fault_model.first_outside(network, &plan.actions).map(|(at, _)| at);
-        let old = &self.plan.actions;
-        let same = old.iter().zip(&plan.actions).take_while(|(old, new)| old == new).count();
-        let times = [old.get(same), plan.actions.get(same)];
+        config.beyond = self.fault_model.first_outside(network, &config.actions).map(|(at, _)| at);
+        let old = &self.config.actions;
+        let same = old.iter().zip(&config.actions).take_while(|(old, new)| old == new).count();
+        let times = [old.get(same), config.actions.get(same)];
         let Some(difference) = times.into_iter().flatten().map(|timed| timed.at).min() else {
             return Ok(());
         };
@@ -408,16 +408,16 @@ impl Sim for Run {
         if !fits(&self.here.world) {
             self.go_back(&fits);
         }
-        self.plan.actions.truncate(same);
+        self.config.actions.truncate(same);
         let cursor = self.cursor;
         let end = self.trace.records.len() as u32;
         while self.here.world.records < end
-            && self.here.world.next_at(&self.plan).is_some_and(|next| next <= difference)
+            && self.here.world.next_at(&self.config).is_some_and(|next| next <= difference)
             && self.advance()
         {}
         self.forget_future();
         self.checkpoints.retain(|it| fits(&it.world));
-        self.plan = plan;
+        self.config = config;
         self.seek(cursor)
     }
 
@@ -466,7 +466,7 @@ impl Sim for Run {
     fn node_before(&self, id: NodeId, record: RecordId) -> NodeFrame {
         let mut walk = self.read_from(record.0);
         walk.read(record.0, u32::MAX);
-        walk.moment().node(&self.plan, walk.moment().world.now, id, true)
+        walk.moment().node(&self.config, walk.moment().world.now, id, true)
     }
 
     fn digest(&self) -> u64 {
@@ -492,7 +492,7 @@ impl Sim for Run {
         self.cached_lines[offset..].iter().take(range.len()).cloned().collect()
     }
 
-    fn reading(&self, from: u32) -> LineReader {
+    fn line_reader(&self, from: u32) -> LineReader {
         self.read_from(from)
     }
 
@@ -506,7 +506,7 @@ impl Sim for Run {
         &self.trace.notes
     }
 
-    fn misses(&self) -> &[Miss] {
+    fn misses(&self) -> &[NoOpAction] {
         &self.trace.misses
     }
 
@@ -518,7 +518,7 @@ impl Sim for Run {
         &self.trace.history
     }
 
-    fn spans(&self) -> &[Work] {
+    fn spans(&self) -> &[TraceSpan] {
         &self.trace.spans
     }
 
@@ -526,7 +526,7 @@ impl Sim for Run {
         Box::new(Run { near: Vec::new(), ahead: None, ..self.clone() })
     }
 
-    fn future(&self, seed: Seed) -> Box<dyn Sim> {
+    fn fork_with_seed(&self, seed: Seed) -> Box<dyn Sim> {
         Box::new(self.another_future(seed))
     }
 }

@@ -12,9 +12,9 @@ use kernel::history::{Operation, WorkloadRequest};
 use kernel::ids::{MessageId, Names, NodeId, RecordId, Seed};
 use kernel::narrate::Line;
 use kernel::record::Records;
-use kernel::span::Work;
+use kernel::span::TraceSpan;
 use kernel::time::Time;
-use kernel::trace::Miss;
+use kernel::trace::NoOpAction;
 use pattern::declare::Info;
 use pattern::fault_model::FaultModel;
 use pattern::labels::Labels;
@@ -23,6 +23,9 @@ use pattern::view::MessageView;
 /// A run of a pattern, with a cursor that can move to any time.
 ///
 /// The setup determines the run completely. Moving the cursor only computes more of it.
+///
+/// Five methods have a deprecated name too. Each of such a pair calls the other, so an implementation must
+/// define one of them.
 pub trait Sim {
     /// The declaration of the pattern.
     fn info(&self) -> &'static Info;
@@ -31,7 +34,10 @@ pub trait Sim {
     /// The labels of the nodes: what pictures and sentences call them.
     fn labels(&self) -> &Arc<Labels>;
     /// Sets the names that the user gave, each after the name of the node. This changes only labels.
-    fn call(&mut self, given: &[(String, String)]);
+    #[allow(deprecated)]
+    fn set_labels(&mut self, given: &[(String, String)]) {
+        self.call(given)
+    }
     /// The role of each node, by id.
     fn roles(&self) -> &[u8];
     /// The state of each node after it has booted. Records only contain later changes.
@@ -55,7 +61,10 @@ pub trait Sim {
     fn seek(&mut self, to: Time) -> Result<(), String>;
     /// Moves the cursor towards a time like [`Sim::seek`], by about `records` records at most.
     /// False if it has not arrived; then it is somewhere in between.
-    fn seek_some(&mut self, to: Time, records: u32) -> Result<bool, String>;
+    #[allow(deprecated)]
+    fn seek_bounded(&mut self, to: Time, records: u32) -> Result<bool, String> {
+        self.seek_some(to, records)
+    }
     /// Sets the maximum number of records, instead of [`kernel::limits::RECORDS_MAX`].
     fn limit(&mut self, records: u32);
     /// Keeps no records from now on, so that the run can be ten times as long in the same memory. It can
@@ -63,7 +72,10 @@ pub trait Sim {
     fn forget(&mut self);
     /// From now on computes only what the properties need: no records, no checkpoints, and no valid digest.
     /// The run may be as long as one that keeps its records.
-    fn judge_only(&mut self);
+    #[allow(deprecated)]
+    fn check_only(&mut self) {
+        self.judge_only()
+    }
     /// Computes the run after the cursor, up to a time or by this many records, without moving the
     /// cursor. Returns the time up to which it is known.
     fn look_ahead(&mut self, to: Time, records: u32) -> Time;
@@ -99,22 +111,54 @@ pub trait Sim {
     /// The texts of a range of records.
     fn lines(&mut self, range: Range<u32>) -> Vec<Line>;
     /// A reader that computes texts in portions from a record on, without changing the run.
-    fn reading(&self, from: u32) -> LineReader;
+    #[allow(deprecated)]
+    fn line_reader(&self, from: u32) -> LineReader {
+        self.reading(from)
+    }
     /// The content of a message in flight.
     fn message(&self, id: MessageId) -> Option<MessageView>;
-    /// The log messages of nodes, by the number in [`kernel::record::What::Noted`].
+    /// The log messages of nodes, by the number in [`kernel::record::EventKind::Noted`].
     fn notes(&self) -> &[String];
     /// What the computed actions did not find; [`crate::idle`] tells it.
-    fn misses(&self) -> &[Miss];
+    fn misses(&self) -> &[NoOpAction];
     /// The computed requests of the automatic workload.
     fn workload(&self) -> &[WorkloadRequest];
     /// The computed operations of clients.
     fn history(&self) -> &[Operation];
     /// The computed spans, by id.
-    fn spans(&self) -> &[Work];
+    fn spans(&self) -> &[TraceSpan];
     /// An independent copy of the run.
     fn fork(&self) -> Box<dyn Sim>;
     /// An independent copy whose random numbers after the cursor are those of another seed. Its cursor can
     /// only move forward.
-    fn future(&self, seed: Seed) -> Box<dyn Sim>;
+    #[allow(deprecated)]
+    fn fork_with_seed(&self, seed: Seed) -> Box<dyn Sim> {
+        self.future(seed)
+    }
+
+    /// The earlier name of [`Sim::set_labels`].
+    #[deprecated(note = "use `set_labels`")]
+    fn call(&mut self, given: &[(String, String)]) {
+        self.set_labels(given)
+    }
+    /// The earlier name of [`Sim::seek_bounded`].
+    #[deprecated(note = "use `seek_bounded`")]
+    fn seek_some(&mut self, to: Time, records: u32) -> Result<bool, String> {
+        self.seek_bounded(to, records)
+    }
+    /// The earlier name of [`Sim::check_only`].
+    #[deprecated(note = "use `check_only`")]
+    fn judge_only(&mut self) {
+        self.check_only()
+    }
+    /// The earlier name of [`Sim::line_reader`].
+    #[deprecated(note = "use `line_reader`")]
+    fn reading(&self, from: u32) -> LineReader {
+        self.line_reader(from)
+    }
+    /// The earlier name of [`Sim::fork_with_seed`].
+    #[deprecated(note = "use `fork_with_seed`")]
+    fn future(&self, seed: Seed) -> Box<dyn Sim> {
+        self.fork_with_seed(seed)
+    }
 }

@@ -16,9 +16,9 @@ use kernel::dist::Latency;
 use kernel::history::Outcome;
 use kernel::host::Status;
 use kernel::ids::{MessageId, NodeId, RecordId, Seed};
-use kernel::record::{Loss, Record, What};
+use kernel::record::{EventKind, Loss, Record};
 use kernel::span::SpanStatus;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 
 const N: [NodeId; 4] = [NodeId(0), NodeId(1), NodeId(2), NodeId(3)];
 
@@ -53,7 +53,7 @@ fn eventful(seed: u64) -> Setup {
         at(400, Action::Cut(vec![Link { from: N[3], to: N[0], both: false }])),
     ];
     let network = LinkSettings {
-        latency: Latency::LongTail(Span::millis(5)),
+        latency: Latency::LongTail(Duration::millis(5)),
         loss: Ppm(100_000),
         duplication: Ppm(100_000),
         ..LinkSettings::default()
@@ -103,7 +103,7 @@ fn a_seek_in_portions_arrives_at_the_same_moment() {
     let whole = run_to(&eventful(3), 600);
     let mut run = run(&eventful(3));
     let (mut portions, to) = (1, Time(600_000));
-    while !run.seek_some(to, 10).expect("the run is short") {
+    while !run.seek_bounded(to, 10).expect("the run is short") {
         assert!(run.now() <= to && run.position() < whole.position());
         portions += 1;
     }
@@ -206,7 +206,7 @@ fn dropping_one_message_leaves_unrelated_delays_as_they_were() {
     let dropped = MessageId { from: N[1], to: N[0], nth: 2, copy: 0 };
     let base = run_to(&calm, 600);
     let sent = base.records().iter().find(|record| {
-        record.message() == Some(dropped) && matches!(record.what, What::Sent { .. })
+        record.message() == Some(dropped) && matches!(record.what, EventKind::Sent { .. })
     });
     let moment = sent.expect("the message is sent").at;
     let with_drop = Setup {
@@ -214,9 +214,9 @@ fn dropping_one_message_leaves_unrelated_delays_as_they_were() {
         ..calm.clone()
     };
     let other = run_to(&with_drop, 600);
-    let facts = |run: &Run| -> Vec<(Time, NodeId, What)> {
+    let facts = |run: &Run| -> Vec<(Time, NodeId, EventKind)> {
         let about = |record: &&Record| {
-            !matches!(record.what, What::Acted(_)) && record.message() != Some(dropped)
+            !matches!(record.what, EventKind::Acted(_)) && record.message() != Some(dropped)
         };
         run.records().iter().filter(about).map(|it| (it.at, it.node, it.what)).collect()
     };
@@ -228,7 +228,7 @@ fn dropping_one_message_leaves_unrelated_delays_as_they_were() {
 fn crashing_one_node_leaves_the_other_nodes_timers_as_they_were() {
     let expiries = |run: &Run, node: NodeId| -> Vec<Time> {
         let greets =
-            |record: &&Record| record.node == node && record.what == What::Expired { kind: 0 };
+            |record: &&Record| record.node == node && record.what == EventKind::Expired { kind: 0 };
         run.records().iter().filter(greets).map(|record| record.at).collect()
     };
     let base = run_to(&setup(7, Vec::new()), 600);
@@ -244,11 +244,11 @@ fn every_record_has_a_cause_before_it() {
     let run = run_to(&eventful(8), 600);
     for (number, record) in run.records().iter().enumerate() {
         match record.what {
-            What::Acted(_) => assert_eq!(record.cause, kernel::ids::RecordId::NONE),
-            What::Booted if record.at == Time::ZERO => {}
-            What::Delivered { .. } | What::Lost { .. } => {
+            EventKind::Acted(_) => assert_eq!(record.cause, kernel::ids::RecordId::NONE),
+            EventKind::Booted if record.at == Time::ZERO => {}
+            EventKind::Delivered { .. } | EventKind::Lost { .. } => {
                 let cause = &run.records()[record.cause.index()];
-                assert!(matches!(cause.what, What::Sent { .. }));
+                assert!(matches!(cause.what, EventKind::Sent { .. }));
                 assert_eq!(cause.message(), record.message());
             }
             _ => assert!(record.cause.index() < number, "{record:?}"),
@@ -265,7 +265,7 @@ fn nodes_report_figures_and_work_as_records_of_their_own() {
         .iter()
         .filter(|record| record.node == N[1])
         .filter_map(|record| match record.what {
-            What::Measured { metric: 0, value } => Some(value),
+            EventKind::Measured { metric: 0, value } => Some(value),
             _ => None,
         })
         .collect();
@@ -273,7 +273,7 @@ fn nodes_report_figures_and_work_as_records_of_their_own() {
     let [work] = run.spans() else { panic!("one node was asked once") };
     let (end, how) = work.closed.expect("its neighbour thanks it");
     let of = |record: RecordId| records[record.index()];
-    assert_eq!((of(work.opened).what, of(end).what), (What::Opened(0), What::Closed(0)));
+    assert_eq!((of(work.opened).what, of(end).what), (EventKind::Opened(0), EventKind::Closed(0)));
     assert!(of(work.opened).at == Time(400_000) && of(end).at > Time(400_000));
     assert_eq!((work.node, work.parent, how), (N[1], None, SpanStatus::Ok));
 }
@@ -290,14 +290,16 @@ fn changing_the_past_forgets_the_work_that_it_undoes() {
 
 #[test]
 fn a_message_is_lost_exactly_when_its_link_is_cut_at_half_way() {
-    let fixed = LinkSettings { latency: Latency::Fixed(Span::millis(20)), ..Default::default() };
+    let fixed =
+        LinkSettings { latency: Latency::Fixed(Duration::millis(20)), ..Default::default() };
     let base = Setup { network: fixed, ..setup(9, Vec::new()) };
-    let first =
-        |run: &Run| *run.records().iter().find(|it| matches!(it.what, What::Sent { .. })).unwrap();
+    let first = |run: &Run| {
+        *run.records().iter().find(|it| matches!(it.what, EventKind::Sent { .. })).unwrap()
+    };
     let sent = first(&run_to(&base, 100));
     let id = sent.message().unwrap();
     let lost_between = |cut: u64, heal: u64| {
-        let moment = |millis: u64| sent.at + Span::millis(millis);
+        let moment = |millis: u64| sent.at + Duration::millis(millis);
         let groups = vec![vec![id.from], vec![id.to]];
         let actions = vec![
             Timed { at: moment(cut), action: Action::Partition(groups) },
@@ -307,27 +309,27 @@ fn a_message_is_lost_exactly_when_its_link_is_cut_at_half_way() {
         let end = run
             .records()
             .iter()
-            .find(|it| it.message() == Some(id) && !matches!(it.what, What::Sent { .. }));
+            .find(|it| it.message() == Some(id) && !matches!(it.what, EventKind::Sent { .. }));
         let end = *end.unwrap();
-        (end.at.since(sent.at), matches!(end.what, What::Delivered { .. }))
+        (end.at.since(sent.at), matches!(end.what, EventKind::Delivered { .. }))
     };
-    assert_eq!(lost_between(5, 15), (Span::millis(10), false));
-    assert_eq!(lost_between(2, 9), (Span::millis(20), true));
-    assert_eq!(lost_between(11, 19), (Span::millis(20), true));
+    assert_eq!(lost_between(5, 15), (Duration::millis(10), false));
+    assert_eq!(lost_between(2, 9), (Duration::millis(20), true));
+    assert_eq!(lost_between(11, 19), (Duration::millis(20), true));
 }
 
 #[test]
 fn a_delayed_message_arrives_that_much_later() {
     let base = run_to(&setup(10, Vec::new()), 100);
-    let sent = *base.records().iter().find(|it| matches!(it.what, What::Sent { .. })).unwrap();
+    let sent = *base.records().iter().find(|it| matches!(it.what, EventKind::Sent { .. })).unwrap();
     let id = sent.message().unwrap();
     let arrival = |run: &Run| {
         let mut about = run.records().iter().filter(|it| it.message() == Some(id));
-        about.find(|it| matches!(it.what, What::Delivered { .. })).unwrap().at
+        about.find(|it| matches!(it.what, EventKind::Delivered { .. })).unwrap().at
     };
-    let delay = Timed { at: sent.at, action: Action::Delay(id, Span::millis(30)) };
+    let delay = Timed { at: sent.at, action: Action::Delay(id, Duration::millis(30)) };
     let late = run_to(&setup(10, vec![delay]), 200);
-    assert_eq!(arrival(&late), arrival(&base) + Span::millis(30));
+    assert_eq!(arrival(&late), arrival(&base) + Duration::millis(30));
 }
 
 #[test]
@@ -338,8 +340,9 @@ fn a_paused_node_catches_up_when_it_goes_on() {
         let within = |it: &&Record| {
             it.node == N[1] && (Time(from * 1_000)..Time(to * 1_000)).contains(&it.at)
         };
-        let handles =
-            |it: &&Record| matches!(it.what, What::Delivered { .. } | What::Expired { .. });
+        let handles = |it: &&Record| {
+            matches!(it.what, EventKind::Delivered { .. } | EventKind::Expired { .. })
+        };
         run.records().iter().filter(within).filter(handles).count()
     };
     assert_eq!(handled(101, 300), 0);
@@ -360,11 +363,9 @@ fn a_crash_loses_the_node_and_keeps_the_disk() {
     let down = run_to(&setup, 150);
     assert_eq!(down.frame().nodes[1].status, Status::Down);
     assert_eq!((field(&down, "boots"), field(&down, "greeted")), (Some("1".into()), None));
-    assert!(
-        down.records()
-            .iter()
-            .any(|it| { it.node == N[1] && matches!(it.what, What::Lost { why: Loss::Down, .. }) })
-    );
+    assert!(down.records().iter().any(|it| {
+        it.node == N[1] && matches!(it.what, EventKind::Lost { why: Loss::Down, .. })
+    }));
     let up = run_to(&setup, 200);
     assert_eq!(field(&up, "boots"), Some("2".into()));
     assert_eq!(field(&up, "greeted"), Some("0".into()));
@@ -377,20 +378,20 @@ fn a_timer_that_is_set_again_expires_once_and_on_time() {
     let run = run_to(&setup(13, vec![at(150, Action::Crash(vec![N[0]]))]), 600);
     let mut received = run.records().iter().filter(|it| {
         it.node == N[1]
-            && matches!(it.what, What::Delivered { from: NodeId(0), .. })
+            && matches!(it.what, EventKind::Delivered { from: NodeId(0), .. })
             && it.message().is_some_and(|id| id.from == N[0])
     });
     let last = received
-        .rfind(|it| matches!(it.what, What::Delivered { kind: 0, .. }))
+        .rfind(|it| matches!(it.what, EventKind::Delivered { kind: 0, .. }))
         .expect("it was greeted")
         .at;
     let silences: Vec<Time> = run
         .records()
         .iter()
-        .filter(|it| it.node == N[1] && it.what == What::Expired { kind: 1 })
+        .filter(|it| it.node == N[1] && it.what == EventKind::Expired { kind: 1 })
         .map(|it| it.at)
         .collect();
-    assert_eq!(silences, [last + Span::millis(200)]);
+    assert_eq!(silences, [last + Duration::millis(200)]);
 }
 
 #[test]
@@ -401,7 +402,7 @@ fn links_take_settings_of_their_own() {
     let arrived = |from: NodeId, to: NodeId| {
         run.records().iter().any(|it| {
             it.node == to
-                && matches!(it.what, What::Delivered { from: sender, .. } if sender == from)
+                && matches!(it.what, EventKind::Delivered { from: sender, .. } if sender == from)
         })
     };
     assert!(!arrived(N[0], N[1]));
@@ -470,7 +471,7 @@ fn a_judge_hears_the_history_and_a_limit_is_no_violation() {
     let breach_line = run.lines(breach.record.0..breach.record.0 + 1);
     assert_eq!(breach_line[0].text, format!("known limitation: {}", breach.why));
     // Before that answer, the property still holds, whether the cursor goes forward or back.
-    run.seek(breach.at - Span(1)).unwrap();
+    run.seek(breach.at - Duration(1)).unwrap();
     assert_eq!(growth(&run).status, PropertyStatus::Holds);
     run.seek(Time(900_000)).unwrap();
     assert_eq!(growth(&run).status, PropertyStatus::Violated(breach));
@@ -510,7 +511,7 @@ fn a_run_that_forgets_its_records_can_still_be_told() {
     }
     assert_eq!((lean.frame(), lean.digest()), (whole.frame(), whole.digest()));
     assert!(lean.records().len() < whole.records().len());
-    let lines = |run: &Run| run.reading(0).read(run.position(), u32::MAX);
+    let lines = |run: &Run| run.line_reader(0).read(run.position(), u32::MAX);
     assert_eq!(lines(&lean), lines(&whole));
     assert!(lines(&lean).iter().map(|line| &line.data).eq(whole.records().iter()));
 }
@@ -519,7 +520,7 @@ fn a_run_that_forgets_its_records_can_still_be_told() {
 fn a_run_that_is_only_judged_is_the_same_run() {
     let setup = setup(18, Vec::new());
     let (mut whole, mut judged) = (run(&setup), run(&setup));
-    judged.judge_only();
+    judged.check_only();
     for run in [&mut whole, &mut judged] {
         run.seek(Time(2_000_000)).unwrap();
     }

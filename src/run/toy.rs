@@ -5,11 +5,11 @@
 
 use std::collections::BTreeMap;
 
+use kernel::config::PropertyInfo;
 use kernel::history::{Call, HistoryChecker, Key, Operation, Outcome};
 use kernel::ids::{NodeId, OpId, RecordId, SpanId};
-use kernel::plan::Heading;
-use kernel::time::{Span, Time};
-use kernel::verdicts::Suspicion;
+use kernel::time::{Duration, Time};
+use kernel::verdicts::CheckFailure;
 use pattern::declare::{
     Check, Cluster, Diagram, Edge, Glyph, Info, InputSpec, MessageKind, Metric, Param, ParamSpec,
     Property, Role, Safeguard, SafeguardInfo, State, TimerKind, Tone,
@@ -135,12 +135,17 @@ impl Pattern for Toy {
     }];
     const PROPERTIES: &'static [Property<Toy>] = &[
         Property {
-            heading: Heading { id: "peace", name: "No node is bold", source: "none", limit: None },
+            heading: PropertyInfo {
+                id: "peace",
+                name: "No node is bold",
+                source: "none",
+                limit: None,
+            },
             until: None,
             check: PEACE,
         },
         Property {
-            heading: Heading {
+            heading: PropertyInfo {
                 id: "greeted",
                 name: "Everybody is greeted",
                 source: "none",
@@ -150,11 +155,11 @@ impl Pattern for Toy {
             check: Check::Eventually {
                 happened: |_, _, cluster| waiting(cluster) == 0,
                 awaited: |_, _, cluster| format!("{} wait for a greeting", waiting(cluster)),
-                within: |_, _| Span::millis(500),
+                within: |_, _| Duration::millis(500),
             },
         },
         Property {
-            heading: Heading {
+            heading: PropertyInfo {
                 id: "growth",
                 name: "Nobody is told a smaller count than before",
                 source: "none",
@@ -189,9 +194,9 @@ impl Pattern for Toy {
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<Toy>) -> Node {
         disk.boots += 1;
-        let first = cx.rng().between(Span::millis(1), Span::millis(20));
+        let first = cx.rng().between(Duration::millis(1), Duration::millis(20));
         cx.set_timer(Timer::Greet, first);
-        cx.set_timer(Timer::Silence, Span::millis(200));
+        cx.set_timer(Timer::Silence, Duration::millis(200));
         Node { greeted: 0, bold: false, asked: None, clock: cx.now() }
     }
 
@@ -207,7 +212,7 @@ impl Pattern for Toy {
             Msg::Greeting(_) => {
                 node.greeted += 1;
                 cx.measure(0, node.greeted);
-                cx.set_timer(Timer::Silence, Span::millis(200));
+                cx.set_timer(Timer::Silence, Duration::millis(200));
                 cx.send(from, Msg::Thanks);
             }
             Msg::Thanks => {
@@ -227,7 +232,7 @@ impl Pattern for Toy {
                 let neighbour = NodeId((cx.me().0 + 1) % nodes);
                 let word = cx.rng().bits();
                 cx.send(neighbour, Msg::Greeting(word));
-                let next = cx.rng().between(Span::millis(30), Span::millis(50));
+                let next = cx.rng().between(Duration::millis(30), Duration::millis(50));
                 cx.set_timer(Timer::Greet, next);
             }
             Timer::Silence => {
@@ -293,7 +298,7 @@ impl HasKind for Timer {
 const PEACE: Check<Toy> = Check::Always(|toy, _, cluster: &Cluster<Toy>, id| {
     if !toy.modest && cluster.node(id).is_some_and(|node| node.bold) {
         let why = format!("{} is bold", cluster.name(id));
-        return Err(Suspicion { why, blame: vec![cluster.record] });
+        return Err(CheckFailure { why, blame: vec![cluster.record] });
     }
     Ok(())
 });
@@ -311,10 +316,10 @@ struct Growth(BTreeMap<NodeId, (u32, RecordId)>);
 impl HistoryChecker for Growth {
     fn invoke(&mut self, _: OpId, _: &Operation) {}
 
-    fn complete(&mut self, _: OpId, operation: &Operation) -> Result<(), Suspicion> {
+    fn complete(&mut self, _: OpId, operation: &Operation) -> Result<(), CheckFailure> {
         let Some((record, Outcome::Done(Some(count)))) = operation.answer else { return Ok(()) };
         match self.0.insert(operation.client, (count, record)) {
-            Some((before, earlier)) if before > count => Err(Suspicion {
+            Some((before, earlier)) if before > count => Err(CheckFailure {
                 why: format!("{count} after {before}"),
                 blame: vec![earlier, record],
             }),

@@ -8,7 +8,7 @@ use crate::condition::Condition;
 use crate::frame::Frame;
 use kernel::history::Outcome;
 use kernel::ids::{NodeId, RecordId};
-use kernel::record::{Record, What};
+use kernel::record::{EventKind, Record};
 use kernel::time::Time;
 
 /// A search in a run. The run must not be changed meanwhile.
@@ -93,22 +93,22 @@ impl Watch {
     fn comes_true(&mut self, record: &Record, sim: &mut dyn Sim) -> Result<bool, String> {
         let here = |node: Option<NodeId>| node.is_none_or(|node| node == record.node);
         Ok(match (self.condition, record.what) {
-            (Condition::Enters(node, state), What::Moved { to, .. }) => {
+            (Condition::Enters(node, state), EventKind::Moved { to, .. }) => {
                 here(node) && state_name(sim, record.node, to) == Some(state)
             }
-            (Condition::Enters(node, state), What::Booted) if here(node) => {
+            (Condition::Enters(node, state), EventKind::Booted) if here(node) => {
                 let started = self.state_after_start(record, sim)?;
                 state_name(sim, record.node, started) == Some(state)
             }
-            (Condition::Sends(node, wanted), What::Sent { kind, copy: 0, .. })
-            | (Condition::Gets(node, wanted), What::Delivered { kind, .. }) => {
+            (Condition::Sends(node, wanted), EventKind::Sent { kind, copy: 0, .. })
+            | (Condition::Gets(node, wanted), EventKind::Delivered { kind, .. }) => {
                 here(node) && kind == wanted
             }
-            (Condition::Breaks(wanted), What::Violated(number)) => {
-                wanted.is_none_or(|wanted| wanted == number)
+            (Condition::Breaks(wanted), EventKind::Violated(index)) => {
+                wanted.is_none_or(|wanted| wanted == index)
             }
-            (Condition::Answered(node), What::Completed(number)) => {
-                let operation = sim.history().get(number as usize);
+            (Condition::Answered(node), EventKind::Completed(index)) => {
+                let operation = sim.history().get(index as usize);
                 let answer = operation.and_then(|operation| operation.answer.as_ref());
                 // A client that gave up has no answer.
                 here(node) && answer.is_some_and(|(_, outcome)| *outcome != Outcome::Unknown)

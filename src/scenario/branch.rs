@@ -9,7 +9,7 @@
 
 use super::{Note, Scenario, limits};
 use kernel::action::Timed;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use run::syntax;
 
 /// An alternative continuation of the trunk.
@@ -141,7 +141,7 @@ pub fn same_run_until(a: &Scenario, b: &Scenario) -> Time {
 /// one that only the branch has.
 fn first_difference<T: PartialEq>(trunk: &[T], branch: &[T], at: impl Fn(&T) -> Time) -> Time {
     let same = trunk.iter().zip(branch).take_while(|(ours, theirs)| ours == theirs).count();
-    let lacking = trunk.get(same).map_or(Time::NEVER, |item| at(item) - Span(1));
+    let lacking = trunk.get(same).map_or(Time::NEVER, |item| at(item) - Duration(1));
     let beyond = branch.get(same).map_or(Time::NEVER, at);
     lacking.min(beyond)
 }

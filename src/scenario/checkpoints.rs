@@ -71,7 +71,7 @@ fn digests(scenario: &Scenario, times: impl Iterator<Item = Time>) -> Vec<u16> {
     sim.forget();
     let digest = |at| {
         let left = RECORDS_MAX.checked_sub(sim.position())?;
-        sim.seek_some(at, left).ok()?.then(|| sim.digest() as u16)
+        sim.seek_bounded(at, left).ok()?.then(|| sim.digest() as u16)
     };
     times.map_while(digest).collect()
 }

@@ -10,7 +10,7 @@
 use super::header::read_time;
 use super::{Scenario, limits};
 use kernel::ids::RecordId;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use run::Sim;
 use run::condition;
 use run::condition::{Condition, Declarations};
@@ -38,7 +38,7 @@ pub enum Ending {
 }
 
 /// How long a run continues after its last action or note, if there is no `until` line.
-const AFTERMATH: Span = Span::secs(5);
+const AFTERMATH: Duration = Duration::secs(5);
 
 impl Scenario {
     /// Where its run ends.

@@ -183,7 +183,7 @@ impl Scenario {
     pub fn start(&self) -> Result<Box<dyn Sim>, String> {
         let mut sim = (self.pattern.start)(&self.setup)?;
         if !self.given_names.is_empty() {
-            sim.call(&self.given_names);
+            sim.set_labels(&self.given_names);
         }
         Ok(sim)
     }

@@ -10,7 +10,7 @@
 //! A name has letters, digits and underscores, and begins with a letter. After a time and a plus sign, a
 //! value is added to the time, because scenarios say when a fault ends, and not how long it lasts.
 
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 
 /// The names in a text, each as often as it appears.
 pub fn names(text: &str) -> Vec<&str> {
@@ -50,7 +50,7 @@ fn split(text: &str) -> Option<(&str, &str, &str)> {
 fn add(text: &mut String, value: &str) {
     let word = text.rfind([' ', '\t', '\n']).map_or(0, |at| at + 1);
     let sum = text[word..].strip_suffix('+').and_then(|start| {
-        let (start, span): (Time, Span) = (start.parse().ok()?, value.parse().ok()?);
+        let (start, span): (Time, Duration) = (start.parse().ok()?, value.parse().ok()?);
         Some(start + span)
     });
     match sum {

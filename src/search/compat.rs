@@ -8,6 +8,10 @@ use crate::reruns::{RerunAnalysis, ViolationRate};
 use kernel::time::Time;
 
 pub mod root {
+    /// Renamed to `Counterexample`.
+    #[deprecated(note = "use `Counterexample`")]
+    pub type Finding = crate::Counterexample;
+
     /// Renamed to `reruns`.
     #[deprecated(note = "use `reruns`")]
     pub mod futures {
@@ -36,9 +40,13 @@ pub mod repair {
 }
 
 pub mod violation {
-    use crate::violation::{CheckReport, Violation};
+    use crate::violation::{CheckReport, ViolatedProperty};
     use run::Sim;
     use scenario::Scenario;
+
+    /// Renamed to `ViolatedProperty`.
+    #[deprecated(note = "use `ViolatedProperty`")]
+    pub type Violation = ViolatedProperty;
 
     /// Renamed to `CheckReport`.
     #[deprecated(note = "use `CheckReport`")]
@@ -52,13 +60,13 @@ pub mod violation {
 
     /// Renamed to `find_violations`.
     #[deprecated(note = "use `find_violations`")]
-    pub fn broken(scenario: &Scenario, only: Option<&str>) -> Vec<Violation> {
+    pub fn broken(scenario: &Scenario, only: Option<&str>) -> Vec<ViolatedProperty> {
         crate::violation::find_violations(scenario, only)
     }
 
     /// Renamed to `violation_of`.
     #[deprecated(note = "use `violation_of`")]
-    pub fn breach(sim: &dyn Sim, property: &str) -> Option<Violation> {
+    pub fn breach(sim: &dyn Sim, property: &str) -> Option<ViolatedProperty> {
         crate::violation::violation_of(sim, property)
     }
 }

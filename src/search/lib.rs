@@ -23,13 +23,13 @@ use kernel::time::Time;
 use pattern::declare::Info;
 use run::entry::Entry;
 use scenario::{Scenario, ScriptError};
-use violation::{Violation, up_to};
+use violation::{ViolatedProperty, up_to};
 
 pub use compat::root::*;
 
 /// A violation that a trial found.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Finding {
+pub struct Counterexample {
     /// The seed of the trial.
     pub seed: u64,
     /// The property's id.
@@ -44,10 +44,10 @@ pub struct Finding {
     pub scenario: Scenario,
 }
 
-impl Finding {
-    fn new(seed: u64, tried: &Scenario, violation: Violation) -> Finding {
-        let Violation { property, name, at, why, .. } = violation;
-        Finding { seed, property, name, at, why, scenario: up_to(tried, at) }
+impl Counterexample {
+    fn new(seed: u64, tried: &Scenario, violation: ViolatedProperty) -> Counterexample {
+        let ViolatedProperty { property, name, at, why, .. } = violation;
+        Counterexample { seed, property, name, at, why, scenario: up_to(tried, at) }
     }
 }
 

@@ -12,7 +12,7 @@
 
 use std::ops::Range;
 
-use super::Finding;
+use super::Counterexample;
 use super::lasting::lasting_faults;
 use super::repair::ActiveFaults;
 use super::schedule::{Targets, schedule};
@@ -61,7 +61,7 @@ pub struct Trial {
     /// The length of the run.
     pub simulated: Time,
     /// The violations, earliest first.
-    pub found: Vec<Finding>,
+    pub found: Vec<Counterexample>,
     /// Whether a property was violated outside the fault model: see [`CheckReport::beyond`].
     pub beyond: bool,
     /// Whether the run reached the maximum number of records, and was only checked up to there.
@@ -129,13 +129,14 @@ impl RandomSearch {
     pub fn trial(&self, seed: u64) -> Trial {
         let mut scenario = self.scenario(seed);
         let report = scenario.start().map(|mut sim| {
-            sim.judge_only();
+            sim.check_only();
             let stopped = run_until_decided(sim.as_mut(), scenario.until).is_err();
             scenario.until = scenario.until.max(sim.now());
             check_run(sim.as_ref(), self.property, stopped)
         });
         let CheckReport { violations, beyond, stopped } = report.unwrap_or_default();
-        let found = violations.into_iter().map(|breach| Finding::new(seed, &scenario, breach));
+        let found =
+            violations.into_iter().map(|breach| Counterexample::new(seed, &scenario, breach));
         Trial { seed, simulated: scenario.until, found: found.collect(), beyond, stopped }
     }
 

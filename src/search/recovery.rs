@@ -5,7 +5,7 @@
 //! Metastable Failures*, HotOS.)
 
 use kernel::ids::Seed;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use run::Sim;
 use run::frame::{PropertyFrame, PropertyStatus};
 use scenario::Scenario;
@@ -44,9 +44,9 @@ pub enum Stability {
 }
 
 /// How long a run continues past its end while a liveness property is pending.
-const RECOVERY_TIMEOUT: Span = Span::secs(30);
+const RECOVERY_TIMEOUT: Duration = Duration::secs(30);
 /// The interval at which the properties are polled meanwhile.
-const STEP: Span = Span::millis(100);
+const STEP: Duration = Duration::millis(100);
 
 /// Runs a scenario with a seed until it is decided whether it recovers. A run that reaches a limit
 /// is checked up to there. The error says why it cannot start.
@@ -76,7 +76,7 @@ pub fn recovery(scenario: &Scenario, seed: u64) -> Result<Recovery, String> {
 pub(crate) fn settled(
     sim: &mut dyn Sim,
     until: Time,
-    timeout: Span,
+    timeout: Duration,
     waits: &dyn Fn(&PropertyFrame) -> bool,
 ) -> Vec<PropertyFrame> {
     let mut at = until;

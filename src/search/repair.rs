@@ -4,7 +4,7 @@
 use kernel::action::{Action, Link, LinkChange, LinkSettings, Timed};
 use kernel::clock::{ClockChange, Drift, Offset};
 use kernel::ids::NodeId;
-use kernel::time::Span;
+use kernel::time::Duration;
 
 pub use crate::compat::repair::*;
 
@@ -92,7 +92,7 @@ impl ActiveFaults {
                     self.shaped.push(*link);
                 }
             }
-            Action::Slow(nodes, Span::ZERO) => self.slow.retain(|node| !nodes.contains(node)),
+            Action::Slow(nodes, Duration::ZERO) => self.slow.retain(|node| !nodes.contains(node)),
             Action::Slow(nodes, _) => {
                 let up: Vec<NodeId> =
                     nodes.iter().copied().filter(|node| !self.down.contains(node)).collect();
@@ -134,7 +134,7 @@ impl ActiveFaults {
             repairs.push(Action::Resume(self.paused));
         }
         if !self.slow.is_empty() {
-            repairs.push(Action::Slow(self.slow, Span::ZERO));
+            repairs.push(Action::Slow(self.slow, Duration::ZERO));
         }
         repairs.extend(self.clocks.into_iter().map(|node| Action::Clock(node, CLOCK_RESET)));
         repairs

@@ -12,9 +12,9 @@
 use std::ops::Range;
 
 use crate::recovery::{is_pending, settled};
-use crate::violation::{Violation, run_until_decided};
+use crate::violation::{ViolatedProperty, run_until_decided};
 use kernel::ids::Seed;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use run::Sim;
 use run::frame::{PropertyFrame, PropertyStatus};
 use scenario::{Scenario, limits};
@@ -23,7 +23,7 @@ use scenario::{Scenario, limits};
 pub struct RerunAnalysis {
     scenario: Scenario,
     /// The violation. For a liveness property, its time is the end of the scenario.
-    pub violation: Violation,
+    pub violation: ViolatedProperty,
     /// The time at which the reruns end.
     pub until: Time,
 }
@@ -40,7 +40,7 @@ pub struct ViolationRate {
 }
 
 /// How much later than in the original run a violation may occur in a rerun.
-const DELAY: Span = Span::secs(5);
+const DELAY: Duration = Duration::secs(5);
 
 impl RerunAnalysis {
     /// Runs a scenario to find its violation: that of the property with this id, or else the first
@@ -54,7 +54,7 @@ impl RerunAnalysis {
         let violation = first_violation(sim.as_mut(), scenario.until, property);
         Ok(violation.map(|violation| {
             // Liveness is checked at the same time in all reruns.
-            let delay = if violation.node.is_some() { DELAY } else { Span::ZERO };
+            let delay = if violation.node.is_some() { DELAY } else { Duration::ZERO };
             let until = scenario.until.max(violation.at + delay).min(limits::UNTIL);
             RerunAnalysis { scenario: scenario.clone(), violation, until }
         }))
@@ -76,7 +76,7 @@ impl RerunAnalysis {
         sim.forget();
         sim.seek(at)?;
         let breaks = |seed: &u64| {
-            let mut fork = sim.future(Seed(*seed));
+            let mut fork = sim.fork_with_seed(Seed(*seed));
             first_violation(fork.as_mut(), self.until, Some(self.violation.property)).is_some()
         };
         let futures = seeds.end.saturating_sub(seeds.start);
@@ -104,7 +104,7 @@ pub fn steepest_rise(rates: &[ViolationRate]) -> Option<[ViolationRate; 2]> {
 /// Runs to the end and returns the first violation of the property with this id, or of any that the
 /// pattern guarantees. Work that is pending at the end counts as a violation if it gets stuck
 /// later, or if a lasting fault still blocks it a little later.
-fn first_violation(sim: &mut dyn Sim, until: Time, only: Option<&str>) -> Option<Violation> {
+fn first_violation(sim: &mut dyn Sim, until: Time, only: Option<&str>) -> Option<ViolatedProperty> {
     let counts =
         |it: &PropertyFrame| only.map_or_else(|| it.excuse().is_none(), |only| only == it.id);
     let waits = |it: &PropertyFrame| counts(it) && is_pending(it);
@@ -122,7 +122,14 @@ fn first_violation(sim: &mut dyn Sim, until: Time, only: Option<&str>) -> Option
             }
             PropertyStatus::Violated(breach) => (breach.at, Some(breach.node), breach.why),
         };
-        Some(Violation { property: it.id, name: it.name, at, node, why: reason, beyond: it.beyond })
+        Some(ViolatedProperty {
+            property: it.id,
+            name: it.name,
+            at,
+            node,
+            why: reason,
+            beyond: it.beyond,
+        })
     });
     violations.min_by_key(|violation| violation.at)
 }

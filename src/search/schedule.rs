@@ -13,7 +13,7 @@ use kernel::clock::{ClockChange, Drift, Offset};
 use kernel::dist::Latency;
 use kernel::ids::{NodeId, Seed};
 use kernel::rng::{Purpose, Rng};
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use pattern::adjacency::Adjacency;
 use pattern::fault::Fault;
 
@@ -60,13 +60,13 @@ struct FaultGenerator<'a> {
     rng: Rng,
     targets: &'a Targets,
     kinds: Vec<Fault>,
-    pace: Span,
+    pace: Duration,
     active: ActiveFaults,
 }
 
 impl FaultGenerator<'_> {
     fn new(mut rng: Rng, targets: &Targets) -> FaultGenerator<'_> {
-        let pace = Span::millis(PACES[rng.below(PACES.len() as u64) as usize]);
+        let pace = Duration::millis(PACES[rng.below(PACES.len() as u64) as usize]);
         // One coin flip for every kind, so that a new kind does not change which others are chosen.
         let chosen = Fault::ALL.iter().copied().filter(|_| rng.below(2) == 1);
         let mut kinds: Vec<Fault> = chosen.filter(|it| targets.faults.contains(it)).collect();
@@ -76,9 +76,9 @@ impl FaultGenerator<'_> {
         FaultGenerator { rng, targets, kinds, pace, active: ActiveFaults::none(targets.network) }
     }
 
-    fn next_gap(&mut self) -> Span {
+    fn next_gap(&mut self) -> Duration {
         let pace = self.pace;
-        self.rng.between(Span::millis(1), pace)
+        self.rng.between(Duration::millis(1), pace)
     }
 
     /// The next fault or repair; none if the drawn one would have no effect.
@@ -99,8 +99,8 @@ impl FaultGenerator<'_> {
                 self.shape(repair, LinkChange { duplication, ..LinkChange::default() })
             }
             Fault::Delay => {
-                let slowest = Span::millis(20 + self.rng.below(200));
-                let latency = Some(Latency::Uniform(Span::millis(1), slowest));
+                let slowest = Duration::millis(20 + self.rng.below(200));
+                let latency = Some(Latency::Uniform(Duration::millis(1), slowest));
                 self.shape(repair, LinkChange { latency, ..LinkChange::default() })
             }
             Fault::Input => {
@@ -146,10 +146,13 @@ impl FaultGenerator<'_> {
 
     fn slow(&mut self, repair: bool) -> Option<Action> {
         if repair {
-            return Some(Action::Slow(vec![*pick(&mut self.rng, &self.active.slow)?], Span::ZERO));
+            return Some(Action::Slow(
+                vec![*pick(&mut self.rng, &self.active.slow)?],
+                Duration::ZERO,
+            ));
         }
         let node = *pick(&mut self.rng, &self.targets.failing)?;
-        let by = Span::millis(1 + self.rng.below(50));
+        let by = Duration::millis(1 + self.rng.below(50));
         (!self.active.down.contains(&node)).then(|| Action::Slow(vec![node], by))
     }
 
@@ -175,7 +178,7 @@ impl FaultGenerator<'_> {
         }
         let Targets { all, .. } = self.targets;
         let some: Vec<NodeId> = all.iter().copied().filter(|_| self.rng.below(2) == 1).collect();
-        let over = Span::millis(100 + self.rng.below(1_900));
+        let over = Duration::millis(100 + self.rng.below(1_900));
         (!some.is_empty()).then_some(Action::Swizzle(some, over))
     }
 

@@ -2,7 +2,7 @@
 
 use kernel::ids::NodeId;
 use kernel::order::by_key;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use run::Sim;
 use run::frame::{PropertyFrame, PropertyStatus};
 use scenario::{Scenario, limits};
@@ -11,7 +11,7 @@ pub use crate::compat::violation::*;
 
 /// A property that a run violated.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Violation {
+pub struct ViolatedProperty {
     /// The property's id.
     pub property: &'static str,
     /// The property as a sentence.
@@ -30,7 +30,7 @@ pub struct Violation {
 #[derive(Clone, Debug, Default)]
 pub struct CheckReport {
     /// The violations that count, earliest first.
-    pub violations: Vec<Violation>,
+    pub violations: Vec<ViolatedProperty>,
     /// Whether a property that the pattern guarantees was violated outside the fault model.
     pub beyond: bool,
     /// Whether the run reached a limit, and was only checked up to there.
@@ -42,7 +42,7 @@ pub struct CheckReport {
 /// start violates nothing.
 pub fn check_scenario(scenario: &Scenario, only: Option<&str>) -> CheckReport {
     let Ok(mut sim) = scenario.start() else { return CheckReport::default() };
-    sim.judge_only();
+    sim.check_only();
     let stopped = sim.seek(scenario.until).is_err();
     check_run(sim.as_ref(), only, stopped)
 }
@@ -55,7 +55,7 @@ pub fn run_until_decided(sim: &mut dyn Sim, until: Time) -> Result<(), String> {
     let mut undecided: Vec<Option<Time>> = deadlines(sim).collect();
     while let Some(last) = undecided.iter().flatten().max().filter(|_| sim.now() < limits::UNTIL) {
         // The last step passes the deadline, so that the run is still stuck if shrinking shifts it a little.
-        let step = Span((last.since(until).0 / 8).next_multiple_of(STEP.0)).max(STEP);
+        let step = Duration((last.since(until).0 / 8).next_multiple_of(STEP.0)).max(STEP);
         sim.seek((sim.now() + step).min(limits::UNTIL))?;
         for (before, now) in undecided.iter_mut().zip(deadlines(sim)) {
             before.take_if(|before| Some(*before) != now);
@@ -65,7 +65,7 @@ pub fn run_until_decided(sim: &mut dyn Sim, until: Time) -> Result<(), String> {
 }
 
 /// The shortest step by which a run is extended.
-const STEP: Span = Span::millis(100);
+const STEP: Duration = Duration::millis(100);
 
 /// Checks the properties of a run up to its cursor.
 pub(crate) fn check_run(sim: &dyn Sim, only: Option<&str>, stopped: bool) -> CheckReport {
@@ -75,25 +75,29 @@ pub(crate) fn check_run(sim: &dyn Sim, only: Option<&str>, stopped: bool) -> Che
     };
     let beyond = properties.iter().any(|it| it.beyond && it.limit.is_none() && broken(it));
     let violations = properties.into_iter().filter_map(|it| violation(sim, it, only));
-    let mut violations: Vec<Violation> = violations.collect();
+    let mut violations: Vec<ViolatedProperty> = violations.collect();
     by_key(&mut violations, |it| it.at.0);
     CheckReport { violations, beyond, stopped }
 }
 
 /// Like [`check_scenario`], but returns only the violations.
-pub fn find_violations(scenario: &Scenario, only: Option<&str>) -> Vec<Violation> {
+pub fn find_violations(scenario: &Scenario, only: Option<&str>) -> Vec<ViolatedProperty> {
     check_scenario(scenario, only).violations
 }
 
 /// The violation of a property up to the cursor of a run, whether or not the pattern guarantees it.
-pub fn violation_of(sim: &dyn Sim, property: &str) -> Option<Violation> {
+pub fn violation_of(sim: &dyn Sim, property: &str) -> Option<ViolatedProperty> {
     let found = sim.properties().into_iter().find(|it| it.id == property)?;
     violation(sim, found, Some(property))
 }
 
 /// The violation in a property's status. Known limitations and violations outside the fault model
 /// count only if `only` names the property.
-fn violation(sim: &dyn Sim, property: PropertyFrame, only: Option<&str>) -> Option<Violation> {
+fn violation(
+    sim: &dyn Sim,
+    property: PropertyFrame,
+    only: Option<&str>,
+) -> Option<ViolatedProperty> {
     let counts = only.map_or(property.excuse().is_none(), |only| only == property.id);
     let (at, node, reason) = match property.status {
         _ if !counts => return None,
@@ -105,7 +109,7 @@ fn violation(sim: &dyn Sim, property: PropertyFrame, only: Option<&str>) -> Opti
         PropertyStatus::Violated(breach) => (breach.at, Some(breach.node), breach.why),
     };
     let PropertyFrame { id, name, beyond, .. } = property;
-    Some(Violation { property: id, name, at, node, why: reason, beyond })
+    Some(ViolatedProperty { property: id, name, at, node, why: reason, beyond })
 }
 
 /// Truncates a scenario at the time of a violation, which later actions cannot influence.

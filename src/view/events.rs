@@ -5,7 +5,7 @@
 
 use kernel::ids::{MessageId, NodeId, RecordId};
 use kernel::narrate::Line;
-use kernel::record::{Record, Records, What as RecordKind};
+use kernel::record::{EventKind as RecordKind, Record, Records};
 use pattern::declare::{Glyph, Info};
 use pattern::labels::Labels;
 use run::Sim;
@@ -203,7 +203,7 @@ impl EventText {
                 let near = |it: &LineReader| it.at() <= record && record - it.at() < REACH;
                 let reading = match self.reading.take().filter(near) {
                     Some(reading) => self.reading.insert(reading),
-                    None => self.reading.insert(sim.reading(record)),
+                    None => self.reading.insert(sim.line_reader(record)),
                 };
                 let before = reading.at();
                 reading.omit_until(record);
@@ -257,7 +257,7 @@ impl TextSearch {
             if late() {
                 return false;
             }
-            let reading = self.reading.get_or_insert_with(|| sim.reading(self.checked));
+            let reading = self.reading.get_or_insert_with(|| sim.line_reader(self.checked));
             for line in reading.read(count, STRIDE) {
                 let passes =
                     records.get(line.record.index()).is_some_and(|it| self.filter.passes(it, info));
@@ -300,14 +300,14 @@ impl TextSearch {
 fn contains(line: &Line, labels: &Labels, wanted: &str) -> bool {
     let has = |text: &str| {
         text.to_lowercase().contains(wanted)
-            || labels.put_into(text).to_lowercase().contains(wanted)
+            || labels.substitute(text).to_lowercase().contains(wanted)
     };
     has(&line.text) || has(&line.place)
 }
 
 /// A line with the labels of nodes instead of their names.
 pub fn labelled(line: &Line, labels: &Labels) -> Line {
-    let (place, text) = (labels.put_into(&line.place), labels.put_into(&line.text));
+    let (place, text) = (labels.substitute(&line.place), labels.substitute(&line.text));
     Line { place, text, ..line.clone() }
 }
 

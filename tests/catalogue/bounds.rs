@@ -98,7 +98,7 @@ fn messages_that_pile_up_stop_a_run_at_the_same_record_on_every_way_there() {
     assert!(end.0 < 1_000_000, "{end:?}");
 
     let mut portions = scenario.start().expect("a run");
-    while portions.seek_some(scenario.until, 70_000) == Ok(false) {}
+    while portions.seek_bounded(scenario.until, 70_000) == Ok(false) {}
     assert!(!portions.step());
     assert_eq!((portions.position(), portions.digest()), end);
 }

@@ -7,7 +7,7 @@ use std::path::Path;
 
 use super::{Complaints, patterns};
 use faultline::catalogue::ALL;
-use faultline::kernel::record::What;
+use faultline::kernel::record::EventKind;
 use faultline::run::entry::Entry;
 use faultline::scenario::Scenario;
 
@@ -45,7 +45,7 @@ fn moves(entry: &Entry) -> BTreeSet<Move> {
         scenario.end().reach(sim.as_mut()).expect("a golden run ends");
         let role = |at: usize| sim.roles()[at];
         made.extend(sim.records().iter().filter_map(|record| match record.what {
-            What::Moved { from, to } => Some((role(record.node.index()), from, to)),
+            EventKind::Moved { from, to } => Some((role(record.node.index()), from, to)),
             _ => None,
         }));
     }

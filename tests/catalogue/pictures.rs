@@ -5,7 +5,7 @@ use super::{Complaints, patterns};
 use crate::common::stories;
 use faultline::kernel::host::Status;
 use faultline::kernel::ids::NodeId;
-use faultline::kernel::time::Span;
+use faultline::kernel::time::Duration;
 use faultline::pattern::widget::{Cell, Widget};
 use faultline::run::entry::Entry;
 use faultline::run::frame::{Frame, NodeFrame};
@@ -19,7 +19,7 @@ fn what_is_shown_at_nodes_is_short_enough_to_be_drawn() {
     for entry in patterns() {
         for story in stories(entry) {
             let mut sim = story.start().expect("the story starts");
-            let step = Span((story.until.0 / 40).max(1));
+            let step = Duration((story.until.0 / 40).max(1));
             while sim.now() < story.until {
                 sim.seek((sim.now() + step).min(story.until)).expect("the story ends");
                 let wrong = wrong(&sim.frame());
@@ -123,7 +123,7 @@ fn nothing_at_a_node_lies_over_another_or_leaves_the_stage_on_any_screen() {
     for entry in patterns() {
         for story in stories(entry) {
             let mut sim = story.start().expect("the story starts");
-            let step = Span((story.until.0 / 40).max(1));
+            let step = Duration((story.until.0 / 40).max(1));
             let mut layouts: Vec<Layout> = Vec::new();
             while sim.now() < story.until {
                 sim.seek((sim.now() + step).min(story.until)).expect("the story ends");

@@ -10,7 +10,7 @@ use faultline::catalogue::ALL;
 use faultline::run::entry::{Entry, SafeguardInfo};
 use faultline::scenario::Scenario;
 use faultline::search;
-use faultline::search::Finding;
+use faultline::search::Counterexample;
 use faultline::search::random::{Options, RandomSearch};
 use faultline::search::shrink::Shrink;
 use faultline::search::violation::find_violations;
@@ -36,7 +36,7 @@ fn with_all_safeguards_no_schedule_violates_a_property() {
     for entry in patterns() {
         let base = || scenario(entry.info.trial);
         let halves = [0..tried / 2, tried / 2..tried];
-        let found: Vec<Finding> = thread::scope(|scope| {
+        let found: Vec<Counterexample> = thread::scope(|scope| {
             let searches = halves.map(|seeds| {
                 scope.spawn(|| {
                     random_search(base(), None, seeds).flat_map(|it| it.found).collect::<Vec<_>>()
@@ -45,7 +45,7 @@ fn with_all_safeguards_no_schedule_violates_a_property() {
             searches.into_iter().flat_map(|it| it.join().expect("the search ends")).collect()
         });
         complaints.check(found.is_empty(), entry, || {
-            let Finding { property, why, scenario, .. } = &found[0];
+            let Counterexample { property, why, scenario, .. } = &found[0];
             format!("{} findings; {property} was broken: {why}\n{scenario}", found.len())
         });
     }

@@ -6,7 +6,7 @@ use faultline::kernel::action::{LinkSettings, Order, Ppm};
 use faultline::kernel::dist::Latency;
 use faultline::kernel::ids::Seed;
 use faultline::kernel::rng::{Purpose, Rng};
-use faultline::kernel::time::Span;
+use faultline::kernel::time::Duration;
 use faultline::pattern::fault::Fault;
 use faultline::pattern::value::{ParamKind, Value};
 use faultline::run::entry::{Entry, ParamInfo};
@@ -55,9 +55,9 @@ fn network(rng: &mut Rng, tolerated: &[Fault], usual: LinkSettings) -> LinkSetti
     let (latency, loss, duplication) =
         (varies(Fault::Delay), varies(Fault::Loss), varies(Fault::Duplication));
     if latency {
-        let most = Span::micros(between(rng, 100, 300_000));
+        let most = Duration::micros(between(rng, 100, 300_000));
         let shapes =
-            [Latency::Fixed(most), Latency::Uniform(Span::ZERO, most), Latency::LongTail(most)];
+            [Latency::Fixed(most), Latency::Uniform(Duration::ZERO, most), Latency::LongTail(most)];
         network.latency = one_of(rng, &shapes);
         network.order = one_of(rng, &[usual.order, Order::Fifo]);
     }
@@ -71,8 +71,9 @@ fn network(rng: &mut Rng, tolerated: &[Fault], usual: LinkSettings) -> LinkSetti
 }
 
 fn value(rng: &mut Rng, param: &ParamInfo) -> Value {
-    let span =
-        |rng: &mut Rng, low: Span, high: Span, usual: Span| Span(near(rng, low.0, high.0, usual.0));
+    let span = |rng: &mut Rng, low: Duration, high: Duration, usual: Duration| {
+        Duration(near(rng, low.0, high.0, usual.0))
+    };
     match (param.kind, param.default) {
         (ParamKind::Count(low, high), Value::Count(usual)) => {
             Value::Count(near(rng, low, high, usual))

@@ -145,7 +145,7 @@ fn run(scenario: &Scenario) -> Result<(Vec<Assessment>, Scenario), Failure> {
     };
     let ran = catch_unwind(AssertUnwindSafe(|| {
         let mut sim = scenario.start().expect("the setting starts");
-        sim.judge_only();
+        sim.check_only();
         sim.limit(RECORDS);
         let _ = run_until_decided(sim.as_mut(), scenario.until);
         // What the page shows must not panic either.

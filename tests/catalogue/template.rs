@@ -10,7 +10,7 @@ mod pattern;
 
 use super::{Complaints, checks, words};
 use faultline::cli::report;
-use faultline::kernel::record::What;
+use faultline::kernel::record::EventKind;
 use faultline::run::entry::Entry;
 use faultline::run::frame::PropertyStatus;
 use faultline::scenario::Scenario;
@@ -61,9 +61,9 @@ fn its_golden_run_has_the_expected_records() {
     let mut printed = String::new();
     for (record, line) in sim.records().iter().zip(lines) {
         let message = match record.what {
-            What::Sent { kind, .. } | What::Delivered { kind, .. } | What::Lost { kind, .. } => {
-                sim.info().messages[usize::from(kind)].name
-            }
+            EventKind::Sent { kind, .. }
+            | EventKind::Delivered { kind, .. }
+            | EventKind::Lost { kind, .. } => sim.info().messages[usize::from(kind)].name,
             _ => "",
         };
         if show.contains(&report::kind(&record.what)) || show.contains(&message) {

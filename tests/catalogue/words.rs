@@ -7,7 +7,7 @@ use super::{Complaints, patterns};
 use crate::common::scenario;
 use faultline::catalogue::FAMILIES;
 use faultline::kernel::ids::NodeId;
-use faultline::pattern::declare::{InputSpec, Source, Telling};
+use faultline::pattern::declare::{InputSpec, Source, StoryPanel};
 use faultline::run::entry::{Entry, Setup};
 
 /// The headings of a pattern's documentation, in this order.
@@ -84,7 +84,7 @@ fn diagrams(entry: &Entry, check: &mut dyn FnMut(bool, String)) {
 
 fn charts(entry: &Entry, check: &mut dyn FnMut(bool, String)) {
     let told = match entry.info.telling {
-        Telling::Chart(index) => usize::from(index) < entry.info.charts.len(),
+        StoryPanel::Chart(index) => usize::from(index) < entry.info.charts.len(),
         _ => true,
     };
     check(told, "it has no such chart to tell its stories".into());

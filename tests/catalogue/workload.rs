@@ -5,7 +5,7 @@ use super::common::{scenario, stories};
 use super::{Complaints, patterns};
 use faultline::kernel::action::{Action, Timed};
 use faultline::kernel::ids::{NodeId, RecordId};
-use faultline::kernel::record::What;
+use faultline::kernel::record::EventKind;
 use faultline::kernel::time::Time;
 use faultline::run::Sim;
 use faultline::scenario::Scenario;
@@ -85,7 +85,7 @@ fn a_run_has_the_same_requests_however_its_moments_were_visited() {
 fn sent(sim: &dyn Sim, event: RecordId) -> Vec<(NodeId, u8)> {
     let caused = sim.records().iter().filter(|record| record.cause == event);
     let sent = caused.filter_map(|record| match record.what {
-        What::Sent { to, kind, .. } => Some((to, kind)),
+        EventKind::Sent { to, kind, .. } => Some((to, kind)),
         _ => None,
     });
     sent.collect()
@@ -110,7 +110,7 @@ fn an_input_asks_for_what_a_node_does_by_itself() {
         let action = asked.read_action(&words).expect("it was understood above");
         asked.setup.actions = vec![Timed { at, action }];
         let again = run(&asked);
-        let acted = again.records().iter().position(|it| matches!(it.what, What::Acted(_)));
+        let acted = again.records().iter().position(|it| matches!(it.what, EventKind::Acted(_)));
         let acted = RecordId(acted.expect("the action is recorded") as u32);
         let (alone, asked) = (sent(sim.as_ref(), first.record), sent(again.as_ref(), acted));
         complaints.check(!alone.is_empty() && alone == asked, entry, || {

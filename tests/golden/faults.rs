@@ -3,8 +3,8 @@
 
 use crate::common;
 use faultline::kernel::ids::MessageId;
-use faultline::kernel::record::{Loss, What};
-use faultline::kernel::time::{Span, Time};
+use faultline::kernel::record::{EventKind, Loss};
+use faultline::kernel::time::{Duration, Time};
 use faultline::run::Sim;
 use faultline::run::idle::idle;
 
@@ -21,13 +21,13 @@ fn arrivals(sim: &dyn Sim, from: &str, to: &str) -> Vec<(MessageId, Time, Time)>
     let (from, to) = (id(from), id(to));
     let of = |record: &&faultline::kernel::record::Record| {
         let on_link = record.message().is_some_and(|it| (it.from, it.to) == (from, to));
-        on_link && matches!(record.what, What::Delivered { .. })
+        on_link && matches!(record.what, EventKind::Delivered { .. })
     };
     let arrived = records.iter().filter(of);
     arrived.filter_map(|it| Some((it.message()?, records[it.cause.index()].at, it.at))).collect()
 }
 
-fn latencies(sim: &dyn Sim, from: &str, to: &str) -> Vec<Span> {
+fn latencies(sim: &dyn Sim, from: &str, to: &str) -> Vec<Duration> {
     arrivals(sim, from, to).into_iter().map(|(_, sent, at)| at.since(sent)).collect()
 }
 
@@ -38,10 +38,10 @@ const LEADER: &str = "at 0.05s input n0 timeout\n";
 fn a_slow_link_is_slow_in_the_direction_named() {
     let sim = run(&format!("{LEADER}at 0s link n0>n1 latency=40..50ms"));
     let slow = latencies(sim.as_ref(), "n0", "n1");
-    assert!(slow.len() > 10 && slow.iter().all(|it| *it >= Span::millis(40)));
+    assert!(slow.len() > 10 && slow.iter().all(|it| *it >= Duration::millis(40)));
     for (from, to) in [("n1", "n0"), ("n0", "n2")] {
         let usual = latencies(sim.as_ref(), from, to);
-        assert!(usual.len() > 10 && usual.iter().all(|it| *it <= Span::millis(20)));
+        assert!(usual.len() > 10 && usual.iter().all(|it| *it <= Duration::millis(20)));
     }
 }
 
@@ -50,7 +50,7 @@ fn a_lossy_link_loses_and_a_doubling_one_doubles() {
     let sim = run(&format!("{LEADER}at 0s link n0-n1 loss=50%\nat 0s link n0>n2 duplication=100%"));
     let lost = |from: &str, to: &str| {
         let (from, to) = (sim.names().find(from), sim.names().find(to));
-        let chance = |what| matches!(what, What::Lost { why: Loss::Chance, .. });
+        let chance = |what| matches!(what, EventKind::Lost { why: Loss::Chance, .. });
         let on = |it: MessageId| (Some(it.from), Some(it.to)) == (from, to);
         let records = sim.records().iter();
         records.filter(|it| chance(it.what) && it.message().is_some_and(on)).count()

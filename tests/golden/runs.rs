@@ -18,7 +18,7 @@ use std::path::{Path, PathBuf};
 
 use faultline::catalogue;
 use faultline::cli::report;
-use faultline::kernel::record::{Record, What};
+use faultline::kernel::record::{EventKind, Record};
 use faultline::kernel::time::Time;
 use faultline::run::Sim;
 use faultline::run::assessment::PropertyResult;
@@ -140,7 +140,7 @@ impl<'a> Golden<'a> {
     }
 
     fn tells(&self, record: &Record, sim: &dyn Sim) -> bool {
-        let always = matches!(record.what, What::Acted(_) | What::Violated(_));
+        let always = matches!(record.what, EventKind::Acted(_) | EventKind::Violated(_));
         let part = |(from, to): &(Time, Time)| (*from..=*to).contains(&record.at);
         let within = self.parts.is_empty() || self.parts.iter().any(part);
         let name = sim.names().of(record.node);
@@ -154,9 +154,9 @@ impl<'a> Golden<'a> {
             return !["sent", "delivered", "expired"].contains(&kind);
         };
         let message = match record.what {
-            What::Sent { kind, .. } | What::Delivered { kind, .. } | What::Lost { kind, .. } => {
-                sim.info().messages[usize::from(kind)].name
-            }
+            EventKind::Sent { kind, .. }
+            | EventKind::Delivered { kind, .. }
+            | EventKind::Lost { kind, .. } => sim.info().messages[usize::from(kind)].name,
             // The record is not about a message.
             _ => "",
         };

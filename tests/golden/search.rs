@@ -14,7 +14,7 @@ use faultline::scenario::Scenario;
 use faultline::search::random::{Options, RandomSearch};
 use faultline::search::shrink::Shrink;
 use faultline::search::violation::{CheckReport, check_scenario, find_violations};
-use faultline::search::{Finding, trial};
+use faultline::search::{Counterexample, trial};
 
 /// Raft's trial without a safeguard.
 fn without(safeguard: &str) -> Scenario {
@@ -24,7 +24,7 @@ fn without(safeguard: &str) -> Scenario {
 }
 
 /// The first finding of a property within this many seeds.
-fn find(scenario: Scenario, property: &str, seeds: u64) -> Finding {
+fn find(scenario: Scenario, property: &str, seeds: u64) -> Counterexample {
     let options = Options { property: Some(property.into()), ..Options::default() };
     let mut search =
         RandomSearch::new(scenario, 0..seeds, options).expect("the search is in order");
@@ -32,7 +32,7 @@ fn find(scenario: Scenario, property: &str, seeds: u64) -> Finding {
     found.unwrap_or_else(|| panic!("{property} holds under {seeds} seeds"))
 }
 
-fn shrunk(finding: &Finding) -> Scenario {
+fn shrunk(finding: &Counterexample) -> Scenario {
     let shrink = Shrink::new(&finding.scenario, finding.property);
     let mut shrink = shrink.expect("the finding breaks its property");
     shrink.by_ref().for_each(drop);
@@ -178,7 +178,7 @@ fn no_fault_is_too_much_for_the_search() {
         found.extend(trial.found);
     }
     assert!(beyond > 5 && found.is_empty(), "{beyond} {found:#?}");
-    let found: Vec<Finding> =
+    let found: Vec<Counterexample> =
         search(Some("leader-completeness")).flat_map(|trial| trial.found).collect();
     assert!(!found.is_empty(), "disks were lost");
     for finding in found.iter().take(20) {

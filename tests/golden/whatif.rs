@@ -11,9 +11,9 @@ use proptest::prelude::*;
 use crate::common;
 use faultline::kernel::action::{Action, Timed};
 use faultline::kernel::ids::{MessageId, NodeId, Seed};
-use faultline::kernel::record::{Loss, Record, Records, What};
+use faultline::kernel::record::{EventKind, Loss, Record, Records};
 use faultline::kernel::rng::{Purpose, Rng};
-use faultline::kernel::time::{Span, Time};
+use faultline::kernel::time::{Duration, Time};
 use faultline::run::Sim;
 
 /// How long each run is.
@@ -30,8 +30,8 @@ fn raft(seed: u64, actions: Vec<Timed>) -> Box<dyn Sim> {
 /// What the network did to a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Fate {
-    Took(Span),
-    LostByChance(Span),
+    Took(Duration),
+    LostByChance(Duration),
 }
 
 /// What the network did to every message that arrived or was lost.
@@ -39,8 +39,8 @@ fn fates(records: &Records) -> BTreeMap<MessageId, Fate> {
     let fate = |record: &Record| {
         let on_the_way = record.at.since(records.get(record.cause.index())?.at);
         match record.what {
-            What::Delivered { .. } => Some(Fate::Took(on_the_way)),
-            What::Lost { why: Loss::Chance, .. } => Some(Fate::LostByChance(on_the_way)),
+            EventKind::Delivered { .. } => Some(Fate::Took(on_the_way)),
+            EventKind::Lost { why: Loss::Chance, .. } => Some(Fate::LostByChance(on_the_way)),
             // The message was lost because of a fault, or is still on its way.
             _ => None,
         }
@@ -49,9 +49,9 @@ fn fates(records: &Records) -> BTreeMap<MessageId, Fate> {
 }
 
 /// The election timeouts that each server draws, in order.
-fn timeouts(sim: &mut dyn Sim) -> BTreeMap<NodeId, Vec<Span>> {
+fn timeouts(sim: &mut dyn Sim) -> BTreeMap<NodeId, Vec<Duration>> {
     const ELECTION: u8 = 0;
-    let mut drawn: BTreeMap<NodeId, Vec<(Time, Span)>> = BTreeMap::new();
+    let mut drawn: BTreeMap<NodeId, Vec<(Time, Duration)>> = BTreeMap::new();
     while sim.now() < END && sim.step() {
         for node in sim.frame().nodes {
             let Some(timer) = node.timers.iter().find(|timer| timer.kind == ELECTION) else {
@@ -63,15 +63,15 @@ fn timeouts(sim: &mut dyn Sim) -> BTreeMap<NodeId, Vec<Span>> {
             }
         }
     }
-    let spans = |list: Vec<(Time, Span)>| list.into_iter().map(|(_, span)| span).collect();
+    let spans = |list: Vec<(Time, Duration)>| list.into_iter().map(|(_, span)| span).collect();
     drawn.into_iter().map(|(id, list)| (id, spans(list))).collect()
 }
 
 /// Whether these timeouts come from the server's own random numbers, in their order. Some of the
 /// numbers are missing, because their timers were restarted at once.
-fn are_of_own_stream(seed: u64, id: NodeId, drawn: &[Span]) -> bool {
+fn are_of_own_stream(seed: u64, id: NodeId, drawn: &[Duration]) -> bool {
     let mut own = Rng::stream(Seed(seed), Purpose::Node(id));
-    let mut stream = (0..1_000).map(|_| own.between(Span::millis(150), Span::millis(300)));
+    let mut stream = (0..1_000).map(|_| own.between(Duration::millis(150), Duration::millis(300)));
     drawn.iter().all(|span| stream.any(|drawn| drawn == *span))
 }
 
@@ -94,13 +94,13 @@ proptest! {
         let mut base = raft(seed, Vec::new());
         base.seek(END).expect("it ends");
         let sent: Vec<&Record> =
-            base.records().iter().filter(|it| matches!(it.what, What::Sent { .. })).collect();
+            base.records().iter().filter(|it| matches!(it.what, EventKind::Sent { .. })).collect();
         let victim = sent[which % sent.len()];
         let id = victim.message().expect("a sending");
         let mut other = raft(seed, vec![Timed { at: victim.at, action: Action::Drop(id) }]);
         other.seek(END).expect("it ends");
         let dropped = |it: &&Record| {
-            it.message() == Some(id) && matches!(it.what, What::Lost { why: Loss::Dropped, .. })
+            it.message() == Some(id) && matches!(it.what, EventKind::Lost { why: Loss::Dropped, .. })
         };
         prop_assert_eq!(other.records().iter().filter(dropped).count(), 1);
         let (both, differ) = common(&fates(base.records()), &fates(other.records()));

@@ -3,8 +3,8 @@
 use faultline::explore::coverage::Coverage;
 use faultline::explore::explore_with_coverage;
 use faultline::kernel::action::{Action, Timed};
-use faultline::kernel::plan::Heading;
-use faultline::kernel::record::What;
+use faultline::kernel::config::PropertyInfo;
+use faultline::kernel::record::EventKind;
 use faultline::pattern::prelude::*;
 use faultline::run::Sim;
 use faultline::run::assessment::PropertyResult;
@@ -36,10 +36,10 @@ impl<const WHAT: u8> Pattern for Planted<WHAT> {
     const PARAMS: &'static [ParamSpec<Self>] = &[];
     const SAFEGUARDS: &'static [Safeguard<Self>] = &[];
     const PROPERTIES: &'static [Property<Self>] = &[Property {
-        heading: Heading { id: "early", name: "It is early", source: "none", limit: None },
+        heading: PropertyInfo { id: "early", name: "It is early", source: "none", limit: None },
         until: None,
         check: Check::Always(|_, _, cluster, _| match WHAT {
-            CHECKS_TIME if cluster.now > Time::ZERO + secs(5) => cluster.suspect("late".into()),
+            CHECKS_TIME if cluster.now > Time::ZERO + secs(5) => cluster.violation("late".into()),
             _ => Ok(()),
         }),
     }];
@@ -158,7 +158,7 @@ fn the_first_broken_invariant_is_a_violation_and_the_only_new_record() {
     assert_eq!(violations(sound.as_ref()), []);
     assert_eq!(violations(broken.as_ref()), [("state-diagram", BUG.into())]);
     assert_eq!(broken.records().len(), sound.records().len() + 1);
-    let record = broken.records().iter().find(|it| matches!(it.what, What::Violated(_)));
+    let record = broken.records().iter().find(|it| matches!(it.what, EventKind::Violated(_)));
     assert_eq!(record.map(|it| (it.at, it.node)), Some((Time::ZERO + secs(1), NodeId(0))));
 
     broken.seek(Time::ZERO + ms(999)).expect("it goes back");
@@ -169,7 +169,7 @@ fn the_first_broken_invariant_is_a_violation_and_the_only_new_record() {
 fn a_broken_invariant_counts_in_a_trial_outside_the_fault_model() {
     let wipe = Timed { at: Time::ZERO + ms(500), action: Action::Wipe(vec![NodeId(1)]) };
     let mut sim = start::<BREAKS_INVARIANT>(&Setup { actions: vec![wipe], ..Setup::default() });
-    sim.judge_only();
+    sim.check_only();
     sim.seek(Time::ZERO + secs(2)).expect("it ends");
     assert_eq!(violations(sim.as_ref()), [("state-diagram", BUG.into())]);
 }

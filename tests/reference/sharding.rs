@@ -3,8 +3,8 @@
 
 use crate::common::{self, scenario, seeds};
 use faultline::kernel::ids::NodeId;
-use faultline::kernel::record::What;
-use faultline::kernel::time::{Span, Time};
+use faultline::kernel::record::EventKind;
+use faultline::kernel::time::{Duration, Time};
 use faultline::run::Sim;
 use faultline::scenario::Scenario;
 use faultline::search::random::{Options, RandomSearch};
@@ -41,7 +41,7 @@ fn no_strategy_violates_properties_while_shards_change_under_faults() {
 }
 
 /// The duration of each operation in the history.
-fn latencies(sim: &dyn Sim) -> Vec<Span> {
+fn latencies(sim: &dyn Sim) -> Vec<Duration> {
     let at = |record: faultline::kernel::ids::RecordId| sim.records()[record.index()].at;
     let answered = sim.history().iter().filter_map(|it| Some((it.invoked, it.answer.as_ref()?.0)));
     answered.map(|(from, to)| at(to).since(at(from))).collect()
@@ -54,7 +54,7 @@ fn clients_go_on_while_keys_move() {
     let sim = run(&story("Growing from four shards"));
     let latencies = latencies(sim.as_ref());
     let longest = latencies.iter().max().expect("clients ask");
-    assert!(latencies.len() > 25 && *longest < Span::millis(200), "{longest}");
+    assert!(latencies.len() > 25 && *longest < Duration::millis(200), "{longest}");
 }
 
 #[test]
@@ -62,7 +62,7 @@ fn a_scan_takes_as_long_as_the_slowest_shard() {
     let sim = run(&story("Scatter and gather"));
     let ended = |name| {
         let client = node(sim.as_ref(), name);
-        let moves = sim.records().iter().filter(|it| matches!(it.what, What::Moved { .. }));
+        let moves = sim.records().iter().filter(|it| matches!(it.what, EventKind::Moved { .. }));
         moves.filter(|it| it.node == client).map(|it| it.at).next_back().expect("it was answered")
     };
     assert!(ended("c1") < Time(300_000), "{}", ended("c1"));
@@ -74,7 +74,7 @@ fn load(sim: &dyn Sim, from: Time) -> Vec<usize> {
     let request = 0;
     let shards = ["s0", "s1", "s2", "s3", "s4"].map(|name| node(sim, name));
     let got = |shard: &NodeId| {
-        let delivered = |what| matches!(what, What::Delivered { kind, .. } if kind == request);
+        let delivered = |what| matches!(what, EventKind::Delivered { kind, .. } if kind == request);
         let records = sim.records().iter().filter(|it| it.at >= from && it.node == *shard);
         records.filter(|it| delivered(it.what)).count()
     };

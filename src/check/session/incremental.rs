@@ -7,14 +7,14 @@
 use super::Guarantee;
 use kernel::history::{Call, HistoryChecker, Key, Operation, Outcome};
 use kernel::ids::{NodeId, OpId, RecordId};
-use kernel::table::Table;
-use kernel::verdicts::Suspicion;
+use kernel::vec_map::VecMap;
+use kernel::verdicts::CheckFailure;
 
 /// An incremental checker for one session guarantee. Each client is a session.
 #[derive(Clone)]
 pub struct SessionChecker {
     guarantee: Guarantee,
-    keys: Table<Key, KeyState>,
+    keys: VecMap<Key, KeyState>,
 }
 
 /// The writes to a key, and what each session has seen of them.
@@ -23,9 +23,9 @@ struct KeyState {
     /// The writes, in the order of their invocations.
     writes: Vec<Write>,
     /// The index of each write, by its value.
-    indexes: Table<u32, usize>,
+    indexes: VecMap<u32, usize>,
     /// The sessions, by client.
-    sessions: Table<NodeId, Session>,
+    sessions: VecMap<NodeId, Session>,
     /// The longest list that passed the check, as indexes of writes.
     longest: Vec<usize>,
     /// Whether a value was written twice, so that reads no longer identify writes.
@@ -63,7 +63,7 @@ struct Session {
 impl SessionChecker {
     /// Creates a checker for a new run.
     pub fn new(guarantee: Guarantee) -> SessionChecker {
-        SessionChecker { guarantee, keys: Table::default() }
+        SessionChecker { guarantee, keys: VecMap::default() }
     }
 }
 
@@ -74,7 +74,7 @@ impl HistoryChecker for SessionChecker {
         self.keys.get_or_insert_with(key, KeyState::default).invoke_write(operation, value);
     }
 
-    fn complete(&mut self, _: OpId, operation: &Operation) -> Result<(), Suspicion> {
+    fn complete(&mut self, _: OpId, operation: &Operation) -> Result<(), CheckFailure> {
         let Some((_, outcome)) = &operation.answer else { return Ok(()) };
         let state = self.keys.get_or_insert_with(operation.call.key(), KeyState::default);
         match (&operation.call, outcome) {
@@ -124,7 +124,7 @@ impl KeyState {
         guarantee: Guarantee,
         read: &Operation,
         values: &[u32],
-    ) -> Result<(), Suspicion> {
+    ) -> Result<(), CheckFailure> {
         // Most lists share a long prefix with the longest one, whose values need no lookup.
         let same = |(value, write): &(&u32, &usize)| self.writes[**write].value == **value;
         let known = values.iter().zip(&self.longest).take_while(same).count();
@@ -148,7 +148,7 @@ impl KeyState {
         Ok(())
     }
 
-    fn read_your_writes(&self, shown: &List) -> Result<(), Suspicion> {
+    fn read_your_writes(&self, shown: &List) -> Result<(), CheckFailure> {
         let session = self.sessions.get(&shown.read.client);
         let own = session.map_or(&[][..], |session| &session.own);
         match own.iter().find(|write| shown.position(**write).is_none()) {
@@ -156,12 +156,12 @@ impl KeyState {
             Some(missing) => {
                 let Write { value, invoked, .. } = self.writes[*missing];
                 let reason = format!("{shown}, although the same session had written {value}");
-                Err(Suspicion { why: reason, blame: vec![invoked, shown.read.invoked] })
+                Err(CheckFailure { why: reason, blame: vec![invoked, shown.read.invoked] })
             }
         }
     }
 
-    fn monotonic_reads(&self, shown: &List) -> Result<(), Suspicion> {
+    fn monotonic_reads(&self, shown: &List) -> Result<(), CheckFailure> {
         let session = self.sessions.get(&shown.read.client);
         let seen = session.map_or(&[][..], |session| &session.seen);
         match seen.iter().find(|(write, _)| shown.position(*write).is_none()) {
@@ -169,12 +169,12 @@ impl KeyState {
             Some((missing, by)) => {
                 let Write { value, invoked, .. } = self.writes[*missing];
                 let reason = format!("{shown}, although the same session had seen {value}");
-                Err(Suspicion { why: reason, blame: vec![invoked, *by, shown.read.invoked] })
+                Err(CheckFailure { why: reason, blame: vec![invoked, *by, shown.read.invoked] })
             }
         }
     }
 
-    fn monotonic_writes(&self, shown: &List) -> Result<(), Suspicion> {
+    fn monotonic_writes(&self, shown: &List) -> Result<(), CheckFailure> {
         for later in shown.new {
             let write = &self.writes[*later];
             // Checking the previous write is enough: it is in the list, so it is checked in turn.
@@ -186,13 +186,13 @@ impl KeyState {
                      {value} had written {missing} before"
                 );
                 let blame = vec![invoked, write.invoked, shown.read.invoked];
-                return Err(Suspicion { why: reason, blame });
+                return Err(CheckFailure { why: reason, blame });
             }
         }
         Ok(())
     }
 
-    fn writes_follow_reads(&self, shown: &List) -> Result<(), Suspicion> {
+    fn writes_follow_reads(&self, shown: &List) -> Result<(), CheckFailure> {
         for later in shown.new {
             let write = &self.writes[*later];
             let session = self.sessions.get(&write.client);
@@ -205,7 +205,7 @@ impl KeyState {
                      {value} had seen {missing} before"
                 );
                 let blame = vec![invoked, *by, write.invoked, shown.read.invoked];
-                return Err(Suspicion { why: reason, blame });
+                return Err(CheckFailure { why: reason, blame });
             }
         }
         Ok(())

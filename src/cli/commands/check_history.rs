@@ -9,7 +9,7 @@ use indicatif::HumanCount;
 use serde::Serialize;
 
 use crate::{Context, Exit, Failure, flags, source};
-use ::run::syntax::there_is_no;
+use ::run::syntax::unknown_name_error;
 use check::history::Value;
 use check::import::edn;
 use check::import::pairing::Recorded;
@@ -155,8 +155,9 @@ fn total(text: &str) -> Result<i64, String> {
 fn consistency_models(list: &str) -> Result<Vec<ConsistencyModel>, String> {
     let mut models = Vec::new();
     for name in list.split(',').map(|name| name.trim().trim_start_matches(':')) {
-        let model = ConsistencyModel::named(name)
-            .ok_or_else(|| there_is_no("consistency model", name, names(ConsistencyModel::ALL)))?;
+        let model = ConsistencyModel::named(name).ok_or_else(|| {
+            unknown_name_error("consistency model", name, names(ConsistencyModel::ALL))
+        })?;
         if !models.contains(&model) {
             models.push(model);
         }

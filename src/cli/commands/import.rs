@@ -5,7 +5,7 @@ use crate::{Context, Exit, Failure, source};
 use ::compare::services::{Service, services};
 use ::import::Imported;
 use ::run::syntax::shown;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 
 /// Makes a design from a diagram, a Compose file, or a trace
 #[derive(clap::Args)]
@@ -77,7 +77,7 @@ fn compare(file: &str, text: &str, cx: &mut Context) -> Result<Exit, Failure> {
         write!(cx.out, "{:<16}", service.name)?;
         for time in service.times().into_iter().flatten() {
             // Tenths of milliseconds are enough.
-            let time = time.map(|time| Span((time.0 + 50) / 100 * 100).to_string());
+            let time = time.map(|time| Duration((time.0 + 50) / 100 * 100).to_string());
             write!(cx.out, "  {:>11}", time.as_deref().unwrap_or("-"))?;
         }
         writeln!(cx.out)?;

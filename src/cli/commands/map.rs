@@ -9,7 +9,7 @@ use crate::{Context, Exit, Failure, crash, source};
 use catalogue::Catalogue;
 use export::json;
 use kernel::ids::Seed;
-use run::syntax::there_is_no;
+use run::syntax::unknown_name_error;
 use scenario::{Scenario, template};
 use search::recovery::{Recoveries, Recovery, Stability, recovery};
 
@@ -134,7 +134,7 @@ fn check_axes(axes: &[Axis], text: &str) -> Result<(), Failure> {
     let names = template::names(text);
     for (index, Axis { name, .. }) in axes.iter().enumerate() {
         if !names.contains(&name.as_str()) {
-            return Err(format!("--over: {}", there_is_no("name", name, names)).into());
+            return Err(format!("--over: {}", unknown_name_error("name", name, names)).into());
         }
         if axes[..index].iter().any(|axis| axis.name == *name) {
             return Err(format!("--over: {name} is given twice").into());

@@ -160,7 +160,7 @@ pub fn start(
 pub fn reach(end: &End, sim: &mut dyn Sim, task: &Task) -> Result<Ending, String> {
     /// The number of records between two reports.
     const BATCH: u32 = 50_000;
-    while end.goal.is_none() && !sim.seek_some(end.until, BATCH)? {
+    while end.goal.is_none() && !sim.seek_bounded(end.until, BATCH)? {
         let seconds = sim.now().0 / 1_000_000;
         task.unit_detail(|| format!("{seconds}s of {} simulated", end.until));
     }

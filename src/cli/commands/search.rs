@@ -13,7 +13,7 @@ use indicatif::HumanCount;
 use kernel::time::Time;
 use pattern::fault::Fault;
 use scenario::Scenario;
-use search::Finding;
+use search::Counterexample;
 use search::random::{Options, RandomSearch, Trial};
 use search::shard::Shard;
 
@@ -139,7 +139,7 @@ pub fn search(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
                 if args.json {
                     json::finding(cx.out, &finding, None)?;
                 } else {
-                    let Finding { seed, property, at, why, .. } = finding;
+                    let Counterexample { seed, property, at, why, .. } = finding;
                     writeln!(cx.out, "seed {seed}: {property} at {at}: {why}")?;
                 }
             }
@@ -162,7 +162,7 @@ pub fn search(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
 
 /// Prints the one finding of a search.
 fn report(
-    finding: &Finding,
+    finding: &Counterexample,
     totals: &SearchTotals,
     args: &Args,
     cx: &mut Context,
@@ -175,7 +175,7 @@ fn report(
         let text = shrunk.map(|it| it.scenario.to_text());
         return json::finding(cx.out, finding, text);
     }
-    let Finding { seed, property, .. } = finding;
+    let Counterexample { seed, property, .. } = finding;
     let scenario_seed = finding.scenario.setup.seed;
     writeln!(
         cx.out,

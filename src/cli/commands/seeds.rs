@@ -13,7 +13,7 @@ use compare::spread::{self, FinalStatus, SeedRun, Spread, Tally};
 use compare::statistics::Unit;
 use export::json;
 use kernel::ids::Seed;
-use kernel::time::Span;
+use kernel::time::Duration;
 use pattern::declare::Info;
 use scenario::{End, Scenario};
 use view::charts::bands::{Bands, ChartedRun};
@@ -168,8 +168,8 @@ fn format_mean(of: &Spread) -> String {
 /// A value with its unit. Times are rounded to milliseconds, unless they are short.
 fn format_value(value: u64, unit: Unit) -> String {
     match unit {
-        Unit::Time if value >= 10_000 => Span((value + 500) / 1_000 * 1_000).to_string(),
-        Unit::Time => Span(value).to_string(),
+        Unit::Time if value >= 10_000 => Duration((value + 500) / 1_000 * 1_000).to_string(),
+        Unit::Time => Duration(value).to_string(),
         Unit::Count | Unit::Own(_) => format!("{value} {}", unit.word()).trim().into(),
     }
 }

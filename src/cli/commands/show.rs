@@ -7,7 +7,7 @@ use export::json;
 
 use pattern::value::ParamKind;
 use run::entry::{Entry, Setup};
-use run::syntax::there_is_no;
+use run::syntax::unknown_name_error;
 
 /// Lists the patterns
 #[derive(clap::Args)]
@@ -68,7 +68,7 @@ pub fn show(args: &ShowArgs, cx: &mut Context) -> Result<Exit, Failure> {
     let id = &args.id;
     let Some(entry) = cx.catalogue.get(id) else {
         let ids = cx.catalogue.entries().iter().map(|entry| entry.info.id);
-        return Err(there_is_no("pattern", id, ids).into());
+        return Err(unknown_name_error("pattern", id, ids).into());
     };
     if args.json {
         json::object(cx.out, |it| write_details(it, entry))?;

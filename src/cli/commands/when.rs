@@ -7,7 +7,7 @@ use crate::flags::{self, Threads};
 use crate::parallel;
 use crate::{Context, Exit, Failure, source};
 use export::{Excerpt, json};
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use run::syntax;
 use scenario::Scenario;
 use search::reruns::{RerunAnalysis, ViolationRate};
@@ -68,7 +68,9 @@ pub fn when(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let known = (scenario.pattern.properties)(&scenario.setup);
     if let Some(id) = property.filter(|id| known.iter().all(|(known, _)| known != id)) {
         let known = known.iter().map(|(id, _)| *id);
-        return Err(format!("--property: {}", syntax::there_is_no("property", id, known)).into());
+        return Err(
+            format!("--property: {}", syntax::unknown_name_error("property", id, known)).into()
+        );
     }
     let (moments, seeds) = (args.moments, &args.seeds);
     let task = cx.progress.spinner("running");
@@ -156,7 +158,7 @@ fn print_jump(
     let mut sim = scenario.start()?;
     sim.seek(after.at)?;
     let mut count = 0;
-    Excerpt::new(sim.as_mut(), scenario, before.at + Span(1)).for_each_line(|_, _, line| {
+    Excerpt::new(sim.as_mut(), scenario, before.at + Duration(1)).for_each_line(|_, _, line| {
         count += 1;
         if count <= LINES_MAX { writeln!(out, "{line}") } else { Ok(()) }
     })?;

@@ -1,7 +1,7 @@
 //! Phrases that summarise the cells of a table, for its closing sentence.
 
 use super::{Column, Summary};
-use pattern::view::joined;
+use pattern::view::join;
 use run::entry::Entry;
 
 /// All cells of a table, row by row.
@@ -25,7 +25,7 @@ impl Results<'_> {
         let ends = [medians().min(), medians().max()].map(|it| column.write(it));
         let names = |value: &String| {
             let rows = self.cells(column).filter(|(_, it)| column.write(it.median()) == *value);
-            joined(rows.map(|(name, _)| name), "; ")
+            join(rows.map(|(name, _)| name), "; ")
         };
         match &ends {
             [low, high] if low != high => {
@@ -47,7 +47,7 @@ impl Results<'_> {
         match (names.len(), self.rows.len()) {
             (0, _) => "in no run".into(),
             (some, all) if some == all => "in each pattern".into(),
-            (some, all) => format!("in {some} of {all} patterns ({})", joined(names, "; ")),
+            (some, all) => format!("in {some} of {all} patterns ({})", join(names, "; ")),
         }
     }
 }

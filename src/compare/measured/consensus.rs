@@ -10,21 +10,21 @@ use kernel::dist::Latency;
 use kernel::history::Outcome;
 use kernel::ids::{NodeId, Seed};
 use kernel::order::{QuantileMethod::Nearest, by_key};
-use kernel::record::What;
-use kernel::time::{Span, Time};
+use kernel::record::EventKind;
+use kernel::time::{Duration, Time};
 use pattern::widget::{LogView, Widget};
 use run::Sim;
 use run::entry::Entry;
 use scenario::Scenario;
 
 /// The latency of every message, so that the latency of a request counts its message delays.
-const HOP: Span = Span::millis(10);
+const HOP: Duration = Duration::millis(10);
 
 /// The time in which responses are counted: after the first election, without faults.
 const STEADY: std::ops::Range<Time> = Time(10_000_000)..Time(20_000_000);
 
 /// How long a follower is down.
-const OUTAGE: Span = Span::secs(20);
+const OUTAGE: Duration = Duration::secs(20);
 
 /// The text in the cells about clients, for a pattern whose log takes no commands.
 const NO_CLIENTS: &str = "no clients";
@@ -149,7 +149,7 @@ fn messages(pattern: &'static Entry, seed: Seed) -> Result<Measurement, String> 
 }
 
 fn sent(sim: &dyn Sim) -> u64 {
-    let sent = sim.records().iter().filter(|it| matches!(it.what, What::Sent { .. }));
+    let sent = sim.records().iter().filter(|it| matches!(it.what, EventKind::Sent { .. }));
     sent.filter(|it| STEADY.contains(&it.at)).count() as u64
 }
 
@@ -171,7 +171,7 @@ fn crash(pattern: &'static Entry, seed: Seed) -> Result<Measurement, String> {
     if let Some(next) = next {
         let text = format!("The client has a response again, {} after the crash.", next.since(at));
         scenario.note(next, None, &text)?;
-        scenario.until = next + Span::secs(1);
+        scenario.until = next + Duration::secs(1);
     }
     Ok(Measurement { value: next.map(|next| next.since(at).0), scenario })
 }
@@ -182,8 +182,10 @@ fn catch_up(pattern: &'static Entry, seed: Seed) -> Result<Measurement, String> 
     let another = |id: &NodeId| *id != trial.leader && committed(&*trial.sim, *id).is_some();
     let server =
         trial.sim.names().ids().find(another).ok_or("There is no other server with a log")?;
-    let actions =
-        vec![(Span::ZERO, Action::Crash(vec![server])), (OUTAGE, Action::Restart(vec![server]))];
+    let actions = vec![
+        (Duration::ZERO, Action::Crash(vec![server])),
+        (OUTAGE, Action::Restart(vec![server])),
+    ];
     trial.inject("a follower comes back after 20 s", actions)?;
     let Trial { mut scenario, mut sim, leader, at } = trial;
     // Without clients it has missed nothing.
@@ -200,9 +202,10 @@ fn catch_up(pattern: &'static Entry, seed: Seed) -> Result<Measurement, String> 
     let text =
         format!("{} has all that was committed before it came back.", sim.names().of(server));
     scenario.note(sim.now(), Some(server), &text)?;
-    scenario.until = sim.now() + Span::secs(1);
+    scenario.until = sim.now() + Duration::secs(1);
     let records = sim.records().range(from..sim.position() as usize);
-    let got = records.filter(|it| it.node == server && matches!(it.what, What::Delivered { .. }));
+    let got =
+        records.filter(|it| it.node == server && matches!(it.what, EventKind::Delivered { .. }));
     Ok(Measurement { value: Some(got.count() as u64), scenario })
 }
 

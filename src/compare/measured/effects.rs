@@ -3,8 +3,8 @@
 
 use super::transaction::{REQUESTED, Transaction};
 use kernel::ids::NodeId;
-use kernel::record::{Record, What};
-use kernel::time::{Span, Time};
+use kernel::record::{EventKind, Record};
+use kernel::time::{Duration, Time};
 use run::frame::PropertyStatus;
 
 /// A measured value, with the time and the node at which the measurement ended.
@@ -30,8 +30,8 @@ pub struct ParticipantEffect {
 /// The name of the message that a record sends or, with `or_delivered`, delivers.
 fn message(it: &Transaction, record: &Record, or_delivered: bool) -> Option<&'static str> {
     match record.what {
-        What::Sent { kind, .. } => Some(kind),
-        What::Delivered { kind, .. } if or_delivered => Some(kind),
+        EventKind::Sent { kind, .. } => Some(kind),
+        EventKind::Delivered { kind, .. } if or_delivered => Some(kind),
         _ => None,
     }
     .map(|kind| it.sim.info().messages[usize::from(kind)].name)
@@ -101,7 +101,7 @@ fn messages_before(it: &Transaction, end: Time) -> Measured {
     let works = |id: NodeId| id == it.centre || it.participants.contains(&id);
     let sent = it.sim.records().iter().filter(|record| {
         record.at < end
-            && matches!(record.what, What::Sent { to, .. } if works(record.node) && works(to))
+            && matches!(record.what, EventKind::Sent { to, .. } if works(record.node) && works(to))
     });
     let (value, at) = sent.fold((0, it.begins), |(count, _), record| (count + 1, record.at));
     Measured { value, at, node: None, what: format!("The last of {value} messages is sent.") }
@@ -112,8 +112,10 @@ fn busy(it: &Transaction, node: NodeId) -> Vec<(Time, Time)> {
     let (mut times, mut since) = (Vec::new(), None);
     for record in it.sim.records().iter().filter(|record| record.node == node) {
         match record.what {
-            What::Moved { to: 0, .. } => times.extend(since.take().map(|since| (since, record.at))),
-            What::Moved { .. } => since = since.or(Some(record.at)),
+            EventKind::Moved { to: 0, .. } => {
+                times.extend(since.take().map(|since| (since, record.at)))
+            }
+            EventKind::Moved { .. } => since = since.or(Some(record.at)),
             _ => {}
         }
     }
@@ -148,8 +150,9 @@ pub fn half_done(it: &Transaction) -> Option<Measured> {
     let ends = effects.iter().skip(1).map(|effect| effect.at).chain([it.sim.now()]);
     let times = effects.iter().map(|effect| effect.at).zip(ends);
     let times = times.filter(|(from, until)| from < until && is_half_done(*from));
-    let (lasted, at) = times
-        .fold((Span::ZERO, None), |(sum, _), (from, until)| (sum + until.since(from), Some(until)));
+    let (lasted, at) = times.fold((Duration::ZERO, None), |(sum, _), (from, until)| {
+        (sum + until.since(from), Some(until))
+    });
     let what = match at? < it.sim.now() {
         true => format!("The transaction was half done for {lasted}."),
         false => format!("The transaction is still half done, after {lasted}."),

@@ -6,13 +6,13 @@ use super::contenders::Contender;
 use super::stale::{Outage, stale_write};
 use super::trial::{Trial, can_lead, elects, periods, seek_until};
 use super::{Column, ComparisonTable, Measurement};
-use kernel::record::What;
-use kernel::time::{Span, Time};
+use kernel::record::EventKind;
+use kernel::time::{Duration, Time};
 use run::Sim;
 use scenario::Scenario;
 
 /// How long the run of a cell continues after the measured event.
-const AFTERWARDS: Span = Span::secs(2);
+const AFTERWARDS: Duration = Duration::secs(2);
 
 /// The table.
 pub const TABLE: ComparisonTable = ComparisonTable {
@@ -121,7 +121,7 @@ pub fn elapsed(_: &dyn Sim, from: Time, until: Time) -> u64 {
 fn sent(sim: &dyn Sim, from: Time, until: Time) -> u64 {
     let asks = |from, to| can_lead(sim, from) && elects(sim, to);
     let counts =
-        |node, what| matches!(what, What::Sent { to, .. } if asks(node, to) || asks(to, node));
+        |node, what| matches!(what, EventKind::Sent { to, .. } if asks(node, to) || asks(to, node));
     let records = sim.records().iter().filter(|it| (from..until).contains(&it.at));
     records.filter(|it| counts(it.node, it.what)).count() as u64
 }

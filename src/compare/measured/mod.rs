@@ -19,7 +19,7 @@ use conclusion::Results;
 use kernel::ids::Seed;
 use kernel::order::{QuantileMethod::Nearest, by_key};
 use kernel::rng::{Purpose, Rng};
-use kernel::time::Span;
+use kernel::time::Duration;
 use run::entry::Entry;
 use scenario::Scenario;
 
@@ -162,7 +162,7 @@ impl Column {
     pub fn write(&self, value: Option<u64>) -> String {
         match (value, self.unit) {
             (None, _) => self.none.to_string(),
-            (Some(value), Unit::Time) => Span((value + 500) / 1_000 * 1_000).to_string(),
+            (Some(value), Unit::Time) => Duration((value + 500) / 1_000 * 1_000).to_string(),
             (Some(value), Unit::Count) => value.to_string(),
         }
     }

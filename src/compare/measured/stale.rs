@@ -6,15 +6,15 @@ use super::contenders::{Contender, Writes};
 use super::trial::{Period, Trial, can_lead, elects, periods};
 use kernel::action::{Action, Link};
 use kernel::ids::NodeId;
-use kernel::record::{Record, What};
-use kernel::time::{Span, Time};
+use kernel::record::{EventKind, Record};
+use kernel::time::{Duration, Time};
 use run::Sim;
 use scenario::Scenario;
 
 /// How long the leader is unreachable: more than three timeouts.
-const OUTAGE: Span = Span::secs(10);
+const OUTAGE: Duration = Duration::secs(10);
 /// How long a run continues after that.
-const AFTERWARDS: Span = Span::secs(2);
+const AFTERWARDS: Duration = Duration::secs(2);
 
 /// Why the leader is unreachable.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -31,7 +31,7 @@ pub enum Outage {
 struct Damage {
     at: Time,
     /// For how long there were two writers, or how late the write came.
-    lasted: Span,
+    lasted: Duration,
     /// What happened, as a sentence without its subject.
     what: &'static str,
 }
@@ -57,7 +57,7 @@ pub fn stale_write(scenario: Scenario, outage: Outage) -> Result<Measurement, St
             Action::Unclog(vec![leader]),
         ),
     };
-    trial.inject(what, vec![(Span::ZERO, begins), (OUTAGE, ends)])?;
+    trial.inject(what, vec![(Duration::ZERO, begins), (OUTAGE, ends)])?;
     trial.sim.seek(end + AFTERWARDS)?;
     let periods = periods(&*trial.sim);
     let takeover = periods.iter().find(|it| trial.has_successor(it) && it.from < end);
@@ -72,7 +72,7 @@ pub fn stale_write(scenario: Scenario, outage: Outage) -> Result<Measurement, St
         (_, Outage::Delay) => accepted(&trial, &periods, writes),
         (_, Outage::Partition | Outage::Pause) => accepted(&trial, &periods, writes).map(|damage| {
             let begin = if outage == Outage::Pause { end } else { trial.at };
-            let lasted = overlap(&periods, leader, begin).map_or(Span::ZERO, |it| it.lasted);
+            let lasted = overlap(&periods, leader, begin).map_or(Duration::ZERO, |it| it.lasted);
             Damage { lasted, ..damage }
         }),
     });
@@ -97,7 +97,7 @@ fn overlap(periods: &[Period], leader: NodeId, begin: Time) -> Option<Damage> {
     let shared = || periods.iter().filter(is_shared).filter(|it| it.until > it.from.max(begin));
     Some(Damage {
         at: shared().next()?.from.max(begin),
-        lasted: Span(shared().map(|it| it.until.since(it.from.max(begin)).0).sum()),
+        lasted: Duration(shared().map(|it| it.until.since(it.from.max(begin)).0).sum()),
         what: "still acts as the leader, and nothing would reject its writes",
     })
 }
@@ -124,12 +124,12 @@ fn accepted(trial: &Trial, periods: &[Period], writes: Writes) -> Option<Damage>
 
 /// The time and the author of an accepted write, if a record shows one.
 pub fn acceptance(sim: &dyn Sim, record: &Record, writes: Writes) -> Option<(Time, NodeId)> {
-    let What::Sent { to, kind, .. } = record.what else { return None };
+    let EventKind::Sent { to, kind, .. } = record.what else { return None };
     let name = |kind: u8| sim.info().messages[usize::from(kind)].name;
     let cause = |record: &Record| sim.records()[record.cause.index()];
     match writes {
         Writes::Stored(request, response) if name(kind) == response => {
-            let What::Delivered { kind, .. } = cause(record).what else { return None };
+            let EventKind::Delivered { kind, .. } = cause(record).what else { return None };
             (name(kind) == request).then_some((record.at, to))
         }
         Writes::Replicated(kinds) if kinds.contains(&name(kind)) => Some((record.at, to)),

@@ -5,22 +5,22 @@ use super::{Measurement, configured, fault_rng};
 use kernel::action::{Action, Link};
 use kernel::dist::Latency;
 use kernel::ids::{NodeId, Seed};
-use kernel::record::What;
-use kernel::time::{Span, Time};
+use kernel::record::EventKind;
+use kernel::time::{Duration, Time};
 use run::Sim;
 use run::entry::Entry;
 use scenario::Scenario;
 
 /// The latency of every message, so that times count message delays.
-const HOP: Span = Span::millis(10);
+const HOP: Duration = Duration::millis(10);
 /// When the transaction is requested.
 pub const REQUESTED: Time = Time(1_000_000);
 /// How long a fault lasts.
-const OUTAGE: Span = Span::secs(10);
+const OUTAGE: Duration = Duration::secs(10);
 /// When a run ends: one more outage period after the end of the fault.
 const END: Time = Time(21_000_000);
 /// How long the run of a cell continues after the measured event.
-const AFTERWARDS: Span = Span::secs(1);
+const AFTERWARDS: Duration = Duration::secs(1);
 
 /// A pattern in a table, with the settings that give it the same work and timeouts as the others.
 pub struct Subject {
@@ -94,7 +94,7 @@ impl Transaction {
             sim.names().ids().filter(|id| subject.participants.contains(&role(id))).collect();
         let first = sim.records().iter().find(|it| {
             it.node == centre
-                && matches!(it.what, What::Sent { to, .. } if participants.contains(&to))
+                && matches!(it.what, EventKind::Sent { to, .. } if participants.contains(&to))
         });
         let begins = first.ok_or("It begins no transaction")?.at;
         Ok(Transaction { subject, sim, centre, participants, begins, struck: begins, down: None })
@@ -106,7 +106,7 @@ impl Transaction {
         let ends = effects(self).last().map_or(self.begins, |it| it.at);
         // A draw on a fixed scale puts the fault at the same fraction of the transaction in every
         // pattern.
-        let at = self.begins + Span(ends.since(self.begins).0 * rng.below(1_000) / 1_000);
+        let at = self.begins + Duration(ends.since(self.begins).0 * rng.below(1_000) / 1_000);
         let (some, last) = (rng.below(nodes.len() as u64) as usize, nodes[nodes.len() - 1]);
         let (before, over) = (REQUESTED - HOP, at + OUTAGE);
         let down =

@@ -4,17 +4,17 @@ use super::fault_rng;
 use crate::leaders::Leaders;
 use kernel::action::Action;
 use kernel::ids::NodeId;
-use kernel::record::What;
-use kernel::time::{Span, Time};
+use kernel::record::EventKind;
+use kernel::time::{Duration, Time};
 use run::Sim;
 use scenario::Scenario;
 
 /// The fault comes at a random time in this range, or as soon after it as there is exactly one leader. The range
 /// is as long as a timeout, so that all phases of the timers occur.
-const FAULT: [Span; 2] = [Span::secs(6), Span::secs(9)];
+const FAULT: [Duration; 2] = [Duration::secs(6), Duration::secs(9)];
 
 /// The longest time that a run waits for an event.
-pub const TIMEOUT: Span = Span::secs(60);
+pub const TIMEOUT: Duration = Duration::secs(60);
 
 /// The roles that only use what the leaders provide, unless they can lead themselves.
 const OUTSIDERS: [&str; 4] = ["storage", "client", "broker", "consumer"];
@@ -55,7 +55,7 @@ impl Trial {
     }
 
     /// Adds actions, each at an offset from the time of the fault, and a title that describes them.
-    pub fn inject(&mut self, what: &str, actions: Vec<(Span, Action)>) -> Result<(), String> {
+    pub fn inject(&mut self, what: &str, actions: Vec<(Duration, Action)>) -> Result<(), String> {
         for (after, action) in actions {
             self.scenario.act(self.at + after, action)?;
         }
@@ -65,7 +65,7 @@ impl Trial {
 
     /// The leader crashes.
     pub fn crash(&mut self) -> Result<(), String> {
-        self.inject("the leader crashes", vec![(Span::ZERO, Action::Crash(vec![self.leader]))])
+        self.inject("the leader crashes", vec![(Duration::ZERO, Action::Crash(vec![self.leader]))])
     }
 
     /// Whether another node leads in a period after the fault.
@@ -81,7 +81,7 @@ pub fn seek_until<T>(
 ) -> Result<Option<T>, String> {
     let end = sim.now() + TIMEOUT;
     while sim.now() < end {
-        sim.seek(sim.now() + Span::secs(1))?;
+        sim.seek(sim.now() + Duration::secs(1))?;
         if let Some(found) = find(sim) {
             return Ok(Some(found));
         }
@@ -106,7 +106,8 @@ pub fn periods(sim: &dyn Sim) -> Vec<Period> {
     let mut periods = Vec::new();
     let mut current = Period { from: Time::ZERO, until: Time::ZERO, leaders: Vec::new() };
     for (record, index) in sim.records().range(0..known).zip(0..) {
-        if !matches!(record.what, What::Moved { .. } | What::Booted | What::Crashed) {
+        if !matches!(record.what, EventKind::Moved { .. } | EventKind::Booted | EventKind::Crashed)
+        {
             continue;
         }
         leaders.read(sim, index..known);

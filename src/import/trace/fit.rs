@@ -4,7 +4,7 @@ use design::delay::Delay;
 use kernel::dist::{LONG_TAIL, Latency};
 use kernel::order::{QuantileMethod::Nearest, by_key};
 use kernel::quantity::LONGEST_LATENCY;
-use kernel::time::Span;
+use kernel::time::Duration;
 
 /// The quantiles of the exponential distribution at 1/16 … 15/16, in thousandths of its mean.
 const EXPONENTIAL: [u64; 15] =
@@ -20,8 +20,8 @@ pub fn round_to_two_digits(number: u64) -> u64 {
 }
 
 /// A duration with two significant digits.
-pub fn rounded(time: u64) -> Span {
-    Span(round_to_two_digits(time.min(LONGEST_LATENCY.0)))
+pub fn rounded(time: u64) -> Duration {
+    Duration(round_to_two_digits(time.min(LONGEST_LATENCY.0)))
 }
 
 /// The distribution whose quantiles are closest to those of the samples: constant, uniform,

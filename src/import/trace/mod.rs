@@ -13,7 +13,7 @@ use design::delay::{Delay, Rate};
 use design::language::{defaults, limits};
 use kernel::action::Ppm;
 use kernel::order::by_key;
-use kernel::time::Span;
+use kernel::time::Duration;
 
 use crate::draft::{Draft, unconditional};
 use crate::names::Names;
@@ -80,7 +80,7 @@ impl Builder {
 
     fn add_blocks(&mut self) {
         let System { components, operations, network, .. } = &self.system;
-        let network = Span(*network);
+        let network = Duration(*network);
         self.draft.network = Some(network);
         let mut order: Vec<usize> =
             (0..components.len()).filter(|component| !components[*component].is_client).collect();
@@ -125,7 +125,7 @@ impl Builder {
             added.replicas = (found.instances.len() as u16).max(1);
             let took = operations.iter().filter(of_component).flat_map(|it| &it.durations).copied();
             // Designs have no shorter times.
-            let shown = |time: Span| rounded(time.0).max(Span::micros(100));
+            let shown = |time: Duration| rounded(time.0).max(Duration::micros(100));
             added.measured = AnswerTimes::of(took.collect())
                 .map(|it| AnswerTimes { median: shown(it.median), high: it.high.map(shown) });
         }
@@ -235,7 +235,10 @@ impl Builder {
             let found = match requests {
                 0..5 => "The trace has too few requests to know their rate".into(),
                 _ => {
-                    format!("The trace has {requests} requests in {}", Span(window / 1_000 * 1_000))
+                    format!(
+                        "The trace has {requests} requests in {}",
+                        Duration(window / 1_000 * 1_000)
+                    )
                 }
             };
             self.remark(format!("{found}; here, there are {} a second", total / 1_000));

@@ -3,8 +3,8 @@
 use crate::flights::InFlight;
 use crate::ids::{NodeId, RecordId};
 use crate::queue::{Owner, Rank};
-use crate::record::What;
-use crate::time::Span;
+use crate::record::EventKind;
+use crate::time::Duration;
 use crate::world::{Env, NO_WORDS, World};
 
 impl World {
@@ -32,14 +32,14 @@ impl World {
         if !self.clogs.set(id, true) {
             return self.miss(&mut env.scribe, id, acted, "is clogged already");
         }
-        self.record(&mut env.scribe, acted, id, What::Clogged, NO_WORDS);
+        self.record(&mut env.scribe, acted, id, EventKind::Clogged, NO_WORDS);
     }
 
     pub(crate) fn unclog(&mut self, env: &mut Env, id: NodeId, acted: RecordId) {
         if !self.clogs.set(id, false) {
             return self.miss(&mut env.scribe, id, acted, "is not clogged");
         }
-        self.record(&mut env.scribe, acted, id, What::Unclogged, NO_WORDS);
+        self.record(&mut env.scribe, acted, id, EventKind::Unclogged, NO_WORDS);
     }
 
     /// Ends all clogs and swizzles.
@@ -52,7 +52,7 @@ impl World {
         self.release(env);
     }
 
-    pub(crate) fn swizzle(&mut self, acted: RecordId, nodes: &[NodeId], over: Span) {
+    pub(crate) fn swizzle(&mut self, acted: RecordId, nodes: &[NodeId], over: Duration) {
         for step in self.clogs.swizzle(nodes, (self.now, over), acted, self.rank) {
             self.queue.push(step.at, step.rank, Owner::Swizzle);
             self.rank += 1;
@@ -65,7 +65,7 @@ impl World {
     pub(crate) fn swizzle_on(&mut self, env: &mut Env, rank: Rank) {
         let Some(step) = self.clogs.take(rank) else { return };
         if self.clogs.set(step.node, step.clogs) {
-            let what = if step.clogs { What::Clogged } else { What::Unclogged };
+            let what = if step.clogs { EventKind::Clogged } else { EventKind::Unclogged };
             self.record(&mut env.scribe, step.cause, step.node, what, NO_WORDS);
             if !step.clogs {
                 self.release(env);

@@ -6,7 +6,7 @@ use crate::ids::{MessageId, RecordId};
 use crate::messages::Launch;
 use crate::order::by_key;
 use crate::record::Loss;
-use crate::time::{Span, Time};
+use crate::time::{Duration, Time};
 use crate::world::{Env, World};
 
 const GONE: &str = "has no such message in flight";
@@ -27,7 +27,7 @@ impl World {
         env: &mut Env,
         acted: RecordId,
         id: MessageId,
-        span: Span,
+        span: Duration,
     ) {
         let slot = self.flights.find(id);
         let Some((slot, flight)) =
@@ -55,7 +55,7 @@ impl World {
         let mut last = due;
         for (_, slot, due) in followers {
             if due <= last {
-                last += Span(1);
+                last += Duration(1);
                 self.put_off(slot, last);
             } else {
                 last = due;
@@ -75,7 +75,7 @@ impl World {
         flight.since = self.now;
         flight.due = due;
         let half_way = flight.half_way();
-        flight.doom = flight.doom.map(|(_, why)| (half_way, why));
+        flight.doom = flight.doom.map(|(_, reason)| (half_way, reason));
         self.reticket(slot);
     }
 

@@ -8,11 +8,11 @@ mod nodes;
 use std::hash::Hash;
 
 use crate::action::{Action, Link};
+use crate::config::nodes as named;
 use crate::flights::InFlight;
 use crate::host::Host;
 use crate::ids::{NodeId, RecordId};
-use crate::plan::nodes as named;
-use crate::record::{Loss, What};
+use crate::record::{EventKind, Loss};
 use crate::trace::Trace;
 use crate::world::{Env, World};
 
@@ -21,15 +21,15 @@ impl World {
     /// down, it records a note, because the run may have changed before it.
     #[cold]
     pub(crate) fn act(&mut self, env: &mut Env) {
-        let number = self.acted;
+        let index = self.acted;
         self.acted += 1;
-        let plan = env.scribe.plan;
-        let action = &plan.actions[number as usize].action;
+        let config = env.scribe.plan;
+        let action = &config.actions[index as usize].action;
         action.hash(&mut self.digest);
         let first = named(action).first().copied().unwrap_or(NodeId(0));
-        let words = |_: &Trace| (plan.vocabulary.write_action)(action, &plan.names);
+        let words = |_: &Trace| (config.vocabulary.write_action)(action, &config.names);
         let acted =
-            self.record(&mut env.scribe, RecordId::NONE, first, What::Acted(number), &words);
+            self.record(&mut env.scribe, RecordId::NONE, first, EventKind::Acted(index), &words);
         match action {
             Action::Crash(nodes) => self.each(env, acted, nodes, World::crash),
             Action::Restart(nodes) => self.each(env, acted, nodes, World::restart),
@@ -79,7 +79,7 @@ impl World {
             }
             Action::Drop(id) => self.drop_message(env, acted, *id),
             Action::Delay(id, span) => self.delay_message(env, acted, *id, *span),
-            Action::Input(node, _) => self.ask(env, acted, *node, number),
+            Action::Input(node, _) => self.ask(env, acted, *node, index),
             Action::Slow(nodes, by) => {
                 for node in nodes {
                     self.slow(env, acted, *node, *by);
@@ -127,14 +127,14 @@ impl World {
         &mut self,
         env: &mut Env,
         links: &[Link],
-        why: &str,
+        reason: &str,
         is_so: &dyn Fn(&World, (NodeId, NodeId)) -> bool,
     ) {
         for link in links {
             if link.directions().all(|way| is_so(self, way)) {
                 let (names, dash) = (&env.scribe.plan.names, if link.both { '-' } else { '>' });
                 let link = format!("{}{dash}{}", names.of(link.from), names.of(link.to));
-                self.miss_silently(&mut env.scribe, format!("{link} {why}"));
+                self.miss_silently(&mut env.scribe, format!("{link} {reason}"));
             }
         }
     }

@@ -7,8 +7,8 @@ use crate::host::{NO_TICKET, Pending};
 use crate::ids::{NodeId, RecordId};
 use crate::protocol::Call;
 use crate::queue::{Owner, Rank};
-use crate::record::{Loss, What};
-use crate::time::Span;
+use crate::record::{EventKind, Loss};
+use crate::time::Duration;
 use crate::world::{Env, NO_WORDS, World};
 
 impl World {
@@ -21,13 +21,13 @@ impl World {
         host.moved = None;
         // A restarted process has its normal speed. The clock belongs to the machine, so it stays
         // as it is.
-        (host.slow, host.work) = (Span::ZERO, NO_TICKET);
+        (host.slow, host.work) = (Duration::ZERO, NO_TICKET);
         self.timers -= host.timers.len() as u32;
         host.timers.clear();
         host.alarm.place = None;
         let inbox = std::mem::take(&mut host.inbox);
         env.protocol.stop(id);
-        let record = self.record(&mut env.scribe, acted, id, What::Crashed, NO_WORDS);
+        let record = self.record(&mut env.scribe, acted, id, EventKind::Crashed, NO_WORDS);
         for pending in inbox {
             // Waiting timers and inputs disappear with the node's memory. Waiting messages are
             // recorded as lost.
@@ -53,7 +53,7 @@ impl World {
         host.status = Status::Paused;
         // An event that was being processed starts again when the node resumes.
         host.work = NO_TICKET;
-        self.record(&mut env.scribe, acted, id, What::Paused, NO_WORDS);
+        self.record(&mut env.scribe, acted, id, EventKind::Paused, NO_WORDS);
     }
 
     pub(crate) fn resume(&mut self, env: &mut Env, id: NodeId, acted: RecordId) {
@@ -62,7 +62,7 @@ impl World {
             return self.miss(&mut env.scribe, id, acted, "is not paused");
         }
         host.status = Status::Up;
-        self.record(&mut env.scribe, acted, id, What::Resumed, NO_WORDS);
+        self.record(&mut env.scribe, acted, id, EventKind::Resumed, NO_WORDS);
         self.catch_up(env, id);
     }
 
@@ -81,8 +81,8 @@ impl World {
         match pending {
             Pending::Message(flight) => self.deliver(env, *flight),
             Pending::Timer(rank) => {
-                if let Some(place) = self.still_armed(id, rank) {
-                    self.expire(env, id, place);
+                if let Some(index) = self.still_armed(id, rank) {
+                    self.expire(env, id, index);
                 }
             }
             Pending::Input(number, acted) => self.input(env, id, number, acted),
@@ -103,7 +103,7 @@ impl World {
     /// Lets a slow node start to process the first waiting event, if it is running and idle.
     fn begin_work(&mut self, id: NodeId) {
         let host = &self.hosts[id.index()];
-        if host.status != Status::Up || host.slow == Span::ZERO || host.work != NO_TICKET {
+        if host.status != Status::Up || host.slow == Duration::ZERO || host.work != NO_TICKET {
             return;
         }
         // Cancelled timers need no processing time.
@@ -133,18 +133,18 @@ impl World {
         self.begin_work(id);
     }
 
-    pub(crate) fn slow(&mut self, env: &mut Env, acted: RecordId, id: NodeId, by: Span) {
+    pub(crate) fn slow(&mut self, env: &mut Env, acted: RecordId, id: NodeId, by: Duration) {
         let host = &mut self.hosts[id.index()];
         if host.status == Status::Down {
             return self.miss(&mut env.scribe, id, acted, "is down");
         }
         if host.slow == by {
-            let text = if by == Span::ZERO { "is not slow" } else { "is that slow already" };
+            let text = if by == Duration::ZERO { "is not slow" } else { "is that slow already" };
             return self.miss(&mut env.scribe, id, acted, text);
         }
         host.slow = by;
         // The parser limits the value, so it always fits.
-        let what = What::Slowed(u32::try_from(by.0).unwrap_or(u32::MAX));
+        let what = EventKind::Slowed(u32::try_from(by.0).unwrap_or(u32::MAX));
         self.record(&mut env.scribe, acted, id, what, NO_WORDS);
         let host = &mut self.hosts[id.index()];
         if host.is_prompt() {
@@ -158,7 +158,7 @@ impl World {
             self.crash(env, id, acted);
         }
         env.protocol.wipe(id);
-        let record = self.record(&mut env.scribe, acted, id, What::Wiped, NO_WORDS);
+        let record = self.record(&mut env.scribe, acted, id, EventKind::Wiped, NO_WORDS);
         env.protocol.check_crash(self, &mut env.scribe, id, record);
     }
 
@@ -185,28 +185,28 @@ impl World {
             !armed.waits && kinds[usize::from(armed.kind)] == timer
         });
         match armed.min_by_key(|(_, armed)| (armed.due, armed.rank)) {
-            Some((place, armed)) => {
+            Some((index, armed)) => {
                 armed.set_by = acted;
-                self.come_up(env, id, place);
+                self.come_up(env, id, index);
             }
             None => self.miss(&mut env.scribe, id, acted, "has no such timer set"),
         }
     }
 
     /// Gives an input to a node.
-    pub(crate) fn ask(&mut self, env: &mut Env, acted: RecordId, id: NodeId, number: u32) {
+    pub(crate) fn ask(&mut self, env: &mut Env, acted: RecordId, id: NodeId, index: u32) {
         let host = &self.hosts[id.index()];
         match host.status {
             Status::Down => self.miss(&mut env.scribe, id, acted, "is down and hears nothing"),
             Status::Up | Status::Paused if host.is_prompt() => {
-                self.input(env, id, number, acted);
+                self.input(env, id, index, acted);
             }
-            Status::Up | Status::Paused => self.wait(id, Pending::Input(number, acted)),
+            Status::Up | Status::Paused => self.wait(id, Pending::Input(index, acted)),
         }
     }
 
-    fn input(&mut self, env: &mut Env, id: NodeId, number: u32, acted: RecordId) {
-        if let Action::Input(_, text) = &env.scribe.plan.actions[number as usize].action {
+    fn input(&mut self, env: &mut Env, id: NodeId, index: u32, acted: RecordId) {
+        if let Action::Input(_, text) = &env.scribe.plan.actions[index as usize].action {
             self.call(env, id, acted, &Call::Input(text));
         }
     }

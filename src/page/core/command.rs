@@ -22,7 +22,7 @@ use crate::timeline::command::TimelineCommand;
 use compare::Side;
 use kernel::action::{Action, LinkSettings};
 use kernel::ids::{MessageId, NodeId, RecordId};
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use pattern::editor::{Change, Part};
 use scenario::{BranchId, Scenario};
 use std::rc::Rc;
@@ -45,7 +45,7 @@ pub enum Command {
     /// Moves to a time.
     Seek(Time),
     /// Moves forward (`true`) or back by a span.
-    SeekBy(Span, bool),
+    SeekBy(Duration, bool),
     /// Moves to the end of the scenario.
     SeekEnd,
     /// Stops moving to a distant time, and stays where the cursor is.

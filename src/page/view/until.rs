@@ -3,7 +3,7 @@
 use crate::view::controls::{field_of, icon, typed, value_of};
 use crate::view::memo::fresh;
 use compare::Side;
-use kernel::time::Span;
+use kernel::time::Duration;
 use page_core::command::{Command, Selection};
 use page_core::comparison::divergence::word;
 use page_core::session::LONGEST;
@@ -109,7 +109,7 @@ fn presets(shown: &UntilProps) -> Vec<(String, String)> {
     let conditions = result.chain(rest).map(|it| scenario.condition_in_words(&it));
     let mut presets: Vec<(String, String)> = conditions.map(|it| (it.clone(), it)).collect();
     for seconds in [1, 10] {
-        let to = (shown.frame.now + Span::secs(seconds)).min(LONGEST);
+        let to = (shown.frame.now + Duration::secs(seconds)).min(LONGEST);
         presets.push((format!("{seconds} s on"), to.to_string()));
     }
     presets

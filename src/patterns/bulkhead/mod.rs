@@ -34,7 +34,7 @@ params! {
         /// so on.
         users: u16 = 6, "Users", in 1..=999;
         /// How often each user makes a request; with 0ms, only on request.
-        every: Span = ms(100), "A request every", in Span::ZERO..=secs(60);
+        every: Duration = ms(100), "A request every", in Duration::ZERO..=secs(60);
         /// Whether a request can wait for a thread: a semaphore has no queue.
         kind: Compartment = Compartment::Threads, "Kind";
         /// How many threads can wait for the payment service.
@@ -46,13 +46,13 @@ params! {
         /// How many requests can wait for a thread of each pool.
         queue: u16 = 5, "Queue", in 0..=1_000;
         /// How long the shop lets a request take before it answers with an error.
-        timeout: Span = secs(2), "Timeout", in ms(1)..=secs(60);
+        timeout: Duration = secs(2), "Timeout", in ms(1)..=secs(60);
         /// How many requests a dependency works on at a time.
         workers: u16 = 50, "Workers of a dependency", in 1..=200;
         /// How long a dependency takes; drawn from this range.
-        service: (Span, Span) = (ms(20), ms(60)), "Service time", in ms(1)..=secs(10);
+        service: (Duration, Duration) = (ms(20), ms(60)), "Service time", in ms(1)..=secs(10);
         /// How long a dependency takes while it hangs.
-        hang: Span = secs(60), "Service time when slow", in ms(1)..=secs(600);
+        hang: Duration = secs(60), "Service time when slow", in ms(1)..=secs(600);
     }
     safeguards {
         /// All requests share the threads, and those for a dependency that hangs take them all.
@@ -121,7 +121,7 @@ at 1s input u1 request",
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(0),
+    telling: StoryPanel::Chart(0),
     charts: charts! {
         /// Which requests are served while a dependency hangs.
         "Requests per 500 ms": Lines, every ms(500) => {
@@ -210,7 +210,7 @@ impl Pattern for Bulkhead {
 impl Blocking for Bulkhead {
     const WANTED: &'static [&'static str] = &["payment", "inventory", "notification"];
 
-    fn users(&self) -> (Span, Span) {
+    fn users(&self) -> (Duration, Duration) {
         (self.every, self.timeout * 2)
     }
 
@@ -275,7 +275,7 @@ fn compartments_kept(
         (dependency, shop.map_or(0, |shop| shop.busy_with(dependency as u8 - 1)), threads)
     });
     let mut crowded = busy.filter(|(_, busy, threads)| *busy > usize::from(*threads));
-    cluster.refute(crowded.next(), |(dependency, busy, threads)| {
+    cluster.violation_if(crowded.next(), |(dependency, busy, threads)| {
         let [shop, dependency] = [id, NodeId(dependency)].map(|id| cluster.name(id));
         format!("{busy} threads of {shop} are busy with {dependency}, which has {threads}")
     })
@@ -287,14 +287,14 @@ fn queue_bounded(it: &Bulkhead, (): &mut (), cluster: &Cluster<Bulkhead>, id: No
         .map(|pool| pool.waiting().len())
         .max()
         .filter(|it_waits| *it_waits > usize::from(it.room()));
-    cluster.refute(longest, |waiting| {
+    cluster.violation_if(longest, |waiting| {
         format!("{waiting} requests wait at {}, where {} have a place", cluster.name(id), it.room())
     })
 }
 
 fn nothing_in_vain(_: &Bulkhead, (): &mut (), cluster: &Cluster<Bulkhead>, id: NodeId) -> Verdict {
     let vain = shop(cluster, id).filter(|shop| shop.trail.0.in_vain);
-    cluster.refute(vain, |_| {
+    cluster.violation_if(vain, |_| {
         format!("a thread of {} begins a request that has timed out", cluster.name(id))
     })
 }

@@ -33,14 +33,14 @@ params! {
         /// How many nodes there are; the one with the highest number leads.
         nodes: u16 = 5, "Nodes", in 2..=12;
         /// How often the leader tells all lower nodes that it is there.
-        heartbeat: Span = ms(500), "Heartbeat", in ms(10)..=secs(60);
+        heartbeat: Duration = ms(500), "Heartbeat", in ms(10)..=secs(60);
         /// How long a node waits for a heartbeat before it takes the leader for failed.
-        leader_timeout: Span = ms(1_200), "Leader timeout", in ms(20)..=secs(60);
+        leader_timeout: Duration = ms(1_200), "Leader timeout", in ms(20)..=secs(60);
         /// How long a node that stands waits for a higher one to answer before it leads; it has to
         /// be longer than a message there and one back.
-        answer_timeout: Span = ms(200), "Answer timeout", in ms(1)..=secs(60);
+        answer_timeout: Duration = ms(200), "Answer timeout", in ms(1)..=secs(60);
         /// How long a node that was answered waits for a new leader before it stands again.
-        coordinator_timeout: Span = ms(500), "Coordinator timeout", in ms(1)..=secs(60);
+        coordinator_timeout: Duration = ms(500), "Coordinator timeout", in ms(1)..=secs(60);
     }
     safeguards {
         /// Without it a leader goes on beside a higher one, after a partition for ever.
@@ -365,7 +365,7 @@ properties! {
 
 /// Looks at the message and at the state after it, not at anything that the handler says about them.
 fn gives_way(_: &Bully, _: &mut Audit, cluster: &Cluster<Bully>, id: NodeId) -> Verdict {
-    cluster.refute(higher_sender(cluster, id).filter(|_| leads(cluster, id)), |higher| {
+    cluster.violation_if(higher_sender(cluster, id).filter(|_| leads(cluster, id)), |higher| {
         let (name, higher) = (cluster.name(id), cluster.name(higher));
         format!("{name} is still leader, although it has heard from {higher}")
     })
@@ -411,7 +411,7 @@ fn awaited(_: &Bully, cluster: &Cluster<Bully>, (stray, highest): (NodeId, NodeI
 
 /// The highest running node may wait for its leader or for a new one first. Then it holds an election, and
 /// another if a lower node asks it late, and its next heartbeat reaches all.
-fn within(it: &Bully) -> Span {
+fn within(it: &Bully) -> Duration {
     it.leader_timeout + it.coordinator_timeout + it.answer_timeout * 2 + it.heartbeat + secs(1)
 }
 

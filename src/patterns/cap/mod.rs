@@ -36,7 +36,7 @@ use crate::common::client::{Workload, parse_call};
 use crate::common::context::Context;
 use client::Client;
 use kernel::history::{Call, Key};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 use properties::PROPERTIES;
 use replica::Acceptor;
@@ -49,11 +49,11 @@ params! {
         /// How many clients there are; the first one asks the first node, the last one the last.
         clients: u16 = 2, "Clients", in 1..=4;
         /// How long a node waits for a majority before it refuses.
-        timeout: Span = ms(300), "Majority timeout", in ms(5)..=secs(60);
+        timeout: Duration = ms(300), "Majority timeout", in ms(5)..=secs(60);
         /// How often a node sends its copy to the others.
-        gossip_every: Span = ms(500), "Gossip every", in ms(10)..=secs(60);
+        gossip_every: Duration = ms(500), "Gossip every", in ms(10)..=secs(60);
         /// How often each client writes or reads; with 0ms, only on request.
-        every: Span = ms(500), "A request every", in Span::ZERO..=secs(60);
+        every: Duration = ms(500), "A request every", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// Nodes that answer alone are always available, and contradict each other.
@@ -213,7 +213,7 @@ at 1s input c1 get x",
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::History,
+    telling: StoryPanel::History,
     charts: charts! {
         /// How many requests are refused? This is what consistency costs in a partition.
         "Requests per 500 ms": Bars, every ms(500) => {
@@ -241,9 +241,9 @@ pub struct Disk {
     /// Node: the number of its last question.
     questions: Question,
     /// Node: the last request of each client, so that a second copy of it is known.
-    served: Table<NodeId, Serial>,
+    served: VecMap<NodeId, Serial>,
     /// Node: its votes on the successors of versions.
-    successors: Table<Version, Acceptor>,
+    successors: VecMap<Version, Acceptor>,
     /// Client: the number of its last request.
     serial: Serial,
 }

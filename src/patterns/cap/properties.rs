@@ -65,14 +65,14 @@ fn client<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Client> {
 /// Each node with each version that is newer than its copy.
 fn lacking(it: &Cap, audit: &Audit, cluster: &Cluster) -> Vec<(NodeId, Version)> {
     let all = nodes(it).flat_map(|id| audit.0.iter().map(move |version| (id, *version)));
-    gathered(all.filter(|(id, version)| cluster.disk(*id).copy < Some(*version)))
+    collect(all.filter(|(id, version)| cluster.disk(*id).copy < Some(*version)))
 }
 
 fn awaited_copy(_: &Cap, cluster: &Cluster, (id, version): (NodeId, Version)) -> String {
     format!("{} lacks x={}", cluster.name(id), version.value)
 }
 
-fn gossip_time(it: &Cap) -> Span {
+fn gossip_time(it: &Cap) -> Duration {
     it.gossip_every * 3 + secs(1)
 }
 
@@ -80,7 +80,7 @@ fn gossip_time(it: &Cap) -> Span {
 fn available(it: &Cap, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let refused =
         client(cluster, id).and_then(|it| it.refused).filter(|reason| *reason == NO_MAJORITY);
-    cluster.refute(refused, |_| {
+    cluster.violation_if(refused, |_| {
         let (node, client) = (cluster.name(it.node_of(id)), cluster.name(id));
         format!("{node} rejects the request of {client}: no majority has confirmed it in time")
     })
@@ -95,9 +95,9 @@ fn reaches_majority(it: &Cap, cluster: &Cluster, id: NodeId) -> bool {
 
 /// The clients that go on asking, each with its first request since one succeeded.
 fn unserved(it: &Cap, _: &Audit, cluster: &Cluster) -> Vec<(NodeId, Serial)> {
-    gathered(cluster.ids().filter_map(|id| {
-        let client =
-            client(cluster, id).filter(|client| client.is_waiting() || it.every > Span::ZERO)?;
+    collect(cluster.ids().filter_map(|id| {
+        let client = client(cluster, id)
+            .filter(|client| client.is_waiting() || it.every > Duration::ZERO)?;
         client
             .unserved_since
             .filter(|_| reaches_majority(it, cluster, id))
@@ -111,13 +111,13 @@ fn awaited_service(it: &Cap, cluster: &Cluster, (id, _): (NodeId, Serial)) -> St
 }
 
 /// A request that a fault has hit times out, and the next one succeeds.
-fn request_time(it: &Cap) -> Span {
+fn request_time(it: &Cap) -> Duration {
     (it.timeout * 3 + it.every) * 2 + secs(1)
 }
 
 /// Nothing is sent again, so a lost message can cost a request. And a node first works off the requests that
 /// have piled up during a fault.
-fn backlog(it: &Cap, cluster: &Cluster) -> Span {
+fn backlog(it: &Cap, cluster: &Cluster) -> Duration {
     let queued = nodes(it).map(|id| match cluster.node(id) {
         Some(Node::Replica(replica)) => replica.requests.queue().len(),
         _ => 0,

@@ -293,7 +293,7 @@ impl Job {
 
     fn back_off(&mut self, ctx: &mut Context, ballot: Ballot) {
         self.phase = Phase::BackOff(ballot);
-        let shortest = Span(ctx.rules.timeout.0 / 6);
+        let shortest = Duration(ctx.rules.timeout.0 / 6);
         let wait = ctx.cx.rng().between(shortest, shortest * 2);
         ctx.cx.set_timer(Timer::BackOff, wait);
     }

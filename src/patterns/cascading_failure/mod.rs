@@ -37,9 +37,9 @@ params! {
         /// How many users there are. The first reads pages, the second buys, and so on.
         users: u16 = 4, "Users", in 1..=1_000;
         /// How often each user makes a request; with 0ms, only on request.
-        every: Span = ms(100), "A request every", in Span::ZERO..=secs(60);
+        every: Duration = ms(100), "A request every", in Duration::ZERO..=secs(60);
         /// How long a user waits for the answer.
-        patience: Span = secs(2), "Patience", in ms(1)..=secs(60);
+        patience: Duration = secs(2), "Patience", in ms(1)..=secs(60);
         /// How many threads the stock has. The orders have twice as many, and the shop four times as many.
         threads: u16 = 3, "Threads", in 1..=100;
         /// How many more requests can wait for the threads.
@@ -47,15 +47,15 @@ params! {
         /// How many threads of the shop are for orders, with a bulkhead, rounded down. The others are for pages.
         share: Ppm = percent(50), "Threads for orders";
         /// How long a service lets a request take.
-        timeout: Span = secs(1), "Timeout", in ms(1)..=secs(60);
+        timeout: Duration = secs(1), "Timeout", in ms(1)..=secs(60);
         /// How many failures in a row open a circuit.
         failures: u16 = 5, "Failure threshold", in 1..=100;
         /// How long a circuit stays open before it lets a probe pass.
-        reset: Span = secs(2), "Reset timeout", in ms(1)..=secs(300);
+        reset: Duration = secs(2), "Reset timeout", in ms(1)..=secs(300);
         /// How long a thread itself works on a request; drawn from this range.
-        work: (Span, Span) = (ms(5), ms(20)), "Own work", in ms(1)..=secs(10);
+        work: (Duration, Duration) = (ms(5), ms(20)), "Own work", in ms(1)..=secs(10);
         /// How long it works while the service is slow.
-        slow: Span = secs(60), "Own work when slow", in ms(1)..=secs(600);
+        slow: Duration = secs(60), "Own work when slow", in ms(1)..=secs(600);
     }
     safeguards {
         /// Threads wait as long as it takes, and no circuit opens, because nothing fails.
@@ -106,7 +106,7 @@ at 1s input u1 request",
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(0),
+    telling: StoryPanel::Chart(0),
     charts: charts! {
         /// How the failure goes from one service to the next.
         "Busy threads": Lines, every ms(100) => {
@@ -201,7 +201,7 @@ const ORDER: u8 = 1;
 impl Blocking for CascadingFailure {
     const WANTED: &'static [&'static str] = &["page", "order"];
 
-    fn users(&self) -> (Span, Span) {
+    fn users(&self) -> (Duration, Duration) {
         (self.every, self.patience)
     }
 
@@ -218,7 +218,7 @@ impl Blocking for CascadingFailure {
         let next = (wanted != PAGE && service.0 < 2).then_some(NodeId(service.0 + 1));
         let config = Config {
             trip: Trip::Consecutive(self.failures.into()),
-            interval: Span::ZERO,
+            interval: Duration::ZERO,
             reset: self.reset,
             probes: 1,
             probe_limit: true,
@@ -273,7 +273,7 @@ fn pages_served(
 ) -> Verdict {
     let shop = Service::of(cluster, id).filter(|shop| shop.rejected.0 == Some(PAGE));
     let (share, threads) = (it.order_threads(), it.threads_of(0));
-    cluster.refute(
+    cluster.violation_if(
         shop.map(|shop| shop.busy_with(ORDER)).filter(|busy| *busy > share.into()),
         |busy| {
             format!(
@@ -295,7 +295,7 @@ fn left_alone(
     let (now, state) = (cluster.monotonic(id), service.breaker.as_ref().map(Breaker::last_state));
     caller.open.observe(state.unwrap_or(State::Closed), it.reset, now);
     let has_called = std::mem::replace(&mut caller.calls, service.calls()) < caller.calls;
-    cluster.refute((has_called && caller.open.lasts(now)).then_some(id), |_| {
+    cluster.violation_if((has_called && caller.open.lasts(now)).then_some(id), |_| {
         let [name, next] = [id, NodeId(id.0 + 1)].map(|id| cluster.name(id));
         format!("{name} calls {next} through an open circuit")
     })

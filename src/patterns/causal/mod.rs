@@ -36,9 +36,9 @@ params! {
         /// How many replicas show the comments.
         replicas: u16 = 3, "Replicas", in 2..=6;
         /// How often each replica asks another one for comments that it lacks.
-        gossip_every: Span = ms(500), "Gossip every", in ms(10)..=secs(60);
+        gossip_every: Duration = ms(500), "Gossip every", in ms(10)..=secs(60);
         /// How often a user of each replica writes something; with 0ms, only on request.
-        comment_every: Span = secs(1), "A comment every", in Span::ZERO..=secs(60);
+        comment_every: Duration = secs(1), "A comment every", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// A replica that shows each comment as soon as it arrives can show a reply whose parent is still
@@ -283,7 +283,7 @@ impl Pattern for Causal {
                 MessageView::labelled(format_args!("has {}", has.in_words(&|it| self.name(it))))
             }
             Message::Missed(comments) => {
-                MessageView::labelled(joined(comments.iter().map(told), ", "))
+                MessageView::labelled(join(comments.iter().map(told), ", "))
             }
         }
     }

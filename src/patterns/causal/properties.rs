@@ -4,7 +4,7 @@ use super::{Causal, Kind, title};
 use crate::common::checked::{Agreed, Difference};
 use crate::common::gossip::OperationId;
 use crate::common::spread::{Spread, WriteId};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Causal>;
@@ -20,7 +20,7 @@ properties! {
 
     /// Every comment appears at every replica
     "all-shown" from "Demers et al. 1987":
-        each(|_, audit: &Audit, _| gathered(audit.spread.outstanding()), awaited, within);
+        each(|_, audit: &Audit, _| collect(audit.spread.outstanding()), awaited, within);
 
     /// Total order: all replicas show the comments in the same order
     "total-order" from "Lamport 1978: total ordering of events": always(total_order)
@@ -31,15 +31,15 @@ properties! {
 }
 
 /// The last comment of each replica that somebody has shown. It stands for all earlier ones, on which it depends.
-type Frontier = Table<NodeId, u32>;
+type Frontier = VecMap<NodeId, u32>;
 
 /// What the checks remember.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
     spread: Spread,
-    shown: Table<NodeId, Frontier>,
+    shown: VecMap<NodeId, Frontier>,
     /// What the author of each comment could read.
-    read: Table<NodeId, Vec<Frontier>>,
+    read: VecMap<NodeId, Vec<Frontier>>,
     has_delivered_dependent: bool,
     /// A comment that was shown too early, and the one that it should have waited for.
     early: Option<(WriteId, WriteId)>,
@@ -77,7 +77,7 @@ fn write_title((node, number): WriteId) -> String {
 }
 
 fn causal_order(_: &Causal, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    cluster.refute(audit.early, |(early, cause)| {
+    cluster.violation_if(audit.early, |(early, cause)| {
         let (name, early, cause) = (cluster.name(id), write_title(early), write_title(cause));
         format!("{name} shows “{early}” before “{cause}”, which its author had read")
     })
@@ -85,7 +85,7 @@ fn causal_order(_: &Causal, audit: &mut Audit, cluster: &Cluster, id: NodeId) ->
 
 fn total_order(_: &Causal, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let differs = audit.order.check(id, cluster.disk(id).all(), |it| it.id);
-    cluster.refute(differs, |Difference { place, item, first: (first, by) }| {
+    cluster.violation_if(differs, |Difference { place, item, first: (first, by) }| {
         let (name, by, place) = (cluster.name(id), cluster.name(by), place + 1);
         format!("comment {place} is “{}” at {name}, and “{}” at {by}", title(item), title(first))
     })
@@ -96,6 +96,6 @@ fn awaited(_: &Causal, cluster: &Cluster, (id, comment): (NodeId, WriteId)) -> S
 }
 
 /// Time to ask all others.
-fn within(it: &Causal) -> Span {
+fn within(it: &Causal) -> Duration {
     it.gossip_every * (it.replicas + 1).into() + secs(1)
 }

@@ -60,7 +60,7 @@ until 5s",
             property: "closes-again",
             what: "The caller measures latency in the wrong unit, so every probe counts as slow.",
             scenario: OUTAGE,
-            mutation: Mutation::Params(|it| it.slow_call = Span(it.slow_call.0 / 1_000)),
+            mutation: Mutation::Params(|it| it.slow_call = Duration(it.slow_call.0 / 1_000)),
         },
         Bug {
             property: "orders-served",

@@ -220,7 +220,9 @@ impl Caller {
     /// An open circuit becomes half-open when its time is up, even without a request.
     fn await_reset(&self, ctx: &mut Context) {
         match self.breaker.half_open_at() {
-            Some(at) => ctx.cx.set_timer(Timer::Reset, at.since(ctx.cx.monotonic()).max(Span(1))),
+            Some(at) => {
+                ctx.cx.set_timer(Timer::Reset, at.since(ctx.cx.monotonic()).max(Duration(1)))
+            }
             None => ctx.cx.cancel_timer(Timer::Reset),
         }
     }

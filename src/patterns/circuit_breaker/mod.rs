@@ -44,19 +44,19 @@ params! {
         /// How many users ask for something.
         users: u16 = 4, "Users", in 1..=1_000;
         /// How often each user asks for something; with 0ms, only on request.
-        every: Span = ms(100), "A request every", in Span::ZERO..=secs(60);
+        every: Duration = ms(100), "A request every", in Duration::ZERO..=secs(60);
         /// How many of the requests take a call to the dependency.
         orders: Ppm = percent(50), "Orders";
         /// How long a user waits for an answer.
-        patience: Span = secs(10), "Patience", in ms(1)..=secs(60);
+        patience: Duration = secs(10), "Patience", in ms(1)..=secs(60);
         /// How many requests the caller works on at a time.
         threads: u16 = 10, "Threads", in 1..=200;
         /// How many requests can wait for a thread; what comes then is turned away.
         queue: u16 = 20, "Queue", in 0..=1_000;
         /// How long a thread takes for a request that needs no dependency.
-        page: Span = ms(10), "A page takes", in ms(1)..=secs(10);
+        page: Duration = ms(10), "A page takes", in ms(1)..=secs(10);
         /// How long a thread waits for the dependency.
-        timeout: Span = secs(3), "Call timeout", in ms(1)..=secs(60);
+        timeout: Duration = secs(3), "Call timeout", in ms(1)..=secs(60);
         /// What opens the circuit: failures in a row, or the rate of failures or slow calls over a
         /// window.
         trip: Policy = Policy::Consecutive, "Opens by";
@@ -67,9 +67,9 @@ params! {
         /// The rate of failures, or of slow calls, that opens the circuit.
         rate: Ppm = percent(50), "Rate threshold";
         /// How long a call takes that counts as slow. None does if the call timeout is shorter.
-        slow_call: Span = secs(2), "Slow-call threshold", in ms(1)..=secs(60);
+        slow_call: Duration = secs(2), "Slow-call threshold", in ms(1)..=secs(60);
         /// How long the circuit stays open before it lets probes pass.
-        reset: Span = secs(30), "Reset timeout", in ms(1)..=secs(300);
+        reset: Duration = secs(30), "Reset timeout", in ms(1)..=secs(300);
         /// How many calls a half-open circuit lets pass; if all of them succeed it closes.
         probes: u16 = 2, "Probes", in 1..=20;
         /// What users get where the dependency cannot serve them: an error, or the next best thing.
@@ -79,9 +79,9 @@ params! {
         /// How many calls can wait there; what comes then is answered with an error.
         backlog: u16 = 100, "Backlog of the dependency", in 0..=10_000;
         /// How long a call takes in good health; drawn from this range.
-        service: (Span, Span) = (ms(20), ms(60)), "Service time", in ms(1)..=secs(10);
+        service: (Duration, Duration) = (ms(20), ms(60)), "Service time", in ms(1)..=secs(10);
         /// How long a call takes while the dependency is slow.
-        slow_service: Span = secs(10), "Service time when slow", in ms(1)..=secs(300);
+        slow_service: Duration = secs(10), "Service time when slow", in ms(1)..=secs(300);
     }
     safeguards {
         /// Every order goes on to wait for a dependency that is known not to answer; threads pile up,
@@ -209,7 +209,7 @@ at 1s input u1 order",
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(0),
+    telling: StoryPanel::Chart(0),
     charts: charts! {
         /// What users get, and whether the failure of the dependency reaches those who do not need
         /// it.
@@ -394,7 +394,7 @@ impl CircuitBreaker {
         };
         Config {
             trip,
-            interval: Span::ZERO,
+            interval: Duration::ZERO,
             reset: self.reset,
             probes: self.probes.into(),
             probe_limit: self.probe_limit,

@@ -39,7 +39,7 @@ properties! {
 
     /// The circuit closes again when the dependency is healthy
     "closes-again" from "Nygard 2018, chapter 5: Circuit Breaker":
-        eventually(open_circuit, closing_awaited, |_| Span::ZERO, closes_within)
+        eventually(open_circuit, closing_awaited, |_| Duration::ZERO, closes_within)
         .only_if(WITH_ORDERS, has_orders)
         .subject("the circuit has not closed after an outage", |_, audit, _, _| audit.event.0.has_closed)
         .assumes(probes_succeed);
@@ -55,7 +55,7 @@ properties! {
 const WITH_ORDERS: &str = "only if users keep placing orders";
 
 fn has_orders(it: &CircuitBreaker) -> bool {
-    it.every > Span::ZERO && it.orders > Ppm(0)
+    it.every > Duration::ZERO && it.orders > Ppm(0)
 }
 
 /// What the checks remember of the caller. They tell generations apart by the states that they have seen.
@@ -129,7 +129,7 @@ fn open_lets_nothing_pass(
     }
     let [name, dependency] = [id, THE_DEPENDENCY].map(|id| cluster.name(id));
     let reason = format!("{name} calls {dependency} through an open circuit");
-    cluster.suspect_since(reason, audit.entered.0)
+    cluster.violation_since(reason, audit.entered.0)
 }
 
 fn probes_limited(
@@ -145,7 +145,7 @@ fn probes_limited(
     let name = cluster.name(id);
     let reason =
         format!("the half-open circuit of {name} lets {passed} calls pass; the limit is {probes}");
-    cluster.suspect_since(reason, audit.entered.0)
+    cluster.violation_since(reason, audit.entered.0)
 }
 
 fn generations_apart(
@@ -154,7 +154,7 @@ fn generations_apart(
     cluster: &Cluster,
     id: NodeId,
 ) -> Verdict {
-    cluster.refute(audit.event.0.stale.filter(|(_, counts)| *counts), |(call, _)| {
+    cluster.violation_if(audit.event.0.stale.filter(|(_, counts)| *counts), |(call, _)| {
         let name = cluster.name(id);
         format!("{name} counts the result of call {call}, which belongs to an earlier generation")
     })
@@ -163,7 +163,7 @@ fn generations_apart(
 /// The calls that threads wait for.
 fn open_calls(_: &CircuitBreaker, _: &Audit, cluster: &Cluster) -> Vec<u32> {
     let busy = caller(cluster).into_iter().flat_map(|it| it.pool.busy());
-    gathered(busy.filter_map(|(_, job)| Some(job.call?.number)))
+    collect(busy.filter_map(|(_, job)| Some(job.call?.number)))
 }
 
 fn call_awaited(_: &CircuitBreaker, cluster: &Cluster, call: u32) -> String {
@@ -216,7 +216,7 @@ fn capacities(it: &CircuitBreaker, network: Network) -> [Capacity; 2] {
 }
 
 /// How long a call may take behind the other probes.
-fn call_time(it: &CircuitBreaker, network: Network) -> Span {
+fn call_time(it: &CircuitBreaker, network: Network) -> Duration {
     network.round_trip() + it.service.1 * it.probes.div_ceil(it.workers).into()
 }
 
@@ -245,7 +245,7 @@ fn orders_succeed(it: &CircuitBreaker, network: Network) -> Result<(), String> {
 
 /// Time for the dependency's backlog, for a round of probes that fails because of it, and for as many more as
 /// lost messages may spoil.
-fn closes_within(it: &CircuitBreaker, cluster: &Cluster) -> Span {
+fn closes_within(it: &CircuitBreaker, cluster: &Cluster) -> Duration {
     let network = cluster.network();
     // The number of requests that get a thread in every period, however many pages there are.
     let (period, started) = (it.every + it.page, it.users.min(it.threads));
@@ -257,7 +257,7 @@ fn closes_within(it: &CircuitBreaker, cluster: &Cluster) -> Span {
 }
 
 /// The caller's queue may be full of requests whose users have given up.
-fn served_within(it: &CircuitBreaker, cluster: &Cluster) -> Span {
+fn served_within(it: &CircuitBreaker, cluster: &Cluster) -> Duration {
     closes_within(it, cluster) + capacities(it, cluster.network())[0].drain(it.queue.into())
 }
 

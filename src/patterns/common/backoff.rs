@@ -4,8 +4,8 @@
 //! counted from 1. Random numbers come from the caller.
 
 use kernel::rng::Rng;
-use kernel::time::Span;
-use pattern::kit::choices;
+use kernel::time::Duration;
+use pattern::macros::choices;
 
 choices! {
     /// What a client does about a transient failure.
@@ -43,46 +43,46 @@ pub struct Backoff {
     /// The strategy.
     pub strategy: Strategy,
     /// The shortest step.
-    pub base: Span,
+    pub base: Duration,
     /// The longest wait.
-    pub cap: Span,
+    pub cap: Duration,
 }
 
 impl Backoff {
     /// The maximum wait without a cap: eleven days, so that sums do not overflow.
-    pub const UNCAPPED: Span = Span::secs(1_000_000);
+    pub const UNCAPPED: Duration = Duration::secs(1_000_000);
 
     /// The base doubled `retry` times, or the cap if that is less.
-    pub fn exponential(&self, retry: u16) -> Span {
+    pub fn exponential(&self, retry: u16) -> Duration {
         let doubled = self.base.0.saturating_mul(1 << retry.min(40));
-        Span(doubled.min(self.cap.0))
+        Duration(doubled.min(self.cap.0))
     }
 
     /// The range from which the wait before a retry is drawn. `previous` is the wait before the
     /// last retry, or the base before the first. Both ends are the same if the strategy is not
     /// random. What is drawn beyond the cap is reduced to it.
-    pub fn range(&self, retry: u16, previous: Span) -> (Span, Span) {
+    pub fn range(&self, retry: u16, previous: Duration) -> (Duration, Duration) {
         let exponential = self.exponential(retry);
         match self.strategy {
-            Strategy::None | Strategy::Immediate => (Span::ZERO, Span::ZERO),
+            Strategy::None | Strategy::Immediate => (Duration::ZERO, Duration::ZERO),
             Strategy::Fixed => (self.base, self.base),
             Strategy::Exponential => (exponential, exponential),
-            Strategy::Full => (Span::ZERO, exponential),
-            Strategy::Equal => (Span(exponential.0 / 2), exponential),
-            Strategy::Decorrelated => (self.base, Span(previous.0.saturating_mul(3))),
+            Strategy::Full => (Duration::ZERO, exponential),
+            Strategy::Equal => (Duration(exponential.0 / 2), exponential),
+            Strategy::Decorrelated => (self.base, Duration(previous.0.saturating_mul(3))),
         }
     }
 
     /// The wait before a retry. It draws exactly one random number with every strategy, so that
     /// changing the strategy does not change other random decisions of a client.
-    pub fn wait(&self, retry: u16, previous: Span, rng: &mut Rng) -> Span {
+    pub fn wait(&self, retry: u16, previous: Duration, rng: &mut Rng) -> Duration {
         let (shortest, longest) = self.range(retry, previous);
         let drawn = rng.between(shortest, longest);
         if self.strategy == Strategy::Decorrelated { drawn.min(self.cap) } else { drawn }
     }
 
     /// The longest wait that can come before a retry.
-    pub fn longest(&self, retry: u16) -> Span {
+    pub fn longest(&self, retry: u16) -> Duration {
         match self.strategy {
             Strategy::Decorrelated => self.cap,
             Strategy::None | Strategy::Immediate | Strategy::Fixed => {
@@ -100,7 +100,7 @@ mod tests {
     use kernel::rng::Purpose;
 
     fn of(strategy: Strategy) -> Backoff {
-        Backoff { strategy, base: Span::secs(1), cap: Span::secs(30) }
+        Backoff { strategy, base: Duration::secs(1), cap: Duration::secs(30) }
     }
 
     #[test]
@@ -108,13 +108,13 @@ mod tests {
         let waits: Vec<u64> =
             (1..=7).map(|n| of(Strategy::Exponential).exponential(n).0 / 1_000_000).collect();
         assert_eq!(waits, [2, 4, 8, 16, 30, 30, 30]);
-        assert_eq!(of(Strategy::Full).exponential(u16::MAX), Span::secs(30));
+        assert_eq!(of(Strategy::Full).exponential(u16::MAX), Duration::secs(30));
     }
 
     #[test]
     fn the_ranges_are_those_of_the_article() {
         let range = |strategy, retry, previous| {
-            let (low, high) = of(strategy).range(retry, Span::secs(previous));
+            let (low, high) = of(strategy).range(retry, Duration::secs(previous));
             (low.0 / 1_000_000, high.0 / 1_000_000)
         };
         assert_eq!(range(Strategy::Full, 3, 4), (0, 8));
@@ -130,7 +130,7 @@ mod tests {
     fn a_decorrelated_wait_is_drawn_first_and_capped_then() {
         let mut rng = Rng::stream(Seed(1), Purpose::Node(NodeId(0)));
         let backoff = of(Strategy::Decorrelated);
-        let waits = (0..10_000).map(|_| backoff.wait(4, Span::secs(20), &mut rng));
+        let waits = (0..10_000).map(|_| backoff.wait(4, Duration::secs(20), &mut rng));
         let capped = waits.filter(|wait| *wait == backoff.cap).count();
         assert!((4_800..5_400).contains(&capped), "{capped}");
     }

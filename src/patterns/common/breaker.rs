@@ -7,8 +7,8 @@
 
 use super::window::{Outcome, Window};
 use kernel::action::Ppm;
-use kernel::time::{Span, Time};
-use pattern::kit::states;
+use kernel::time::{Duration, Time};
+use pattern::macros::states;
 
 /// When a circuit opens and closes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -16,9 +16,9 @@ pub struct Config {
     /// What opens it.
     pub trip: Trip,
     /// How often a closed circuit forgets what it has counted; never if zero.
-    pub interval: Span,
+    pub interval: Duration,
     /// How long it stays open before it lets probes through.
-    pub reset: Span,
+    pub reset: Duration,
     /// How many calls a half-open circuit lets through; that many successes close it.
     pub probes: u32,
     /// Whether a half-open circuit counts the calls that it lets through.
@@ -198,7 +198,7 @@ impl Breaker {
     /// When it will have been open for long enough, while it is open.
     pub fn half_open_at(&self) -> Option<Time> {
         // It is open up to and including its expiry.
-        self.expiry.filter(|_| self.state == State::Open).map(|expiry| expiry + Span(1))
+        self.expiry.filter(|_| self.state == State::Open).map(|expiry| expiry + Duration(1))
     }
 
     fn trips(&self, config: &Config) -> bool {
@@ -227,7 +227,7 @@ impl Breaker {
         self.counts = Counts::default();
         self.window.clear();
         self.expiry = match self.state {
-            State::Closed => (config.interval > Span::ZERO).then(|| now + config.interval),
+            State::Closed => (config.interval > Duration::ZERO).then(|| now + config.interval),
             State::Open => Some(now + config.reset),
             State::HalfOpen => None,
         };
@@ -243,7 +243,7 @@ pub(crate) struct OpenPeriod {
 
 impl OpenPeriod {
     /// Notes the state of the circuit after an event.
-    pub(crate) fn observe(&mut self, state: State, reset: Span, now: Time) {
+    pub(crate) fn observe(&mut self, state: State, reset: Duration, now: Time) {
         match state {
             State::Closed => self.until = Time::ZERO,
             State::Open if !self.is_open => self.until = now + reset,
@@ -277,8 +277,8 @@ mod tests {
 
     const CONFIG: Config = Config {
         trip: Trip::Consecutive(2),
-        interval: Span::ZERO,
-        reset: Span::secs(1),
+        interval: Duration::ZERO,
+        reset: Duration::secs(1),
         probes: 2,
         probe_limit: true,
         generations: true,

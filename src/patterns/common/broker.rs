@@ -9,9 +9,9 @@
 //! consumer of a group gets a delivery, and sets a timer for each. So it is a log with offsets, as in Apache
 //! Kafka, and a queue with visibility timeouts, as in Amazon SQS.
 
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::declare::Tone;
-use pattern::view::gathered;
+use pattern::view::collect;
 use pattern::widget::{Cell, QueueView};
 
 /// A partition, as a group of consumers reads it.
@@ -49,7 +49,7 @@ pub struct Delivery<M> {
 #[derive(Clone, Debug, Hash)]
 pub struct Topic<M> {
     partitions: Vec<Vec<M>>,
-    progress: Table<Subscription, Progress>,
+    progress: VecMap<Subscription, Progress>,
     /// Messages that were given up, each with its group.
     dead: Vec<(u16, M)>,
 }
@@ -57,7 +57,7 @@ pub struct Topic<M> {
 impl<M> Default for Topic<M> {
     fn default() -> Topic<M> {
         let (partitions, dead) = (Vec::new(), Vec::new());
-        Topic { partitions, progress: Table::default(), dead }
+        Topic { partitions, progress: VecMap::default(), dead }
     }
 }
 
@@ -126,7 +126,7 @@ impl<M: Clone> Topic<M> {
     }
 
     /// All subscriptions, group after group, with their progress.
-    pub fn progress(&self) -> &Table<Subscription, Progress> {
+    pub fn progress(&self) -> &VecMap<Subscription, Progress> {
         &self.progress
     }
 
@@ -177,7 +177,7 @@ impl<M: Clone> Topic<M> {
             };
             Cell::new(short, format_args!("{full} {how}"), tone)
         };
-        let cells = gathered(self.waiting().take(8).map(cell));
+        let cells = collect(self.waiting().take(8).map(cell));
         QueueView { name, cells, length: self.lag(), capacity: None }
     }
 }

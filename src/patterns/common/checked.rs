@@ -2,7 +2,7 @@
 //! the state that the longest one leads to.
 
 use kernel::ids::{NodeId, RecordId};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 
 /// The number of items that have been checked.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -21,12 +21,12 @@ impl Checked {
 pub struct Agreed<T> {
     /// The first item that was seen at each place, and its node.
     first: Vec<(T, NodeId)>,
-    seen: Table<NodeId, Checked>,
+    seen: VecMap<NodeId, Checked>,
 }
 
 impl<T> Default for Agreed<T> {
     fn default() -> Agreed<T> {
-        Agreed { first: Vec::new(), seen: Table::default() }
+        Agreed { first: Vec::new(), seen: VecMap::default() }
     }
 }
 

@@ -6,7 +6,7 @@
 
 use super::queue::Queue;
 use kernel::history::{Call, Key};
-use kernel::time::Span;
+use kernel::time::Duration;
 use pattern::{Cx, Pattern};
 
 /// The requests of a client: `R` is a queued request, `W` one that waits for its answer.
@@ -75,7 +75,7 @@ pub struct Workload<T> {
     /// The timer.
     pub timer: T,
     /// The interval.
-    pub every: Span,
+    pub every: Duration,
 }
 
 impl<T> Workload<T> {

@@ -5,9 +5,9 @@ use super::service::{Answer, Command, Message, Request, Session, SessionConfig, 
 pub use crate::compat::connection::*;
 use kernel::action::Action;
 use kernel::ids::NodeId;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use pattern::fault_model::drift_above;
-use pattern::kit::percent;
+use pattern::macros::percent;
 use pattern::{Cx, Pattern};
 
 /// What a client knows of its session.
@@ -43,7 +43,7 @@ impl<C: Clone, Q: Clone> Connection<C, Q> {
     pub fn open<P: Pattern<Timer = Timer>>(
         number: u32,
         server: NodeId,
-        after: Span,
+        after: Duration,
         terms: SessionConfig,
         cx: &mut Cx<P>,
     ) -> Connection<C, Q> {
@@ -95,7 +95,7 @@ impl<C: Clone, Q: Clone> Connection<C, Q> {
             self.server = NodeId((self.server.0 + 1) % self.terms.servers);
         }
         cx.send(self.server, Message::Request(self.session, request));
-        cx.set_timer(Timer::Request, Span(self.terms.length.0 / 12));
+        cx.set_timer(Timer::Request, Duration(self.terms.length.0 / 12));
     }
 
     /// A response arrives. The client stays with the server that has delivered it.
@@ -111,7 +111,7 @@ impl<C: Clone, Q: Clone> Connection<C, Q> {
         }
         (self.server, self.answered) = (from, true);
         if matches!(answer, Answer::Opened | Answer::Alive(..)) {
-            cx.set_timer(Timer::Request, Span(self.terms.length.0 / 3));
+            cx.set_timer(Timer::Request, Duration(self.terms.length.0 / 3));
         }
         match answer {
             Answer::Opened => {
@@ -150,6 +150,6 @@ pub(crate) fn excessive_drift(fault: &Action) -> Option<String> {
 /// How long a client relies on its session: two thirds of its length, like the clients of ZooKeeper. So it
 /// stops before the service expires the session, even if one clock is a fifth too slow and the other a fifth
 /// too fast.
-pub(super) fn usable(length: Span) -> Span {
-    Span(length.0 * 2 / 3)
+pub(super) fn usable(length: Duration) -> Duration {
+    Duration(length.0 * 2 / 3)
 }

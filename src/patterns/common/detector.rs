@@ -9,7 +9,7 @@
 
 use super::queue::Queue;
 use kernel::dist::Latency;
-use kernel::time::Span;
+use kernel::time::Duration;
 use pattern::scope::Network;
 
 /// φ in thousandths.
@@ -17,11 +17,11 @@ pub type Phi = u32;
 
 /// The latest intervals between the heartbeats of a node, the newest last.
 #[derive(Clone, Debug, Default, Hash)]
-pub struct Intervals(Queue<Span>);
+pub struct Intervals(Queue<Duration>);
 
 impl Intervals {
     /// Adds an interval, and forgets the oldest ones if there are more than `window`.
-    pub fn record(&mut self, interval: Span, window: u16) {
+    pub fn record(&mut self, interval: Duration, window: u16) {
         self.0.push(interval);
         while self.0.len() > window.into() {
             self.0.pop();
@@ -29,16 +29,16 @@ impl Intervals {
     }
 
     /// Their mean.
-    pub fn mean(&self) -> Span {
-        let sum = self.0.iter().fold(Span::ZERO, |sum, it| sum + *it);
-        Span(sum.0 / self.count())
+    pub fn mean(&self) -> Duration {
+        let sum = self.0.iter().fold(Duration::ZERO, |sum, it| sum + *it);
+        Duration(sum.0 / self.count())
     }
 
     /// Their standard deviation.
-    pub fn deviation(&self) -> Span {
+    pub fn deviation(&self) -> Duration {
         let mean = self.mean().0;
         let squares = self.0.iter().map(|it| u128::from(it.0.abs_diff(mean)).pow(2));
-        Span((squares.sum::<u128>() / u128::from(self.count())).isqrt() as u64)
+        Duration((squares.sum::<u128>() / u128::from(self.count())).isqrt() as u64)
     }
 
     fn count(&self) -> u64 {
@@ -54,7 +54,7 @@ const LOG_E: i64 = 434_294;
 
 /// φ if the intervals have a normal distribution. Its cumulative function is replaced by a logistic
 /// one, as in Akka.
-pub fn normal(silence: Span, mean: Span, deviation: Span) -> Phi {
+pub fn normal(silence: Duration, mean: Duration, deviation: Duration) -> Phi {
     let late = silence.0 as i64 - mean.0 as i64;
     // In standard deviations. Far out, φ is large or zero in any case.
     let late = (late.saturating_mul(ONE) / deviation.0.max(1) as i64).clamp(-100 * ONE, 100 * ONE);
@@ -66,7 +66,7 @@ pub fn normal(silence: Span, mean: Span, deviation: Span) -> Phi {
 }
 
 /// φ if the intervals have an exponential distribution, as in Cassandra.
-pub fn exponential(silence: Span, mean: Span) -> Phi {
+pub fn exponential(silence: Duration, mean: Duration) -> Phi {
     let phi = u128::from(silence.0) * LOG_E as u128 / 1_000 / u128::from(mean.0.max(1));
     Phi::try_from(phi).unwrap_or(Phi::MAX)
 }
@@ -85,10 +85,10 @@ fn remainder(x: i64) -> i64 {
 }
 
 /// By how much the latencies of two messages can differ.
-pub(crate) fn jitter(network: Network) -> Span {
+pub(crate) fn jitter(network: Network) -> Duration {
     match network.settings().latency {
-        Latency::Fixed(_) => Span::ZERO,
-        Latency::Uniform(least, most) => Span(most.0 - least.0),
+        Latency::Fixed(_) => Duration::ZERO,
+        Latency::Uniform(least, most) => Duration(most.0 - least.0),
         Latency::LongTail(_) => network.delay(),
     }
 }
@@ -110,18 +110,23 @@ mod tests {
     #[test]
     fn the_oldest_interval_gives_way_to_the_newest() {
         let mut intervals = Intervals::default();
-        assert_eq!((intervals.mean(), intervals.deviation()), (Span::ZERO, Span::ZERO));
+        assert_eq!((intervals.mean(), intervals.deviation()), (Duration::ZERO, Duration::ZERO));
         for millis in [100, 110, 90, 140] {
-            intervals.record(Span::millis(millis), 3);
+            intervals.record(Duration::millis(millis), 3);
         }
         // The square root of 422.2.
-        assert_eq!((intervals.mean(), intervals.deviation()), (Span(113_333), Span(20_548)));
+        assert_eq!(
+            (intervals.mean(), intervals.deviation()),
+            (Duration(113_333), Duration(20_548))
+        );
     }
 
     /// The values are those of the tests of Akka's detector.
     #[test]
     fn phi_grows_faster_and_faster() {
-        let phi = |silence| normal(Span::millis(silence), Span::millis(1_000), Span::millis(100));
+        let phi = |silence| {
+            normal(Duration::millis(silence), Duration::millis(1_000), Duration::millis(100))
+        };
         let expected = [(500, 0), (1_000, 300), (1_200, 1_600), (1_400, 4_700), (1_600, 10_800)];
         for (silence, thousandths) in expected {
             assert!(phi(silence).abs_diff(thousandths) <= 100, "{silence}: {}", phi(silence));
@@ -130,13 +135,13 @@ mod tests {
 
     #[test]
     fn no_span_is_too_long() {
-        let longest = Span(u64::MAX >> 1);
-        for silence in [Span::ZERO, Span(1), longest] {
-            for mean in [Span::ZERO, Span(1), longest] {
-                normal(silence, mean, Span::ZERO);
+        let longest = Duration(u64::MAX >> 1);
+        for silence in [Duration::ZERO, Duration(1), longest] {
+            for mean in [Duration::ZERO, Duration(1), longest] {
+                normal(silence, mean, Duration::ZERO);
                 exponential(silence, mean);
             }
         }
-        assert!(normal(longest, Span(1), Span(1)) > 1_000_000);
+        assert!(normal(longest, Duration(1), Duration(1)) > 1_000_000);
     }
 }

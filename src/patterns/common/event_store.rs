@@ -5,14 +5,14 @@
 //! All events are also in one common order, in which projections follow them by their positions.
 
 use kernel::blocks::Blocks;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 
 /// The events of all streams; `S` names a stream.
 #[derive(Clone, Debug, Hash)]
 pub struct EventStore<S, E> {
     events: Blocks<Recorded<S, E>>,
     /// The indexes of each stream's events.
-    streams: Table<S, Blocks<u32>>,
+    streams: VecMap<S, Blocks<u32>>,
 }
 
 /// An event in the store.
@@ -28,7 +28,7 @@ pub struct Recorded<S, E> {
 
 impl<S, E> Default for EventStore<S, E> {
     fn default() -> EventStore<S, E> {
-        EventStore { events: Blocks::default(), streams: Table::default() }
+        EventStore { events: Blocks::default(), streams: VecMap::default() }
     }
 }
 

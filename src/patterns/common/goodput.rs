@@ -1,14 +1,14 @@
 //! For properties about goodput: how much load workers can take.
 
 use kernel::action::Ppm;
-use kernel::time::Span;
+use kernel::time::Duration;
 use pattern::scope::Network;
 
 const ONE: u64 = Ppm::ONE.0 as u64;
 
 /// The part of an allowance that keeps a property from being pending just because the next success is not due yet.
 /// Work is pending after an eighth of its allowance.
-pub(crate) fn idle(period: Span) -> Span {
+pub(crate) fn idle(period: Duration) -> Duration {
     period * 8
 }
 
@@ -17,12 +17,12 @@ pub(crate) fn idle(period: Span) -> Span {
 pub(crate) struct Load {
     /// In millionths of a request.
     requests: u64,
-    every: Span,
+    every: Duration,
 }
 
 impl Load {
     /// The load of clients that each send a request at an interval.
-    pub(crate) fn of(clients: u16, every: Span) -> Load {
+    pub(crate) fn of(clients: u16, every: Duration) -> Load {
         Load { requests: u64::from(clients) * ONE, every }
     }
 
@@ -47,7 +47,7 @@ impl Load {
 pub(crate) struct Capacity {
     pub(crate) workers: u16,
     /// The longest time for which a request occupies a worker.
-    pub(crate) service: Span,
+    pub(crate) service: Duration,
     pub(crate) load: Load,
 }
 
@@ -62,10 +62,11 @@ impl Capacity {
 
     /// How long it takes until the workers have finished what they work on and a backlog. Overloaded workers
     /// never do; they get the time that they would need without new requests.
-    pub(crate) fn drain(self, backlog: u64) -> Span {
+    pub(crate) fn drain(self, backlog: u64) -> Duration {
         let work = self.service * (backlog + u64::from(self.workers));
-        Span(work.0.div_ceil(self.spare().unwrap_or(u64::from(self.workers) * ONE).div_ceil(1_000)))
-            * 1_000
+        Duration(
+            work.0.div_ceil(self.spare().unwrap_or(u64::from(self.workers) * ONE).div_ceil(1_000)),
+        ) * 1_000
     }
 
     /// How many workers the load keeps busy by Little's law, in millionths.
@@ -89,10 +90,10 @@ mod tests {
 
     #[test]
     fn a_backlog_is_drained_by_the_workers_that_the_load_leaves_idle() {
-        let load = Load::of(10, Span::millis(100));
-        let capacity = |workers| Capacity { workers, service: Span::millis(30), load };
+        let load = Load::of(10, Duration::millis(100));
+        let capacity = |workers| Capacity { workers, service: Duration::millis(30), load };
         assert_eq!(capacity(4).suffices("threads"), Ok(()));
-        assert_eq!(capacity(4).drain(96), Span::secs(3));
+        assert_eq!(capacity(4).drain(96), Duration::secs(3));
         let overloaded = "the load may take 4 threads, and there are only 3";
         assert_eq!(capacity(3).suffices("threads"), Err(overloaded.into()));
     }

@@ -6,8 +6,8 @@
 
 use super::versions::VersionVector;
 use kernel::ids::NodeId;
-use kernel::table::Table;
-use pattern::view::gathered;
+use kernel::vec_map::VecMap;
+use pattern::view::collect;
 use pattern::{Cx, Pattern};
 
 /// The next node of the same role to ask, one after the other; `None` if there is none. The paper chooses at
@@ -21,7 +21,7 @@ pub fn partner<P: Pattern>(round: &mut u16, cx: &Cx<P>) -> Option<NodeId> {
 
 /// How many changes of a replica each of the others has, as far as it has heard.
 #[derive(Clone, Debug, Default, Hash)]
-pub struct Shared(Table<NodeId, u32>);
+pub struct Shared(VecMap<NodeId, u32>);
 
 impl Shared {
     /// Another replica has said how many it has. What it said may come in any order.
@@ -61,7 +61,7 @@ pub struct Operations<T> {
     /// How many operations of each node it has without a gap.
     vector: VersionVector,
     /// The operations that came after a gap, which the vector does not count.
-    after_gap: Table<OperationId, ()>,
+    after_gap: VecMap<OperationId, ()>,
 }
 
 impl<T> Default for Operations<T> {
@@ -69,7 +69,7 @@ impl<T> Default for Operations<T> {
         Operations {
             all: Vec::new(),
             vector: VersionVector::default(),
-            after_gap: Table::default(),
+            after_gap: VecMap::default(),
         }
     }
 }
@@ -109,7 +109,7 @@ impl<T: Clone> Operations<T> {
     /// What another replica lacks, which has sent its vector.
     pub fn missing(&self, vector: &VersionVector) -> Vec<Operation<T>> {
         let lacks = |it: &&Operation<T>| it.id.number > vector.get(it.id.node);
-        gathered(self.all.iter().filter(lacks).cloned())
+        collect(self.all.iter().filter(lacks).cloned())
     }
 
     /// How many operations of each node it has without a gap.

@@ -2,7 +2,7 @@
 //!
 //! The clock of the holder may be behind, so it can believe that it still holds an expired lease.
 
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use pattern::{Cx, Pattern};
 
 /// The holder of something, and the end of its right.
@@ -16,7 +16,7 @@ pub struct Lease<H> {
 
 impl<H> Lease<H> {
     /// A lease that begins now. Without a length it does not expire.
-    pub fn new(holder: H, now: Time, length: Option<Span>) -> Lease<H> {
+    pub fn new(holder: H, now: Time, length: Option<Duration>) -> Lease<H> {
         Lease { holder, until: length.map_or(Time::NEVER, |length| now + length) }
     }
 
@@ -31,13 +31,13 @@ impl<H> Lease<H> {
     }
 
     /// How long until it expires; none if it does not expire, or has.
-    pub fn left(&self, now: Time) -> Option<Span> {
+    pub fn left(&self, now: Time) -> Option<Duration> {
         (self.expires() && !self.is_over(now)).then(|| self.until.since(now))
     }
 
     /// By how much it will outlast a lease of its length that begins now, because the clock was set back.
-    pub(crate) fn overhang(&self, now: Time, length: Span) -> Span {
-        self.left(now + length).unwrap_or(Span::ZERO)
+    pub(crate) fn overhang(&self, now: Time, length: Duration) -> Duration {
+        self.left(now + length).unwrap_or(Duration::ZERO)
     }
 }
 
@@ -63,8 +63,8 @@ mod tests {
 
     #[test]
     fn a_lease_is_over_at_the_end_of_its_length_and_not_before() {
-        let lease = Lease::new('a', Time(10), Some(Span(5)));
-        assert_eq!((lease.left(Time(10)), lease.is_over(Time(14))), (Some(Span(5)), false));
+        let lease = Lease::new('a', Time(10), Some(Duration(5)));
+        assert_eq!((lease.left(Time(10)), lease.is_over(Time(14))), (Some(Duration(5)), false));
         assert_eq!((lease.left(Time(15)), lease.is_over(Time(15))), (None, true));
     }
 

@@ -3,7 +3,7 @@
 
 use super::queue::Queue;
 use kernel::ids::{NodeId, RecordId};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use kernel::verdicts::Verdict;
 use pattern::Pattern;
 use pattern::declare::Cluster;
@@ -87,14 +87,14 @@ pub fn one_at_most<P: Pattern>(
     does: impl Fn(NodeId) -> bool,
     what: &str,
 ) -> Verdict {
-    cluster.refute(cluster.another(id, does), |other| {
+    cluster.violation_if(cluster.another(id, does), |other| {
         format!("{} and {} both {what}", cluster.name(id), cluster.name(other))
     })
 }
 
 /// For checks: the nodes that believe they hold a lock or lead, each with the event in which it began to.
 #[derive(Clone, Debug, Default, Hash)]
-pub struct Holders(Table<NodeId, RecordId>);
+pub struct Holders(VecMap<NodeId, RecordId>);
 
 impl Holders {
     /// Notes whether the node of an event is a holder now. Call it from [`Pattern::observe`].
@@ -136,7 +136,7 @@ impl Holders {
         match self.0.iter().find(|(other, _)| *other != id && counts(*other)) {
             Some((other, since)) if self.contains(id) && counts(id) => {
                 let (name, other) = (cluster.name(id), cluster.name(*other));
-                cluster.suspect_since(format!("{name} and {other} both {what}"), Some(*since))
+                cluster.violation_since(format!("{name} and {other} both {what}"), Some(*since))
             }
             _ => Ok(()),
         }

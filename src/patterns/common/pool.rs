@@ -4,7 +4,7 @@
 //! takes, and what happens to rejected jobs.
 
 use super::queue::Queue;
-use pattern::view::gathered;
+use pattern::view::collect;
 use pattern::widget::{Cell, PoolView, QueueView};
 
 /// Workers and a queue.
@@ -118,7 +118,7 @@ impl<J> Pool<J> {
             name,
             size: self.workers.len() as u32,
             busy: self.busy().count() as u32,
-            cells: gathered(self.busy().take(8).map(|(_, job)| cell(job))),
+            cells: collect(self.busy().take(8).map(|(_, job)| cell(job))),
             waiting: self.queue.len() as u32,
         }
     }

@@ -13,8 +13,8 @@ use super::voting::{Candidacy, Voter};
 pub use crate::compat::replicated::*;
 use kernel::action::Ppm;
 use kernel::ids::NodeId;
-use kernel::time::{Span, Time};
-use pattern::kit::states;
+use kernel::time::{Duration, Time};
+use pattern::macros::states;
 use pattern::scope::{Network, longer};
 use pattern::{Cx, Pattern};
 
@@ -28,7 +28,7 @@ const UNANSWERED_MAX: u8 = 3;
 
 /// How long it may take until a majority has a working leader again: the old one steps down, and several
 /// elections in a row end in split votes.
-pub(crate) fn failover(heartbeat: Span) -> Span {
+pub(crate) fn failover(heartbeat: Duration) -> Duration {
     heartbeat * 20
 }
 
@@ -36,7 +36,7 @@ pub(crate) fn failover(heartbeat: Span) -> Span {
 pub(crate) fn can_elect(
     servers: u16,
     key: &str,
-    heartbeat: Span,
+    heartbeat: Duration,
     network: Network,
 ) -> Result<(), String> {
     match servers {
@@ -143,7 +143,7 @@ pub trait Port<C> {
     /// Sends a message to another server.
     fn post(&mut self, to: NodeId, message: Message<C>);
     /// Waits for this from now on, and for nothing else.
-    fn wait(&mut self, due: Timeout, heartbeat: Span);
+    fn wait(&mut self, due: Timeout, heartbeat: Duration);
     /// The server's monotonic clock. If it stands still, a follower grants no pre-vote before its own election
     /// timeout has expired.
     fn clock(&self) -> Time {
@@ -156,7 +156,7 @@ impl<C, P: Pattern<Msg: From<Message<C>>, Timer: From<Timeout>>> Port<C> for Cx<
         self.send(to, message.into());
     }
 
-    fn wait(&mut self, due: Timeout, heartbeat: Span) {
+    fn wait(&mut self, due: Timeout, heartbeat: Duration) {
         let (shortest, longest) = (heartbeat * ELECTION_TIMEOUT.0, heartbeat * ELECTION_TIMEOUT.1);
         let (other, after) = match due {
             Timeout::Heartbeat => (Timeout::Election, heartbeat),
@@ -189,7 +189,7 @@ states! {
 #[derive(Clone, Debug, Hash)]
 pub struct Replica {
     me: NodeId,
-    heartbeat: Span,
+    heartbeat: Duration,
     /// What it is at present.
     pub role: Role,
     /// The leader of its term, if it has heard from it.
@@ -215,7 +215,7 @@ impl Replica {
     pub fn boot<C: Clone>(
         me: NodeId,
         servers: u16,
-        heartbeat: Span,
+        heartbeat: Duration,
         disk: &mut Disk<C>,
         port: &mut impl Port<C>,
     ) -> Replica {
@@ -442,7 +442,7 @@ mod tests {
             self.push((to, message));
         }
 
-        fn wait(&mut self, _: Timeout, _: Span) {}
+        fn wait(&mut self, _: Timeout, _: Duration) {}
     }
 
     /// Servers whose timers expire at any time, and whose messages arrive in any order or never.
@@ -461,7 +461,7 @@ mod tests {
                 World { servers: vec![], flying: vec![], chosen: vec![], asked: vec![] };
             for me in (0..count).map(NodeId) {
                 let (mut disk, mut sent) = (Disk::default(), Sent::new());
-                let replica = Replica::boot(me, count, Span::ZERO, &mut disk, &mut sent);
+                let replica = Replica::boot(me, count, Duration::ZERO, &mut disk, &mut sent);
                 world.servers.push((replica, disk));
                 world.after(me, sent);
             }
@@ -500,7 +500,7 @@ mod tests {
                 0..3 => self.act(at, Replica::on_due),
                 3..4 => self.act(at, |replica, disk, sent| {
                     let count = replica.confirmed.len() as u16;
-                    *replica = Replica::boot(at, count, Span::ZERO, disk, sent);
+                    *replica = Replica::boot(at, count, Duration::ZERO, disk, sent);
                 }),
                 4..10 if leads => self.act(at, |it, disk, sent| it.propose(disk, number, sent)),
                 10..14 if leads => {

@@ -20,10 +20,10 @@ use std::mem::{discriminant, take};
 use super::lease::Lease;
 use super::replicated::{self, Replica, Timeout};
 use kernel::ids::NodeId;
-use kernel::table::Table;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
+use kernel::vec_map::VecMap;
 use pattern::declare::Cluster;
-use pattern::kit::timers;
+use pattern::macros::timers;
 use pattern::scope::Network;
 use pattern::{Cx, Pattern};
 
@@ -42,9 +42,9 @@ pub struct SessionConfig {
     /// How many servers there are. They are the first nodes of the pattern.
     pub servers: u16,
     /// How often the leading server is heard by the others.
-    pub heartbeat: Span,
+    pub heartbeat: Duration,
     /// How long a session lasts that is not kept alive.
-    pub length: Span,
+    pub length: Duration,
 }
 
 impl SessionConfig {
@@ -195,7 +195,7 @@ pub struct Server<S: Store> {
     /// to confirm the leader first; 0 if that is done, and only a change can give the answer.
     waiting: Vec<(u32, Session, RequestOf<S>)>,
     /// Leader: the node from which it got the last request of each client. Responses take the same way back.
-    routes: Table<NodeId, NodeId>,
+    routes: VecMap<NodeId, NodeId>,
     /// Leader: how many questions this event has answered that waited for the same change.
     pub notified: u16,
 }
@@ -209,7 +209,7 @@ impl<S: Store> Server<S> {
     ) -> Server<S> {
         let replica = Replica::boot(cx.me(), terms.servers, terms.heartbeat, disk, cx);
         let (store, sessions, waiting) = (S::default(), Vec::new(), Vec::new());
-        let routes = Table::default();
+        let routes = VecMap::default();
         let mut server = Server { terms, replica, store, sessions, waiting, routes, notified: 0 };
         server.apply(disk, cx);
         server
@@ -271,7 +271,7 @@ impl<S: Store> Server<S> {
     ) {
         if !self.replica.leads() {
             self.waiting.clear();
-            self.routes = Table::default();
+            self.routes = VecMap::default();
             self.sessions.iter_mut().for_each(|it| it.until = Time::NEVER);
         }
         self.notified = 0;

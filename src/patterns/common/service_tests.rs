@@ -92,7 +92,7 @@ fn stops_in_time(
         }
         _ => false,
     });
-    cluster.refute(mistaken, |id| format!("{} counts on its session", cluster.name(id)))
+    cluster.violation_if(mistaken, |id| format!("{} counts on its session", cluster.name(id)))
 }
 
 const INFO: Info =
@@ -190,7 +190,7 @@ impl Pattern for Counting {
                 view.field("sessions", server.sessions.len());
                 view.field("count", server.store.0);
             }
-            Node::Client(_, told) => view.field("told", joined(told, " ")),
+            Node::Client(_, told) => view.field("told", join(told, " ")),
         }
         view
     }
@@ -204,7 +204,7 @@ fn shown(node: u16, seconds: u64, actions: &[(u64, Action)]) -> String {
     let mut run = Run::start(Counting::default(), &setup).expect("it starts");
     run.seek(Time::ZERO + secs(seconds)).expect("nothing runs away");
     let values = run.node(NodeId(node)).view.fields;
-    joined(values.iter().map(|it| &it.value), ", ")
+    join(values.iter().map(|it| &it.value), ", ")
 }
 
 #[test]

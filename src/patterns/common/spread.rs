@@ -6,7 +6,7 @@
 use super::gossip::{Operation, OperationId};
 use kernel::ids::NodeId;
 use kernel::order::remove;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 
 /// A write: the replica that accepted it, and its position among that replica's writes, from 1.
 pub(crate) type WriteId = (NodeId, u32);
@@ -15,11 +15,11 @@ pub(crate) type WriteId = (NodeId, u32);
 #[derive(Clone, Debug, Default, Hash)]
 pub(crate) struct Spread {
     /// The numbers that each replica has given to its writes.
-    numbers: Table<NodeId, Vec<u32>>,
+    numbers: VecMap<NodeId, Vec<u32>>,
     /// The positions of the writes that a replica lacks, by that replica and their origin.
-    lacking: Table<(NodeId, NodeId), Vec<u32>>,
+    lacking: VecMap<(NodeId, NodeId), Vec<u32>>,
     /// How many operations of each replica's log were observed.
-    observed: Table<NodeId, usize>,
+    observed: VecMap<NodeId, usize>,
 }
 
 impl Spread {

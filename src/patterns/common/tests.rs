@@ -7,7 +7,7 @@ use super::lease::{Lease, watch};
 use super::spans::{SpanContext, Spans};
 use kernel::action::{Action, Timed};
 use kernel::clock::{ClockChange, Offset};
-use kernel::record::What;
+use kernel::record::EventKind;
 use kernel::span::SpanStatus;
 use pattern::prelude::*;
 use pattern::value::Value;
@@ -19,7 +19,7 @@ params! {
     /// The parameters.
     pub struct Small {
         /// How often the client asks for something.
-        every: Span = ms(100), "Every", in Span::ZERO..=secs(60);
+        every: Duration = ms(100), "Every", in Duration::ZERO..=secs(60);
     }
     safeguards {}
 }
@@ -167,11 +167,11 @@ impl Pattern for Small {
     }
 }
 
-fn run(every: Span) -> Run {
+fn run(every: Duration) -> Run {
     run_with(every, Vec::new())
 }
 
-fn run_with(every: Span, actions: Vec<Timed>) -> Run {
+fn run_with(every: Duration, actions: Vec<Timed>) -> Run {
     let setup = Setup { params: vec![("every", Value::Span(every))], actions, ..Setup::default() };
     let pattern = configure::<Small>(&setup).expect("the parameters are in order");
     let mut run = Run::start(pattern, &setup).expect("it starts");
@@ -191,7 +191,7 @@ fn a_workload_begins_within_its_first_interval_and_goes_on_every_interval() {
 
 #[test]
 fn an_interval_of_zero_is_no_workload() {
-    assert!(run(Span::ZERO).workload().is_empty());
+    assert!(run(Duration::ZERO).workload().is_empty());
 }
 
 #[test]
@@ -212,7 +212,7 @@ fn a_request_its_attempt_and_the_servers_work_are_one_trace() {
 
 #[test]
 fn a_trace_begins_with_a_span_without_a_parent() {
-    let run = run(Span::ZERO);
+    let run = run(Duration::ZERO);
     let spans = run.spans();
     assert_eq!((spans.len(), spans[0].trace, spans[0].parent), (1, 9, None));
     assert!(spans[0].name == "boot" && matches!(spans[0].closed, Some((_, SpanStatus::Ok))));
@@ -222,7 +222,7 @@ fn a_trace_begins_with_a_span_without_a_parent() {
 fn times_are_measured_in_milliseconds() {
     let run = run(ms(100));
     let measured = run.records().iter().filter_map(|record| match record.what {
-        What::Measured { value, .. } => Some((record.at.0 / 1_000, u64::from(value))),
+        EventKind::Measured { value, .. } => Some((record.at.0 / 1_000, u64::from(value))),
         _ => None,
     });
     let measured: Vec<(u64, u64)> = measured.collect();
@@ -232,8 +232,8 @@ fn times_are_measured_in_milliseconds() {
 #[test]
 fn a_lease_ends_by_the_clock_even_if_that_was_set_back() {
     let end = |actions| {
-        let run = run_with(Span::ZERO, actions);
-        let noted = run.records().iter().filter(|it| matches!(it.what, What::Noted(_)));
+        let run = run_with(Duration::ZERO, actions);
+        let noted = run.records().iter().filter(|it| matches!(it.what, EventKind::Noted(_)));
         noted.map(|it| it.at).collect::<Vec<Time>>()
     };
     assert_eq!(end(Vec::new()), [Time::ZERO + ms(300)]);

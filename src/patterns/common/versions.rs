@@ -9,12 +9,12 @@
 use std::cmp::Ordering;
 
 use kernel::ids::NodeId;
-use kernel::table::Table;
-use pattern::view::joined;
+use kernel::vec_map::VecMap;
+use pattern::view::join;
 
 /// A counter for each node; those that are missing are 0.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct VersionVector(Table<NodeId, u32>);
+pub struct VersionVector(VecMap<NodeId, u32>);
 
 impl VersionVector {
     /// The counter of a node.
@@ -51,9 +51,7 @@ impl VersionVector {
     pub fn in_words(&self, name: &dyn Fn(NodeId) -> String) -> String {
         match self.0.is_empty() {
             true => "nothing".into(),
-            false => {
-                joined(self.iter().map(|(node, count)| format!("{}:{count}", name(node))), " ")
-            }
+            false => join(self.iter().map(|(node, count)| format!("{}:{count}", name(node))), " "),
         }
     }
 }

@@ -30,7 +30,7 @@ use crate::common::unhashed::Unhashed;
 use client::Client;
 use kernel::history::Key;
 use kernel::ids::OpId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 use server::{Reading, Server, Writing};
 use shop::{Entry, Event, Product, Rows};
@@ -48,13 +48,13 @@ params! {
         /// How many of the clients’ requests are queries.
         queries: Ppm = percent(80), "Queries";
         /// How long a read model waits before it asks for new events again.
-        lag: Span = ms(200), "Projection lag", in ms(5)..=secs(60);
+        lag: Duration = ms(200), "Projection lag", in ms(5)..=secs(60);
         /// How long a server works on a request; a new random value each time.
-        work: (Span, Span) = (ms(2), ms(8)), "Service time", in ms(1)..=secs(1);
+        work: (Duration, Duration) = (ms(2), ms(8)), "Service time", in ms(1)..=secs(1);
         /// How long a client waits for an answer before it asks again.
-        timeout: Span = secs(1), "Request timeout", in ms(5)..=secs(60);
+        timeout: Duration = secs(1), "Request timeout", in ms(5)..=secs(60);
         /// How often each client makes a request; with 0ms, only if it is told to.
-        every: Span = ms(400), "A request every", in Span::ZERO..=secs(60);
+        every: Duration = ms(400), "A request every", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// The write model commits, and publishes the event afterwards: a crash between the two, or a lost
@@ -179,7 +179,7 @@ at 1s input c0 show a",
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::History,
+    telling: StoryPanel::History,
     charts: charts! {
         /// How long do clients wait? Requests queue at a busy server.
         "Latency, in ms": Lines, every ms(500) => {
@@ -217,7 +217,7 @@ pub struct Disk {
     /// Write model: all events.
     log: EventStore<Key, Entry>,
     /// Write model: the last command of each client, and the position of its event, if there is one.
-    handled: Table<NodeId, (u32, Option<u32>)>,
+    handled: VecMap<NodeId, (u32, Option<u32>)>,
     /// Read model: rows that are being made from the first event on.
     rebuilt: Option<Rows>,
     /// Read model without [`Cqrs::position`]: the position in the log, which is stored later than the rows.
@@ -378,7 +378,7 @@ impl Pattern for Cqrs {
             Message::Follow(position) => MessageView::labelled(format_args!("after {position}")),
             Message::Events(after, events) => MessageView::new(
                 format_args!("{} after {after}", events.len()),
-                &[("events", &joined(events.iter().map(|it| it.event.event), ", "))],
+                &[("events", &join(events.iter().map(|it| it.event.event), ", "))],
             ),
             Message::Published(position, product, entry) => {
                 MessageView::labelled(format_args!("{position}: {} of {product}", entry.event))

@@ -7,7 +7,7 @@ use super::{BATCH, Cqrs, Kind, Node, Request};
 use crate::common::allowance::{fails_over, is_stopped, milestones};
 use kernel::history::Key;
 use kernel::ids::{OpId, RecordId};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Cqrs>;
@@ -60,16 +60,16 @@ pub struct Audit {
     /// How many events of the log were read.
     position: u32,
     /// The row of each product after each of its events, by the position of the event.
-    history: Table<Key, Vec<(u32, Product)>>,
+    history: VecMap<Key, Vec<(u32, Product)>>,
     /// The last event that the rows of each read model had.
-    shown: Table<NodeId, u32>,
+    shown: VecMap<NodeId, u32>,
     /// The commands that are in the log, and how much of it was searched for them.
-    stored: Table<OpId, ()>,
+    stored: VecMap<OpId, ()>,
     searched: u32,
     /// The last command that was accepted: its client, its position and its record.
     accepted: Option<(NodeId, Request, u32, RecordId)>,
     /// The length of the log when each client sent its request.
-    sent: Table<NodeId, (OpId, u32)>,
+    sent: VecMap<NodeId, (OpId, u32)>,
 }
 
 impl Audit {
@@ -133,7 +133,7 @@ fn response(cluster: &Cluster, id: NodeId) -> Option<(Request, Option<u32>)> {
 fn once(it: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let rows = &cluster.disk(id).rows;
     let product = (id > it.writer()).then(|| audit.miscounted(rows, true)).flatten();
-    cluster.refute(product, |product| {
+    cluster.violation_if(product, |product| {
         let (own, right) = (rows.product(product), audit.row(product, rows.last));
         let [own, right] = [own, right].map(|it| format!("{} left and {} sold", it.left, it.sold));
         format!(
@@ -147,13 +147,13 @@ fn once(it: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict 
 fn forward(it: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let last = cluster.disk(id).rows.last;
     let before = (id > it.writer()).then(|| audit.shown.insert(id, last)).flatten();
-    cluster.refute(before.filter(|before| *before > last), |before| {
+    cluster.violation_if(before.filter(|before| *before > last), |before| {
         format!("{} has shown {before} events, and now shows only {last}", cluster.name(id))
     })
 }
 
 fn own_commands(_: &Cqrs, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    cluster.refute(client(cluster, id).and_then(Client::misses), |position| {
+    cluster.violation_if(client(cluster, id).and_then(Client::misses), |position| {
         format!("{} does not see its own command, which is event {position}", cluster.name(id))
     })
 }
@@ -165,7 +165,7 @@ fn durable(it: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdi
         if audit.stored.insert(recorded.event.op.0, ()).is_some() {
             let (name, event, product) =
                 (cluster.name(it.writer()), recorded.event.event, recorded.stream);
-            return cluster.suspect(format!("{name} has stored “{event} of {product}” twice"));
+            return cluster.violation(format!("{name} has stored “{event} of {product}” twice"));
         }
     }
     if let Some((request, Some(position))) = response(cluster, id) {
@@ -179,7 +179,7 @@ fn durable(it: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdi
     let reason = format!(
         "a command of {client} was accepted as event {position}, and is not in the log of {writer}"
     );
-    cluster.suspect_since(reason, Some(record).filter(|it| *it != cluster.record))
+    cluster.violation_since(reason, Some(record).filter(|it| *it != cluster.record))
 }
 
 /// After a response: an accepted sale has left no deficit, and a rejected one was too large at some time since it was sent.
@@ -204,12 +204,12 @@ fn valid_decisions(_: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -
         (Event::Sold(count), None) if least < count.into() => return Ok(()),
         (_, None) => "rejected, although there are",
     };
-    cluster.suspect(format!("“{event} of {product}” of {} is {verb} enough", cluster.name(id)))
+    cluster.violation(format!("“{event} of {product}” of {} is {verb} enough", cluster.name(id)))
 }
 
 /// Events that read models lack, by their positions; 0 for one that was skipped.
 fn behind(it: &Cqrs, audit: &Audit, cluster: &Cluster) -> Vec<(NodeId, u32)> {
-    gathered(it.readers().flat_map(|id| {
+    collect(it.readers().flat_map(|id| {
         let rows = &cluster.disk(id).rows;
         let skipped = audit.miscounted(rows, false).map(|_| 0);
         skipped
@@ -228,12 +228,12 @@ fn awaited(_: &Cqrs, cluster: &Cluster, (reader, position): (NodeId, u32)) -> St
 }
 
 /// A read model's last request may have been lost.
-fn within(it: &Cqrs) -> Span {
+fn within(it: &Cqrs) -> Duration {
     it.lag * 2 + secs(1)
 }
 
 /// What a read model lacks comes in batches, and it asks again for one that is lost.
-fn backlog(it: &Cqrs, cluster: &Cluster) -> Span {
+fn backlog(it: &Cqrs, cluster: &Cluster) -> Duration {
     let (all, network) = (cluster.disk(it.writer()).log.position(), cluster.network());
     let oldest = it.readers().map(|id| cluster.disk(id).rows.last).min().unwrap_or(all);
     let batches = u64::from(all.saturating_sub(oldest)) / BATCH as u64;
@@ -242,7 +242,7 @@ fn backlog(it: &Cqrs, cluster: &Cluster) -> Span {
 
 fn requests(it: &Cqrs, _: &Audit, cluster: &Cluster) -> Vec<(NodeId, OpId)> {
     let clients = (0..it.clients).map(NodeId);
-    gathered(clients.filter_map(|id| Some((id, client(cluster, id)?.waiting()?.op.0))))
+    collect(clients.filter_map(|id| Some((id, client(cluster, id)?.waiting()?.op.0))))
 }
 
 fn awaited_response(_: &Cqrs, cluster: &Cluster, (id, _): (NodeId, OpId)) -> String {
@@ -253,12 +253,12 @@ fn awaited_response(_: &Cqrs, cluster: &Cluster, (id, _): (NodeId, OpId)) -> Str
 }
 
 /// A request may have been lost, and the next one queues behind two of each client.
-fn request_time(it: &Cqrs) -> Span {
+fn request_time(it: &Cqrs) -> Duration {
     it.timeout + it.work.1 * (2 * u64::from(it.clients) + 1) + ms(100)
 }
 
 /// Servers first finish what they have, and requests to stopped read models or lost ones are repeated.
-fn queued_requests(it: &Cqrs, cluster: &Cluster) -> Span {
+fn queued_requests(it: &Cqrs, cluster: &Cluster) -> Duration {
     let queue = |id| match cluster.node(id) {
         Some(Node::Writer(server) | Node::Reader(server)) => server.queued() as u64,
         _ => 0,
@@ -271,7 +271,7 @@ fn queued_requests(it: &Cqrs, cluster: &Cluster) -> Span {
 
 /// Queries go from one read model to the next.
 fn a_read_model_works(it: &Cqrs, _: &Audit, cluster: &Cluster) -> bool {
-    let clients = gathered((0..it.clients).map(NodeId));
+    let clients = collect((0..it.clients).map(NodeId));
     let reaches_all = |server| clients.iter().all(|id| cluster.are_connected(*id, server));
     reaches_all(it.writer()) && fails_over(cluster, it.readers(), &clients)
 }

@@ -5,8 +5,8 @@ use std::fmt;
 use crate::common::unhashed::Unhashed;
 use kernel::history::Key;
 use kernel::ids::OpId;
-use kernel::table::Table;
 use kernel::time::Time;
+use kernel::vec_map::VecMap;
 use pattern::declare::Tone;
 use pattern::widget::{Row, TableView};
 
@@ -46,7 +46,7 @@ pub struct Rows {
     pub events: u32,
     /// The position of the last one in the log.
     pub last: u32,
-    products: Table<Key, Product>,
+    products: VecMap<Key, Product>,
 }
 
 impl Rows {

@@ -4,7 +4,7 @@
 use super::{Crdt, Type};
 use crate::common::gossip::OperationId;
 use crate::common::versions::VersionVector;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 /// What replicas send each other and merge.
@@ -17,7 +17,7 @@ pub struct Contents {
     /// PN-counter: the decrements of each replica.
     subtracted: VersionVector,
     /// OR-set: the items, each with the operation that added it.
-    items: Table<OperationId, char>,
+    items: VecMap<OperationId, char>,
     /// LWW-register: the value with the latest time. Of two with the same time, all take the same.
     written: Option<(Time, NodeId, char)>,
     /// RGA: all characters that were typed.

@@ -56,9 +56,9 @@ params! {
         /// How many replicas have a copy.
         replicas: u16 = 3, "Replicas", in 2..=6;
         /// How often each replica sends its state to another one, even if nothing has changed.
-        gossip_every: Span = ms(500), "Gossip every", in ms(10)..=secs(60);
+        gossip_every: Duration = ms(500), "Gossip every", in ms(10)..=secs(60);
         /// How often a user of each replica changes something; with 0ms, only on request.
-        change_every: Span = secs(1), "A change every", in Span::ZERO..=secs(60);
+        change_every: Duration = secs(1), "A change every", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// If all replicas count in one entry, a merge takes the higher number, and the other increments are

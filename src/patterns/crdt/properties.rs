@@ -6,7 +6,7 @@ use crate::common::gossip::OperationId;
 use crate::common::spread::{Spread, WriteId};
 use crate::common::unhashed::Unhashed;
 use crate::common::versions::VersionVector;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Crdt>;
@@ -30,8 +30,8 @@ properties! {
 pub struct Audit {
     spread: Spread,
     /// The changes of each replica's users, each with the additions that it removes.
-    changes: Table<NodeId, Vec<(Input, Vec<WriteId>)>>,
-    replicas: Table<NodeId, Expected>,
+    changes: VecMap<NodeId, Vec<(Input, Vec<WriteId>)>>,
+    replicas: VecMap<NodeId, Expected>,
 }
 
 /// What a replica has to show, by the changes that have reached it.
@@ -41,7 +41,7 @@ struct Expected {
     own: usize,
     known: VersionVector,
     count: i64,
-    items: Table<WriteId, char>,
+    items: VecMap<WriteId, char>,
 }
 
 impl Audit {
@@ -57,7 +57,7 @@ impl Audit {
             let number = expected.known.increment(id);
             new.push(self.spread.write(OperationId { node: id, number }, it.replicas));
             let removed = expected.items.iter().filter(|it| *input == Input::Remove(it.1));
-            let change = (*input, gathered(removed.map(|it| it.0)));
+            let change = (*input, collect(removed.map(|it| it.0)));
             self.changes.get_or_insert_with(id, Vec::new).push(change);
         }
         expected.own = done.len();
@@ -111,7 +111,7 @@ fn divergences(it: &Crdt, audit: &Audit, cluster: &Cluster) -> Vec<Divergence> {
     };
     let pairs = cluster.ids().zip(cluster.ids().skip(1));
     let diverged = pairs.filter(|(a, b)| merged_value(*a, *b) != merged_value(*b, *a));
-    gathered(diverged.map(|(a, b)| Divergence::Diverged(a, b)).chain(audit.lacking()))
+    collect(diverged.map(|(a, b)| Divergence::Diverged(a, b)).chain(audit.lacking()))
 }
 
 fn losses(it: &Crdt, audit: &Audit, cluster: &Cluster) -> Vec<Divergence> {
@@ -123,7 +123,7 @@ fn losses(it: &Crdt, audit: &Audit, cluster: &Cluster) -> Vec<Divergence> {
         let is_wrong = cluster.disk(*id).contents.value(it.data_type) != right;
         is_wrong.then_some(Divergence::Wrong(*id, Unhashed(right)))
     });
-    gathered(wrong.chain(audit.lacking()))
+    collect(wrong.chain(audit.lacking()))
 }
 
 fn awaited(it: &Crdt, cluster: &Cluster, flaw: Divergence) -> String {
@@ -142,6 +142,6 @@ fn awaited(it: &Crdt, cluster: &Cluster, flaw: Divergence) -> String {
 }
 
 /// Time to reach all others.
-fn within(it: &Crdt) -> Span {
+fn within(it: &Crdt) -> Duration {
     it.gossip_every * (it.replicas + 1).into() + secs(1)
 }

@@ -42,13 +42,13 @@ params! {
         /// How many instances of the service there are.
         instances: u16 = 3, "Instances", in 1..=8;
         /// How long the row belongs to a leader that does not renew its lease.
-        lease: Span = secs(3), "Lease", in ms(10)..=secs(600);
+        lease: Duration = secs(3), "Lease", in ms(10)..=secs(600);
         /// How often the leader renews its lease, and the others ask for the row.
-        renew: Span = secs(1), "Renewal", in ms(5)..=secs(60);
+        renew: Duration = secs(1), "Renewal", in ms(5)..=secs(60);
         /// How often the job has to run.
-        job_every: Span = secs(5), "A job every", in ms(10)..=secs(600);
+        job_every: Duration = secs(5), "A job every", in ms(10)..=secs(600);
         /// How long a job works before it writes its result.
-        job_time: Span = ms(300), "Work of a job", in Span::ZERO..=secs(60);
+        job_time: Duration = ms(300), "Work of a job", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// Without the condition on the time, an instance takes the row from a leader that runs.
@@ -412,6 +412,6 @@ impl DbLockElection {
             (instance.last_job, instance.job) = (due, Some((due, false)));
             cx.set_timer(Timer::Work, self.job_time);
         }
-        cx.set_timer(Timer::Job, Span(every - now % every));
+        cx.set_timer(Timer::Job, Duration(every - now % every));
     }
 }

@@ -7,7 +7,7 @@ use super::{
 use crate::common::lease::Lease;
 use crate::common::lock::{Holders, is_silent, serves_all_it_hears};
 use kernel::ids::RecordId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 /// What the checks remember of the run.
@@ -19,11 +19,11 @@ pub struct Audit {
     /// How many of the stored results were checked.
     results: usize,
     /// Whose result of each job was stored first, and when.
-    stored: Table<Job, (NodeId, RecordId)>,
+    stored: VecMap<Job, (NodeId, RecordId)>,
     /// The job that each instance was running after its last event.
-    running: Table<NodeId, Option<Job>>,
+    running: VecMap<NodeId, Option<Job>>,
     /// Who has started each job first, and when.
-    started: Table<Job, (NodeId, RecordId)>,
+    started: VecMap<Job, (NodeId, RecordId)>,
 }
 
 impl Audit {
@@ -120,7 +120,7 @@ fn leases_disjoint(
         Some(left) if last.holder != row.holder => {
             let (owner, last) = (cluster.name(row.holder), cluster.name(last.holder));
             let reason = format!("{owner} got the row {left} before the lease of {last} expires");
-            cluster.suspect_since(reason, Some(record))
+            cluster.violation_since(reason, Some(record))
         }
         _ => Ok(()),
     }
@@ -138,7 +138,7 @@ fn steps_down(
     cluster: &Cluster<DbLockElection>,
     id: NodeId,
 ) -> Verdict {
-    cluster.refute(leader(cluster, id).filter(|_| is_denied(cluster, id)), |term| {
+    cluster.violation_if(leader(cluster, id).filter(|_| is_denied(cluster, id)), |term| {
         format!(
             "{} is still leader, although it was told that term {term} is over",
             cluster.name(id)
@@ -161,7 +161,7 @@ fn stored_once(
             let (name, first, by) = (cluster.name(id), cluster.name(first), cluster.name(by));
             let reason =
                 format!("{name} has stored two results of job {job}, from {first} and from {by}");
-            return cluster.suspect_since(reason, Some(record));
+            return cluster.violation_since(reason, Some(record));
         }
     }
     Ok(())
@@ -187,7 +187,7 @@ fn runs_once(
         }
         _ => format!("job {job} runs twice: {name} starts it after {} did", cluster.name(first)),
     };
-    cluster.suspect_since(reason, Some(record))
+    cluster.violation_since(reason, Some(record))
 }
 
 fn one_leader(
@@ -212,13 +212,13 @@ fn no_leader(_: &DbLockElection, cluster: &Cluster<DbLockElection>, (): ()) -> S
 
 /// The last lease has to expire, and one whose grant was missed. A deposed leader needs one statement to
 /// find out, and another to ask again.
-fn elected_within(it: &DbLockElection) -> Span {
+fn elected_within(it: &DbLockElection) -> Duration {
     it.lease * 2 + it.renew * 2 + secs(1)
 }
 
-fn overhang(it: &DbLockElection, cluster: &Cluster<DbLockElection>) -> Span {
+fn overhang(it: &DbLockElection, cluster: &Cluster<DbLockElection>) -> Duration {
     let row = cluster.disk(THE_DATABASE).row;
-    row.map_or(Span::ZERO, |row| row.overhang(cluster.clock(THE_DATABASE), it.lease))
+    row.map_or(Duration::ZERO, |row| row.overhang(cluster.clock(THE_DATABASE), it.lease))
 }
 
 /// The job of the last result, if a later one is due by the clocks of all instances that could run it.
@@ -234,7 +234,7 @@ fn no_result(_: &DbLockElection, cluster: &Cluster<DbLockElection>, _: Job) -> S
 }
 
 /// A leader that is still busy when a job is due waits for the next one.
-fn finished_within(it: &DbLockElection) -> Span {
+fn finished_within(it: &DbLockElection) -> Duration {
     elected_within(it) + it.job_time * 2 + it.job_every + it.renew
 }
 

@@ -32,7 +32,7 @@ use broker::Broker;
 use consumer::Consumer;
 use kernel::history::{Call, Key, Outcome};
 use kernel::ids::OpId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 use pattern::widget::{LedgerEntry, LedgerView};
 use properties::PROPERTIES;
@@ -58,17 +58,17 @@ params! {
         /// How many partitions the topic has; a group processes one message of each at a time.
         partitions: u16 = 2, "Partitions", in 1..=8;
         /// How long a consumer works on a message.
-        processing: Span = ms(50), "Processing", in Span::ZERO..=secs(60);
+        processing: Duration = ms(50), "Processing", in Duration::ZERO..=secs(60);
         /// How long the broker waits for an acknowledgement before it delivers a message again.
-        visibility: Span = ms(500), "Visibility timeout", in ms(10)..=secs(600);
+        visibility: Duration = ms(500), "Visibility timeout", in ms(10)..=secs(600);
         /// How often a message is delivered before it becomes a dead letter.
         attempts: u16 = 3, "Deliveries", in 1..=20;
         /// How often consumers without work ask for messages.
-        poll: Span = secs(1), "Consumers ask every", in ms(10)..=secs(60);
+        poll: Duration = secs(1), "Consumers ask every", in ms(10)..=secs(60);
         /// How long producer and consumers wait for an answer before they ask again.
-        timeout: Span = ms(150), "Answer timeout", in ms(5)..=secs(60);
+        timeout: Duration = ms(150), "Answer timeout", in ms(5)..=secs(60);
         /// How often the producer publishes a message; with 0ms, only on request.
-        every: Span = ms(500), "A message every", in Span::ZERO..=secs(60);
+        every: Duration = ms(500), "A message every", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// A consumer that acknowledges first and crashes then takes the message with it.
@@ -222,7 +222,7 @@ const INFO: Info = Info {
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(1),
+    telling: StoryPanel::Chart(1),
     charts: charts! {
         /// Do consumers keep up with the producer? A message that nobody can process holds up others.
         "Messages that are not acknowledged": Lines, every ms(100) => {
@@ -265,11 +265,11 @@ pub struct Disk {
     /// Broker: the topic.
     topic: Topic<Item>,
     /// Database: how often each message has taken effect.
-    effects: Table<u32, u8>,
+    effects: VecMap<u32, u8>,
     /// Database: the next offset of each partition.
-    offsets: Table<u16, u32>,
+    offsets: VecMap<u16, u32>,
     /// Database: the number of each consumer's last transaction. What the network copies is known by it.
-    transactions: Table<NodeId, u32>,
+    transactions: VecMap<NodeId, u32>,
 }
 
 impl Delivery {

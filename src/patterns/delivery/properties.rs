@@ -5,7 +5,7 @@ use crate::common::allowance::{fails_over, is_stopped, milestones};
 use crate::common::checked::Checked;
 use crate::common::unhashed::Unhashed;
 use kernel::ids::RecordId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Delivery>;
@@ -53,7 +53,7 @@ properties! {
     /// While the producer publishes, messages keep taking effect in every group
     "progress" from "Apache Kafka: message delivery semantics":
         each(starved, awaited_effect, within, further_messages)
-        .only_if("only with a workload", |it| it.every > Span::ZERO)
+        .only_if("only with a workload", |it| it.every > Duration::ZERO)
         .assumes(timeouts_suffice)
         .despite(a_consumer_works);
 }
@@ -64,14 +64,14 @@ pub struct Audit {
     /// The messages that the broker has stored.
     stored: Vec<Item>,
     /// How much of each partition was read.
-    partitions: Table<u16, Checked>,
-    groups: Table<u16, Group>,
+    partitions: VecMap<u16, Checked>,
+    groups: VecMap<u16, Group>,
     /// The message that the producer waits for.
     publishing: Option<Item>,
     /// The last one that was confirmed to it.
     confirmed: Option<(Item, RecordId)>,
     /// When each message first took effect at each database.
-    effects: Table<(NodeId, u32), RecordId>,
+    effects: VecMap<(NodeId, u32), RecordId>,
 }
 
 /// What the checks remember of a group.
@@ -154,7 +154,7 @@ fn once(_: &Delivery, audit: &mut Audit, all: &Cluster, id: NodeId) -> Verdict {
         return Ok(());
     }
     let (times, name) = (often(times.max(2)), all.name(id));
-    all.suspect_since(format!("message {number} has taken effect {times} at {name}"), earlier)
+    all.violation_since(format!("message {number} has taken effect {times} at {name}"), earlier)
 }
 
 /// After an event of the broker, or a crash: what was acknowledged last in each partition has an effect.
@@ -168,7 +168,7 @@ fn effect_first(it: &Delivery, _: &mut Audit, all: &Cluster, id: NodeId) -> Verd
         let item = topic.partition(of.partition).get(last as usize)?;
         lacks(it, all, of.group, item).then_some((*item, of.group))
     });
-    all.refute(early, |(item, group)| {
+    all.violation_if(early, |(item, group)| {
         let [broker, database] = [THE_BROKER, it.database(group)].map(|it| all.name(it));
         format!("{item} is acknowledged at {broker}, and has no effect at {database}")
     })
@@ -191,7 +191,7 @@ fn durable(it: &Delivery, audit: &mut Audit, all: &Cluster, id: NodeId) -> Verdi
     let Some(item) = lost else { return Ok(()) };
     let [producer, broker] = [THE_PRODUCER, THE_BROKER].map(|it| all.name(it));
     let reason = format!("{item} was confirmed to {producer}, and {broker} has lost it");
-    all.suspect_since(reason, (id == THE_BROKER && item == last).then_some(record))
+    all.violation_since(reason, (id == THE_BROKER && item == last).then_some(record))
 }
 
 /// Messages that groups lack, and the one that the producer waits for.
@@ -201,7 +201,7 @@ fn missing(it: &Delivery, audit: &Audit, all: &Cluster) -> Vec<(Item, Option<u16
         let items = unsettled.map(|at| audit.stored[at as usize]);
         items.filter(move |item| lacks(it, all, group, item)).map(move |item| (item, Some(group)))
     };
-    gathered((0..it.groups).flat_map(lacking).chain(publishing(all).map(|item| (item, None))))
+    collect((0..it.groups).flat_map(lacking).chain(publishing(all).map(|item| (item, None))))
 }
 
 fn awaited(it: &Delivery, all: &Cluster, (item, group): (Item, Option<u16>)) -> String {
@@ -223,7 +223,7 @@ fn starved(it: &Delivery, audit: &Audit, all: &Cluster) -> Vec<(u16, u32, usize)
         let (served, effects) = (audit.group(group).served, &all.disk(it.database(group)).effects);
         (served < all.disk(THE_PRODUCER).serial).then_some((group, served, effects.len()))
     };
-    gathered((0..it.groups).filter_map(starved))
+    collect((0..it.groups).filter_map(starved))
 }
 
 fn awaited_effect(it: &Delivery, all: &Cluster, (group, served, _): (u16, u32, usize)) -> String {
@@ -237,18 +237,18 @@ fn consumers(it: &Delivery, group: u16) -> impl Iterator<Item = NodeId> + use<> 
 }
 
 /// The time from one delivery of a message to the next.
-fn round(it: &Delivery) -> Span {
+fn round(it: &Delivery) -> Duration {
     it.visibility + it.processing
 }
 
 /// Time for a consumer to ask, and to deliver a message again.
-fn within(it: &Delivery) -> Span {
+fn within(it: &Delivery) -> Duration {
     ms(100) + it.poll + it.timeout * 2 + round(it) * 2
 }
 
 /// Consumers first finish what they have and what waits. A stopped consumer may get a delivery, poison is
 /// delivered as often as possible, and each lost message costs a timeout.
-fn backlog(it: &Delivery, all: &Cluster) -> Span {
+fn backlog(it: &Delivery, all: &Cluster) -> Duration {
     let consumers = || (0..it.groups).flat_map(|group| consumers(it, group));
     let queue = |id| match all.node(id) {
         Some(Node::Consumer(consumer)) => consumer.queued() as u64,
@@ -270,7 +270,7 @@ fn backlog(it: &Delivery, all: &Cluster) -> Span {
 }
 
 /// The producer's next messages may be poison, and later ones may be lost or given up too.
-fn further_messages(it: &Delivery, all: &Cluster) -> Span {
+fn further_messages(it: &Delivery, all: &Cluster) -> Duration {
     let queued = match all.node(THE_PRODUCER) {
         Some(Node::Producer(messages)) => messages.queue().len() as u64 + 1,
         _ => 0,

@@ -7,7 +7,7 @@ use crate::language::defaults;
 use kernel::action::Ppm;
 use kernel::dist::Latency;
 use kernel::rng::Rng;
-use kernel::time::Span;
+use kernel::time::Duration;
 pub use pattern::editor::AnswerTimes;
 use patterns::common::backoff::Backoff;
 
@@ -23,7 +23,7 @@ pub struct Blueprint {
     /// What the design promises.
     pub promises: Vec<Promise>,
     /// How long after the last action requests have to be answered again.
-    pub recovery: Span,
+    pub recovery: Duration,
 }
 
 /// A part of the design, with one node or several that are alike.
@@ -48,9 +48,9 @@ pub struct Block {
     /// By how much each request in a node slows down its work, as garbage collection does.
     pub slowdown: Ppm,
     /// For how long a node is slow after a restart.
-    pub warmup: Span,
+    pub warmup: Duration,
     /// If only one of its nodes takes requests: after which silence the next one takes over.
-    pub leader: Option<Span>,
+    pub leader: Option<Duration>,
     /// If it is a store: whether it refuses writes of an old leader.
     pub fencing: bool,
     /// If it is a load: the keys of its requests.
@@ -60,7 +60,7 @@ pub struct Block {
     /// If it is a store: how its replicas get what is written.
     pub mode: Mode,
     /// How often the primary sends that to the other replicas.
-    pub lag: Span,
+    pub lag: Duration,
     /// If it is a service: how long it takes to answer in production. The run does not depend on it.
     pub measured: Option<AnswerTimes>,
     /// Its operations.
@@ -90,7 +90,7 @@ pub enum BlockKind {
         /// Whether only one caller fills a missing key, while the others wait.
         single_flight: bool,
         /// By how much, on average, some callers renew a key before it expires.
-        early: Span,
+        early: Duration,
         /// Whether the lifetime of a key begins again when it is found.
         sliding: bool,
     },
@@ -145,12 +145,12 @@ pub enum Arrivals {
     /// Independently of the answers, at random times with this rate.
     Open(Rate),
     /// Independently of the answers, at regular intervals.
-    Every(Span),
+    Every(Duration),
     /// A closed loop: this many users, each of whom waits for the response and then for a think time.
     Closed(u16, Delay),
 }
 
-pattern::kit::choices! {
+pattern::macros::choices! {
     /// Which of several waiting requests is next.
     pub enum Order {
         /// The one that has waited longest.
@@ -165,7 +165,7 @@ pattern::kit::choices! {
     }
 }
 
-pattern::kit::choices! {
+pattern::macros::choices! {
     /// How important the requests of a load are.
     pub enum Priority {
         /// As important as any.
@@ -175,7 +175,7 @@ pattern::kit::choices! {
     }
 }
 
-pattern::kit::choices! {
+pattern::macros::choices! {
     /// How the replicas of a store get what is written.
     pub enum Mode {
         /// The primary answers a write at once, and sends it to the others later.
@@ -277,7 +277,7 @@ pub struct Edge {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Policy {
     /// How long the caller waits for an answer.
-    pub timeout: Span,
+    pub timeout: Duration,
     /// How often a failed call is tried again.
     pub retries: u8,
     /// How long the caller waits before that.
@@ -287,13 +287,13 @@ pub struct Policy {
     /// When the caller stops calling.
     pub breaker: Option<Trip>,
     /// After which time the caller asks a second node as well.
-    pub hedge: Option<Span>,
+    pub hedge: Option<Duration>,
     /// Which node is called.
     pub balance: Balance,
     /// How often the caller checks whether the nodes answer. Those that do not are not called.
-    pub check: Option<Span>,
+    pub check: Option<Duration>,
     /// For how long a node that was down gets fewer calls than the others.
-    pub slow_start: Option<Span>,
+    pub slow_start: Option<Duration>,
     /// How many requests the caller makes for each that is accepted, before it holds some back.
     pub throttle: Option<u8>,
     /// Whether the called block recognises a repeated request, and gives the same answer.
@@ -308,10 +308,10 @@ pub struct Trip {
     /// The number of calls.
     pub calls: u16,
     /// How long it stays open.
-    pub reset: Span,
+    pub reset: Duration,
 }
 
-pattern::kit::choices! {
+pattern::macros::choices! {
     /// Which node of a block is called.
     pub enum Balance {
         /// Each in turn.
@@ -331,13 +331,13 @@ pub enum Promise {
     /// A fact is true at most once.
     Once(u8),
     /// After the first fact, the second becomes true within some time.
-    Leads(u8, u8, Span),
+    Leads(u8, u8, Duration),
     /// The amounts of two facts are equal, or become so within some time.
-    Equal(u8, u8, Span),
+    Equal(u8, u8, Duration),
     /// Two facts are never both true.
     Never(u8, u8),
     /// A share of a load's requests is answered within some time.
-    Answered(u8, Span, Ppm),
+    Answered(u8, Duration, Ppm),
     /// Each request finds in a store what it has written there.
     OwnWrites(u8),
     /// After the write of a leader, a store takes none of an older one.
@@ -407,10 +407,10 @@ impl BlockKind {
     /// A cache whose keys stay for a minute.
     pub const CACHE: BlockKind = BlockKind::Cache {
         latency: defaults::READ,
-        lifetime: Delay::Latency(Latency::Fixed(Span::secs(60))),
+        lifetime: Delay::Latency(Latency::Fixed(Duration::secs(60))),
         size: defaults::KEYS,
         single_flight: false,
-        early: Span::ZERO,
+        early: Duration::ZERO,
         sliding: false,
     };
 }
@@ -428,7 +428,7 @@ impl Block {
             asynchronous: false,
             limit: None,
             slowdown: Ppm(0),
-            warmup: Span::ZERO,
+            warmup: Duration::ZERO,
             leader: None,
             fencing: false,
             keys: Keys::Uniform(1),
@@ -467,15 +467,15 @@ impl Block {
     }
 
     /// How often that node shows that it works. The next one takes over after five times as long.
-    pub fn pulse(&self) -> Span {
-        self.leader.map_or(self.lag, |silence| Span(silence.0 / 5))
+    pub fn pulse(&self) -> Duration {
+        self.leader.map_or(self.lag, |silence| Duration(silence.0 / 5))
     }
 }
 
 impl Policy {
     /// A call that is made once, and has half a minute.
     pub const PLAIN: Policy = Policy {
-        timeout: Span::secs(30),
+        timeout: Duration::secs(30),
         retries: 0,
         backoff: Policy::BACKOFF,
         budget: None,
@@ -490,7 +490,7 @@ impl Policy {
     /// The back-off if none is declared.
     pub const BACKOFF: Backoff = Backoff {
         strategy: patterns::common::backoff::Strategy::Full,
-        base: Span::millis(50),
-        cap: Span::secs(1),
+        base: Duration::millis(50),
+        cap: Duration::secs(1),
     };
 }

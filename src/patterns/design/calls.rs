@@ -9,7 +9,7 @@ use crate::{Message, Metric, Timer};
 use kernel::digest::Digest;
 use kernel::ids::NodeId;
 use kernel::rng::Rng;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use patterns::common::balance;
 use patterns::common::breaker::{self, Breaker, Permit};
 use patterns::common::budget::Budget;
@@ -21,7 +21,7 @@ use patterns::common::window::Outcome;
 const RESERVE: u16 = 10;
 
 /// The pause in a loop that would otherwise take no time, and never let the clock advance.
-pub const MIN_DELAY: Span = Span::millis(1);
+pub const MIN_DELAY: Duration = Duration::millis(1);
 
 /// A request to a node.
 #[derive(Clone, Debug, Hash)]
@@ -80,7 +80,7 @@ pub struct Call {
     /// The nodes that were asked in this attempt.
     asked: [Option<NodeId>; 2],
     /// How long the caller waited before the last retry.
-    waited: Span,
+    waited: Duration,
     permit: Option<Permit>,
 }
 
@@ -116,7 +116,7 @@ pub struct Caller {
 fn breaker_of(trip: Trip) -> breaker::Config {
     breaker::Config {
         trip: breaker::Trip::Window(trip.calls, trip.failures),
-        interval: Span::ZERO,
+        interval: Duration::ZERO,
         reset: trip.reset,
         probes: 3,
         probe_limit: true,
@@ -235,7 +235,7 @@ impl Handler<'_, '_> {
         }
         if rejected {
             // The failure is an event of its own, so that no call ends before it has begun.
-            return self.cx.set_timer(Timer::Rejection(id), Span::ZERO);
+            return self.cx.set_timer(Timer::Rejection(id), Duration::ZERO);
         }
         self.send_request(id, 0);
         self.cx.add_timer(Timer::Attempt(id), policy.timeout);
@@ -339,7 +339,7 @@ impl Handler<'_, '_> {
             && (policy.budget.is_none() || caller.budget.withdraw());
         if again {
             let wait = policy.backoff.wait(call.attempt.into(), call.waited, self.cx.rng());
-            let wait = if forever && wait == Span::ZERO { MIN_DELAY } else { wait };
+            let wait = if forever && wait == Duration::ZERO { MIN_DELAY } else { wait };
             call.waited = wait;
             if failure == Some(Failure::Timeout) && self.block.is_load() {
                 self.node.outcomes.0.attempt(now, policy.timeout, false);
@@ -364,7 +364,7 @@ impl Caller {
     /// Reliability Engineering* (2016), chapter 21. The counts are halved every minute.
     fn throttles(&mut self, most: u8, now: Time, rng: &mut Rng) -> bool {
         let (made, accepted, since) = &mut self.accepted;
-        if now.since(*since) > Span::secs(60) {
+        if now.since(*since) > Duration::secs(60) {
             (*made, *accepted, *since) = (*made / 2, *accepted / 2, now);
         }
         let excess = made.saturating_sub(u64::from(most) * *accepted);

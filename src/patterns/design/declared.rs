@@ -9,8 +9,8 @@ use std::sync::Mutex;
 use crate::blueprint::{Act, Block, BlockKind, Blueprint};
 use crate::node::{LoadState, ServerState};
 use crate::{INFO, WAITING};
-use kernel::plan::Heading;
-use kernel::time::Span;
+use kernel::config::PropertyInfo;
+use kernel::time::Duration;
 use pattern::declare::{Chart, Form, Info, Outline, Role, Room, Series, Source, Tone};
 
 /// What a design declares.
@@ -19,7 +19,7 @@ pub struct Declared {
     /// The roles, links and charts.
     pub info: &'static Info,
     /// The properties: recovery, then the promises.
-    pub headings: &'static [Heading],
+    pub headings: &'static [PropertyInfo],
 }
 
 static ALL: Mutex<Vec<(String, Declared)>> = Mutex::new(Vec::new());
@@ -75,7 +75,7 @@ fn declare(design: &Blueprint, sentences: Vec<String>) -> Declared {
         title: "Waiting requests",
         help: "Where do requests wait for a worker?",
         form: Form::Lines,
-        bucket: Span::millis(100),
+        bucket: Duration::millis(100),
         series: Vec::leak(waiting.collect()),
     };
     let metrics = INFO.metrics.iter().map(|it| (it.name, it.unit));
@@ -97,13 +97,13 @@ fn declare(design: &Blueprint, sentences: Vec<String>) -> Declared {
         design.recovery
     );
     let names = [recovery].into_iter().chain(sentences);
-    let heading = |(index, name): (usize, String)| Heading {
+    let heading = |(index, name): (usize, String)| PropertyInfo {
         id: IDS[index],
         name: leak(&name),
         source: "a promise of the design",
         limit: None,
     };
-    let headings: Vec<Heading> = names.enumerate().map(heading).collect();
+    let headings: Vec<PropertyInfo> = names.enumerate().map(heading).collect();
     Declared { info: Box::leak(Box::new(info)), headings: Vec::leak(headings) }
 }
 

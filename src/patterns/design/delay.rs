@@ -7,7 +7,7 @@ use kernel::action::Ppm;
 use kernel::dist::Latency;
 use kernel::quantity::LONGEST_LATENCY;
 use kernel::rng::Rng;
-use kernel::time::Span;
+use kernel::time::Duration;
 
 /// A random duration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -15,27 +15,27 @@ pub enum Delay {
     /// Distributed like the latency of a link: `5ms`, `2..5ms`, or `5ms~` for a long tail above a median.
     Latency(Latency),
     /// Exponentially distributed around a mean: `exp(5ms)`.
-    Exponential(Span),
+    Exponential(Duration),
     /// A mixture of two exponential distributions, with a mean and a squared coefficient of variation:
     /// `exp(5ms,4)`. Both have the same share of the mean.
-    Mixed(Span, u16),
+    Mixed(Duration, u16),
 }
 
 impl Delay {
     /// No time at all.
-    pub const NONE: Delay = Delay::Latency(Latency::Fixed(Span::ZERO));
+    pub const NONE: Delay = Delay::Latency(Latency::Fixed(Duration::ZERO));
 
     /// Draws a duration.
-    pub fn draw(self, rng: &mut Rng) -> Span {
+    pub fn draw(self, rng: &mut Rng) -> Duration {
         match self {
             Delay::Latency(latency) => rng.latency(latency),
-            Delay::Exponential(mean) => Span(rng.exponential(mean.0)),
+            Delay::Exponential(mean) => Duration(rng.exponential(mean.0)),
             Delay::Mixed(mean, variation) => {
                 let variation = u64::from(variation);
                 let spread = 1_000_000_000_000 * (variation - 1) / (variation + 1);
                 let often = (1_000_000 + spread.isqrt()) / 2;
                 let share = if rng.chance(Ppm(often as u32)) { often } else { 1_000_000 - often };
-                Span(rng.exponential(mean.0 * 500_000 / share))
+                Duration(rng.exponential(mean.0 * 500_000 / share))
             }
         }
     }
@@ -64,7 +64,7 @@ impl FromStr for Delay {
                 (mean, Some(variation.ok_or_else(wrong)?))
             }
         };
-        let mean: Span = mean.parse()?;
+        let mean: Duration = mean.parse()?;
         if mean > LONGEST_LATENCY {
             return Err(format!("A mean is at most {LONGEST_LATENCY}"));
         }
@@ -147,7 +147,7 @@ mod tests {
     fn a_mixture_has_its_mean_and_its_variation() {
         let mut rng = Rng::stream(Seed(7), Purpose::Faults);
         let drawn: Vec<u64> =
-            (0..400_000).map(|_| Delay::Mixed(Span::millis(10), 4).draw(&mut rng).0).collect();
+            (0..400_000).map(|_| Delay::Mixed(Duration::millis(10), 4).draw(&mut rng).0).collect();
         let mean = drawn.iter().sum::<u64>() / 400_000;
         let squares = drawn.iter().map(|it| it.abs_diff(mean).pow(2)).sum::<u64>() / 400_000;
         assert!((9_800..10_200).contains(&mean), "{mean}");

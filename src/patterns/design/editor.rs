@@ -13,7 +13,7 @@ use crate::parse::parse;
 use crate::print::{self, call};
 use crate::settings::settings;
 use kernel::dist::Latency;
-use kernel::time::Span;
+use kernel::time::Duration;
 
 pub static EDITOR: Editor = Editor {
     kinds: &[
@@ -33,9 +33,9 @@ pub static EDITOR: Editor = Editor {
 };
 
 /// What a new operation does.
-pub const WORK: Act = Act::Work(Delay::Latency(Latency::Fixed(Span::millis(5))));
+pub const WORK: Act = Act::Work(Delay::Latency(Latency::Fixed(Duration::millis(5))));
 /// What an operation does that has lost all its steps.
-pub const LITTLE: Act = Act::Work(Delay::Latency(Latency::Fixed(Span::millis(1))));
+pub const LITTLE: Act = Act::Work(Delay::Latency(Latency::Fixed(Duration::millis(1))));
 
 fn read(lines: &[&str]) -> Result<Blueprint, String> {
     parse(lines).map_err(|mistake| mistake.message)
@@ -196,7 +196,9 @@ fn multiply(block: &mut Block, percent: u32) {
     let times = |number: u64| (number * u64::from(percent) / 100).max(1);
     match arrivals {
         Arrivals::Open(rate) => *rate = Rate(times(rate.0).min(Rate::MAX.0)),
-        Arrivals::Every(span) => *span = Span((span.0 * 100 / u64::from(percent.max(1))).max(100)),
+        Arrivals::Every(span) => {
+            *span = Duration((span.0 * 100 / u64::from(percent.max(1))).max(100))
+        }
         Arrivals::Closed(users, _) => {
             *users = times(u64::from(*users)).min(limits::COUNT.into()) as u16;
         }

@@ -7,20 +7,20 @@ pub mod defaults {
     use crate::blueprint::BlockKind;
     use crate::delay::Delay;
     use kernel::dist::Latency;
-    use kernel::time::Span;
+    use kernel::time::Duration;
 
     /// How long a store needs for a read.
-    pub const READ: Delay = Delay::Latency(Latency::Fixed(Span::millis(1)));
+    pub const READ: Delay = Delay::Latency(Latency::Fixed(Duration::millis(1)));
     /// How long a store needs for a write.
-    pub const WRITE: Delay = Delay::Latency(Latency::Fixed(Span::millis(5)));
+    pub const WRITE: Delay = Delay::Latency(Latency::Fixed(Duration::millis(5)));
     /// How many requests can wait for a worker.
     pub const QUEUE: u16 = 1_000;
     /// How many keys a cache has room for.
     pub const KEYS: u16 = 1_000;
     /// How often the primary of a store sends its writes to the other replicas.
-    pub const LAG: Span = Span::millis(200);
+    pub const LAG: Duration = Duration::millis(200);
     /// How long after the last action requests have to be answered again.
-    pub const RECOVERY: Span = Span::secs(10);
+    pub const RECOVERY: Duration = Duration::secs(10);
 
     /// The number of workers of a node.
     pub fn workers(kind: &BlockKind) -> u16 {

@@ -38,7 +38,7 @@ use blueprint::{Block, Blueprint};
 use calls::Request;
 use declared::{Declared, declared};
 use delay::{Delay, Rate};
-use kernel::plan::Heading;
+use kernel::config::PropertyInfo;
 use kernel::quantity::parse_share;
 use node::{Disk, Failure, Handler, Node};
 use pattern::declare::{Param, StatementError, StatementSpec};
@@ -265,7 +265,7 @@ const INFO: Info = Info {
             "p99", Bad, quantile Metric::Latency, 990;
         }
     },
-    telling: Telling::Chart(0),
+    telling: StoryPanel::Chart(0),
     arrangement: Arrangement::Tiers,
     ..Info::EMPTY
 };
@@ -354,7 +354,7 @@ impl Pattern for Design {
         self.declared.info
     }
 
-    fn headings(&self) -> Vec<Heading> {
+    fn headings(&self) -> Vec<PropertyInfo> {
         self.declared.headings.to_vec()
     }
 
@@ -441,7 +441,7 @@ impl Pattern for Design {
             "latency" => value.parse().map(Input::Latency),
             "errors" => parse_share(value).map(Input::Errors),
             "limit" => value.parse().map(Input::Limit),
-            _ => Err(pattern::kit::unknown_input(text, INPUTS)),
+            _ => Err(pattern::macros::unknown_input(text, INPUTS)),
         }
     }
 

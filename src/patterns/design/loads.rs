@@ -6,13 +6,13 @@ use crate::delay::Delay;
 use crate::node::{Failure, Handler, LoadState, Task};
 use crate::promises::recovery::Outcomes;
 use crate::{Metric, Timer};
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use patterns::common::spans::SpanContext;
 use patterns::common::unhashed::Unhashed;
 use patterns::common::window::Outcome;
 
 /// The minimum time between two requests of a load that are traced.
-const TRACED: Span = Span::millis(200);
+const TRACED: Duration = Duration::millis(200);
 
 /// The user of requests that come at a rate.
 const NOBODY: u16 = u16::MAX;
@@ -42,9 +42,10 @@ impl Handler<'_, '_> {
     }
 
     /// Starts a user's think time. `took` is the latency of their last request.
-    fn think(&mut self, user: u16, think: Delay, took: Option<Span>) {
+    fn think(&mut self, user: u16, think: Delay, took: Option<Duration>) {
         let wait = think.draw(self.cx.rng());
-        let wait = if (took, wait) == (Some(Span::ZERO), Span::ZERO) { MIN_DELAY } else { wait };
+        let wait =
+            if (took, wait) == (Some(Duration::ZERO), Duration::ZERO) { MIN_DELAY } else { wait };
         self.cx.add_timer(Timer::Think(user), wait);
     }
 
@@ -91,7 +92,7 @@ impl Handler<'_, '_> {
     }
 
     /// A request of a load has ended.
-    pub fn answered(&mut self, user: u16, took: Span, outcome: Result<(), Failure>) {
+    pub fn answered(&mut self, user: u16, took: Duration, outcome: Result<(), Failure>) {
         let ok = outcome.is_ok();
         self.node.last_event.0.answers.push((took, ok));
         self.node.answered.0 += u32::from(ok);

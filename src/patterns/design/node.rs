@@ -10,11 +10,11 @@ use crate::promises::recovery::Outcomes;
 use crate::replicas::{Log, Peers};
 use kernel::action::Ppm;
 use kernel::ids::NodeId;
-use kernel::table::Table;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
+use kernel::vec_map::VecMap;
 use pattern::Cx;
 use pattern::declare::Tone;
-use pattern::kit::{choices, states};
+use pattern::macros::{choices, states};
 use pattern::view::NodeView;
 use pattern::widget::{PoolView, QueueView, Row, TableView};
 use patterns::common::limiter::token_bucket::TokenBucket;
@@ -76,7 +76,7 @@ pub struct Node {
     /// The index of its state.
     pub state: u8,
     /// The requests that it handles or that wait, by number.
-    pub tasks: Table<u32, Task>,
+    pub tasks: VecMap<u32, Task>,
     /// The waiting requests.
     pub queue: VecDeque<u32>,
     /// How many workers it has; any number if it is 0.
@@ -84,9 +84,9 @@ pub struct Node {
     /// How many workers are busy.
     pub busy: u16,
     /// Its calls that are not answered, by number.
-    pub calls: Table<u32, Call>,
+    pub calls: VecMap<u32, Call>,
     /// What it remembers of the blocks that it calls, by edge.
-    pub callers: Table<u8, Caller>,
+    pub callers: VecMap<u8, Caller>,
     /// The amounts of its facts.
     pub sums: Vec<i64>,
     /// How many requests it recognised as repeated.
@@ -104,9 +104,9 @@ pub struct Node {
     /// The tokens of this limit.
     pub tokens: Option<TokenBucket>,
     /// If it is a cache: when each key expires.
-    pub entries: Table<u16, Time>,
+    pub entries: VecMap<u16, Time>,
     /// If it is a cache: the missing keys that a caller is about to fill, and how long others wait.
-    pub leases: Table<u16, Time>,
+    pub leases: VecMap<u16, Time>,
     /// If it is a store: the rows that transactions have locked, and who waits for them.
     pub locks: RowLocks<Transaction, u16>,
     /// The number of waiting requests in the last report, and whether the next report is due soon.
@@ -192,7 +192,7 @@ pub struct LastEvent {
     /// Facts, each with its request and its amount.
     pub facts: Vec<(u8, u32, i32)>,
     /// Requests of a load that ended: how long they took, and whether they were answered.
-    pub answers: Vec<(Span, bool)>,
+    pub answers: Vec<(Duration, bool)>,
     /// Requests for which a replicated store has written or read, and whether it had their write.
     pub rows: Vec<(u32, bool)>,
     /// The leaders on whose behalf a store has written.
@@ -252,19 +252,19 @@ pub struct Disk {
     /// How often the node has booted.
     pub boots: u32,
     /// The requests that have written a row, if there can be one for each.
-    pub rows: Table<u32, ()>,
+    pub rows: VecMap<u32, ()>,
     /// If there are replicas: what this one has.
     pub log: Log,
     /// If it is a store: the newest leader of each service that has written.
-    pub leaders: Table<u8, u32>,
+    pub leaders: VecMap<u8, u32>,
     /// How many writes of older ones it has refused.
     pub fenced: u32,
     /// If it is a load: how many requests it has sent, so that those after a crash have new numbers.
     pub(crate) sent: u32,
     /// The idempotency keys of the calls that have succeeded.
-    pub(crate) done: Table<(u32, u32), ()>,
+    pub(crate) done: VecMap<(u32, u32), ()>,
     /// Events that are not delivered yet, by number: to whom, and on whose behalf.
-    pub events: Table<u32, (Target, Origin)>,
+    pub events: VecMap<u32, (Target, Origin)>,
     /// The number of the next event.
     pub posted: u32,
     /// The events that were given up after their last attempt.
@@ -288,12 +288,12 @@ impl Node {
         let (rate, errors) = (block.rate(), block.errors());
         Node {
             state: 0,
-            tasks: Table::default(),
+            tasks: VecMap::default(),
             queue: VecDeque::new(),
             workers: block.workers,
             busy: 0,
-            calls: Table::default(),
-            callers: Table::default(),
+            calls: VecMap::default(),
+            callers: VecMap::default(),
             sums: Vec::new(),
             repeated: 0,
             hits: (0, 0),
@@ -302,8 +302,8 @@ impl Node {
             peers: Peers::default(),
             limit: block.limit,
             tokens: None,
-            entries: Table::default(),
-            leases: Table::default(),
+            entries: VecMap::default(),
+            leases: VecMap::default(),
             locks: RowLocks::default(),
             reported: (0, false),
             next: 0,
@@ -421,7 +421,7 @@ impl Node {
         view.field("requests in the node", self.tasks.len());
         view.field("requests finished", finished);
         if let Some(mean) = spent.checked_div(finished) {
-            view.field("mean time of a request", Span(mean));
+            view.field("mean time of a request", Duration(mean));
         }
         view
     }

@@ -11,9 +11,9 @@ use crate::blueprint::{
 };
 use crate::language::defaults;
 use kernel::action::Ppm;
-use kernel::time::Span;
+use kernel::time::Duration;
 use pattern::value::Value;
-use pattern::view::joined;
+use pattern::view::join;
 
 /// The statements of a design, each as a line.
 pub fn statements(design: &Blueprint) -> Vec<String> {
@@ -28,7 +28,7 @@ pub fn statements(design: &Blueprint) -> Vec<String> {
         for operation in &block.operations {
             let name = if block.is_load() { "" } else { &operation.name };
             let colon = if block.is_load() { "" } else { ":" };
-            let steps = joined(operation.steps.iter().map(|it| step(design, it)), "; ");
+            let steps = join(operation.steps.iter().map(|it| step(design, it)), "; ");
             lines.push(format!("  {word}{name}{colon} {steps}"));
         }
     }
@@ -66,7 +66,7 @@ fn declaration(design: &Blueprint, block: &Block) -> String {
             }
             if let Some(Step { act: Act::Post(events), .. }) = block.operations[1].steps.last() {
                 let event = events.iter().map(|event| call(design, *event));
-                let _ = write!(line, " outbox={}", joined(event, ""));
+                let _ = write!(line, " outbox={}", join(event, ""));
             }
             line
         }
@@ -74,7 +74,7 @@ fn declaration(design: &Blueprint, block: &Block) -> String {
             let mut line = format!("cache {name} lifetime={lifetime}");
             setting(&mut line, "latency", latency, &defaults::READ);
             setting(&mut line, "size", size, &defaults::KEYS);
-            setting(&mut line, "early", early, &Span::ZERO);
+            setting(&mut line, "early", early, &Duration::ZERO);
             if *single_flight {
                 line.push_str(" single-flight");
             }
@@ -100,7 +100,7 @@ fn declaration(design: &Blueprint, block: &Block) -> String {
     setting(&mut line, "queue", &block.queue, &defaults::QUEUE);
     setting(&mut line, "order", &block.order.word(), &Order::Fifo.word());
     setting(&mut line, "slowdown", &block.slowdown, &Ppm(0));
-    setting(&mut line, "warmup", &block.warmup, &Span::ZERO);
+    setting(&mut line, "warmup", &block.warmup, &Duration::ZERO);
     if let Some(silence) = block.leader {
         let _ = write!(line, " leader={silence}");
     }
@@ -130,7 +130,7 @@ fn setting<T: PartialEq + std::fmt::Display>(line: &mut String, key: &str, value
 fn step(design: &Blueprint, step: &Step) -> String {
     let mut line = match &step.act {
         Act::Work(delay) => format!("work {delay}"),
-        Act::Call(targets) => joined(targets.iter().map(|it| call(design, *it)), " & "),
+        Act::Call(targets) => join(targets.iter().map(|it| call(design, *it)), " & "),
         Act::Fact(fact, 1) => format!("fact {}", design.facts[usize::from(*fact)]),
         Act::Fact(fact, amount) => format!("fact {} {amount}", design.facts[usize::from(*fact)]),
         Act::Fail => "fail".into(),

@@ -18,12 +18,12 @@ use crate::blueprint::Mode;
 use crate::node::{Failure, Handler};
 use crate::{Message, Timer};
 use kernel::ids::NodeId;
-use kernel::table::Table;
-use kernel::time::Span;
+use kernel::time::Duration;
+use kernel::vec_map::VecMap;
 use patterns::common::quorum::{NodeSet, majority};
 
 /// How long a replica waits for a majority.
-const QUORUM_TIMEOUT: Span = Span::secs(1);
+const QUORUM_TIMEOUT: Duration = Duration::secs(1);
 
 /// The writes that a replica has, on its disk.
 #[derive(Clone, Debug, Default, Hash)]
@@ -44,9 +44,9 @@ pub struct Peers {
     /// If it is the leader of a service: the number of its term, from 1.
     pub leads: Option<u32>,
     /// The synchronous writes, each with the log length that all replicas must reach.
-    writes: Table<u32, u32>,
+    writes: VecMap<u32, u32>,
     /// The requests that wait for a quorum: who has responded, and whether any replica has their write.
-    pending: Table<u32, (NodeSet, bool)>,
+    pending: VecMap<u32, (NodeSet, bool)>,
 }
 
 impl Handler<'_, '_> {

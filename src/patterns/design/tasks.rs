@@ -6,20 +6,20 @@ use crate::node::{Access, CacheEntry, Failure, Handler, Phase, ServerState, Task
 use crate::{Message, Timer, WAITING};
 use kernel::action::Ppm;
 use kernel::ids::NodeId;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use pattern::declare::Tone;
 use patterns::common::limiter::rate::Rate;
 use patterns::common::limiter::token_bucket::{Bucket, TokenBucket};
 
 /// How often the number of waiting requests is reported.
-const SAMPLE: Span = Span::millis(50);
+const SAMPLE: Duration = Duration::millis(50);
 
 /// How many times as long the work of a node takes right after a restart.
 const COLD: u64 = 5;
 
 /// Controlled delay: how long a request may wait while the queue is empty now and then, and while it is
 /// not. After B. Maurer, *Fail at Scale* (ACM Queue 2015).
-const CODEL: (Span, Span) = (Span::millis(100), Span::millis(5));
+const CODEL: (Duration, Duration) = (Duration::millis(100), Duration::millis(5));
 
 impl Handler<'_, '_> {
     /// A request arrives from another node.
@@ -102,7 +102,7 @@ impl Handler<'_, '_> {
     fn is_within_limit(&mut self) -> bool {
         let Some(limit) = self.node.limit else { return true };
         let now = self.now;
-        let rate = Rate { count: limit.0 as u32, per: Span::secs(1_000) };
+        let rate = Rate { count: limit.0 as u32, per: Duration::secs(1_000) };
         let bucket = Bucket { rate, burst: (limit.0 as u32).div_ceil(1_000), capped: true };
         let tokens = self.node.tokens.get_or_insert_with(|| TokenBucket::full(&bucket, now));
         tokens.take(&bucket, 1, now)
@@ -191,7 +191,7 @@ impl Handler<'_, '_> {
                 Act::Lock => {
                     let (transaction, left) = (task.transaction(), task.left(self.now));
                     self.node.locks.ask(transaction, origin.key);
-                    if left == Span::ZERO {
+                    if left == Duration::ZERO {
                         return self.unlock(None, transaction);
                     }
                     if self.node.locks.waiting().any(|(it, _)| it == transaction) {
@@ -240,11 +240,11 @@ impl Handler<'_, '_> {
         let step = &self.design.steps(task.target)[usize::from(task.step - 1)];
         let Act::Work(delay) = step.act else { return };
         let time = self.node.latency.unwrap_or(delay).draw(self.cx.rng());
-        let time = time + Span(time.0.saturating_mul(slower) / u64::from(Ppm::ONE.0));
+        let time = time + Duration(time.0.saturating_mul(slower) / u64::from(Ppm::ONE.0));
         let cold = self.node.cold.since(self.now).0 * (COLD - 1);
         let time = match cold {
             0 => time,
-            _ => time + Span(time.0.saturating_mul(cold) / self.block.warmup.0.max(1)),
+            _ => time + Duration(time.0.saturating_mul(cold) / self.block.warmup.0.max(1)),
         };
         if self.block.asynchronous {
             task.worker = true;
@@ -443,7 +443,7 @@ impl Handler<'_, '_> {
 
     /// Looks a key up in a cache. If it is missing, the error is `None`, and the caller is expected to fill
     /// it; with a single flight only the first caller, and the others wait for this time at most.
-    fn look_up(&mut self, key: u16) -> Result<(), Option<Span>> {
+    fn look_up(&mut self, key: u16) -> Result<(), Option<Duration>> {
         let BlockKind::Cache { single_flight, early, sliding, lifetime, .. } = self.block.kind
         else {
             return Ok(());
@@ -453,7 +453,7 @@ impl Handler<'_, '_> {
             // Some callers renew it before it expires, the more the less time is left: A. Vattani,
             // F. Chierichetti, K. Lowenstein, Optimal Probabilistic Cache Stampede Prevention (2015).
             let left = expiry.since(now).0;
-            let renew = early > Span::ZERO && self.cx.rng().exponential(early.0) >= left;
+            let renew = early > Duration::ZERO && self.cx.rng().exponential(early.0) >= left;
             if sliding {
                 let expiry = now + lifetime.draw(self.cx.rng());
                 self.node.entries.insert(key, expiry);
@@ -486,7 +486,7 @@ impl Handler<'_, '_> {
         }
         for (id, task) in self.node.tasks.iter() {
             if task.phase == Phase::Asking && task.origin.key == key {
-                self.cx.set_timer(Timer::Work(*id), Span::ZERO);
+                self.cx.set_timer(Timer::Work(*id), Duration::ZERO);
             }
         }
     }
@@ -503,7 +503,7 @@ impl Handler<'_, '_> {
                 let answered = task.phase == Phase::Holding;
                 ended.push((*id, if answered { Ok(()) } else { Err(Failure::Timeout) }));
             } else if task.phase == Phase::Locking && next.contains(&task.transaction()) {
-                self.cx.set_timer(Timer::Work(*id), Span::ZERO);
+                self.cx.set_timer(Timer::Work(*id), Duration::ZERO);
             }
         }
         for (id, outcome) in ended.into_iter().filter(|(id, _)| Some(*id) != by) {
@@ -540,10 +540,10 @@ fn cache_entry(step: &Step, key: u16) -> Option<CacheEntry> {
 }
 
 /// How long the others wait for the first caller with a missing key.
-const LEASE: Span = Span::secs(10);
+const LEASE: Duration = Duration::secs(10);
 
 /// How long a transaction can last, with the time that it waits for its row. Its caller may have crashed.
-const TRANSACTION_TIMEOUT: Span = Span::secs(5);
+const TRANSACTION_TIMEOUT: Duration = Duration::secs(5);
 
 impl Task {
     /// A request that has just arrived.
@@ -569,7 +569,7 @@ impl Task {
     }
 
     /// How much longer its transaction can last.
-    fn left(&self, now: Time) -> Span {
+    fn left(&self, now: Time) -> Duration {
         (self.since + TRANSACTION_TIMEOUT).since(now)
     }
 }

@@ -35,9 +35,9 @@ params! {
         /// How many servers run etcd. It works as long as a majority of them is connected.
         servers: u16 = 3, "Servers", in 1..=7;
         /// How long a lease lasts that is not kept alive. Candidates do that after a third of it.
-        ttl: Span = secs(3), "Time to live", in ms(100)..=secs(60);
+        ttl: Duration = secs(3), "Time to live", in ms(100)..=secs(60);
         /// How often the leading server sends a heartbeat to the others.
-        heartbeat: Span = ms(200), "Heartbeat", in ms(10)..=secs(2);
+        heartbeat: Duration = ms(200), "Heartbeat", in ms(10)..=secs(2);
     }
     safeguards {
         /// Without the comparison, each candidate overwrites the key of the last one.
@@ -291,7 +291,7 @@ impl Pattern for EtcdElection {
         if cx.role() == SERVER {
             return Node::Server(Box::new(Server::boot(self.terms(), &mut disk.log, cx)));
         }
-        let after = Span(self.heartbeat.0 / 2) * u64::from(cx.index() + 1);
+        let after = Duration(self.heartbeat.0 / 2) * u64::from(cx.index() + 1);
         Node::Candidate(self.join(disk, NodeId(0), after, cx))
     }
 
@@ -312,7 +312,7 @@ impl Pattern for EtcdElection {
                     Some(SessionEvent::Reply(reply)) if !it.connection.is_over(cx) => {
                         self.on_reply(it, reply, cx);
                     }
-                    Some(SessionEvent::Expired) => self.lose_lease(it, disk, Span::ZERO, cx),
+                    Some(SessionEvent::Expired) => self.lose_lease(it, disk, Duration::ZERO, cx),
                     Some(SessionEvent::Reply(_)) | None => {}
                 }
             }
@@ -330,7 +330,7 @@ impl Pattern for EtcdElection {
                     // Instead of keeping its lease alive, it tries to create the key in each round.
                     Timer::Request if !self.keeps_alive && it.state != Electing::Joining => {
                         self.campaign(it, cx);
-                        cx.set_timer(Timer::Request, Span(self.ttl.0 / 3));
+                        cx.set_timer(Timer::Request, Duration(self.ttl.0 / 3));
                     }
                     Timer::Request => it.connection.on_request_due(cx),
                     // The lease was checked, and the other timers belong to servers.
@@ -426,7 +426,7 @@ impl EtcdElection {
         &self,
         disk: &mut Disk,
         server: NodeId,
-        after: Span,
+        after: Duration,
         cx: &mut Cx<EtcdElection>,
     ) -> Candidate {
         disk.leases += 1;
@@ -438,7 +438,7 @@ impl EtcdElection {
     fn check_lease(&self, it: &mut Candidate, disk: &mut Disk, cx: &mut Cx<EtcdElection>) {
         let checks = self.checks_lease || it.state != Electing::Leader;
         if checks && it.connection.is_over(cx) {
-            self.lose_lease(it, disk, Span::ZERO, cx);
+            self.lose_lease(it, disk, Duration::ZERO, cx);
         }
     }
 
@@ -447,13 +447,13 @@ impl EtcdElection {
         &self,
         it: &mut Candidate,
         disk: &mut Disk,
-        after: Span,
+        after: Duration,
         cx: &mut Cx<EtcdElection>,
     ) {
         if it.state == Electing::Leader {
             cx.measure(Metric::Leaders, 0);
         }
-        if self.keeps_alive || after > Span::ZERO || it.state == Electing::Joining {
+        if self.keeps_alive || after > Duration::ZERO || it.state == Electing::Joining {
             *it = self.join(disk, it.connection.server, after, cx);
         } else {
             // It made its only lease at the start, and uses it forever.

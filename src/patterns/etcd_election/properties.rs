@@ -56,7 +56,7 @@ fn one_owner(_: &EtcdElection, audit: &mut Audit, cluster: &Cluster, _: NodeId) 
         (Some((old, created)), Some((new, _))) if old != new && key.deleted < created => {
             let (name, other) = (cluster.name(new.client), cluster.name(old.client));
             let reason = format!("{name} has the key, which {other} had and nobody has deleted");
-            cluster.suspect_since(reason, before.since)
+            cluster.violation_since(reason, before.since)
         }
         _ => Ok(()),
     }
@@ -68,7 +68,8 @@ fn stops_in_time(_: &EtcdElection, audit: &mut Audit, cluster: &Cluster, id: Nod
     match key.state.owner {
         Some((owner, _)) if leads(cluster, id) && owner.client != id => {
             let (name, other) = (cluster.name(id), cluster.name(owner.client));
-            cluster.suspect_since(format!("{name} still leads, and {other} has the key"), key.since)
+            cluster
+                .violation_since(format!("{name} still leads, and {other} has the key"), key.since)
         }
         _ => Ok(()),
     }
@@ -99,7 +100,7 @@ fn awaited(it: &EtcdElection, cluster: &Cluster, owner: Option<NodeId>) -> Strin
 }
 
 /// The lease of a failed leader may nearly expire, and get its whole time again from a new leading server.
-fn within(it: &EtcdElection) -> Span {
+fn within(it: &EtcdElection) -> Duration {
     it.ttl * 2 + failover(it.heartbeat) + secs(1)
 }
 

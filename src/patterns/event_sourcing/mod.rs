@@ -27,7 +27,7 @@ use crate::common::context::Context;
 use crate::common::event_store::EventStore;
 use account::{Account, Command, Event};
 use kernel::history::Key;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 use pattern::widget::{LedgerEntry, LedgerView};
 use properties::PROPERTIES;
@@ -43,9 +43,9 @@ params! {
         /// What services start with: 1 writes events in an old schema, 1 and 2 overlook fees, and 3 is correct.
         release: u16 = 3, "Release", in 1..=3;
         /// How long a service waits for the store before it asks again.
-        timeout: Span = ms(250), "Request timeout", in ms(5)..=secs(60);
+        timeout: Duration = ms(250), "Request timeout", in ms(5)..=secs(60);
         /// How often each service gets a command; with 0ms, only on request.
-        every: Span = ms(400), "A command every", in Span::ZERO..=secs(60);
+        every: Duration = ms(400), "A command every", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// Two services decide on the same version, and the second one overlooks what the first one did.
@@ -248,7 +248,7 @@ pub struct Disk {
     /// Store: the events of all accounts.
     events: EventStore<Key, Entry>,
     /// Store: the last snapshot of each account.
-    snapshots: Table<Key, Snapshot>,
+    snapshots: VecMap<Key, Snapshot>,
 }
 
 /// An event as it is stored.
@@ -427,7 +427,7 @@ impl Pattern for EventSourcing {
             }
             Message::Events(_, snapshot, events) => MessageView::new(
                 format_args!("{} after {}", events.len(), snapshot.version),
-                &[("events", &joined(events, ", ")), ("snapshot", &snapshot.balance)],
+                &[("events", &join(events, ", ")), ("snapshot", &snapshot.balance)],
             ),
             Message::Append(_, _, change) => MessageView::new(
                 format_args!("{} after {}", change.event, change.expected),

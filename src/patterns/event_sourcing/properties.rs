@@ -7,7 +7,7 @@ use super::{Entry, EventSourcing, Kind, Node};
 use crate::common::allowance::fails_over;
 use kernel::history::Key;
 use kernel::ids::{OpId, RecordId};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, EventSourcing>;
@@ -53,7 +53,7 @@ pub struct Audit {
     /// How many events of the store were read.
     position: u32,
     /// How many events each command has in the store, by its service and number.
-    stored: Table<(NodeId, u32), u32>,
+    stored: VecMap<(NodeId, u32), u32>,
     /// The last command that has succeeded: its service, its number and its record.
     succeeded: Option<(NodeId, u32, RecordId)>,
 }
@@ -81,7 +81,7 @@ fn no_lost_update(_: &EventSourcing, _: &mut Audit, cluster: &Cluster, id: NodeI
     let events = &cluster.disk(id).events;
     let last = events.after(0).next_back();
     let late = last.filter(|it| it.event.change.expected + 1 < it.version);
-    cluster.refute(late, |late| {
+    cluster.violation_if(late, |late| {
         let Entry { change, service, .. } = late.event;
         let unseen = events.stream(late.stream, change.expected).next().unwrap_or(late);
         let [service, other] = [service, unseen.event.service].map(|it| cluster.name(it));
@@ -102,7 +102,7 @@ fn balances(it: &EventSourcing, cluster: &Cluster, id: NodeId) -> Option<(Key, A
 }
 
 fn has_balance(cluster: &Cluster, id: NodeId, account: Key, state: Account, right: i64) -> Verdict {
-    cluster.refute((state.balance != right).then_some(state.balance), |balance| {
+    cluster.violation_if((state.balance != right).then_some(state.balance), |balance| {
         format!(
             "{} has {balance} in account {account}, and its events give {right}",
             cluster.name(id)
@@ -144,7 +144,7 @@ fn durable(it: &EventSourcing, audit: &mut Audit, cluster: &Cluster, id: NodeId)
         if *times > 1 {
             let [store, service] = [it.store(), service].map(|it| cluster.name(it));
             return cluster
-                .suspect(format!("{store} has stored “{}” of {service} twice", change.event));
+                .violation(format!("{store} has stored “{}” of {service} twice", change.event));
         }
     }
     audit.position = events.position();
@@ -157,7 +157,7 @@ fn durable(it: &EventSourcing, audit: &mut Audit, cluster: &Cluster, id: NodeId)
             let reason = format!(
                 "a command of {service} has succeeded, and {store} does not have its event"
             );
-            cluster.suspect_since(reason, Some(record).filter(|it| *it != cluster.record))
+            cluster.violation_since(reason, Some(record).filter(|it| *it != cluster.record))
         }
         _ => Ok(()),
     }
@@ -173,7 +173,7 @@ fn valid_decisions(_: &EventSourcing, _: &mut Audit, cluster: &Cluster, id: Node
         };
         is_possible != *succeeded
     });
-    cluster.refute(
+    cluster.violation_if(
         wrong,
         |Ended { order, basis: Account { version, balance }, succeeded, .. }| {
             let (name, account) = (cluster.name(id), order.account);
@@ -187,7 +187,7 @@ fn valid_decisions(_: &EventSourcing, _: &mut Audit, cluster: &Cluster, id: Node
 
 /// The command of each service, with the version of its account: each new event gives it a new allowance.
 fn commands(it: &EventSourcing, _: &Audit, cluster: &Cluster) -> Vec<(NodeId, Key, OpId, u32)> {
-    gathered(services(it).filter_map(|id| {
+    collect(services(it).filter_map(|id| {
         let (account, op) = service(cluster, id)?.command()?;
         Some((id, account, op, cluster.disk(it.store()).events.version(account)))
     }))
@@ -203,10 +203,10 @@ fn awaited(
 }
 
 /// A request may have been lost. The service may then load an old version, have a conflict, load, and append.
-fn within(it: &EventSourcing) -> Span {
+fn within(it: &EventSourcing) -> Duration {
     it.timeout * 2 + ms(200)
 }
 
-fn resends(it: &EventSourcing, cluster: &Cluster) -> Span {
+fn resends(it: &EventSourcing, cluster: &Cluster) -> Duration {
     it.timeout * cluster.network().retries(2) * 2
 }

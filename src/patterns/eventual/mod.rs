@@ -34,10 +34,10 @@ params! {
         /// How many replicas have the post.
         replicas: u16 = 3, "Replicas", in 2..=6;
         /// How often each replica asks another one for operations that it lacks.
-        gossip_every: Span = ms(500), "Gossip every", in ms(10)..=secs(60);
+        gossip_every: Duration = ms(500), "Gossip every", in ms(10)..=secs(60);
         /// How often a user of each replica likes the post or changes its title; with 0ms, only on
         /// request.
-        write_every: Span = secs(1), "A write every", in Span::ZERO..=secs(60);
+        write_every: Duration = secs(1), "A write every", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// An operation that was lost on the way never reaches the other replicas, and they stay apart.
@@ -308,7 +308,7 @@ impl Pattern for Eventual {
                 MessageView::labelled(format_args!("has {}", has.in_words(&|it| self.name(it))))
             }
             Message::Missed(changes) => {
-                MessageView::labelled(joined(changes.iter().map(|it| it.what), ", "))
+                MessageView::labelled(join(changes.iter().map(|it| it.what), ", "))
             }
         }
     }

@@ -2,7 +2,7 @@
 
 use super::{Change, Disk, Eventual, Kind, Title};
 use crate::common::spread::{Spread, WriteId};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Eventual>;
@@ -32,9 +32,9 @@ properties! {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
     spread: Spread,
-    replicas: Table<NodeId, Expected>,
+    replicas: VecMap<NodeId, Expected>,
     /// For each title, the one that its author saw.
-    replaces: Table<WriteId, WriteId>,
+    replaces: VecMap<WriteId, WriteId>,
 }
 
 /// What a replica has to show, by the writes that have reached it.
@@ -97,7 +97,7 @@ fn divergences(_: &Eventual, audit: &Audit, cluster: &Cluster) -> Vec<Divergence
         (*likes, *title) != (expected.likes, expected.title.map(|it| it.0))
     });
     let lacking = audit.spread.outstanding().map(|(id, write)| Divergence::Lacks(id, write));
-    gathered(misapplied.map(|(id, _)| Divergence::Misapplied(*id)).chain(lacking))
+    collect(misapplied.map(|(id, _)| Divergence::Misapplied(*id)).chain(lacking))
 }
 
 fn awaited(_: &Eventual, cluster: &Cluster, divergence: Divergence) -> String {
@@ -112,20 +112,20 @@ fn awaited(_: &Eventual, cluster: &Cluster, divergence: Divergence) -> String {
 }
 
 /// Time to ask all others.
-fn within(it: &Eventual) -> Span {
+fn within(it: &Eventual) -> Duration {
     it.gossip_every * (it.replicas + 1).into() + secs(1)
 }
 
 fn counts_once(_: &Eventual, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let (likes, received) = (cluster.disk(id).likes, audit.replicas.get(&id).map(|it| it.likes));
-    cluster.refute(received.filter(|it| *it != likes), |received| {
+    cluster.violation_if(received.filter(|it| *it != likes), |received| {
         format!("the like count of {} is {likes}, but it has received {received}", cluster.name(id))
     })
 }
 
 fn no_lost_title(_: &Eventual, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let lost = audit.replicas.get(&id).and_then(|it| it.lost);
-    cluster.refute(lost, |((lost_at, _, lost), (kept_at, _, kept))| {
+    cluster.violation_if(lost, |((lost_at, _, lost), (kept_at, _, kept))| {
         format!(
             "{} drops title {lost} (timestamp {lost_at}) for {kept} (timestamp {kept_at}), whose author had not seen it",
             cluster.name(id)

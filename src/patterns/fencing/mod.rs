@@ -44,15 +44,15 @@ params! {
         /// How many workers want the lock.
         workers: u16 = 3, "Workers", in 1..=8;
         /// How long the lock service keeps the lock for a worker that does not release it.
-        lease: Span = secs(1), "Lease", in ms(10)..=secs(60);
+        lease: Duration = secs(1), "Lease", in ms(10)..=secs(60);
         /// How many writes a worker makes while it holds the lock.
         writes: u16 = 2, "Writes", in 1..=20;
         /// How long a worker works before each write.
-        work: Span = ms(200), "Work", in ms(1)..=secs(60);
+        work: Duration = ms(200), "Work", in ms(1)..=secs(60);
         /// How long a worker waits for an answer before it asks again.
-        request_timeout: Span = ms(250), "Request timeout", in ms(5)..=secs(60);
+        request_timeout: Duration = ms(250), "Request timeout", in ms(5)..=secs(60);
         /// How often each worker has an update to make; with 0ms, only when it is asked.
-        every: Span = secs(2), "An update every", in Span::ZERO..=secs(60);
+        every: Duration = secs(2), "An update every", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// A storage that does not compare tokens takes the late write of a worker whose lease is
@@ -188,7 +188,7 @@ const INFO: Info = Info {
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(0),
+    telling: StoryPanel::Chart(0),
     charts: charts! {
         /// Do leases keep the workers apart? More than one holder is what the tokens are for.
         "Workers that believe to hold the lock": Lines, every ms(100) => {

@@ -83,7 +83,7 @@ fn tokens_never_fall(
             let name = cluster.name(id);
             let reason =
                 format!("{name} accepted a write with token {token} after one with token {newer}");
-            cluster.suspect_since(reason, Some(record))
+            cluster.violation_since(reason, Some(record))
         }
         _ => Ok(()),
     }
@@ -96,7 +96,7 @@ fn one_holder(_: &Fencing, audit: &mut Audit, cluster: &Cluster<Fencing>, id: No
 fn asking(_: &Fencing, _: &Audit, cluster: &Cluster<Fencing>) -> Vec<Attempt> {
     let workers =
         cluster.ids().filter(|id| matches!(stage(cluster, *id), Some(Stage::Acquiring(_))));
-    gathered(workers.map(|client| Attempt { client, number: cluster.disk(client).attempts }))
+    collect(workers.map(|client| Attempt { client, number: cluster.disk(client).attempts }))
 }
 
 fn not_granted(_: &Fencing, cluster: &Cluster<Fencing>, attempt: Attempt) -> String {
@@ -104,19 +104,20 @@ fn not_granted(_: &Fencing, cluster: &Cluster<Fencing>, attempt: Attempt) -> Str
 }
 
 /// Each worker may hold the lock for a whole lease first, this one too with a request that arrived late.
-fn granted_within(it: &Fencing) -> Span {
+fn granted_within(it: &Fencing) -> Duration {
     it.lease * u64::from(it.workers) + it.request_timeout * 2 + secs(1)
 }
 
-fn overhang(it: &Fencing, cluster: &Cluster<Fencing>) -> Span {
+fn overhang(it: &Fencing, cluster: &Cluster<Fencing>) -> Duration {
     let lock = cluster.disk(THE_SERVICE).lock;
-    lock.map_or(Span::ZERO, |lock| lock.overhang(cluster.clock(THE_SERVICE), it.lease))
+    lock.map_or(Duration::ZERO, |lock| lock.overhang(cluster.clock(THE_SERVICE), it.lease))
 }
 
 /// The last finished update, if the next is overdue: a worker is busy, or one has failed and more will come.
 fn unfinished(it: &Fencing, audit: &Audit, cluster: &Cluster<Fencing>) -> Option<Token> {
     let is_busy = |id| !matches!(stage(cluster, id), None | Some(Stage::Idle));
-    let has_failed = it.every > Span::ZERO && cluster.disk(THE_SERVICE).granted > audit.finished;
+    let has_failed =
+        it.every > Duration::ZERO && cluster.disk(THE_SERVICE).granted > audit.finished;
     (has_failed || cluster.ids().any(is_busy)).then_some(audit.finished)
 }
 
@@ -124,7 +125,7 @@ fn not_finished(_: &Fencing, cluster: &Cluster<Fencing>, _: Token) -> String {
     format!("no worker gets all writes of an update accepted by {}", cluster.name(THE_STORAGE))
 }
 
-fn finished_within(it: &Fencing) -> Span {
+fn finished_within(it: &Fencing) -> Duration {
     it.every + granted_within(it) + (it.work + it.request_timeout) * it.writes.into()
 }
 

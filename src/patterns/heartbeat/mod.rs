@@ -36,20 +36,20 @@ params! {
         /// Whether workers push heartbeats, or the registry pulls their health.
         mode: Mode = Mode::Push, "Mode";
         /// How often a worker is heard from, and how often the registry goes through its list.
-        interval: Span = ms(500), "Interval", in ms(10)..=secs(60);
+        interval: Duration = ms(500), "Interval", in ms(10)..=secs(60);
         /// How many misses in a row make a worker dead.
         misses: u16 = 3, "Misses (k)", in 2..=20;
         /// How many signs of life in a row make a dead worker alive again.
         signs: u16 = 2, "Signs of life (m)", in 2..=20;
         /// How long the registry takes for a message; what comes meanwhile waits in line.
-        service: Span = Span::micros(50), "Registry's time", in Span::ZERO..=secs(1);
+        service: Duration = Duration::micros(50), "Registry's time", in Duration::ZERO..=secs(1);
         /// How many messages can wait at the registry; it drops what comes when they are more.
         line: u16 = 1_000, "Line", in 1..=20_000;
         /// How long the registry takes to send a probe. If that takes time, it sends one after the other, and
         /// a chart shows how busy it is.
-        sending: Span = Span::ZERO, "Time to send", in Span::ZERO..=secs(1);
+        sending: Duration = Duration::ZERO, "Time to send", in Duration::ZERO..=secs(1);
         /// Workers join one after the other within this time, so charts show what each number of them costs.
-        growth: Span = Span::ZERO, "Workers join within", in Span::ZERO..=secs(600);
+        growth: Duration = Duration::ZERO, "Workers join within", in Duration::ZERO..=secs(600);
     }
     safeguards {
         /// Without it one late heartbeat throws a worker out, and the next one takes it back.
@@ -147,7 +147,7 @@ const INFO: Info = Info {
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(0),
+    telling: StoryPanel::Chart(0),
     charts: charts! {
         /// Does the registry know who runs? Dents are deaths, real ones or not.
         "Workers believed to be alive": Lines, every ms(250) => {
@@ -213,7 +213,7 @@ impl Pattern for Heartbeat {
         }
         // A random time within the interval, so that not all heartbeats come at once. It is drawn
         // in both modes, so that the mode changes nothing else.
-        let first = cx.rng().between(Span::ZERO, self.interval);
+        let first = cx.rng().between(Duration::ZERO, self.interval);
         let now = cx.monotonic();
         if self.mode == Mode::Push {
             let joins = self.growth.0 * u64::from(cx.index()) / u64::from(self.workers);

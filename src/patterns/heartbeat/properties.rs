@@ -5,7 +5,7 @@ use super::registry::Registry;
 use super::{Heartbeat, Mode, Node, THE_REGISTRY, Timer};
 use crate::common::detector::{jitter, lossless};
 use kernel::ids::RecordId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 /// What the checks remember of the run.
@@ -18,7 +18,7 @@ pub struct Audit {
     /// Whether a round has missed a worker.
     has_missed: bool,
     /// The workers that are down and not declared dead, each with its crash.
-    undetected: Table<NodeId, (Time, RecordId)>,
+    undetected: VecMap<NodeId, (Time, RecordId)>,
     /// Whether one of these has been declared dead.
     has_detected: bool,
 }
@@ -100,7 +100,7 @@ fn no_early_verdict(
     // A heartbeat counts when it leaves the queue.
     let queue = (registry.line.len(), registry.line.front().map(|(worker, _)| *worker));
     let handled = match std::mem::replace(&mut audit.queue, queue) {
-        _ if it.service == Span::ZERO => all.message().map(|(from, _)| from),
+        _ if it.service == Duration::ZERO => all.message().map(|(from, _)| from),
         (length, first) => first.filter(|_| queue.0 < length),
     };
     if let Some(worker) = handled {
@@ -114,7 +114,7 @@ fn no_early_verdict(
         // The first round does not count as a miss.
         audit.has_missed |=
             tally.misses > 0 && registry.rounds > 1 && registry.trusts(worker) || tally.is_dead;
-        all.refute(early, |verdict| format!("{} was declared {verdict}", all.name(worker)))?;
+        all.violation_if(early, |verdict| format!("{} was declared {verdict}", all.name(worker)))?;
     }
     Ok(())
 }
@@ -144,12 +144,12 @@ impl Tally {
 
 fn no_false_death(_: &Heartbeat, _: &mut Audit, all: &Cluster<Heartbeat>, _: NodeId) -> Verdict {
     let running = declared_dead(all).find(|worker| all.node(*worker).is_some());
-    all.refute(running, |worker| format!("{} runs and was declared dead", all.name(worker)))
+    all.violation_if(running, |worker| format!("{} runs and was declared dead", all.name(worker)))
 }
 
 fn dead_are_down(_: &Heartbeat, _: &mut Audit, all: &Cluster<Heartbeat>, id: NodeId) -> Verdict {
     let wrong = all.node(id).filter(|_| registry(all).is_some_and(|it| it.buried(id)));
-    all.refute(wrong, |_| format!("{} runs and is declared dead", all.name(id)))
+    all.violation_if(wrong, |_| format!("{} runs and is declared dead", all.name(id)))
 }
 
 fn found_in_time(
@@ -179,7 +179,7 @@ fn found_in_time(
         return Ok(());
     }
     let reason = format!("{} has been down since {since}, and is not declared dead", all.name(id));
-    all.suspect_since(reason, Some(crash).filter(|crash| *crash != all.record))
+    all.violation_since(reason, Some(crash).filter(|crash| *crash != all.record))
 }
 
 /// The workers that have joined, and whose status the registry has wrong.
@@ -192,7 +192,7 @@ fn misjudged(it: &Heartbeat, _: &Audit, all: &Cluster<Heartbeat>) -> Vec<NodeId>
         }
         None => registry.is_none_or(|registry| registry.trusts(*worker)),
     };
-    gathered(all.ids().skip(1).filter(is_wrong))
+    collect(all.ids().skip(1).filter(is_wrong))
 }
 
 fn awaited(_: &Heartbeat, all: &Cluster<Heartbeat>, worker: NodeId) -> String {
@@ -204,7 +204,7 @@ fn awaited(_: &Heartbeat, all: &Cluster<Heartbeat>, worker: NodeId) -> String {
 
 /// The queue has to drain. With jitter, a run of signs of life can break once, and then only every second
 /// round may have one.
-fn within(it: &Heartbeat) -> Span {
+fn within(it: &Heartbeat) -> Duration {
     let rounds = it.misses.max(it.signs * 3) + 2;
     it.service * it.line.into() + it.interval * rounds.into() + secs(1)
 }
@@ -222,11 +222,11 @@ fn hears_all(it: &Heartbeat, network: Network) -> Result<(), String> {
     let round = (it.service + it.sending * pulls.into()) * it.workers.into();
     longer("interval", it.interval, "the registry's work for all workers", round)?;
     // Responses to probes that are sent together arrive together. Other bursts are random.
-    let burst = match pulls && it.sending == Span::ZERO {
+    let burst = match pulls && it.sending == Duration::ZERO {
         true => it.workers,
         false => it.workers.min(3 * it.workers.isqrt()),
     };
-    if it.service > Span::ZERO && it.line < burst {
+    if it.service > Duration::ZERO && it.line < burst {
         return Err(format!("line={} has no room for a burst of {burst} messages", it.line));
     }
     Ok(())

@@ -26,9 +26,9 @@ pub struct Registry {
     /// Whether it is just sending a probe.
     sends: bool,
     /// How long it has worked since its last round.
-    busy: Span,
+    busy: Duration,
     /// The same between the two rounds before.
-    was_busy: Unhashed<Span>,
+    was_busy: Unhashed<Duration>,
     /// The workers whose status changed in its last round, with the new opinion.
     pub verdicts: Vec<(NodeId, Opinion)>,
     /// How often it has gone through its list since it started.
@@ -70,7 +70,7 @@ impl Registry {
             next: 0,
             is_behind: false,
             sends: false,
-            busy: Span::ZERO,
+            busy: Duration::ZERO,
             was_busy: Unhashed::default(),
             verdicts: Vec::new(),
             rounds: 0,
@@ -118,7 +118,7 @@ impl Registry {
     /// A heartbeat arrives. It counts when the registry has processed it.
     pub fn on_sign(&mut self, it: &Heartbeat, sign: (NodeId, Time), cx: &mut Cx<Heartbeat>) {
         self.verdicts.clear();
-        if it.service == Span::ZERO {
+        if it.service == Duration::ZERO {
             self.receive(sign);
             return;
         }
@@ -187,7 +187,7 @@ impl Registry {
         }
         let busy = std::mem::take(&mut self.busy);
         self.was_busy = Unhashed(busy);
-        if it.sending > Span::ZERO {
+        if it.sending > Duration::ZERO {
             cx.measure(Metric::Busy, (busy.0 * 100 / it.interval.0) as u32);
         }
         self.probe(it, cx);
@@ -211,7 +211,7 @@ impl Registry {
             match count {
                 0 => {}
                 1..=4 => {
-                    let names = joined(about.map(|(worker, _)| it.name(*worker)), " ");
+                    let names = join(about.map(|(worker, _)| it.name(*worker)), " ");
                     cx.note(format_args!("declares {names} {verdict}"));
                 }
                 many => cx.note(format_args!("declares {many} workers {verdict}")),
@@ -224,7 +224,7 @@ impl Registry {
         if it.mode == Mode::Push {
             return;
         }
-        if it.sending > Span::ZERO {
+        if it.sending > Duration::ZERO {
             let idle = self.line.is_empty() && !self.sends;
             self.is_behind = self.due > 0;
             self.due = self.list.len() as u16;

@@ -57,19 +57,19 @@ params! {
         /// themselves, POST and PATCH are not.
         method: Method = Method::Post, "Method";
         /// How long idempotency keys and message ids are remembered; natural keys are for ever.
-        key_ttl: Span = secs(86_400), "Keys are kept for", in ms(10)..=secs(604_800);
+        key_ttl: Duration = secs(86_400), "Keys are kept for", in ms(10)..=secs(604_800);
         /// How long a key stays claimed by a server that is not heard from.
-        lock_timeout: Span = ms(800), "A claim holds for", in ms(10)..=secs(600);
+        lock_timeout: Duration = ms(800), "A claim holds for", in ms(10)..=secs(600);
         /// How long a server works on a request between the check and the charge.
-        processing: Span = ms(30), "Processing", in Span::ZERO..=secs(60);
+        processing: Duration = ms(30), "Processing", in Duration::ZERO..=secs(60);
         /// How long a client waits for an answer.
-        request_timeout: Span = ms(250), "Request timeout", in ms(5)..=secs(60);
+        request_timeout: Duration = ms(250), "Request timeout", in ms(5)..=secs(60);
         /// How long a client waits before it asks again.
-        retry_after: Span = ms(100), "Retry after", in ms(1)..=secs(60);
+        retry_after: Duration = ms(100), "Retry after", in ms(1)..=secs(60);
         /// How long a server waits for the store before it answers 503.
-        store_timeout: Span = ms(150), "Store timeout", in ms(5)..=secs(60);
+        store_timeout: Duration = ms(150), "Store timeout", in ms(5)..=secs(60);
         /// How often each client makes a payment of its own; with 0ms, only those that it is given.
-        request_every: Span = ms(500), "A payment every", in Span::ZERO..=secs(60);
+        request_every: Duration = ms(500), "A payment every", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// Two servers look for the key, find nothing, and both charge: between a check and an act
@@ -210,7 +210,7 @@ at 1s input c1 pay 7",
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(0),
+    telling: StoryPanel::Chart(0),
     charts: charts! {
         /// Whether more was charged than clients have receipts for.
         "Charged, and known to be paid, in dollars": Lines, every ms(100) => {

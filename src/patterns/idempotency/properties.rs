@@ -7,7 +7,7 @@ use super::{Idempotency, Method, Node, Strategy};
 use crate::common::allowance::{fails_over, is_stopped};
 use crate::common::checked::Checked;
 use kernel::ids::{OpId, RecordId};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Idempotency>;
@@ -73,15 +73,15 @@ pub struct Audit {
     /// How much of the ledger was read.
     ledger: Checked,
     /// All charges that each payment has ever had.
-    charges: Table<Payment, Vec<Charged>>,
+    charges: VecMap<Payment, Vec<Charged>>,
     /// The latest time that the store's clock has shown at an event.
     clock: Time,
     /// When the first key expires, by that clock.
     expiry: Option<Time>,
     /// The amount that each payment was requested with; `None` if there were several.
-    amounts: Table<Payment, Option<Amount>>,
+    amounts: VecMap<Payment, Option<Amount>>,
     /// How many receipts each client has.
-    receipts: Table<NodeId, u32>,
+    receipts: VecMap<NodeId, u32>,
     /// The first receipt of all, its client and its record.
     oldest: Option<(Receipt, NodeId, RecordId)>,
     /// The payment that this event has charged.
@@ -179,7 +179,10 @@ fn charged_once(_: &Idempotency, audit: &mut Audit, all: &Cluster, id: NodeId) -
         return Ok(());
     };
     all.blame(id);
-    all.suspect_since(format!("payment {payment} was charged a second time"), Some(earlier.record))
+    all.violation_since(
+        format!("payment {payment} was charged a second time"),
+        Some(earlier.record),
+    )
 }
 
 fn once_forever(_: &Idempotency, audit: &mut Audit, all: &Cluster, id: NodeId) -> Verdict {
@@ -188,7 +191,7 @@ fn once_forever(_: &Idempotency, audit: &mut Audit, all: &Cluster, id: NodeId) -
     };
     all.blame(id);
     let reason = format!("payment {payment} was charged again: its key was forgotten");
-    all.suspect_since(reason, Some(earlier.record))
+    all.violation_since(reason, Some(earlier.record))
 }
 
 /// After events of a client: its receipt names the charge that the first request with this key made.
@@ -200,7 +203,7 @@ fn same_response(_: &Idempotency, audit: &mut Audit, all: &Cluster, id: NodeId) 
     let got = if charge == 0 { "no charge number".into() } else { format!("charge {charge}") };
     let reason =
         format!("{} gets {got} for {payment}, which was charge {}", all.name(id), first.number);
-    all.suspect_since(reason, Some(first.record))
+    all.violation_since(reason, Some(first.record))
 }
 
 /// After events of a client: what was confirmed is what it asked for, and what was rejected is not.
@@ -208,8 +211,9 @@ fn one_request(_: &Idempotency, audit: &mut Audit, all: &Cluster, id: NodeId) ->
     let rejected = client(all, id).and_then(|client| client.rejected);
     if let Some(payment) = rejected.filter(|it| matches!(audit.amounts.get(it), Some(Some(_)))) {
         let name = all.name(id);
-        return all
-            .suspect(format!("payment {payment} of {name} is rejected, but has only one amount"));
+        return all.violation(format!(
+            "payment {payment} of {name} is rejected, but has only one amount"
+        ));
     }
     let Some(Receipt { payment, amount, charge }) = audit.receipt else { return Ok(()) };
     // A response without the number of its charge may be for any of them.
@@ -219,7 +223,7 @@ fn one_request(_: &Idempotency, audit: &mut Audit, all: &Cluster, id: NodeId) ->
             let (name, charged) = (all.name(id), other.amount);
             let reason =
                 format!("{name} gets a receipt for ${amount}, but ${charged} were charged");
-            all.suspect_since(reason, Some(other.record))
+            all.violation_since(reason, Some(other.record))
         }
         _ => Ok(()),
     }
@@ -242,12 +246,12 @@ fn receipt_for_charge(p: &Idempotency, audit: &mut Audit, all: &Cluster, id: Nod
         [] => "nothing was charged".into(),
         _ => format!("{} has lost its charge", all.name(p.store())),
     };
-    all.suspect_since(format!("{name} has a receipt for payment {payment}, and {what}"), record)
+    all.violation_since(format!("{name} has a receipt for payment {payment}, and {what}"), record)
 }
 
 /// The clients that wait for a response, each with its payment.
 fn unanswered(p: &Idempotency, _: &Audit, all: &Cluster) -> Vec<(NodeId, Payment, OpId)> {
-    gathered((0..p.clients).map(NodeId).filter_map(|id| {
+    collect((0..p.clients).map(NodeId).filter_map(|id| {
         let waiting = client(all, id)?.requests.waiting()?;
         Some((id, waiting.payment, waiting.op))
     }))
@@ -265,23 +269,23 @@ fn servers(p: &Idempotency) -> impl Iterator<Item = NodeId> {
 }
 
 /// The time from one attempt to the next.
-fn attempt(p: &Idempotency) -> Span {
+fn attempt(p: &Idempotency) -> Duration {
     p.request_timeout + p.retry_after + p.processing
 }
 
 /// How long a server is busy with a request.
-fn service_time(p: &Idempotency, network: Network) -> Span {
+fn service_time(p: &Idempotency, network: Network) -> Duration {
     p.processing + network.round_trip() * 2
 }
 
 /// Time for a claim to expire, and for a few attempts after that.
-fn within(p: &Idempotency) -> Span {
+fn within(p: &Idempotency) -> Duration {
     (p.lock_timeout + p.store_timeout) * 2 + attempt(p) * 6
 }
 
 /// Requests queue at the servers, some go to stopped ones, and a lost message can leave a claim behind. A claim
 /// also lasts longer if the store's clock is set back.
-fn backlog(p: &Idempotency, all: &Cluster) -> Span {
+fn backlog(p: &Idempotency, all: &Cluster) -> Duration {
     let queue = |id| match all.node(id) {
         Some(Node::Server(server)) => server.queued() as u64,
         _ => 0,
@@ -307,7 +311,7 @@ fn timeouts_suffice(p: &Idempotency, network: Network) -> Result<(), String> {
         Strategy::Version => {
             // A client ignores a version that comes after its timeout.
             longer("request_timeout", p.request_timeout, "a request of each client", all_served)?;
-            if p.clients == 1 || p.request_every == Span::ZERO {
+            if p.clients == 1 || p.request_every == Duration::ZERO {
                 return Ok(());
             }
             let what = "a payment of each client, so that one of them can lose every conflict";
@@ -319,5 +323,5 @@ fn timeouts_suffice(p: &Idempotency, network: Network) -> Result<(), String> {
 
 /// Retries go from one server to the next.
 fn a_server_works(p: &Idempotency, _: &Audit, all: &Cluster) -> bool {
-    fails_over(all, servers(p), &gathered((0..p.clients).map(NodeId).chain([p.store()])))
+    fails_over(all, servers(p), &collect((0..p.clients).map(NodeId).chain([p.store()])))
 }

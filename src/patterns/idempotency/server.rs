@@ -224,7 +224,7 @@ impl Server {
         let Request { serial, attempt, .. } = request;
         ctx.cx.send(client, Message::Response(Response { serial, attempt, status }));
         if !self.requests.queue().is_empty() {
-            ctx.cx.set_timer(Timer::Next, Span::ZERO);
+            ctx.cx.set_timer(Timer::Next, Duration::ZERO);
         }
     }
 

@@ -7,7 +7,7 @@ use super::message::{
 };
 use super::{Context, Idempotency, Metric, Strategy, dollars};
 use kernel::order;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 use pattern::widget::{LedgerEntry, LedgerView, Row, TableView};
 
@@ -29,7 +29,7 @@ pub struct Books {
     /// The charges, in the order in which they were made; the first is number 1.
     pub(super) ledger: Vec<Charge>,
     /// The record of each key.
-    keys: Table<Payment, Record>,
+    keys: VecMap<Payment, Record>,
 }
 
 /// An entry of the ledger.

@@ -3,7 +3,7 @@
 use super::quorum::Replica;
 use super::{BROKER, Context, Epoch, Message, Offset, Timer};
 use crate::common::quorum::NodeSet;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 /// A record with the epoch of the controller that has written it.
@@ -31,7 +31,7 @@ pub enum Record {
 /// What the records say together.
 #[derive(Clone, Debug, Default)]
 pub struct Metadata {
-    brokers: Table<NodeId, Registration>,
+    brokers: VecMap<NodeId, Registration>,
     /// The broker that leads the partition.
     pub leader: Option<NodeId>,
     /// How often the partition has had another leader.

@@ -42,14 +42,14 @@ params! {
         /// How many brokers there are. All of them keep the partition.
         brokers: u16 = 3, "Brokers", in 1..=5;
         /// How often controllers and brokers fetch the metadata log from the leader.
-        fetch_every: Span = ms(50), "A fetch every", in ms(1)..=secs(60);
+        fetch_every: Duration = ms(50), "A fetch every", in ms(1)..=secs(60);
         /// How long a controller fetches nothing before it asks for pre-votes; drawn anew from this
         /// range each time. Brokers look for another leader after the shortest time.
-        fetch_timeout: (Span, Span) = (ms(300), ms(600)), "Fetch timeout", in ms(5)..=secs(60);
+        fetch_timeout: (Duration, Duration) = (ms(300), ms(600)), "Fetch timeout", in ms(5)..=secs(60);
         /// How long a broker fetches nothing before it is fenced.
-        session_timeout: Span = ms(900), "Session timeout", in ms(5)..=secs(600);
+        session_timeout: Duration = ms(900), "Session timeout", in ms(5)..=secs(600);
         /// How often the consumer asks for new records of the partition.
-        read_every: Span = ms(150), "A read every", in ms(1)..=secs(60);
+        read_every: Duration = ms(150), "A read every", in ms(1)..=secs(60);
     }
     safeguards {
         /// Without it, an old leader has records committed that the new leader does not have.

@@ -4,7 +4,7 @@ use super::metadata::{self, Broker, Consumer, Entry, Metadata, Reading, Record};
 use super::{Epoch, Kraft, Node};
 use crate::common::checked::{Agreed, Difference};
 use crate::common::quorum::majority;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Kraft>;
@@ -13,7 +13,7 @@ type Cluster<'a> = pattern::declare::Cluster<'a, Kraft>;
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
     /// The controller that has led each epoch.
-    leaders: Table<Epoch, NodeId>,
+    leaders: VecMap<Epoch, NodeId>,
     /// The records that nodes have counted as committed.
     committed: Agreed<Entry>,
     /// The newest epoch in which the consumer was served since it started.
@@ -101,14 +101,14 @@ fn one_leader(_: &Kraft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Ve
     }
     let epoch = cluster.disk(id).epoch;
     let first = *audit.leaders.get_or_insert_with(epoch, || id);
-    cluster.refute((first != id).then_some(first), |first| {
+    cluster.violation_if((first != id).then_some(first), |first| {
         format!("{} leads epoch {epoch}, as {} has", cluster.name(id), cluster.name(first))
     })
 }
 
 fn committed_kept(_: &Kraft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let both = audit.committed.check(id, committed(cluster, id), |it| *it);
-    cluster.refute(both, |Difference { place, item, first: (first, by) }| {
+    cluster.violation_if(both, |Difference { place, item, first: (first, by) }| {
         let [item, first] = [item, first].map(|it| {
             let (words, _) = it.record.in_words(|id| cluster.name(id).into());
             format!("“{words}” of epoch {}", it.epoch)
@@ -129,7 +129,7 @@ fn newest_leader(it: &Kraft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -
     };
     let Some((epoch, named)) = consumer.served else { return Ok(()) };
     audit.served = audit.served.max(epoch);
-    cluster.refute(Some(audit.served.max(named)).filter(|known| epoch < *known), |known| {
+    cluster.violation_if(Some(audit.served.max(named)).filter(|known| epoch < *known), |known| {
         let (name, broker) = (cluster.name(id), cluster.name(consumer.broker));
         format!("{broker} has served {name} in epoch {epoch}, although {name} knows epoch {known}")
     })
@@ -140,7 +140,7 @@ fn fenced_silent(it: &Kraft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -
         return Ok(());
     };
     let fenced = Metadata::of(audit.committed.items()).broker(id).and_then(|it| it.fenced);
-    cluster.refute(fenced, |_| {
+    cluster.violation_if(fenced, |_| {
         format!("{} is fenced, and serves {}", cluster.name(id), cluster.name(consumer_id(it)))
     })
 }
@@ -174,7 +174,7 @@ fn awaited_records(_: &Kraft, cluster: &Cluster, id: NodeId) -> String {
 }
 
 /// Several elections, the end of a session, and the registration of a broker.
-fn within(it: &Kraft) -> Span {
+fn within(it: &Kraft) -> Duration {
     it.fetch_timeout.1 * 10 + it.session_timeout * 2 + it.fetch_every * 20
 }
 
@@ -206,18 +206,18 @@ fn stable_leaders(it: &Kraft, network: Network) -> Result<(), String> {
 /// * Each broker is connected with all these controllers, or none of them hears it, so that it will be fenced.
 /// * A connected broker is in sync.
 fn working_brokers(it: &Kraft, audit: &Audit, cluster: &Cluster) -> Option<Vec<NodeId>> {
-    let controllers = gathered((0..it.controllers).map(NodeId));
+    let controllers = collect((0..it.controllers).map(NodeId));
     let runs = |id: NodeId| cluster.node(id).is_some() && !cluster.is_paused(id);
     let hears = |to: NodeId, from: NodeId| runs(to) && runs(from) && cluster.carries(from, to);
     let is_majority = |is: &dyn Fn(NodeId) -> bool| {
         controllers.iter().filter(|id| is(**id)).count() >= majority(it.controllers).into()
     };
-    let eligible = gathered(controllers.iter().copied().filter(|id| {
+    let eligible = collect(controllers.iter().copied().filter(|id| {
         is_majority(&|other| hears(*id, other))
             && controllers.iter().any(|other| other != id && hears(*other, *id))
     }));
     let brokers = (it.controllers..consumer_id(it).0).map(NodeId);
-    let heard = gathered(brokers.filter(|broker| eligible.iter().any(|id| hears(*id, *broker))));
+    let heard = collect(brokers.filter(|broker| eligible.iter().any(|id| hears(*id, *broker))));
     let works = |id: &NodeId| {
         is_majority(&|other| cluster.are_connected(*id, other))
             && heard.iter().all(|broker| cluster.are_connected(*id, *broker))

@@ -4,7 +4,7 @@
 use super::metadata::{Entry, Metadata, Record};
 use super::{BROKER, Context, Disk, Epoch, Message, Offset, Timer};
 use crate::common::quorum::{NodeSet, majority};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 /// Where a log ends: the epoch of its last record, and how many there are. Of two logs, the one with the higher
@@ -124,7 +124,7 @@ pub struct Controller {
     /// Candidate: who has voted for it. Leader: which controllers have fetched lately. With itself.
     with: NodeSet,
     /// Leader: how many records the other controllers have.
-    ends: Table<NodeId, Offset>,
+    ends: VecMap<NodeId, Offset>,
     /// Follower: whether it has fetched from the leader since its last timeout.
     has_fetched: bool,
     /// Follower: who would vote for it, with itself; nobody unless it has asked.
@@ -138,13 +138,13 @@ impl Controller {
             state: State::Follower,
             replica: Replica::default(),
             with: NodeSet::default(),
-            ends: Table::default(),
+            ends: VecMap::default(),
             has_fetched: false,
             pre_votes: NodeSet::default(),
         };
         controller.follow(ctx);
         if ctx.disk.epoch == 0 && ctx.cx.index() == 0 {
-            ctx.cx.set_timer(Timer::Timeout, Span::ZERO);
+            ctx.cx.set_timer(Timer::Timeout, Duration::ZERO);
         }
         controller
     }
@@ -256,7 +256,7 @@ impl Controller {
 
     /// Has a majority of the votes.
     fn lead(&mut self, ctx: &mut Context) {
-        (self.state, self.ends) = (State::Leader, Table::default());
+        (self.state, self.ends) = (State::Leader, VecMap::default());
         self.replica.leader = Some(ctx.cx.me());
         ctx.cx.note(format_args!("leads epoch {}", ctx.disk.epoch));
         self.wait(ctx);

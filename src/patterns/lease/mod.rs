@@ -42,11 +42,11 @@ params! {
         /// How many clients want the lease.
         clients: u16 = 2, "Clients", in 1..=8;
         /// How long a lease lasts by the server's clock, unless it is renewed.
-        ttl: Span = secs(2), "Time to live", in ms(10)..=secs(60);
+        ttl: Duration = secs(2), "Time to live", in ms(10)..=secs(60);
         /// How often a client asks for the lease, and its holder for a renewal.
-        request_every: Span = ms(100), "A request every", in ms(5)..=secs(60);
+        request_every: Duration = ms(100), "A request every", in ms(5)..=secs(60);
         /// After how long a holder stops renewing its lease, so that another client can have it.
-        hold: Span = secs(2), "Renewed for", in Span::ZERO..=secs(60);
+        hold: Duration = secs(2), "Renewed for", in Duration::ZERO..=secs(60);
         /// How much too fast or too slow a clock can be. Real clocks drift by less than 0.1%.
         max_drift: Ppm = percent(20), "Largest drift of clocks";
     }
@@ -134,7 +134,7 @@ const INFO: Info = Info {
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(0),
+    telling: StoryPanel::Chart(0),
     charts: charts! {
         /// Is there one holder? Between two leases there is none for a while, and two are a mistake.
         "Clients that believe to hold the lease": Lines, every ms(100) => {
@@ -285,12 +285,12 @@ fn serve(disk: &mut Option<Grant<NodeId>>, cx: &mut Cx<Lease>) -> Granting {
 impl Lease {
     /// How long a holder may use its lease by its own clock. Even if that is as slow as the bound
     /// allows, this has passed before the fastest clock has shown a TTL.
-    fn term(&self) -> Span {
+    fn term(&self) -> Duration {
         if !self.drift_margin {
             return self.ttl;
         }
         let (one, drift) = (u64::from(Ppm::ONE.0), u64::from(self.max_drift.0));
-        Span(self.ttl.0 * (one - drift) / (one + drift))
+        Duration(self.ttl.0 * (one - drift) / (one + drift))
     }
 
     /// Client: the server has granted the request that was sent at this time.
@@ -387,7 +387,7 @@ fn awaited(_: &Lease, cluster: &Cluster<Lease>, (): ()) -> String {
 
 /// The last holder waits for a TTL, in which its lease expires at the server. A grant that is lost costs
 /// another. Clients that have just started ask one after the other.
-fn within(it: &Lease) -> Span {
+fn within(it: &Lease) -> Duration {
     it.ttl * 2 + it.request_every * (u64::from(it.clients) + 1) + secs(1)
 }
 

@@ -6,7 +6,7 @@ use crate::common::balance;
 use crate::common::context::Context;
 use crate::common::placement::hash;
 use crate::common::unhashed::Unhashed;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 use pattern::widget::{Row, TableView};
 
@@ -15,7 +15,7 @@ use pattern::widget::{Row, TableView};
 pub struct Balancer {
     pub(super) backends: Vec<Backend>,
     /// The requests that wait for an answer: each with its client and its server.
-    pub(super) open: Table<u32, (NodeId, Sent, u16)>,
+    pub(super) open: VecMap<u32, (NodeId, Sent, u16)>,
     /// The server whose turn is next.
     next: u16,
     /// The number of the last health checks.
@@ -56,7 +56,7 @@ impl Balancer {
         let backends = vec![backend; ctx.rules.servers.into()];
         let mut balancer = Balancer {
             backends,
-            open: Table::default(),
+            open: VecMap::default(),
             next: 0,
             checks: 0,
             last_event: Unhashed::default(),
@@ -144,7 +144,7 @@ impl Balancer {
     fn choose(&mut self, ctx: &mut Context<LoadBalancer>, key: u16) -> Option<u16> {
         let LoadBalancer { balancing, slow_start, bounded, excess, .. } = *ctx.rules;
         let alive = |it: &u16| self.backends[usize::from(*it)].alive;
-        let mut servers = gathered((0..ctx.rules.servers).filter(alive));
+        let mut servers = collect((0..ctx.rules.servers).filter(alive));
         // A server that has just come back gets one request at a time, if there are others.
         if slow_start && matches!(balancing, Balancing::Least | Balancing::TwoChoices) {
             let ready = |it: &u16| {

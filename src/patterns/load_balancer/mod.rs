@@ -35,7 +35,7 @@ params! {
         /// How many clients make requests.
         clients: u16 = 4, "Clients", in 1..=1_000;
         /// How often each client makes a request; with 0ms, only on request.
-        every: Span = ms(100), "A request every", in Span::ZERO..=secs(60);
+        every: Duration = ms(100), "A request every", in Duration::ZERO..=secs(60);
         /// How the balancer chooses the server of a request.
         balancing: Balancing = Balancing::Least, "Balancing";
         /// How many servers there are behind the balancer.
@@ -46,17 +46,17 @@ params! {
         /// server gets as many times the requests of a slow one.
         factor: u16 = 4, "Slow by a factor of", in 1..=100;
         /// How long a server is slow after a restart, until its caches are warm.
-        warm_up: Span = secs(3), "Warm-up", in ms(1)..=secs(600);
+        warm_up: Duration = secs(3), "Warm-up", in ms(1)..=secs(600);
         /// How many requests a server works on at a time.
         workers: u16 = 2, "Workers of a server", in 1..=1_000;
         /// How many more requests can wait at a server; what comes then is turned away.
         queue: u16 = 20, "Queue of a server", in 0..=1_000;
         /// How long a worker takes for a request; drawn from this range.
-        service: (Span, Span) = (ms(100), ms(200)), "Service time", in ms(1)..=secs(10);
+        service: (Duration, Duration) = (ms(100), ms(200)), "Service time", in ms(1)..=secs(10);
         /// How long the balancer waits for a server before it answers with an error.
-        timeout: Span = secs(2), "Request timeout", in ms(1)..=secs(60);
+        timeout: Duration = secs(2), "Request timeout", in ms(1)..=secs(60);
         /// How often the balancer checks the health of each server.
-        check: Span = ms(500), "A health check every", in ms(50)..=secs(60);
+        check: Duration = ms(500), "A health check every", in ms(50)..=secs(60);
         /// How many requests ask for the same, such as the video of the day. The others ask for anything.
         popular: Ppm = percent(0), "Requests for one key";
         /// With hashing: by how much a server may have more open requests than the average.
@@ -244,7 +244,7 @@ at 1s input c0 request",
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(0),
+    telling: StoryPanel::Chart(0),
     charts: charts! {
         /// How long do clients wait, errors and timeouts included? The p99 shows a slow server that the median hides.
         "Latency, in ms": Lines, every ms(500) => {

@@ -46,7 +46,7 @@ properties! {
 
     /// Requests are served while enough servers work
     "requests-served" from "Bourke 2001, chapter 1": each(next_response, response_awaited, |it: &LoadBalancer| idle(it.every), served_within)
-        .only_if("only if clients keep sending requests", |it| it.every > Span::ZERO)
+        .only_if("only if clients keep sending requests", |it| it.every > Duration::ZERO)
         .subject("no request has been served", |_, _, cluster, id| served(cluster, id) > 0)
         .assumes(can_serve)
         .despite(|it, _, cluster| {
@@ -153,7 +153,7 @@ fn dead_left_alone(_: &LoadBalancer, audit: &mut Audit, cluster: &Cluster, id: N
     };
     let [name, dead] = [id, node(server)].map(|it| cluster.name(it));
     let reason = format!("{name} gives a request to {dead}, which has missed two health checks");
-    cluster.suspect_since(reason, audit.servers[server].unanswered.1)
+    cluster.violation_since(reason, audit.servers[server].unanswered.1)
 }
 
 fn shares_by_weight(
@@ -170,7 +170,7 @@ fn shares_by_weight(
     }
     let given = i64::from(audit.servers[chosen].given);
     let most = (requests * it.weight(chosen as u16) + weights - 1) / weights.max(1);
-    cluster.refute((given > most).then_some(node(chosen)), |server| {
+    cluster.violation_if((given > most).then_some(node(chosen)), |server| {
         format!(
             "{} got {given} of {requests} requests, and its share is {most}",
             cluster.name(server)
@@ -196,7 +196,7 @@ fn newcomers_spared(_: &LoadBalancer, audit: &mut Audit, cluster: &Cluster, id: 
     let Some((server, open @ 2.., since)) = newcomer(audit, cluster, id) else { return Ok(()) };
     let reason =
         format!("{} has just come back, and has {open} requests already", cluster.name(server));
-    cluster.suspect_since(reason, Some(since))
+    cluster.violation_since(reason, Some(since))
 }
 
 fn loads_bounded(it: &LoadBalancer, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
@@ -205,7 +205,7 @@ fn loads_bounded(it: &LoadBalancer, _: &mut Audit, cluster: &Cluster, id: NodeId
     let all: u64 = alive().map(|it| u64::from(it.open)).sum();
     let (one, open) = (u64::from(Ppm::ONE.0), u64::from(backends[chosen].open));
     let most = (all * (one + u64::from(it.excess.0))).div_ceil(one * alive().count().max(1) as u64);
-    cluster.refute((open > most).then_some(node(chosen)), |server| {
+    cluster.violation_if((open > most).then_some(node(chosen)), |server| {
         format!("{} has {open} of {all} open requests, and may have {most}", cluster.name(server))
     })
 }
@@ -217,7 +217,7 @@ fn left_out(
     cluster: &Cluster,
 ) -> Vec<(NodeId, Option<(RecordId, Time)>)> {
     let ejected = audit.servers.iter().enumerate().filter(|(_, it)| it.is_ejected);
-    gathered(
+    collect(
         ejected
             .map(|(server, it)| (node(server), it.readmitted))
             .filter(|(id, _)| works(cluster, *id)),
@@ -228,7 +228,7 @@ fn awaited<T>(_: &LoadBalancer, cluster: &Cluster, (server, _): (NodeId, T)) -> 
     format!("{} works, and gets no requests", cluster.name(server))
 }
 
-fn readmitted_within(it: &LoadBalancer, cluster: &Cluster) -> Span {
+fn readmitted_within(it: &LoadBalancer, cluster: &Cluster) -> Duration {
     it.check * (1 + cluster.network().attempts(2))
 }
 
@@ -251,7 +251,7 @@ fn served(cluster: &Cluster, id: NodeId) -> u32 {
 }
 
 /// The longest service time of the slowest warm server.
-fn service(it: &LoadBalancer) -> Span {
+fn service(it: &LoadBalancer) -> Duration {
     it.service.1 * if it.slow > 0 { it.factor.into() } else { 1 }
 }
 
@@ -277,10 +277,10 @@ fn can_serve(it: &LoadBalancer, network: Network) -> Result<(), String> {
 }
 
 /// Time for cold servers and their queues, for health checks, and for requests that are lost.
-fn served_within(it: &LoadBalancer, cluster: &Cluster) -> Span {
+fn served_within(it: &LoadBalancer, cluster: &Cluster) -> Duration {
     let network = cluster.network();
     let is_cold = |id| matches!(cluster.node(id), Some(Node::Server(server)) if server.cold);
-    let warm_up = if cluster.ids().any(is_cold) { it.warm_up } else { Span::ZERO };
+    let warm_up = if cluster.ids().any(is_cold) { it.warm_up } else { Duration::ZERO };
     let backlog = match is_queue_short(it, network) {
         true => it.timeout,
         false => capacity(it, network).drain(u64::from(it.queue) * u64::from(it.servers)),

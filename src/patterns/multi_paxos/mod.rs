@@ -43,13 +43,13 @@ params! {
         clients: u16 = 2, "Clients", in 0..=4;
         /// How long a server hears no leader before it wants to lead; drawn anew from this range each
         /// time.
-        leader_timeout: (Span, Span) = (ms(150), ms(300)), "Leader timeout", in ms(5)..=secs(60);
+        leader_timeout: (Duration, Duration) = (ms(150), ms(300)), "Leader timeout", in ms(5)..=secs(60);
         /// How often the leader tells the others that it leads, and repeats lost proposals.
-        heartbeat: Span = ms(50), "Heartbeat", in ms(1)..=secs(60);
+        heartbeat: Duration = ms(50), "Heartbeat", in ms(1)..=secs(60);
         /// How often each client sends a command by itself; with 0ms, never.
-        request_every: Span = ms(400), "A command every", in Span::ZERO..=secs(60);
+        request_every: Duration = ms(400), "A command every", in Duration::ZERO..=secs(60);
         /// How long a client waits for an answer before it asks another server.
-        request_timeout: Span = ms(250), "Request timeout", in ms(5)..=secs(60);
+        request_timeout: Duration = ms(250), "Request timeout", in ms(5)..=secs(60);
     }
     safeguards {
         /// A new leader that ignores what was accepted before puts another command into a slot that

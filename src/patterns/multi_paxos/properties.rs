@@ -49,8 +49,8 @@ fn one_command(_: &MultiPaxos, audit: &mut Audit, cluster: &Cluster, id: NodeId)
     let Disk { log, decided, .. } = cluster.disk(id);
     let command = |it: &Option<Proposal>| it.as_ref().map(|it| it.command.clone());
     let both = audit.check(id, &log[..*decided as usize], command);
-    cluster.refute(both, |Difference { place, item, first: (first, by) }| {
-        let [item, first] = [item, first].map(|it| joined(it, ""));
+    cluster.violation_if(both, |Difference { place, item, first: (first, by) }| {
+        let [item, first] = [item, first].map(|it| join(it, ""));
         let (name, other, slot) = (cluster.name(id), cluster.name(by), place + 1);
         format!("{name} has learned {item} for slot {slot}, and {other} {first}")
     })
@@ -58,7 +58,7 @@ fn one_command(_: &MultiPaxos, audit: &mut Audit, cluster: &Cluster, id: NodeId)
 
 /// The commands that wait for a response.
 fn unanswered(_: &MultiPaxos, _: &Audit, cluster: &Cluster) -> Vec<Command> {
-    gathered(cluster.ids().filter_map(|id| match cluster.node(id)? {
+    collect(cluster.ids().filter_map(|id| match cluster.node(id)? {
         Node::Client(client) => client.waits_for().cloned(),
         Node::Server(_) => None,
     }))
@@ -80,12 +80,12 @@ fn awaited(_: &MultiPaxos, cluster: &Cluster, command: Command) -> String {
 }
 
 /// Several servers may have to try one after the other, and clients ask the wrong ones first.
-fn within(it: &MultiPaxos) -> Span {
+fn within(it: &MultiPaxos) -> Duration {
     (it.leader_timeout.1 + it.heartbeat) * 10 + it.request_timeout * (it.servers + 1).into()
 }
 
 /// If a request or its response is lost, the client asks all other servers before it asks the leader again.
-fn retries(it: &MultiPaxos, cluster: &Cluster) -> Span {
+fn retries(it: &MultiPaxos, cluster: &Cluster) -> Duration {
     it.request_timeout * it.servers.into() * cluster.network().retries(2)
 }
 

@@ -6,7 +6,7 @@ use crate::common::ballot::{self, Ballot};
 use crate::common::queue::Queue;
 use crate::common::quorum::{NodeSet, majority};
 use kernel::history::{Call, Key};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 states! {
@@ -40,9 +40,9 @@ pub struct Server {
     /// Leader: how long the log was at the last heartbeat.
     old: Slot,
     /// The store, after all decided commands.
-    pub(super) store: Table<Key, u32>,
+    pub(super) store: VecMap<Key, u32>,
     /// The number of the last executed command of each client, and its answer.
-    answers: Table<NodeId, (u32, Answer)>,
+    answers: VecMap<NodeId, (u32, Answer)>,
 }
 
 impl Server {
@@ -58,14 +58,14 @@ impl Server {
             found: Vec::new(),
             accepted: Queue::default(),
             old: 0,
-            store: Table::default(),
-            answers: Table::default(),
+            store: VecMap::default(),
+            answers: VecMap::default(),
         };
         let decided = ctx.disk.log.iter().take(ctx.disk.decided as usize).flatten();
         decided.for_each(|it| server.execute(&it.command));
         server.become_follower(ctx);
         if ctx.disk.promised == 0 && ctx.cx.index() == 0 {
-            ctx.cx.set_timer(Timer::Leader, Span::ZERO);
+            ctx.cx.set_timer(Timer::Leader, Duration::ZERO);
         }
         server
     }

@@ -4,7 +4,7 @@
 use super::event::Event;
 use super::message::{Message, TransactionId, rows_listed};
 use super::{BATCH, Context, Metric, Timer};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 use pattern::widget::{LogCell, LogView};
 
@@ -27,7 +27,7 @@ pub struct Topic {
     /// How far each consumer has come.
     progress: Vec<Progress>,
     /// Half messages, by their transactions.
-    pub(super) half: Table<TransactionId, Event>,
+    pub(super) half: VecMap<TransactionId, Event>,
 }
 
 /// How far a consumer has come.
@@ -168,8 +168,8 @@ impl Topic {
         view.field("events", events.len());
         let progress = (0..).zip(&self.progress);
         let come = progress.map(|(consumer, it)| format!("consumer {consumer}: {}", it.offset));
-        view.field("acknowledged", joined(come, ", "));
-        view.field("being delivered", joined(self.progress.iter().map(|it| it.delivered), ", "));
+        view.field("acknowledged", join(come, ", "));
+        view.field("being delivered", join(self.progress.iter().map(|it| it.delivered), ", "));
         if !self.half.is_empty() {
             let count = self.half.len();
             view.badge(format_args!("½ {count}"), format_args!("{count} half messages"));

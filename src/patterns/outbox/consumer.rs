@@ -6,7 +6,7 @@ use super::event::{Change, Event};
 use super::message::{Message, listed};
 use super::{Context, Metric, Timer};
 use crate::common::spans::SpanContext;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 use pattern::widget::{LedgerEntry, LedgerView};
 
@@ -25,7 +25,7 @@ states! {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Inbox {
     /// The events that it knows, by [`Change::id`].
-    seen: Table<u32, Event>,
+    seen: VecMap<u32, Event>,
     /// The effects, in the order in which they took place.
     pub(super) effects: Vec<Change>,
 }
@@ -107,7 +107,7 @@ impl Inbox {
         view.field("events in the inbox", distinct);
         view.widget(LedgerView {
             name: "effects".into(),
-            entries: gathered(entries),
+            entries: collect(entries),
             length: all.len() as u32,
             balance: format!("{} of {distinct}", all.len()),
             wrong: all.len() > distinct,

@@ -8,7 +8,7 @@ use super::{BATCH, Context, Metric, Mode, Outbox, Path, Timer};
 use crate::common::spans::SpanContext;
 use crate::common::unhashed::Unhashed;
 use kernel::history::{self, Call};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 use pattern::widget::{self, Cell, QueueView, TableView};
 
@@ -28,13 +28,13 @@ states! {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Tables {
     /// The events of the steps that orders have taken, by [`Change::id`].
-    pub(super) steps: Table<u32, Event>,
+    pub(super) steps: VecMap<u32, Event>,
     /// For the checks: the same changes in the order of their commits.
     pub(super) commits: Unhashed<Vec<Change>>,
     /// What became of every transaction.
-    transactions: Table<TransactionId, Outcome>,
+    transactions: VecMap<TransactionId, Outcome>,
     /// The rows of the outbox that are not deleted; for a log, the records that are not confirmed.
-    pub(super) rows: Table<u32, Event>,
+    pub(super) rows: VecMap<u32, Event>,
     /// The number of the last row that was ever written.
     last_row: u32,
 }
@@ -48,16 +48,16 @@ pub struct Database {
     /// The event of an import that is not committed, and the number that its row has got.
     pub(super) importing: Option<(Event, Option<u32>)>,
     /// The rows that several relays have locked, by number: with their order, the relay, and the end.
-    locks: Table<u32, (Order, NodeId, Time)>,
+    locks: VecMap<u32, (Order, NodeId, Time)>,
 }
 
 /// How long a relay keeps a row that it does not delete. It may have crashed.
-const LOCKED: Span = secs(1);
+const LOCKED: Duration = secs(1);
 
 impl Database {
     /// A relay that followed the log will ask again.
     pub(super) fn boot(ctx: &mut Context) -> Database {
-        let (state, locks) = (State::Drained, Table::default());
+        let (state, locks) = (State::Drained, VecMap::default());
         let mut database = Database { state, follower: None, importing: None, locks };
         database.count_rows(ctx);
         database
@@ -90,7 +90,7 @@ impl Database {
                 let open = self.importing.and_then(|it| it.1).filter(|_| ctx.rules.gap_check);
                 let last = open.map_or(tables.last_row, |number| number - 1);
                 let rows = tables.rows.iter().filter(|row| row.0 > after && row.0 <= last);
-                let rows = gathered(rows.take(BATCH).copied());
+                let rows = collect(rows.take(BATCH).copied());
                 let until = rows.last().map_or(last, |row| row.0);
                 ctx.cx.send(from, Message::LogRecords { session, after, until, rows });
             }
@@ -120,7 +120,7 @@ impl Database {
             })
         };
         let free = ctx.disk.tables.rows.iter().filter(is_free);
-        let rows = gathered(free.take(BATCH).copied());
+        let rows = collect(free.take(BATCH).copied());
         for (number, event) in &rows {
             self.locks.insert(*number, (event.change.order, relay, now + LOCKED));
         }
@@ -254,7 +254,7 @@ impl Tables {
 
     /// The next rows for a relay.
     fn oldest_rows(&self) -> Vec<Row> {
-        gathered(self.rows.iter().take(BATCH).copied())
+        collect(self.rows.iter().take(BATCH).copied())
     }
 
     /// Whether it has never stored anything.

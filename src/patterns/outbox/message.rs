@@ -157,11 +157,11 @@ impl Message {
 
 /// Events in a row: `7 placed, 7 paid`.
 pub fn listed(events: &[Event]) -> String {
-    let words = joined(events.iter().map(|event| event.change), ", ");
+    let words = join(events.iter().map(|event| event.change), ", ");
     if words.is_empty() { "none".into() } else { words }
 }
 
 /// The events of rows, or of half messages.
 pub fn rows_listed(rows: std::slice::Iter<Row>) -> String {
-    listed(&gathered(rows.map(|(_, event)| *event)))
+    listed(&collect(rows.map(|(_, event)| *event)))
 }

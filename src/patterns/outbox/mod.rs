@@ -68,19 +68,19 @@ params! {
         dual_write: DualWrite = DualWrite::CommitFirst, "Dual write";
         /// How often the relay asks for rows; one that tails the log only to be sure that it is still
         /// connected.
-        relay_interval: Span = ms(200), "Relay interval", in ms(5)..=secs(10);
+        relay_interval: Duration = ms(200), "Relay interval", in ms(5)..=secs(10);
         /// How long a consumer takes to process what it was delivered.
-        processing: Span = ms(10), "Processing", in Span::ZERO..=secs(10);
+        processing: Duration = ms(10), "Processing", in Duration::ZERO..=secs(10);
         /// How long the broker waits for a consumer's acknowledgement before it delivers again.
-        redelivery: Span = ms(250), "Redelivery after", in ms(5)..=secs(60);
+        redelivery: Duration = ms(250), "Redelivery after", in ms(5)..=secs(60);
         /// How long the broker keeps a half message before it asks what became of its transaction.
-        check_back: Span = ms(500), "Check-back after", in ms(5)..=secs(60);
+        check_back: Duration = ms(500), "Check-back after", in ms(5)..=secs(60);
         /// How often each client sends a command of its own; with 0ms, only those that it is given.
-        request_every: Span = ms(400), "A command every", in Span::ZERO..=secs(60);
+        request_every: Duration = ms(400), "A command every", in Duration::ZERO..=secs(60);
         /// How long clients, service and relay wait for an answer before they ask again.
-        request_timeout: Span = ms(150), "Request timeout", in ms(5)..=secs(60);
+        request_timeout: Duration = ms(150), "Request timeout", in ms(5)..=secs(60);
         /// How long the transaction of an import takes, which other transactions overtake.
-        import: Span = ms(500), "Import", in Span::ZERO..=secs(60);
+        import: Duration = ms(500), "Import", in Duration::ZERO..=secs(60);
         /// How many relays poll the table.
         relays: u16 = 1, "Relays", in 1..=3;
     }
@@ -243,7 +243,7 @@ at 1s input c0 place 7",
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(1),
+    telling: StoryPanel::Chart(1),
     charts: charts! {
         /// Whether the relay keeps up with the database, and the consumers with the topic.
         "Events waiting": Lines, every ms(100) => {

@@ -9,7 +9,7 @@ use super::{BATCH, MAX_CONSUMERS, Node, Outbox, Path};
 use crate::common::allowance::{fails_over, is_stopped, milestones};
 use crate::common::checked::Checked;
 use kernel::ids::{OpId, RecordId};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Outbox>;
@@ -73,16 +73,16 @@ pub struct Audit {
     /// How many of the commits, from the first one on, have taken effect at each consumer.
     settled: [u32; MAX_CONSUMERS as usize],
     /// The changes that were confirmed to a client, by [`Change::id`].
-    confirmed: Table<u32, (Change, NodeId, RecordId)>,
+    confirmed: VecMap<u32, (Change, NodeId, RecordId)>,
     /// The command that each client waits for, and whether its order was ready when it was sent.
-    commands: Table<NodeId, (Command, bool)>,
+    commands: VecMap<NodeId, (Command, bool)>,
     /// The first command that was rejected although its order was ready.
     rejected: Option<(NodeId, Command)>,
     /// How much of each consumer's effects was read, and when each change took effect there.
-    inboxes: Table<NodeId, Checked>,
-    effects: Table<(NodeId, u32), RecordId>,
+    inboxes: VecMap<NodeId, Checked>,
+    effects: VecMap<(NodeId, u32), RecordId>,
     /// The changes that have been in the topic, by [`Change::id`].
-    published: Table<u32, ()>,
+    published: VecMap<u32, ()>,
 }
 
 impl Audit {
@@ -149,10 +149,13 @@ fn names<'a>(p: &Outbox, all: &'a Cluster) -> (&'a str, &'a str) {
 fn published_is_committed(p: &Outbox, audit: &mut Audit, all: &Cluster, id: NodeId) -> Verdict {
     let first = all.disk(p.broker()).topic.events.first().map(|event| &event.change);
     let mut changes = audit.appended.iter().chain(first.filter(|_| id == p.database()));
-    all.refute(changes.find(|change| !all.disk(p.database()).tables.has(**change)), |change| {
-        let (broker, database) = names(p, all);
-        format!("“{change}” is in the topic of {broker}, and {database} has no such change")
-    })
+    all.violation_if(
+        changes.find(|change| !all.disk(p.database()).tables.has(**change)),
+        |change| {
+            let (broker, database) = names(p, all);
+            format!("“{change}” is in the topic of {broker}, and {database} has no such change")
+        },
+    )
 }
 
 /// A change that is confirmed has an event in the topic, in the outbox, or in a half message. If not, nothing
@@ -177,7 +180,7 @@ fn confirmed_has_event(p: &Outbox, audit: &mut Audit, all: &Cluster, id: NodeId)
     let reason = format!(
         "“{change}” is confirmed to {client}, and neither {database} nor {broker} has its event"
     );
-    all.suspect_since(reason, earlier)
+    all.violation_since(reason, earlier)
 }
 
 /// Where the event of a change is.
@@ -191,7 +194,7 @@ enum Stage {
 
 fn stage(p: &Outbox, all: &Cluster, change: Change) -> Stage {
     let of = |event: &Event| event.change == change;
-    let is_in = |rows: &Table<u32, Event>| rows.iter().rev().any(|(_, event)| of(event));
+    let is_in = |rows: &VecMap<u32, Event>| rows.iter().rev().any(|(_, event)| of(event));
     let topic = &all.disk(p.broker()).topic;
     if topic.events.iter().rev().any(of) {
         Stage::InTopic
@@ -211,7 +214,7 @@ fn effect_once(_: &Outbox, audit: &mut Audit, all: &Cluster, id: NodeId) -> Verd
     for change in checked.new_items(&all.disk(id).inbox.effects) {
         if let Some(first) = audit.effects.insert((id, change.id()), all.record) {
             let reason = format!("“{change}” took effect a second time at {}", all.name(id));
-            return all.suspect_since(reason, Some(first));
+            return all.violation_since(reason, Some(first));
         }
     }
     Ok(())
@@ -230,7 +233,7 @@ fn in_order(_: &Outbox, audit: &mut Audit, all: &Cluster, id: NodeId) -> Verdict
         if let Some(missed) = before.find(|it| audit.published.get(&it.id()).is_none()) {
             all.blame(id);
             let missed = missed.step.name();
-            return all.suspect(format!("“{change}” is in the topic before it is {missed}"));
+            return all.violation(format!("“{change}” is in the topic before it is {missed}"));
         }
         audit.published.insert(change.id(), ());
     }
@@ -260,7 +263,7 @@ fn unfinished(p: &Outbox, audit: &Audit, all: &Cluster) -> Vec<(Change, Outstand
     let import =
         database(p, all).and_then(|it| it.importing).map(|it| (it.0.change, Outstanding::Commit));
     let ghost = audit.ghost.map(|change| (change, Outstanding::Ghost));
-    gathered(consumers(p).zip(audit.settled).flat_map(lacking).chain(import).chain(ghost))
+    collect(consumers(p).zip(audit.settled).flat_map(lacking).chain(import).chain(ghost))
 }
 
 /// Describes the progress of a change.
@@ -288,7 +291,7 @@ fn awaited(p: &Outbox, all: &Cluster, (change, lack): (Change, Outstanding)) -> 
 }
 
 /// Time for the relay's next poll, and a few repetitions.
-fn within(p: &Outbox) -> Span {
+fn within(p: &Outbox) -> Duration {
     let waits = (p.relay_interval + p.request_timeout + p.redelivery) * 4;
     secs(1) + waits + p.check_back * 2 + p.processing * 10
 }
@@ -296,11 +299,11 @@ fn within(p: &Outbox) -> Span {
 /// How much longer it may take because of what waits in the outbox and in the topic: all of it goes
 /// on in batches. What was published again and again while nobody answered is in the topic as often.
 /// Rows may be locked by a relay that has stopped, and lost messages are repeated.
-fn backlog(p: &Outbox, all: &Cluster) -> Span {
+fn backlog(p: &Outbox, all: &Cluster) -> Duration {
     let (tables, topic) = (&all.disk(p.database()).tables, &all.disk(p.broker()).topic);
     let (network, database) = (all.network(), database(p, all));
     let to_publish = tables.rows.len() + topic.half.len();
-    let import = database.and_then(|it| it.importing).map_or(Span::ZERO, |_| p.import);
+    let import = database.and_then(|it| it.importing).map_or(Duration::ZERO, |_| p.import);
     let locked = database.map(|it| it.locked_until(|relay| is_stopped(all, relay)));
     let delivery = p.redelivery + p.processing + network.round_trip();
     // The relay reads a batch, publishes the three steps of an order one after the other, and deletes them.
@@ -324,7 +327,7 @@ fn a_relay_works(p: &Outbox, _: &Audit, all: &Cluster) -> bool {
 /// The commands that wait for a response, and one that has got the wrong one.
 fn commands(_: &Outbox, audit: &Audit, _: &Cluster) -> Vec<(NodeId, Change, OpId)> {
     let waiting = audit.commands.iter().map(|(id, (command, _))| (*id, *command));
-    gathered(waiting.chain(audit.rejected).map(|(id, command)| (id, command.change, command.op)))
+    collect(waiting.chain(audit.rejected).map(|(id, command)| (id, command.change, command.op)))
 }
 
 fn awaited_response(_: &Outbox, all: &Cluster, (id, change, op): (NodeId, Change, OpId)) -> String {
@@ -336,12 +339,12 @@ fn awaited_response(_: &Outbox, all: &Cluster, (id, change, op): (NodeId, Change
 }
 
 /// The client, and the service at the broker and at the database, may each have to ask again.
-fn command_time(p: &Outbox) -> Span {
+fn command_time(p: &Outbox) -> Duration {
     p.request_timeout * 3 + ms(200)
 }
 
 /// The service has up to two commands of each client before this one, and repeats what is lost for each.
-fn queued_commands(p: &Outbox, all: &Cluster) -> Span {
+fn queued_commands(p: &Outbox, all: &Cluster) -> Duration {
     let queued = match all.node(p.service()) {
         Some(Node::Service(service)) => service.queued() as u64,
         _ => 0,

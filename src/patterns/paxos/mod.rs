@@ -39,11 +39,11 @@ params! {
         /// How many acceptors there are.
         acceptors: u16 = 5, "Acceptors", in 1..=9;
         /// How much later than the previous one each proposer begins.
-        stagger: Span = ms(100), "Begin apart by", in Span::ZERO..=secs(10);
+        stagger: Duration = ms(100), "Begin apart by", in Duration::ZERO..=secs(10);
         /// How long a proposer waits for the answers of a majority before it tries again.
-        answer_timeout: Span = ms(200), "Answer timeout", in ms(1)..=secs(60);
+        answer_timeout: Duration = ms(200), "Answer timeout", in ms(1)..=secs(60);
         /// After a refusal, or if answers are missing, a proposer waits for a random time up to this.
-        back_off: Span = ms(200), "Longest back-off", in ms(1)..=secs(60);
+        back_off: Duration = ms(200), "Longest back-off", in ms(1)..=secs(60);
     }
     safeguards {
         /// A proposer that ignores what was accepted before has its own value chosen beside another.
@@ -473,8 +473,8 @@ impl Paxos {
     /// Waits before it tries a higher ballot, so that another proposer can finish.
     fn back_off(&self, proposer: &mut Proposer, cx: &mut Cx<Paxos>) {
         proposer.state = Proposing::Waiting;
-        let longest = if self.backs_off { self.back_off } else { Span::ZERO };
-        let wait = cx.rng().between(Span::ZERO, longest);
+        let longest = if self.backs_off { self.back_off } else { Duration::ZERO };
+        let wait = cx.rng().between(Duration::ZERO, longest);
         cx.cancel_timer(Timer::Answers);
         cx.set_timer(Timer::Propose, wait);
     }

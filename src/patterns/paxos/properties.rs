@@ -55,7 +55,7 @@ fn one_value(p: &Paxos, audit: &mut Audit, cluster: &Cluster<Paxos>, id: NodeId)
     let mut chosen = chosen(p, audit, cluster, id);
     let first = chosen.next();
     let both = first.and_then(|first| Some((first, chosen.find(|it| it.value != first.value)?)));
-    cluster.refute(both, |(first, second)| {
+    cluster.violation_if(both, |(first, second)| {
         let [first, second] = [first, second].map(|it| in_words(p, cluster, it));
         format!("majorities have accepted both {first}, and {second}")
     })
@@ -77,7 +77,7 @@ fn learned_is_chosen(
 ) -> Verdict {
     let mut chosen = chosen(p, audit, cluster, id);
     let rash = learned(cluster, id).filter(|value| chosen.all(|it| it.value != *value));
-    cluster.refute(rash, |value| {
+    cluster.violation_if(rash, |value| {
         format!("{} has learned {value}, which no majority has accepted", cluster.name(id))
     })
 }
@@ -94,7 +94,7 @@ fn uninformed(p: &Paxos, _: &Audit, cluster: &Cluster<Paxos>) -> Vec<NodeId> {
     let is_awaited = |id: &NodeId| {
         reaches_majority(p, cluster, *id) || !all.clone().any(|it| reaches_majority(p, cluster, it))
     };
-    gathered(all.clone().filter(|id| learned(cluster, *id).is_none()).filter(is_awaited))
+    collect(all.clone().filter(|id| learned(cluster, *id).is_none()).filter(is_awaited))
 }
 
 fn awaited(_: &Paxos, cluster: &Cluster<Paxos>, id: NodeId) -> String {
@@ -102,12 +102,12 @@ fn awaited(_: &Paxos, cluster: &Cluster<Paxos>, id: NodeId) -> String {
 }
 
 /// Each proposer may have to try several times until the others wait long enough.
-fn within(p: &Paxos) -> Span {
+fn within(p: &Paxos) -> Duration {
     (p.stagger + (p.answer_timeout + p.back_off) * 4) * p.proposers.into() + secs(1)
 }
 
 /// Nothing is sent again within an attempt, so lost messages can make it fail.
-fn retries(p: &Paxos, cluster: &Cluster<Paxos>) -> Span {
+fn retries(p: &Paxos, cluster: &Cluster<Paxos>) -> Duration {
     (p.answer_timeout + p.back_off) * cluster.network().retries(4)
 }
 

@@ -33,15 +33,15 @@ params! {
         /// How many nodes the monitor watches.
         nodes: u16 = 4, "Nodes", in 1..=6;
         /// How often a node sends a heartbeat.
-        interval: Span = ms(500), "Interval", in ms(10)..=secs(60);
+        interval: Duration = ms(500), "Interval", in ms(10)..=secs(60);
         /// After how long a silence the fixed timeout suspects a node.
-        timeout: Span = secs(1), "Fixed timeout", in ms(10)..=secs(600);
+        timeout: Duration = secs(1), "Fixed timeout", in ms(10)..=secs(600);
         /// At which φ the accrual detector suspects a node.
         threshold: u16 = 8, "Threshold of φ", in 1..=16;
         /// How many of the latest intervals the accrual detector knows of each node.
         window: u16 = 20, "Window", in 2..=1_000;
         /// The smallest standard deviation that the accrual detector assumes.
-        min_deviation: Span = ms(100), "Minimum deviation", in ms(1)..=secs(60);
+        min_deviation: Duration = ms(100), "Minimum deviation", in ms(1)..=secs(60);
         /// Which distribution of the intervals it assumes: normal as in the paper, or exponential as in Cassandra.
         distribution: Distribution = Distribution::Normal, "Distribution";
     }
@@ -134,7 +134,7 @@ const INFO: Info = Info {
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(0),
+    telling: StoryPanel::Chart(0),
     charts: charts! {
         /// Do the detectors know who runs? A dent is a suspicion, right or wrong.
         "Nodes that each detector trusts": Lines, every ms(100) => {
@@ -272,14 +272,14 @@ impl Pattern for PhiAccrual {
 
 impl PhiAccrual {
     /// The time between two looks of the monitor.
-    fn pause(&self) -> Span {
-        Span(self.interval.0 / 10)
+    fn pause(&self) -> Duration {
+        Duration(self.interval.0 / 10)
     }
 
     /// φ after a silence of this length.
-    fn phi(&self, silence: Span, intervals: &Intervals) -> Phi {
+    fn phi(&self, silence: Duration, intervals: &Intervals) -> Phi {
         let (mean, deviation) = (intervals.mean(), intervals.deviation());
-        let least = if self.has_minimum { self.min_deviation } else { Span::ZERO };
+        let least = if self.has_minimum { self.min_deviation } else { Duration::ZERO };
         match self.distribution {
             Distribution::Normal => detector::normal(silence, mean, deviation.max(least)),
             Distribution::Exponential => detector::exponential(silence, mean),
@@ -293,7 +293,7 @@ impl Monitor {
     fn new(it: &PhiAccrual, now: Time) -> Monitor {
         let mut intervals = Intervals::default();
         for quarters in [3, 5] {
-            intervals.record(Span(it.interval.0 * quarters / 4), it.window);
+            intervals.record(Duration(it.interval.0 * quarters / 4), it.window);
         }
         let watch = Watch { heard: now, intervals, phi: 0, late: false, unlikely: false };
         Monitor { list: vec![watch; it.nodes.into()], highest: 0, alarms: Unhashed::default() }

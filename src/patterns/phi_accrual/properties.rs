@@ -21,7 +21,7 @@ struct Seen {
     heard: Time,
     record: RecordId,
     /// The mean interval that was learned by then.
-    mean: Span,
+    mean: Duration,
     late: bool,
     unlikely: bool,
 }
@@ -59,7 +59,7 @@ properties! {
     "patient" from "Akka, min-std-deviation": always(patient)
         .only_if("only with distribution=normal", |it| it.distribution == Distribution::Normal)
         .subject("no heartbeat has been late", |_, audit, all, _| {
-            audit.before.iter().any(|seen| lateness(all, seen) > Span::ZERO)
+            audit.before.iter().any(|seen| lateness(all, seen) > Duration::ZERO)
         });
 
     /// An outage that φ has detected does not raise the mean interval
@@ -103,13 +103,13 @@ fn has_heard(_: &PhiAccrual, _: &Audit, all: &Cluster<PhiAccrual>, _: NodeId) ->
 }
 
 /// How long the next heartbeat is overdue, by the monitor's clock.
-fn lateness(all: &Cluster<PhiAccrual>, seen: &Seen) -> Span {
+fn lateness(all: &Cluster<PhiAccrual>, seen: &Seen) -> Duration {
     all.monotonic(THE_MONITOR).since(seen.heard + seen.mean)
 }
 
 /// A time for a sentence, in which microseconds would only distract.
-fn whole_millis(time: Span) -> Span {
-    Span::millis(time.0 / 1_000)
+fn whole_millis(time: Duration) -> Duration {
+    Duration::millis(time.0 / 1_000)
 }
 
 fn patient(it: &PhiAccrual, audit: &mut Audit, all: &Cluster<PhiAccrual>, _: NodeId) -> Verdict {
@@ -118,7 +118,7 @@ fn patient(it: &PhiAccrual, audit: &mut Audit, all: &Cluster<PhiAccrual>, _: Nod
         return Ok(());
     };
     let (name, late) = (all.name(seen.node), whole_millis(lateness(all, seen)));
-    all.suspect_since(
+    all.violation_since(
         format!("{name} was suspected when its heartbeat was {late} late"),
         Some(seen.record),
     )
@@ -146,7 +146,7 @@ fn as_fast_as_before(
     let (name, from, to) =
         (all.name(before.node), whole_millis(before.mean), whole_millis(after.mean));
     let reason = format!("the outage of {name} has raised its mean interval from {from} to {to}");
-    all.suspect_since(reason, Some(before.record))
+    all.violation_since(reason, Some(before.record))
 }
 
 fn right_timeout(
@@ -175,7 +175,7 @@ fn suspects_rightly(
         return Ok(());
     };
     let reason = format!("{} runs and is suspected by {detector}", all.name(seen.node));
-    all.suspect_since(reason, Some(seen.record))
+    all.violation_since(reason, Some(seen.record))
 }
 
 fn late_are_down(_: &PhiAccrual, _: &mut Audit, all: &Cluster<PhiAccrual>, id: NodeId) -> Verdict {
@@ -198,7 +198,7 @@ fn down_if_suspected(
 ) -> Verdict {
     let wrong =
         watched(all).find(|(node, watch)| *node == id && suspects(watch) && all.node(id).is_some());
-    all.refute(wrong, |_| format!("{} runs and is suspected", all.name(id)))
+    all.violation_if(wrong, |_| format!("{} runs and is suspected", all.name(id)))
 }
 
 /// A node of which a detector has the wrong opinion.
@@ -220,13 +220,13 @@ fn awaited(_: &PhiAccrual, all: &Cluster<PhiAccrual>, node: NodeId) -> String {
 
 /// A running node is trusted with its next heartbeat, and stays so when a whole window has been learned
 /// again. One that is down is suspected after the timeout, and after [`learned_silence`].
-fn within(it: &PhiAccrual) -> Span {
+fn within(it: &PhiAccrual) -> Duration {
     it.timeout + it.interval * it.window.into() + secs(1)
 }
 
 /// With either distribution, φ grows by one within three means and deviations.
-fn learned_silence(it: &PhiAccrual, all: &Cluster<PhiAccrual>) -> Span {
+fn learned_silence(it: &PhiAccrual, all: &Cluster<PhiAccrual>) -> Duration {
     let learned =
         watched(all).map(|(_, watch)| watch.intervals.mean() + watch.intervals.deviation());
-    (learned.fold(it.interval, Span::max) + it.min_deviation) * (3 * u64::from(it.threshold))
+    (learned.fold(it.interval, Duration::max) + it.min_deviation) * (3 * u64::from(it.threshold))
 }

@@ -34,7 +34,7 @@ use crate::common::client::{Workload, parse_call};
 use crate::common::context;
 use crate::common::versions::VersionVector;
 use kernel::history::{Call, Key};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 choices! {
@@ -64,13 +64,13 @@ params! {
         /// How many clients read and write.
         clients: u16 = 2, "Clients", in 1..=4;
         /// How long a coordinator waits for replicas before it asks other nodes, or gives up.
-        answer_timeout: Span = ms(100), "Answer timeout", in ms(1)..=secs(60);
+        answer_timeout: Duration = ms(100), "Answer timeout", in ms(1)..=secs(60);
         /// How often a node tries to hand off its hints.
-        hand_off_every: Span = ms(500), "Hand-off every", in ms(10)..=secs(60);
+        hand_off_every: Duration = ms(500), "Hand-off every", in ms(10)..=secs(60);
         /// How often each client reads or writes by itself; with 0ms, only on request.
-        request_every: Span = ms(400), "A request every", in Span::ZERO..=secs(60);
+        request_every: Duration = ms(400), "A request every", in Duration::ZERO..=secs(60);
         /// How long a client waits for its coordinator before it asks another node.
-        request_timeout: Span = ms(300), "Request timeout", in ms(5)..=secs(60);
+        request_timeout: Duration = ms(300), "Request timeout", in ms(5)..=secs(60);
     }
     safeguards {
         /// The quorums shrink until `R` + `W` is not more than `N`. Then a read can ask only replicas that
@@ -191,7 +191,7 @@ at 1s input c0 get x",
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::History,
+    telling: StoryPanel::History,
     charts: charts! {
         /// How many reads miss a write? The coordinator learns it when the slower replicas answer.
         "Reads per 500 ms": Bars, every ms(500) => {
@@ -220,13 +220,13 @@ pub enum Node {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Disk {
     /// Node: the keys of which it is a replica.
-    versions: Table<Key, Siblings>,
+    versions: VecMap<Key, Siblings>,
     /// Node: what replicas have not acknowledged yet.
-    hints: Table<(NodeId, Key), Siblings>,
+    hints: VecMap<(NodeId, Key), Siblings>,
     /// Client: the number of its last request.
     serial: u32,
     /// Client: the writes that it has seen or made.
-    seen: Table<Key, VersionVector>,
+    seen: VecMap<Key, VersionVector>,
 }
 
 type Context<'a, 'w> = context::Context<'a, 'w, Quorum>;
@@ -285,7 +285,7 @@ impl Pattern for Quorum {
             ("read_quorum", read_quorum, self.read_quorum),
             ("write_quorum", write_quorum, self.write_quorum),
         ];
-        gathered(quorums.into_iter().filter(|(_, written, run)| written != run).map(
+        collect(quorums.into_iter().filter(|(_, written, run)| written != run).map(
             |(key, written, run)| {
                 format!("{key}={written} runs as {key}={run}, so that the quorums need not overlap")
             },

@@ -6,7 +6,7 @@ use super::{Node, Op, Quorum, Quorums};
 use crate::common::unhashed::Unhashed;
 use kernel::history::{Call, Key};
 use kernel::ids::{OpId, RecordId};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Quorum>;
@@ -54,15 +54,15 @@ properties! {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
     /// The latest writes to each key that were acknowledged.
-    written: Table<Key, Vec<Witnessed>>,
+    written: VecMap<Key, Vec<Witnessed>>,
     /// The latest versions of each key that reads have returned.
-    read: Table<Key, Vec<Witnessed>>,
+    read: VecMap<Key, Vec<Witnessed>>,
     /// The acknowledged writes, until all replicas have them and they are replaced.
     spreading: Vec<(Key, Version)>,
     /// The open request of each client.
-    requests: Table<NodeId, Precedents>,
+    requests: VecMap<NodeId, Precedents>,
     /// What each node stored.
-    stored: Table<(NodeId, Key), Siblings>,
+    stored: VecMap<(NodeId, Key), Siblings>,
     /// An acknowledged write that a read has missed.
     missed_write: Option<(Key, Witnessed)>,
     /// A version that a read has missed, although an earlier read returned it.
@@ -114,7 +114,7 @@ impl Audit {
         before: Precedents,
     ) {
         let key = op.key();
-        let witness = |all: &mut Table<Key, Vec<Witnessed>>, version: &Version| {
+        let witness = |all: &mut VecMap<Key, Vec<Witnessed>>, version: &Version| {
             let latest = all.get_or_insert_with(key, Vec::new);
             if !latest.iter().any(|it| it.version.vector.covers(&version.vector)) {
                 latest.retain(|it| !version.vector.covers(&it.version.vector));
@@ -201,7 +201,7 @@ fn stale_read(
         found.filter(|it| !it.0.is_empty()).map_or("nothing".into(), |it| format!("{key}={it}"));
     let (reader, witness, value) = (cluster.name(id), cluster.name(*witness), version.value);
     let reason = format!("stale read: {reader} reads {found} after {witness} {verb} {key}={value}");
-    cluster.suspect_since(reason, Some(record.0))
+    cluster.violation_since(reason, Some(record.0))
 }
 
 /// No version is gone from a node unless the new ones cover it.
@@ -222,7 +222,7 @@ fn keeps_siblings(_: &Quorum, audit: &mut Audit, cluster: &Cluster, id: NodeId) 
             *before = now.clone();
         }
     }
-    cluster.refute(lost, |(node, key, value)| {
+    cluster.violation_if(lost, |(node, key, value)| {
         let name = cluster.name(node);
         format!("{name} has dropped {key}={value} for a write whose client had not seen it")
     })
@@ -241,7 +241,7 @@ fn lacks(
 
 /// The acknowledged writes that replicas lack.
 fn lacking(it: &Quorum, audit: &Audit, cluster: &Cluster) -> Vec<(NodeId, Key, Version)> {
-    gathered(audit.spreading.iter().flat_map(|(key, version)| {
+    collect(audit.spreading.iter().flat_map(|(key, version)| {
         lacks(it, cluster, *key, version).map(|replica| (replica, *key, version.clone()))
     }))
 }
@@ -255,13 +255,13 @@ fn awaited_copy(
 }
 
 /// A hint may be handed on once, and one attempt may have been made just before a repair.
-fn hand_off_time(it: &Quorum) -> Span {
+fn hand_off_time(it: &Quorum) -> Duration {
     it.hand_off_every * 3 + secs(1)
 }
 
 /// The requests that wait for a response.
 fn unanswered(_: &Quorum, _: &Audit, cluster: &Cluster) -> Vec<(NodeId, OpId, Call)> {
-    gathered(cluster.ids().filter_map(|id| {
+    collect(cluster.ids().filter_map(|id| {
         let waiting = client(cluster, id)?.waiting()?;
         Some((id, waiting.id, waiting.op.call()))
     }))
@@ -272,7 +272,7 @@ fn awaited_response(_: &Quorum, cluster: &Cluster, (id, _, call): (NodeId, OpId,
 }
 
 /// A client may have to ask every node, and a coordinator every stand-in.
-fn response_time(it: &Quorum) -> Span {
+fn response_time(it: &Quorum) -> Duration {
     (it.request_timeout + it.answer_timeout) * (it.nodes + 1).into() + secs(1)
 }
 

@@ -4,7 +4,7 @@
 use super::versions::{Siblings, Version};
 use super::{Context, Copy, Disk, Message, Metric, Op, Quorum, Quorums, Timer};
 use kernel::history::Key;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 use pattern::widget::{Cell, QueueView};
 
@@ -37,7 +37,7 @@ struct Coordinated {
     serial: u32,
     op: Op,
     /// What the nodes have answered.
-    answers: Table<NodeId, Siblings>,
+    answers: VecMap<NodeId, Siblings>,
     /// How many nodes that are no replicas of the key were asked.
     others: u16,
     /// What the client was answered.
@@ -79,7 +79,7 @@ impl Replica {
         self.requests.retain(|it| it.client != client || it.given.is_some() && it.serial != serial);
         let index = self.requests.len();
         ctx.cx.set_timer(Timer::Answers(client, serial), ctx.rules.answer_timeout);
-        let (answers, key) = (Table::default(), op.key());
+        let (answers, key) = (VecMap::default(), op.key());
         let request = Coordinated { client, serial, op, answers, others: 0, given: None };
         let (me, rules) = (ctx.cx.me(), ctx.rules);
         for replica in rules.owners(key).filter(|it| *it != me) {
@@ -141,7 +141,7 @@ impl Replica {
         let missing = usize::from(rules.replicas) - request.answers.len();
         let pairs = match rules.quorums {
             Quorums::Strict => Vec::new(),
-            Quorums::Sloppy => gathered(others.zip(silent).take(missing)),
+            Quorums::Sloppy => collect(others.zip(silent).take(missing)),
         };
         if pairs.is_empty() {
             // Without a quorum, late answers still help.

@@ -47,7 +47,7 @@ impl Planted for Raft {
             mutation: Mutation::<Raft>::Timer(|it, node, disk, timer, cx| {
                 it.on_timer(node, disk, timer, cx);
                 if let (Node::Server(server), Timer::Heartbeat) = (node, timer) {
-                    let committed = gathered(disk.log.from(1, server.commit as usize).copied());
+                    let committed = collect(disk.log.from(1, server.commit as usize).copied());
                     disk.log = Log::default();
                     disk.log.merge(0, &committed);
                 }

@@ -160,7 +160,7 @@ impl Client {
         view.field("asks", rules.name(self.target));
         view.field("last number", disk.serial);
         if !self.requests.queue().is_empty() {
-            view.field("to do", joined(self.requests.queue(), " "));
+            view.field("to do", join(self.requests.queue(), " "));
         }
     }
 }

@@ -24,7 +24,7 @@ pub struct Leader {
     /// The latest round of messages, if rounds are numbered.
     pub(super) round: u64,
     /// The current heartbeat interval.
-    every: Span,
+    every: Duration,
     /// The reads that wait for their answer.
     pub(super) reads: Vec<Read>,
     /// The members of the next configuration, while the new servers among them catch up.
@@ -62,9 +62,9 @@ pub struct Progress {
     /// The number of messages sent to it, if rounds are numbered.
     serial: u64,
     /// The last round-trip time, if timeouts are tuned.
-    rtt: Span,
+    rtt: Duration,
     /// The heartbeat interval that it has asked for; zero if none.
-    wanted_interval: Span,
+    wanted_interval: Duration,
 }
 
 impl Leader {
@@ -87,12 +87,12 @@ impl Leader {
     pub(super) fn show(&self, rules: &Raft, view: &mut NodeView) {
         let of = |value: fn(&Progress) -> Index| {
             let all = (0..).map(|n| rules.name(NodeId(n))).zip(&self.progress);
-            joined(all.map(|(name, it)| format!("{name}: {}", value(it))), ", ")
+            join(all.map(|(name, it)| format!("{name}: {}", value(it))), ", ")
         };
         view.field("nextIndex", of(|it| it.next));
         view.field("matchIndex", of(|it| it.matched));
         if !self.reads.is_empty() {
-            view.field("reads", joined(self.reads.iter().map(|it| it.command.op), " "));
+            view.field("reads", join(self.reads.iter().map(|it| it.command.op), " "));
         }
         if !self.ranking.is_empty() {
             view.field("by weight", rules.names(self.ranking.iter().copied()));
@@ -301,7 +301,7 @@ impl Server {
             return ctx.cx.bug("it is not the leader");
         };
         let intervals =
-            leader.progress.iter().map(|it| it.wanted_interval).filter(|it| *it > Span::ZERO);
+            leader.progress.iter().map(|it| it.wanted_interval).filter(|it| *it > Duration::ZERO);
         leader.every = intervals.min().unwrap_or(ctx.rules.heartbeat);
         ctx.cx.set_timer(Timer::Heartbeat, leader.every);
     }

@@ -254,7 +254,7 @@ impl Log {
 pub(super) fn in_words<'a>(entries: impl ExactSizeIterator<Item = &'a Entry>) -> String {
     match entries.len() {
         0 => "none".into(),
-        _ => joined(
+        _ => join(
             entries.map(|it| fmt::from_fn(|f| write!(f, "{}@{}", it.command.op, it.term))),
             " ",
         ),

@@ -8,7 +8,7 @@ use super::quorum::Config;
 use crate::common::unhashed::Unhashed;
 use kernel::digest::Digest;
 use kernel::history::{Call, Key};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 /// A client's command, as it is stored in the log.
@@ -65,8 +65,8 @@ pub type Answer = Option<u32>;
 /// The replicated state machine: a store of a few keys, and the sessions' last answers.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Machine {
-    store: Table<Key, u32>,
-    sessions: Table<Session, (u32, Answer)>,
+    store: VecMap<Key, u32>,
+    sessions: VecMap<Session, (u32, Answer)>,
     /// A fingerprint of all commands that it has applied. Only the properties look at it.
     pub(super) history: Unhashed<u64>,
 }
@@ -110,7 +110,7 @@ impl fmt::Display for Machine {
         if self.store.is_empty() {
             return f.write_str("empty");
         }
-        f.write_str(&joined(self.store.iter().map(|(key, value)| format!("{key}={value}")), " "))
+        f.write_str(&join(self.store.iter().map(|(key, value)| format!("{key}={value}")), " "))
     }
 }
 

@@ -121,9 +121,9 @@ pub struct Round {
     pub(super) serial: u64,
     /// From the leader: the last round-trip time. From the follower: the heartbeat interval that it asks for.
     /// Zero if unknown.
-    pub(super) span: Span,
+    pub(super) span: Duration,
     /// The leader's current heartbeat interval.
-    pub(super) every: Span,
+    pub(super) every: Duration,
 }
 
 /// A follower's response to entries or a snapshot.

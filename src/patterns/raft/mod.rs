@@ -81,14 +81,14 @@ params! {
         clients: u16 = 1, "Clients", in 0..=4;
         /// How long a server waits for a leader before it stands for election; drawn anew from this
         /// range each time.
-        election_timeout: (Span, Span) = (ms(150), ms(300)), "Election timeout",
+        election_timeout: (Duration, Duration) = (ms(150), ms(300)), "Election timeout",
             in ms(5)..=secs(60);
         /// How often the leader speaks to its followers, and sends again what they lack.
-        heartbeat: Span = ms(50), "Heartbeat", in ms(1)..=secs(60);
+        heartbeat: Duration = ms(50), "Heartbeat", in ms(1)..=secs(60);
         /// How often each client issues a command of its own; with 0ms, only those that it is given.
-        request_every: Span = ms(400), "A command every", in Span::ZERO..=secs(60);
+        request_every: Duration = ms(400), "A command every", in Duration::ZERO..=secs(60);
         /// How long a client waits for an answer before it asks another server.
-        request_timeout: Span = ms(250), "Request timeout", in ms(5)..=secs(60);
+        request_timeout: Duration = ms(250), "Request timeout", in ms(5)..=secs(60);
         /// Whether a server that hears no leader asks whether it could win before it stands for
         /// election: one that was cut off then comes back without a higher term.
         pre_vote: Switch = Switch::Off, "Pre-vote";
@@ -283,7 +283,7 @@ type Context<'a, 'w> = context::Context<'a, 'w, Raft>;
 impl Raft {
     /// Nodes in a list: `n0 n2 n3`.
     fn names(&self, nodes: impl IntoIterator<Item = NodeId>) -> String {
-        joined(nodes.into_iter().map(|node| self.name(node)), " ")
+        join(nodes.into_iter().map(|node| self.name(node)), " ")
     }
 
     fn workload(&self) -> Workload<Timer> {

@@ -103,8 +103,8 @@ impl Config {
 /// `members n0 n1 n2`, or in a transition `members n0 n1 n2 and n2 n3 n4`.
 impl fmt::Display for Config {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let names = |half: NodeSet| joined(half.iter().map(|it| format!("n{}", it.0)), " ");
-        write!(f, "members {}", joined(self.halves().map(names), " and "))
+        let names = |half: NodeSet| join(half.iter().map(|it| format!("n{}", it.0)), " ");
+        write!(f, "members {}", join(self.halves().map(names), " and "))
     }
 }
 

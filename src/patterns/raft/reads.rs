@@ -43,13 +43,13 @@ impl Raft {
 
     /// The length of a lease on the leader's clock, from the time when it sent a message that a majority has
     /// acknowledged: the minimum election timeout, shortened by the worst clock drift.
-    fn lease(&self) -> Span {
+    fn lease(&self) -> Duration {
         let (promised, drift) = (self.election_timeout.0.0, u64::from(self.max_drift.0));
         if !self.drift_margin {
-            return Span(promised);
+            return Duration(promised);
         }
         let one = u64::from(Ppm::ONE.0);
-        Span(promised * one.saturating_sub(drift) / (one + drift))
+        Duration(promised * one.saturating_sub(drift) / (one + drift))
     }
 }
 
@@ -89,7 +89,7 @@ impl Server {
         };
         let confirmed = self.config.reached(ctx.rules, &leader.ranking, &heard);
         let ready = |it: &Read| it.round <= confirmed && it.index <= self.applied;
-        let answered = gathered(leader.reads.extract_if(.., |it| ready(it)));
+        let answered = collect(leader.reads.extract_if(.., |it| ready(it)));
         for Read { from, command, .. } in answered {
             self.answer_read(ctx, from, &command);
         }
@@ -130,11 +130,11 @@ mod tests {
 
     #[test]
     fn a_lease_ends_before_the_fastest_clock_has_shown_its_promise() {
-        let timeout = (Span::secs(2), Span::secs(3));
+        let timeout = (Duration::secs(2), Duration::secs(3));
         let rules = Raft { max_drift: percent(20), election_timeout: timeout, ..Raft::default() };
         // By a clock that is a fifth slow it takes 1.667 s, in which one that is a fifth fast shows
         // two.
-        assert_eq!(rules.lease(), Span(1_333_333));
-        assert_eq!(Raft { drift_margin: false, ..rules }.lease(), Span::secs(2));
+        assert_eq!(rules.lease(), Duration(1_333_333));
+        assert_eq!(Raft { drift_margin: false, ..rules }.lease(), Duration::secs(2));
     }
 }

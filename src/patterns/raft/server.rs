@@ -16,7 +16,7 @@ use super::{Context, Disk, Input, Raft, Switch, Timer};
 use crate::common::quorum::NodeSet;
 use kernel::digest::Digest;
 use kernel::history::Outcome;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 use pattern::value::Value;
 
@@ -66,7 +66,7 @@ pub struct Server {
     pub(super) machine: Machine,
     /// The commands that were given to this server and are not answered yet, by the number of their
     /// sessions.
-    pub(super) proposals: Table<u32, Proposal>,
+    pub(super) proposals: VecMap<u32, Proposal>,
 }
 
 /// A server's role.
@@ -102,7 +102,7 @@ impl Server {
             commit: base,
             applied: base,
             machine: machine.unwrap_or_default(),
-            proposals: Table::default(),
+            proposals: VecMap::default(),
         };
         if ctx.rules.reads == Reads::Lease && ctx.disk.term > 0 {
             // It may have promised a leader to wait, and have forgotten that in a crash.
@@ -365,7 +365,7 @@ impl Server {
         }
         if !self.proposals.is_empty() {
             let waiting = self.proposals.iter().map(|(_, it)| it.command.op);
-            view.field("unanswered", joined(waiting, " "));
+            view.field("unanswered", join(waiting, " "));
         }
     }
 }

@@ -19,9 +19,9 @@ pub struct Tuning {
     /// Whose messages.
     leader: Option<NodeId>,
     /// The latest messages: their serial numbers, and the round-trip times that they carried.
-    seen: Vec<(u64, Span)>,
+    seen: Vec<(u64, Duration)>,
     /// How often the leader speaks at present.
-    every: Span,
+    every: Duration,
 }
 
 /// How many messages are looked back on.
@@ -33,7 +33,7 @@ const DEVIATIONS: u64 = 2;
 /// The share of election timeouts in which no heartbeat at all may arrive.
 const MISSED: u64 = 1_000;
 /// A timeout is never tuned below this.
-const SHORTEST: Span = ms(5);
+const SHORTEST: Duration = ms(5);
 
 impl Tuning {
     /// Records the measurements in a message of the leader, and puts the wanted heartbeat interval into the
@@ -43,17 +43,17 @@ impl Tuning {
             *self = Tuning { leader: Some(leader), ..Tuning::default() };
         }
         self.every = round.every;
-        if round.span > Span::ZERO {
+        if round.span > Duration::ZERO {
             self.seen.push((round.serial, round.span));
         }
         if self.seen.len() > WINDOW {
             self.seen.remove(0);
         }
-        round.span = self.heartbeat().unwrap_or(Span::ZERO);
+        round.span = self.heartbeat().unwrap_or(Duration::ZERO);
     }
 
     /// The election timeout that fits the network, if enough is known of it.
-    pub(super) fn timeout(&self) -> Option<Span> {
+    pub(super) fn timeout(&self) -> Option<Duration> {
         if self.seen.len() < FEWEST {
             return None;
         }
@@ -63,12 +63,12 @@ impl Tuning {
         let squares =
             spans().map(|it| it.abs_diff(mean).saturating_pow(2)).fold(0, u64::saturating_add);
         let deviation = (squares / count).isqrt();
-        Some(Span(mean + DEVIATIONS * deviation).max(SHORTEST))
+        Some(Duration(mean + DEVIATIONS * deviation).max(SHORTEST))
     }
 
     /// The heartbeat interval: short enough that one heartbeat per timeout almost certainly arrives, and at
     /// most half the timeout, because latency varies.
-    pub(super) fn heartbeat(&self) -> Option<Span> {
+    pub(super) fn heartbeat(&self) -> Option<Duration> {
         let timeout = self.timeout()?;
         let lost = self.lost();
         let (mut heartbeats, mut missed) = (1, lost);
@@ -76,7 +76,7 @@ impl Tuning {
             missed = missed * lost / u64::from(Ppm::ONE.0);
             heartbeats += 1;
         }
-        Some(Span(timeout.0 / heartbeats.max(2)).max(ms(1)))
+        Some(Duration(timeout.0 / heartbeats.max(2)).max(ms(1)))
     }
 
     /// The share of messages that were lost, in parts per million.
@@ -97,10 +97,10 @@ impl Raft {
 
     /// The range of a follower's election timeouts. It is only tuned once the leader's heartbeats are frequent
     /// enough.
-    pub(super) fn timeouts(&self, tuning: &Tuning) -> (Span, Span) {
+    pub(super) fn timeouts(&self, tuning: &Tuning) -> (Duration, Duration) {
         match tuning.timeout() {
             Some(timeout) if self.tunes() && tuning.every.0 * 2 <= timeout.0 => {
-                (timeout, Span(timeout.0 * 2))
+                (timeout, Duration(timeout.0 * 2))
             }
             Some(_) | None => self.election_timeout,
         }

@@ -132,10 +132,10 @@ impl Client {
             let short = match list.as_slice() {
                 [] => "nothing".into(),
                 [.., last] if list.len() > 2 => format!("… {last}"),
-                few => joined(few, " "),
+                few => join(few, " "),
             };
             view.badge(short, format_args!("has read {} values", list.len()));
-            view.field("has read", joined(list, " "));
+            view.field("has read", join(list, " "));
         }
         if let Some((asked, _)) = self.requests.waiting() {
             view.field("waits for", call(*asked));

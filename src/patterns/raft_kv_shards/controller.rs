@@ -75,7 +75,7 @@ impl Controller {
     fn begin(&mut self, ctx: &mut Context) {
         let owners = ctx.disk.config.owners.iter().zip(&ctx.disk.next);
         let moved = (0..).zip(owners).filter(|(_, (old, new))| old != new);
-        self.moves = gathered(moved.map(|(shard, _)| (shard, Step::Freeze)));
+        self.moves = collect(moved.map(|(shard, _)| (shard, Step::Freeze)));
         self.ask(ctx, None);
     }
 

@@ -5,7 +5,7 @@ use std::fmt;
 
 use super::{Context, Disk, Entry, Message, Metric, RaftKvShards, Shard, key};
 use crate::common::replicated::{self, Port, Replica, Timeout};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 use pattern::widget::{Cell, QueueView};
 
@@ -53,7 +53,7 @@ pub struct Contents {
     /// The list of its key.
     pub(super) list: Vec<u32>,
     /// Its sessions: the number of the last request of each client that was executed.
-    sessions: Table<NodeId, u32>,
+    sessions: VecMap<NodeId, u32>,
 }
 
 /// What a group has of a shard.
@@ -92,7 +92,7 @@ impl Port<Entry> for Peers<'_, '_> {
         self.cx.send(NodeId(self.first + to.0), Message::Server(message));
     }
 
-    fn wait(&mut self, due: Timeout, heartbeat: Span) {
+    fn wait(&mut self, due: Timeout, heartbeat: Duration) {
         Port::<Entry>::wait(self.cx, due, heartbeat);
     }
 
@@ -193,7 +193,7 @@ impl Server {
             Command::Install(number, _, mut contents) => {
                 if is_new(number, holding.number) {
                     if !rules.sessions_move {
-                        contents.sessions = Table::default();
+                        contents.sessions = VecMap::default();
                     }
                     *holding = Holding { number, serves: true, contents: Some(contents) };
                 }
@@ -217,7 +217,7 @@ impl Server {
             let (tone, word) =
                 if it.serves { (Tone::Good, "serves") } else { (Tone::Trying, "has frozen") };
             let list =
-                if contents.list.is_empty() { "nothing" } else { &joined(&contents.list, " ") };
+                if contents.list.is_empty() { "nothing" } else { &join(&contents.list, " ") };
             cells.push(Cell::new(key, format_args!("{word} {key}: {list}"), tone));
         }
         view.list("shards", cells.iter().map(|cell| &cell.full));
@@ -243,7 +243,7 @@ impl fmt::Display for Command {
 impl fmt::Display for Reply {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Reply::Done(_, list) => f.write_str(&joined(list, " ")),
+            Reply::Done(_, list) => f.write_str(&join(list, " ")),
             Reply::WrongGroup(_) => Ok(()),
             Reply::Frozen(number, shard, _)
             | Reply::Installed(number, shard)

@@ -46,11 +46,11 @@ params! {
         /// How many clients there are.
         clients: u16 = 2, "Clients", in 1..=4;
         /// How often the leader of a group sends a heartbeat.
-        heartbeat: Span = ms(100), "Heartbeat", in ms(10)..=secs(2);
+        heartbeat: Duration = ms(100), "Heartbeat", in ms(10)..=secs(2);
         /// How long clients and the controller wait for an answer before they ask the next server.
-        request_timeout: Span = ms(250), "Request timeout", in ms(5)..=secs(60);
+        request_timeout: Duration = ms(250), "Request timeout", in ms(5)..=secs(60);
         /// How often each client appends or reads; with 0ms, only on request.
-        every: Span = ms(500), "A request every", in Span::ZERO..=secs(60);
+        every: Duration = ms(500), "A request every", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// The new owner does not know what the old one has executed, and executes a repeated request again.
@@ -236,7 +236,7 @@ at 1s input k0 move a to y",
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(0),
+    telling: StoryPanel::Chart(0),
     charts: charts! {
         /// How is the load shared? When a shard moves, its requests move too.
         "Requests at each group per second": Lines, every secs(1) => {

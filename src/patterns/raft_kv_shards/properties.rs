@@ -64,7 +64,7 @@ fn one_owner(_: &RaftKvShards, audit: &mut Audit, cluster: &Cluster, id: NodeId)
             let (name, rival, key) = (cluster.name(id), cluster.name(witness), key(*shard));
             let reason =
                 format!("{name} and {rival} are of different groups, and both serve {key}");
-            return cluster.suspect_since(reason, other.since);
+            return cluster.violation_since(reason, other.since);
         }
     }
     Ok(())
@@ -113,8 +113,8 @@ fn elects(it: &RaftKvShards, network: Network) -> Result<(), String> {
 /// group.
 fn is_available(it: &RaftKvShards, _: &Audit, cluster: &Cluster) -> bool {
     let is_client = |id: &NodeId| matches!(cluster.node(*id), Some(Node::Client(_)));
-    let callers = gathered(cluster.ids().filter(is_client).chain([THE_CONTROLLER]));
-    let servers = |group| gathered((0..it.servers).map(|index| it.server(group, index)));
+    let callers = collect(cluster.ids().filter(is_client).chain([THE_CONTROLLER]));
+    let servers = |group| collect((0..it.servers).map(|index| it.server(group, index)));
     !cluster.has_gray_failure()
         && callers.iter().all(|id| cluster.are_connected(*id, THE_CONTROLLER))
         && (0..it.groups).all(|group| cluster.majority_reaches(&servers(group), &callers))
@@ -122,6 +122,6 @@ fn is_available(it: &RaftKvShards, _: &Audit, cluster: &Cluster) -> bool {
 
 /// Time for a failover. Then each of the three steps of a move, and a request that waits for them, may have
 /// to try all servers of a group.
-fn within(it: &RaftKvShards) -> Span {
+fn within(it: &RaftKvShards) -> Duration {
     failover(it.heartbeat) + it.request_timeout * (4 * u64::from(it.servers)) + secs(1)
 }

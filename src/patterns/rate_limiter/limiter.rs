@@ -179,7 +179,7 @@ impl Limiter {
         }
     }
 
-    fn forget_old(&mut self, window: Span, now: Time) {
+    fn forget_old(&mut self, window: Duration, now: Time) {
         while self.latest.0.pop_if(|at| now.since(*at) >= window).is_some() {}
     }
 

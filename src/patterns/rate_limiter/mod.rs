@@ -46,11 +46,11 @@ params! {
         /// How many clients make requests.
         clients: u16 = 4, "Clients", in 1..=1_000;
         /// How often each client makes a request; with 0ms, only on request.
-        every: Span = ms(250), "A request every", in Span::ZERO..=secs(60);
+        every: Duration = ms(250), "A request every", in Duration::ZERO..=secs(60);
         /// How many requests pass in a window; also the rate at which buckets fill or leak.
         limit: u16 = 10, "Limit", in 1..=1_000;
         /// How long a window is.
-        window: Span = secs(1), "Window", in ms(10)..=secs(600);
+        window: Duration = secs(1), "Window", in ms(10)..=secs(600);
         /// How many requests the token bucket and GCRA admit at once, and how many can wait in the
         /// leaky bucket.
         burst: u16 = 10, "Burst", in 1..=1_000;
@@ -59,7 +59,7 @@ params! {
         /// How many gateways share the limit through the store.
         gateways: u16 = 3, "Gateways", in 0..=16;
         /// How long a gateway waits for the store before it decides without it.
-        store_timeout: Span = ms(200), "Store timeout", in ms(1)..=secs(10);
+        store_timeout: Duration = ms(200), "Store timeout", in ms(1)..=secs(10);
     }
     safeguards {
         /// Time that was not used is saved up without end, and a client that was silent for an hour
@@ -177,7 +177,7 @@ at 0.1s input c0 request",
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(0),
+    telling: StoryPanel::Chart(0),
     charts: charts! {
         /// Which of the same arrivals each limiter admits, and when.
         "Admitted requests, by algorithm": Lanes, every ms(50) => {

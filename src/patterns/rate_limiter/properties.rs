@@ -10,7 +10,7 @@ use super::{
 use crate::common::goodput::idle;
 use crate::common::queue::Queue;
 use crate::common::unhashed::Unhashed;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, RateLimiter>;
@@ -106,7 +106,7 @@ pub struct Audit {
     /// For each limiter: how many requests it has rejected since it started.
     rejected: [u32; GATEWAY as usize],
     /// How many requests the gateways have admitted for each of the latest windows.
-    shared: Table<u64, u32>,
+    shared: VecMap<u64, u32>,
     event: Unhashed<Event>,
 }
 
@@ -171,7 +171,7 @@ impl Admissions {
     }
 
     /// How long ago the n-th last one began, if that is less than a span.
-    fn within(&self, requests: u16, length: Span, now: Time) -> Option<Span> {
+    fn within(&self, requests: u16, length: Duration, now: Time) -> Option<Duration> {
         let first = self.times.get(self.times.len().checked_sub(requests.into())?)?;
         Some(now.since(*first)).filter(|ago| *ago < length)
     }
@@ -188,15 +188,15 @@ impl Admissions {
             // something up to its end: one less than the limit passes by then.
             SLIDING_COUNTER => aligned().or_else(|| above(limit * 2 - 1, it.window)),
             // Requests leave the bucket at whole microseconds.
-            LEAKY_BUCKET => (self.meter >= rate.units(1) + rate.units_in(Span(1))).then_some(1),
+            LEAKY_BUCKET => (self.meter >= rate.units(1) + rate.units_in(Duration(1))).then_some(1),
             _ => (self.meter > rate.units(it.burst.into())).then_some(it.burst),
         }
     }
 }
 
 /// The length of the current window up to and including now. Its boundaries are on the limiter's clock.
-fn window_so_far(it: &RateLimiter, cluster: &Cluster, id: NodeId) -> Span {
-    Span(cluster.clock(id).0 % it.window.0 + 1)
+fn window_so_far(it: &RateLimiter, cluster: &Cluster, id: NodeId) -> Duration {
+    Duration(cluster.clock(id).0 % it.window.0 + 1)
 }
 
 /// Fails if a limiter has admitted a request in this event that is one too many among these.
@@ -207,7 +207,7 @@ fn keeps_bound(
     id: NodeId,
 ) -> Verdict {
     let RateLimiter { limit, window, .. } = *it;
-    cluster.refute(admissions.exceeded(it, cluster, id), |most| match is_bucket(id) {
+    cluster.violation_if(admissions.exceeded(it, cluster, id), |most| match is_bucket(id) {
         true => format!(
             "{} admits more than a burst of {most} plus {limit} per {window}",
             cluster.name(id)
@@ -246,9 +246,10 @@ fn any_window(it: &RateLimiter, audit: &Audit, cluster: &Cluster, id: NodeId, of
         return Ok(());
     }
     let requests = it.limit + 1;
-    cluster.refute(audit.since_start[id.index()].within(requests, it.window, cluster.now), |ago| {
-        format!("{} admits {requests} requests within {ago}", cluster.name(id))
-    })
+    cluster.violation_if(
+        audit.since_start[id.index()].within(requests, it.window, cluster.now),
+        |ago| format!("{} admits {requests} requests within {ago}", cluster.name(id)),
+    )
 }
 
 fn rejects_only_excess(
@@ -270,7 +271,7 @@ fn rejects_only_excess(
         LEAKY_BUCKET => limiter.waiting.len() >= it.burst.into(),
         _ => admissions.meter_at(it, cluster.now) > it.rate().units(u32::from(it.burst) - 1),
     };
-    cluster.refute((!is_at_limit).then_some(id), |id| {
+    cluster.violation_if((!is_at_limit).then_some(id), |id| {
         format!("{} rejects a request, although it has not reached its limit", cluster.name(id))
     })
 }
@@ -287,7 +288,7 @@ fn shared_limit(it: &RateLimiter, audit: &mut Audit, cluster: &Cluster, id: Node
     }
     let count = audit.shared.get_or_insert_with(window, || 0);
     *count += 1;
-    cluster.refute((*count > it.limit.into()).then_some(*count), |count| {
+    cluster.violation_if((*count > it.limit.into()).then_some(*count), |count| {
         let (name, limit) = (cluster.name(id), it.limit);
         format!("{name} admits request {count} of window {window}, in which {limit} may pass")
     })
@@ -299,14 +300,14 @@ fn first_gateway(it: &RateLimiter) -> NodeId {
 
 /// Those that have requests to admit, each with how many it has admitted: limiters, and the first gateway for all.
 fn next_admissions(it: &RateLimiter, _: &Audit, cluster: &Cluster) -> Vec<(NodeId, u32)> {
-    let (first, has_workload) = (first_gateway(it), it.every > Span::ZERO);
+    let (first, has_workload) = (first_gateway(it), it.every > Duration::ZERO);
     let has_requests = |id: &NodeId| {
         has_workload || limiter(cluster, *id).is_some_and(|it| !it.waiting.is_empty())
     };
     let limiters =
         (0..first.0).map(NodeId).filter(has_requests).map(|id| (id, admitted(cluster, id)));
     let shared = (first.0..first.0 + it.gateways).map(|id| admitted(cluster, NodeId(id))).sum();
-    gathered(limiters.chain((has_workload && it.gateways > 0).then_some((first, shared))))
+    collect(limiters.chain((has_workload && it.gateways > 0).then_some((first, shared))))
 }
 
 fn awaited(it: &RateLimiter, cluster: &Cluster, (id, _): (NodeId, u32)) -> String {
@@ -315,7 +316,7 @@ fn awaited(it: &RateLimiter, cluster: &Cluster, (id, _): (NodeId, u32)) -> Strin
 }
 
 /// A sliding counter may need two windows to make room, and lost messages may use up a window of the store.
-fn admits_within(it: &RateLimiter, cluster: &Cluster) -> Span {
+fn admits_within(it: &RateLimiter, cluster: &Cluster) -> Duration {
     (it.window * 2 + it.every) * cluster.network().attempts(3)
 }
 

@@ -45,26 +45,26 @@ params! {
         /// How many workers take the lock.
         workers: u16 = 3, "Workers", in 1..=8;
         /// How long the server keeps a lock that is not released.
-        ttl: Span = secs(10), "Time to live", in ms(10)..=secs(600);
+        ttl: Duration = secs(10), "Time to live", in ms(10)..=secs(600);
         /// How long a worker works between its read and its write.
-        work: Span = ms(400), "Work", in Span::ZERO..=secs(60);
+        work: Duration = ms(400), "Work", in Duration::ZERO..=secs(60);
         /// How long a worker rests before it takes the lock again.
-        rest: (Span, Span) = (ms(200), ms(800)), "Rest", in ms(1)..=secs(600);
+        rest: (Duration, Duration) = (ms(200), ms(800)), "Rest", in ms(1)..=secs(600);
         /// How long a worker waits before it asks again for a lock that another holds.
-        retry: Span = ms(200), "Retry", in ms(1)..=secs(60);
+        retry: Duration = ms(200), "Retry", in ms(1)..=secs(60);
         /// How long a worker waits for an answer before it asks again.
-        request_timeout: Span = ms(250), "Request timeout", in ms(1)..=secs(60);
+        request_timeout: Duration = ms(250), "Request timeout", in ms(1)..=secs(60);
         /// How long a worker waits for a lock that others hold before it gives up; with 0ms, it never does.
-        block_timeout: Span = Span::ZERO, "Limit on waiting", in Span::ZERO..=secs(600);
+        block_timeout: Duration = Duration::ZERO, "Limit on waiting", in Duration::ZERO..=secs(600);
         /// How often a worker extends its lock to a whole time to live again; with 0ms, never.
-        renew: Span = Span::ZERO, "Renewal by a watchdog", in Span::ZERO..=secs(60);
+        renew: Duration = Duration::ZERO, "Renewal by a watchdog", in Duration::ZERO..=secs(60);
         /// When the lock server writes to disk: with each change, once per second, or when the operating
         /// system does.
         fsync: Fsync = Fsync::Always, "Writes to disk";
         /// How many replicas the lock server has. They get its data late.
         replicas: u16 = 0, "Replicas of the lock server", in 0..=1;
         /// How long a replica does not hear from the lock server before it takes over.
-        failover: Span = secs(1), "Fail-over after", in ms(10)..=secs(60);
+        failover: Duration = secs(1), "Fail-over after", in ms(10)..=secs(60);
     }
     safeguards {
         /// Without the storage's check, a worker whose lock has expired overwrites the value of the
@@ -97,9 +97,9 @@ choices! {
 
 impl Fsync {
     /// How often data is written that was not written with the change.
-    fn every(self) -> Span {
+    fn every(self) -> Duration {
         match self {
-            Fsync::Always => Span::ZERO,
+            Fsync::Always => Duration::ZERO,
             Fsync::EverySecond => secs(1),
             Fsync::No => secs(30),
         }
@@ -252,7 +252,7 @@ const INFO: Info = Info {
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(1),
+    telling: StoryPanel::Chart(1),
     charts: charts! {
         /// Does the lock exclude other workers? If there is more than one, fencing tokens protect
         /// the counter.

@@ -6,7 +6,7 @@ use super::{Fence, Kind, Message, Node, RedisLock, Token, server};
 use crate::common::lease::Lease;
 use crate::common::lock::Holders;
 use kernel::ids::RecordId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 /// What the checks remember of the run.
@@ -18,7 +18,7 @@ pub struct Audit {
     /// The last write that the storage has accepted: its fencing token, its worker and its event.
     accepted: Option<(Fence, NodeId, RecordId)>,
     /// The lock of each server after its last event, and the event that has set it.
-    locks: Table<NodeId, (Lease<Token>, RecordId)>,
+    locks: VecMap<NodeId, (Lease<Token>, RecordId)>,
 }
 
 impl Audit {
@@ -121,7 +121,7 @@ fn no_lost_update(
         1 => "1 increment".into(),
         _ => format!("{increments} increments"),
     };
-    all.suspect_since(
+    all.violation_since(
         format!("{name} has acknowledged {acknowledged}, but its counter is {counter}"),
         earlier,
     )
@@ -138,7 +138,7 @@ fn tokens_rise(_: &RedisLock, audit: &mut Audit, all: &Cluster<RedisLock>, id: N
                 "{storage} accepted the write of {late} with fencing token {fence} after that of {first} \
                  with {higher}"
             );
-            return all.suspect_since(reason, Some(record));
+            return all.violation_since(reason, Some(record));
         }
         Some((same, ..)) if same == fence => {}
         _ => audit.accepted = Some((fence, token.client, all.record)),
@@ -162,7 +162,7 @@ fn own_release(_: &RedisLock, audit: &mut Audit, all: &Cluster<RedisLock>, id: N
                 true => format!("a late release of {by} has deleted its next lock"),
                 false => format!("{by} has deleted the lock of {holder}"),
             };
-            all.suspect_since(reason, Some(record))
+            all.violation_since(reason, Some(record))
         }
         _ => Ok(()),
     }
@@ -181,30 +181,30 @@ fn one_at_a_time(
 fn held(it: &RedisLock, _: &Audit, all: &Cluster<RedisLock>) -> Vec<(Token, Fence)> {
     let is_renewed = |token: Token| {
         let holder = worker(all, token.client).filter(|it| it.token == token);
-        it.renew > Span::ZERO && holder.is_some_and(|it| it.stage.is_inside())
+        it.renew > Duration::ZERO && holder.is_some_and(|it| it.stage.is_inside())
     };
     let held = all.ids().filter_map(|id| match all.node(id)? {
         Node::Server(server) => Some((lock(all, id)?.holder, server.data.fence)),
         Node::Storage(_) | Node::Worker(_) => None,
     });
-    gathered(held.filter(|(token, _)| !is_renewed(*token)))
+    collect(held.filter(|(token, _)| !is_renewed(*token)))
 }
 
 fn not_freed(_: &RedisLock, all: &Cluster<RedisLock>, (holder, _): (Token, Fence)) -> String {
     format!("the lock of {} is neither released nor expired", all.name(holder.client))
 }
 
-fn freed_within(it: &RedisLock) -> Span {
+fn freed_within(it: &RedisLock) -> Duration {
     it.ttl + secs(1)
 }
 
 /// A replica counts too: it may take over with a lock that expires by the clock of the old master.
-fn overhang(it: &RedisLock, all: &Cluster<RedisLock>) -> Span {
+fn overhang(it: &RedisLock, all: &Cluster<RedisLock>) -> Duration {
     let overhang = |id| match all.node(id)? {
         Node::Server(server) => Some(server.data.lock?.overhang(all.clock(id), it.ttl)),
         Node::Storage(_) | Node::Worker(_) => None,
     };
-    all.ids().filter_map(overhang).max().unwrap_or(Span::ZERO)
+    all.ids().filter_map(overhang).max().unwrap_or(Duration::ZERO)
 }
 
 /// The number of stored increments, if the next is overdue: a worker is busy, or has held the lock without
@@ -227,7 +227,7 @@ fn not_stored(it: &RedisLock, all: &Cluster<RedisLock>, stored: u32) -> String {
 
 /// After a failover, the lock of a failed worker has to expire, and one whose grant was lost. A worker that
 /// was rejected rests before it tries again.
-fn stored_within(it: &RedisLock) -> Span {
+fn stored_within(it: &RedisLock) -> Duration {
     let attempt = it.retry + it.work + it.request_timeout * 4;
     it.failover * it.replicas.into() + it.ttl * 2 + it.rest.1 + attempt * 2 + secs(1)
 }
@@ -238,7 +238,7 @@ fn outlasts_the_work(it: &RedisLock, network: Network) -> Result<(), String> {
     let round_trip = network.round_trip();
     match it.renew {
         _ if it.workers == 1 => Ok(()),
-        renew if renew > Span::ZERO && renew < it.work => {
+        renew if renew > Duration::ZERO && renew < it.work => {
             longer("ttl", it.ttl, "renew plus a round trip", renew + round_trip)
         }
         _ => longer("ttl", it.ttl, "the work and two round trips", it.work + round_trip * 2),

@@ -197,7 +197,7 @@ impl Server {
     fn replicate(&self, ctx: &mut Context) {
         if let Some(other) = ctx.cx.peers().next() {
             ctx.cx.send(other, Message::Replicate(ctx.disk.epoch, self.data));
-            ctx.cx.set_timer(Timer::Replicate, Span(ctx.rules.failover.0 / 4));
+            ctx.cx.set_timer(Timer::Replicate, Duration(ctx.rules.failover.0 / 4));
         }
     }
 

@@ -213,7 +213,7 @@ impl Worker {
     fn refused(&mut self, ctx: &mut Context) {
         let (now, retry, limit) = (ctx.cx.monotonic(), ctx.rules.retry, ctx.rules.block_timeout);
         let since = *self.waits.get_or_insert(now);
-        if limit > Span::ZERO && now.since(since) + retry > limit {
+        if limit > Duration::ZERO && now.since(since) + retry > limit {
             ctx.cx.note("gives up: it has waited long enough for the lock");
             self.rest(ctx);
         } else {
@@ -250,7 +250,7 @@ impl Worker {
         self.wait(ctx, rest);
     }
 
-    fn wait(&mut self, ctx: &mut Context, span: Span) {
+    fn wait(&mut self, ctx: &mut Context, span: Duration) {
         self.stage = Stage::Resting;
         ctx.cx.cancel_timer(Timer::Request);
         ctx.cx.set_timer(Timer::Rest, span);

@@ -40,19 +40,19 @@ params! {
         /// How many clients want the lock.
         clients: u16 = 2, "Clients", in 1..=5;
         /// How long a master keeps a key that is not deleted.
-        ttl: Span = secs(2), "Time to live", in ms(10)..=secs(600);
+        ttl: Duration = secs(2), "Time to live", in ms(10)..=secs(600);
         /// By which share of the time to live the clocks may differ meanwhile.
         drift: Ppm = percent(1), "Clock drift factor";
         /// Which clock of a master says that a key has expired.
         clock: Clock = Clock::Wall, "Clock for expiry";
         /// How long a client waits for answers before it gives up an attempt.
-        answer_timeout: Span = ms(100), "Answer timeout", in ms(1)..=secs(60);
+        answer_timeout: Duration = ms(100), "Answer timeout", in ms(1)..=secs(60);
         /// How long a client waits after a failed attempt: random, so that it does not meet the same others.
-        retry: (Span, Span) = (ms(50), ms(250)), "Retry after", in ms(1)..=secs(60);
+        retry: (Duration, Duration) = (ms(50), ms(250)), "Retry after", in ms(1)..=secs(60);
         /// How long a client works once it has the lock.
-        work: Span = ms(600), "Work", in ms(1)..=secs(60);
+        work: Duration = ms(600), "Work", in ms(1)..=secs(60);
         /// How often each client has something to do; with 0ms, only when it is asked.
-        every: Span = secs(2), "Work every", in Span::ZERO..=secs(60);
+        every: Duration = secs(2), "Work every", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// Without a majority the first master that agrees is enough, and another client finds another one.
@@ -178,7 +178,7 @@ const INFO: Info = Info {
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(0),
+    telling: StoryPanel::Chart(0),
     charts: charts! {
         /// Does the lock keep the clients apart? Two holders are what it is to prevent.
         "Clients that believe to hold the lock": Lines, every ms(100) => {
@@ -379,8 +379,8 @@ impl Redlock {
     }
 
     /// How much of the time to live a client leaves unused. Redis expires keys to the millisecond.
-    fn margin(&self) -> Span {
-        Span(self.ttl.0 * u64::from(self.drift.0) / u64::from(Ppm::ONE.0)) + ms(2)
+    fn margin(&self) -> Duration {
+        Duration(self.ttl.0 * u64::from(self.drift.0) / u64::from(Ppm::ONE.0)) + ms(2)
     }
 
     /// Master: the time by which its key expires.

@@ -3,7 +3,7 @@
 use super::{Clock, Node, Redlock, Stage};
 use crate::common::lock::Holders;
 use kernel::action::{Action, Timed};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::fault_model::drift_above;
 use pattern::prelude::*;
 
@@ -12,7 +12,7 @@ use pattern::prelude::*;
 pub struct Audit {
     holders: Holders,
     /// The end of each holder's validity time, by its own clock.
-    valid_until: Table<NodeId, Time>,
+    valid_until: VecMap<NodeId, Time>,
     /// How often a client has finished its work within that time.
     finished: u32,
     /// Whether one has had to stop since.
@@ -44,7 +44,7 @@ properties! {
     "lock-granted" from "Redis: Distributed Locks, liveness properties A and B":
         eventually(waiting, not_granted, granted_within)
         .subject("no client has held the lock", |_, audit, _, _| !audit.holders.is_empty())
-        .assumes(|it, network| can_acquire(it, network, Span::ZERO))
+        .assumes(|it, network| can_acquire(it, network, Duration::ZERO))
         .despite(reaches_a_majority);
 
     /// At most one client believes it holds the lock
@@ -113,14 +113,14 @@ fn not_granted(_: &Redlock, cluster: &Cluster<Redlock>, client: NodeId) -> Strin
 
 /// Masters may wait for a time to live after a crash, and keep what was set before that for another one;
 /// then clients may split the masters among them several times.
-fn granted_within(it: &Redlock) -> Span {
+fn granted_within(it: &Redlock) -> Duration {
     it.ttl * 2 + (it.answer_timeout + it.retry.1) * 10 + secs(1)
 }
 
 /// How much work is finished, if more is overdue: a client is busy, or one has failed and more will come.
 fn unfinished(it: &Redlock, audit: &Audit, cluster: &Cluster<Redlock>) -> Option<u32> {
     let is_busy = |id| !matches!(stage(cluster, id), None | Some(Stage::Idle));
-    let has_failed = it.every > Span::ZERO && audit.was_cut_short;
+    let has_failed = it.every > Duration::ZERO && audit.was_cut_short;
     (has_failed || cluster.ids().any(is_busy)).then_some(audit.finished)
 }
 
@@ -131,9 +131,9 @@ fn not_finished(it: &Redlock, cluster: &Cluster<Redlock>, _: u32) -> String {
 
 /// Assumes that an attempt can succeed and leave time for some work, and that clients which have split the
 /// masters among them do not meet again and again.
-fn can_acquire(it: &Redlock, network: Network, work: Span) -> Result<(), String> {
+fn can_acquire(it: &Redlock, network: Network, work: Duration) -> Result<(), String> {
     let what = match work {
-        Span::ZERO => "a round trip and the margin for drift",
+        Duration::ZERO => "a round trip and the margin for drift",
         _ => "the work, a round trip and the margin for drift",
     };
     longer("ttl", it.ttl, what, work + network.round_trip() + it.margin())?;
@@ -149,8 +149,8 @@ fn can_acquire(it: &Redlock, network: Network, work: Span) -> Result<(), String>
 
 /// Whether some clients run, and all of those reach the same majority.
 fn reaches_a_majority(it: &Redlock, _: &Audit, cluster: &Cluster<Redlock>) -> bool {
-    let masters = gathered(cluster.ids().take(it.masters.into()));
-    let clients = gathered(cluster.ids().filter(|id| stage(cluster, *id).is_some()));
+    let masters = collect(cluster.ids().take(it.masters.into()));
+    let clients = collect(cluster.ids().filter(|id| stage(cluster, *id).is_some()));
     !clients.is_empty() && cluster.majority_reaches(&masters, &clients)
 }
 

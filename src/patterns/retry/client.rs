@@ -68,7 +68,7 @@ pub struct Call {
     /// The operation in the history.
     pub op: OpId,
     /// The wait before the last retry; the base before the first.
-    previous: Span,
+    previous: Duration,
     /// Whether the server can carry out the request.
     valid: bool,
     /// Whether an attempt had no answer, so that it may have been carried out.
@@ -107,9 +107,9 @@ pub struct Decision {
     /// Why.
     pub failure: Failure,
     /// The wait before the previous retry.
-    pub previous: Span,
+    pub previous: Duration,
     /// The wait before the next retry; `None` if the client gave up.
-    pub wait: Option<Span>,
+    pub wait: Option<Duration>,
 }
 
 impl Failure {
@@ -141,7 +141,7 @@ impl Client {
     pub fn boot(ctx: &mut Context) -> Client {
         let (earliest, latest) = ctx.rules.start;
         let first = ctx.cx.rng().between(earliest, latest);
-        if ctx.rules.every > Span::ZERO {
+        if ctx.rules.every > Duration::ZERO {
             ctx.cx.set_timer(Timer::Workload, first);
         }
         Client {
@@ -334,7 +334,7 @@ impl Client {
         self.retries += 1;
         let call = &mut self.calls[index];
         call.previous = wait;
-        if wait == Span::ZERO {
+        if wait == Duration::ZERO {
             call.retry(ctx);
         } else {
             call.stage = Stage::BackingOff;
@@ -344,7 +344,7 @@ impl Client {
     }
 
     /// How long to wait before the next attempt; `None` to give up.
-    fn wait(&mut self, ctx: &mut Context, index: usize, failure: Failure) -> Option<Span> {
+    fn wait(&mut self, ctx: &mut Context, index: usize, failure: Failure) -> Option<Duration> {
         let call = &self.calls[index];
         let backoff = ctx.rules.backoff();
         let wait = backoff.wait(call.attempt.nth, call.previous, ctx.cx.rng());

@@ -7,8 +7,8 @@
 //! size; and ten equal waits always do.
 
 use kernel::ids::RecordId;
-use kernel::table::Table;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
+use kernel::vec_map::VecMap;
 
 /// The latest cohort.
 #[derive(Clone, Debug, Default, Hash)]
@@ -17,7 +17,7 @@ pub(super) struct Herd {
     first: Option<(Time, RecordId)>,
     size: u32,
     /// The number of waits in each bin, by the shortest wait of the bin.
-    bins: Table<u64, u32>,
+    bins: VecMap<u64, u32>,
 }
 
 impl Herd {
@@ -26,8 +26,8 @@ impl Herd {
     pub(super) fn add(
         &mut self,
         failure: (Time, RecordId),
-        length: Span,
-        wait: Span,
+        length: Duration,
+        wait: Duration,
     ) -> Option<u32> {
         if self.first.is_none_or(|(began, _)| failure.0.since(began) > length) {
             *self = Herd { first: Some(failure), ..Herd::default() };
@@ -65,7 +65,7 @@ mod tests {
     fn herds(strategy: Strategy, cohorts: u64, size: u16, attempts: u16) -> usize {
         let mut rng = Rng::stream(Seed(1), Purpose::Faults);
         let has_herd = |_: &u64| {
-            let base = rng.between(Span::millis(1), Span::secs(2));
+            let base = rng.between(Duration::millis(1), Duration::secs(2));
             let (backoff, mut herd) =
                 (Backoff { strategy, base, cap: Backoff::UNCAPPED }, Herd::default());
             let mut waits = (0..size).map(|call| backoff.wait(1 + call % attempts, base, &mut rng));

@@ -54,21 +54,21 @@ params! {
         /// How long a client waits before it tries again.
         strategy: Strategy = Strategy::Full, "Strategy";
         /// The step from which waits grow.
-        base: Span = secs(1), "Base", in ms(1)..=secs(60);
+        base: Duration = secs(1), "Base", in ms(1)..=secs(60);
         /// The longest wait.
-        cap: Span = secs(30), "Cap", in ms(1)..=secs(600);
+        cap: Duration = secs(30), "Cap", in ms(1)..=secs(600);
         /// How often a call is attempted, the first time included.
         max_attempts: u16 = 4, "Attempts at most", in 1..=1_000;
         /// How long an attempt is waited for.
-        timeout: Span = secs(1), "Attempt timeout", in ms(1)..=secs(60);
+        timeout: Duration = secs(1), "Attempt timeout", in ms(1)..=secs(60);
         /// How much of a retry every call adds to its client's budget.
         share: Ppm = percent(20), "Budget: retries a call";
         /// How many retries fit into a client's budget, which is full at first. With 0 it never retries.
         reserve: u16 = 10, "Budget: reserve", in 0..=1_000;
         /// When a client makes its first call of its own; drawn from this range.
-        start: (Span, Span) = (Span::ZERO, ms(500)), "First call", in Span::ZERO..=secs(60);
+        start: (Duration, Duration) = (Duration::ZERO, ms(500)), "First call", in Duration::ZERO..=secs(60);
         /// How often a client makes a call by itself; with 0ms, only on request.
-        every: Span = ms(500), "A call every", in Span::ZERO..=secs(60);
+        every: Duration = ms(500), "A call every", in Duration::ZERO..=secs(60);
         /// How many calls of its own a client makes; with 0 there is no end.
         calls: u16 = 0, "Calls in all", in 0..=10_000;
         /// How many of the clients' own requests are such that the server never carries them out.
@@ -78,11 +78,11 @@ params! {
         /// How many more requests can wait; what comes then is turned away.
         queue: u16 = 50, "Queue", in 0..=10_000;
         /// How long a worker takes for a request; drawn from this range.
-        service: (Span, Span) = (ms(20), ms(60)), "Service time", in Span::ZERO..=secs(10);
+        service: (Duration, Duration) = (ms(20), ms(60)), "Service time", in Duration::ZERO..=secs(10);
         /// How many requests fail at the server, each by itself, for no reason that lasts.
         errors: Ppm = percent(0), "Transient errors";
         /// How long it takes until a new process listens.
-        restart: Span = secs(1), "Restart takes", in ms(1)..=secs(60);
+        restart: Duration = secs(1), "Restart takes", in ms(1)..=secs(60);
     }
     safeguards {
         /// Clients that failed at the same moment wait equally long, and come back at the same
@@ -186,7 +186,7 @@ at 1s input c1 call",
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(1),
+    telling: StoryPanel::Chart(1),
     charts: charts! {
         /// How much comes, and how much of it comes again? Clients in step show as spikes.
         "Requests at the server per 100 ms": Bars, every ms(100) => {

@@ -13,7 +13,7 @@ use crate::common::goodput::{Capacity, Load, idle};
 use crate::common::queue::Queue;
 use crate::common::unhashed::Unhashed;
 use kernel::ids::RecordId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::odds::{self, both, not};
 use pattern::prelude::*;
 
@@ -65,7 +65,7 @@ properties! {
     /// Goodput recovers: calls keep succeeding while the server is healthy
     "calls-succeed" from "Bronson et al. 2021": each(next_success, success_awaited, |it: &Retry| idle(it.every), succeeds_within)
         .only_if("only if clients keep making calls that can succeed", |it| {
-            it.every > Span::ZERO && it.calls == 0 && it.invalid.max(it.errors) < Ppm::ONE
+            it.every > Duration::ZERO && it.calls == 0 && it.invalid.max(it.errors) < Ppm::ONE
         })
         .subject("no call has succeeded", |_, _, cluster, id| successes(cluster, id) > 0)
         .assumes(has_capacity);
@@ -81,8 +81,8 @@ fn retries(retry: &Retry) -> bool {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
     herd: Herd,
-    budgets: Table<NodeId, BudgetUse>,
-    executed: Table<NodeId, Executed>,
+    budgets: VecMap<NodeId, BudgetUse>,
+    executed: VecMap<NodeId, Executed>,
     /// The first call that was executed twice.
     repeated: Unhashed<Option<(NodeId, u32)>>,
 }
@@ -128,7 +128,7 @@ fn attempts_limited(retry: &Retry, _: &mut Audit, cluster: &Cluster<Retry>, id: 
         (it.attempt.call, u32::from(it.attempt.nth) + u32::from(it.stage == Stage::BackingOff))
     });
     let most = retry.max_attempts;
-    cluster.refute(attempts.find(|(_, nth)| *nth > most.into()), |(call, nth)| {
+    cluster.violation_if(attempts.find(|(_, nth)| *nth > most.into()), |(call, nth)| {
         format!("{} goes on to attempt {nth} of call {call}; the limit is {most}", cluster.name(id))
     })
 }
@@ -139,16 +139,16 @@ fn waits_in_bounds(retry: &Retry, _: &mut Audit, cluster: &Cluster<Retry>, id: N
     let outside = waits(cluster, id).find_map(|(decision, wait)| {
         let exponential = (base * (1 << decision.failed.nth.min(40))).min(cap);
         let (shortest, longest) = match retry.strategy {
-            Strategy::None | Strategy::Immediate => (Span::ZERO, Span::ZERO),
+            Strategy::None | Strategy::Immediate => (Duration::ZERO, Duration::ZERO),
             Strategy::Fixed => (base, base),
             Strategy::Exponential => (exponential, exponential),
-            Strategy::Full => (Span::ZERO, exponential),
-            Strategy::Equal => (Span(exponential.0 / 2), exponential),
+            Strategy::Full => (Duration::ZERO, exponential),
+            Strategy::Equal => (Duration(exponential.0 / 2), exponential),
             Strategy::Decorrelated => (base, cap.min(decision.previous * 3)),
         };
         (wait < shortest || wait > longest).then_some((wait, shortest, longest))
     });
-    cluster.refute(outside, |(wait, shortest, longest)| match shortest == longest {
+    cluster.violation_if(outside, |(wait, shortest, longest)| match shortest == longest {
         true => format!("{} waits for {wait} instead of {longest}", cluster.name(id)),
         false => {
             format!("{} waits for {wait} instead of {shortest} to {longest}", cluster.name(id))
@@ -158,7 +158,7 @@ fn waits_in_bounds(retry: &Retry, _: &mut Audit, cluster: &Cluster<Retry>, id: N
 
 fn transient_only(_: &Retry, _: &mut Audit, cluster: &Cluster<Retry>, id: NodeId) -> Verdict {
     let hopeless = waits(cluster, id).next().filter(|_| cluster.received(Kind::BadRequest));
-    cluster.refute(hopeless, |(decision, _)| {
+    cluster.violation_if(hopeless, |(decision, _)| {
         format!("{} retries call {} after “bad request”", cluster.name(id), decision.failed.call)
     })
 }
@@ -169,7 +169,7 @@ fn retries_spread(
     cluster: &Cluster<Retry>,
     id: NodeId,
 ) -> Verdict {
-    let length = Span(retry.base.0 / 10);
+    let length = Duration(retry.base.0 / 10);
     for (_, wait) in waits(cluster, id) {
         if let Some(together) = audit.herd.add((cluster.now, cluster.record), length, wait) {
             let (name, others) = (cluster.name(id), together - 1);
@@ -177,7 +177,7 @@ fn retries_spread(
                 "{name} retries together with {others} other calls: all failed within {length}, and wait for \
                  about {wait}"
             );
-            return cluster.suspect_since(reason, audit.herd.first());
+            return cluster.violation_since(reason, audit.herd.first());
         }
     }
     Ok(())
@@ -213,7 +213,7 @@ fn retries_budgeted(
     let earned = u64::from(calls - spending.calls) * u64::from(share.0);
     let debt = spending.debt.saturating_sub(earned) + waits(cluster, id).count() as u64 * TOKEN;
     *spending = BudgetUse { calls, debt };
-    cluster.refute((debt > u64::from(reserve) * TOKEN).then_some(id), |id| {
+    cluster.violation_if((debt > u64::from(reserve) * TOKEN).then_some(id), |id| {
         format!("{} makes more retries than {reserve} plus {share} of its calls", cluster.name(id))
     })
 }
@@ -233,8 +233,10 @@ fn effect_once(_: &Retry, audit: &mut Audit, cluster: &Cluster<Retry>, id: NodeI
             let [server, client] = [id, *client].map(|it| cluster.name(it));
             let first =
                 latest.0.iter().find(|(request_id, _)| request_id == call).map(|(_, first)| *first);
-            return cluster
-                .suspect_since(format!("{server} executes call {call} of {client} twice"), first);
+            return cluster.violation_since(
+                format!("{server} executes call {call} of {client} twice"),
+                first,
+            );
         }
         all[word] |= bit;
         if latest.0.len() == REMEMBERED {
@@ -248,13 +250,15 @@ fn effect_once(_: &Retry, audit: &mut Audit, cluster: &Cluster<Retry>, id: NodeI
 /// The client whose call was executed twice has made others since.
 fn client_goes_on(_: &Retry, audit: &mut Audit, cluster: &Cluster<Retry>, id: NodeId) -> Verdict {
     let latest = audit.repeated.0.filter(|it| *it == (id, cluster.disk(id).counter));
-    cluster.refute(latest, |(_, call)| format!("call {call} of {} is its latest", cluster.name(id)))
+    cluster.violation_if(latest, |(_, call)| {
+        format!("call {call} of {} is its latest", cluster.name(id))
+    })
 }
 
 /// The open calls, with their clients.
 fn open(_: &Retry, _: &Audit, cluster: &Cluster<Retry>) -> Vec<(NodeId, u32)> {
     let calls = |id| client(cluster, id).into_iter().flat_map(|it| &it.calls);
-    gathered(cluster.ids().flat_map(|id| calls(id).map(move |call| (id, call.attempt.call))))
+    collect(cluster.ids().flat_map(|id| calls(id).map(move |call| (id, call.attempt.call))))
 }
 
 fn awaited(_: &Retry, cluster: &Cluster<Retry>, (id, call): (NodeId, u32)) -> String {
@@ -262,10 +266,10 @@ fn awaited(_: &Retry, cluster: &Cluster<Retry>, (id, call): (NodeId, u32)) -> St
 }
 
 /// The longest possible time of all attempts and waits of a call, and a second for messages.
-fn within(retry: &Retry) -> Span {
+fn within(retry: &Retry) -> Duration {
     let retries = 1..retry.max_attempts;
     let waits = retries.map(|retry_number| retry.backoff().longest(retry_number));
-    let waits = waits.fold(Span::ZERO, |sum, wait| sum + wait);
+    let waits = waits.fold(Duration::ZERO, |sum, wait| sum + wait);
     retry.timeout * retry.max_attempts.into() + waits + secs(1)
 }
 
@@ -305,7 +309,7 @@ fn has_capacity(retry: &Retry, network: Network) -> Result<(), String> {
 }
 
 /// Time for a restart, a full queue and the reserves of all budgets, and for calls that fail by chance.
-fn succeeds_within(retry: &Retry, cluster: &Cluster<Retry>) -> Span {
+fn succeeds_within(retry: &Retry, cluster: &Cluster<Retry>) -> Duration {
     let (network, requests) = (cluster.network(), requests(retry));
     let reserves = u64::from(retry.clients * requests) * u64::from(retry.reserve);
     let drain = capacity(retry, network).drain(u64::from(retry.queue) + reserves);
@@ -326,7 +330,7 @@ fn decisions<'a>(cluster: &'a Cluster<Retry>, id: NodeId) -> &'a [Decision] {
 fn waits<'a>(
     cluster: &'a Cluster<Retry>,
     id: NodeId,
-) -> impl Iterator<Item = (&'a Decision, Span)> {
+) -> impl Iterator<Item = (&'a Decision, Duration)> {
     decisions(cluster, id).iter().filter_map(|decision| Some((decision, decision.wait?)))
 }
 

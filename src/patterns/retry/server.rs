@@ -167,7 +167,7 @@ impl Server {
         let (shortest, longest) = ctx.rules.service;
         let time = ctx.cx.rng().between(shortest, longest);
         let job = Job { context: job.context.open(ctx.cx, "serve"), ..job };
-        if time == Span::ZERO {
+        if time == Duration::ZERO {
             self.finish(ctx, job);
         } else {
             self.pool.start(worker, job);

@@ -1,7 +1,7 @@
 //! Planted bugs, which the properties must catch.
 
 use super::{Event, Message, Node, SagaChoreography, What};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::bugs::{Bug, Mutation, Planted};
 use pattern::prelude::*;
 
@@ -16,7 +16,7 @@ impl Planted for SagaChoreography {
             property: "all-or-nothing",
             what: "Services publish their steps without storing them.",
             scenario: ONE_SAGA,
-            mutation: Mutation::<Self>::After(|_, _, disk, (), _| disk.effects = Table::default()),
+            mutation: Mutation::<Self>::After(|_, _, disk, (), _| disk.effects = VecMap::default()),
         },
         Bug {
             property: "exactly-once",

@@ -32,7 +32,7 @@ use crate::common::broker::{Subscription, Topic};
 use crate::common::client::Workload;
 use crate::common::context::Context;
 use client::Client;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use model::Model;
 use pattern::prelude::*;
 use properties::PROPERTIES;
@@ -54,15 +54,15 @@ params! {
         /// How often a saga is tried before it is cancelled for good; a refusal of the first service is final.
         tries: u16 = 1, "Tries", in 1..=5;
         /// How long a service works on an event.
-        service_time: Span = ms(50), "Service time", in Span::ZERO..=secs(60);
+        service_time: Duration = ms(50), "Service time", in Duration::ZERO..=secs(60);
         /// How long the bus waits for an acknowledgement before it delivers an event again.
-        redelivery: Span = ms(500), "Redelivery after", in ms(5)..=secs(60);
+        redelivery: Duration = ms(500), "Redelivery after", in ms(5)..=secs(60);
         /// How long services wait for the bus before they publish an event again.
-        timeout: Span = ms(300), "Publish again after", in ms(5)..=secs(60);
+        timeout: Duration = ms(300), "Publish again after", in ms(5)..=secs(60);
         /// How long clients wait for the end of their saga before they ask again.
-        patience: Span = secs(1), "Clients ask again after", in ms(5)..=secs(60);
+        patience: Duration = secs(1), "Clients ask again after", in ms(5)..=secs(60);
         /// How often each client asks for a saga of its own; with 0ms, only on request.
-        every: Span = secs(1), "A saga every", in Span::ZERO..=secs(60);
+        every: Duration = secs(1), "A saga every", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// An event is delivered twice, and the customer pays twice.
@@ -278,13 +278,13 @@ pub struct Disk {
     /// Client: how many sagas it has asked for.
     serial: u32,
     /// Service: what it has done in each saga.
-    effects: Table<Id, Effect>,
+    effects: VecMap<Id, Effect>,
     /// Service: the events that the bus has not confirmed.
     outbox: Vec<Event>,
     /// First service: the sagas, each with its client, and whether it is completed, once it has ended.
-    sagas: Table<u32, (NodeId, Option<bool>)>,
+    sagas: VecMap<u32, (NodeId, Option<bool>)>,
     /// First service: which steps it has heard of, as bits.
-    heard: Table<Id, u8>,
+    heard: VecMap<Id, u8>,
     /// Event bus: a partition for the events of each service, and a group for each service that listens.
     topic: Topic<Event>,
 }
@@ -316,7 +316,7 @@ impl SagaChoreography {
     /// Steps that are given as bits, by their services.
     fn steps(&self, steps: u8) -> String {
         let taken = self.model.services().iter().enumerate().filter(|it| steps >> it.0 & 1 == 1);
-        if steps == 0 { "nothing".into() } else { joined(taken.map(|it| it.1.name), ", ") }
+        if steps == 0 { "nothing".into() } else { join(taken.map(|it| it.1.name), ", ") }
     }
 
     /// What an event is called.

@@ -2,7 +2,7 @@
 
 use super::{Id, Kind, Node, SagaChoreography, service::Effect};
 use kernel::ids::RecordId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, SagaChoreography>;
@@ -33,7 +33,7 @@ properties! {
     "progress" from "Garcia-Molina and Salem 1987, section 2":
         eventually(|_, audit: &Audit, _| audit.cancelled, awaited_success, sagas, further_sagas)
         .only_if("only with a workload, and without a failing step", |it| {
-            it.every > Span::ZERO && it.failing_step == 0
+            it.every > Duration::ZERO && it.failing_step == 0
         })
         .subject("no saga has completed", |_, _, all, _| all.received(Kind::SagaComplete))
         .assumes(repetitions_are_rare);
@@ -43,9 +43,9 @@ properties! {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
     /// The sagas that have begun and have not ended.
-    open: Table<u32, ()>,
+    open: VecMap<u32, ()>,
     /// The others, each with its attempt that was completed, if one was.
-    ended: Table<u32, (Option<Id>, RecordId)>,
+    ended: VecMap<u32, (Option<Id>, RecordId)>,
     /// The last saga that has ended, if it was cancelled without a reason.
     cancelled: Option<u32>,
 }
@@ -98,10 +98,10 @@ fn is_whole(it: &SagaChoreography, audit: &Audit, all: &Cluster, attempt: Id) ->
     if wrong.peek().is_none() {
         return Ok(());
     }
-    let nodes = joined(wrong.map(|id| all.name(id)), " and ");
+    let nodes = join(wrong.map(|id| all.name(id)), " and ");
     let state = if is_completed { "complete" } else { "cancelled" };
     let earlier = Some(*record).filter(|record| *record != all.record);
-    all.suspect_since(format!("{attempt} is {state}, but not at {nodes}"), earlier)
+    all.violation_since(format!("{attempt} is {state}, but not at {nodes}"), earlier)
 }
 
 fn exactly_once(it: &SagaChoreography, _: &mut Audit, all: &Cluster, id: NodeId) -> Verdict {
@@ -110,7 +110,7 @@ fn exactly_once(it: &SagaChoreography, _: &mut Audit, all: &Cluster, id: NodeId)
         let what = if done > 1 { 0 } else { 2 };
         (done > 1 || undone > 1).then_some((saga, what))
     });
-    all.refute(twice, |(saga, what)| {
+    all.violation_if(twice, |(saga, what)| {
         let service = &it.model.services()[usize::from(id.0 - it.clients)];
         format!("{saga} is {} twice at {}", service.results[what], all.name(id))
     })
@@ -120,7 +120,7 @@ fn exactly_once(it: &SagaChoreography, _: &mut Audit, all: &Cluster, id: NodeId)
 fn isolation(it: &SagaChoreography, _: &mut Audit, all: &Cluster, id: NodeId) -> Verdict {
     let Some(Node::Client(client)) = all.node(id) else { return Ok(()) };
     let half = |steps: u8| steps != 0 && steps.count_ones() < u32::from(it.services);
-    all.refute(client.seen.0.filter(|(_, steps)| half(*steps)), |(saga, steps)| {
+    all.violation_if(client.seen.0.filter(|(_, steps)| half(*steps)), |(saga, steps)| {
         format!("{} sees S{saga} half done: {}", all.name(id), it.steps(steps))
     })
 }
@@ -131,7 +131,7 @@ fn open(it: &SagaChoreography, audit: &Audit, all: &Cluster) -> Vec<(NodeId, u32
         let Node::Client(client) = all.node(id)? else { return None };
         Some((id, client.sagas.waiting()?.0))
     });
-    gathered(awaited.chain(audit.open.iter().map(|(saga, ())| (it.service(0), *saga))))
+    collect(awaited.chain(audit.open.iter().map(|(saga, ())| (it.service(0), *saga))))
 }
 
 fn awaited(_: &SagaChoreography, all: &Cluster, (id, saga): (NodeId, u32)) -> String {
@@ -139,13 +139,13 @@ fn awaited(_: &SagaChoreography, all: &Cluster, (id, saga): (NodeId, u32)) -> St
 }
 
 /// Time for all steps and all compensations of each attempt, and for some events that have to be repeated.
-fn within(it: &SagaChoreography) -> Span {
+fn within(it: &SagaChoreography) -> Duration {
     let steps = u64::from(it.services * it.tries * (it.clients + 1));
     it.patience + (it.service_time + ms(50)) * steps * 2 + (it.redelivery + it.timeout) * 3
 }
 
 /// Events that wait in outboxes, on the bus and at services come first, and lost ones are repeated.
-fn backlog(it: &SagaChoreography, all: &Cluster) -> Span {
+fn backlog(it: &SagaChoreography, all: &Cluster) -> Duration {
     let waiting = |id| match all.node(id) {
         Some(Node::Service(service)) => all.disk(id).outbox.len() + service.queued(),
         _ => all.disk(id).outbox.len(),
@@ -171,11 +171,11 @@ fn awaited_success(it: &SagaChoreography, all: &Cluster, saga: u32) -> String {
 }
 
 /// Each service may have been told to refuse one.
-fn sagas(it: &SagaChoreography) -> Span {
+fn sagas(it: &SagaChoreography) -> Duration {
     let steps = (it.service_time + ms(50)) * u64::from(it.services) * 2;
     within(it) + (it.every + steps) * u64::from(it.services)
 }
 
-fn further_sagas(it: &SagaChoreography, all: &Cluster) -> Span {
+fn further_sagas(it: &SagaChoreography, all: &Cluster) -> Duration {
     backlog(it, all) * 2
 }

@@ -165,5 +165,5 @@ fn saga(ctx: &Context, serial: u32) -> Saga {
 /// The visible steps as text.
 pub fn in_words(rules: &SagaOrchestration, there: u8) -> String {
     let seen = rules.services().iter().enumerate().filter(|(index, _)| there >> index & 1 == 1);
-    if there == 0 { "nothing".into() } else { joined(seen.map(|(_, service)| service.word), ", ") }
+    if there == 0 { "nothing".into() } else { join(seen.map(|(_, service)| service.word), ", ") }
 }

@@ -46,7 +46,7 @@ use properties::Step;
 use service::{Effect, Service};
 
 use crate::common::client::Workload;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 params! {
@@ -68,15 +68,15 @@ params! {
         /// for until they succeed.
         retries: u16 = 2, "Retries", in 0..=20;
         /// How long the orchestrator waits for an answer before it asks again.
-        step_timeout: Span = ms(200), "Step timeout", in ms(5)..=secs(60);
+        step_timeout: Duration = ms(200), "Step timeout", in ms(5)..=secs(60);
         /// How long a service takes for a step or a compensation; drawn anew from this range.
-        service_time: (Span, Span) = (ms(30), ms(60)), "Service time", in Span::ZERO..=secs(60);
+        service_time: (Duration, Duration) = (ms(30), ms(60)), "Service time", in Duration::ZERO..=secs(60);
         /// What the orchestrator does after a crash with a saga that went forward: it goes on, or it
         /// compensates.
         recovery: Recovery = Recovery::Forward, "Recovery";
         /// How often each client asks for a saga of its own; with 0ms, only for those that it is
         /// given.
-        request_every: Span = ms(500), "A saga every", in Span::ZERO..=secs(60);
+        request_every: Duration = ms(500), "A saga every", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// An orchestrator that crashes forgets its sagas, and leaves them half done for ever.
@@ -189,7 +189,7 @@ at 1s input c0 begin",
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(0),
+    telling: StoryPanel::Chart(0),
     charts: charts! {
         /// How many sagas can be seen in part right now: money gone and no order.
         "Sagas half done": Lines, every ms(50) => {
@@ -262,7 +262,7 @@ pub struct Disk {
     /// The orchestrator's saga log.
     log: Vec<Record>,
     /// What a service has done for each saga.
-    effects: Table<Saga, Effect>,
+    effects: VecMap<Saga, Effect>,
     /// A service's ledger: the sagas in the order in which they took effect, or, if true, were
     /// undone.
     ledger: Vec<(Saga, bool)>,
@@ -306,7 +306,7 @@ impl SagaOrchestration {
     }
 
     /// How long a client waits for its saga: each step can be tried as often as the parameters allow.
-    fn client_timeout(&self) -> Span {
+    fn client_timeout(&self) -> Duration {
         self.step_timeout * (u64::from(self.retries) + 2) * u64::from(self.length())
     }
 

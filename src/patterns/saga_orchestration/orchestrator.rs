@@ -8,7 +8,7 @@ use super::{Context, Disk, Metric, Recovery, Saga, SagaOrchestration, Timer};
 use crate::common::spans::SpanContext;
 use crate::common::unhashed::Unhashed;
 use kernel::ids::OpId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 use pattern::widget::{LogCell, LogView, Row, TableView};
 
@@ -48,9 +48,9 @@ pub enum Record {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Orchestrator {
     /// The sagas that are not over.
-    open: Table<Saga, Open>,
+    open: VecMap<Saga, Open>,
     /// The results of the other sagas.
-    ended: Table<Saga, bool>,
+    ended: VecMap<Saga, bool>,
     /// What its last event did, for the checks.
     pub(super) steps: Unhashed<Vec<Step>>,
 }
@@ -413,7 +413,7 @@ impl Record {
 pub fn show_log(disk: &Disk, view: &mut NodeView) {
     let newest = |count| disk.log.len().saturating_sub(count);
     let all = disk.log[newest(12)..].iter().map(|record| record.words().2);
-    view.field("saga log", if disk.log.is_empty() { "empty".into() } else { joined(all, "; ") });
+    view.field("saga log", if disk.log.is_empty() { "empty".into() } else { join(all, "; ") });
     let ended = |saga: Saga| {
         disk.log.iter().any(|record| matches!(record, Record::End(other, _) if *other == saga))
     };

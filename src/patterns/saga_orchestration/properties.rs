@@ -11,7 +11,7 @@ use super::service::Effect;
 use super::{RoleState, Saga, SagaOrchestration, THE_ORCHESTRATOR, Timer};
 use crate::common::checked::Checked;
 use kernel::ids::{OpId, RecordId};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::odds::{self, not};
 use pattern::prelude::*;
 
@@ -74,24 +74,24 @@ properties! {
     "progress" from "Garcia-Molina and Salem 1987, section 2":
         eventually(|_, audit: &Audit, _| audit.failed, awaited_success, sagas, further_sagas)
         .only_if("only with a workload, and without a failing step", |p| {
-            p.request_every > Span::ZERO && p.failing_step == 0
+            p.request_every > Duration::ZERO && p.failing_step == 0
         })
         .subject("no saga has completed", |_, _, cluster, _| cluster.received(Kind::Completed))
         .assumes(|p, network| {
             let step = p.service_time.1 + network.round_trip();
             let attempts = u64::from(p.retries) + 1;
-            longer("step_timeout", p.step_timeout, "a step takes, divided by its attempts", Span(step.0 / attempts))
+            longer("step_timeout", p.step_timeout, "a step takes, divided by its attempts", Duration(step.0 / attempts))
         });
 }
 
 /// What the checks remember of the run. A lost disk takes none of it away.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
-    sagas: Table<Saga, SagaAudit>,
+    sagas: VecMap<Saga, SagaAudit>,
     /// The sagas that have begun and have not ended.
-    open: Table<Saga, ()>,
+    open: VecMap<Saga, ()>,
     /// How much of each service's ledger was read.
-    ledgers: Table<NodeId, Checked>,
+    ledgers: VecMap<NodeId, Checked>,
     /// What this event has added to a ledger.
     entries: Vec<Entry>,
     /// The sagas whose steps this event has lost with a disk.
@@ -172,7 +172,7 @@ impl Audit {
         }
         if is_lost {
             self.lost =
-                gathered(self.sagas.iter().filter(|it| it.1.there & bit != 0).map(|it| it.0));
+                collect(self.sagas.iter().filter(|it| it.1.there & bit != 0).map(|it| it.0));
             for saga in self.lost.clone() {
                 self.whole(saga).there &= !bit;
             }
@@ -240,7 +240,7 @@ fn all_or_nothing(
                 true => format!("{saga} has ended as completed, and lacks: {wrong}"),
                 false => format!("{saga} has ended as compensated, and has not undone: {wrong}"),
             };
-            return cluster.suspect_since(reason, Some(record));
+            return cluster.violation_since(reason, Some(record));
         }
     }
     Ok(())
@@ -253,7 +253,7 @@ fn exactly_once(
     cluster: &Cluster,
     id: NodeId,
 ) -> Verdict {
-    cluster.refute(
+    cluster.violation_if(
         audit.entries.iter().find(|it| it.is_repeated).zip(p.step(id)),
         |(entry, index)| {
             let service = &p.services()[usize::from(index)];
@@ -274,7 +274,7 @@ fn reverse_order(
     let undone = audit.entries.iter().filter(|it| it.undoes);
     let mut later =
         undone.map(|it| (it.saga, audit.of(it.saga).there >> (index + 1) << (index + 1)));
-    cluster.refute(later.find(|(_, later)| *later != 0), |(saga, later)| {
+    cluster.violation_if(later.find(|(_, later)| *later != 0), |(saga, later)| {
         let (name, later) = (cluster.name(id), blamed(p, cluster, later));
         format!("{name} has undone its step of {saga} before {later}")
     })
@@ -294,7 +294,7 @@ fn no_late_step(
     };
     let reason =
         format!("{} took its step of {saga}, which is being compensated", cluster.name(id));
-    cluster.suspect_since(reason, Some(turned))
+    cluster.violation_since(reason, Some(turned))
 }
 
 /// After events of the pivot's service.
@@ -304,7 +304,7 @@ fn pivot_stands(
     cluster: &Cluster,
     id: NodeId,
 ) -> Verdict {
-    cluster.refute(audit.entries.iter().find(|it| it.undoes && is_pivot(p, id)), |entry| {
+    cluster.violation_if(audit.entries.iter().find(|it| it.undoes && is_pivot(p, id)), |entry| {
         format!("{} has undone the pivot of {}", cluster.name(id), entry.saga)
     })
 }
@@ -313,37 +313,37 @@ fn pivot_stands(
 fn isolation(p: &SagaOrchestration, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let all = (1 << p.length()) - 1;
     let half = looked(cluster, id).filter(|(_, there)| *there != 0 && *there != all);
-    cluster.refute(half, |(saga, there)| {
+    cluster.violation_if(half, |(saga, there)| {
         let (name, seen, not) = (cluster.name(id), in_words(p, there), in_words(p, all & !there));
         format!("{name} sees {saga} half done: {seen}, but not {not}")
     })
 }
 
 fn open(_: &SagaOrchestration, audit: &Audit, _: &Cluster) -> Vec<Saga> {
-    gathered(audit.open.iter().map(|(saga, ())| *saga))
+    collect(audit.open.iter().map(|(saga, ())| *saga))
 }
 
 fn awaited(p: &SagaOrchestration, all: &Cluster, saga: Saga) -> String {
     let stands = |id: &NodeId| all.disk(*id).effects.get(&saga).is_some_and(Effect::is_visible);
     let done = (0..p.length()).map(|step| p.service(step)).filter(stands);
-    let done = joined(done.map(|id| all.name(id)), ", ");
+    let done = join(done.map(|id| all.name(id)), ", ");
     let done = if done.is_empty() { "nothing is done".into() } else { format!("done: {done}") };
     format!("{} has not ended {saga}; {done}", all.name(THE_ORCHESTRATOR))
 }
 
 /// The time for an attempt at a step or a compensation.
-fn attempt(p: &SagaOrchestration) -> Span {
+fn attempt(p: &SagaOrchestration) -> Duration {
     p.step_timeout.max(ms(40)) + p.service_time.1
 }
 
 /// Time for each step and each compensation once, a running timeout, and compensations that fail
 /// once.
-fn within(p: &SagaOrchestration) -> Span {
+fn within(p: &SagaOrchestration) -> Duration {
     attempt(p) * (3 * u64::from(p.length()) + 2)
 }
 
 /// Requests are repeated when messages are lost, and steps after the pivot also when they are refused.
-fn repetitions(p: &SagaOrchestration, cluster: &Cluster) -> Span {
+fn repetitions(p: &SagaOrchestration, cluster: &Cluster) -> Duration {
     let refused = if p.pivot > 0 { odds::attempts(not(p.refusals)) - 1 } else { 0 };
     attempt(p) * (cluster.network().retries(2) + refused) * 2
 }
@@ -353,15 +353,15 @@ fn awaited_success(_: &SagaOrchestration, cluster: &Cluster, saga: Saga) -> Stri
 }
 
 /// The time from the beginning of a client's saga to that of its next one.
-fn round(p: &SagaOrchestration) -> Span {
+fn round(p: &SagaOrchestration) -> Duration {
     p.request_every + p.client_timeout()
 }
 
 /// The sagas under way may fail, and so may one for each service that is told to refuse.
-fn sagas(p: &SagaOrchestration) -> Span {
+fn sagas(p: &SagaOrchestration) -> Duration {
     round(p) + (p.request_every + attempt(p) * 2) * u64::from(p.length()) + within(p)
 }
 
-fn further_sagas(p: &SagaOrchestration, cluster: &Cluster) -> Span {
+fn further_sagas(p: &SagaOrchestration, cluster: &Cluster) -> Duration {
     round(p) * cluster.network().retries(2 * u16::from(p.length()) + 1) + repetitions(p, cluster)
 }

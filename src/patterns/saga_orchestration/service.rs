@@ -6,7 +6,7 @@ use super::properties::Step;
 use super::{Context, Disk, Saga, SagaOrchestration, THE_ORCHESTRATOR, Timer, model};
 use crate::common::spans::SpanContext;
 use crate::common::unhashed::Unhashed;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 use pattern::widget::{LedgerEntry, LedgerView};
 
@@ -53,7 +53,7 @@ pub struct Service {
     /// Its index among the services, which is that of its step.
     index: u8,
     /// The jobs that it works on, by number.
-    jobs: Table<u32, Job>,
+    jobs: VecMap<u32, Job>,
     /// The number of the last job.
     last: u32,
     /// Whether it refuses the next step.
@@ -264,5 +264,5 @@ pub fn show_effects(disk: &Disk, view: &mut NodeView) {
         false if it.refused => format!("{saga} refused"),
         false => format!("{saga} closed"),
     });
-    view.field("sagas", if disk.effects.is_empty() { "none".into() } else { joined(words, ", ") });
+    view.field("sagas", if disk.effects.is_empty() { "none".into() } else { join(words, ", ") });
 }

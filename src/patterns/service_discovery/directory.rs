@@ -110,7 +110,7 @@ impl Directory {
     pub(super) fn view(&self, rules: &ServiceDiscovery) -> NodeView {
         let mut view = NodeView::default();
         let names: Vec<String> = self.listed().iter().map(|it| rules.name(it)).collect();
-        view.field("knows", if names.is_empty() { "nobody".into() } else { joined(&names, ", ") });
+        view.field("knows", if names.is_empty() { "nobody".into() } else { join(&names, ", ") });
         if let Some(copy) = self.copy.filter(Lease::expires) {
             view.field("until", copy.until);
         }

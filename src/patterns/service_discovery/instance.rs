@@ -63,8 +63,8 @@ impl Instance {
             {
                 ctx.cx.cancel_timer(Timer::Registration);
                 // Half as long again as lists are used, because clocks do not run alike.
-                let length = Span(ctx.rules.staleness().0 * 3 / 2);
-                let length = if ctx.rules.drains { length } else { Span::ZERO };
+                let length = Duration(ctx.rules.staleness().0 * 3 / 2);
+                let length = if ctx.rules.drains { length } else { Duration::ZERO };
                 self.drain = Some(Lease::new((), ctx.cx.monotonic(), Some(length)));
                 self.stop_if_drained(ctx);
             }

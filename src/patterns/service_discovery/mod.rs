@@ -43,19 +43,19 @@ params! {
         /// How many clients call the service.
         clients: u16 = 2, "Clients", in 1..=4;
         /// How often the registry checks each instance.
-        check_interval: Span = secs(10), "Check interval", in ms(20)..=secs(60);
+        check_interval: Duration = secs(10), "Check interval", in ms(20)..=secs(60);
         /// How long the registry waits for the answer to a check.
-        check_timeout: Span = secs(5), "Check timeout", in ms(10)..=secs(60);
+        check_timeout: Duration = secs(5), "Check timeout", in ms(10)..=secs(60);
         /// How long an instance fails its checks before the registry forgets it.
-        deregister_after: Span = secs(30), "Deregister after", in ms(10)..=secs(600);
+        deregister_after: Duration = secs(30), "Deregister after", in ms(10)..=secs(600);
         /// How often copies of the list are renewed, except in DNS caches. After three times this, they are too old.
-        refresh: Span = secs(2), "Refresh", in ms(10)..=secs(60);
+        refresh: Duration = secs(2), "Refresh", in ms(10)..=secs(60);
         /// How long a DNS cache uses an answer.
-        ttl: Span = secs(30), "Time to live", in ms(10)..=secs(600);
+        ttl: Duration = secs(30), "Time to live", in ms(10)..=secs(600);
         /// How long a client waits for the answer to a call.
-        call_timeout: Span = ms(500), "Call timeout", in ms(5)..=secs(60);
+        call_timeout: Duration = ms(500), "Call timeout", in ms(5)..=secs(60);
         /// How often each client calls the service; with 0ms, only on request.
-        every: Span = secs(1), "A call every", in Span::ZERO..=secs(60);
+        every: Duration = secs(1), "A call every", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// A crashed instance cannot deregister, so it stays on the list for ever.
@@ -246,7 +246,7 @@ at 1s input i0 stop",
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(0),
+    telling: StoryPanel::Chart(0),
     charts: charts! {
         /// How many calls fail? Their clients do not know yet which instances run.
         "Calls per second": Bars, every secs(1) => {
@@ -512,7 +512,7 @@ impl Pattern for ServiceDiscovery {
             Message::Deregister(_, Some(id)) => MessageView::labelled(self.name(*id)),
             Message::Deregister(_, None) => MessageView::labelled("the service"),
             Message::Instances { listed, .. } => {
-                let names = joined(listed.iter().map(|it| self.name(it)), ", ");
+                let names = join(listed.iter().map(|it| self.name(it)), ", ");
                 MessageView::labelled(if names.is_empty() { "none" } else { &names })
             }
             Message::Request(call) | Message::Response(call) | Message::Unavailable(call) => {
@@ -540,7 +540,7 @@ impl ServiceDiscovery {
     }
 
     /// For how long a copy of the list is used, after it was asked for.
-    fn staleness(&self) -> Span {
+    fn staleness(&self) -> Duration {
         if self.mode == Mode::Dns { self.ttl } else { self.refresh * 3 }
     }
 }

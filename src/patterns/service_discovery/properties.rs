@@ -6,7 +6,7 @@ use super::{MAX_DRIFT, Mode, Node, ServiceDiscovery, THE_REGISTRY};
 use crate::common::goodput::idle;
 use crate::common::quorum::NodeSet;
 use kernel::ids::RecordId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::odds::not;
 use pattern::prelude::*;
 
@@ -47,14 +47,14 @@ properties! {
     /// Calls succeed while the registry and an instance can be reached
     "calls-succeed" from "Richardson 2018, Microservices Patterns, 3.2.4":
         each(next_success, success_awaited, |it: &ServiceDiscovery| idle(it.every), succeeds_within)
-        .only_if("only if clients keep calling", |it| it.every > Span::ZERO)
+        .only_if("only if clients keep calling", |it| it.every > Duration::ZERO)
         .subject("no call has succeeded", |_, _, cluster, id| cluster.disk(id).successes.0 > 0)
         .assumes(can_call)
         .despite(is_available);
 }
 
 /// For some instances: when something happened to them, and in which event.
-type Since = Table<NodeId, (Time, RecordId)>;
+type Since = VecMap<NodeId, (Time, RecordId)>;
 
 /// What the checks remember.
 #[derive(Clone, Debug, Default, Hash)]
@@ -104,19 +104,19 @@ fn instances(it: &ServiceDiscovery) -> impl Iterator<Item = NodeId> + use<> {
 }
 
 /// For how long after its crash an instance may be called.
-fn detection(it: &ServiceDiscovery) -> Span {
+fn detection(it: &ServiceDiscovery) -> Duration {
     it.check_interval + it.check_timeout + it.staleness()
 }
 
 /// Whether a node has made a call in this event, longer than a span after something happened to any instance.
-fn is_call_after(cluster: &Nodes, id: NodeId, since: &Since, span: Span) -> bool {
+fn is_call_after(cluster: &Nodes, id: NodeId, since: &Since, span: Duration) -> bool {
     !called(cluster, id).is_empty()
         && since.iter().any(|(_, (at, _))| cluster.now.since(*at) > span)
 }
 
 /// Fails if a node has called an instance in this event to which something happened too long ago. A clock that
 /// has drifted may take longer to measure that.
-fn too_late(cluster: &Nodes, id: NodeId, since: &Since, allowed: Span, what: &str) -> Verdict {
+fn too_late(cluster: &Nodes, id: NodeId, since: &Since, allowed: Duration, what: &str) -> Verdict {
     for instance in called(cluster, id).iter() {
         let Some((at, record)) = since.get(&instance) else { continue };
         let has_drifted = [id, THE_REGISTRY].iter().any(|it| cluster.monotonic(*it) != cluster.now);
@@ -125,7 +125,7 @@ fn too_late(cluster: &Nodes, id: NodeId, since: &Since, allowed: Span, what: &st
         if ago * speed.0.into() > allowed * Ppm::ONE.0.into() {
             let (name, instance, ago) =
                 (cluster.name(id), cluster.name(instance), ms(ago.0 / 1_000));
-            return cluster.suspect_since(
+            return cluster.violation_since(
                 format!("{name} calls {instance}, which {what} {ago} ago"),
                 Some(*record),
             );
@@ -144,14 +144,14 @@ fn dead_instance(it: &ServiceDiscovery, audit: &mut Audit, cluster: &Nodes, id: 
 
 fn stopped_instance(_: &ServiceDiscovery, _: &mut Audit, cluster: &Nodes, id: NodeId) -> Verdict {
     let has_stopped = |instance: &NodeId| phase(cluster, *instance) == Some(Phase::Stopped);
-    cluster.refute(called(cluster, id).iter().find(has_stopped), |instance| {
+    cluster.violation_if(called(cluster, id).iter().find(has_stopped), |instance| {
         format!("{} calls {}, which has stopped", cluster.name(id), cluster.name(instance))
     })
 }
 
 fn no_call_lost(_: &ServiceDiscovery, _: &mut Audit, cluster: &Nodes, id: NodeId) -> Verdict {
     let is_down = |instance: &NodeId| cluster.node(*instance).is_none();
-    cluster.refute(called(cluster, id).iter().find(is_down), |instance| {
+    cluster.violation_if(called(cluster, id).iter().find(is_down), |instance| {
         format!("{} calls {}, which is down", cluster.name(id), cluster.name(instance))
     })
 }
@@ -164,7 +164,7 @@ fn serves(cluster: &Nodes, instance: NodeId) -> bool {
 
 /// The instances that serve and are not on the list, each with the time since when.
 fn unlisted(_: &ServiceDiscovery, audit: &Audit, cluster: &Nodes) -> Vec<(NodeId, Time)> {
-    gathered(
+    collect(
         audit
             .unlisted
             .iter()
@@ -178,11 +178,11 @@ fn awaited(_: &ServiceDiscovery, cluster: &Nodes, (instance, _): (NodeId, Time))
 }
 
 /// A forgotten instance registers again when it has missed two checks.
-fn registration_period(it: &ServiceDiscovery) -> Span {
+fn registration_period(it: &ServiceDiscovery) -> Duration {
     it.check_interval * 2 + it.check_timeout
 }
 
-fn listed_within(it: &ServiceDiscovery, cluster: &Nodes) -> Span {
+fn listed_within(it: &ServiceDiscovery, cluster: &Nodes) -> Duration {
     registration_period(it) * (1 + cluster.network().attempts(3))
 }
 
@@ -229,7 +229,7 @@ fn can_call(it: &ServiceDiscovery, network: Network) -> Result<(), String> {
 }
 
 /// Time for the lists to be corrected, and for calls to each instance in turn.
-fn succeeds_within(it: &ServiceDiscovery, cluster: &Nodes) -> Span {
+fn succeeds_within(it: &ServiceDiscovery, cluster: &Nodes) -> Duration {
     let calls = (it.every + it.call_timeout) * it.instances.into();
     detection(it) + (registration_period(it) + calls) * (1 + cluster.network().attempts(9))
 }

@@ -2,14 +2,14 @@
 
 use super::{Context, Disk, INSTANCE, Message, Metric, Mode, RequestId, ServiceDiscovery, Timer};
 use crate::common::quorum::NodeSet;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 use pattern::widget::{Row, TableView};
 
 /// The registry in memory: for a mesh, who wants to hear of changes, and when they asked last.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Registry {
-    subscribers: Table<NodeId, Time>,
+    subscribers: VecMap<NodeId, Time>,
 }
 
 /// What the registry knows of an instance.

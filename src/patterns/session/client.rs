@@ -237,11 +237,11 @@ impl Client {
             let shown = values[values.len().saturating_sub(8)..].iter();
             let cell = |value| Cell::new(value, format_args!("{value} in {key}"), Tone::Quiet);
             view.widget(QueueView::new("last read", shown.map(cell), values.len()));
-            view.field("last read", format_args!("{key}: {}", joined(values, " ")));
+            view.field("last read", format_args!("{key}: {}", join(values, " ")));
         }
         if !self.requests.queue().is_empty() {
             let calls = self.requests.queue().iter().map(|it| it.call());
-            view.field("to do", joined(calls, ", "));
+            view.field("to do", join(calls, ", "));
         }
     }
 }

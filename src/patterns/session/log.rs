@@ -72,7 +72,7 @@ impl Log {
 
     /// At most `most` entries from a number on, up to the first gap.
     pub(super) fn from(&self, first: Lsn, most: usize) -> Vec<Entry> {
-        gathered((first..).map_while(|lsn| self.entry(lsn).copied()).take(most))
+        collect((first..).map_while(|lsn| self.entry(lsn).copied()).take(most))
     }
 
     /// The last write of a session: its serial number and its position.
@@ -121,7 +121,7 @@ pub struct Post {
 pub(super) fn in_words(posts: &[Post]) -> String {
     match posts {
         [] => "nothing".into(),
-        posts => joined(posts.iter().map(|post| post.value), " "),
+        posts => join(posts.iter().map(|post| post.value), " "),
     }
 }
 

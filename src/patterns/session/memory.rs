@@ -4,7 +4,7 @@
 use super::SessionGuarantees;
 use super::log::{Lsn, Post, in_words};
 use kernel::history::Key;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 choices! {
@@ -25,7 +25,7 @@ pub struct Memory {
     /// The token: the highest log position that the session has written or read.
     pub(super) token: Lsn,
     /// What it has written and read.
-    cache: Table<Key, Vec<Post>>,
+    cache: VecMap<Key, Vec<Post>>,
     /// The replica of a sticky session.
     pub(super) replica: Option<NodeId>,
 }

@@ -89,7 +89,7 @@ impl Message {
             }
             Message::Replicate { first, entries } => {
                 let words = entries.iter().map(|it| format!("{}{}", it.key, it.value));
-                let words = joined(words, " ");
+                let words = join(words, " ");
                 let label = match entries.is_empty() {
                     true => "who follows?".into(),
                     false => format!("{first}: {words}"),

@@ -56,15 +56,15 @@ params! {
         /// How many clients there are, each with one session.
         clients: u16 = 2, "Clients", in 1..=4;
         /// How long a replica takes to replay what it has received; a new random value each time.
-        lag: (Span, Span) = (ms(50), ms(200)), "Lag", in Span::ZERO..=secs(60);
+        lag: (Duration, Duration) = (ms(50), ms(200)), "Lag", in Duration::ZERO..=secs(60);
         /// How often each client reads or writes by itself; with 0ms, only on request.
-        request_every: Span = ms(300), "A request every", in Span::ZERO..=secs(60);
+        request_every: Duration = ms(300), "A request every", in Duration::ZERO..=secs(60);
         /// How long a client waits for a server before it asks the next one.
-        request_timeout: Span = ms(150), "Request timeout", in ms(5)..=secs(60);
+        request_timeout: Duration = ms(150), "Request timeout", in ms(5)..=secs(60);
         /// How long a client looks for a server that is new enough before it gives up a read.
-        patience: Span = secs(1), "Patience", in ms(5)..=secs(60);
+        patience: Duration = secs(1), "Patience", in ms(5)..=secs(60);
         /// How long the primary waits for acknowledgements before it sends entries again.
-        resend: Span = ms(200), "Retransmission timeout", in ms(5)..=secs(60);
+        resend: Duration = ms(200), "Retransmission timeout", in ms(5)..=secs(60);
     }
     safeguards {
         /// Reads go to any replica, whatever the session has written or seen: users do not find
@@ -178,7 +178,7 @@ at 1s input c0 append 2 to t",
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::History,
+    telling: StoryPanel::History,
     charts: charts! {
         /// How many entries the replicas lack in total, as far as the primary knows.
         "Entries that replicas have yet to replay": Lines, every ms(100) => {

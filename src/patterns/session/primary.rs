@@ -176,7 +176,7 @@ impl Primary {
         let mut each = |name, value: fn(&ReplicaStatus) -> Lsn| {
             let all = (0..).map(|index| rules.name(rules.replica(index))).zip(&self.replicas);
             let words = all.map(|(name, known)| format!("{name}: {}", value(known)));
-            view.field(name, joined(words, ", "));
+            view.field(name, join(words, ", "));
         };
         each("sent", |it| it.sent);
         each("received", |it| it.has.received);

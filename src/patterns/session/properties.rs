@@ -9,7 +9,7 @@ use crate::common::unhashed::Unhashed;
 use check::session::Guarantee;
 use check::session::SessionChecker;
 use kernel::history::Key;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, SessionGuarantees>;
@@ -78,9 +78,9 @@ properties! {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
     /// How much of each server's log was checked.
-    checked: Table<NodeId, Lsn>,
+    checked: VecMap<NodeId, Lsn>,
     /// How many reads of each client had ended without a result.
-    turned_away: Table<NodeId, u32>,
+    turned_away: VecMap<NodeId, u32>,
     /// The highest position that the primary's log has reached.
     logged: Lsn,
     seen: Unhashed<Subjects>,
@@ -90,9 +90,9 @@ pub struct Audit {
 #[derive(Clone, Debug, Default)]
 struct Subjects {
     /// The number of each client's last request that succeeded.
-    serials: Table<NodeId, u32>,
+    serials: VecMap<NodeId, u32>,
     /// Whether a session has written to a list, and whether it has seen a value in it.
-    sessions: Table<(NodeId, Key), (bool, bool)>,
+    sessions: VecMap<(NodeId, Key), (bool, bool)>,
     read_after_write: bool,
     read_after_read: bool,
     write_after_read: Dependent,
@@ -102,7 +102,7 @@ struct Subjects {
 /// Writes that depend on others, until a read shows one of them.
 #[derive(Clone, Debug, Default)]
 struct Dependent {
-    writes: Table<(Key, u32), ()>,
+    writes: VecMap<(Key, u32), ()>,
     is_shown: bool,
 }
 
@@ -176,7 +176,7 @@ fn prefix(it: &SessionGuarantees, audit: &mut Audit, cluster: &Cluster, id: Node
                 .then_some((replica, index, lsn))
         })
     });
-    cluster.refute(wrong, |(replica, index, lsn)| match cluster.name(replica) {
+    cluster.violation_if(wrong, |(replica, index, lsn)| match cluster.name(replica) {
         name if lsn != index => {
             format!("{name} has replayed entry {lsn} where the log has entry {index}")
         }
@@ -191,7 +191,7 @@ fn prefix(it: &SessionGuarantees, audit: &mut Audit, cluster: &Cluster, id: Node
 fn available(_: &SessionGuarantees, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let Some(client) = client(cluster, id) else { return Ok(()) };
     let before = audit.turned_away.insert(id, client.turned_away).unwrap_or_default();
-    cluster.refute((client.turned_away > before).then_some(id), |id| {
+    cluster.violation_if((client.turned_away > before).then_some(id), |id| {
         format!(
             "{} reached no server that has what its session has seen and written",
             cluster.name(id)
@@ -205,7 +205,7 @@ fn nothing_hidden(_: &SessionGuarantees, _: &mut Audit, cluster: &Cluster, id: N
         return Ok(());
     };
     let mut shown = shown.iter();
-    cluster.refute(received.iter().find(|value| !shown.any(|it| it == *value)), |value| {
+    cluster.violation_if(received.iter().find(|value| !shown.any(|it| it == *value)), |value| {
         format!("{} does not see {value}, which the server has sent", cluster.name(id))
     })
 }
@@ -220,10 +220,10 @@ enum Unserved {
 
 fn unserved(it: &SessionGuarantees, _: &Audit, cluster: &Cluster) -> Vec<Unserved> {
     let clients = cluster.ids().filter_map(|id| Some((id, client(cluster, id)?)));
-    gathered(clients.flat_map(|(id, client)| {
+    collect(clients.flat_map(|(id, client)| {
         let writes = matches!(client.request(), Some(Request::Append(..)));
         let reads =
-            matches!(client.request(), Some(Request::Get(_))) || it.request_every > Span::ZERO;
+            matches!(client.request(), Some(Request::Get(_))) || it.request_every > Duration::ZERO;
         let write = writes.then(|| Unserved::Write(id, cluster.disk(id).serial));
         write
             .into_iter()
@@ -242,14 +242,14 @@ fn awaited_request(_: &SessionGuarantees, cluster: &Cluster, unserved: Unserved)
 
 /// A read that a fault has hit fails, a write comes between, and the next read succeeds. The write of a sticky
 /// session waits for its replica.
-fn request_time(it: &SessionGuarantees) -> Span {
+fn request_time(it: &SessionGuarantees) -> Duration {
     let replication =
         if it.mechanism == Mechanism::Sticky { replication_time(it) } else { secs(1) };
     (it.patience + it.request_every + it.request_timeout) * 2 + replication
 }
 
 /// A read may need a response from every server.
-fn request_backlog(it: &SessionGuarantees, cluster: &Cluster) -> Span {
+fn request_backlog(it: &SessionGuarantees, cluster: &Cluster) -> Duration {
     let failures = cluster.network().retries(2 * (it.replicas + 1));
     let attempt = it.patience.min(it.request_timeout) + it.request_every + it.request_timeout;
     attempt * failures + replication_backlog(it, cluster)
@@ -274,7 +274,7 @@ fn is_patient(it: &SessionGuarantees, network: Network) -> Result<(), String> {
 
 /// Each replica with each position that it has yet to replay.
 fn unreplayed(it: &SessionGuarantees, audit: &Audit, cluster: &Cluster) -> Vec<(NodeId, Lsn)> {
-    gathered((0..it.replicas).map(|index| it.replica(index)).flat_map(|id| {
+    collect((0..it.replicas).map(|index| it.replica(index)).flat_map(|id| {
         (cluster.disk(id).replayed.len() as Lsn + 1..=audit.logged).map(move |lsn| (id, lsn))
     }))
 }
@@ -284,12 +284,12 @@ fn awaited_replay(_: &SessionGuarantees, cluster: &Cluster, (id, lsn): (NodeId, 
 }
 
 /// An entry may be sent again, and arrive just after a replay.
-fn replication_time(it: &SessionGuarantees) -> Span {
+fn replication_time(it: &SessionGuarantees) -> Duration {
     it.resend * 2 + it.lag.1 * 2 + secs(1)
 }
 
 /// A replica that is far behind gets one batch in each round trip, or in each timeout if messages are lost.
-fn replication_backlog(it: &SessionGuarantees, cluster: &Cluster) -> Span {
+fn replication_backlog(it: &SessionGuarantees, cluster: &Cluster) -> Duration {
     let received = |id| cluster.disk(id).log.gapless();
     let slowest =
         (0..it.replicas).map(|index| received(it.replica(index))).min().unwrap_or_default();

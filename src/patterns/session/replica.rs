@@ -38,7 +38,7 @@ impl Replica {
     pub(super) fn boot(ctx: &mut Context) -> Replica {
         let replayed = &ctx.disk.replayed;
         let stored = ctx.disk.log.entries().map(|(lsn, _)| lsn);
-        let waiting = gathered(stored.filter(|lsn| !replayed.contains(lsn)));
+        let waiting = collect(stored.filter(|lsn| !replayed.contains(lsn)));
         let mut replica =
             Replica { waiting, replaying: false, answers: Vec::new(), unstored: Vec::new() };
         // With an empty log there is nothing to report: the primary sends the log from the
@@ -151,7 +151,7 @@ impl Replica {
     pub(super) fn show(&self, disk: &Disk, view: &mut NodeView) {
         show_replayed(disk, view);
         if !self.waiting.is_empty() {
-            view.field("to replay", joined(&self.waiting, " "));
+            view.field("to replay", join(&self.waiting, " "));
         }
         let unstored = self.unstored.iter().map(|it| format!("{} + {}", it.key, it.value));
         view.list("only in memory", unstored);

@@ -257,7 +257,7 @@ pub fn moved(before: &Owned, after: &Owned) -> KeySet {
 
 /// The keys of a set as they are written: `acf`.
 pub fn words(set: KeySet) -> String {
-    letters(&gathered(each(set)))
+    letters(&collect(each(set)))
 }
 
 /// A key as it is written.
@@ -267,7 +267,7 @@ pub fn letter(key: KeyId) -> Key {
 
 /// Keys as they are written, one after the other: `acf`.
 pub fn letters(keys: &[KeyId]) -> String {
-    joined(keys.iter().copied().map(letter), "")
+    join(keys.iter().copied().map(letter), "")
 }
 
 /// The name of a shard: `s0`.
@@ -277,7 +277,7 @@ pub fn name(shard: ShardId) -> String {
 
 /// The names of shards: `s0 s1 s2`.
 pub fn names(shards: &[ShardId]) -> String {
-    joined(shards.iter().copied().map(name), " ")
+    join(shards.iter().copied().map(name), " ")
 }
 
 #[cfg(test)]

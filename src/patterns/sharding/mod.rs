@@ -48,7 +48,7 @@ use shard::{Item, Shard};
 use crate::common::client::{Workload, numbered, parse_call};
 use crate::common::queue::Queue;
 use kernel::history::Call;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 params! {
@@ -72,12 +72,12 @@ params! {
         /// The share of a client's own requests that goes to the first three keys.
         skew: Ppm = percent(0), "Skew";
         /// How often each client issues a request of its own; with 0ms, only those that it is given.
-        request_every: Span = ms(200), "A request every", in Span::ZERO..=secs(60);
+        request_every: Duration = ms(200), "A request every", in Duration::ZERO..=secs(60);
         /// How long a client waits for an answer before it asks another router.
-        request_timeout: Span = ms(250), "Request timeout", in ms(5)..=secs(60);
+        request_timeout: Duration = ms(250), "Request timeout", in ms(5)..=secs(60);
         /// How long transfers, announcements and questions for the map wait for their answer before
         /// they are sent again.
-        resend: Span = ms(200), "Retransmission timeout", in ms(5)..=secs(60);
+        resend: Duration = ms(200), "Retransmission timeout", in ms(5)..=secs(60);
     }
     safeguards {
         /// A shard that answers for whatever is on its disk goes on to serve keys that it has handed
@@ -211,7 +211,7 @@ at 1s input c0 get a",
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(0),
+    telling: StoryPanel::Chart(0),
     charts: charts! {
         /// Whether the keys are spread evenly, and how many of them move when a shard comes or goes;
         /// while they move they are on two disks.
@@ -270,7 +270,7 @@ pub struct Disk {
     /// The changes that the controller has yet to begin.
     changes: Queue<Change>,
     /// A shard's keys, with what is kept of them.
-    items: Table<KeyId, Item>,
+    items: VecMap<KeyId, Item>,
     /// The number of a client's last request.
     serial: u32,
 }

@@ -7,8 +7,8 @@ use super::message::Request;
 use super::{MAX_SHARDS, Node, Sharding, THE_CONTROLLER};
 use check::online::registers;
 use kernel::ids::RecordId;
-use kernel::table::Table;
-use kernel::verdicts::Suspicion;
+use kernel::vec_map::VecMap;
+use kernel::verdicts::CheckFailure;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Sharding>;
@@ -60,7 +60,7 @@ pub struct Audit {
     /// Whether a shard has stored a key that was on a disk before.
     has_moved: bool,
     /// The number of each client's last scan.
-    scans: Table<NodeId, u32>,
+    scans: VecMap<NodeId, u32>,
     /// The epoch last seen at the controller, its members and their keys.
     map: (Epoch, Vec<ShardId>, Owned),
 }
@@ -90,7 +90,7 @@ fn one_owner(it: &Sharding, audit: &mut Audit, cluster: &Cluster, id: NodeId) ->
             let key = letter(both.trailing_zeros() as KeyId);
             let reason = format!("{name} and {rival} both answer for {key}");
             let last = audit.serving[index].1.unwrap_or(cluster.record);
-            return Err(Suspicion::of(reason, since, last));
+            return Err(CheckFailure::of(reason, since, last));
         }
     }
     Ok(())
@@ -106,7 +106,7 @@ fn no_key_lost(it: &Sharding, audit: &mut Audit, cluster: &Cluster, id: NodeId) 
     audit.has_moved |= held & !before & audit.created != 0 && cluster.disk(id).map.epoch > 1;
     audit.created |= held;
     let missing = audit.created & !audit.holding.iter().fold(0, |all, keys| all | keys);
-    cluster.refute((missing != 0).then_some(missing), |missing| {
+    cluster.violation_if((missing != 0).then_some(missing), |missing| {
         let (name, keys) = (cluster.name(id), words(missing));
         format!("{name} has dropped {keys}, which no other shard has on disk")
     })
@@ -123,7 +123,7 @@ fn whole_scan(it: &Sharding, audit: &mut Audit, cluster: &Cluster, id: NodeId) -
     let twice = set(keys.windows(2).filter(|pair| pair[0] == pair[1]).map(|pair| pair[0]));
     let (verb, keys, how) =
         if missing == 0 { ("has", twice, " twice") } else { ("misses", missing, "") };
-    cluster.refute((keys != 0).then_some(keys), |keys| {
+    cluster.violation_if((keys != 0).then_some(keys), |keys| {
         format!("the scan of {} {verb} {}{how}", cluster.name(id), words(keys))
     })
 }
@@ -147,7 +147,7 @@ fn few_keys_move(it: &Sharding, audit: &mut Audit, cluster: &Cluster, id: NodeId
     let astray = others.fold(moved, |keys, shard| keys & !before[shard] & !after[shard]);
     let (count, astray) = (moved.count_ones(), astray.count_ones());
     // If the members are the same, the move was requested.
-    cluster.refute((astray > 0 && members != *later).then_some(astray), |astray| {
+    cluster.violation_if((astray > 0 && members != *later).then_some(astray), |astray| {
         let of = it.keys;
         cluster.blame(id);
         format!("{count} of {of} keys move, {astray} of them between shards that stay")
@@ -167,10 +167,10 @@ fn unsettled(it: &Sharding, cluster: &Cluster) -> Vec<ShardId> {
     let owned = cluster.disk(THE_CONTROLLER).map.owned(it);
     let is_wrong =
         |shard: &ShardId| cluster.disk(it.shard_node(*shard)).keys() != owned[usize::from(*shard)];
-    let wrong = gathered((0..it.all_shards()).filter(is_wrong));
+    let wrong = collect((0..it.all_shards()).filter(is_wrong));
     match cluster.node(THE_CONTROLLER) {
         Some(Node::Controller(node)) if wrong.is_empty() => {
-            gathered((0..it.all_shards()).filter(|shard| !node.settled.contains(shard)))
+            collect((0..it.all_shards()).filter(|shard| !node.settled.contains(shard)))
         }
         _ => wrong,
     }
@@ -185,22 +185,22 @@ fn move_awaited(it: &Sharding, cluster: &Cluster, epoch: Epoch) -> String {
         );
     }
     let names = shards.into_iter().map(|shard| cluster.name(it.shard_node(shard)));
-    format!("the move of epoch {epoch} waits for {}", joined(names, ", "))
+    format!("the move of epoch {epoch} waits for {}", join(names, ", "))
 }
 
 /// The announcement, the transfer and the report may each have to be sent again.
-fn move_time(it: &Sharding) -> Span {
+fn move_time(it: &Sharding) -> Duration {
     it.resend * 4 + secs(1)
 }
 
 /// Each of these takes two messages.
-fn move_retries(it: &Sharding, cluster: &Cluster) -> Span {
+fn move_retries(it: &Sharding, cluster: &Cluster) -> Duration {
     it.resend * 3 * cluster.network().retries(2)
 }
 
 /// The requests that wait for a response.
 fn open(_: &Sharding, _: &Audit, cluster: &Cluster) -> Vec<Request> {
-    gathered(cluster.ids().filter_map(|id| {
+    collect(cluster.ids().filter_map(|id| {
         let Some(Node::Client(client)) = cluster.node(id) else { return None };
         Some(client.requests.waiting()?.request)
     }))
@@ -211,12 +211,12 @@ fn response_awaited(_: &Sharding, cluster: &Cluster, request: Request) -> String
 }
 
 /// A request may wait for a move and for a new map, and be sent again.
-fn request_time(it: &Sharding) -> Span {
+fn request_time(it: &Sharding) -> Duration {
     move_time(it) + it.resend + it.request_timeout * 3
 }
 
 /// A scan needs a response from every shard in the same attempt, and may have to wait for every queued change.
-fn request_retries(it: &Sharding, cluster: &Cluster) -> Span {
+fn request_retries(it: &Sharding, cluster: &Cluster) -> Duration {
     let attempts = cluster.network().retries(2 * (it.all_shards() + 1));
     let changes = cluster.disk(THE_CONTROLLER).changes.len() as u64;
     let attempt = it.request_timeout.max(cluster.network().round_trip() * 2);

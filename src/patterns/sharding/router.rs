@@ -177,9 +177,9 @@ impl Router {
         let keys = (0..it.keys as KeyId).filter_map(|key| Some((key, owner(&self.owned, key)?)));
         RingView {
             name: "hash ring",
-            ends: gathered(ends.map(|(at, shard)| point(at, shard))),
-            keys: gathered(keys.map(|(key, shard)| point(position(hash(key.into())), shard))),
-            owners: gathered(members.iter().copied().map(name)),
+            ends: collect(ends.map(|(at, shard)| point(at, shard))),
+            keys: collect(keys.map(|(key, shard)| point(position(hash(key.into())), shard))),
+            owners: collect(members.iter().copied().map(name)),
         }
     }
 

@@ -8,7 +8,7 @@
 use super::map::{Epoch, KeyId, KeySet, Map, Owned, ShardId, each, letter, set, words};
 use super::message::{Message, Op, Parked, Request};
 use super::{Context, Disk, Metric, Sharding, THE_CONTROLLER, Timer};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 use pattern::widget::{Row, TableView};
 
@@ -110,7 +110,7 @@ impl Shard {
         ctx.cx.measure(Metric::RequestsAtS0 as u8 + self.id as u8, 1);
         let value = match op {
             Op::Scan => {
-                let keys = gathered(each(self.serving(ctx.rules, ctx.disk)));
+                let keys = collect(each(self.serving(ctx.rules, ctx.disk)));
                 return ctx.cx.send(from, Message::Gathered(request, keys));
             }
             Op::Get(key) => ctx.disk.items.get(&key).and_then(|item| item.value),
@@ -147,7 +147,7 @@ impl Shard {
         for other in (0..ctx.rules.all_shards()).filter(|other| *other != self.id) {
             let theirs = self.owned[usize::from(other)];
             let moves = |item: &&(KeyId, Item)| theirs >> item.0 & 1 == 1;
-            let items = gathered(ctx.disk.items.iter().filter(moves).cloned());
+            let items = collect(ctx.disk.items.iter().filter(moves).cloned());
             if !items.is_empty() {
                 let transfer = Message::Transfer(ctx.disk.map.epoch, items);
                 ctx.cx.send(ctx.rules.shard_node(other), transfer);
@@ -173,7 +173,7 @@ impl Shard {
             // The keys belong to a map that has not arrived yet; they will be sent again.
             return;
         }
-        let keys = gathered(items.iter().map(|(key, _)| *key));
+        let keys = collect(items.iter().map(|(key, _)| *key));
         // A copy of an earlier map was taken over then, and may be out of date: it is acknowledged
         // once more and nothing else.
         if !checked || epoch == mine {
@@ -260,7 +260,7 @@ pub(super) fn show_items(disk: &Disk, view: &mut NodeView, tone: &dyn Fn(KeyId) 
             let tone = tone(*key);
             let is_next = (tone == Tone::Trying, item.value.is_some()) == (leaves, has_value);
             if is_next && rows.len() < 8 {
-                let mut value = joined(item.value, "");
+                let mut value = join(item.value, "");
                 // Eight digits are enough to tell values apart.
                 value.truncate(8);
                 rows.push(Row::new(&[&letter(*key), &value], tone));
@@ -276,7 +276,7 @@ pub struct Item {
     /// The value; `None` if none was put.
     pub value: Option<u32>,
     /// The number of each client's last put, by which a retry is known.
-    pub puts: Table<NodeId, u32>,
+    pub puts: VecMap<NodeId, u32>,
 }
 
 impl Item {

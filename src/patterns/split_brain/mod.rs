@@ -30,11 +30,11 @@ params! {
         /// How many nodes hold the register.
         nodes: u16 = 5, "Nodes", in 2..=9;
         /// How often every node tells every other that it runs.
-        beat: Span = ms(100), "Beat", in ms(10)..=secs(10);
+        beat: Duration = ms(100), "Beat", in ms(10)..=secs(10);
         /// How long a node that is not heard from counts as reachable.
-        timeout: Span = ms(350), "Timeout", in ms(20)..=secs(60);
+        timeout: Duration = ms(350), "Timeout", in ms(20)..=secs(60);
         /// How often a primary writes something of its own; with 0ms, only when it is asked.
-        every: Span = ms(400), "A write every", in Span::ZERO..=secs(60);
+        every: Duration = ms(400), "A write every", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// Without a majority of all nodes, each side of a partition goes on and commits.
@@ -123,7 +123,7 @@ const INFO: Info = Info {
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(0),
+    telling: StoryPanel::Chart(0),
     charts: charts! {
         /// Is there one who writes? Two are a split brain, with or without harm.
         "Nodes that believe to be the primary": Lines, every ms(100) => {

@@ -5,17 +5,17 @@ use super::{SplitBrain, State, Write};
 use crate::common::lock::{Holders, is_silent};
 use crate::common::quorum::{NodeSet, majority};
 use kernel::ids::RecordId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 /// What the checks remember of the run.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
     /// Which value each version was committed with.
-    committed: Table<u32, Known>,
+    committed: VecMap<u32, Known>,
     primaries: Holders,
     /// Since when each of them believes it is the primary.
-    since: Table<NodeId, Time>,
+    since: VecMap<NodeId, Time>,
 }
 
 /// Where and when a version was first seen to be committed.
@@ -98,7 +98,7 @@ fn one_side(
         "version {version} is committed with {value} at {name}, and with {} at {other}",
         first.value
     );
-    cluster.suspect_since(reason, Some(first.record))
+    cluster.violation_since(reason, Some(first.record))
 }
 
 fn always_writable(
@@ -108,7 +108,7 @@ fn always_writable(
     id: NodeId,
 ) -> Verdict {
     let stalled = cluster.node(id).filter(|node| node.state == State::Stalled);
-    cluster.refute(stalled, |node| {
+    cluster.violation_if(stalled, |node| {
         let (name, count, all) = (cluster.name(id), node.reachable, it.nodes);
         format!("{name} reaches {count} of {all} nodes and accepts no writes")
     })
@@ -137,7 +137,7 @@ fn one_primary(
 /// The running nodes that know less than another, each with what it knows.
 fn behind(_: &SplitBrain, _: &Audit, cluster: &Cluster<SplitBrain>) -> Vec<(NodeId, Write)> {
     let running = cluster.ids().filter(|id| cluster.node(*id).is_some());
-    let mut known = gathered(running.map(|id| (id, cluster.disk(id).committed)));
+    let mut known = collect(running.map(|id| (id, cluster.disk(id).committed)));
     let latest = known.iter().map(|(_, write)| *write).max();
     known.retain(|(_, write)| Some(*write) < latest);
     known
@@ -172,7 +172,7 @@ fn uncommitted(it: &SplitBrain, _: &Audit, cluster: &Cluster<SplitBrain>) -> Opt
         node.state == State::Primary && disk.stored.version <= disk.committed.version
     });
     let latest = nodes().map(|(_, disk)| disk.committed.version).max();
-    (is_writing || it.every > Span::ZERO && !has_caught_up).then(|| latest.unwrap_or(0))
+    (is_writing || it.every > Duration::ZERO && !has_caught_up).then(|| latest.unwrap_or(0))
 }
 
 fn not_committed(_: &SplitBrain, cluster: &Cluster<SplitBrain>, latest: u32) -> String {
@@ -184,6 +184,6 @@ fn not_committed(_: &SplitBrain, cluster: &Cluster<SplitBrain>, latest: u32) -> 
 }
 
 /// A primary has to be found. Its first two writes may be rejected, which tells it the versions in use.
-fn committed_within(it: &SplitBrain) -> Span {
+fn committed_within(it: &SplitBrain) -> Duration {
     it.timeout + it.beat * 4 + it.every * 3 + secs(1)
 }

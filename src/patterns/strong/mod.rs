@@ -30,7 +30,7 @@ use crate::common::unhashed::Unhashed;
 use account::Account;
 use client::Client;
 use kernel::ids::OpId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 params! {
@@ -43,9 +43,9 @@ params! {
         /// How many clients move money.
         clients: u16 = 2, "Clients", in 1..=6;
         /// How long a client waits for an answer before it asks again.
-        timeout: Span = ms(250), "Request timeout", in ms(5)..=secs(60);
+        timeout: Duration = ms(250), "Request timeout", in ms(5)..=secs(60);
         /// How often each client moves money; with 0ms, only on request.
-        every: Span = ms(500), "A transfer every", in Span::ZERO..=secs(60);
+        every: Duration = ms(500), "A transfer every", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// Two transfers that read the same balance overwrite each other, and money appears or vanishes.
@@ -167,7 +167,7 @@ pub struct Disk {
     /// Account: the transfer that has locked it, and its client.
     lock: Option<(Tid, NodeId)>,
     /// Account: the last transfer of each client that was written.
-    written: Table<NodeId, Tid>,
+    written: VecMap<NodeId, Tid>,
     /// Client: how many transfers it has begun.
     begun: u32,
     /// Client: its transfer.
@@ -344,14 +344,14 @@ fn total(it: &Strong, (): &mut (), cluster: &Cluster<Strong>, id: NodeId) -> Ver
     let balances: Option<i64> = accounts.map(|id| cluster.disk(id).balance.map(i64::from)).sum();
     let sum = balances.map(|balances| balances + in_transit.sum::<i64>());
     let initial = i64::from(it.balance) * i64::from(it.accounts);
-    cluster.refute(sum.filter(|sum| *sum != initial), |sum| {
+    cluster.violation_if(sum.filter(|sum| *sum != initial), |sum| {
         cluster.blame(id);
         format!("the money adds up to {sum} instead of {initial}")
     })
 }
 
 fn open(_: &Strong, (): &(), cluster: &Cluster<Strong>) -> Vec<(NodeId, Tid)> {
-    gathered(cluster.ids().filter_map(|id| Some((id, cluster.disk(id).open?.tid))))
+    collect(cluster.ids().filter_map(|id| Some((id, cluster.disk(id).open?.tid))))
 }
 
 fn awaited(_: &Strong, cluster: &Cluster<Strong>, (client, _): (NodeId, Tid)) -> String {
@@ -359,11 +359,11 @@ fn awaited(_: &Strong, cluster: &Cluster<Strong>, (client, _): (NodeId, Tid)) ->
 }
 
 /// Each of the other clients may have to be waited for.
-fn within(it: &Strong) -> Span {
+fn within(it: &Strong) -> Duration {
     it.timeout * (4 * u64::from(it.clients)) + secs(1)
 }
 
 /// A transfer queues for two locks, and each client before it may queue for its second one.
-fn queueing(it: &Strong, cluster: &Cluster<Strong>) -> Span {
+fn queueing(it: &Strong, cluster: &Cluster<Strong>) -> Duration {
     cluster.network().round_trip() * u64::from(it.clients * (it.clients - 1))
 }

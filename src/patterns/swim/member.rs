@@ -2,7 +2,7 @@
 
 use super::{MemberState, Message, Metric, Opinion, Status, Swim, Target, Timer, Update, Verb};
 use kernel::rng::Rng;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 /// A running member.
@@ -11,7 +11,7 @@ pub struct Member {
     pub state: MemberState,
     pub incarnation: u16,
     /// Members of which it has heard something, and when. All others are alive with incarnation 0.
-    pub known: Table<NodeId, (Opinion, Time)>,
+    pub known: VecMap<NodeId, (Opinion, Time)>,
     /// The members of which it has to tell others, and how often it has done that.
     pub news: Vec<(NodeId, u16)>,
     /// Whom it pings next.
@@ -25,7 +25,7 @@ pub struct Member {
     /// The dead member that it has pinged last.
     tried: NodeId,
     /// The member that it has just declared dead, and for how long it was suspected.
-    pub verdict: Option<(NodeId, Span)>,
+    pub verdict: Option<(NodeId, Duration)>,
 }
 
 impl Member {
@@ -34,7 +34,7 @@ impl Member {
         Member {
             state: MemberState::AllAlive,
             incarnation: 0,
-            known: Table::default(),
+            known: VecMap::default(),
             news: Vec::new(),
             round: Round::random(it.members - 1, cx.rng()),
             period: 0,
@@ -140,7 +140,7 @@ impl Member {
             cx.note(format_args!("suspects {}", cx.name(silent)));
             self.learn(it, silent, Opinion { incarnation, status: Status::Suspect }, cx);
         } else {
-            self.declare_dead(it, silent, Span::ZERO, cx);
+            self.declare_dead(it, silent, Duration::ZERO, cx);
         }
     }
 
@@ -152,12 +152,12 @@ impl Member {
         let suspected = cx.monotonic().since(*since);
         match it.suspicion_timeout().0.checked_sub(suspected.0) {
             // The timer has expired too early.
-            Some(left @ 1..) => cx.set_timer(Timer::Suspicion(about), Span(left)),
+            Some(left @ 1..) => cx.set_timer(Timer::Suspicion(about), Duration(left)),
             Some(0) | None => self.declare_dead(it, about, suspected, cx),
         }
     }
 
-    fn declare_dead(&mut self, it: &Swim, about: NodeId, suspected: Span, cx: &mut Cx<Swim>) {
+    fn declare_dead(&mut self, it: &Swim, about: NodeId, suspected: Duration, cx: &mut Cx<Swim>) {
         cx.note(format_args!("declares {} dead", cx.name(about)));
         self.verdict = Some((about, suspected));
         let Opinion { incarnation, .. } = self.opinion(about);
@@ -201,7 +201,7 @@ impl Member {
         let (me, period) = (cx.me(), self.period);
         let others = Round::random(it.members - 1, cx.rng()).map(|index| it.other(me, index));
         let able = |id: &NodeId| *id != target && self.opinion(*id).status == Status::Alive;
-        let relays = gathered(others.filter(able).take(it.relays.into()));
+        let relays = collect(others.filter(able).take(it.relays.into()));
         self.asks = !relays.is_empty();
         for relay in relays {
             self.send(it, relay, Verb::PingReq, (me, target, period), cx);

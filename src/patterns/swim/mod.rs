@@ -38,9 +38,9 @@ params! {
         /// How many members the group has.
         members: u16 = 20, "Members", in 2..=1_000;
         /// How often a member pings another one.
-        period: Span = secs(1), "Protocol period", in ms(10)..=secs(60);
+        period: Duration = secs(1), "Protocol period", in ms(10)..=secs(60);
         /// How long a member waits for an answer before it asks others to ping.
-        ping_timeout: Span = ms(300), "Ping timeout", in ms(1)..=secs(60);
+        ping_timeout: Duration = ms(300), "Ping timeout", in ms(1)..=secs(60);
         /// How many others it asks then, as far as it knows so many to be alive.
         relays: u16 = 3, "Indirect pings (k)", in 0..=10;
         /// Whom a member pings next: each of the others once per round, or a random one.
@@ -195,7 +195,7 @@ const INFO: Info = Info {
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(0),
+    telling: StoryPanel::Chart(0),
     charts: charts! {
         /// How far has the news spread? It is slow at first, and then reaches almost everyone at once.
         "Members that know of it": Lines, every ms(100) => {
@@ -296,7 +296,7 @@ impl Pattern for Swim {
             known.map(|(id, _)| self.name(*id))
         };
         for (status, sign) in [(Status::Suspect, '?'), (Status::Dead, '×')] {
-            let meaning = format!("{}: {}", status.word(), joined(with(status), ", "));
+            let meaning = format!("{}: {}", status.word(), join(with(status), ", "));
             match (with(status).next(), with(status).count()) {
                 (None, _) => {}
                 (Some(only), 1) => view.badge(format_args!("{only}{sign}"), meaning),
@@ -321,7 +321,7 @@ impl Pattern for Swim {
             let Opinion { incarnation, status } = opinion;
             format!("{} {} ({incarnation})", self.name(*member), status.word())
         });
-        let updates = joined(updates, ", ");
+        let updates = join(updates, ", ");
         let label = match verb {
             Verb::PingReq => format!("ping {}", self.name(*target)),
             Verb::Ping | Verb::Ack => updates.clone(),
@@ -333,9 +333,9 @@ impl Pattern for Swim {
 impl Swim {
     /// How long a suspected member can refute. In memberlist this is the minimum, to which a suspicion shrinks
     /// when other members confirm it.
-    pub fn suspicion_timeout(&self) -> Span {
+    pub fn suspicion_timeout(&self) -> Duration {
         let scale = log10(self.members.max(10)) * u64::from(self.suspicion_mult);
-        Span(self.period.0 * scale / 1_000)
+        Duration(self.period.0 * scale / 1_000)
     }
 
     /// How often a member passes on an update, as in memberlist.

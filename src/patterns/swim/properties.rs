@@ -3,12 +3,12 @@
 
 use super::{MemberState, Opinion, Status, Swim};
 use kernel::ids::RecordId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 /// What the checks remember: the suspicions of each member.
 #[derive(Clone, Debug, Default, Hash)]
-pub struct Audit(Vec<Table<NodeId, Suspicion>>);
+pub struct Audit(Vec<VecMap<NodeId, Suspicion>>);
 
 /// Since when a member suspects another, by its own clock.
 #[derive(Clone, Copy, Debug, Hash)]
@@ -52,7 +52,7 @@ fn declared_dead(all: &Cluster<Swim>, by: NodeId) -> Option<NodeId> {
 
 fn time_to_refute(it: &Swim, audit: &mut Audit, all: &Cluster<Swim>, id: NodeId) -> Verdict {
     let Some(member) = all.node(id) else { return Ok(()) };
-    audit.0.resize(it.members.into(), Table::default());
+    audit.0.resize(it.members.into(), VecMap::default());
     let (suspicions, now) = (&mut audit.0[id.index()], all.monotonic(id));
     if let Some(dead) = declared_dead(all, id) {
         let suspicion = suspicions.get(&dead);
@@ -62,7 +62,7 @@ fn time_to_refute(it: &Swim, audit: &mut Audit, all: &Cluster<Swim>, id: NodeId)
                 format!("after a suspicion of only {lasted}")
             });
             let reason = format!("{} declared {} dead {how}", all.name(id), all.name(dead));
-            return all.suspect_since(reason, suspicion.map(|it| it.record));
+            return all.violation_since(reason, suspicion.map(|it| it.record));
         }
     }
     suspicions.retain(|about, suspicion| member.opinion(*about) == suspicion.opinion);
@@ -80,14 +80,14 @@ fn time_to_refute(it: &Swim, audit: &mut Audit, all: &Cluster<Swim>, id: NodeId)
 
 fn no_false_death(_: &Swim, _: &mut Audit, all: &Cluster<Swim>, id: NodeId) -> Verdict {
     let running = declared_dead(all, id).filter(|dead| all.node(*dead).is_some());
-    all.refute(running, |dead| {
+    all.violation_if(running, |dead| {
         format!("{} runs, and {} declared it dead", all.name(dead), all.name(id))
     })
 }
 
 fn dead_are_down(it: &Swim, _: &mut Audit, all: &Cluster<Swim>, id: NodeId) -> Verdict {
     let wrong = all.node(id).and_then(|_| misjudging(all, id));
-    all.refute(wrong, |_| awaited(it, all, id))
+    all.violation_if(wrong, |_| awaited(it, all, id))
 }
 
 /// A running member that believes another is dead while it runs, or not dead while it is down.
@@ -106,7 +106,7 @@ fn misjudged(it: &Swim, _: &Audit, all: &Cluster<Swim>) -> Vec<NodeId> {
         is_dead[about.index()] |= opinion.status == Status::Dead;
     }
     let doubtful = all.ids().filter(|id| is_dead[id.index()] || all.node(*id).is_none());
-    gathered(doubtful.filter(|about| misjudging(all, *about).is_some()))
+    collect(doubtful.filter(|about| misjudging(all, *about).is_some()))
 }
 
 fn awaited(_: &Swim, all: &Cluster<Swim>, about: NodeId) -> String {
@@ -119,7 +119,7 @@ fn awaited(_: &Swim, all: &Cluster<Swim>, about: NodeId) -> String {
 }
 
 /// Time for pings to all members, to all dead ones, and for a suspicion.
-fn within(it: &Swim) -> Span {
+fn within(it: &Swim) -> Duration {
     let periods = u64::from(it.members) * (2 + u64::from(it.reconnect));
     it.period * periods + it.suspicion_timeout() + secs(1)
 }

@@ -31,7 +31,7 @@ use crate::common::transaction::Tid;
 use crate::common::unhashed::Unhashed;
 pub use coordinator::Coordinator;
 use kernel::ids::OpId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 use pattern::widget::{Row, TableView};
 use properties::PROPERTIES;
@@ -46,11 +46,11 @@ params! {
         /// How many units each service has, such as seats.
         stock: u16 = 5, "Stock", in 1..=99;
         /// How long a service keeps a reservation that is neither confirmed nor cancelled.
-        hold: Span = secs(5), "A reservation lasts", in ms(10)..=secs(600);
+        hold: Duration = secs(5), "A reservation lasts", in ms(10)..=secs(600);
         /// How long a coordinator waits for answers before it cancels, or repeats its requests.
-        timeout: Span = ms(250), "Answer timeout", in ms(5)..=secs(60);
+        timeout: Duration = ms(250), "Answer timeout", in ms(5)..=secs(60);
         /// How often each coordinator books a trip; with 0ms, only on request.
-        every: Span = secs(1), "A trip every", in Span::ZERO..=secs(60);
+        every: Duration = secs(1), "A trip every", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// A service that does not recognise a second Confirm takes another unit, and with a second
@@ -226,7 +226,7 @@ pub struct Disk {
     /// Service: the units that nobody has.
     free: i32,
     /// Service: what it has done for each transaction.
-    bookings: Table<Tid, Booking>,
+    bookings: VecMap<Tid, Booking>,
 }
 
 /// A transaction that has not ended.

@@ -4,7 +4,7 @@
 use super::{Booking, Kind, Node, Tcc};
 use crate::common::transaction::Tid;
 use kernel::ids::RecordId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Tcc>;
@@ -45,7 +45,7 @@ properties! {
 
     /// Trips keep being booked while the stock lasts
     "progress" from "Pardon and Pautasso 2014": eventually(failing, awaited_trip, trips, further_trips)
-        .only_if("only with a workload", |it| it.every > Span::ZERO)
+        .only_if("only with a workload", |it| it.every > Duration::ZERO)
         .subject("no trip has been booked", |_, audit, _, _| audit.booked.is_some())
         .assumes(|it, network| {
             network.outlasts("timeout", it.timeout, 1)?;
@@ -57,7 +57,7 @@ properties! {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
     /// The units that each service has sold, with the record of the sale.
-    sold: Table<(NodeId, Tid), RecordId>,
+    sold: VecMap<(NodeId, Tid), RecordId>,
     /// The last trip that was reported as booked.
     booked: Option<(Tid, RecordId)>,
     /// The last trip that has ended, if it was not booked.
@@ -115,7 +115,7 @@ fn sum_constant(it: &Tcc, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> V
     let Some(Node::Service(_)) = cluster.node(id) else { return Ok(()) };
     let disk = cluster.disk(id);
     let (free, taken) = (disk.free, audit.sold_by(id) + disk.reserved().count() as i32);
-    cluster.refute((free < 0 || free + taken != i32::from(it.stock)).then_some(id), |id| {
+    cluster.violation_if((free < 0 || free + taken != i32::from(it.stock)).then_some(id), |id| {
         let (name, stock) = (cluster.name(id), it.stock);
         format!("{name} has {free} free units and {taken} taken ones, of {stock} in all")
     })
@@ -132,7 +132,7 @@ fn none_left(it: &Tcc, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict 
             |id: &NodeId| has_ended && matches!(booking(*id), Some(Booking::Reserved(_)));
         Some((tid, services(it).find(reserves)?))
     });
-    cluster.refute(left, |(tid, service)| {
+    cluster.violation_if(left, |(tid, service)| {
         format!("{} has reserved a unit for {tid}, which has ended", cluster.name(service))
     })
 }
@@ -148,7 +148,7 @@ fn divided(it: &Tcc, audit: &Audit, cluster: &Cluster, id: NodeId, other: Bookin
     let word = if other == Booking::Expired { "expired" } else { "been cancelled" };
     let [booked, other] = [seller, dissenter].map(|id| cluster.name(id));
     let reason = format!("{tid} is confirmed at {booked}, and has {word} at {other}");
-    cluster.suspect_since(reason, (seller != id).then_some(record))
+    cluster.violation_since(reason, (seller != id).then_some(record))
 }
 
 fn one_outcome(it: &Tcc, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
@@ -173,11 +173,11 @@ fn reported(it: &Tcc, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdi
     let (report, fact) =
         if booked { ("booked", "has no booking for") } else { ("failed", "has booked") };
     let reason = format!("{coordinator} has reported {tid} as {report}, and {service} {fact} it");
-    cluster.suspect_since(reason, earlier)
+    cluster.violation_since(reason, earlier)
 }
 
 fn open(_: &Tcc, _: &Audit, cluster: &Cluster) -> Vec<(NodeId, Tid)> {
-    gathered(cluster.ids().filter_map(|id| Some((id, cluster.disk(id).open?.tid))))
+    collect(cluster.ids().filter_map(|id| Some((id, cluster.disk(id).open?.tid))))
 }
 
 fn awaited(_: &Tcc, cluster: &Cluster, (id, tid): (NodeId, Tid)) -> String {
@@ -185,17 +185,17 @@ fn awaited(_: &Tcc, cluster: &Cluster, (id, tid): (NodeId, Tid)) -> String {
 }
 
 /// After a timeout, a transaction is cancelled, and requests that were lost are repeated.
-fn within(it: &Tcc) -> Span {
+fn within(it: &Tcc) -> Duration {
     it.timeout * 2 + ms(100)
 }
 
-fn resends(it: &Tcc, cluster: &Cluster) -> Span {
+fn resends(it: &Tcc, cluster: &Cluster) -> Duration {
     it.timeout * cluster.network().retries(2)
 }
 
 fn reservations(it: &Tcc, _: &Audit, cluster: &Cluster) -> Vec<(NodeId, Tid)> {
     let of = |id| cluster.disk(id).reserved().map(move |(tid, _)| (id, tid));
-    gathered(services(it).flat_map(of))
+    collect(services(it).flat_map(of))
 }
 
 fn awaited_release(_: &Tcc, cluster: &Cluster, (id, tid): (NodeId, Tid)) -> String {
@@ -214,10 +214,10 @@ fn awaited_trip(it: &Tcc, cluster: &Cluster, tid: Tid) -> String {
 }
 
 /// The trip that is under way may fail, and so may one for each service that is told to refuse.
-fn trips(it: &Tcc) -> Span {
+fn trips(it: &Tcc) -> Duration {
     (it.every + within(it)) * 3
 }
 
-fn further_trips(it: &Tcc, cluster: &Cluster) -> Span {
+fn further_trips(it: &Tcc, cluster: &Cluster) -> Duration {
     (it.every + within(it)) * cluster.network().retries(3 * it.services)
 }

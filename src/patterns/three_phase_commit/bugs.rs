@@ -1,7 +1,7 @@
 //! Planted bugs, which the properties must catch.
 
 use super::{Message, ThreePhaseCommit, Timer};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::bugs::{Bug, Mutation, Planted};
 use pattern::prelude::*;
 
@@ -73,7 +73,7 @@ until 2s",
             scenario: "pattern three-phase-commit\nuntil 3s",
             mutation: Mutation::<Self>::Message(|it, process, disk, (from, message), cx| {
                 if let Message::CanCommit(..) = message {
-                    disk.decisions = Table::default();
+                    disk.decisions = VecMap::default();
                 }
                 it.on_message(process, disk, from, message, cx);
             }),

@@ -35,7 +35,7 @@ use crate::common::context::Context;
 use crate::common::transaction::Tid;
 use crate::common::unhashed::Unhashed;
 use kernel::ids::OpId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 use pattern::widget::{Cell, QueueView};
 use process::{Process, Round};
@@ -47,9 +47,9 @@ params! {
         /// How many participants there are.
         participants: u16 = 3, "Participants", in 2..=6;
         /// How long a process waits for answers before it takes the others for crashed.
-        timeout: Span = ms(100), "Answer timeout", in ms(5)..=secs(60);
+        timeout: Duration = ms(100), "Answer timeout", in ms(5)..=secs(60);
         /// How often the coordinator begins a transaction; with 0ms, only on request.
-        every: Span = secs(1), "A transaction every", in Span::ZERO..=secs(60);
+        every: Duration = secs(1), "A transaction every", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// A coordinator that commits as soon as it has all votes may be the only one that knows it, and the
@@ -200,7 +200,7 @@ pub struct Disk {
     /// The transaction on which it has voted Yes and has no decision, and the client's operation.
     open: Option<(Tid, Unhashed<OpId>)>,
     /// Which transactions are committed, and which are not.
-    decisions: Table<Tid, bool>,
+    decisions: VecMap<Tid, bool>,
 }
 
 impl Pattern for ThreePhaseCommit {

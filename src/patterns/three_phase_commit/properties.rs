@@ -7,7 +7,7 @@ use crate::common::allowance::fails_over;
 use crate::common::quorum::NodeSet;
 use crate::common::transaction::Tid;
 use kernel::ids::RecordId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 type All<'a> = Cluster<'a, ThreePhaseCommit>;
@@ -49,7 +49,7 @@ properties! {
     /// Transactions keep committing
     "progress" from "Bernstein, Hadzilacos and Goodman 1987, section 7.3: AC4":
         eventually(|_, audit: &Audit, _| audit.aborted, awaited_commit, transactions, further_transactions)
-        .only_if("only with a workload", |it| it.every > Span::ZERO)
+        .only_if("only with a workload", |it| it.every > Duration::ZERO)
         .subject("no transaction has committed", has_committed)
         .assumes(|it, network| {
             network.outlasts("timeout", it.timeout, 1)?;
@@ -61,11 +61,11 @@ properties! {
 /// What the checks remember of the run. A lost disk takes none of it away.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
-    transactions: Table<Tid, Transaction>,
+    transactions: VecMap<Tid, Transaction>,
     /// How often each process has heard nothing for too long about its transaction.
-    silences: Table<NodeId, u32>,
+    silences: VecMap<NodeId, u32>,
     /// The last commit of each process.
-    commits: Table<NodeId, (Tid, RecordId)>,
+    commits: VecMap<NodeId, (Tid, RecordId)>,
     /// The coordinator's last transaction, if it was aborted.
     aborted: Option<Tid>,
 }
@@ -129,7 +129,7 @@ fn atomicity(_: &ThreePhaseCommit, audit: &mut Audit, cluster: &All, id: NodeId)
     };
     let [one, other] = if commit { [id, other] } else { [other, id] }.map(|it| cluster.name(it));
     let reason = format!("{one} has committed {tid}, and {other} has aborted it");
-    cluster.suspect_since(reason, Some(record))
+    cluster.violation_since(reason, Some(record))
 }
 
 fn agreement(it: &ThreePhaseCommit, audit: &mut Audit, cluster: &All, id: NodeId) -> Verdict {
@@ -142,7 +142,7 @@ fn agreement(it: &ThreePhaseCommit, audit: &mut Audit, cluster: &All, id: NodeId
 fn commit_validity(_: &ThreePhaseCommit, audit: &mut Audit, cluster: &All, id: NodeId) -> Verdict {
     let Some((tid, true, _)) = decision(cluster, id) else { return Ok(()) };
     let yes = audit.transaction(tid).yes;
-    cluster.refute(cluster.ids().find(|it| !yes.contains(*it)), |silent| {
+    cluster.violation_if(cluster.ids().find(|it| !yes.contains(*it)), |silent| {
         let [name, silent] = [id, silent].map(|it| cluster.name(it));
         format!("{name} has committed {tid} without a Yes from {silent}")
     })
@@ -152,7 +152,7 @@ fn durable(_: &ThreePhaseCommit, audit: &mut Audit, cluster: &All, id: NodeId) -
     match audit.commits.get(&id) {
         Some((tid, record)) if cluster.disk(id).decisions.get(tid) != Some(&true) => {
             let reason = format!("{} has committed {tid}, and has lost that", cluster.name(id));
-            cluster.suspect_since(reason, Some(*record))
+            cluster.violation_since(reason, Some(*record))
         }
         _ => Ok(()),
     }
@@ -168,13 +168,13 @@ fn non_blocking(_: &ThreePhaseCommit, audit: &mut Audit, cluster: &All, id: Node
     };
     let times = audit.silences.get_or_insert_with(id, || 0);
     *times += u32::from(cluster.expired(Timer::Silence));
-    cluster.refute(Some(*times).filter(|times| *times >= SILENCES), |times| {
+    cluster.violation_if(Some(*times).filter(|times| *times >= SILENCES), |times| {
         format!("{} has waited {times} times in vain for the decision on {tid}", cluster.name(id))
     })
 }
 
 fn undecided(_: &ThreePhaseCommit, _: &Audit, cluster: &All) -> Vec<(NodeId, Tid)> {
-    gathered(cluster.ids().filter_map(|id| Some((id, open(cluster, id)?.tid))))
+    collect(cluster.ids().filter_map(|id| Some((id, open(cluster, id)?.tid))))
 }
 
 fn awaited(_: &ThreePhaseCommit, cluster: &All, (id, tid): (NodeId, Tid)) -> String {
@@ -183,18 +183,18 @@ fn awaited(_: &ThreePhaseCommit, cluster: &All, (id, tid): (NodeId, Tid)) -> Str
 
 /// Any processes may be down, if the others are connected and have stayed up: one that was down may need all.
 fn only_crashes(_: &ThreePhaseCommit, _: &Audit, cluster: &All) -> bool {
-    let running = gathered(cluster.ids().filter(|id| cluster.node(*id).is_some()));
+    let running = collect(cluster.ids().filter(|id| cluster.node(*id).is_some()));
     let recovers = |id: &NodeId| open(cluster, *id).is_some_and(|open| open.recovering);
     !running.iter().any(recovers) && fails_over(cluster, running.iter().copied(), &running)
 }
 
 /// Each process may time out once, and lead.
-fn within(it: &ThreePhaseCommit) -> Span {
+fn within(it: &ThreePhaseCommit) -> Duration {
     it.timeout * (4 * u64::from(it.processes()) + 4) + ms(200)
 }
 
 /// After all were down, one of them needs responses from all others to the same request.
-fn inquiries(it: &ThreePhaseCommit, cluster: &All) -> Span {
+fn inquiries(it: &ThreePhaseCommit, cluster: &All) -> Duration {
     it.timeout * cluster.network().retries(2 * it.participants)
 }
 
@@ -203,12 +203,12 @@ fn awaited_commit(_: &ThreePhaseCommit, cluster: &All, tid: Tid) -> String {
 }
 
 /// Until processes have finished their last transaction they vote No, and then one may be told to.
-fn transactions(it: &ThreePhaseCommit) -> Span {
+fn transactions(it: &ThreePhaseCommit) -> Duration {
     within(it) + (it.every + it.timeout) * 3
 }
 
 /// A participant that misses a decision votes No until it has timed out.
-fn further_transactions(it: &ThreePhaseCommit, cluster: &All) -> Span {
+fn further_transactions(it: &ThreePhaseCommit, cluster: &All) -> Duration {
     let silence = it.timeout * (u64::from(it.processes()) + 4);
     (it.every + silence) * cluster.network().retries(2 * it.participants)
 }

@@ -39,7 +39,7 @@ impl Planted for Timeout {
                 if let (Message::Request(request), super::BANK) = (&mut message, cx.role())
                     && cx.now() > Time::ZERO + secs(2)
                 {
-                    request.left.0 = Span(request.left.0.0 / 1_000);
+                    request.left.0 = Duration(request.left.0.0 / 1_000);
                 }
                 it.on_message(node, disk, from, message, cx);
             }),

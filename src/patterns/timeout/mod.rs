@@ -35,21 +35,21 @@ params! {
         /// How many users make requests.
         users: u16 = 4, "Users", in 1..=1_000;
         /// How often each user makes a request; with 0ms, only on request.
-        every: Span = ms(400), "A request every", in Span::ZERO..=secs(60);
+        every: Duration = ms(400), "A request every", in Duration::ZERO..=secs(60);
         /// How long a user waits for the answer. This is the deadline.
-        patience: Span = secs(1), "Patience", in ms(1)..=secs(60);
+        patience: Duration = secs(1), "Patience", in ms(1)..=secs(60);
         /// How many services there are in the chain.
         services: u16 = 4, "Services", in 2..=4;
         /// How long each service lets a request take if it does not know the deadline.
-        timeout: Span = secs(1), "Timeout of a service", in ms(1)..=secs(60);
+        timeout: Duration = secs(1), "Timeout of a service", in ms(1)..=secs(60);
         /// How many requests a service works on, or waits for, at a time.
         threads: u16 = 12, "Threads", in 1..=200;
         /// How many more requests can wait at a service.
         queue: u16 = 20, "Queue", in 0..=1_000;
         /// How long a thread itself works on a request; drawn from this range.
-        work: (Span, Span) = (ms(10), ms(30)), "Own work", in ms(1)..=secs(10);
+        work: (Duration, Duration) = (ms(10), ms(30)), "Own work", in ms(1)..=secs(10);
         /// How long it works while the service is slow.
-        slow: Span = secs(60), "Own work when slow", in ms(1)..=secs(600);
+        slow: Duration = secs(60), "Own work when slow", in ms(1)..=secs(600);
     }
     safeguards {
         /// A thread waits as long as it takes. If an answer is lost, that is for ever, and each service before it
@@ -99,7 +99,7 @@ at 1s input u0 request",
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(0),
+    telling: StoryPanel::Chart(0),
     charts: charts! {
         /// Whose threads wait for the slow service, and whether they come back.
         "Busy threads": Lines, every ms(100) => {
@@ -167,7 +167,7 @@ impl Pattern for Timeout {
 impl Blocking for Timeout {
     const WANTED: &'static [&'static str] = &["order"];
 
-    fn users(&self) -> (Span, Span) {
+    fn users(&self) -> (Duration, Duration) {
         (self.every, self.patience)
     }
 
@@ -199,7 +199,7 @@ fn has_timed_out(_: &Timeout, (): &(), cluster: &Cluster<Timeout>, _: NodeId) ->
 
 fn nothing_too_late(it: &Timeout, (): &mut (), cluster: &Cluster<Timeout>, id: NodeId) -> Verdict {
     let begun = Service::of(cluster, id).and_then(|service| service.begun.0);
-    cluster.refute(begun.filter(|request| request.spent > it.patience), |Origin { user, spent, .. }| {
+    cluster.violation_if(begun.filter(|request| request.spent > it.patience), |Origin { user, spent, .. }| {
         let ([name, user], patience) = ([id, user].map(|id| cluster.name(id)), it.patience);
         format!("{name} begins a request that is at least {spent} old; {user} has given up after {patience}")
     })
@@ -209,7 +209,7 @@ fn user_still_waits(_: &Timeout, (): &mut (), cluster: &Cluster<Timeout>, id: No
     let begun = Service::of(cluster, id).and_then(|service| service.begun.0);
     let late =
         begun.map(|request| (request.user, cluster.monotonic(request.user).since(request.due)));
-    cluster.refute(late.filter(|(_, by)| *by > Span::ZERO), |(user, by)| {
+    cluster.violation_if(late.filter(|(_, by)| *by > Duration::ZERO), |(user, by)| {
         format!(
             "{} begins a request {by} after {} has timed out",
             cluster.name(id),

@@ -24,17 +24,17 @@ pub struct Client {
     /// The number of the request that it waits for, and when it sent it.
     pub(super) waiting: Option<(u32, Time)>,
     /// How long the last answer took.
-    took: Option<Span>,
+    took: Option<Duration>,
     /// How many requests have succeeded, for the checks.
     pub(super) successes: Unhashed<u32>,
 }
 
 /// How long a client waits for an answer.
-pub(super) const PATIENCE: Span = secs(5);
+pub(super) const PATIENCE: Duration = secs(5);
 
 impl Client {
     pub(super) fn boot(rules: &Tracing, cx: &mut Cx<Tracing>) -> Client {
-        if rules.every > Span::ZERO {
+        if rules.every > Duration::ZERO {
             let first = cx.rng().between(ms(1), rules.every);
             cx.set_timer(Timer::Next, first);
         }
@@ -83,7 +83,7 @@ impl Client {
     }
 
     /// Ends the request, and returns its latency.
-    fn end(&mut self, how: Metric, cx: &mut Cx<Tracing>) -> Option<Span> {
+    fn end(&mut self, how: Metric, cx: &mut Cx<Tracing>) -> Option<Duration> {
         let (_, since) = self.waiting.take()?;
         let took = cx.monotonic().since(since);
         self.successes.0 += u32::from(how == Metric::Answered);

@@ -43,23 +43,23 @@ params! {
         /// How many clients ask for profiles.
         clients: u16 = 1, "Clients", in 1..=4;
         /// How often each client sends a request; with 0ms, only on request.
-        every: Span = ms(300), "A request every", in Span::ZERO..=secs(60);
+        every: Duration = ms(300), "A request every", in Duration::ZERO..=secs(60);
         /// How long the gateway works on a request itself.
-        gateway: Span = ms(5), "Gateway", in Span::ZERO..=secs(10);
+        gateway: Duration = ms(5), "Gateway", in Duration::ZERO..=secs(10);
         /// How long the authentication service works on a call itself.
-        auth: Span = ms(26), "Auth service", in Span::ZERO..=secs(10);
+        auth: Duration = ms(26), "Auth service", in Duration::ZERO..=secs(10);
         /// How long Redis takes to extend a session.
-        redis: Span = ms(2), "Redis", in Span::ZERO..=secs(10);
+        redis: Duration = ms(2), "Redis", in Duration::ZERO..=secs(10);
         /// How long the user service works on a call itself.
-        user: Span = ms(2), "User service", in Span::ZERO..=secs(10);
+        user: Duration = ms(2), "User service", in Duration::ZERO..=secs(10);
         /// How long the cache takes to look something up.
-        cache: Span = ms(1), "Cache", in Span::ZERO..=secs(10);
+        cache: Duration = ms(1), "Cache", in Duration::ZERO..=secs(10);
         /// How long a query takes.
-        database: Span = ms(14), "Database", in Span::ZERO..=secs(10);
+        database: Duration = ms(14), "Database", in Duration::ZERO..=secs(10);
         /// How often the cache knows the answer, so that the database is not asked.
         cache_hits: Ppm = percent(50), "Cache hits";
         /// How long a caller waits for an answer before it gives up.
-        timeout: Span = secs(1), "Call timeout", in ms(1)..=secs(60);
+        timeout: Duration = secs(1), "Call timeout", in ms(1)..=secs(60);
         /// How many requests are traced.
         sample: Ppm = percent(100), "Sampled";
     }
@@ -218,7 +218,7 @@ const INFO: Info = Info {
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Trace,
+    telling: StoryPanel::Trace,
     charts: charts! {
         /// How long do clients wait, failures and timeouts included? A trace shows which service they wait for.
         "Latency, in ms": Lines, every ms(500) => {
@@ -376,7 +376,7 @@ impl Tracing {
     }
 
     /// How long the service of a role works on a job itself.
-    fn work(&self, role: u8) -> Span {
+    fn work(&self, role: u8) -> Duration {
         match role {
             GATEWAY => self.gateway,
             AUTH => self.auth,

@@ -46,7 +46,7 @@ properties! {
     /// Requests succeed while all services are healthy
     "requests-succeed" from "Nygard 2018, chapter 5: Timeouts":
         each(next_success, success_awaited, |it: &Tracing| idle(it.every), succeeds_within)
-        .only_if("only if clients keep sending requests", |it| it.every > Span::ZERO)
+        .only_if("only if clients keep sending requests", |it| it.every > Duration::ZERO)
         .subject("no request has succeeded", |_, _, cluster, id| successes(cluster, id) > 0)
         .assumes(has_time);
 }
@@ -98,7 +98,7 @@ fn one_trace(_: &Tracing, audit: &mut Audit, cluster: &Cluster<Tracing>, id: Nod
     let Some(job) = newest(cluster, id).filter(|job| job.context.sampled) else { return Ok(()) };
     let trace = job.context.trace;
     let other = audit.known(id, job).filter(|known| known.trace != trace);
-    cluster.refute(other, |Known { trace: other, .. }| {
+    cluster.violation_if(other, |Known { trace: other, .. }| {
         let (work, name) = (job.work.name(), cluster.name(id));
         format!("“{work}” at {name} is in trace {trace:08x}, and its request in trace {other:08x}")
     })
@@ -108,7 +108,7 @@ fn one_root(_: &Tracing, _: &mut Audit, cluster: &Cluster<Tracing>, id: NodeId) 
     let called = callee(cluster, id);
     let root =
         called.filter(|job| job.context.parent.is_none()).and_then(|job| job.span.zip(called));
-    cluster.refute(root, |((root, _), job)| {
+    cluster.violation_if(root, |((root, _), job)| {
         let (number, work, name) = (span(root), job.work.name(), cluster.name(id));
         format!("span {number}, “{work}” at {name}, has no parent")
     })
@@ -120,7 +120,7 @@ fn nested(_: &Tracing, _: &mut Audit, cluster: &Cluster<Tracing>, id: NodeId) ->
         let open = |id| service_jobs(cluster, id).find_map(|job| open_below(job, *parent));
         cluster.ids().find_map(|id| Some((*parent, open(id)?, id)))
     });
-    cluster.refute(found, |(parent, child, at)| {
+    cluster.violation_if(found, |(parent, child, at)| {
         let (child, parent, at) = (span(child), span(parent), cluster.name(at));
         format!("span {parent} has ended, and its child, span {child} at {at}, goes on")
     })
@@ -137,7 +137,7 @@ fn open_below(job: &Job, parent: SpanId) -> Option<SpanId> {
 fn whole_traces(_: &Tracing, audit: &mut Audit, cluster: &Cluster<Tracing>, id: NodeId) -> Verdict {
     let Some(job) = newest(cluster, id) else { return Ok(()) };
     let otherwise = |it: &&Known| it.sampled != job.span.is_some();
-    cluster.refute(audit.known(id, job).filter(otherwise), |known| {
+    cluster.violation_if(audit.known(id, job).filter(otherwise), |known| {
         let (work, name) = (job.work.name(), cluster.name(id));
         match known.sampled {
             true => format!("the request is traced, and “{work}” at {name} is not"),
@@ -152,7 +152,7 @@ fn clocks_agree(_: &Tracing, _: &mut Audit, cluster: &Cluster<Tracing>, id: Node
     // The caller's job, whose call this is.
     let (caller, number) = job.caller;
     let theirs = service_jobs(cluster, caller).find(|it| it.number == number && it.call.is_some());
-    cluster.refute(theirs.map(|it| it.called).filter(|parent| *parent > began), |parent| {
+    cluster.violation_if(theirs.map(|it| it.called).filter(|parent| *parent > began), |parent| {
         let (early, name, caller) = (parent.since(began), cluster.name(id), cluster.name(caller));
         format!("{name} began {early} before {caller} called it, by their own clocks")
     })
@@ -189,7 +189,7 @@ fn client<'a>(cluster: &'a Cluster<Tracing>, id: NodeId) -> Option<&'a Client> {
 
 /// The clients that wait for a response, with the numbers of their requests.
 fn waiting(_: &Tracing, _: &Audit, cluster: &Cluster<Tracing>) -> Vec<(NodeId, u32)> {
-    gathered(cluster.ids().filter_map(|id| Some((id, client(cluster, id)?.waiting?.0))))
+    collect(cluster.ids().filter_map(|id| Some((id, client(cluster, id)?.waiting?.0))))
 }
 
 fn awaited(_: &Tracing, cluster: &Cluster<Tracing>, (id, number): (NodeId, u32)) -> String {
@@ -210,7 +210,7 @@ fn success_awaited(_: &Tracing, cluster: &Cluster<Tracing>, _: u32) -> String {
 }
 
 /// The longest time of a call to the service of a role.
-fn call_time(it: &Tracing, role: u8, network: Network) -> Span {
+fn call_time(it: &Tracing, role: u8, network: Network) -> Duration {
     let time = |step: &Step| match *step {
         Step::Work => it.work(role),
         Step::Call(next, _) | Step::CallOnMiss(next, _) | Step::CallLast(next, _) => {
@@ -233,6 +233,6 @@ fn has_time(it: &Tracing, network: Network) -> Result<(), String> {
 }
 
 /// Time for the request that a fault has struck, and for those that lose one of their twelve messages.
-fn succeeds_within(it: &Tracing, cluster: &Cluster<Tracing>) -> Span {
+fn succeeds_within(it: &Tracing, cluster: &Cluster<Tracing>) -> Duration {
     (PATIENCE + it.every) * (1 + cluster.network().attempts(12))
 }

@@ -2,7 +2,7 @@
 
 use super::message::Message;
 use super::{Decision, Timer, TwoPhaseCommit};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::bugs::{Bug, Mutation, Planted};
 use pattern::prelude::*;
 
@@ -85,7 +85,7 @@ network latency=10ms
 at 0.1s input c0 begin a b c
 at 0.105s duplicate c0>k0#1
 until 3s",
-            mutation: Mutation::<Self>::After(|_, _, disk, (), _| disk.served = Table::default()),
+            mutation: Mutation::<Self>::After(|_, _, disk, (), _| disk.served = VecMap::default()),
         },
         Bug {
             property: "durable",

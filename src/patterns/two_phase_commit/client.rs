@@ -112,7 +112,7 @@ impl Client {
         let (serial, me) = (ctx.disk.serial, ctx.cx.index());
         let value = (serial - 1) * u32::from(ctx.rules.clients) + u32::from(me) + 1;
         let writes = rows.keys().map(|key| ctx.cx.invoke(Call::Write(key, value)));
-        let ops = gathered(writes);
+        let ops = collect(writes);
         let Some(op) = ops.first().copied() else { return };
         let coordinator = NodeId(me % ctx.rules.coordinators);
         ctx.cx.send(coordinator, Message::Begin { request: serial, op, rows, value });
@@ -129,7 +129,7 @@ impl Client {
         }
         view.field("last request", disk.serial);
         if !self.requests.queue().is_empty() {
-            view.field("to do", joined(self.requests.queue(), "; "));
+            view.field("to do", join(self.requests.queue(), "; "));
         }
     }
 }

@@ -8,7 +8,7 @@ use super::wal::Record;
 use super::{Context, Decision, Metric, Tid, Timer, TwoPhaseCommit};
 use crate::common::spans::SpanContext;
 use crate::common::unhashed::Unhashed;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 states! {
@@ -32,7 +32,7 @@ states! {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Coordinator {
     /// The transactions that are not over.
-    open: Table<Tid, Open>,
+    open: VecMap<Tid, Open>,
     /// The tail of its log, which is not on disk yet: a crash loses it.
     pub(super) unforced: Vec<Record>,
     /// What its last event did, for the checks.
@@ -66,7 +66,7 @@ impl Coordinator {
         let mut coordinator = Coordinator::default();
         if !ctx.rules.keep_requests {
             // As if they had never been written.
-            ctx.disk.served = Table::default();
+            ctx.disk.served = VecMap::default();
         }
         for record in &ctx.disk.log {
             match *record {

@@ -47,7 +47,7 @@ use wal::Record;
 
 use crate::common::client::Workload;
 use crate::common::transaction::Tid;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 params! {
@@ -62,15 +62,15 @@ params! {
         /// How many rows each participant holds; with fewer, transactions meet more often.
         rows: u16 = 2, "Rows", in 1..=sets::MAX_ROWS;
         /// How long a coordinator waits for votes before it aborts.
-        vote_timeout: Span = ms(300), "Vote timeout", in ms(5)..=secs(60);
+        vote_timeout: Duration = ms(300), "Vote timeout", in ms(5)..=secs(60);
         /// How long a transaction waits for a row before its participant votes No.
-        lock_timeout: Span = ms(200), "Lock timeout", in ms(5)..=secs(60);
+        lock_timeout: Duration = ms(200), "Lock timeout", in ms(5)..=secs(60);
         /// How long a participant is in doubt before it asks, and a coordinator lacks
         /// acknowledgements before it repeats a commit.
-        decision_timeout: Span = ms(250), "Decision timeout", in ms(5)..=secs(60);
+        decision_timeout: Duration = ms(250), "Decision timeout", in ms(5)..=secs(60);
         /// How often each client begins a transaction of its own; with 0ms, only those that it is
         /// given.
-        request_every: Span = ms(400), "A transaction every", in Span::ZERO..=secs(60);
+        request_every: Duration = ms(400), "A transaction every", in Duration::ZERO..=secs(60);
         /// How likely a participant is to vote No for a reason of its own.
         no_votes: Ppm = percent(0), "No votes";
     }
@@ -181,7 +181,7 @@ at 1s input c0 begin a b",
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(0),
+    telling: StoryPanel::Chart(0),
     charts: charts! {
         /// Who is held up: while participants are blocked, rows stay locked and others queue.
         "Rows locked, and transactions that wait for them": Lines, every ms(100) => {
@@ -280,7 +280,7 @@ pub struct Disk {
     /// How many transactions a coordinator has begun, or a client has asked for.
     serial: u32,
     /// A coordinator's: for each client the latest request that it has taken up.
-    served: Table<NodeId, u32>,
+    served: VecMap<NodeId, u32>,
 }
 
 type Context<'a, 'w> = crate::common::context::Context<'a, 'w, TwoPhaseCommit>;
@@ -304,7 +304,7 @@ impl TwoPhaseCommit {
 
     /// Participants in a list: `p0 p2`.
     fn names(&self, members: Members) -> String {
-        joined(members.iter().map(|index| self.name(self.participant(index))), " ")
+        join(members.iter().map(|index| self.name(self.participant(index))), " ")
     }
 
     fn workload(&self) -> Workload<Timer> {

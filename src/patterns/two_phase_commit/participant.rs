@@ -9,7 +9,7 @@ use super::{Context, Decision, Metric, Tid, Timer, TwoPhaseCommit};
 use crate::common::row_locks::{RowLocks, Rows as _};
 use crate::common::spans::SpanContext;
 use crate::common::unhashed::Unhashed;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 use pattern::widget::{Cell, QueueView, Row, TableView};
 
@@ -38,9 +38,9 @@ pub struct Participant {
     /// What is in its rows.
     pub(super) values: Vec<u32>,
     /// The transactions that are not decided here.
-    pub(super) open: Table<Tid, Job>,
+    pub(super) open: VecMap<Tid, Job>,
     /// How the others ended.
-    outcomes: Table<Tid, Decision>,
+    outcomes: VecMap<Tid, Decision>,
     /// Their rows, and who waits for them.
     locks: RowLocks<Tid, Rows>,
     /// Whether it votes No the next time.
@@ -184,7 +184,7 @@ impl Participant {
     /// Prepares the transactions that have got their rows.
     fn lock(&mut self, ctx: &mut Context) {
         let waited = |tid: &Tid| self.open.get(tid).is_some_and(|job| !job.in_doubt());
-        let ready = gathered(self.locks.held().map(|(tid, _)| tid).filter(waited));
+        let ready = collect(self.locks.held().map(|(tid, _)| tid).filter(waited));
         ready.into_iter().for_each(|tid| self.prepare(ctx, tid));
     }
 

@@ -12,7 +12,7 @@ use super::wal::Record;
 use super::{Decision, RoleState, Tid, Timer, TwoPhaseCommit};
 use crate::common::row_locks::Rows as _;
 use kernel::ids::RecordId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, TwoPhaseCommit>;
@@ -83,7 +83,7 @@ properties! {
     /// Transactions keep committing, unless they wait for locks or are refused
     "progress" from "Bernstein et al. 1987, 7.3, AC4":
         eventually(|_, audit: &Audit, _| audit.failed, awaited_commit, requests, further_requests)
-        .only_if("only with a workload", |p| p.request_every > Span::ZERO)
+        .only_if("only with a workload", |p| p.request_every > Duration::ZERO)
         .subject(NO_COMMIT, |_, audit, _, _| !audit.rows.is_empty())
         .assumes(|p, network| network.outlasts("vote_timeout", p.vote_timeout, 1));
 }
@@ -92,18 +92,18 @@ properties! {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
     /// The first transaction that each client's request has begun, by the request's number.
-    begun: Table<(NodeId, u32), (Tid, RecordId)>,
+    begun: VecMap<(NodeId, u32), (Tid, RecordId)>,
     /// The first decision on each transaction: of all machines, for AC1, and of each, for AC4.
-    first: Table<(Tid, Option<NodeId>), Decided>,
+    first: VecMap<(Tid, Option<NodeId>), Decided>,
     /// The participants that have not voted Yes on each transaction, for AC2 and AC3.
-    missing: Table<Tid, Members>,
+    missing: VecMap<Tid, Members>,
     /// The transactions without a reason to abort, for AC3: since they began, no participant has
     /// voted No, voted too late, or crashed.
-    sound: Table<Tid, ()>,
+    sound: VecMap<Tid, ()>,
     /// The last committed write to each row, by its participant and slot.
-    rows: Table<(NodeId, u16), (u32, RecordId)>,
+    rows: VecMap<(NodeId, u16), (u32, RecordId)>,
     /// The transactions that have waited for a lock, or were refused by chance.
-    hindered: Table<Tid, ()>,
+    hindered: VecMap<Tid, ()>,
     /// The node at which the last transaction has ended, if it has failed without being hindered.
     failed: Option<NodeId>,
 }
@@ -146,7 +146,7 @@ impl Audit {
     fn count_votes(&mut self, p: &TwoPhaseCommit, id: NodeId, step: Step) {
         match step {
             // The crash may have affected every running transaction.
-            Step::Booted => self.sound = Table::default(),
+            Step::Booted => self.sound = VecMap::default(),
             Step::Began(tid, members, _) => {
                 self.missing.insert(tid, members);
                 self.sound.insert(tid, ());
@@ -228,7 +228,7 @@ fn unchanged(audit: &Audit, cluster: &Cluster, id: NodeId, of: Option<NodeId>) -
                     format!("{name} decided to {now} {tid} after it had decided to {then} it")
                 }
             };
-            return cluster.suspect_since(reason, Some(first.record));
+            return cluster.violation_since(reason, Some(first.record));
         }
     }
     Ok(())
@@ -246,9 +246,9 @@ fn commit_validity(
         let missing = *audit.missing.get(&tid)?;
         (!missing.is_empty()).then_some((tid, missing))
     });
-    cluster.refute(lacking, |(tid, missing)| {
+    cluster.violation_if(lacking, |(tid, missing)| {
         let name = cluster.name(id);
-        let without = joined(missing.iter().map(|index| cluster.name(p.participant(index))), " ");
+        let without = join(missing.iter().map(|index| cluster.name(p.participant(index))), " ");
         format!("{name} committed {tid} without a Yes from {without}")
     })
 }
@@ -263,7 +263,7 @@ fn abort_validity(_: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: 
     let mut aborts = decisions(cluster, id).filter(|(_, it)| it.decision == Decision::Abort);
     let needless = aborts.find(|(tid, _)| willing(*tid));
     let all_run = || cluster.ids().all(|id| cluster.node(id).is_some());
-    cluster.refute(needless.filter(|_| all_run()), |(tid, _)| {
+    cluster.violation_if(needless.filter(|_| all_run()), |(tid, _)| {
         let name = cluster.name(id);
         format!("{name} aborted {tid}, although all voted Yes and none failed")
     })
@@ -279,7 +279,7 @@ fn begun_once(_: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: Node
             let reason = format!(
                 "{name} began {tid} for request {request} of {client}, which had begun {first}"
             );
-            return cluster.suspect_since(reason, Some(record));
+            return cluster.violation_since(reason, Some(record));
         }
     }
     Ok(())
@@ -292,7 +292,7 @@ fn non_blocking(p: &TwoPhaseCommit, _: &mut Audit, cluster: &Cluster, id: NodeId
         Stage::Blocked(undecided) => Some((*tid, job.work.rows, undecided)),
         Stage::Waiting | Stage::Prepared | Stage::Inquiring | Stage::Asking(_) => None,
     });
-    cluster.refute({ blocked }.next(), |(tid, rows, undecided)| {
+    cluster.violation_if({ blocked }.next(), |(tid, rows, undecided)| {
         let (name, coordinator) = (cluster.name(id), cluster.name(p.coordinator(tid)));
         let others = if undecided.count() > 0 { ", and nobody else knows" } else { "" };
         format!("{name} keeps {rows} locked for {tid}: {coordinator} does not answer{others}")
@@ -314,7 +314,8 @@ fn durable(p: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId)
         if is_lost {
             let reason =
                 format!("{} has committed {value} to {row}, and has lost it", cluster.name(id));
-            return cluster.suspect_since(reason, Some(record).filter(|it| *it != cluster.record));
+            return cluster
+                .violation_since(reason, Some(record).filter(|it| *it != cluster.record));
         }
     }
     Ok(())
@@ -339,7 +340,7 @@ fn reported(p: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId
     let (name, told) =
         (cluster.name(id), if told == Decision::Commit { "committed" } else { "aborted" });
     let reason = format!("{name} is told that request {request} is {told}, which it is not");
-    cluster.suspect_since(reason, first.map(|it| it.record))
+    cluster.violation_since(reason, first.map(|it| it.record))
 }
 
 /// The transactions that coordinators and participants have not decided.
@@ -366,11 +367,11 @@ fn awaited(p: &TwoPhaseCommit, cluster: &Cluster, (id, tid): (NodeId, Tid)) -> S
 }
 
 /// How long decisions may take without failures, if all transactions wait for the same row.
-fn within(p: &TwoPhaseCommit) -> Span {
+fn within(p: &TwoPhaseCommit) -> Duration {
     ((p.vote_timeout + p.lock_timeout + p.decision_timeout * 2) * 2).max(ms(200))
 }
 
-fn inquiries(p: &TwoPhaseCommit, cluster: &Cluster) -> Span {
+fn inquiries(p: &TwoPhaseCommit, cluster: &Cluster) -> Duration {
     p.decision_timeout * cluster.network().retries(2)
 }
 
@@ -379,11 +380,11 @@ fn awaited_commit(_: &TwoPhaseCommit, cluster: &Cluster, id: NodeId) -> String {
 }
 
 /// The request under way may fail, and so may one that a participant is told to refuse.
-fn requests(p: &TwoPhaseCommit) -> Span {
+fn requests(p: &TwoPhaseCommit) -> Duration {
     (p.request_every + p.vote_timeout * 2) * 3
 }
 
-fn further_requests(p: &TwoPhaseCommit, cluster: &Cluster) -> Span {
+fn further_requests(p: &TwoPhaseCommit, cluster: &Cluster) -> Duration {
     (p.request_every + p.vote_timeout * 2) * cluster.network().retries(2 * p.participants + 1)
 }
 

@@ -7,7 +7,7 @@ use std::fmt;
 use super::TwoPhaseCommit;
 use crate::common::row_locks;
 use kernel::history::Key;
-use pattern::view::joined;
+use pattern::view::join;
 
 /// The largest number of participants.
 pub const MAX_PARTICIPANTS: u64 = 8;
@@ -79,7 +79,7 @@ impl row_locks::Rows for Rows {
 /// Writes `a b c`.
 impl fmt::Display for Rows {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&joined(self.keys(), " "))
+        f.write_str(&join(self.keys(), " "))
     }
 }
 

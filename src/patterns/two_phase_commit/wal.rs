@@ -44,7 +44,7 @@ pub fn show(forced: &[Record], unforced: &[Record], view: &mut NodeView) {
             let (name, tid) = record.words();
             format!("{name} {tid}")
         });
-        let words = joined(words, ", ");
+        let words = join(words, ", ");
         view.field(name, if words.is_empty() { "empty" } else { &words });
     }
 }

@@ -39,9 +39,9 @@ params! {
         /// How many servers run ZooKeeper. It works as long as a majority of them is connected.
         servers: u16 = 3, "Servers", in 1..=7;
         /// How long ZooKeeper keeps the znode of a candidate that it does not hear from.
-        session_timeout: Span = secs(3), "Session timeout", in ms(100)..=secs(60);
+        session_timeout: Duration = secs(3), "Session timeout", in ms(100)..=secs(60);
         /// How often the leading server sends a heartbeat to the others.
-        tick: Span = ms(200), "Tick", in ms(10)..=secs(2);
+        tick: Duration = ms(200), "Tick", in ms(10)..=secs(2);
     }
     safeguards {
         /// If all candidates watch the leader's znode, each change of the leader wakes all of them.
@@ -302,7 +302,7 @@ impl Pattern for ZookeeperElection {
         if cx.role() == SERVER {
             return Node::Server(Box::new(Server::boot(self.terms(), &mut disk.log, cx)));
         }
-        let after = Span(self.tick.0 / 2) * u64::from(cx.index() + 1);
+        let after = Duration(self.tick.0 / 2) * u64::from(cx.index() + 1);
         Node::Candidate(self.join(disk, NodeId(0), after, cx))
     }
 
@@ -323,7 +323,7 @@ impl Pattern for ZookeeperElection {
                         it.connection.request(Request::Command(Command::Change(Create)), cx)
                     }
                     Some(SessionEvent::Reply(reply)) => self.on_reply(it, reply, cx),
-                    Some(SessionEvent::Expired) => self.rejoin(it, disk, Span::ZERO, cx),
+                    Some(SessionEvent::Expired) => self.rejoin(it, disk, Duration::ZERO, cx),
                     None => {}
                 }
             }
@@ -422,7 +422,7 @@ impl Pattern for ZookeeperElection {
             | Message::Answer(_, Answer::Reply(Reply::Created(znode) | Reply::Deleted(znode))) => {
                 format!("znode {znode}")
             }
-            Message::Answer(_, Answer::Reply(Reply::Children(znodes))) => joined(znodes, " "),
+            Message::Answer(_, Answer::Reply(Reply::Children(znodes))) => join(znodes, " "),
             Message::Answer(_, Answer::Redirect(leader)) => self.name(*leader),
             Message::Request(..) | Message::Answer(..) => String::new(),
         };
@@ -441,7 +441,7 @@ impl ZookeeperElection {
         &self,
         disk: &mut Disk,
         server: NodeId,
-        after: Span,
+        after: Duration,
         cx: &mut Cx<ZookeeperElection>,
     ) -> Candidate {
         disk.sessions += 1;
@@ -454,7 +454,7 @@ impl ZookeeperElection {
         &self,
         it: &mut Candidate,
         disk: &mut Disk,
-        after: Span,
+        after: Duration,
         cx: &mut Cx<ZookeeperElection>,
     ) {
         if it.state == Electing::Leader {
@@ -471,7 +471,7 @@ impl ZookeeperElection {
     ) -> bool {
         let over = it.connection.is_over(cx);
         if over {
-            self.rejoin(it, disk, Span::ZERO, cx);
+            self.rejoin(it, disk, Duration::ZERO, cx);
         }
         over
     }

@@ -5,7 +5,7 @@ use crate::common::checked::Committed;
 use crate::common::lock::one_at_most;
 use crate::common::replicated::failover;
 use kernel::ids::RecordId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, ZookeeperElection>;
@@ -44,9 +44,9 @@ properties! {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
     /// The znode that each candidate was last seen to watch.
-    watching: Table<NodeId, u32>,
+    watching: VecMap<NodeId, u32>,
     /// The first candidate that the deletion of each znode has woken.
-    woken: Table<u32, (NodeId, RecordId)>,
+    woken: VecMap<u32, (NodeId, RecordId)>,
     /// The number of the lowest znode, and its candidate. Without znodes it is the next number.
     lowest: Committed<(u32, Option<NodeId>)>,
 }
@@ -94,7 +94,7 @@ fn one_notified(
     }
     let (other, name) = (cluster.name(first), cluster.name(id));
     let reason = format!("the deletion of znode {znode} has woken both {other} and {name}");
-    cluster.suspect_since(reason, Some(record))
+    cluster.violation_since(reason, Some(record))
 }
 
 /// The znode of a candidate that leads.
@@ -113,7 +113,7 @@ fn lowest_leads(
         (Some(own), (lower, Some(owner))) if lower < own => {
             let (name, other) = (cluster.name(id), cluster.name(owner));
             let reason = format!("{name} leads with znode {own}, and {other} has znode {lower}");
-            cluster.suspect_since(reason, lowest.since)
+            cluster.violation_since(reason, lowest.since)
         }
         _ => Ok(()),
     }
@@ -131,7 +131,7 @@ fn stops_in_time(
         return Ok(());
     };
     let reason = format!("{} still leads, and its znode {own} is deleted", cluster.name(id));
-    cluster.suspect_since(reason, lowest.since)
+    cluster.violation_since(reason, lowest.since)
 }
 
 fn has_successor(_: &ZookeeperElection, audit: &Audit, _: &Cluster, _: NodeId) -> bool {
@@ -155,7 +155,7 @@ fn awaited(it: &ZookeeperElection, cluster: &Cluster, owner: Option<NodeId>) -> 
 }
 
 /// The znodes of failed candidates have to expire, at worst under a new leading server.
-fn within(it: &ZookeeperElection) -> Span {
+fn within(it: &ZookeeperElection) -> Duration {
     it.session_timeout * 3 + failover(it.tick) + secs(1)
 }
 

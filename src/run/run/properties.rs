@@ -12,35 +12,35 @@ impl Run {
     pub(super) fn results(&self) -> impl Iterator<Item = Assessment> {
         let verdicts = &self.here.world.verdicts;
         let undeclared = verdicts.breach(verdicts.diagrams()).map(PropertyFrame::undeclared);
-        let declared = (0..self.plan.properties.len()).map(|number| self.result(number));
+        let declared = (0..self.config.properties.len()).map(|index| self.result(index));
         declared.chain(undeclared.map(Assessment::from))
     }
 
     /// The same with the reasons why broken properties are excused.
     pub(super) fn explained_results(&self) -> Vec<Assessment> {
         let mut results: Vec<Assessment> = self.results().collect();
-        for (number, it) in results.iter_mut().enumerate() {
+        for (index, it) in results.iter_mut().enumerate() {
             match it.result {
-                PropertyResult::Limitation => it.reason = self.limitation(number, it),
-                PropertyResult::OutsideFaultModel => it.reason = self.outside(number),
+                PropertyResult::Limitation => it.reason = self.limitation(index, it),
+                PropertyResult::OutsideFaultModel => it.reason = self.outside(index),
                 _ => {}
             }
         }
         results
     }
 
-    fn result(&self, number: usize) -> Assessment {
+    fn result(&self, index: usize) -> Assessment {
         let Checkpoint { world, protocol } = &self.here;
-        let (verdicts, heading) = (&world.verdicts, &self.plan.properties[number]);
-        let beyond = self.plan.is_beyond(world.acted) || verdicts.is_excused(number);
+        let (verdicts, heading) = (&world.verdicts, &self.config.properties[index]);
+        let beyond = self.config.is_beyond(world.acted) || verdicts.is_excused(index);
         let assess = |status, beyond, over| {
             let (id, name, source, limit) =
                 (heading.id, heading.name, heading.source, heading.limit);
             Assessment::from(PropertyFrame { id, name, source, limit, beyond, over, status })
         };
-        if let Some(breach) = verdicts.breach(number) {
-            let over = protocol.is_over_in(world, self.cursor, number);
-            let violation = verdicts.violation(number).map(|(violation, _)| violation);
+        if let Some(breach) = verdicts.breach(index) {
+            let over = protocol.is_over_in(world, self.cursor, index);
+            let violation = verdicts.violation(index).map(|(violation, _)| violation);
             return Assessment { violation, ..assess(breach.clone().into(), breach.beyond, over) };
         }
         let untested = |result, reason: &str| Assessment {
@@ -48,7 +48,7 @@ impl Run {
             reason: Some(reason.into()),
             ..assess(PropertyStatus::Holds, beyond, false)
         };
-        match protocol.progress(world, self.cursor, number) {
+        match protocol.progress(world, self.cursor, index) {
             Progress::NotApplicable(reason) => untested(PropertyResult::NotApplicable, reason),
             Progress::NotExercised(reason) => untested(PropertyResult::NotExercised, reason),
             Progress::Undecided(violation) => Assessment {
@@ -58,7 +58,7 @@ impl Run {
             },
             Progress::Waits(violation, wait) => {
                 let (awaited, wait) =
-                    (violation.message.clone(), wait.filter(|_| verdicts.awaits(number)));
+                    (violation.message.clone(), wait.filter(|_| verdicts.awaits(index)));
                 let (status, deadline) = match wait {
                     Some(wait) if wait.deadline() <= self.cursor => {
                         (PropertyStatus::Stuck { awaited, since: wait.since }, None)
@@ -66,7 +66,7 @@ impl Run {
                     _ => (PropertyStatus::Pending(awaited), wait.map(|wait| wait.deadline())),
                 };
                 let over = matches!(status, PropertyStatus::Stuck { .. })
-                    && protocol.is_over_in(world, self.cursor, number);
+                    && protocol.is_over_in(world, self.cursor, index);
                 Assessment { violation: Some(violation), deadline, ..assess(status, beyond, over) }
             }
             _ => assess(PropertyStatus::Holds, beyond, false),
@@ -74,28 +74,28 @@ impl Run {
     }
 
     /// The number of actions up to the violation of a property, or up to the cursor.
-    fn acted(&self, number: usize) -> usize {
+    fn acted(&self, index: usize) -> usize {
         let world = &self.here.world;
-        world.verdicts.violation(number).map_or(world.acted, |(_, acted)| acted) as usize
+        world.verdicts.violation(index).map_or(world.acted, |(_, acted)| acted) as usize
     }
 
     /// Why the protocol does not guarantee a property, and what has broken it in this run.
-    fn limitation(&self, number: usize, broken: &Assessment) -> Option<String> {
+    fn limitation(&self, index: usize, broken: &Assessment) -> Option<String> {
         let past = Past {
-            names: &self.plan.names,
+            names: &self.config.names,
             without: &self.without,
             network: self.here.world.links.usual(),
-            actions: &self.plan.actions[..self.acted(number)],
+            actions: &self.config.actions[..self.acted(index)],
         };
         let (limit, nodes) = (broken.property.limit?, &broken.violation.as_ref()?.nodes);
         Some(format!("{}; {}", limit.trim_end_matches('.'), past.describe(nodes)))
     }
 
     /// Why a property is broken outside the fault model.
-    fn outside(&self, number: usize) -> Option<String> {
+    fn outside(&self, index: usize) -> Option<String> {
         let Checkpoint { world, protocol } = &self.here;
-        let actions = &self.plan.actions[..self.acted(number)];
+        let actions = &self.config.actions[..self.acted(index)];
         let fault = self.fault_model.first_outside(world.links.usual(), actions);
-        fault.map(|(_, reason)| reason).or_else(|| protocol.unmet_assumption(world, number))
+        fault.map(|(_, reason)| reason).or_else(|| protocol.unmet_assumption(world, index))
     }
 }

@@ -3,19 +3,19 @@
 use std::cell::OnceCell;
 use std::rc::Rc;
 
-use super::{Run, SPACING, plan};
+use super::{Run, SPACING, config};
 use crate::checkpoint::Checkpoint;
 use crate::entry::Setup;
+use kernel::config::Config;
 use kernel::narrate::Narrator;
-use kernel::plan::Plan;
 use kernel::time::Time;
 use kernel::trace::Trace;
 use kernel::world::{Env, World};
 use pattern::Pattern;
 use pattern::bugs::Mutation;
+use pattern::dyn_pattern::DynPattern;
 use pattern::instance::{ErasedPattern, Instance};
 use pattern::labels::called;
-use pattern::untyped::Untyped;
 
 impl Run {
     /// Starts a run at time zero; the error says which action is invalid.
@@ -29,9 +29,9 @@ impl Run {
         setup: &Setup,
         disks: Vec<P::Disk>,
     ) -> Result<Run, String> {
-        let plan = plan(&pattern);
-        let protocol = Instance::new(pattern.clone(), &plan).with_disks(disks);
-        Run::begin(&mut pattern, plan, Box::new(protocol), setup)
+        let config = config(&pattern);
+        let protocol = Instance::new(pattern.clone(), &config).with_disks(disks);
+        Run::begin(&mut pattern, config, Box::new(protocol), setup)
     }
 
     /// Starts a run with a planted bug.
@@ -40,33 +40,33 @@ impl Run {
         setup: &Setup,
         mutation: &'static Mutation<P>,
     ) -> Result<Run, String> {
-        let plan = plan(&pattern);
-        let protocol = Instance::new(pattern.clone(), &plan).with_mutation(mutation);
-        Run::begin(&mut pattern, plan, Box::new(protocol), setup)
+        let config = config(&pattern);
+        let protocol = Instance::new(pattern.clone(), &config).with_mutation(mutation);
+        Run::begin(&mut pattern, config, Box::new(protocol), setup)
     }
 
     pub(crate) fn begin(
-        pattern: &mut dyn Untyped,
-        mut plan: Plan,
+        pattern: &mut dyn DynPattern,
+        mut config: Config,
         mut protocol: Box<dyn ErasedPattern>,
         setup: &Setup,
     ) -> Result<Run, String> {
         let info = pattern.info();
-        let called = called(&plan.names, pattern);
-        plan.set_actions(setup.actions.clone(), &|text| protocol.check_input(text))?;
+        let called = called(&config.names, pattern);
+        config.set_actions(setup.actions.clone(), &|text| protocol.check_input(text))?;
         let fault_model = pattern.fault_model();
-        plan.beyond = fault_model.first_outside(setup.network, &plan.actions).map(|(at, _)| at);
+        config.beyond = fault_model.first_outside(setup.network, &config.actions).map(|(at, _)| at);
         let off = |index| pattern.safeguard(index).map(|(it, is_on)| (!*is_on).then_some(it.name));
         let without = (0..).map_while(off).flatten().collect();
         let mut trace = Trace { narrator: Some(Narrator::of(0..u32::MAX)), ..Trace::default() };
-        let env = &mut Env::new(protocol.as_mut(), &plan, &mut trace);
+        let env = &mut Env::new(protocol.as_mut(), &config, &mut trace);
         let world = World::start(setup.seed, setup.network, pattern.judges(), env);
         let boots = trace.narrator.take().map(|narrator| narrator.lines).unwrap_or_default();
         let here = Checkpoint { world, protocol };
-        let spacing = SPACING.max(4 * plan.roles.len() as u32);
+        let spacing = SPACING.max(4 * config.roles.len() as u32);
         Ok(Run {
             info,
-            plan,
+            config,
             called,
             fault_model,
             without,

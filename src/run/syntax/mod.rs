@@ -8,14 +8,17 @@ mod spelling;
 mod tokens;
 
 pub use links::{NO_SETTING, parse_change, write_change};
-pub use spelling::{plain, quoted, refused, shown, there_is_no, unknown, visible};
+pub use spelling::{plain, quoted, refused, shown, unknown, unknown_name_error, visible};
 pub use tokens::{SyntaxError, Token, Tokens};
 
 use kernel::action::{Action, Link};
 use kernel::clock::ClockChange;
 use kernel::ids::{MessageId, Names, NodeId};
-use kernel::time::Span;
+use kernel::time::Duration;
 use pattern::declare::TimerKind;
+
+#[allow(deprecated)]
+pub use crate::compat::there_is_no;
 
 /// The first words of all actions.
 pub const VERBS: [&str; 20] = [
@@ -45,13 +48,13 @@ pub const VERBS: [&str; 20] = [
 pub const INPUT_CHARS: usize = 100;
 
 /// The maximum delay that can be added to a message.
-pub const LONGEST_DELAY: Span = Span::secs(600);
+pub const LONGEST_DELAY: Duration = Duration::secs(600);
 
 /// The maximum processing time of a slow node for an event.
-pub const SLOWEST: Span = Span::secs(60);
+pub const SLOWEST: Duration = Duration::secs(60);
 
 /// The maximum length of a swizzle.
-pub const LONGEST_SWIZZLE: Span = Span::secs(600);
+pub const LONGEST_SWIZZLE: Duration = Duration::secs(600);
 
 /// The names that actions can use.
 #[derive(Clone, Copy)]
@@ -367,15 +370,15 @@ fn after(
     words: &mut Tokens,
     keyword: &str,
     example: &str,
-    (longest, sentence): (Span, &str),
-) -> Result<Span, SyntaxError> {
+    (longest, sentence): (Duration, &str),
+) -> Result<Duration, SyntaxError> {
     let wanted = format!("{keyword} and a time, {example}");
     let word = words.word(&wanted)?;
     if word.text != keyword {
         return Err(word.mistake(format!("Expected {wanted} here")));
     }
     let word = words.word(&format!("a time, {example}"))?;
-    let span: Span = word.parse()?;
+    let span: Duration = word.parse()?;
     if span > longest {
         return Err(word.mistake(format!("{sentence} at most {longest}")));
     }

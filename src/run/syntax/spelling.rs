@@ -62,11 +62,15 @@ pub fn unknown<'k>(
     what: &str,
     known: impl IntoIterator<Item = &'k str>,
 ) -> SyntaxError {
-    word.mistake(there_is_no(what, word.text, known))
+    word.mistake(unknown_name_error(what, word.text, known))
 }
 
 /// The same as a complete sentence, for words outside of scenarios.
-pub fn there_is_no<'k>(what: &str, text: &str, known: impl IntoIterator<Item = &'k str>) -> String {
+pub fn unknown_name_error<'k>(
+    what: &str,
+    text: &str,
+    known: impl IntoIterator<Item = &'k str>,
+) -> String {
     let known: Vec<&str> = known.into_iter().collect();
     let quoted = quoted(text);
     match nearest(text, &known) {

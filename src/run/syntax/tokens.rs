@@ -95,8 +95,8 @@ impl<'a> Token<'a> {
     /// The parts before and after the first `mark`.
     pub fn split(self, mark: char) -> Option<(Token<'a>, Token<'a>)> {
         let (before, after) = self.text.split_once(mark)?;
-        let place = self.at + before.len() + mark.len_utf8();
-        Some((Token { text: before, at: self.at }, Token { text: after, at: place }))
+        let offset = self.at + before.len() + mark.len_utf8();
+        Some((Token { text: before, at: self.at }, Token { text: after, at: offset }))
     }
 
     /// The parts before and after each `mark`.

@@ -12,9 +12,9 @@ params! {
     /// A client and three servers, of which it asks the first.
     pub struct Echo {
         /// How often the client asks.
-        every: Span = ms(5), "Interval", in ms(0)..=secs(60);
+        every: Duration = ms(5), "Interval", in ms(0)..=secs(60);
         /// How long a response may take; zero for any time.
-        deadline: Span = ms(0), "Deadline", in ms(0)..=secs(60);
+        deadline: Duration = ms(0), "Deadline", in ms(0)..=secs(60);
     }
     safeguards {}
 }
@@ -114,7 +114,7 @@ properties! {
 
     /// Every response is in time
     "in-time" from "none": always(in_time)
-        .only_if("only with a deadline", |it| it.deadline > Span::ZERO)
+        .only_if("only with a deadline", |it| it.deadline > Duration::ZERO)
         .subject("no response has arrived", |_, _, cluster, _| cluster.received(Kind::Response))
         .assumes(|it, network| network.outlasts("deadline", it.deadline, 1));
 
@@ -126,7 +126,7 @@ properties! {
     "idle" from "none": eventually(|it, audit, cluster| open(it, audit, cluster).pop(), awaited, |_| secs(1));
 
     /// Every response is in time, whatever happens
-    "always-in-time" from "none": always(in_time).only_if("only with a deadline", |it| it.deadline > Span::ZERO),
+    "always-in-time" from "none": always(in_time).only_if("only with a deadline", |it| it.deadline > Duration::ZERO),
         limitation "nothing bounds the time of a response";
 }
 
@@ -136,7 +136,7 @@ fn in_time(it: &Echo, (): &mut (), cluster: &Cluster<Echo>, id: NodeId) -> Verdi
     };
     cluster.check_at(*sent + it.deadline);
     let late = cluster.is_deadline() && cluster.now >= *sent + it.deadline;
-    cluster.refute(late.then_some(*number), |number| awaited(it, cluster, number))
+    cluster.violation_if(late.then_some(*number), |number| awaited(it, cluster, number))
 }
 
 fn open(_: &Echo, (): &(), cluster: &Cluster<Echo>) -> Vec<u32> {
@@ -166,7 +166,7 @@ fn start(every: u64, deadline: u64, actions: &[(u64, Action)]) -> Run {
 }
 
 fn forgetful(every: u64, actions: &[(u64, Action)]) -> Run {
-    let echo = Echo { every: ms(every), deadline: Span::ZERO };
+    let echo = Echo { every: ms(every), deadline: Duration::ZERO };
     Run::start_mutated(echo, &setup(actions), &FORGETFUL).expect("it starts")
 }
 

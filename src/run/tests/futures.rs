@@ -12,7 +12,7 @@ fn another_future_has_the_same_past_and_other_random_numbers() {
     let whole = run.digest();
     run.seek(now).expect("short");
     let known = run.position();
-    let mut futures = [2, 2, 3].map(|seed| run.future(Seed(seed)));
+    let mut futures = [2, 2, 3].map(|seed| run.fork_with_seed(Seed(seed)));
     for future in &mut futures {
         assert_eq!((future.digest(), future.records().len() as u32), (run.digest(), known));
         future.seek(end).expect("short");

@@ -7,13 +7,13 @@ use kernel::action::Order;
 /// Messages with a constant latency, so that their arrival is predictable.
 fn even(seed: u64, actions: Vec<Timed>) -> Setup {
     let network =
-        LinkSettings { latency: Latency::Fixed(Span::millis(20)), ..LinkSettings::default() };
+        LinkSettings { latency: Latency::Fixed(Duration::millis(20)), ..LinkSettings::default() };
     Setup { network, ..setup(seed, actions) }
 }
 
 /// Messages with a latency so long that several are in flight: greetings are 30 to 50 ms apart.
 fn crowded(seed: u64, order: Order) -> Setup {
-    let latency = Latency::Fixed(Span::millis(100));
+    let latency = Latency::Fixed(Duration::millis(100));
     Setup {
         network: LinkSettings { latency, order, ..LinkSettings::default() },
         ..setup(seed, Vec::new())
@@ -23,7 +23,7 @@ fn crowded(seed: u64, order: Order) -> Setup {
 /// The first greeting that n0 sends, and its time.
 fn first_greeting(setup: &Setup) -> (MessageId, Time) {
     let run = run_to(setup, 100);
-    let sent = |it: &&Record| it.node == N[0] && matches!(it.what, What::Sent { kind: 0, .. });
+    let sent = |it: &&Record| it.node == N[0] && matches!(it.what, EventKind::Sent { kind: 0, .. });
     let record = run.records().iter().find(sent).expect("it greets within 20 ms");
     (record.message().expect("a sending"), record.at)
 }
@@ -31,8 +31,9 @@ fn first_greeting(setup: &Setup) -> (MessageId, Time) {
 /// When a message and its copies were received.
 fn deliveries(run: &Run, id: MessageId) -> Vec<(Time, u8)> {
     let same = |it: MessageId| (it.from, it.to, it.nth) == (id.from, id.to, id.nth);
-    let of =
-        |it: &&Record| matches!(it.what, What::Delivered { .. }) && it.message().is_some_and(same);
+    let of = |it: &&Record| {
+        matches!(it.what, EventKind::Delivered { .. }) && it.message().is_some_and(same)
+    };
     let records = run.records().iter().filter(of);
     records.map(|it| (it.at, it.message().map_or(0, |id| id.copy))).collect()
 }
@@ -49,16 +50,19 @@ fn notes(run: &Run) -> Vec<&str> {
 fn a_copy_sets_out_now_and_takes_as_long_as_the_original() {
     let base = even(50, Vec::new());
     let (id, sent) = first_greeting(&base);
-    let (arrival, later) = (sent + Span::millis(20), sent + Span::millis(5));
+    let (arrival, later) = (sent + Duration::millis(20), sent + Duration::millis(5));
     let copy = MessageId { copy: 1, ..id };
     let twice = vec![
         acted(later, Action::Duplicate(id)),
-        acted(later + Span::millis(4), Action::Duplicate(copy)),
-        acted(arrival + Span::millis(10), Action::Duplicate(id)),
+        acted(later + Duration::millis(4), Action::Duplicate(copy)),
+        acted(arrival + Duration::millis(10), Action::Duplicate(id)),
     ];
     let run = run_to(&Setup { actions: twice, ..base.clone() }, 100);
-    let second = later + Span::millis(20);
-    assert_eq!(deliveries(&run, id), [(arrival, 0), (second, 1), (second + Span::millis(4), 2)]);
+    let second = later + Duration::millis(20);
+    assert_eq!(
+        deliveries(&run, id),
+        [(arrival, 0), (second, 1), (second + Duration::millis(4), 2)]
+    );
     assert_eq!(notes(&run), ["has no such message in flight"]);
     assert_eq!(deliveries(&run_to(&base, 100), id), [(arrival, 0)]);
 }
@@ -70,7 +74,7 @@ fn copies_by_the_network_and_by_actions_have_different_ids() {
     let (id, sent) = first_greeting(&base);
     let original = MessageId { copy: 0, ..id };
     let run = run_to(
-        &Setup { actions: vec![acted(sent + Span(1), Action::Duplicate(original))], ..base },
+        &Setup { actions: vec![acted(sent + Duration(1), Action::Duplicate(original))], ..base },
         100,
     );
     let mut copies: Vec<u8> = deliveries(&run, id).iter().map(|(_, copy)| *copy).collect();
@@ -82,7 +86,7 @@ fn copies_by_the_network_and_by_actions_have_different_ids() {
 fn an_early_delivery_happens_once_at_that_time() {
     let base = even(52, Vec::new());
     let (id, sent) = first_greeting(&base);
-    let soon = sent + Span::millis(3);
+    let soon = sent + Duration::millis(3);
     let deliver = acted(soon, Action::Deliver(id));
     let run = run_to(&Setup { actions: vec![deliver.clone()], ..base.clone() }, 100);
     assert_eq!(deliveries(&run, id), [(soon, 0)]);
@@ -93,20 +97,22 @@ fn an_early_delivery_happens_once_at_that_time() {
     assert_eq!(deliveries(&doomed(vec![cut, deliver.clone()]), id), [(soon, 0)]);
     // A node that is down or paused does not receive it any sooner.
     let pause = acted(sent, Action::Pause(vec![id.to]));
-    let resume = acted(sent + Span::millis(40), Action::Resume(vec![id.to]));
+    let resume = acted(sent + Duration::millis(40), Action::Resume(vec![id.to]));
     let paused = doomed(vec![pause, deliver.clone(), resume]);
-    assert_eq!(deliveries(&paused, id), [(sent + Span::millis(40), 0)]);
+    assert_eq!(deliveries(&paused, id), [(sent + Duration::millis(40), 0)]);
     let down = doomed(vec![acted(sent, Action::Crash(vec![id.to])), deliver.clone()]);
     assert_eq!(deliveries(&down, id), []);
     // Only messages in flight can be delivered.
-    let late = acted(sent + Span::millis(20), Action::Deliver(id));
+    let late = acted(sent + Duration::millis(20), Action::Deliver(id));
     assert_eq!(notes(&doomed(vec![late])), ["has no such message in flight"]);
 }
 
 /// The numbers of the messages from n0 to n1, in the order in which they were received.
 fn order_of_arrival(run: &Run) -> Vec<u32> {
     let of = |it: &Record| match it.what {
-        What::Delivered { from, nth, copy: 0, .. } if (from, it.node) == (N[0], N[1]) => Some(nth),
+        EventKind::Delivered { from, nth, copy: 0, .. } if (from, it.node) == (N[0], N[1]) => {
+            Some(nth)
+        }
         _ => None,
     };
     run.records().iter().filter_map(of).collect()
@@ -114,7 +120,7 @@ fn order_of_arrival(run: &Run) -> Vec<u32> {
 
 #[test]
 fn messages_overtake_each_other_unless_the_link_is_fifo() {
-    let wide = Latency::Uniform(Span::millis(1), Span::millis(300));
+    let wide = Latency::Uniform(Duration::millis(1), Duration::millis(300));
     let of = |order| {
         let network = LinkSettings { latency: wide, order, ..LinkSettings::default() };
         order_of_arrival(&run_to(&Setup { network, ..setup(53, Vec::new()) }, 2_000))
@@ -129,12 +135,13 @@ fn a_delay_on_a_link_that_keeps_the_order_delays_what_follows() {
     let with = |order, delay: bool| {
         let base = crowded(54, order);
         let (id, sent) = first_greeting(&base);
-        let actions = vec![acted(sent + Span::millis(90), Action::Delay(id, Span::millis(70)))];
+        let actions =
+            vec![acted(sent + Duration::millis(90), Action::Delay(id, Duration::millis(70)))];
         if delay { run_to(&Setup { actions, ..base }, 600) } else { run_to(&base, 600) }
     };
     let arrivals = |run: &Run| {
         let greeting = |it: &Record| match it.what {
-            What::Delivered { from, nth, kind: 0, .. } if from == N[0] => Some((nth, it.at)),
+            EventKind::Delivered { from, nth, kind: 0, .. } if from == N[0] => Some((nth, it.at)),
             _ => None,
         };
         run.records().iter().filter_map(greeting).collect::<Vec<_>>()
@@ -142,10 +149,10 @@ fn a_delay_on_a_link_that_keeps_the_order_delays_what_follows() {
     let (calm, any) = (arrivals(&with(Order::Fifo, false)), arrivals(&with(Order::Any, true)));
     let fifo = arrivals(&with(Order::Fifo, true));
     assert!(!any.is_sorted() && calm.is_sorted() && fifo.is_sorted());
-    let late = calm[0].1 + Span::millis(70);
+    let late = calm[0].1 + Duration::millis(70);
     assert_eq!(fifo[0], (calm[0].0, late));
     // A message that would have overtaken it comes directly after it; later ones are not affected.
-    assert_eq!(fifo[1], (calm[1].0, late + Span(1)));
+    assert_eq!(fifo[1], (calm[1].0, late + Duration(1)));
     assert_eq!(fifo.last(), calm.last());
 }
 
@@ -155,9 +162,9 @@ fn an_early_delivery_keeps_the_order_of_a_fifo_link() {
         let base = crowded(55, order);
         let (id, sent) = first_greeting(&base);
         let next = MessageId { nth: id.nth + 1, ..id };
-        let actions = vec![acted(sent + Span::millis(95), Action::Deliver(next))];
+        let actions = vec![acted(sent + Duration::millis(95), Action::Deliver(next))];
         let run = run_to(&Setup { actions, ..base }, 300);
-        let by_hand = deliveries(&run, next)[0].0 == sent + Span::millis(95);
+        let by_hand = deliveries(&run, next)[0].0 == sent + Duration::millis(95);
         (by_hand, notes(&run).len())
     };
     assert_eq!(with(Order::Any), (true, 0));
@@ -169,7 +176,7 @@ fn traffic(run: &Run, node: NodeId, from: u64, to: u64) -> Vec<(MessageId, Time)
     let within = Time(from * 1_000)..Time(to * 1_000);
     let of = |it: &&Record| {
         let touches = |id: MessageId| id.from == node || id.to == node;
-        matches!(it.what, What::Delivered { .. })
+        matches!(it.what, EventKind::Delivered { .. })
             && within.contains(&it.at)
             && it.message().is_some_and(touches)
     };
@@ -189,7 +196,7 @@ fn what_a_clogged_node_sends_and_is_sent_waits_and_comes_in_the_order_it_arrived
     let arrived: Vec<MessageId> =
         traffic(&base, N[1], 100, 200).iter().map(|(id, _)| *id).take(4).collect();
     assert_eq!(handed, arrived);
-    assert!(run.records().iter().all(|it| !matches!(it.what, What::Lost { .. })));
+    assert!(run.records().iter().all(|it| !matches!(it.what, EventKind::Lost { .. })));
     // Other nodes are not affected.
     assert_eq!(traffic(&run, N[3], 100, 200), traffic(&base, N[3], 100, 200));
     let frame = run_to(&setup, 199).frame();
@@ -205,7 +212,7 @@ fn held_messages_can_still_be_dropped_delivered_delayed_and_doubled() {
     let base = even(57, Vec::new());
     let (id, sent) = first_greeting(&base);
     let held = |action: Action| {
-        let moment = |millis| sent + Span::millis(millis);
+        let moment = |millis| sent + Duration::millis(millis);
         let actions = vec![
             acted(sent, Action::Clog(vec![id.to])),
             acted(moment(25), action),
@@ -219,8 +226,8 @@ fn held_messages_can_still_be_dropped_delivered_delayed_and_doubled() {
     assert_eq!(held(Action::Heal(vec![Link { from: N[2], to: N[3], both: true }])), [(60, 0)]);
     assert_eq!(held(Action::Drop(id)), []);
     assert_eq!(held(Action::Deliver(id)), [(25, 0)]);
-    assert_eq!(held(Action::Delay(id, Span::millis(50))), [(75, 0)]);
-    assert_eq!(held(Action::Delay(id, Span::millis(10))), [(60, 0)]);
+    assert_eq!(held(Action::Delay(id, Duration::millis(50))), [(75, 0)]);
+    assert_eq!(held(Action::Delay(id, Duration::millis(10))), [(60, 0)]);
     assert_eq!(held(Action::Duplicate(id)), [(60, 0), (60, 1)]);
     // A node that is down when it is unclogged receives nothing.
     assert_eq!(held(Action::Crash(vec![id.to])), []);
@@ -239,9 +246,9 @@ fn clogging_twice_says_so() {
 
 #[test]
 fn a_swizzle_clogs_in_the_first_half_and_has_unclogged_everything_at_its_end() {
-    let swizzle = at(100, Action::Swizzle(vec![N[0], N[1], N[2]], Span::secs(2)));
+    let swizzle = at(100, Action::Swizzle(vec![N[0], N[1], N[2]], Duration::secs(2)));
     let moments = |run: &Run| {
-        let of = |it: &&Record| matches!(it.what, What::Clogged | What::Unclogged);
+        let of = |it: &&Record| matches!(it.what, EventKind::Clogged | EventKind::Unclogged);
         run.records().iter().filter(of).copied().collect::<Vec<Record>>()
     };
     let mut orders = Vec::new();
@@ -251,13 +258,14 @@ fn a_swizzle_clogs_in_the_first_half_and_has_unclogged_everything_at_its_end() {
         assert_eq!(steps.len(), 6);
         let half = Time(1_100_000);
         let (on, off): (Vec<Record>, Vec<Record>) =
-            steps.iter().partition(|it| it.what == What::Clogged);
+            steps.iter().partition(|it| it.what == EventKind::Clogged);
         assert!(on.iter().all(|it| it.at <= half) && off.iter().all(|it| it.at >= half));
-        let swizzled = |it: &Record| matches!(run.records()[it.cause.index()].what, What::Acted(0));
+        let swizzled =
+            |it: &Record| matches!(run.records()[it.cause.index()].what, EventKind::Acted(0));
         assert!(steps.iter().all(swizzled));
         assert_eq!(run.frame().clogged, []);
         assert!(run.frame().flights.iter().all(|it| !it.held));
-        assert!(run.records().iter().all(|it| !matches!(it.what, What::Lost { .. })));
+        assert!(run.records().iter().all(|it| !matches!(it.what, EventKind::Lost { .. })));
         orders.push(steps.iter().map(|it| it.node).collect::<Vec<NodeId>>());
     }
     assert!(orders.iter().any(|order| *order != orders[0]), "every seed has the same order");

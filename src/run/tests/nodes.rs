@@ -5,9 +5,9 @@ use super::*;
 use kernel::clock::{ClockChange, Drift, Offset};
 
 /// The events that a node handled, with their times.
-fn handled(run: &Run, node: NodeId) -> Vec<(Time, What)> {
+fn handled(run: &Run, node: NodeId) -> Vec<(Time, EventKind)> {
     let handles = |it: &&Record| {
-        let what = matches!(it.what, What::Delivered { .. } | What::Expired { .. });
+        let what = matches!(it.what, EventKind::Delivered { .. } | EventKind::Expired { .. });
         it.node == node && what
     };
     run.records().iter().filter(handles).map(|it| (it.at, it.what)).collect()
@@ -22,55 +22,55 @@ fn field(run: &Run, node: NodeId, name: &str) -> Option<String> {
     view.fields.iter().find(|field| field.name == name).map(|field| field.value.clone())
 }
 
-fn after(list: Vec<(Time, What)>, millis: u64) -> Vec<(Time, What)> {
+fn after(list: Vec<(Time, EventKind)>, millis: u64) -> Vec<(Time, EventKind)> {
     list.into_iter().filter(|(at, _)| *at > Time(millis * 1_000)).collect()
 }
 
 #[test]
 fn a_slow_node_takes_its_time_for_every_event_in_the_order_they_came() {
-    let by = Span::millis(30);
+    let by = Duration::millis(30);
     let base = run_to(&setup(30, Vec::new()), 400);
     let slow = run_to(&setup(30, vec![at(100, Action::Slow(vec![N[1]], by))]), 400);
     let (prompt, late) = (after(handled(&base, N[1]), 100), after(handled(&slow, N[1]), 100));
     // The first event found it idle; the others had to wait.
     assert_eq!(late[0], (prompt[0].0 + by, prompt[0].1));
     assert!(late.windows(2).all(|pair| pair[1].0.since(pair[0].0) >= by));
-    let kinds = |list: &[(Time, What)]| list.iter().map(|(_, what)| *what).collect::<Vec<_>>();
+    let kinds = |list: &[(Time, EventKind)]| list.iter().map(|(_, what)| *what).collect::<Vec<_>>();
     assert_eq!(kinds(&late)[..4], kinds(&prompt)[..4]);
     assert!(late.len() < prompt.len());
     // Its neighbour is not affected: n3 greets n0 as before.
     let greets = |run: &Run| {
-        let of = |(_, what): &(Time, What)| *what == What::Expired { kind: 0 };
+        let of = |(_, what): &(Time, EventKind)| *what == EventKind::Expired { kind: 0 };
         handled(run, N[3]).into_iter().filter(of).collect::<Vec<_>>()
     };
     assert_eq!(greets(&base), greets(&slow));
     let frame = slow.frame();
-    assert_eq!((frame.nodes[1].slow, frame.nodes[0].slow), (by, Span::ZERO));
+    assert_eq!((frame.nodes[1].slow, frame.nodes[0].slow), (by, Duration::ZERO));
     assert!(frame.nodes[1].waiting > 0);
 }
 
 #[test]
 fn a_node_that_is_slow_no_longer_catches_up_at_once() {
     let actions = vec![
-        at(100, Action::Slow(vec![N[1], N[2]], Span::millis(80))),
-        at(400, Action::Slow(vec![N[1]], Span::ZERO)),
+        at(100, Action::Slow(vec![N[1], N[2]], Duration::millis(80))),
+        at(400, Action::Slow(vec![N[1]], Duration::ZERO)),
     ];
     let run = run_to(&setup(31, actions), 500);
     let caught_up = handled(&run, N[1]).iter().filter(|(at, _)| *at == Time(400_000)).count();
     assert!(caught_up >= 3, "{caught_up}");
     let frame = run.frame();
-    assert_eq!((frame.nodes[1].slow, frame.nodes[1].waiting), (Span::ZERO, 0));
-    assert_eq!(frame.nodes[2].slow, Span::millis(80));
+    assert_eq!((frame.nodes[1].slow, frame.nodes[1].waiting), (Duration::ZERO, 0));
+    assert_eq!(frame.nodes[2].slow, Duration::millis(80));
     let count_of = |what| run.records().iter().filter(|it| it.what == what).count();
-    assert_eq!((count_of(What::Slowed(80_000)), count_of(What::Slowed(0))), (2, 1));
+    assert_eq!((count_of(EventKind::Slowed(80_000)), count_of(EventKind::Slowed(0))), (2, 1));
 }
 
 #[test]
 fn a_crash_ends_slowness_and_a_pause_does_not() {
-    let slow = at(100, Action::Slow(vec![N[1]], Span::millis(30)));
+    let slow = at(100, Action::Slow(vec![N[1]], Duration::millis(30)));
     let back = vec![at(200, Action::Crash(vec![N[1]])), at(210, Action::Restart(vec![N[1]]))];
     let crashed = run_to(&setup(32, [vec![slow.clone()], back].concat()), 220);
-    assert_eq!(crashed.frame().nodes[1].slow, Span::ZERO);
+    assert_eq!(crashed.frame().nodes[1].slow, Duration::ZERO);
     let held = vec![at(200, Action::Pause(vec![N[1]])), at(400, Action::Resume(vec![N[1]]))];
     let paused = run_to(&setup(32, [vec![slow], held].concat()), 600);
     let list = after(handled(&paused, N[1]), 200);
@@ -79,9 +79,9 @@ fn a_crash_ends_slowness_and_a_pause_does_not() {
 
 #[test]
 fn what_changes_nothing_about_slowness_says_so() {
-    let by = Span::millis(5);
+    let by = Duration::millis(5);
     let actions = vec![
-        at(10, Action::Slow(vec![N[0]], Span::ZERO)),
+        at(10, Action::Slow(vec![N[0]], Duration::ZERO)),
         at(20, Action::Slow(vec![N[0]], by)),
         at(30, Action::Slow(vec![N[0]], by)),
         at(40, Action::Crash(vec![N[1]])),
@@ -107,14 +107,14 @@ fn a_wiped_node_crashes_and_comes_back_without_its_disk() {
     let run = run_to(&setup(34, late), 150);
     assert_eq!(field(&run, N[1], "boots").as_deref(), Some("0"));
     let count_of = |what| run.records().iter().filter(|it| it.what == what).count();
-    assert_eq!((count_of(What::Crashed), count_of(What::Wiped)), (1, 1));
+    assert_eq!((count_of(EventKind::Crashed), count_of(EventKind::Wiped)), (1, 1));
 }
 
 #[test]
 fn a_fired_timer_expires_once() {
-    const SILENCE: What = What::Expired { kind: 1 };
+    const SILENCE: EventKind = EventKind::Expired { kind: 1 };
     let silences = |run: &Run, node: NodeId| {
-        let of = |(_, what): &(Time, What)| *what == SILENCE;
+        let of = |(_, what): &(Time, EventKind)| *what == SILENCE;
         handled(run, node).into_iter().filter(of).map(|(at, _)| at).collect::<Vec<Time>>()
     };
     let fired = setup(35, vec![at(100, Action::Fire(N[1], "silence"))]);
@@ -123,7 +123,7 @@ fn a_fired_timer_expires_once() {
     assert!(silences(&run, N[2]).is_empty());
     assert!(silences(&run_to(&setup(35, Vec::new()), 600), N[1]).is_empty());
     let expiry = run.records().iter().find(|it| it.what == SILENCE).unwrap();
-    assert!(matches!(run.records()[expiry.cause.index()].what, What::Acted(0)));
+    assert!(matches!(run.records()[expiry.cause.index()].what, EventKind::Acted(0)));
     // Firing the timer twice sets it only once again.
     let twice = [fired.actions.clone(), fired.actions.clone()].concat();
     assert_eq!(notes(&run_to(&setup(35, twice), 101)), [notes(&run)[0], "has no such timer set"]);
@@ -135,8 +135,8 @@ fn a_timer_fired_at_a_node_that_is_not_prompt_waits() {
     let expiry = |run: &Run| {
         let caused = |it: &&Record| {
             let cause = run.records().get(it.cause.index());
-            it.what == What::Expired { kind: 0 }
-                && cause.is_some_and(|cause| matches!(cause.what, What::Acted(_)))
+            it.what == EventKind::Expired { kind: 0 }
+                && cause.is_some_and(|cause| matches!(cause.what, EventKind::Acted(_)))
         };
         run.records().iter().find(caused).map(|it| it.at)
     };
@@ -144,7 +144,7 @@ fn a_timer_fired_at_a_node_that_is_not_prompt_waits() {
         vec![at(100, Action::Pause(vec![N[1]])), fire(101), at(300, Action::Resume(vec![N[1]]))];
     assert_eq!(expiry(&run_to(&setup(36, paused), 400)), Some(Time(300_000)));
     // The node becomes slow when it has nothing else to do.
-    let slow = vec![at(100, Action::Slow(vec![N[1]], Span::millis(7))), fire(100)];
+    let slow = vec![at(100, Action::Slow(vec![N[1]], Duration::millis(7))), fire(100)];
     assert_eq!(expiry(&run_to(&setup(36, slow), 400)), Some(Time(107_000)));
     let down = vec![at(100, Action::Crash(vec![N[1]])), fire(101)];
     assert_eq!(notes(&run_to(&setup(36, down), 150)), ["has no such timer set"]);
@@ -159,7 +159,7 @@ fn clock(node: NodeId, offset: Option<i64>, drift: Option<i32>) -> Action {
 
 /// When the greetings of a node were due.
 fn greetings(run: &Run, node: NodeId) -> Vec<Time> {
-    let of = |(_, what): &(Time, What)| *what == What::Expired { kind: 0 };
+    let of = |(_, what): &(Time, EventKind)| *what == EventKind::Expired { kind: 0 };
     handled(run, node).into_iter().filter(of).map(|(at, _)| at).collect()
 }
 
@@ -168,8 +168,8 @@ fn an_offset_moves_what_a_node_reads_and_no_timer() {
     let base = run_to(&setup(37, Vec::new()), 400);
     let last = *greetings(&base, N[1]).last().unwrap();
     for (offset, shown) in [
-        (50_000, last + Span::millis(50)),
-        (-50_000, last - Span::millis(50)),
+        (50_000, last + Duration::millis(50)),
+        (-50_000, last - Duration::millis(50)),
         (-3_600_000_000, Time::ZERO),
     ] {
         let run = run_to(&setup(37, vec![at(100, clock(N[1], Some(offset), None))]), 400);
@@ -226,8 +226,8 @@ fn a_crash_does_not_mend_a_clock() {
 #[test]
 fn a_right_clock_gives_the_run_that_has_none() {
     let right = vec![at(0, clock(N[1], Some(0), Some(0))), at(200, clock(N[2], None, Some(0)))];
-    let facts = |run: &Run| -> Vec<(Time, NodeId, What)> {
-        let other = |it: &&Record| !matches!(it.what, What::Acted(_));
+    let facts = |run: &Run| -> Vec<(Time, NodeId, EventKind)> {
+        let other = |it: &&Record| !matches!(it.what, EventKind::Acted(_));
         run.records().iter().filter(other).map(|it| (it.at, it.node, it.what)).collect()
     };
     let (base, run) = (run_to(&setup(40, Vec::new()), 600), run_to(&setup(40, right), 600));

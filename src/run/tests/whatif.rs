@@ -10,26 +10,26 @@ use super::*;
 use kernel::rng::{Purpose, Rng};
 
 /// For each message the time of its sending, and its latency.
-type Latencies = BTreeMap<MessageId, (Time, Span)>;
+type Latencies = BTreeMap<MessageId, (Time, Duration)>;
 
 fn latencies(run: &Run) -> Latencies {
     let records = run.records();
-    let arrived = records.iter().filter(|it| matches!(it.what, What::Delivered { .. }));
+    let arrived = records.iter().filter(|it| matches!(it.what, EventKind::Delivered { .. }));
     let sent = |it: &Record| records[it.cause.index()].at;
     arrived.filter_map(|it| Some((it.message()?, (sent(it), it.at.since(sent(it)))))).collect()
 }
 
 /// The messages in both runs whose latencies differ.
 fn changed(base: &Latencies, other: &Latencies) -> Vec<MessageId> {
-    let differs = |(id, (_, latency)): &(&MessageId, &(Time, Span))| {
+    let differs = |(id, (_, latency)): &(&MessageId, &(Time, Duration))| {
         other.get(id).is_some_and(|(_, now)| now != latency)
     };
     base.iter().filter(differs).map(|(id, _)| *id).collect()
 }
 
 /// The lengths of a node's timers for greetings, in order.
-fn intervals(run: &Run, node: NodeId) -> Vec<Span> {
-    let expiry = |it: &&Record| it.node == node && it.what == What::Expired { kind: 0 };
+fn intervals(run: &Run, node: NodeId) -> Vec<Duration> {
+    let expiry = |it: &&Record| it.node == node && it.what == EventKind::Expired { kind: 0 };
     let at: Vec<Time> = run.records().iter().filter(expiry).map(|it| it.at).collect();
     at.windows(2).map(|pair| pair[1].since(pair[0])).collect()
 }
@@ -40,7 +40,7 @@ fn lossy(seed: u64, actions: Vec<Timed>) -> Setup {
 
 /// A message of a run, selected by a number.
 fn some_message(run: &Run, number: usize) -> (MessageId, Time) {
-    let sent = run.records().iter().filter(|it| matches!(it.what, What::Sent { .. }));
+    let sent = run.records().iter().filter(|it| matches!(it.what, EventKind::Sent { .. }));
     let sent: Vec<&Record> = sent.collect();
     let record = sent[number % sent.len()];
     (record.message().expect("a sending"), record.at)
@@ -84,7 +84,7 @@ proptest! {
                 latencies(&base).into_iter().map(|(id, (sent, _))| (id, sent)).collect();
             sent.sort_by_key(|(id, sent)| (*sent, *id));
             let drawn = sent.into_iter().skip(skip).map(|(id, sent)| {
-                (id, (sent, rng.latency(Latency::LongTail(Span::millis(5)))))
+                (id, (sent, rng.latency(Latency::LongTail(Duration::millis(5)))))
             });
             drawn.collect()
         };

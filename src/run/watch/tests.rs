@@ -48,26 +48,31 @@ fn first(is: impl Fn(&Run, &Record) -> bool) -> WatchResult {
 fn every_condition_is_found_where_it_first_comes_true() {
     let n1 = NodeId(1);
     let moved = |state: u8| {
-        first(|_, it| it.node == N0 && matches!(it.what, What::Moved { to, .. } if to == state))
+        first(|_, it| {
+            it.node == N0 && matches!(it.what, EventKind::Moved { to, .. } if to == state)
+        })
     };
     for (condition, expected) in [
         (Condition::Enters(Some(N0), "Bold"), moved(1)),
         (Condition::Enters(None, "Bold"), moved(1)),
-        (Condition::Sends(None, 1), first(|_, it| matches!(it.what, What::Sent { kind: 1, .. }))),
+        (
+            Condition::Sends(None, 1),
+            first(|_, it| matches!(it.what, EventKind::Sent { kind: 1, .. })),
+        ),
         (
             Condition::Sends(Some(n1), 0),
-            first(|_, it| it.node == n1 && matches!(it.what, What::Sent { kind: 0, .. })),
+            first(|_, it| it.node == n1 && matches!(it.what, EventKind::Sent { kind: 0, .. })),
         ),
         (
             Condition::Gets(Some(n1), 0),
-            first(|_, it| it.node == n1 && matches!(it.what, What::Delivered { kind: 0, .. })),
+            first(|_, it| it.node == n1 && matches!(it.what, EventKind::Delivered { kind: 0, .. })),
         ),
-        (Condition::Breaks(Some(0)), first(|_, it| it.what == What::Violated(0))),
-        (Condition::Breaks(Some(3)), first(|_, it| it.what == What::Violated(3))),
-        (Condition::Breaks(None), first(|_, it| it.what == What::Violated(0))),
+        (Condition::Breaks(Some(0)), first(|_, it| it.what == EventKind::Violated(0))),
+        (Condition::Breaks(Some(3)), first(|_, it| it.what == EventKind::Violated(3))),
+        (Condition::Breaks(None), first(|_, it| it.what == EventKind::Violated(0))),
         (
             Condition::Answered(Some(N0)),
-            first(|_, it| it.node == N0 && matches!(it.what, What::Completed(_))),
+            first(|_, it| it.node == N0 && matches!(it.what, EventKind::Completed(_))),
         ),
         (Condition::Answered(Some(n1)), WatchResult::Never),
     ] {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use kernel::action::Ppm;
 use kernel::ids::Names;
-use kernel::time::Span;
+use kernel::time::Duration;
 use pattern::declare::{
     Diagram, Glyph, Info, InputSpec, MessageKind, Role, State, StatementError, StatementSpec,
     TimerKind, Tone,
@@ -71,16 +71,16 @@ const fn role(name: &'static str, prefix: &'static str) -> Role {
 
 fn params() -> Vec<ParamInfo> {
     let param = |key, kind, default| ParamInfo { key, label: key, help: key, kind, default };
-    let (short, long) = (Span::millis(1), Span::secs(10));
+    let (short, long) = (Duration::millis(1), Duration::secs(10));
     vec![
         param("nodes", ParamKind::Count(2, 5), Value::Count(3)),
         param("clients", ParamKind::Count(0, 2), Value::Count(1)),
         param(
             "timeout",
             ParamKind::Range(short, long),
-            Value::Range(Span::millis(150), Span::millis(300)),
+            Value::Range(Duration::millis(150), Duration::millis(300)),
         ),
-        param("pause", ParamKind::Span(short, long), Value::Span(Span::millis(50))),
+        param("pause", ParamKind::Span(short, long), Value::Span(Duration::millis(50))),
         param("errors", ParamKind::Share, Value::Share(Ppm(0))),
         param("mode", ParamKind::Choice(&["fast", "slow"]), Value::Choice("fast")),
     ]

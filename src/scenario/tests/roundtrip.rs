@@ -10,7 +10,7 @@ use kernel::action::{Action, Link, LinkChange, LinkSettings, Order, Ppm, Timed};
 use kernel::clock::{ClockChange, Drift, Offset};
 use kernel::dist::Latency;
 use kernel::ids::{MessageId, Seed};
-use kernel::time::Span;
+use kernel::time::Duration;
 use pattern::value::{ParamKind, Value};
 use run::condition::Condition;
 
@@ -204,9 +204,11 @@ fn params(entry: &Entry) -> impl Strategy<Value = Vec<(&'static str, Value)>> + 
 fn values(kind: ParamKind) -> BoxedStrategy<Value> {
     match kind {
         ParamKind::Count(low, high) => (low..=high).prop_map(Value::Count).boxed(),
-        ParamKind::Span(low, high) => (low.0..=high.0).prop_map(|n| Value::Span(Span(n))).boxed(),
+        ParamKind::Span(low, high) => {
+            (low.0..=high.0).prop_map(|n| Value::Span(Duration(n))).boxed()
+        }
         ParamKind::Range(low, high) => (low.0..=high.0, low.0..=high.0)
-            .prop_map(|(a, b)| Value::Range(Span(a.min(b)), Span(a.max(b))))
+            .prop_map(|(a, b)| Value::Range(Duration(a.min(b)), Duration(a.max(b))))
             .boxed(),
         ParamKind::Share => shares().prop_map(Value::Share).boxed(),
         ParamKind::Choice(words) => select(words).prop_map(Value::Choice).boxed(),
@@ -226,9 +228,9 @@ fn shares() -> impl Strategy<Value = Ppm> {
 fn latencies() -> impl Strategy<Value = Latency> {
     let span = 0..=60_000_000u64;
     prop_oneof![
-        span.clone().prop_map(|n| Latency::Fixed(Span(n))),
-        span.clone().prop_map(|n| Latency::LongTail(Span(n))),
-        (span.clone(), span).prop_map(|(a, b)| match (Span(a.min(b)), Span(a.max(b))) {
+        span.clone().prop_map(|n| Latency::Fixed(Duration(n))),
+        span.clone().prop_map(|n| Latency::LongTail(Duration(n))),
+        (span.clone(), span).prop_map(|(a, b)| match (Duration(a.min(b)), Duration(a.max(b))) {
             (low, high) if low == high => Latency::Fixed(low),
             (low, high) => Latency::Uniform(low, high),
         }),
@@ -310,8 +312,8 @@ fn actions(nodes: u16) -> impl Strategy<Value = Action> {
     ]
 }
 
-fn spans(most: u64) -> impl Strategy<Value = Span> {
-    (0..=most * 1_000_000).prop_map(Span)
+fn spans(most: u64) -> impl Strategy<Value = Duration> {
+    (0..=most * 1_000_000).prop_map(Duration)
 }
 
 fn clocks() -> impl Strategy<Value = ClockChange> {

@@ -1,11 +1,11 @@
 //! The title and the note of a shrunk scenario: which property is violated, and why.
 
-use crate::violation::Violation;
-use kernel::time::{Span, Time};
+use crate::violation::ViolatedProperty;
+use kernel::time::{Duration, Time};
 use scenario::{Scenario, limits};
 
 /// The scenario with title and note, ending at a round time after the violation.
-pub fn captioned(scenario: &Scenario, violation: &Violation) -> Scenario {
+pub fn captioned(scenario: &Scenario, violation: &ViolatedProperty) -> Scenario {
     let mut captioned = scenario.clone();
     let title = match scenario.setup.without.as_slice() {
         [] => format!("Violated: {}", violation.name),
@@ -22,7 +22,7 @@ pub fn captioned(scenario: &Scenario, violation: &Violation) -> Scenario {
 
 /// The next whole tenth of a second.
 fn round_up(at: Time) -> Time {
-    let tenth = Span::millis(100).0;
+    let tenth = Duration::millis(100).0;
     Time(at.0.div_ceil(tenth) * tenth).min(limits::UNTIL)
 }
 

@@ -19,11 +19,11 @@ mod statements;
 mod times;
 mod workload;
 
-use super::violation::{self, Violation};
+use super::violation::{self, ViolatedProperty};
 use kernel::action::Action;
 use kernel::ids::Seed;
-use kernel::record::What;
-use kernel::time::{Span, Time};
+use kernel::record::EventKind;
+use kernel::time::{Duration, Time};
 use scenario::Scenario;
 use size::Size;
 
@@ -48,7 +48,7 @@ pub struct Shrink {
 /// A scenario that violates the property.
 struct Case {
     scenario: Scenario,
-    violation: Violation,
+    violation: ViolatedProperty,
     /// How many requests of the automatic workload come before the violation.
     requests: usize,
 }
@@ -121,10 +121,10 @@ const LAST_RESORTS: &[Pass] = &[
 pub const ATTEMPTS: u32 = 15_000;
 
 /// How much later than in the given scenario a violation may come.
-const SLACK: Span = Span::secs(1);
+const SLACK: Duration = Duration::secs(1);
 
 /// A run is advanced by this much at a time, and ends at the violation.
-const SLICE: Span = Span::millis(250);
+const SLICE: Duration = Duration::millis(250);
 
 impl Shrink {
     /// Begins to shrink a scenario that violates this property; the error says why it cannot.
@@ -168,7 +168,7 @@ impl Shrink {
     }
 
     /// The violation in the smallest scenario so far.
-    pub fn violation(&self) -> &Violation {
+    pub fn violation(&self) -> &ViolatedProperty {
         &self.best.violation
     }
 
@@ -228,7 +228,7 @@ impl Shrink {
             sim.seek(to).ok()?;
             let known = sim.records().len();
             let mut new = sim.records().range(std::mem::replace(&mut seen, known)..known);
-            let Some(record) = new.find(|it| it.what == What::Violated(property_index)) else {
+            let Some(record) = new.find(|it| it.what == EventKind::Violated(property_index)) else {
                 continue;
             };
             let at = record.at;
@@ -297,5 +297,5 @@ fn is_recorded(scenario: &Scenario, property_index: u8) -> bool {
     let Ok(mut sim) = scenario.start() else { return false };
     // A run that reaches a limit may have recorded it before.
     let _ = sim.seek(scenario.until);
-    sim.records().iter().any(|record| record.what == What::Violated(property_index))
+    sim.records().iter().any(|record| record.what == EventKind::Violated(property_index))
 }

@@ -7,7 +7,7 @@ use kernel::clock::ClockChange;
 use kernel::dist::Latency;
 use kernel::ids::NodeId;
 use kernel::order::by_key;
-use kernel::time::Span;
+use kernel::time::Duration;
 use scenario::Scenario;
 
 /// With two actions of one kind merged, at the time of the first or of the second.
@@ -191,10 +191,10 @@ fn round(share: Ppm) -> Ppm {
 }
 
 /// The forms with a rounder duration, the roundest first.
-fn rounder<T>(span: Span, make: impl Fn(Span) -> T) -> Vec<T> {
+fn rounder<T>(span: Duration, make: impl Fn(Duration) -> T) -> Vec<T> {
     let grids = [1_000_000, 500_000, 100_000, 50_000, 10_000, 1_000];
-    let rounded = grids.into_iter().map(|grid| Span((span.0 + grid / 2) / grid * grid));
-    rounded.filter(|it| *it != Span::ZERO && *it != span).map(make).collect()
+    let rounded = grids.into_iter().map(|grid| Duration((span.0 + grid / 2) / grid * grid));
+    rounded.filter(|it| *it != Duration::ZERO && *it != span).map(make).collect()
 }
 
 fn union<T: PartialEq + Copy>(first: &[T], second: &[T]) -> Vec<T> {

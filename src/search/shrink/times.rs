@@ -2,12 +2,17 @@
 
 use super::Variation;
 use super::size::decimals;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use scenario::Scenario;
 
 /// The grids that times are rounded to, the coarsest first.
-const GRIDS: [Span; 5] =
-    [Span::secs(1), Span::millis(500), Span::millis(100), Span::millis(10), Span::millis(1)];
+const GRIDS: [Duration; 5] = [
+    Duration::secs(1),
+    Duration::millis(500),
+    Duration::millis(100),
+    Duration::millis(10),
+    Duration::millis(1),
+];
 
 /// With all times on a grid.
 pub fn all(best: &Scenario, nth: u32) -> Variation {
@@ -46,13 +51,13 @@ pub fn earlier(best: &Scenario, nth: u32) -> Variation {
     // By whole steps, so that round times stay round.
     let step = [1_000_000, 100_000, 10_000, 1_000].into_iter().find(|step| by >= *step);
     let Some(step) = step else { return Variation::Skip };
-    let by = Span(by / step * step);
+    let by = Duration(by / step * step);
     let mut sooner = best.clone();
     sooner.setup.actions[index..].iter_mut().for_each(|timed| timed.at = timed.at - by);
     sooner.until = best.until - by;
     Variation::Try(sooner.into())
 }
 
-fn nearest(at: Time, grid: Span) -> Time {
+fn nearest(at: Time, grid: Duration) -> Time {
     Time((at.0 + grid.0 / 2) / grid.0 * grid.0)
 }

@@ -85,7 +85,7 @@ impl ChartedRun {
     /// Computes about `records` further records, and returns the values if the run has reached its
     /// end. The error says why it was stopped earlier.
     pub fn resume(&mut self, records: u32) -> Result<Option<ChartedSeed>, String> {
-        if !self.sim.seek_some(self.until, records)? {
+        if !self.sim.seek_bounded(self.until, records)? {
             return Ok(None);
         }
         let info = self.sim.info();

@@ -471,8 +471,8 @@ mod tests {
     use super::*;
     use crate::shape::extent;
     use kernel::ids::{NodeId, RecordId};
-    use kernel::record::{Record, What};
-    use kernel::time::Span;
+    use kernel::record::{EventKind, Record};
+    use kernel::time::Duration;
     use pattern::declare::Series;
 
     const SERIES: &[Series] = &[
@@ -482,7 +482,7 @@ mod tests {
     ];
 
     const fn chart(form: Form) -> Chart {
-        Chart { title: "A chart", help: "", form, bucket: Span::millis(100), series: SERIES }
+        Chart { title: "A chart", help: "", form, bucket: Duration::millis(100), series: SERIES }
     }
 
     static INFO: Info = Info {
@@ -497,7 +497,7 @@ mod tests {
                 at: Time(i * every * 1_000),
                 cause: RecordId(0),
                 node: NodeId(0),
-                what: What::Measured { metric: (i % 3) as u8, value: (i * 37 % 91) as u32 },
+                what: EventKind::Measured { metric: (i % 3) as u8, value: (i * 37 % 91) as u32 },
             })
             .collect();
         let mut gathered = ChartData::new(&INFO);

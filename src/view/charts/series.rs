@@ -6,8 +6,8 @@
 
 use kernel::ids::NodeId;
 use kernel::order::quantile;
-use kernel::record::{Record, Records, What};
-use kernel::time::{Span, Time};
+use kernel::record::{EventKind, Record, Records};
+use kernel::time::{Duration, Time};
 use pattern::declare::{Chart, Info, Source};
 
 /// The series of all charts of a run.
@@ -22,7 +22,7 @@ pub struct ChartData {
 #[derive(Clone, Debug)]
 pub struct SeriesData {
     source: Source,
-    bucket: Span,
+    bucket: Duration,
     values: Values,
 }
 
@@ -112,13 +112,13 @@ impl ChartData {
 }
 
 impl SeriesData {
-    fn new(source: Source, bucket: Span) -> SeriesData {
+    fn new(source: Source, bucket: Duration) -> SeriesData {
         let values = match source {
             Source::Sent(_) | Source::Delivered(_) | Source::Count(_) => Values::Counts(Vec::new()),
             Source::Level(_) => Values::Levels(Levels::default()),
             Source::Quantile(..) => Values::All(Vec::new()),
         };
-        SeriesData { source, bucket: Span(bucket.0.max(1)), values }
+        SeriesData { source, bucket: Duration(bucket.0.max(1)), values }
     }
 
     /// The index of the interval that contains a time.
@@ -151,18 +151,18 @@ impl SeriesData {
     fn observe(&mut self, record: &Record) {
         let value = match (self.source, record.what) {
             // Duplicates are created by the network, not sent.
-            (Source::Sent(wanted), What::Sent { kind, copy: 0, .. })
-            | (Source::Delivered(wanted), What::Delivered { kind, .. })
+            (Source::Sent(wanted), EventKind::Sent { kind, copy: 0, .. })
+            | (Source::Delivered(wanted), EventKind::Delivered { kind, .. })
                 if kind == wanted =>
             {
                 1
             }
             (
                 Source::Level(wanted) | Source::Count(wanted) | Source::Quantile(wanted, _),
-                What::Measured { metric, value },
+                EventKind::Measured { metric, value },
             ) if metric == wanted => value,
             // The level of a crashed node is 0.
-            (Source::Level(_), What::Crashed) => 0,
+            (Source::Level(_), EventKind::Crashed) => 0,
             // This series counts something else.
             _ => return,
         };
@@ -209,7 +209,7 @@ mod tests {
             title: "Everything",
             help: "",
             form: Form::Lines,
-            bucket: Span::millis(100),
+            bucket: Duration::millis(100),
             series: &[
                 Series { name: "sent", tone: Tone::Quiet, source: SOURCES[0] },
                 Series { name: "delivered", tone: Tone::Quiet, source: SOURCES[1] },
@@ -222,19 +222,21 @@ mod tests {
         ..Info::EMPTY
     };
 
-    fn record(ms: u64, node: u16, what: What) -> Record {
+    fn record(ms: u64, node: u16, what: EventKind) -> Record {
         Record { at: Time(ms * 1_000), cause: RecordId(0), node: NodeId(node), what }
     }
 
     fn measured(ms: u64, node: u16, metric: u8, value: u32) -> Record {
-        record(ms, node, What::Measured { metric, value })
+        record(ms, node, EventKind::Measured { metric, value })
     }
 
     /// Half a second of records.
     fn run() -> Records {
-        let sent = |ms, kind, copy| record(ms, 0, What::Sent { to: NodeId(1), nth: 0, kind, copy });
-        let delivered =
-            |ms, kind| record(ms, 1, What::Delivered { from: NodeId(0), nth: 0, kind, copy: 0 });
+        let sent =
+            |ms, kind, copy| record(ms, 0, EventKind::Sent { to: NodeId(1), nth: 0, kind, copy });
+        let delivered = |ms, kind| {
+            record(ms, 1, EventKind::Delivered { from: NodeId(0), nth: 0, kind, copy: 0 })
+        };
         let records = [
             sent(0, 1, 0),
             sent(10, 1, 1), // The network's copy.

@@ -7,8 +7,8 @@ use crate::shape::{Ink, Shape};
 use kernel::ids::{NodeId, RecordId, SpanId};
 use kernel::record::Records;
 use kernel::span::SpanStatus;
-use kernel::span::Work;
-use kernel::time::{Span, Time};
+use kernel::span::TraceSpan;
+use kernel::time::{Duration, Time};
 use pattern::declare::Tone;
 
 /// A trace at a moment, and the other traces.
@@ -72,7 +72,7 @@ const ROWS_MAX: usize = 120;
 impl Waterfall {
     /// The wanted trace, or the latest, after `position` records of the run.
     pub fn of(
-        (spans, records): (&[Work], &Records),
+        (spans, records): (&[TraceSpan], &Records),
         (position, now): (u32, Time),
         wanted: Option<u32>,
     ) -> Waterfall {
@@ -138,7 +138,7 @@ impl Waterfall {
 impl SpanBar {
     /// Describes the duration and the outcome: `12 ms, failed`.
     pub fn describe(&self, now: Time) -> String {
-        let lasted = |to: Time| crate::text::span(Span(to.since(self.from).0));
+        let lasted = |to: Time| crate::text::span(Duration(to.since(self.from).0));
         let how = match (self.to, self.failed) {
             (Some(to), true) => format!("{}, failed", lasted(to)),
             (Some(to), false) => lasted(to),
@@ -150,7 +150,7 @@ impl SpanBar {
 
 /// The latest traces, the newest first. Each has the name of its earliest span among those
 /// searched.
-fn traces(past: &[Work], at: impl Fn(RecordId) -> Time) -> Vec<Trace> {
+fn traces(past: &[TraceSpan], at: impl Fn(RecordId) -> Time) -> Vec<Trace> {
     let mut traces: Vec<Trace> = Vec::new();
     for work in past.iter().rev().take(WINDOW) {
         let (name, from) = (work.name.clone(), at(work.opened));
@@ -168,7 +168,7 @@ fn traces(past: &[Work], at: impl Fn(RecordId) -> Time) -> Vec<Trace> {
 }
 
 /// Sorts spans as a tree, each with its depth. Spans whose parent is missing are at the top level.
-fn tree(past: &[Work], own: &[usize]) -> Vec<(usize, usize)> {
+fn tree(past: &[TraceSpan], own: &[usize]) -> Vec<(usize, usize)> {
     let parent = |index: usize| {
         let parent = past[index].parent?.0 as usize;
         // A parent always has a smaller number, so there are no cycles.
@@ -194,14 +194,14 @@ fn tree(past: &[Work], own: &[usize]) -> Vec<(usize, usize)> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use kernel::record::{Record, What};
+    use kernel::record::{EventKind, Record};
 
     fn records(count: u64) -> Records {
         let record = |ms: u64| Record {
             at: Time(ms * 1_000),
             cause: RecordId(0),
             node: NodeId(0),
-            what: What::Booted,
+            what: EventKind::Booted,
         };
         (0..count).map(record).collect()
     }
@@ -212,8 +212,8 @@ mod tests {
         name: &str,
         from: u32,
         to: Option<(u32, SpanStatus)>,
-    ) -> Work {
-        Work {
+    ) -> TraceSpan {
+        TraceSpan {
             trace,
             parent: parent.map(SpanId),
             name: name.into(),
@@ -225,7 +225,7 @@ mod tests {
 
     /// Two traces at once. In the first, one span fails, one never ends, and one has lost its
     /// parent.
-    fn run() -> Vec<Work> {
+    fn run() -> Vec<TraceSpan> {
         vec![
             work(1, None, "GET", 2, Some((20, SpanStatus::Ok))),
             work(1, Some(0), "query", 3, Some((9, SpanStatus::Error))),

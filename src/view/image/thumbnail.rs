@@ -32,7 +32,7 @@ impl Thumbnail {
 
     /// Computes about `records` further records; true when the moment has been reached.
     pub fn resume(&mut self, records: u32) -> Result<bool, String> {
-        self.sim.seek_some(self.at, records)
+        self.sim.seek_bounded(self.at, records)
     }
 
     /// Draws the moment that has been reached.

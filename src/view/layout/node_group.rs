@@ -12,7 +12,7 @@ use crate::widgets::Piece;
 use kernel::host::Status;
 use kernel::ids::NodeId;
 use kernel::order::by_key;
-use kernel::time::Span;
+use kernel::time::Duration;
 use pattern::declare::{Info, Role, Tone};
 use run::frame::{DETAILED, Frame, NodeFrame};
 
@@ -358,7 +358,7 @@ pub fn examples(frame: &Frame, grouped_roles: &[u8], selected: Option<NodeId>) -
     let linked: Vec<NodeId> = cut.chain(shaped).take(2 * PREFERRED_MAX).collect();
     let differs = |node: &&NodeFrame| {
         node.status != Status::Up
-            || node.slow > Span::ZERO
+            || node.slow > Duration::ZERO
             || node.clock.is_some()
             || frame.clogged.first().is_some_and(|_| frame.clogged.contains(&node.id))
             || linked.contains(&node.id)

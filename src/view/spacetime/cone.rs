@@ -7,7 +7,7 @@
 use std::ops::Range;
 
 use kernel::ids::RecordId;
-use kernel::record::{Record, Records, What};
+use kernel::record::{EventKind, Record, Records};
 
 /// The past and the future of an event, within a range of records.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -170,27 +170,27 @@ pub fn event_of(records: &Records, id: u32) -> Range<u32> {
 /// outside. `None` for a lost message, because no process notices the loss.
 pub fn process(record: &Record, nodes: usize) -> Option<usize> {
     match record.what {
-        What::Acted(_) => Some(nodes),
-        What::Lost { .. } => None,
-        What::Booted
-        | What::Crashed
-        | What::Paused
-        | What::Resumed
-        | What::Slowed(_)
-        | What::Wiped
-        | What::Clogged
-        | What::Unclogged
-        | What::Sent { .. }
-        | What::Delivered { .. }
-        | What::Expired { .. }
-        | What::Moved { .. }
-        | What::Noted(_)
-        | What::Invoked(_)
-        | What::Completed(_)
-        | What::Measured { .. }
-        | What::Opened(_)
-        | What::Closed(_)
-        | What::Violated(_) => Some(record.node.index()),
+        EventKind::Acted(_) => Some(nodes),
+        EventKind::Lost { .. } => None,
+        EventKind::Booted
+        | EventKind::Crashed
+        | EventKind::Paused
+        | EventKind::Resumed
+        | EventKind::Slowed(_)
+        | EventKind::Wiped
+        | EventKind::Clogged
+        | EventKind::Unclogged
+        | EventKind::Sent { .. }
+        | EventKind::Delivered { .. }
+        | EventKind::Expired { .. }
+        | EventKind::Moved { .. }
+        | EventKind::Noted(_)
+        | EventKind::Invoked(_)
+        | EventKind::Completed(_)
+        | EventKind::Measured { .. }
+        | EventKind::Opened(_)
+        | EventKind::Closed(_)
+        | EventKind::Violated(_) => Some(record.node.index()),
     }
 }
 

@@ -9,7 +9,7 @@ use super::{BOTTOM, Source, TOP};
 use crate::geometry::clamp;
 use kernel::ids::NodeId;
 use kernel::order::by_key;
-use kernel::record::{Record, What};
+use kernel::record::{EventKind, Record};
 
 /// A lane.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -70,14 +70,22 @@ fn busiest(source: Source, range: Range<usize>, most: usize) -> Vec<usize> {
 /// Rare events are more important than frequent ones.
 fn weight(record: &Record) -> u64 {
     match record.what {
-        What::Crashed | What::Paused | What::Booted | What::Resumed | What::Violated(_) => 20,
-        What::Moved { .. } | What::Wiped | What::Clogged | What::Unclogged | What::Slowed(_) => 10,
-        What::Acted(_) | What::Lost { .. } | What::Noted(_) => 4,
-        What::Sent { .. }
-        | What::Delivered { .. }
-        | What::Expired { .. }
-        | What::Invoked(_)
-        | What::Completed(_) => 1,
-        What::Measured { .. } | What::Opened(_) | What::Closed(_) => 0,
+        EventKind::Crashed
+        | EventKind::Paused
+        | EventKind::Booted
+        | EventKind::Resumed
+        | EventKind::Violated(_) => 20,
+        EventKind::Moved { .. }
+        | EventKind::Wiped
+        | EventKind::Clogged
+        | EventKind::Unclogged
+        | EventKind::Slowed(_) => 10,
+        EventKind::Acted(_) | EventKind::Lost { .. } | EventKind::Noted(_) => 4,
+        EventKind::Sent { .. }
+        | EventKind::Delivered { .. }
+        | EventKind::Expired { .. }
+        | EventKind::Invoked(_)
+        | EventKind::Completed(_) => 1,
+        EventKind::Measured { .. } | EventKind::Opened(_) | EventKind::Closed(_) => 0,
     }
 }

@@ -20,7 +20,7 @@ use super::timeline::scale::{Scale, Tick};
 use super::timeline::window::Window;
 use kernel::ids::NodeId;
 use kernel::order::by_key;
-use kernel::record::{Loss, Record, Records, What};
+use kernel::record::{EventKind, Loss, Record, Records};
 use kernel::time::Time;
 use pattern::declare::{Glyph, Info, Tone};
 
@@ -347,13 +347,13 @@ fn messages(records: &Records, time_range: Range<usize>) -> Vec<Message> {
     for id in time_range.start..beyond {
         let record = &records[id];
         let (from, kind, fate) = match record.what {
-            What::Sent { to, kind, .. } if id < time_range.end => {
+            EventKind::Sent { to, kind, .. } if id < time_range.end => {
                 let (sent, from, at) = (id as u32, record.node, record.at);
                 list.push(Message { sent, from, to, kind, at, end: None });
                 continue;
             }
-            What::Delivered { from, kind, .. } => (from, kind, MessageEnd::Arrived),
-            What::Lost { from, kind, why, .. } => (from, kind, MessageEnd::Lost(why)),
+            EventKind::Delivered { from, kind, .. } => (from, kind, MessageEnd::Arrived),
+            EventKind::Lost { from, kind, why, .. } => (from, kind, MessageEnd::Lost(why)),
             _ => continue,
         };
         let end = Some((id as u32, record.at, fate));
@@ -376,27 +376,29 @@ fn messages(records: &Records, time_range: Range<usize>) -> Vec<Message> {
 /// The most important record of an event.
 fn mark(records: Range<u32>, source: Source) -> EventMark {
     let weigh = |record: &Record| match record.what {
-        What::Violated(_) => (9, EventMark::Broken),
-        What::Acted(_) => (8, EventMark::Acted),
-        What::Crashed | What::Paused | What::Wiped | What::Clogged => (7, EventMark::Down),
-        What::Booted | What::Resumed | What::Unclogged => (6, EventMark::Up),
-        What::Moved { to, .. } => {
+        EventKind::Violated(_) => (9, EventMark::Broken),
+        EventKind::Acted(_) => (8, EventMark::Acted),
+        EventKind::Crashed | EventKind::Paused | EventKind::Wiped | EventKind::Clogged => {
+            (7, EventMark::Down)
+        }
+        EventKind::Booted | EventKind::Resumed | EventKind::Unclogged => (6, EventMark::Up),
+        EventKind::Moved { to, .. } => {
             let role = source.roles.get(record.node.index());
             let role = role.and_then(|it| source.info.roles.get(usize::from(*it)));
             let state = role.and_then(|it| it.diagram.states.get(usize::from(to)));
             (5, EventMark::Moved(state.map_or(Tone::Quiet, |it| it.tone)))
         }
-        What::Invoked(_) | What::Completed(_) => (4, EventMark::Client),
-        What::Expired { .. } => (3, EventMark::Timer),
-        What::Noted(_) => (2, EventMark::Logged),
-        What::Slowed(0) => (6, EventMark::Up),
-        What::Slowed(_) => (7, EventMark::Down),
-        What::Sent { .. }
-        | What::Delivered { .. }
-        | What::Lost { .. }
-        | What::Measured { .. }
-        | What::Opened(_)
-        | What::Closed(_) => (1, EventMark::Plain),
+        EventKind::Invoked(_) | EventKind::Completed(_) => (4, EventMark::Client),
+        EventKind::Expired { .. } => (3, EventMark::Timer),
+        EventKind::Noted(_) => (2, EventMark::Logged),
+        EventKind::Slowed(0) => (6, EventMark::Up),
+        EventKind::Slowed(_) => (7, EventMark::Down),
+        EventKind::Sent { .. }
+        | EventKind::Delivered { .. }
+        | EventKind::Lost { .. }
+        | EventKind::Measured { .. }
+        | EventKind::Opened(_)
+        | EventKind::Closed(_) => (1, EventMark::Plain),
     };
     let records = source.records.range(records.start as usize..records.end as usize);
     records.map(weigh).max_by_key(|it| it.0).map_or(EventMark::Plain, |it| it.1)

@@ -8,7 +8,7 @@ use crate::layout::formation::{Measures, NodeShape};
 use kernel::clock::{Drift, Offset};
 use kernel::flights::Flight;
 use kernel::ids::NodeId;
-use kernel::time::Span;
+use kernel::time::Duration;
 use pattern::declare::Outline;
 use run::frame::{ClockFrame, Frame, NodeFrame};
 
@@ -51,7 +51,7 @@ impl ImpairmentKind {
 /// The impairments of a node at a moment.
 pub fn impairments(frame: &Frame, node: &NodeFrame) -> Vec<Impairment> {
     let clock = node.clock.as_ref().map(clock);
-    let slow = (node.slow > Span::ZERO).then(|| Impairment {
+    let slow = (node.slow > Duration::ZERO).then(|| Impairment {
         kind: ImpairmentKind::Slow,
         text: node.slow.to_string(),
         meaning: format!("takes {} for every event", node.slow),

@@ -114,7 +114,7 @@ impl Verdict {
             PropertyStatus::Violated(breach) => Some(breach.record),
             _ => None,
         };
-        let reason = labels.put_into(&violation.message);
+        let reason = labels.substitute(&violation.message);
         Some(Verdict { severity, at, property: property.name, why: reason, nodes, record })
     }
 

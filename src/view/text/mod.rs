@@ -9,7 +9,7 @@ use decimal::decimal;
 use kernel::flights::Flight;
 use kernel::ids::{Names, NodeId};
 use kernel::record::Loss;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use pattern::declare::Info;
 
 /// A time in seconds with three decimals: `1.320 s`.
@@ -18,7 +18,7 @@ pub fn clock(at: Time) -> String {
 }
 
 /// A span with about three digits: `850 µs`, `8.2 ms`, `150 ms`, `1.32 s`.
-pub fn span(span: Span) -> String {
+pub fn span(span: Duration) -> String {
     match span.0 {
         us @ 0..1_000 => format!("{us} µs"),
         us @ 1_000..10_000 => format!("{} ms", short(us as f64 / 1e3, 1)),
@@ -148,10 +148,10 @@ mod tests {
         for (us, text) in
             [(0, "0 µs"), (850, "850 µs"), (8_200, "8.2 ms"), (9_000, "9 ms"), (150_400, "150 ms")]
         {
-            assert_eq!(span(Span(us)), text);
+            assert_eq!(span(Duration(us)), text);
         }
-        assert_eq!(span(Span(1_320_000)), "1.32 s");
-        assert_eq!(span(Span(2_000_000)), "2 s");
+        assert_eq!(span(Duration(1_320_000)), "1.32 s");
+        assert_eq!(span(Duration(2_000_000)), "2 s");
     }
 
     #[test]

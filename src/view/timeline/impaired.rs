@@ -7,7 +7,7 @@ use crate::stage::impairments::ImpairmentKind;
 use kernel::action::{Action, Timed};
 use kernel::clock::{Drift, Offset};
 use kernel::ids::NodeId;
-use kernel::record::{Record, What};
+use kernel::record::{EventKind, Record};
 use kernel::time::Time;
 
 /// A time range in which a node was impaired.
@@ -51,11 +51,11 @@ impl ImpairedPeriods {
     /// Processes the next record of the run.
     pub fn observe(&mut self, record: &Record) {
         let (kind, wrong) = match record.what {
-            What::Slowed(by) => (ImpairmentKind::Slow, by > 0),
+            EventKind::Slowed(by) => (ImpairmentKind::Slow, by > 0),
             // A process that boots again has its normal speed.
-            What::Booted => (ImpairmentKind::Slow, false),
-            What::Clogged => (ImpairmentKind::Clogged, true),
-            What::Unclogged => (ImpairmentKind::Clogged, false),
+            EventKind::Booted => (ImpairmentKind::Slow, false),
+            EventKind::Clogged => (ImpairmentKind::Clogged, true),
+            EventKind::Unclogged => (ImpairmentKind::Clogged, false),
             // Other records do not affect impairments.
             _ => return,
         };
@@ -95,14 +95,14 @@ mod tests {
     fn an_impairment_lasts_until_its_repair() {
         let mut impairments = ImpairedPeriods::default();
         let life = [
-            (0, What::Booted),
-            (10, What::Slowed(5)),
-            (20, What::Slowed(9)),
-            (30, What::Clogged),
-            (40, What::Crashed),
-            (50, What::Booted),
-            (60, What::Unclogged),
-            (70, What::Slowed(1)),
+            (0, EventKind::Booted),
+            (10, EventKind::Slowed(5)),
+            (20, EventKind::Slowed(9)),
+            (30, EventKind::Clogged),
+            (40, EventKind::Crashed),
+            (50, EventKind::Booted),
+            (60, EventKind::Unclogged),
+            (70, EventKind::Slowed(1)),
         ];
         for (at, what) in life {
             impairments.observe(&Record { at: Time(at), cause: RecordId::NONE, node: N0, what });

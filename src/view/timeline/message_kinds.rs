@@ -2,7 +2,7 @@
 //!
 //! Each record is read once. The legend does not depend on the cursor.
 
-use kernel::record::{Record, What};
+use kernel::record::{EventKind, Record};
 
 /// The kinds of messages in the computed part of a run, and whether any was lost.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -16,8 +16,8 @@ impl MessageKinds {
     /// Processes the next record.
     pub fn observe(&mut self, record: &Record) {
         match record.what {
-            What::Sent { kind, .. } => self.sent[usize::from(kind / 64)] |= 1 << (kind % 64),
-            What::Lost { .. } => self.lost = true,
+            EventKind::Sent { kind, .. } => self.sent[usize::from(kind / 64)] |= 1 << (kind % 64),
+            EventKind::Lost { .. } => self.lost = true,
             _ => {}
         }
     }
@@ -40,7 +40,7 @@ mod tests {
     use kernel::record::Loss;
     use kernel::time::Time;
 
-    fn record(what: What) -> Record {
+    fn record(what: EventKind) -> Record {
         Record { at: Time::ZERO, cause: RecordId(0), node: NodeId(0), what }
     }
 
@@ -48,14 +48,14 @@ mod tests {
     fn what_was_sent_or_lost_is_in_it_and_nothing_else() {
         let mut kinds = MessageKinds::default();
         for kind in [2, 63, 64, 255] {
-            kinds.observe(&record(What::Sent { to: NodeId(1), nth: 0, kind, copy: 0 }));
+            kinds.observe(&record(EventKind::Sent { to: NodeId(1), nth: 0, kind, copy: 0 }));
         }
-        kinds.observe(&record(What::Expired { kind: 5 }));
+        kinds.observe(&record(EventKind::Expired { kind: 5 }));
         let listed: Vec<usize> = (0..300).filter(|kind| kinds.has(*kind)).collect();
         assert_eq!(listed, [2, 63, 64, 255]);
         assert!(!kinds.any_lost());
         let (from, why) = (NodeId(1), Loss::Cut);
-        kinds.observe(&record(What::Lost { from, nth: 0, kind: 2, copy: 0, why }));
+        kinds.observe(&record(EventKind::Lost { from, nth: 0, kind: 2, copy: 0, why }));
         assert!(kinds.any_lost());
     }
 }

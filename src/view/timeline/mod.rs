@@ -17,7 +17,7 @@ use impaired::{ImpairedPeriod, ImpairedPeriods};
 use kernel::action::{Action, Timed};
 use kernel::host::Status;
 use kernel::ids::{Names, NodeId};
-use kernel::record::{Record, Records, What};
+use kernel::record::{EventKind, Record, Records};
 use kernel::time::Time;
 use message_kinds::MessageKinds;
 use pattern::declare::Info;
@@ -205,34 +205,35 @@ impl Timeline {
 
     fn observe(&mut self, index: usize, record: &Record) {
         match record.what {
-            What::Booted => self.change(record, Status::Up, None),
-            What::Crashed => self.change(record, Status::Down, None),
-            What::Paused => self.carry(record, Status::Paused),
-            What::Resumed => self.carry(record, Status::Up),
-            What::Moved { from, to } => {
+            EventKind::Booted => self.change(record, Status::Up, None),
+            EventKind::Crashed => self.change(record, Status::Down, None),
+            EventKind::Paused => self.carry(record, Status::Paused),
+            EventKind::Resumed => self.carry(record, Status::Up),
+            EventKind::Moved { from, to } => {
                 self.settle(record.node, from);
                 self.change(record, Status::Up, Some(to));
                 if self.has_lane(record.node) {
                     self.moment(index, record, MomentKind::Moved(from, to));
                 }
             }
-            What::Acted(action) => self.moment(index, record, MomentKind::Acted(action)),
-            What::Violated(property) => {
+            EventKind::Acted(action) => self.moment(index, record, MomentKind::Acted(action)),
+            EventKind::Violated(property) => {
                 self.moment(index, record, MomentKind::Violated(property));
             }
             // These are drawn as impairments, and their actions are marked.
-            What::Slowed(_) | What::Wiped | What::Clogged | What::Unclogged => {}
+            EventKind::Slowed(_) | EventKind::Wiped | EventKind::Clogged | EventKind::Unclogged => {
+            }
             // These are too frequent to be marked.
-            What::Sent { .. }
-            | What::Delivered { .. }
-            | What::Lost { .. }
-            | What::Expired { .. }
-            | What::Noted(_)
-            | What::Invoked(_)
-            | What::Completed(_)
-            | What::Measured { .. }
-            | What::Opened(_)
-            | What::Closed(_) => {}
+            EventKind::Sent { .. }
+            | EventKind::Delivered { .. }
+            | EventKind::Lost { .. }
+            | EventKind::Expired { .. }
+            | EventKind::Noted(_)
+            | EventKind::Invoked(_)
+            | EventKind::Completed(_)
+            | EventKind::Measured { .. }
+            | EventKind::Opened(_)
+            | EventKind::Closed(_) => {}
         }
     }
 

@@ -7,7 +7,7 @@ use super::scale::Scale;
 use crate::geometry::{Point, point, polyline};
 use kernel::host::Status;
 use kernel::ids::NodeId;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 
 /// The state counts of a node group over time.
 #[derive(Clone, Debug)]
@@ -26,7 +26,7 @@ pub struct StateCounts {
     /// The counts over time.
     steps: Vec<(Time, Vec<u32>)>,
     /// The minimum distance between two steps.
-    grain: Span,
+    grain: Duration,
 }
 
 /// A layer of the stacked area of a node group.
@@ -56,7 +56,7 @@ impl StateCounts {
             kinds: vec![UNCOUNTED; nodes],
             counts: vec![0; states + 2],
             steps: Vec::new(),
-            grain: Span::millis(2),
+            grain: Duration::millis(2),
         }
     }
 
@@ -79,7 +79,7 @@ impl StateCounts {
         *kind = next as u8;
         self.counts[next] += 1;
         if self.steps.len() >= STEPS_MAX {
-            self.grain = Span(self.grain.0 * 2);
+            self.grain = Duration(self.grain.0 * 2);
             let mut index = 0;
             self.steps.retain(|_| {
                 index += 1;

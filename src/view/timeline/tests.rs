@@ -8,7 +8,7 @@ use kernel::ids::RecordId;
 const SCALE: Scale = Scale { from: Time(0), to: Time(1_000), left: 0.0, right: 1_000.0 };
 const N0: NodeId = NodeId(0);
 
-fn record(at: u64, what: What) -> Record {
+fn record(at: u64, what: EventKind) -> Record {
     Record { at: Time(at), cause: RecordId::NONE, node: N0, what }
 }
 
@@ -18,14 +18,14 @@ fn timed(at: u64, action: Action) -> Timed {
 
 fn life() -> Records {
     let records = [
-        record(0, What::Booted),
-        record(100, What::Moved { from: 0, to: 1 }),
-        record(150, What::Expired { kind: 0 }),
-        record(300, What::Moved { from: 1, to: 2 }),
-        record(500, What::Paused),
-        record(600, What::Resumed),
-        record(700, What::Crashed),
-        record(900, What::Booted),
+        record(0, EventKind::Booted),
+        record(100, EventKind::Moved { from: 0, to: 1 }),
+        record(150, EventKind::Expired { kind: 0 }),
+        record(300, EventKind::Moved { from: 1, to: 2 }),
+        record(500, EventKind::Paused),
+        record(600, EventKind::Resumed),
+        record(700, EventKind::Crashed),
+        record(900, EventKind::Booted),
     ];
     records.into_iter().collect()
 }
@@ -79,7 +79,7 @@ fn a_view_into_the_middle_begins_with_the_state_that_held() {
 #[test]
 fn a_boot_into_another_state_is_known_from_the_first_move() {
     let mut timeline = Timeline::new(1);
-    let records = [record(0, What::Booted), record(10, What::Moved { from: 2, to: 0 })];
+    let records = [record(0, EventKind::Booted), record(10, EventKind::Moved { from: 2, to: 0 })];
     timeline.extend(&records.into_iter().collect());
     assert_eq!(timeline.lane(N0, &SCALE, Time(20))[0].state, 2);
 }
@@ -88,7 +88,7 @@ fn a_boot_into_another_state_is_known_from_the_first_move() {
 fn a_busy_lane_has_no_more_segments_than_pixels() {
     let mut timeline = Timeline::new(1);
     let moves = (0..100_000)
-        .map(|i: u64| record(i, What::Moved { from: (i % 2) as u8, to: 1 - (i % 2) as u8 }));
+        .map(|i: u64| record(i, EventKind::Moved { from: (i % 2) as u8, to: 1 - (i % 2) as u8 }));
     timeline.extend(&moves.collect());
     let narrow = Scale { from: Time(0), to: Time(100_000), left: 0.0, right: 300.0 };
     let lane = timeline.lane(N0, &narrow, Time(100_000));

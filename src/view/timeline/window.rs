@@ -1,7 +1,7 @@
 //! The visible time range: zooming around a time, scrolling, and following the cursor.
 
 use crate::geometry::clamp;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 
 /// A time range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -13,7 +13,7 @@ pub struct Window {
 }
 
 /// The minimum length. Messages take milliseconds, so a shorter range would show nothing more.
-pub const SHORTEST: Span = Span(2_000);
+pub const SHORTEST: Duration = Duration(2_000);
 /// While the run plays, the cursor stays to the left of this share of the range.
 const AHEAD: f64 = 0.62;
 /// After a jump, the cursor is at least this share away from the ends.
@@ -21,17 +21,17 @@ const EDGE: f64 = 0.08;
 
 impl Window {
     /// A range of this length around the cursor, but not before the start of the run.
-    pub fn about(now: Time, span: Span) -> Window {
-        let before = Span((span.0 as f64 * AHEAD) as u64);
+    pub fn about(now: Time, span: Duration) -> Window {
+        let before = Duration((span.0 as f64 * AHEAD) as u64);
         Window::starting(now - before, span)
     }
 
-    fn starting(from: Time, span: Span) -> Window {
+    fn starting(from: Time, span: Duration) -> Window {
         Window { from, to: from + span }
     }
 
     /// Its length.
-    pub fn span(&self) -> Span {
+    pub fn span(&self) -> Duration {
         self.to.since(self.from)
     }
 
@@ -47,17 +47,17 @@ impl Window {
 
     /// Changes the length by a factor, up to `longest`. The time `about` stays at its position in
     /// the range.
-    pub fn zoomed(&self, about: Time, times: f64, longest: Span) -> Window {
+    pub fn zoomed(&self, about: Time, times: f64, longest: Duration) -> Window {
         let old = self.span().0.max(1) as f64;
         let new = clamp(old * times, SHORTEST.0 as f64, longest.0 as f64);
         let about = about.max(self.from).min(self.to);
         let share = about.since(self.from).0 as f64 / old;
-        Window::starting(about - Span((new * share) as u64), Span(new as u64))
+        Window::starting(about - Duration((new * share) as u64), Duration(new as u64))
     }
 
     /// Scrolls by a multiple of its length, back if negative, but not before the start of the run.
     pub fn panned(&self, lengths: f64) -> Window {
-        let by = Span((self.span().0 as f64 * lengths.abs()) as u64);
+        let by = Duration((self.span().0 as f64 * lengths.abs()) as u64);
         let from = if lengths < 0.0 { self.from - by } else { self.from + by };
         Window::starting(from, self.span())
     }
@@ -71,7 +71,7 @@ impl Window {
     /// The range while the run plays: it stays until the cursor has come far enough, and then moves
     /// with it.
     pub fn following(&self, now: Time) -> Window {
-        let far = Span((self.span().0 as f64 * AHEAD) as u64);
+        let far = Duration((self.span().0 as f64 * AHEAD) as u64);
         if now < self.from || now > self.to {
             return Window::about(now, self.span());
         }
@@ -80,14 +80,14 @@ impl Window {
 
     /// The range after a jump of the cursor: it only moves if the cursor is not well inside.
     pub fn showing(&self, now: Time) -> Window {
-        let edge = Span((self.span().0 as f64 * EDGE) as u64);
+        let edge = Duration((self.span().0 as f64 * EDGE) as u64);
         let left = now < self.from + edge && self.from > Time::ZERO;
         if left || now + edge > self.to { Window::about(now, self.span()) } else { *self }
     }
 
     /// Extends the range by a share of its length on both sides.
     pub fn widened(&self, share: f64) -> Window {
-        let more = Span((self.span().0 as f64 * share) as u64);
+        let more = Duration((self.span().0 as f64 * share) as u64);
         Window { from: self.from - more, to: self.to + more }
     }
 }
@@ -102,7 +102,7 @@ mod tests {
 
     #[test]
     fn zooming_keeps_the_moment_under_the_pointer_in_its_place() {
-        let longest = Span::secs(10);
+        let longest = Duration::secs(10);
         assert_eq!(ms(1_000, 2_000).zoomed(Time(1_250_000), 0.5, longest), ms(1_125, 1_625));
         assert_eq!(ms(1_000, 2_000).zoomed(Time(2_000_000), 2.0, longest), ms(0, 2_000));
         assert_eq!(ms(0, 1_000).zoomed(Time(0), 1e-9, longest).span(), SHORTEST);
@@ -127,7 +127,7 @@ mod tests {
             assert!(window.has(now));
             assert!(window.from.since(before.from).0 <= 1_000 && before.from <= window.from);
         }
-        assert_eq!(window.span(), Span::secs(1));
+        assert_eq!(window.span(), Duration::secs(1));
     }
 
     #[test]

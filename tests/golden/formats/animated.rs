@@ -2,7 +2,7 @@
 //! its way.
 
 use faultline::catalogue::ALL;
-use faultline::kernel::record::What;
+use faultline::kernel::record::EventKind;
 use faultline::kernel::time::Time;
 
 use super::played::Played;
@@ -49,7 +49,7 @@ fn every_message_between_two_who_are_drawn_is_an_element() {
     let film = played.export("animated-svg", from);
     let records = played.sim.records();
     let sent = records.iter().filter(|it| {
-        matches!(it.what, What::Sent { .. }) && it.at > from && it.at <= played.sim.now()
+        matches!(it.what, EventKind::Sent { .. }) && it.at > from && it.at <= played.sim.now()
     });
     let sent = sent.count();
     // Messages that are on their way at the start are drawn too, and are drawn again after a change

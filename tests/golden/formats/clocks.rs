@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use faultline::export::clocks::Clocks;
-use faultline::kernel::record::{Record, Records, What};
+use faultline::kernel::record::{EventKind, Record, Records};
 
 use super::played::Played;
 
@@ -12,14 +12,14 @@ use super::played::Played;
 /// of the process, and the cause with all events before it.
 fn before(records: &Records, first: usize, nodes: usize) -> Vec<BTreeSet<usize>> {
     let process = |record: &Record| match record.what {
-        What::Acted(_) => nodes,
+        EventKind::Acted(_) => nodes,
         _ => record.node.index(),
     };
     let mut before: Vec<BTreeSet<usize>> = Vec::new();
     let mut last: Vec<Option<usize>> = vec![None; nodes + 1];
     for (at, record) in records.iter().enumerate() {
         let cause = (record.cause.0 as usize).checked_sub(first).filter(|cause| *cause < at);
-        let lost = matches!(record.what, What::Lost { .. });
+        let lost = matches!(record.what, EventKind::Lost { .. });
         let earlier = if lost { None } else { last[process(record)].replace(at) };
         let mut known = BTreeSet::new();
         for way in [cause, earlier].into_iter().flatten() {

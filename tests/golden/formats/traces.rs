@@ -7,7 +7,7 @@ use faultline::check::linearizability::{CheckResult, check_history};
 use faultline::check::model::Register;
 use faultline::export::FORMATS;
 use faultline::export::sequence::{Arrow, End, Sequence, Step};
-use faultline::kernel::record::What;
+use faultline::kernel::record::EventKind;
 use faultline::kernel::time::Time;
 use serde_json::Value;
 
@@ -26,7 +26,7 @@ fn every_message_of_the_excerpt_is_an_arrow_with_its_end() {
             let counts = |step: &&Step| matches!(step, Step::Arrow(arrow) if it(arrow));
             sequence.steps.iter().filter(counts).count()
         };
-        let records = |it: fn(&What) -> bool| {
+        let records = |it: fn(&EventKind) -> bool| {
             let records = played.sim.records().iter();
             records.filter(|record| record.at >= SECOND && it(&record.what)).count()
         };
@@ -37,9 +37,9 @@ fn every_message_of_the_excerpt_is_an_arrow_with_its_end() {
                 arrows(|it| matches!(it.end, End::Lost(_))),
             ],
             [
-                records(|it| matches!(it, What::Sent { .. })),
-                records(|it| matches!(it, What::Delivered { .. })),
-                records(|it| matches!(it, What::Lost { .. })),
+                records(|it| matches!(it, EventKind::Sent { .. })),
+                records(|it| matches!(it, EventKind::Delivered { .. })),
+                records(|it| matches!(it, EventKind::Lost { .. })),
             ]
         );
         lost += arrows(|it| matches!(it.end, End::Lost(_)));

@@ -2,7 +2,7 @@
 
 use crate::common::{pattern, run, stories, story};
 use faultline::kernel::action::Action;
-use faultline::kernel::record::What;
+use faultline::kernel::record::EventKind;
 use faultline::kernel::time::Time;
 use faultline::run::assessment::Assessment;
 use faultline::run::assessment::PropertyResult::{
@@ -114,7 +114,7 @@ fn a_busy_server_that_restarts_gives_no_fencing_token_again() {
 at 3s crash r0\nat 3s restart r0\nuntil 3.6s";
     let sim = run(busy);
     let rejected = faultline::patterns::redis_lock::Kind::Stale as u8;
-    let is_rejected = |what| matches!(what, What::Sent { kind, .. } if kind == rejected);
+    let is_rejected = |what| matches!(what, EventKind::Sent { kind, .. } if kind == rejected);
     assert!(!sim.records().iter().any(|record| is_rejected(record.what)));
 }
 
@@ -149,7 +149,7 @@ fn timeouts_below_the_heartbeat_run_as_written() {
     let moves = |lines| {
         let sim = run(lines);
         let late = sim.records().iter().filter(|it| it.at > Time(1_000_000));
-        late.filter(|it| matches!(it.what, What::Moved { .. })).count()
+        late.filter(|it| matches!(it.what, EventKind::Moved { .. })).count()
     };
     assert!(moves("pattern bully heartbeat=2s\nuntil 5s") > 0);
     assert_eq!(moves("pattern bully\nuntil 5s"), 0);
@@ -180,7 +180,7 @@ fn the_chart_of_the_slower_network_has_both_false_suspicions() {
     sim.seek(Time(10_999_999)).expect("it arrives");
     let suspicions = |series: u8| {
         let dent =
-            |what| matches!(what, What::Measured { metric, value: 0 | 1 } if metric == series);
+            |what| matches!(what, EventKind::Measured { metric, value: 0 | 1 } if metric == series);
         sim.records().iter().filter(|record| dent(record.what)).count()
     };
     assert_eq!([suspicions(0), suspicions(1)], [2, 0]);

@@ -2,7 +2,7 @@
 
 use crate::common::{run, scenario, seeds};
 use faultline::kernel::history::{Call, Outcome};
-use faultline::kernel::record::What;
+use faultline::kernel::record::EventKind;
 use faultline::run::Sim;
 use faultline::run::assessment::PropertyResult::{
     Holds, Limitation, NotApplicable, NotExercised, OutsideFaultModel, Pending, Stuck, Violated,
@@ -145,7 +145,7 @@ fn a_read_that_is_given_up_counts_in_the_latency() {
         "pattern session request_every=0ms\nat 0.1s crash p0 r0 r1\nat 0.2s input c0 get t\nuntil 2s",
     );
     let latency = sim.info().metrics.iter().position(|it| it.name == "read latency");
-    let is_timeout = |what: &What| matches!(*what, What::Measured { metric, value: 1_000 } if Some(metric.into()) == latency);
+    let is_timeout = |what: &EventKind| matches!(*what, EventKind::Measured { metric, value: 1_000 } if Some(metric.into()) == latency);
     assert!(sim.records().iter().any(|it| is_timeout(&it.what)));
     assert_eq!(assessed(sim.as_ref(), "read-your-writes").result, NotExercised);
 }

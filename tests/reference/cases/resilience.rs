@@ -1,7 +1,7 @@
 //! Retries, limiters, balancers, deadlines, service discovery and tracing.
 
 use crate::common::{run, scenario, seeds};
-use faultline::kernel::record::What;
+use faultline::kernel::record::EventKind;
 use faultline::kernel::time::Time;
 use faultline::run::Sim;
 use faultline::run::assessment::{Assessment, PropertyResult};
@@ -28,7 +28,7 @@ fn peak(sim: &dyn Sim, series: &str) -> Option<u64> {
 
 /// The times at which a node has sent messages of a kind.
 fn sent(sim: &dyn Sim, node: &str, kind: &str) -> Vec<Time> {
-    let is = |it| matches!(it, What::Sent { kind: it, .. } if sim.info().messages[usize::from(it)].name == kind);
+    let is = |it| matches!(it, EventKind::Sent { kind: it, .. } if sim.info().messages[usize::from(it)].name == kind);
     let node = sim.names().find(node).expect("the node exists");
     sim.records().iter().filter(|it| it.node == node && is(it.what)).map(|it| it.at).collect()
 }

@@ -3,7 +3,7 @@
 
 use crate::common::run;
 use faultline::kernel::history::Outcome;
-use faultline::kernel::record::What;
+use faultline::kernel::record::EventKind;
 use faultline::run::assessment::PropertyResult::{self, Holds, NotApplicable, OutsideFaultModel};
 
 #[track_caller]
@@ -144,7 +144,7 @@ fn a_saga_is_counted_once_although_its_last_event_comes_twice() {
     let sim = run("pattern saga-choreography every=0ms\nnetwork duplication=100%\n\
                    at 0.1s input c0 begin\nuntil 5s");
     let completed = sim.info().metrics.iter().position(|it| it.name == "completed");
-    let counts = |what: &What| matches!(what, What::Measured { metric, .. } if Some(usize::from(*metric)) == completed);
+    let counts = |what: &EventKind| matches!(what, EventKind::Measured { metric, .. } if Some(usize::from(*metric)) == completed);
     assert_eq!(sim.records().iter().filter(|it| counts(&it.what)).count(), 1);
 }
 

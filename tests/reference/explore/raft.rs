@@ -11,7 +11,7 @@ use faultline::kernel::action::{LinkSettings, Timed};
 use faultline::kernel::dist::Latency;
 use faultline::kernel::ids::Seed;
 use faultline::kernel::rng::{Purpose, Rng};
-use faultline::kernel::time::{Span, Time};
+use faultline::kernel::time::{Duration, Time};
 use faultline::pattern::Pattern;
 use faultline::patterns::raft::Raft;
 use faultline::run::Run;
@@ -90,7 +90,7 @@ fn replayed(branch_ids: &ClusterModel<Raft>, asked: &Setup, taken: &[Step]) -> R
     let times = (1..).map(Time);
     let actions = times.zip(taken);
     let network =
-        LinkSettings { latency: Latency::Fixed(Span::secs(60)), ..LinkSettings::default() };
+        LinkSettings { latency: Latency::Fixed(Duration::secs(60)), ..LinkSettings::default() };
     let setup = Setup {
         network,
         actions: actions.map(|(at, step)| Timed { at, action: branch_ids.action(*step) }).collect(),

@@ -3,7 +3,7 @@
 
 use super::{explore, miniature, steps};
 use crate::common::{self, pattern};
-use faultline::run::exploration::{Bounds, Budget, ExplorationEnd, Violation};
+use faultline::run::exploration::{Bounds, Budget, ErrorTrace, ExplorationEnd};
 use faultline::run::frame::PropertyStatus;
 use faultline::scenario::Scenario;
 
@@ -27,7 +27,7 @@ fn without_a_safeguard_its_property_is_violated_in_so_many_steps() {
         let ExplorationEnd::Violated(violation) = answer.verdict else {
             panic!("{breaks} holds without {safeguard}: {:?}", answer.progress)
         };
-        let Violation { property, setup, until, why, confirmed } = *violation;
+        let ErrorTrace { property, setup, until, why, confirmed } = *violation;
         assert_eq!((property, setup.actions.len()), (breaks, length), "{why}");
         assert!(confirmed, "the kernel does not agree that {why}");
         // The same scenario as text has the same run.

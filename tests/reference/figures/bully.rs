@@ -2,7 +2,7 @@
 //! of `n` nodes has failed, and only one node notices and starts an election.
 
 use crate::common;
-use faultline::kernel::record::What;
+use faultline::kernel::record::EventKind;
 use faultline::kernel::time::Time;
 
 /// The number of election messages after the leader has crashed and this node starts an election.
@@ -14,7 +14,7 @@ fn messages(nodes: u16, notices: u16) -> usize {
     );
     let sim = common::run(&text);
     let heartbeat = 3;
-    let counts = |what| matches!(what, What::Sent { kind, .. } if kind != heartbeat);
+    let counts = |what| matches!(what, EventKind::Sent { kind, .. } if kind != heartbeat);
     sim.records().iter().filter(|it| it.at >= Time(1_000_000) && counts(it.what)).count()
 }
 

@@ -3,7 +3,7 @@
 
 use crate::corpora::{self, number};
 use faultline::kernel::action::Ppm;
-use faultline::kernel::time::{Span, Time};
+use faultline::kernel::time::{Duration, Time};
 use faultline::patterns::common::breaker::{Breaker, Config, Counts, Permit, Refusal, State, Trip};
 use faultline::patterns::common::window::{Outcome, Window};
 use serde_json::Value;
@@ -49,9 +49,9 @@ impl Script {
                 let permit = self.slow.take().expect("a call is under way");
                 assert!(breaker.report(config, permit, Outcome::Success, *now));
             }
-            "advance_ms" => *now += Span::millis(number(value)),
+            "advance_ms" => *now += Duration::millis(number(value)),
             // Rounded up to whole microseconds.
-            "advance_ns" => *now += Span(number(value).div_ceil(1_000)),
+            "advance_ns" => *now += Duration(number(value).div_ceil(1_000)),
             "state" => {
                 let expected = match value.as_str() {
                     Some("closed") => State::Closed,
@@ -91,8 +91,8 @@ fn gobreaker_s_scripts_are_played_to_their_ends() {
     let config = Config {
         // More than five failures in a row.
         trip: Trip::Consecutive(6),
-        interval: Span::millis(number(&defaults["interval_ms"])),
-        reset: Span::millis(number(&defaults["open_timeout_ms"])),
+        interval: Duration::millis(number(&defaults["interval_ms"])),
+        reset: Duration::millis(number(&defaults["open_timeout_ms"])),
         probes: number(&defaults["half_open_max_requests"]) as u32,
         probe_limit: true,
         generations: true,
@@ -102,8 +102,8 @@ fn gobreaker_s_scripts_are_played_to_their_ends() {
     let config = Config {
         // At least three calls, of which three in five have failed.
         trip: Trip::Ratio(3, Ppm(600_000)),
-        interval: Span::millis(number(&custom["interval_ms"])),
-        reset: Span::millis(number(&custom["open_timeout_ms"])),
+        interval: Duration::millis(number(&custom["interval_ms"])),
+        reset: Duration::millis(number(&custom["open_timeout_ms"])),
         probes: number(&custom["half_open_max_requests"]) as u32,
         ..config
     };

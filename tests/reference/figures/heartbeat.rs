@@ -2,8 +2,8 @@
 //! the formulas.
 
 use crate::common;
-use faultline::kernel::record::What;
-use faultline::kernel::time::{Span, Time};
+use faultline::kernel::record::EventKind;
+use faultline::kernel::time::{Duration, Time};
 use faultline::run::Sim;
 
 fn run(lines: &str) -> Box<dyn Sim> {
@@ -15,12 +15,12 @@ fn run(lines: &str) -> Box<dyn Sim> {
 const DEATHS: u8 = 2;
 
 /// The time from a worker's crash until it is declared dead.
-fn detection(mode: &str, misses: u64, seed: u64, crash: Time) -> Span {
+fn detection(mode: &str, misses: u64, seed: u64, crash: Time) -> Duration {
     let sim = run(&format!(
         "pattern heartbeat workers=1 mode={mode} interval=500ms misses={misses}\nseed {seed}\n\
          at {crash} crash w0\nuntil 12s"
     ));
-    let dead = |what| matches!(what, What::Measured { metric: DEATHS, .. });
+    let dead = |what| matches!(what, EventKind::Measured { metric: DEATHS, .. });
     let found = sim.records().iter().find(|record| dead(record.what));
     found.expect("the registry finds out").at.since(crash)
 }
@@ -41,7 +41,7 @@ fn a_failure_is_found_after_k_intervals() {
         for seed in 0..400 {
             // Times are evenly distributed over an interval.
             let crash = Time(4_000_000 + seed * interval / 400);
-            let Span(took) = detection(mode, misses, seed, crash);
+            let Duration(took) = detection(mode, misses, seed, crash);
             let latest = (misses + 1) * interval + 40_000;
             assert!(took >= (misses - 1) * interval && took <= latest, "{mode} {misses}: {took}");
             sum += took;
@@ -62,7 +62,7 @@ fn pulling_costs_twice_what_pushing_costs() {
             ));
             let (from, to) = (Time(1_000_000), Time(6_000_000));
             let sent = sim.records().iter().filter(|it| it.at >= from && it.at < to);
-            let sent = sent.filter(|it| matches!(it.what, What::Sent { .. })).count() as u64;
+            let sent = sent.filter(|it| matches!(it.what, EventKind::Sent { .. })).count() as u64;
             assert_eq!(sent, 10 * workers * messages, "{workers} workers, {mode}");
         }
     }
@@ -83,7 +83,7 @@ fn the_registry_s_work_grows_with_the_number_of_workers() {
                 thousands * 1_000
             ));
             let busy = sim.records().iter().rev().find_map(|it| match it.what {
-                What::Measured { metric: BUSY, value } => Some(value),
+                EventKind::Measured { metric: BUSY, value } => Some(value),
                 _ => None,
             });
             let expected = 10 * thousands * messages;

@@ -2,14 +2,14 @@
 //! round robin without health checks serves 65 % of the requests.
 
 use crate::common;
-use faultline::kernel::record::What;
+use faultline::kernel::record::EventKind;
 use faultline::kernel::time::Time;
 use faultline::run::Sim;
 
 /// The number of messages of a kind that were sent up to ten seconds, or up to the end.
 fn sent(sim: &dyn Sim, name: &str, until: Time) -> usize {
     let is = |kind: u8| sim.info().messages[usize::from(kind)].name == name;
-    let sent = |what| matches!(what, What::Sent { kind, .. } if is(kind));
+    let sent = |what| matches!(what, EventKind::Sent { kind, .. } if is(kind));
     sim.records().iter().filter(|record| record.at <= until && sent(record.what)).count()
 }
 

@@ -1,7 +1,7 @@
 //! The costs of Multi-Paxos, compared with the literature.
 
 use crate::common;
-use faultline::kernel::record::What;
+use faultline::kernel::record::EventKind;
 
 /// Paxos takes 4(n − 1) messages for a choice, if the proposer accepts too. A stable leader saves the half of
 /// them for each command but the first.
@@ -18,8 +18,8 @@ fn a_stable_leader_needs_half_of_the_messages() {
             ));
             let phases = ["Prepare", "Promise", "Accept", "Accepted"];
             let count = |name: &&str| {
-                let is_sent = |what: &What| match what {
-                    What::Sent { kind, .. } => {
+                let is_sent = |what: &EventKind| match what {
+                    EventKind::Sent { kind, .. } => {
                         run.info().messages[usize::from(*kind)].name == *name
                     }
                     _ => false,

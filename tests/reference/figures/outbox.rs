@@ -3,7 +3,7 @@
 //! acknowledgements.
 
 use crate::common;
-use faultline::kernel::record::What;
+use faultline::kernel::record::EventKind;
 use faultline::patterns::outbox::Metric;
 use faultline::run::Sim;
 
@@ -21,7 +21,7 @@ fn four_minutes(settings: &str, actions: &str) -> Box<dyn Sim> {
 /// All values of a metric.
 fn values(sim: &dyn Sim, metric: Metric) -> Vec<u64> {
     let measured = sim.records().iter().filter_map(|record| match record.what {
-        What::Measured { metric: it, value } if it == metric as u8 => Some(u64::from(value)),
+        EventKind::Measured { metric: it, value } if it == metric as u8 => Some(u64::from(value)),
         _ => None,
     });
     measured.collect()

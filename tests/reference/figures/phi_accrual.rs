@@ -1,13 +1,13 @@
 //! φ compared with the tests of Akka's failure detector and with Cassandra's formula.
 
 use crate::corpora;
-use faultline::kernel::time::Span;
+use faultline::kernel::time::Duration;
 use faultline::patterns::common::detector::{Intervals, exponential, normal};
 use serde_json::Value;
 
 /// A number of milliseconds.
-fn millis(value: &Value) -> Span {
-    Span((value.as_f64().expect("a number") * 1_000.0).round() as u64)
+fn millis(value: &Value) -> Duration {
+    Duration((value.as_f64().expect("a number") * 1_000.0).round() as u64)
 }
 
 fn list(value: &Value) -> &Vec<Value> {
@@ -18,7 +18,7 @@ fn list(value: &Value) -> &Vec<Value> {
 #[ignore = "needs the corpora"]
 fn phi_has_the_values_of_akka_s_table() {
     let file = corpora::json("vectors/failure_detector_phi.json");
-    let (mean, deviation) = (Span::millis(1_000), Span::millis(100));
+    let (mean, deviation) = (Duration::millis(1_000), Duration::millis(100));
     let phi = |silence| f64::from(normal(millis(silence), mean, deviation)) / 1_000.0;
     for (name, tolerance) in [("phi_mean1000_sd100", 0.1), ("exact_values_mean1000_sd100", 0.005)] {
         for row in list(&file[name]) {
@@ -53,7 +53,7 @@ fn the_window_has_akka_s_statistics() {
 /// Cassandra convicts a node at φ = 8, after 8 ln 10 mean intervals.
 #[test]
 fn cassandra_waits_for_eighteen_intervals() {
-    let mean = Span::millis(1_000);
-    assert!(exponential(Span::millis(18_420), mean) < 8_000);
-    assert!(exponential(Span::millis(18_421), mean) >= 8_000);
+    let mean = Duration::millis(1_000);
+    assert!(exponential(Duration::millis(18_420), mean) < 8_000);
+    assert!(exponential(Duration::millis(18_421), mean) >= 8_000);
 }

@@ -2,7 +2,7 @@
 //! redis-cell's generic cell rate algorithm, and Uber's leaky bucket.
 
 use crate::corpora::{self, number};
-use faultline::kernel::time::{Span, Time};
+use faultline::kernel::time::{Duration, Time};
 use faultline::patterns::common::limiter::gcra::{Gcra, Quota};
 use faultline::patterns::common::limiter::leaky_bucket::{Leak, LeakyBucket};
 use faultline::patterns::common::limiter::rate::Rate;
@@ -26,7 +26,7 @@ fn tick(value: &Value) -> Time {
 }
 
 fn go_bucket(case: &Value) -> (Bucket, TokenBucket) {
-    let rate = Rate { count: number(&case["rate"]) as u32, per: Span::secs(1) };
+    let rate = Rate { count: number(&case["rate"]) as u32, per: Duration::secs(1) };
     let bucket = Bucket { rate, burst: number(&case["burst"]) as u32, capped: true };
     (bucket, TokenBucket::full(&bucket, Time(0)))
 }
@@ -46,7 +46,7 @@ fn the_token_bucket_decides_and_reserves_as_go_s_does() {
     assert_eq!(list(&file["reserve"]).len(), 3);
     for case in list(&file["reserve"]) {
         let (bucket, mut tokens) = go_bucket(case);
-        let longest = case["max_wait"].as_u64().map(|ticks| Span(ticks * TICK));
+        let longest = case["max_wait"].as_u64().map(|ticks| Duration(ticks * TICK));
         for step in list(&case["steps"]) {
             let act = tokens.reserve(&bucket, number(&step[1]) as u32, longest, tick(&step[0]));
             let expected = step[3].as_bool().expect("a verdict").then(|| tick(&step[2]));
@@ -58,7 +58,7 @@ fn the_token_bucket_decides_and_reserves_as_go_s_does() {
 /// Envoy's rates may be fractions; per thousand seconds they are whole numbers.
 fn envoy_bucket(case: &Value) -> (Bucket, TokenBucket) {
     let rate = case["rate"].as_f64().expect("a rate");
-    let rate = Rate { count: (rate * 1_000.0) as u32, per: Span::secs(1_000) };
+    let rate = Rate { count: (rate * 1_000.0) as u32, per: Duration::secs(1_000) };
     let bucket = Bucket { rate, burst: number(&case["max"]) as u32, capped: true };
     (bucket, TokenBucket::full(&bucket, Time::ZERO))
 }
@@ -97,7 +97,7 @@ fn the_token_bucket_grants_as_envoy_s_does() {
 fn gcra_answers_as_redis_cell_does() {
     let file = corpora::json("vectors/gcra_redis_cell.json");
     let limit = number(&file["quota"]["limit"]) as u32;
-    let quota = Quota { rate: Rate { count: 1, per: Span::secs(1) }, limit, capped: true };
+    let quota = Quota { rate: Rate { count: 1, per: Duration::secs(1) }, limit, capped: true };
     let mut gcra = Gcra::default();
     assert_eq!(list(&file["cases"]).len(), 15);
     for case in list(&file["cases"]) {
@@ -148,11 +148,11 @@ fn passed(leaks: &[Leak], consumers: &[Consumer], times: &[Time]) -> Vec<u64> {
 #[ignore = "needs the corpora"]
 fn the_leaky_bucket_lets_pass_as_many_as_uber_s() {
     let file = corpora::json("vectors/leaky_bucket_uber_ratelimit.json");
-    let leak = |count: u64, per: Span, slack: u64| {
+    let leak = |count: u64, per: Duration, slack: u64| {
         let rate = Rate { count: count as u32, per };
         Leak { rate, room: None, slack: slack as u32 }
     };
-    let second = Span::secs(1);
+    let second = Duration::secs(1);
     assert_eq!(list(&file["cases"]).len(), 6);
     for case in list(&file["cases"]) {
         let slack = case["slack"].as_u64().unwrap_or_default();
@@ -160,7 +160,7 @@ fn the_leaky_bucket_lets_pass_as_many_as_uber_s() {
         let (leaks, consumers) = if let Some(consumers) = case["consumers"].as_u64() {
             let leak = match case["rate_per_s"].as_u64() {
                 Some(rate) => leak(rate, second, slack),
-                None => leak(number(&case["rate_per_min"]), Span::secs(60), slack),
+                None => leak(number(&case["rate_per_min"]), Duration::secs(60), slack),
             };
             (vec![leak], (0..consumers).map(|_| consumer(&[0], Time::ZERO)).collect())
         } else {

@@ -6,8 +6,8 @@
 
 use crate::{common, corpora};
 use faultline::kernel::ids::Seed;
-use faultline::kernel::record::What;
-use faultline::kernel::time::Span;
+use faultline::kernel::record::EventKind;
+use faultline::kernel::time::Duration;
 use faultline::patterns::common::backoff::{Backoff, Strategy};
 use faultline::scenario::Scenario;
 
@@ -38,8 +38,8 @@ fn contend(strategy: &str, clients: u64, seed: u64) -> (f64, f64) {
     while open > 0 && sim.step() {
         for record in sim.records().range(seen..usize::MAX) {
             match record.what {
-                What::Sent { kind: 0 | 1, .. } => calls += 1,
-                What::Completed(_) => {
+                EventKind::Sent { kind: 0 | 1, .. } => calls += 1,
+                EventKind::Completed(_) => {
                     open -= 1;
                     last = record.at.0;
                 }
@@ -96,8 +96,11 @@ fn attempts_at_independent_failures_are_a_geometric_sum() {
     );
     let mut sim = scenario.start().expect("it starts");
     sim.seek(faultline::kernel::time::Time(25_000_000)).expect("it ends");
-    let attempts =
-        sim.records().iter().filter(|it| matches!(it.what, What::Sent { kind: 0 | 1, .. })).count();
+    let attempts = sim
+        .records()
+        .iter()
+        .filter(|it| matches!(it.what, EventKind::Sent { kind: 0 | 1, .. }))
+        .count();
     let calls = sim.history().len();
     assert_eq!(calls, 50 * 200);
     assert!(sim.history().iter().all(|operation| operation.answer.is_some()));
@@ -115,19 +118,19 @@ fn doubling_is_that_of_other_libraries() {
     // the base.
     let polly = corpora::json("vectors/retry_polly.json");
     let waits = polly["no_jitter_base_1s"]["exponential"].as_array().expect("a list");
-    let backoff = of(Span::secs(1), Backoff::UNCAPPED);
+    let backoff = of(Duration::secs(1), Backoff::UNCAPPED);
     assert_eq!(waits.len(), 3);
     for (retry, seconds) in (0..).zip(waits) {
         let seconds = seconds.as_u64().expect("a number");
-        assert_eq!(backoff.exponential(retry), Span::secs(seconds));
+        assert_eq!(backoff.exponential(retry), Duration::secs(seconds));
     }
     let table = corpora::json("vectors/circuit_breaker_resilience4j.json");
     let table = &table["exponential_capped"];
     let ms = |key: &str| table[key].as_u64().expect("a number");
-    let backoff = of(Span::millis(ms("initial_ms")), Span::millis(ms("cap_ms")));
+    let backoff = of(Duration::millis(ms("initial_ms")), Duration::millis(ms("cap_ms")));
     let attempt = |number: u64| backoff.exponential(number as u16 - 1);
-    assert_eq!(attempt(12), Span::millis(ms("attempt_12")));
-    assert_eq!(attempt(13), Span::millis(ms("attempt_13")));
+    assert_eq!(attempt(12), Duration::millis(ms("attempt_12")));
+    assert_eq!(attempt(13), Duration::millis(ms("attempt_13")));
     let last = ms("strictly_increasing_until");
     assert!((1..last).all(|number| attempt(number) < attempt(number + 1)));
     assert_eq!(attempt(last), attempt(last + 1));

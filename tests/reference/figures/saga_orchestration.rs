@@ -2,7 +2,7 @@
 //! number of messages, how long others can see a partial saga, and how many sagas succeed if services fail.
 
 use crate::common;
-use faultline::kernel::record::What;
+use faultline::kernel::record::EventKind;
 use faultline::patterns::saga_orchestration::Metric;
 use faultline::patterns::saga_orchestration::message::Kind;
 use faultline::run::Sim;
@@ -23,9 +23,9 @@ fn answers(sim: &dyn Sim) -> Vec<String> {
     let (executed, refused, compensated) =
         (Kind::Executed as u8, Kind::Refused as u8, Kind::Compensated as u8);
     let answers = sim.records().iter().filter_map(|record| match record.what {
-        What::Sent { kind, .. } if kind == executed => Some(("T", record.node)),
-        What::Sent { kind, .. } if kind == refused => Some(("-T", record.node)),
-        What::Sent { kind, .. } if kind == compensated => Some(("C", record.node)),
+        EventKind::Sent { kind, .. } if kind == executed => Some(("T", record.node)),
+        EventKind::Sent { kind, .. } if kind == refused => Some(("-T", record.node)),
+        EventKind::Sent { kind, .. } if kind == compensated => Some(("C", record.node)),
         _ => None,
     });
     // The orchestrator is the first node, so the number of a service is that of its step.
@@ -56,7 +56,7 @@ fn a_saga_takes_two_messages_for_each_step_and_each_compensation() {
         for failing in 0..=steps {
             let sim = run(model, failing);
             let sent =
-                sim.records().iter().filter(|it| matches!(it.what, What::Sent { .. })).count();
+                sim.records().iter().filter(|it| matches!(it.what, EventKind::Sent { .. })).count();
             let asked = if failing == 0 { steps } else { failing + failing - 1 };
             assert_eq!(sent, 2 * asked + 2, "{model}, {failing}");
         }
@@ -71,7 +71,7 @@ fn the_window_lasts_for_what_is_asked_after_the_first_step() {
         for failing in 0..=steps {
             let sim = run(model, failing);
             let window = sim.records().iter().find_map(|record| match record.what {
-                What::Measured { metric, value } if metric == u8::from(Metric::Window) => {
+                EventKind::Measured { metric, value } if metric == u8::from(Metric::Window) => {
                     Some(value)
                 }
                 _ => None,
@@ -95,7 +95,7 @@ fn ended(retries: u16) -> (u32, u32) {
     );
     let sim = common::run(&text);
     let count = |wanted: Metric| {
-        let of = |what: &What| matches!(*what, What::Measured { metric, .. } if metric == u8::from(wanted));
+        let of = |what: &EventKind| matches!(*what, EventKind::Measured { metric, .. } if metric == u8::from(wanted));
         sim.records().iter().filter(|record| of(&record.what)).count() as u32
     };
     (count(Metric::Completed), count(Metric::Compensated))

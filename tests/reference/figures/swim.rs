@@ -3,8 +3,8 @@
 use crate::common;
 use crate::corpora::{self, number};
 use faultline::kernel::ids::NodeId;
-use faultline::kernel::record::{Record, What};
-use faultline::kernel::time::{Span, Time};
+use faultline::kernel::record::{EventKind, Record};
+use faultline::kernel::time::{Duration, Time};
 use faultline::patterns::swim::{Kind, Swim};
 use faultline::run::Sim;
 
@@ -16,7 +16,7 @@ fn run(members: u16, lines: &str) -> Box<dyn Sim> {
 
 /// Whether a record is a ping to a member.
 fn pings(record: &Record, member: u16) -> bool {
-    let What::Sent { to, kind, .. } = record.what else { return false };
+    let EventKind::Sent { to, kind, .. } = record.what else { return false };
     to == NodeId(member) && (kind == Kind::Ping as u8 || kind == Kind::NewsPing as u8)
 }
 
@@ -66,7 +66,7 @@ fn spread(members: u16, seed: u64) -> f64 {
     let lines =
         format!("target=random relays=0 suspicion_mult=20\nseed {seed}\nat 2s crash n0\nuntil 30s");
     let sim = run(members, &lines);
-    let moves = sim.records().iter().filter(|it| matches!(it.what, What::Moved { .. }));
+    let moves = sim.records().iter().filter(|it| matches!(it.what, EventKind::Moved { .. }));
     let times: Vec<Time> = moves.map(|it| it.at).take(usize::from(members) - 1).collect();
     assert_eq!(times.len(), usize::from(members) - 1, "all hear of it");
     times[times.len() - 1].since(times[0]).0 as f64 / PERIOD as f64
@@ -100,7 +100,7 @@ fn timeouts_and_retransmissions_are_those_of_memberlist() {
     };
     for row in file["suspicion_timeout_mult3_interval1s_div3"].as_array().expect("rows") {
         let timeout = group(number(&row[0])).suspicion_timeout();
-        assert_eq!(timeout, Span::millis(3 * number(&row[1])), "{row}");
+        assert_eq!(timeout, Duration::millis(3 * number(&row[1])), "{row}");
     }
     // A group has at least two members.
     for row in file["retransmit_limit_mult3"].as_array().expect("rows").iter().skip(1) {

@@ -2,8 +2,8 @@
 //! the whole.
 
 use crate::common;
-use faultline::kernel::span::Work;
-use faultline::kernel::time::Span;
+use faultline::kernel::span::TraceSpan;
+use faultline::kernel::time::Duration;
 use faultline::run::Sim;
 
 /// A run with one request that the cache cannot answer. A message takes half a millisecond, and none
@@ -16,7 +16,7 @@ fn request(lines: &str) -> Box<dyn Sim> {
     common::run(&text)
 }
 
-fn lasts(sim: &dyn Sim, work: &Work) -> Span {
+fn lasts(sim: &dyn Sim, work: &TraceSpan) -> Duration {
     let at = |record: faultline::kernel::ids::RecordId| sim.records()[record.index()].at;
     at(work.closed.expect("every span has ended").0).since(at(work.opened))
 }
@@ -32,7 +32,7 @@ fn the_request_takes_55_ms_and_its_parts_account_for_it() {
         let work = spans.iter().find(|work| work.name == name).expect("it was done");
         lasts(sim.as_ref(), work)
     };
-    assert_eq!(millis("GET /profile"), Span::millis(55));
+    assert_eq!(millis("GET /profile"), Duration::millis(55));
     for (name, expected) in [
         ("call profile", 20),
         ("call cache get", 2),
@@ -40,7 +40,7 @@ fn the_request_takes_55_ms_and_its_parts_account_for_it() {
         ("call authorize", 30),
         ("call extend session", 3),
     ] {
-        assert_eq!(millis(name), Span::millis(expected), "{name}");
+        assert_eq!(millis(name), Duration::millis(expected), "{name}");
     }
 }
 

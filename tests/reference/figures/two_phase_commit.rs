@@ -2,7 +2,7 @@
 //! long rows stay locked with one.
 
 use crate::common;
-use faultline::kernel::record::{Records, What};
+use faultline::kernel::record::{EventKind, Records};
 use faultline::patterns::two_phase_commit::Metric;
 use faultline::patterns::two_phase_commit::message::Kind;
 
@@ -14,7 +14,7 @@ fn records(lines: &str) -> Records {
 }
 
 fn sent(records: &Records, kind: Kind) -> usize {
-    let is = |what| matches!(what, What::Sent { kind: sent, .. } if sent == kind as u8);
+    let is = |what| matches!(what, EventKind::Sent { kind: sent, .. } if sent == kind as u8);
     records.iter().filter(|it| is(it.what)).count()
 }
 
@@ -36,7 +36,7 @@ fn a_commit_without_failures_takes_four_messages_a_participant() {
         let of_each = [Kind::Prepare, Kind::VoteYes, Kind::Commit, Kind::Ack];
         let of_each = of_each.map(|kind| sent(&records, kind));
         assert_eq!(of_each, [usize::from(n); 4], "{n} participants");
-        let all = records.iter().filter(|it| matches!(it.what, What::Sent { .. })).count();
+        let all = records.iter().filter(|it| matches!(it.what, EventKind::Sent { .. })).count();
         assert_eq!(all, 4 * usize::from(n) + 2, "{n} participants");
     }
 }
@@ -49,7 +49,8 @@ fn an_abort_takes_a_message_less_than_three_a_participant() {
     for n in 2..=8_u8 {
         let refusal = format!("network latency=10ms\nat 0.05s input p{} refuse", n - 1);
         let lines = format!("{}\n{refusal}\nuntil 1s", transaction(n));
-        let all = records(&lines).iter().filter(|it| matches!(it.what, What::Sent { .. })).count();
+        let all =
+            records(&lines).iter().filter(|it| matches!(it.what, EventKind::Sent { .. })).count();
         assert_eq!(all, 3 * usize::from(n) - 1 + 2, "{n} participants");
     }
 }
@@ -58,7 +59,7 @@ fn an_abort_takes_a_message_less_than_three_a_participant() {
 fn longest_hold(lines: &str) -> u32 {
     let records = records(lines);
     let held = records.iter().filter_map(|it| match it.what {
-        What::Measured { metric, value } if metric == u8::from(Metric::Held) => Some(value),
+        EventKind::Measured { metric, value } if metric == u8::from(Metric::Held) => Some(value),
         _ => None,
     });
     held.max().expect("rows were locked")

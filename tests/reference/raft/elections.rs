@@ -6,8 +6,8 @@ use crate::common::pattern;
 use faultline::kernel::action::{Action, LinkSettings, Timed};
 use faultline::kernel::dist::Latency;
 use faultline::kernel::ids::{NodeId, Seed};
-use faultline::kernel::record::What;
-use faultline::kernel::time::{Span, Time};
+use faultline::kernel::record::EventKind;
+use faultline::kernel::time::{Duration, Time};
 use faultline::pattern::value::Value;
 use faultline::patterns::raft::server::State;
 use faultline::run::entry::Setup;
@@ -19,7 +19,7 @@ const LEADER: u8 = State::Leader as u8;
 struct Cluster {
     servers: u16,
     failed: u16,
-    timeout: (Span, Span),
+    timeout: (Duration, Duration),
     latency: Latency,
 }
 
@@ -42,7 +42,7 @@ impl Cluster {
         let mut passed = sim.records().len();
         while sim.step() {
             let mut new = sim.records().range(passed..usize::MAX);
-            let won = new.find(|it| matches!(it.what, What::Moved { to: LEADER, .. }));
+            let won = new.find(|it| matches!(it.what, EventKind::Moved { to: LEADER, .. }));
             if let Some(won) = won {
                 let term = sim.frame().nodes[won.node.index()].view.badges[0].text.clone();
                 return (won.at, term != "t 1");
@@ -115,8 +115,8 @@ fn the_formula_gives_the_numbers_of_the_dissertation() {
 #[test]
 fn votes_are_split_as_often_as_the_formula_says() {
     for (servers, failed, tenths) in [(5, 1, 1), (5, 1, 2), (5, 2, 2)] {
-        let (low, range) = (Span::millis(150), Span::millis(150));
-        let latency = Span(range.0 / 10 * tenths);
+        let (low, range) = (Duration::millis(150), Duration::millis(150));
+        let latency = Duration(range.0 / 10 * tenths);
         let timeout = (low, low + range);
         let cluster = Cluster { servers, failed, timeout, latency: Latency::Fixed(latency) };
         let expected = split_vote(servers.into(), (servers - failed).into(), tenths as f64 / 10.0);
@@ -140,8 +140,8 @@ fn elections_in_a_wide_area_network_take_as_long_as_in_the_dissertation() {
         let cluster = Cluster {
             servers: 5,
             failed,
-            timeout: (Span::millis(300), Span::millis(600)),
-            latency: Latency::Uniform(Span::millis(30), Span::millis(40)),
+            timeout: (Duration::millis(300), Duration::millis(600)),
+            latency: Latency::Uniform(Duration::millis(30), Duration::millis(40)),
         };
         let Sample { mean, error, .. } = cluster.sample();
         println!("{failed} failed: {mean:.1} ms ± {error:.1}, expected {expected}");

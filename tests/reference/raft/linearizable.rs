@@ -6,7 +6,7 @@ use faultline::check::history::of_run;
 use faultline::check::linearizability::{CheckResult, check_history};
 use faultline::check::model::Register;
 use faultline::kernel::time::Time;
-use faultline::kernel::verdicts::Breach;
+use faultline::kernel::verdicts::ViolationEvent;
 use faultline::run::Sim;
 use faultline::run::frame::PropertyStatus;
 use faultline::search::random::{Options, RandomSearch};
@@ -60,7 +60,7 @@ fn without_a_safeguard_histories_are_not_linearizable() {
                 | PropertyStatus::Stuck { .. } => None,
             };
             assert_eq!(broken.is_none(), linearizable(sim.as_ref()), "{safeguard}, seed {seed}");
-            if let Some(Breach { why, blame, .. }) = broken {
+            if let Some(ViolationEvent { why, blame, .. }) = broken {
                 println!("without {safeguard}, seed {seed}: {why} {blame:?}");
                 assert!(blame.is_sorted() && blame.len() > 1, "{blame:?}");
                 wrong += 1;

@@ -10,8 +10,8 @@ use faultline::kernel::action::{Action, Link, LinkSettings, Timed};
 use faultline::kernel::dist::Latency;
 use faultline::kernel::history::Key;
 use faultline::kernel::ids::NodeId;
-use faultline::kernel::record::What;
-use faultline::kernel::time::{Span, Time};
+use faultline::kernel::record::EventKind;
+use faultline::kernel::time::{Duration, Time};
 use faultline::patterns::raft::log::{Entry, Index, Log, Term};
 use faultline::patterns::raft::machine::{Command, Op, Session};
 use faultline::patterns::raft::message::Kind;
@@ -95,19 +95,19 @@ fn cluster(term: Term, logs: &[Vec<Term>], actions: Vec<(u64, Action)>) -> Run {
     let raft = Raft {
         nodes: logs.len() as u16,
         clients: 0,
-        election_timeout: (Span::secs(50), Span::secs(60)),
+        election_timeout: (Duration::secs(50), Duration::secs(60)),
         ..Raft::default()
     };
     let network =
-        LinkSettings { latency: Latency::Fixed(Span::millis(10)), ..LinkSettings::default() };
-    let timed = |(ms, action)| Timed { at: Time::ZERO + Span::millis(ms), action };
+        LinkSettings { latency: Latency::Fixed(Duration::millis(10)), ..LinkSettings::default() };
+    let timed = |(ms, action)| Timed { at: Time::ZERO + Duration::millis(ms), action };
     let actions = actions.into_iter().map(timed).collect();
     let setup = Setup { network, actions, ..Setup::default() };
     Run::start_with(raft, &setup, disks.collect()).expect("the actions are valid")
 }
 
 fn at(mut run: Run, ms: u64) -> Run {
-    run.seek(Time::ZERO + Span::millis(ms)).expect("the run does not run away");
+    run.seek(Time::ZERO + Duration::millis(ms)).expect("the run does not run away");
     run
 }
 
@@ -244,7 +244,7 @@ fn the_logs_of_figure_7_are_repaired() {
     }
     let rejected = Kind::EntriesRejected as u8;
     let refusals = |node: u16| {
-        let of = |what: What| matches!(what, What::Sent { kind, .. } if kind == rejected);
+        let of = |what: EventKind| matches!(what, EventKind::Sent { kind, .. } if kind == rejected);
         run.records().iter().filter(|it| it.node == NodeId(node) && of(it.what)).count()
     };
     assert_eq!([1, 2, 3, 4, 5, 6].map(refusals), [1, 1, 0, 0, 2, 2]);

@@ -13,7 +13,7 @@ use faultline::patterns::raft::Raft;
 use faultline::patterns::raft::properties::Audit;
 use faultline::run::entry::configure;
 use faultline::run::{Run, Sim};
-use faultline::search::Finding;
+use faultline::search::Counterexample;
 use faultline::search::random::{Options, RandomSearch};
 
 /// Two clients, so that sessions interleave.
@@ -162,7 +162,7 @@ fn without_a_safeguard_its_property_is_violated() {
     ] {
         let guard = (pattern("raft").safeguards)().into_iter().find(|guard| guard.id == safeguard);
         let breaks = guard.expect("the safeguard is declared").breaks;
-        let shows = |found: &Finding| found.property == breaks;
+        let shows = |found: &Counterexample| found.property == breaks;
         let hit = search(cluster, &[safeguard], seeds).find(|trial| trial.found.iter().any(shows));
         let hit = hit.unwrap_or_else(|| panic!("{breaks} holds without {safeguard}"));
         println!("without {safeguard}, {breaks} breaks at seed {}", hit.seed);
@@ -180,7 +180,7 @@ fn snapshots_hide_no_violation() {
         ("log-matching", "state-machine-safety"),
         ("log-matching", "log-matching"),
     ] {
-        let shows = |found: &Finding| found.property == breaks;
+        let shows = |found: &Counterexample| found.property == breaks;
         let mut search = search(COMPACTING, &[safeguard], 200);
         let hit = search.find(|trial| trial.found.iter().any(shows));
         let hit = hit.unwrap_or_else(|| panic!("{breaks} holds without {safeguard}"));

@@ -4,7 +4,7 @@
 use crate::common;
 use faultline::kernel::history::{Operation, Outcome};
 use faultline::kernel::ids::Seed;
-use faultline::kernel::record::What;
+use faultline::kernel::record::EventKind;
 use faultline::kernel::time::Time;
 use faultline::patterns::raft::server::State;
 use faultline::run::frame::{Frame, PropertyStatus};
@@ -42,8 +42,9 @@ fn elections(story: &mut Scenario, seed: u64, from: Time, to: Time) -> usize {
     story.setup.seed = Seed(seed);
     let mut sim = story.start().expect("the story is in order");
     sim.seek(to).expect("the story does not run away");
-    let won =
-        |what: What| what == What::Moved { from: State::Candidate as u8, to: State::Leader as u8 };
+    let won = |what: EventKind| {
+        what == EventKind::Moved { from: State::Candidate as u8, to: State::Leader as u8 }
+    };
     sim.records().iter().filter(|it| it.at > from && it.at <= to && won(it.what)).count()
 }
 

@@ -4,7 +4,7 @@
 use crate::common;
 use faultline::kernel::history::Outcome;
 use faultline::kernel::ids::{NodeId, Seed};
-use faultline::kernel::record::{Record, What};
+use faultline::kernel::record::{EventKind, Record};
 use faultline::kernel::time::Time;
 use faultline::patterns::raft::server::State;
 use faultline::run::Sim;
@@ -40,10 +40,9 @@ fn outage(lines: &str, crash: Time) -> (f64, f64, usize) {
             let found = sim.records().iter().filter(|it| it.at > crash).find(|it| wanted(it));
             found.expect("it happens").at.0 - crash.0
         };
-        let campaigns =
-            |it: &Record| matches!(it.what, What::Moved { from: FOLLOWER, to } if to != LEADER);
+        let campaigns = |it: &Record| matches!(it.what, EventKind::Moved { from: FOLLOWER, to } if to != LEADER);
         noticed.push(since(&campaigns));
-        led.push(since(&|it| matches!(it.what, What::Moved { to: LEADER, .. })));
+        led.push(since(&|it| matches!(it.what, EventKind::Moved { to: LEADER, .. })));
         let earlier = sim.records().iter().filter(|it| it.at <= crash && campaigns(it));
         false_alarms += earlier.filter(|it| it.node != NodeId(0)).count();
     }

@@ -18,9 +18,9 @@ params! {
     /// The parameters that a scenario can set. The doc comment of each is its help text.
     pub struct Skeleton {
         /// How often the sender has a new message; with 0ms, only on request.
-        every: Span = ms(400), "A message every", in Span::ZERO..=secs(60);
+        every: Duration = ms(400), "A message every", in Duration::ZERO..=secs(60);
         /// How long the sender waits for an acknowledgement before it sends again.
-        retry_timeout: Span = ms(150), "Retry timeout", in ms(5)..=secs(60);
+        retry_timeout: Duration = ms(150), "Retry timeout", in ms(5)..=secs(60);
     }
     safeguards {
         /// A receiver that does not remember accepted messages accepts repeated ones again.
@@ -287,7 +287,7 @@ fn taken_once(_: &Skeleton, audit: &mut Audit, cluster: &Cluster<Skeleton>, id: 
     match audit.last.replace((number, cluster.record)) {
         Some((last, earlier)) if number <= last => {
             let why = format!("{} has accepted a message a second time", cluster.name(id));
-            cluster.suspect_since(why, Some(earlier))
+            cluster.violation_since(why, Some(earlier))
         }
         _ => Ok(()),
     }
@@ -298,7 +298,7 @@ fn undelivered(_: &Skeleton, _: &Audit, cluster: &Cluster<Skeleton>) -> Vec<u32>
     let (sent, accepted) = (cluster.disk(THE_SENDER).number, cluster.disk(THE_RECEIVER).taken);
     let waits = matches!(cluster.node(THE_SENDER), Some(Node::Sender(Sending::Waiting)));
     let acknowledged = sent - u32::from(waits);
-    gathered(accepted.min(acknowledged) + 1..=sent)
+    collect(accepted.min(acknowledged) + 1..=sent)
 }
 
 fn awaited(_: &Skeleton, cluster: &Cluster<Skeleton>, number: u32) -> String {
@@ -308,6 +308,6 @@ fn awaited(_: &Skeleton, cluster: &Cluster<Skeleton>, number: u32) -> String {
 
 /// The allowance of a message on the default network: a fault may have hit an attempt just before it was
 /// repaired. Allowances grow by themselves on a network that is slow or loses messages.
-fn within(it: &Skeleton) -> Span {
+fn within(it: &Skeleton) -> Duration {
     it.retry_timeout * 4 + secs(1)
 }

@@ -6,7 +6,7 @@ use super::{ComparedRun, Differences, LETTERS, letter};
 use crate::report;
 use compare::statistics::Unit;
 use compare::{AnswerDifference, Cause, Divergence, NodeDivergence, Side};
-use kernel::time::Span;
+use kernel::time::Duration;
 use run::assessment::Assessment;
 use scenario::Difference;
 
@@ -136,7 +136,7 @@ fn metrics(diff: &Differences, out: &mut dyn Write) -> io::Result<()> {
 
 fn format_value(value: u64, unit: Unit) -> String {
     match unit {
-        Unit::Time => Span(value).to_string(),
+        Unit::Time => Duration(value).to_string(),
         _ => format!("{value} {}", unit.word()).trim().into(),
     }
 }

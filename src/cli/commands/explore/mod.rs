@@ -10,7 +10,7 @@ use ::explore::coverage::Coverage;
 use indicatif::HumanCount;
 pub use omissions::Omission;
 use run::exploration::{
-    Bounds, Budget, Exploration, ExplorationEnd, ExplorationOptions, Progress, Violation,
+    Bounds, Budget, ErrorTrace, Exploration, ExplorationEnd, ExplorationOptions, Progress,
 };
 use scenario::{Scenario, limits};
 
@@ -183,7 +183,7 @@ fn report(
         let text = counterexample.as_ref().map(Scenario::to_text);
         json::explored(cx.out, explored, text)?;
     } else if let (Some(violation), Some(counterexample)) = (violation, &counterexample) {
-        let Violation { property, why, confirmed, .. } = &**violation;
+        let ErrorTrace { property, why, confirmed, .. } = &**violation;
         let steps = counterexample.setup.actions.len();
         writeln!(cx.out, "# {property} is violated after {steps} steps: {why}.")?;
         writeln!(cx.out, "# {}.", counts(exploration))?;
@@ -198,8 +198,8 @@ fn report(
 }
 
 /// The path to a violation as a scenario.
-fn violation_scenario(violation: &Violation, explored: &Scenario) -> Scenario {
-    let Violation { property, setup, until, .. } = violation;
+fn violation_scenario(violation: &ErrorTrace, explored: &Scenario) -> Scenario {
+    let ErrorTrace { property, setup, until, .. } = violation;
     Scenario {
         title: format!("The shortest path to a violation of {property}"),
         pattern: explored.pattern,

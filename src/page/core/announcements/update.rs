@@ -41,7 +41,7 @@ impl Model {
             let (info, names) = (session.info(), &self.panes.active().names);
             let sentence =
                 timeline::sentence(moment, info, &roles, names, actions, &frame.properties);
-            frame.labels.put_into(&sentence)
+            frame.labels.substitute(&sentence)
         };
         let texts = worth.iter().skip(worth.len().saturating_sub(AT_ONCE)).map(sentence);
         let texts: Vec<String> = texts.collect();

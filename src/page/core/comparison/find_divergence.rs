@@ -6,13 +6,13 @@ use crate::comparison::before::Before;
 use crate::comparison::divergence::{Divergence, DivergenceKind};
 use crate::model::Model;
 use compare::{compare, visible_difference};
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 
 /// The time up to which runs are compared at first. The rest is compared when the cursor gets
 /// there.
 const FIRST: Time = Time(30_000_000);
 /// How much further they are compared then.
-const AHEAD: Span = Span::secs(30);
+const AHEAD: Duration = Duration::secs(30);
 
 impl Model {
     /// The active pane was edited. If it is alone, its run will be compared with the one to which undo returns.

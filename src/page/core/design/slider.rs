@@ -3,7 +3,7 @@
 //! A slider goes through round numbers, with the same number of steps from 1 to 10 as from 10 to 100. What is
 //! around the number stays. This module uses no browser.
 
-use kernel::time::Span;
+use kernel::time::Duration;
 
 /// The round numbers between one power of ten and the next, in tenths.
 const ROUND: [u64; 12] = [10, 12, 15, 20, 25, 30, 40, 50, 60, 70, 80, 90];
@@ -52,7 +52,7 @@ impl<'a> Slider<'a> {
         let Some(Some(value)) = self.values.get(at) else { return String::new() };
         let (whole, rest) = (value / 1_000, value % 1_000);
         let number = match (is_time(self.unit), rest) {
-            (true, _) => Span(*value).to_string(),
+            (true, _) => Duration(*value).to_string(),
             (false, 0) => format!("{whole}{}", self.unit),
             (false, _) => {
                 format!("{whole}.{}{}", format!("{rest:03}").trim_end_matches('0'), self.unit)

@@ -28,7 +28,7 @@ impl Pane {
         }
         let known = self.blamed.1.iter().find(|line| line.record == record).cloned();
         known.or_else(|| {
-            let mut walk = self.session.sim().reading(record.0);
+            let mut walk = self.session.sim().line_reader(record.0);
             let lines = walk.read(record.0 + 1, u32::MAX).into_iter();
             let line = lines.into_iter().find(|line| line.record == record)?;
             self.blamed.1.push(line.clone());

@@ -7,7 +7,7 @@ use crate::model::Model;
 use crate::panels::layout::Panel;
 use kernel::ids::{NodeId, RecordId};
 use kernel::narrate::Line;
-use kernel::record::What;
+use kernel::record::EventKind;
 use run::Sim;
 use std::rc::Rc;
 
@@ -56,21 +56,21 @@ fn last_event(sim: &dyn Sim, node: NodeId) -> Option<RecordId> {
         record.node == node
             && matches!(
                 record.what,
-                What::Delivered { .. }
-                    | What::Expired { .. }
-                    | What::Acted(_)
-                    | What::Booted
-                    | What::Crashed
-                    | What::Paused
-                    | What::Resumed
-                    | What::Wiped
+                EventKind::Delivered { .. }
+                    | EventKind::Expired { .. }
+                    | EventKind::Acted(_)
+                    | EventKind::Booted
+                    | EventKind::Crashed
+                    | EventKind::Paused
+                    | EventKind::Resumed
+                    | EventKind::Wiped
             )
     };
     let last = (position.saturating_sub(WINDOW)..position).rev().find(begins)?;
     // The effect of an action on a node belongs to the action's event.
     let record = &records[last as usize];
     let of_action = records.get(record.cause.index()).is_some_and(|cause| {
-        matches!(cause.what, What::Acted(_)) && cause.at == record.at && record.cause.0 < last
+        matches!(cause.what, EventKind::Acted(_)) && cause.at == record.at && record.cause.0 < last
     });
     Some(if of_action { record.cause } else { RecordId(last) })
 }

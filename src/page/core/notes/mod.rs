@@ -8,12 +8,12 @@ pub mod update;
 use crate::notes::form::Form;
 use crate::notes::outdated::Outdated;
 use kernel::ids::NodeId;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use scenario::{Note, Scenario};
 
 /// The minimum virtual time that a note stays visible, so that it can be read while the user steps
 /// through events.
-const LEAST: Span = Span::millis(600);
+const LEAST: Duration = Duration::millis(600);
 
 /// While the run plays, a note stays visible for this wall time plus a time for each character.
 const READ_MS: f64 = 2_500.0;
@@ -70,9 +70,9 @@ pub fn shown(
     shown
 }
 
-fn stays(note: &Note, rate: f64) -> Span {
+fn stays(note: &Note, rate: f64) -> Duration {
     let ms = READ_MS + CHARACTER_MS * note.text.chars().count() as f64;
-    LEAST.max(Span((ms * 1_000.0 * rate) as u64))
+    LEAST.max(Duration((ms * 1_000.0 * rate) as u64))
 }
 
 #[cfg(test)]

@@ -2,15 +2,15 @@
 
 use crate::session::Session;
 use kernel::ids::NodeId;
-use kernel::record::{Loss, What};
-use kernel::time::{Span, Time};
+use kernel::record::{EventKind, Loss};
+use kernel::time::{Duration, Time};
 use view::geometry::clamp;
 
 /// The maximum number of lost messages.
 const LOST_MAX: usize = 64;
 
 /// The maximum virtual time for which the cross of a lost message is shown.
-const LONGEST_CROSS: Span = Span::millis(400);
+const LONGEST_CROSS: Duration = Duration::millis(400);
 
 /// The recently lost messages of a run.
 #[derive(Debug, Default)]
@@ -47,7 +47,7 @@ impl LostMessages {
         let is_recent = |at: Time| now.since(at) <= LONGEST_CROSS;
         let records = session.sim().records().range(read as usize..end as usize).rev();
         let new = records.take_while(|it| is_recent(it.at)).filter_map(|it| match it.what {
-            What::Lost { from, why, .. } => {
+            EventKind::Lost { from, why, .. } => {
                 Some(LostMessage { from, to: it.node, at: it.at, reason: why })
             }
             _ => None,

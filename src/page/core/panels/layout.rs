@@ -5,7 +5,7 @@
 //! damaged are ignored. This module uses no browser.
 
 use crate::panels::tab::Tab;
-use pattern::declare::{Info, Telling};
+use pattern::declare::{Info, StoryPanel};
 
 /// A panel of the side panel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -120,10 +120,10 @@ impl Panel {
     /// The panel that tells a pattern's stories.
     fn telling(info: &Info) -> Panel {
         match info.telling {
-            Telling::States => Panel::StateMachine,
-            Telling::Chart(index) => Panel::Chart(index),
-            Telling::Trace => Panel::Trace,
-            Telling::History => Panel::History,
+            StoryPanel::States => Panel::StateMachine,
+            StoryPanel::Chart(index) => Panel::Chart(index),
+            StoryPanel::Trace => Panel::Trace,
+            StoryPanel::History => Panel::History,
         }
     }
 
@@ -307,7 +307,7 @@ mod tests {
 
     #[test]
     fn watch_begins_with_what_tells_the_stories_unless_the_user_has_chosen() {
-        let info = Info { telling: Telling::Trace, ..Info::EMPTY };
+        let info = Info { telling: StoryPanel::Trace, ..Info::EMPTY };
         let mut layout = PanelLayout::default();
         let usual = [Panel::Properties, Panel::StateMachine, Panel::Events];
         assert_eq!(layout.watched(&Info::EMPTY), usual);

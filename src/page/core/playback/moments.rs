@@ -38,7 +38,7 @@ impl Pane {
         let labels = &self.session.frame().labels;
         self.reasons(self.session.now()).map(|found| {
             let (at, reason) = found?;
-            Some(Nearby { at, words: labels.put_into(&self.describe(reason)) })
+            Some(Nearby { at, words: labels.substitute(&self.describe(reason)) })
         })
     }
 

@@ -91,8 +91,8 @@ fn told(model: &Model, story: &Scenario) -> String {
     let frame = model.panes.active().session.frame();
     let verdict = model.panes.active().session.verdicts().into_iter().next();
     let verdict =
-        verdict.map(|it| format!("{}: {}", it.severity.name(), frame.labels.put_into(&it.why)));
-    let note = || story.notes.last().map(|note| frame.labels.put_into(&note.text));
+        verdict.map(|it| format!("{}: {}", it.severity.name(), frame.labels.substitute(&it.why)));
+    let note = || story.notes.last().map(|note| frame.labels.substitute(&note.text));
     verdict.or_else(note).unwrap_or_default()
 }
 

@@ -5,7 +5,7 @@ use crate::effect::Effect;
 use crate::model::Model;
 use crate::playback::Pace;
 use crate::storage::settings;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 
 /// How long before its first event a story begins, in wall time at the speed at which it opens.
 const LEAD_MS: f64 = 500.0;
@@ -34,7 +34,7 @@ impl Model {
     /// Moves to just before the first event, so that something moves at once.
     pub fn skip_to_first_event(&mut self) {
         if let Some(first) = self.next_event() {
-            let lead = Span((LEAD_MS * 1_000.0 * self.playback.rate()) as u64);
+            let lead = Duration((LEAD_MS * 1_000.0 * self.playback.rate()) as u64);
             self.seek(Time(first.0.saturating_sub(lead.0)));
         }
     }

@@ -7,7 +7,7 @@ use crate::workers::messages::CounterExample;
 use crate::workers::pool::WorkerPool;
 use kernel::action::Timed;
 use kernel::ids::Names;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use scenario::Scenario;
 use std::rc::Rc;
 use view::text;
@@ -143,7 +143,7 @@ impl Searching {
 
 /// The default length of schedules: beyond the last action of the scenario.
 fn usual_length(actions: &[Timed]) -> Time {
-    let second = Span::secs(1).0;
+    let second = Duration::secs(1).0;
     LASTS.max(Time((last_action(actions).0 / second + 5) * second))
 }
 

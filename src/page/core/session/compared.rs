@@ -3,12 +3,12 @@
 use crate::session::Session;
 use crate::session::runs::Run;
 use compare::{Comparison, compare};
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use scenario::{BranchId, shared_until};
 use std::rc::Rc;
 
 /// How far beyond their first different action two branches are compared.
-const BEYOND: Span = Span::secs(60);
+const BEYOND: Duration = Duration::secs(60);
 
 /// The result of comparing two branches. The first side is the other branch, the second side the
 /// shown one.

@@ -22,7 +22,7 @@ mod tests;
 use crate::command::Edit;
 use crate::session::runs::{Run, Runs};
 use kernel::ids::NodeId;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use pattern::declare::Info;
 use run::Sim;
 use run::assessment::Assessment;
@@ -35,10 +35,10 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use view::stage::verdict::{Verdict, verdicts_of};
 
 /// How far ahead of the cursor the run is computed, so that the timeline shows what is coming.
-const LOOK_AHEAD: Span = Span::secs(10);
+const LOOK_AHEAD: Duration = Duration::secs(10);
 
 /// The minimum virtual time between two computations of what lies ahead, if it is cut short.
-const LEAST_AHEAD: Span = Span::secs(1);
+const LEAST_AHEAD: Duration = Duration::secs(1);
 
 /// The number of records that are computed in one portion: a few milliseconds of work. So the page
 /// stays responsive while the cursor moves to a distant time.
@@ -48,7 +48,7 @@ const PORTION: u32 = 8_192;
 pub const LONGEST: Time = Time(600_000_000);
 
 /// A future that was watched for less than this is replaced instead of kept in a branch.
-pub const GRACE: Span = Span::millis(50);
+pub const GRACE: Duration = Duration::millis(50);
 
 /// The number of documents that have been opened.
 static NEXT_DOCUMENT_ID: AtomicU32 = AtomicU32::new(0);
@@ -290,7 +290,7 @@ impl Session {
 
     fn pass(&mut self) -> Result<(), String> {
         let Some(to) = self.goal else { return Ok(()) };
-        let arrived = self.sim.seek_some(to, PORTION);
+        let arrived = self.sim.seek_bounded(to, PORTION);
         if arrived != Ok(false) {
             self.goal = None;
             self.look_ahead();
@@ -306,7 +306,7 @@ impl Session {
         }
         let ahead = (now + LOOK_AHEAD).min(self.shown.until);
         self.known_until = self.sim.look_ahead(ahead, PORTION).max(self.known_until);
-        let half = Span(self.known_until.since(now).0 / 2);
+        let half = Duration(self.known_until.since(now).0 / 2);
         // If so much happens that a portion shows nothing of what is coming, everything would be
         // computed twice for no use.
         self.halfway = now + if self.known_until < ahead { half.max(LEAST_AHEAD) } else { half };
@@ -392,7 +392,7 @@ impl Session {
 
     /// Marks the whole shown branch as watched, so that every action creates a branch.
     pub fn regard_as_watched(&mut self) {
-        self.version.watch(self.shown.until + Span::secs(1));
+        self.version.watch(self.shown.until + Duration::secs(1));
         self.version.acted = None;
     }
 
@@ -448,7 +448,7 @@ impl Session {
             let before = std::mem::replace(&mut self.sim, sim);
             self.runs.keep(Run { scenario: Rc::clone(&self.shown), sim: before });
         }
-        self.sim.call(&shown.given_names);
+        self.sim.set_labels(&shown.given_names);
         self.edition += 1;
         self.shown = shown;
         self.version = next;

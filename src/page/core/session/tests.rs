@@ -10,7 +10,7 @@ use kernel::action::{Action, LinkSettings, Ppm};
 use kernel::host::Status;
 use kernel::ids::NodeId;
 use kernel::limits::RECORDS_MAX;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use scenario::{BranchId, Note, Scenario};
 use std::ops::{Deref, DerefMut};
 use std::rc::Rc;
@@ -105,7 +105,7 @@ fn what_the_user_does_takes_effect_at_the_cursor_and_is_in_the_scenario() {
 fn an_action_between_two_events_is_visible_at_once() {
     let mut session = open(1_200);
     let next = session.sim().next_at().expect("heartbeats go on");
-    let between = next - Span(1);
+    let between = next - Duration(1);
     assert!(between > session.now(), "nothing happens in between");
     session.seek(between).expect("in range");
     session.edit(crash(0)).expect("can be done");

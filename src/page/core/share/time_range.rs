@@ -2,7 +2,7 @@
 
 use crate::session::Session;
 use crate::share::command::Offer;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use view::timeline::Moment;
 
 /// The predefined time ranges, with their names.
@@ -10,16 +10,16 @@ pub const OFFERS: [(Offer, &str); 3] =
     [(Offer::Here, "Around here"), (Offer::UpToHere, "Up to here"), (Offer::Whole, "Whole run")];
 
 /// Interesting moments that follow each other within this span belong together.
-const STORY: Span = Span::millis(200);
+const STORY: Duration = Duration::millis(200);
 
 /// The maximum length before the cursor.
-const FURTHEST: Span = Span::millis(1_000);
+const FURTHEST: Duration = Duration::millis(1_000);
 
 /// The minimum length of a time range.
-const SHORTEST: Span = Span::millis(200);
+const SHORTEST: Duration = Duration::millis(200);
 
 /// How much is exported from before the first of these moments.
-const BEFORE: Span = Span::millis(30);
+const BEFORE: Duration = Duration::millis(30);
 
 impl Offer {
     /// The start and end of this time range.

@@ -41,7 +41,7 @@ impl Model {
         let (info, now) = (pane.session.info(), pane.session.now());
         let situation =
             summary::describe(info, &pane.names, (&frame, pane.session.assessments()), now);
-        let situation = situation.iter().map(|it| frame.labels.put_into(it)).collect();
+        let situation = situation.iter().map(|it| frame.labels.substitute(it)).collect();
         let snapshot = snapshot(pane);
         self.snapshot = ByAddress::new(Snapshot {
             fault_error,

@@ -67,14 +67,14 @@ fn stories_of(entry: &Entry) -> impl Iterator<Item = Scenario> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use kernel::time::Span;
+    use kernel::time::Duration;
 
     #[test]
     fn the_page_has_something_to_open_with() {
         let mut session = session();
         assert_eq!(session.now(), BEGINNING);
         assert!(session.frame().flights.is_empty(), "the first messages are still to be sent");
-        session.seek(BEGINNING + Span(2_000)).expect("in range");
+        session.seek(BEGINNING + Duration(2_000)).expect("in range");
         assert!(!session.frame().flights.is_empty(), "and are, within moments");
         let raft = session.scenario().pattern;
         assert!(stories(raft).len() > 1, "the documentation tells stories too");

@@ -7,12 +7,12 @@ use crate::tables::command::TablesCommand;
 use crate::workers::pool::{Job, WorkerEvent, WorkerPool};
 use crate::workers::update::drive;
 use compare::measured::TABLES;
-use kernel::time::Span;
+use kernel::time::Duration;
 use scenario::Scenario;
 use std::rc::Rc;
 
 /// How long before the fault a run opens.
-const BEFORE: Span = Span::millis(500);
+const BEFORE: Duration = Duration::millis(500);
 
 impl Model {
     /// Carries out a command for a table; true if the page has to be rendered.

@@ -8,7 +8,7 @@ use crate::timeline::chart::{lane_name, names_width};
 use crate::timeline::highlighted;
 use crate::timeline::scene::{Highlight, Scene, SceneKey};
 use kernel::ids::{Names, NodeId};
-use kernel::record::What;
+use kernel::record::EventKind;
 use pattern::declare::Tone;
 use std::rc::Rc;
 use view::geometry::clamp;
@@ -192,11 +192,14 @@ fn describe(session: &mut Session, names: &Names, cone: &Cone) -> (String, Strin
     let records = session.sim().records();
     let record = records[event.start as usize];
     let all = records.range(event.start as usize..event.end as usize);
-    let sent = all.filter(|it| matches!(it.what, What::Sent { .. })).count();
+    let sent = all.filter(|it| matches!(it.what, EventKind::Sent { .. })).count();
     let weighty = |record: &kernel::record::Record| {
         matches!(
             record.what,
-            What::Moved { .. } | What::Violated(_) | What::Completed(_) | What::Crashed
+            EventKind::Moved { .. }
+                | EventKind::Violated(_)
+                | EventKind::Completed(_)
+                | EventKind::Crashed
         )
     };
     let rest: Vec<u32> = (event.start + 1..event.end)
@@ -205,7 +208,7 @@ fn describe(session: &mut Session, names: &Names, cone: &Cone) -> (String, Strin
         .collect();
     let many = records.len() > MANY;
     let who = match record.what {
-        What::Acted(_) => "action",
+        EventKind::Acted(_) => "action",
         _ => names.of(record.node),
     };
     let place = format!("{who}, {}", text::clock(record.at));
@@ -215,7 +218,7 @@ fn describe(session: &mut Session, names: &Names, cone: &Cone) -> (String, Strin
     let lines = session.sim().lines(event.start..event.end.min(event.start + 64));
     let line = |id: u32| lines.get((id - event.start) as usize).cloned();
     let mut text = match (line(event.start), record.what) {
-        (Some(line), What::Sent { .. } | What::Delivered { .. }) => {
+        (Some(line), EventKind::Sent { .. } | EventKind::Delivered { .. }) => {
             format!("{}: {}", line.place, line.text)
         }
         (Some(line), _) => line.text,
@@ -226,7 +229,7 @@ fn describe(session: &mut Session, names: &Names, cone: &Cone) -> (String, Strin
     }
     match sent {
         0 => {}
-        1 if matches!(record.what, What::Sent { .. }) => {}
+        1 if matches!(record.what, EventKind::Sent { .. }) => {}
         1 => text.push_str("; sends a message"),
         n => text = format!("{text}; sends {n} messages"),
     }
@@ -251,17 +254,17 @@ fn before(session: &mut Session, names: &Names, cone: &Cone) -> String {
     let line = cone.line().iter().rev().filter_map(|id| records.get(*id as usize));
     let Some(origin) = line.clone().find(|record| sets_off(record.what)) else { return led };
     let by = match origin.what {
-        What::Expired { kind } => {
+        EventKind::Expired { kind } => {
             let timer = timers.get(usize::from(kind)).map_or("a timer", |it| it.name);
             format!("{timer} of {}", names.of(origin.node))
         }
-        What::Invoked(_) => format!("a request of {}", names.of(origin.node)),
+        EventKind::Invoked(_) => format!("a request of {}", names.of(origin.node)),
         _ => "what was done to the cluster".to_string(),
     };
     format!("{led}, set off by {by} at {}", text::clock(origin.at))
 }
 
 /// Whether an event starts a chain of causes: an action or a timer, for example.
-fn sets_off(what: What) -> bool {
-    matches!(what, What::Expired { .. } | What::Acted(_) | What::Invoked(_))
+fn sets_off(what: EventKind) -> bool {
+    matches!(what, EventKind::Expired { .. } | EventKind::Acted(_) | EventKind::Invoked(_))
 }

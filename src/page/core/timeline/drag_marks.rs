@@ -5,7 +5,7 @@ use crate::notes::command::NoteEdit;
 use crate::pane::Pane;
 use crate::session::LONGEST;
 use crate::timeline::marks::Dragged;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use scenario::Note;
 use view::geometry::clamp;
 use view::timeline::markers::MarkedKind;
@@ -71,7 +71,7 @@ impl Pane {
         let steps = [100, 1_000, 5_000, 10_000, 50_000, 100_000];
         let step =
             steps.into_iter().rev().find(|it| (*it as f64) <= pixel.max(100.0)).unwrap_or(100);
-        let half = Span(step / 2);
+        let half = Duration(step / 2);
         let at = scale.at(x.max(scale.left)) + half;
         Time(at.0 / step * step)
     }

@@ -17,7 +17,7 @@ use crate::shared::ByAddress;
 use crate::timeline::chart::VisiblePart;
 use crate::timeline::marks::Dragged;
 use crate::timeline::scene::{Highlight, Scene, SceneKey};
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use view::geometry::{Point, clamp};
 use view::timeline::window::Window;
 
@@ -32,7 +32,7 @@ pub const SHARE: (f64, f64, f64) = (0.25, 0.45, 0.75);
 pub const AROUND: f64 = 156.0;
 
 /// The initial time range of the diagram: long enough for some messages and timeouts.
-pub const USUAL: Span = Span::millis(400);
+pub const USUAL: Duration = Duration::millis(400);
 
 /// The view state of a timeline.
 pub struct TimelineState {

@@ -6,13 +6,13 @@ use crate::timeline::SHARE;
 use crate::timeline::USUAL;
 use crate::timeline::command::TimelineCommand;
 use kernel::ids::RecordId;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use view::geometry::{Point, clamp};
 use view::spacetime::Direction;
 use view::timeline::window::Window;
 
 /// The maximum time range of the diagram. Beyond it, arrows would cover everything.
-pub const LONGEST: Span = Span::secs(10);
+pub const LONGEST: Duration = Duration::secs(10);
 
 /// A pointer that moves further than this, in pixels, drags.
 const SLACK: f64 = 4.0;
@@ -156,7 +156,7 @@ impl Pane {
         self.timeline_state.loose = true;
         let until = self.session.scenario().until;
         let about = |it: Window| {
-            let from = at - Span(it.span().0 / 2);
+            let from = at - Duration(it.span().0 / 2);
             Window { from, to: from + it.span() }
         };
         self.timeline_state.part = self.timeline_state.part.map(|part| about(part).until(until));
@@ -169,7 +169,7 @@ impl Pane {
         let planned = planned.chain(scenario.setup.actions.iter().map(|it| it.at));
         let happened = self.timeline.moments().iter().map(|it| it.at);
         let last = planned.chain(happened).max().unwrap_or_default();
-        let to = last + Span(last.0 / 4);
+        let to = last + Duration(last.0 / 4);
         let short = last > Time::ZERO && to.0 < scenario.until.0 / 3 * 2;
         self.timeline_state.part = short.then_some(Window { from: Time::ZERO, to });
         self.draw_chart();
@@ -192,7 +192,7 @@ impl Pane {
         let Some(scene) = &self.timeline_state.scene else { return self.session.now() };
         let share = clamp((x - scene.left) / scene.width.max(1.0), 0.0, 1.0);
         let close = self.timeline_state.close;
-        close.from + Span((close.span().0 as f64 * share) as u64)
+        close.from + Duration((close.span().0 as f64 * share) as u64)
     }
 
     /// A pointer moves: it scrolls the diagram, or hovers over an event.

@@ -10,7 +10,7 @@ use crate::comparison::divergence::word;
 use crate::session::{LONGEST, Session};
 use compare::Side;
 use kernel::ids::NodeId;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use run::Sim;
 use run::watch::{Watch, WatchResult};
 use view::text;
@@ -22,7 +22,7 @@ pub const FIELD: &str = "until";
 pub const BUTTON: &str = "run-until";
 
 /// The default limit of the search.
-const AHEAD: Span = Span::secs(60);
+const AHEAD: Duration = Duration::secs(60);
 
 /// The number of records that are searched in one portion: about a millisecond of work.
 const PORTION: u32 = 2_048;

@@ -6,7 +6,7 @@ use crate::workers::messages::{CounterExample, Request, Response};
 use compare::measured::{CellMeasurement, Measurement, TABLES};
 use kernel::time::Time;
 use scenario::Scenario;
-use search::Finding;
+use search::Counterexample;
 use search::random::{Options, RandomSearch};
 use search::recovery::{Recoveries, Recovery, recovery};
 use search::reruns::RerunAnalysis;
@@ -216,8 +216,8 @@ impl Charting {
     }
 }
 
-fn in_words(finding: Finding) -> CounterExample {
-    let Finding { seed, property, name, at, why: reason, scenario } = finding;
+fn in_words(finding: Counterexample) -> CounterExample {
+    let Counterexample { seed, property, name, at, why: reason, scenario } = finding;
     let text = scenario.to_text();
     CounterExample { seed, property: property.into(), name: name.into(), at, reason, text }
 }

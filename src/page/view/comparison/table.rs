@@ -3,7 +3,7 @@
 
 use compare::statistics::{Statistic, Unit};
 use compare::{Comparison, Side};
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use page_core::command::Command;
 use page_core::comparison::divergence::{DivergenceKind, describe, word};
 use page_core::comparison::table::ComparisonTable;
@@ -48,7 +48,7 @@ fn difference(figure: &Statistic) -> (String, &'static str) {
 fn value(value: u64, unit: Unit) -> String {
     match unit {
         Unit::Count => text::count(value),
-        Unit::Time => text::span(Span(value)),
+        Unit::Time => text::span(Duration(value)),
         Unit::Own("$") => format!("${}", text::count(value)),
         Unit::Own(unit) => format!("{} {unit}", text::count(value)),
     }

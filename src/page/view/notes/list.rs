@@ -15,7 +15,7 @@ pub fn list(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
         let at = note.at;
         let labels = &snapshot.frame.labels;
         let name = note.node.map(|id| labels.of(id).to_string());
-        let name = name.filter(|name| !text::mentions(&labels.put_into(&note.text), name));
+        let name = name.filter(|name| !text::mentions(&labels.substitute(&note.text), name));
         let (edit, remove) = (format!("Edit note: {}", note.text), format!("Remove note: {}", note.text));
         let outdated = snapshot.outdated.get(index).copied().flatten();
         let help = outdated.map_or("Edit this note", Outdated::explanation);
@@ -28,7 +28,7 @@ pub fn list(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
                     if let Some(name) = name {
                         <span class="mono">{ name }</span>
                     }
-                    { labels.put_into(&words(&note.text, outdated)) }
+                    { labels.substitute(&words(&note.text, outdated)) }
                 </button>
                 <button type="button" class="button plain" aria-label={remove} title="Remove"
                     onclick={act(NoteCommand::Remove(index))}>{ icon(icons::CLOSE) }</button>

@@ -4,7 +4,7 @@ use crate::view::controls::icon;
 use crate::view::memo::memo_of;
 use crate::view::stage::verdict::sign;
 use kernel::ids::RecordId;
-use kernel::verdicts::Breach;
+use kernel::verdicts::ViolationEvent;
 use page_core::command::Command;
 use page_core::panels::command::PanelCommand;
 use page_core::panels::tab::Tab;
@@ -60,7 +60,7 @@ fn item(it: &Assessment, snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     let heading = html! {
         <>{ sign }<span>{ property.name }</span><span class="standing">{ standing(it) }</span></>
     };
-    let reason = it.reason.as_ref().map(|reason| text::capital(&labels.put_into(reason)));
+    let reason = it.reason.as_ref().map(|reason| text::capital(&labels.substitute(reason)));
     let (breach, title) = match &property.status {
         PropertyStatus::Violated(breach) => (Some(breach), property.source.into()),
         PropertyStatus::Holds => (None, reason.clone().unwrap_or_else(|| property.source.into())),
@@ -78,7 +78,7 @@ fn item(it: &Assessment, snapshot: &Snapshot, run: &Callback<Command>) -> Html {
             }
             if let Some(violation) = &it.violation {
                 <div class="why">
-                    <p>{ labels.put_into(&violation.message) }</p>
+                    <p>{ labels.substitute(&violation.message) }</p>
                     { for breach.map(|breach| causes(breach, snapshot, run)) }
                     { for reason.map(|reason| html! { <p>{ reason }</p> }) }
                     if snapshot.misplaced.contains(&property.name) {
@@ -109,7 +109,7 @@ fn show(record: RecordId, run: &Callback<Command>) -> Callback<MouseEvent> {
 }
 
 /// The records that caused a violation.
-fn causes(breach: &Breach, snapshot: &Snapshot, run: &Callback<Command>) -> Html {
+fn causes(breach: &ViolationEvent, snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     let lines = snapshot.blamed.iter().filter(|line| breach.blame.contains(&line.record));
     let lines = lines.map(|line| labelled(line, &snapshot.frame.labels));
     let causes = lines.map(|line| {

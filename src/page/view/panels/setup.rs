@@ -7,7 +7,7 @@ use crate::view::memo::MemoView;
 use kernel::action::LinkSettings;
 use kernel::dist::Latency;
 use kernel::quantity::parse_share;
-use kernel::time::Span;
+use kernel::time::Duration;
 use page_core::command::{Command, Edit};
 use page_core::panels::layout::Panel;
 use page_core::shared::ByAddress;
@@ -124,7 +124,7 @@ const HOUR: u64 = 3_600_000_000;
 /// A value as scenarios have it, but long times in hours: `24h` instead of `86400s`.
 fn hours(value: Value) -> String {
     match value {
-        Value::Span(Span(us)) if us > 0 && us.is_multiple_of(HOUR) => format!("{}h", us / HOUR),
+        Value::Span(Duration(us)) if us > 0 && us.is_multiple_of(HOUR) => format!("{}h", us / HOUR),
         value => value.to_string(),
     }
 }

@@ -36,7 +36,7 @@ impl MemoView for Bubbles {
     fn view(&self) -> Html {
         let labels = &self.frame.labels;
         let label = |it: &NoteShown| it.node.map_or("", |id| labels.of(id));
-        let texts: Vec<String> = self.notes.iter().map(|it| labels.put_into(&it.text)).collect();
+        let texts: Vec<String> = self.notes.iter().map(|it| labels.substitute(&it.text)).collect();
         let notes = self.notes.iter().zip(&texts);
         let notes = notes.map(|(it, text)| (it.node, label(it), text.as_str()));
         let bubbles = bubble::place(&self.layout, notes);
@@ -46,7 +46,7 @@ impl MemoView for Bubbles {
 }
 
 fn drawn(note: &NoteShown, bubble: &Bubble, labels: &Labels, run: &Callback<Command>) -> Html {
-    let text = labels.put_into(&note.text);
+    let text = labels.substitute(&note.text);
     let label = match note.node {
         Some(id) => format!("Note on {}: {text}", labels.of(id)),
         None => format!("Note: {text}"),

@@ -5,7 +5,7 @@
 use crate::view::controls::side_id;
 use crate::view::memo::MemoView;
 use kernel::host::Status;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use page_core::command::Command;
 use page_core::shared::{ByAddress, px, tone_class};
 use page_core::timeline::branches;
@@ -263,7 +263,7 @@ fn branch_under(event: &PointerEvent) -> Option<BranchId> {
 /// Keyboard navigation like in a slider.
 fn keys(props: &Lanes) -> Callback<KeyboardEvent> {
     let (run, until) = (props.run.clone(), props.chart.scale.to);
-    let leap = Span(until.0 / 20);
+    let leap = Duration(until.0 / 20);
     Callback::from(move |event: KeyboardEvent| {
         let command = match event.key().as_str() {
             "ArrowRight" | "ArrowUp" => Command::Step,

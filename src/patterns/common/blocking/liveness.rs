@@ -18,7 +18,7 @@ pub(crate) fn busy_threads<P: Blocking>(
 ) -> Vec<(NodeId, u32)> {
     let pools = |id| Service::of(cluster, id).into_iter().flat_map(|it| &it.pools);
     let busy = |id| pools(id).flat_map(Pool::busy).map(move |(_, job)| (id, job.id));
-    gathered((0..services(rules)).map(NodeId).flat_map(busy))
+    collect((0..services(rules)).map(NodeId).flat_map(busy))
 }
 
 /// What is awaited, as a sentence.
@@ -34,7 +34,7 @@ pub(crate) fn timers_work<P: Blocking>(rules: &P, _: &P::Audit, cluster: &Cluste
 /// The services that a request for something passes.
 fn path<P: Blocking>(rules: &P, wanted: u8) -> Vec<(NodeId, RequestPolicy)> {
     let step = |id| (id, rules.terms(id, wanted));
-    gathered(std::iter::successors(Some(step(FIRST)), |(_, terms)| terms.next.map(step)))
+    collect(std::iter::successors(Some(step(FIRST)), |(_, terms)| terms.next.map(step)))
 }
 
 /// The users who want something.
@@ -50,7 +50,7 @@ fn all_wanted<P: Blocking>(rules: &P) -> impl Iterator<Item = u8> {
 
 /// Whether users make requests by themselves.
 pub(crate) fn has_workload<P: Blocking>(rules: &P) -> bool {
-    rules.users().0 > Span::ZERO
+    rules.users().0 > Duration::ZERO
 }
 
 /// How many requests of a user have succeeded.
@@ -72,7 +72,7 @@ pub(crate) fn next_responses<P: Blocking>(
             && terms.next.is_none_or(|next| cluster.are_connected(*id, next))
     };
     let available = all_wanted(rules).filter(|wanted| path(rules, *wanted).iter().all(works));
-    gathered(
+    collect(
         available.map(|wanted| (wanted, users(rules, wanted).map(|id| served(cluster, id)).sum())),
     )
 }
@@ -117,7 +117,7 @@ fn hops<P: Blocking>(rules: &P, wanted: u8, network: Network) -> Vec<Hop> {
             queue,
         }
     };
-    gathered(path.iter().enumerate().map(hop))
+    collect(path.iter().enumerate().map(hop))
 }
 
 /// Assumes that healthy services respond within all timeouts, and that their threads keep up with the load.
@@ -140,11 +140,11 @@ pub(crate) fn can_serve<P: Blocking>(rules: &P, network: Network) -> Result<(), 
 }
 
 /// Time for full queues, for each circuit to close, and for requests that are lost and block their threads.
-pub(crate) fn served_within<P: Blocking>(rules: &P, cluster: &Cluster<P>) -> Span {
+pub(crate) fn served_within<P: Blocking>(rules: &P, cluster: &Cluster<P>) -> Duration {
     let (network, (every, patience)) = (cluster.network(), rules.users());
     let within = |wanted| {
         let hops = hops(rules, wanted, network);
-        let (mut drain, mut attempt) = (Span::ZERO, patience);
+        let (mut drain, mut attempt) = (Duration::ZERO, patience);
         let mut attempts = 1 + network.attempts(2 * hops.len() as u16);
         for Hop { terms, threads, queue, .. } in hops {
             let reset = terms.breaker.map(|(config, _)| config.reset);

@@ -35,7 +35,7 @@ pub trait Blocking: Pattern<Node = Node, Disk = Disk, Msg = Message, Timer = Tim
     const WANTED: &'static [&'static str];
 
     /// How often each user makes a request, and how long it waits for the answer.
-    fn users(&self) -> (Span, Span);
+    fn users(&self) -> (Duration, Duration);
 
     /// The pools of a service: their names, their threads, and how many requests can wait for one.
     fn pools(&self, service: NodeId) -> Vec<(&'static str, u16, u16)>;
@@ -50,13 +50,13 @@ pub struct RequestPolicy {
     /// The pool whose threads it needs.
     pub pool: usize,
     /// How long a thread works on it.
-    pub work: (Span, Span),
+    pub work: (Duration, Duration),
     /// The same while the service is slow.
-    pub slow: Span,
+    pub slow: Duration,
     /// The service that the thread calls then.
     pub next: Option<NodeId>,
     /// How long it may take, queue included.
-    pub timeout: Option<Span>,
+    pub timeout: Option<Duration>,
     /// Whether it may take as long as its caller waits, instead.
     pub deadline: bool,
     /// Whether a timeout ends the work, or only answers the caller.
@@ -88,7 +88,7 @@ pub struct Request {
     /// What the user wants: an index into [`Blocking::WANTED`].
     wanted: u8,
     /// How much longer the sender waits.
-    pub(crate) left: Unhashed<Span>,
+    pub(crate) left: Unhashed<Duration>,
     pub(crate) origin: Unhashed<Origin>,
     trace: SpanContext,
 }
@@ -101,7 +101,7 @@ pub(crate) struct Origin {
     /// When the user times out, by the user's clock.
     pub(crate) due: Time,
     /// How long the request has been at services, by their clocks.
-    pub(crate) spent: Span,
+    pub(crate) spent: Duration,
 }
 
 timers! {
@@ -309,7 +309,7 @@ impl Node {
         service.slow = slow;
         let busy = service.pools.iter().flat_map(Pool::busy).map(|(_, job)| job);
         let own = busy.filter(|job| !job.waits).map(|job| (job.id, job.request.wanted));
-        let own = gathered(own);
+        let own = collect(own);
         for (id, wanted) in own {
             service.work(ctx, id, wanted);
         }

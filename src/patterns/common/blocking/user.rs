@@ -7,14 +7,14 @@ use crate::common::unhashed::Unhashed;
 use kernel::history;
 use kernel::history::Key;
 use kernel::ids::OpId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 /// A user.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct User {
     /// The open requests, and when they were made.
-    open: Table<u32, (Unhashed<Time>, Unhashed<OpId>, SpanContext)>,
+    open: VecMap<u32, (Unhashed<Time>, Unhashed<OpId>, SpanContext)>,
     pub(super) served: u32,
     failed: u32,
     pub(super) failing: bool,
@@ -44,7 +44,7 @@ impl User {
         let now = ctx.cx.monotonic();
         self.open.insert(id, (Unhashed(now), Unhashed(op), trace));
         ctx.cx.set_timer(Timer::Timeout(id), patience);
-        let origin = Origin { op, user: ctx.cx.me(), due: now + patience, spent: Span::ZERO };
+        let origin = Origin { op, user: ctx.cx.me(), due: now + patience, spent: Duration::ZERO };
         let (left, origin) = (Unhashed(patience), Unhashed(origin));
         ctx.cx.send(
             FIRST,

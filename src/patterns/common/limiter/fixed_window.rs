@@ -2,7 +2,7 @@
 //! single counter. But requests at the end of one window and at the beginning of the next can add
 //! up to twice the limit within a moment.
 
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 
 /// The count of the present window.
 #[derive(Clone, Debug, Default, Hash)]
@@ -13,7 +13,7 @@ pub struct FixedWindow {
 
 impl FixedWindow {
     /// Counts a request, if there is room for it in its window.
-    pub fn take(&mut self, limit: u32, length: Span, now: Time) -> bool {
+    pub fn take(&mut self, limit: u32, length: Duration, now: Time) -> bool {
         let window = now.0 / length.0.max(1);
         if self.window != window {
             *self = FixedWindow { window, count: 0 };
@@ -38,7 +38,7 @@ mod tests {
         let mut window = FixedWindow::default();
         let admitted = (0..40u64)
             .map(|n| Time(900_000 + n * 5_000))
-            .filter(|now| window.take(10, Span::secs(1), *now))
+            .filter(|now| window.take(10, Duration::secs(1), *now))
             .count();
         assert_eq!(admitted, 20);
     }

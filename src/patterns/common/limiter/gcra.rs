@@ -7,7 +7,7 @@
 //! argument.
 
 use super::rate::Rate;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 
 /// The theoretical arrival time in the units of [`Rate`].
 #[derive(Clone, Debug, Default, Hash)]
@@ -34,16 +34,16 @@ pub struct Answer {
     /// How many more would pass now.
     pub remaining: u32,
     /// When the limiter will be completely reset.
-    pub reset_after: Span,
+    pub reset_after: Duration,
     /// When the request would pass; `None` if it has passed, or never will.
-    pub retry_after: Option<Span>,
+    pub retry_after: Option<Duration>,
 }
 
 impl Gcra {
     /// Admits or rejects a request of this weight.
     pub fn take(&mut self, quota: &Quota, weight: u32, now: Time) -> Answer {
         let rate = &quota.rate;
-        let at = rate.units_in(Span(now.0));
+        let at = rate.units_in(Duration(now.0));
         let increment = rate.units(weight);
         let tolerance = rate.units(quota.limit);
         let from = if quota.capped { self.tat.max(at) } else { self.tat };
@@ -65,7 +65,7 @@ impl Gcra {
 
     /// How far the theoretical arrival time is ahead, in thousandths of a request.
     pub fn thousandths(&self, quota: &Quota, now: Time) -> u64 {
-        let ahead = (self.tat - quota.rate.units_in(Span(now.0))).max(0) as u64;
+        let ahead = (self.tat - quota.rate.units_in(Duration(now.0))).max(0) as u64;
         ahead.saturating_mul(1_000) / quota.rate.units(1).max(1) as u64
     }
 }
@@ -79,14 +79,14 @@ mod tests {
 
     #[test]
     fn it_decides_as_a_token_bucket_does() {
-        let rate = Rate { count: 7, per: Span::secs(1) };
+        let rate = Rate { count: 7, per: Duration::secs(1) };
         let quota = Quota { rate, limit: 5, capped: true };
         let bucket = Bucket { rate, burst: 5, capped: true };
         let mut rng = Rng::stream(Seed(1), Purpose::Node(NodeId(0)));
         let (mut gcra, mut tokens) = (Gcra::default(), TokenBucket::full(&bucket, Time::ZERO));
         let (mut now, mut admitted) = (Time::ZERO, 0);
         for _ in 0..10_000 {
-            now += rng.between(Span::ZERO, Span::millis(200));
+            now += rng.between(Duration::ZERO, Duration::millis(200));
             let passed = !gcra.take(&quota, 1, now).limited;
             assert_eq!(passed, tokens.take(&bucket, 1, now), "at {now}");
             admitted += u32::from(passed);

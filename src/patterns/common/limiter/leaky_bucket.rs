@@ -5,7 +5,7 @@
 //! has none. Time is an argument.
 
 use super::rate::Rate;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 
 /// A leaky bucket.
 #[derive(Clone, Debug, Default, Hash)]
@@ -65,7 +65,7 @@ impl LeakyBucket {
     }
 
     /// Delays all waiting requests.
-    pub fn postpone(&mut self, late: Span) {
+    pub fn postpone(&mut self, late: Duration) {
         self.last = self.last.map(|last| last + late);
     }
 }

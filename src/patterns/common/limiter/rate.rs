@@ -3,7 +3,7 @@
 //! Fractions of a token are counted in units, so that nothing is rounded: a token has as many units
 //! as `per` has microseconds, and each microsecond adds `count` units.
 
-use kernel::time::Span;
+use kernel::time::Duration;
 
 /// A count per span of time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -11,7 +11,7 @@ pub struct Rate {
     /// How many.
     pub count: u32,
     /// In which time; more than none.
-    pub per: Span,
+    pub per: Duration,
 }
 
 impl Rate {
@@ -21,18 +21,18 @@ impl Rate {
     }
 
     /// The units that come in a time.
-    pub fn units_in(&self, time: Span) -> i64 {
+    pub fn units_in(&self, time: Duration) -> i64 {
         // Eleven days fill every bucket, so longer times need not be exact.
         i64::from(self.count) * time.0.min(1_000_000_000_000) as i64
     }
 
     /// How long it takes for this many units to come, rounded up.
-    pub fn time_for(&self, units: i64) -> Span {
-        Span((units.max(0) as u64).div_ceil(u64::from(self.count.max(1))))
+    pub fn time_for(&self, units: i64) -> Duration {
+        Duration((units.max(0) as u64).div_ceil(u64::from(self.count.max(1))))
     }
 
     /// The time from one to the next, rounded down.
-    pub fn interval(&self) -> Span {
-        Span(self.per.0 / u64::from(self.count.max(1)))
+    pub fn interval(&self) -> Duration {
+        Duration(self.per.0 / u64::from(self.count.max(1)))
     }
 }

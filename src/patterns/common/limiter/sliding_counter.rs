@@ -4,7 +4,7 @@
 //! As at Cloudflare: J. Desgats, *How we built rate limiting capable of scaling to millions of
 //! domains* (2017).
 
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 
 /// The counts of the present window and of the one before.
 #[derive(Clone, Debug, Default, Hash)]
@@ -21,7 +21,7 @@ impl SlidingCounter {
     }
 
     /// Counts a request, if the estimate stays within the limit.
-    pub fn take(&mut self, limit: u32, length: Span, now: Time) -> bool {
+    pub fn take(&mut self, limit: u32, length: Duration, now: Time) -> bool {
         let estimate = self.estimate(length, now);
         let room = estimate + length.0 <= u64::from(limit) * length.0;
         self.count += u32::from(room);
@@ -30,7 +30,7 @@ impl SlidingCounter {
 
     /// The estimated number of admitted requests in the window that ends now, multiplied by the
     /// window's length in microseconds to avoid fractions.
-    pub fn estimate(&mut self, length: Span, now: Time) -> u64 {
+    pub fn estimate(&mut self, length: Duration, now: Time) -> u64 {
         let length = length.0.max(1);
         let window = now.0 / length;
         if self.window != window {
@@ -53,7 +53,7 @@ mod tests {
     #[test]
     fn the_estimate_is_that_of_cloudflare_s_example() {
         // 42 in the minute before, 18 in the first quarter of this one: 42 · 45/60 + 18 = 49.5.
-        let minute = Span::secs(60);
+        let minute = Duration::secs(60);
         let mut counter = SlidingCounter::with(7, 42, 18);
         let now = Time(7 * minute.0 + 15_000_000);
         assert_eq!(counter.estimate(minute, now) * 10 / minute.0, 495);
@@ -64,6 +64,6 @@ mod tests {
     #[test]
     fn a_window_without_requests_is_forgotten() {
         let mut counter = SlidingCounter::with(1, 9, 9);
-        assert_eq!(counter.estimate(Span::secs(1), Time(3_500_000)), 0);
+        assert_eq!(counter.estimate(Duration::secs(1), Time(3_500_000)), 0);
     }
 }

@@ -2,7 +2,7 @@
 //! exact, but needs memory for each request.
 
 use crate::common::queue::Queue;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 
 /// The times, in order.
 #[derive(Clone, Debug, Default, Hash)]
@@ -12,7 +12,7 @@ pub struct SlidingLog {
 
 impl SlidingLog {
     /// Notes a request, if fewer than the limit were admitted in the window that ends now.
-    pub fn take(&mut self, limit: u32, length: Span, now: Time) -> bool {
+    pub fn take(&mut self, limit: u32, length: Duration, now: Time) -> bool {
         while self.times.first().is_some_and(|first| *first + length <= now) {
             self.times.pop();
         }
@@ -41,12 +41,12 @@ mod tests {
         let mut rng = Rng::stream(Seed(1), Purpose::Node(NodeId(0)));
         let (mut now, mut admitted) = (Time::ZERO, Vec::new());
         for _ in 0..10_000 {
-            now += rng.between(Span::ZERO, Span::millis(150));
-            if log.take(10, Span::secs(1), now) {
+            now += rng.between(Duration::ZERO, Duration::millis(150));
+            if log.take(10, Duration::secs(1), now) {
                 admitted.push(now);
             }
         }
         assert!(admitted.len() > 5_000, "{}", admitted.len());
-        assert!(admitted.windows(11).all(|times| times[10].since(times[0]) >= Span::secs(1)));
+        assert!(admitted.windows(11).all(|times| times[10].since(times[0]) >= Duration::secs(1)));
     }
 }

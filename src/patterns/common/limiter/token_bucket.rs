@@ -6,7 +6,7 @@
 //! back adds nothing. Time is an argument.
 
 use super::rate::Rate;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 
 /// A bucket.
 #[derive(Clone, Debug, Hash)]
@@ -59,7 +59,7 @@ impl TokenBucket {
         &mut self,
         bucket: &Bucket,
         tokens: u32,
-        longest: Option<Span>,
+        longest: Option<Duration>,
         now: Time,
     ) -> Option<Time> {
         self.fill(bucket, now);
@@ -88,7 +88,7 @@ impl TokenBucket {
     }
 
     /// How long it takes until there is a token.
-    pub fn next_token(&mut self, bucket: &Bucket, now: Time) -> Span {
+    pub fn next_token(&mut self, bucket: &Bucket, now: Time) -> Duration {
         self.fill(bucket, now);
         bucket.rate.time_for(bucket.rate.units(1) - self.level)
     }
@@ -117,7 +117,7 @@ mod tests {
 
     #[test]
     fn a_clock_that_is_set_back_brings_no_token() {
-        let rate = Rate { count: 1, per: Span::secs(1) };
+        let rate = Rate { count: 1, per: Duration::secs(1) };
         let bucket = Bucket { rate, burst: 1, capped: true };
         let taken = |times: [u64; 3]| {
             let mut tokens = TokenBucket::full(&bucket, Time::ZERO);

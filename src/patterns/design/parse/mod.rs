@@ -30,7 +30,7 @@ use crate::language::{STATEMENTS, defaults, limits};
 use crate::settings;
 use kernel::action::Ppm;
 use pattern::declare::StatementError;
-use run::syntax::{SyntaxError, Token, Tokens, there_is_no, unknown};
+use run::syntax::{SyntaxError, Token, Tokens, unknown, unknown_name_error};
 use values::{
     is_on, pieces, read_arrivals, read_choice, read_count, read_keys, read_share, read_span,
     read_times, valid_name, within,
@@ -457,7 +457,7 @@ impl Reader {
             (None, _) => {
                 let known = called.operations.iter().map(|it| it.name.as_str());
                 let what = format!("operation of {}", called.name);
-                return Err(operation.mistake(there_is_no(&what, operation.text, known)));
+                return Err(operation.mistake(unknown_name_error(&what, operation.text, known)));
             }
         };
         if to == from {

@@ -7,7 +7,7 @@ use crate::parse::values::{
     is_on, read_backoff, read_choice, read_count, read_share, read_span, read_trip,
 };
 use crate::settings::keys;
-use kernel::time::Span;
+use kernel::time::Duration;
 use run::syntax::{Token, Tokens, unknown};
 
 impl Reader {
@@ -52,7 +52,7 @@ impl Reader {
         }
         if edge.policy.slow_start.is_some() {
             // Only health checks tell that a node was down.
-            edge.policy.check.get_or_insert(Span::secs(1));
+            edge.policy.check.get_or_insert(Duration::secs(1));
         }
         Ok(())
     }

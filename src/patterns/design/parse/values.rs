@@ -7,7 +7,7 @@ use crate::delay::Delay;
 use crate::language::limits;
 use kernel::action::Ppm;
 use kernel::quantity::{parse_range, parse_share};
-use kernel::time::Span;
+use kernel::time::Duration;
 use patterns::common::backoff::{Backoff, Strategy};
 use run::syntax::{SyntaxError, Token, Tokens, unknown};
 
@@ -81,9 +81,9 @@ pub fn read_count(word: Token, bounds: RangeInclusive<u16>) -> Read<u16> {
 }
 
 /// Reads a span between a tenth of a millisecond and ten minutes.
-pub fn read_span(word: Token) -> Read<Span> {
-    let span: Span = word.parse()?;
-    if (Span::micros(100)..=Span::secs(600)).contains(&span) {
+pub fn read_span(word: Token) -> Read<Duration> {
+    let span: Duration = word.parse()?;
+    if (Duration::micros(100)..=Duration::secs(600)).contains(&span) {
         return Ok(span);
     }
     Err(word.mistake(format!("{span} is not between 0.1ms and 600s")))
@@ -131,7 +131,7 @@ pub fn read_backoff(word: Token) -> Read<Backoff> {
 pub fn read_trip(word: Token) -> Read<Trip> {
     let parts = pieces(word, '/');
     let (failures, calls, reset) = match parts[..] {
-        [failures, calls] => (failures, calls, Span::secs(5)),
+        [failures, calls] => (failures, calls, Duration::secs(5)),
         [failures, calls, reset] => (failures, calls, read_span(reset)?),
         _ => return Err(word.mistake(format!("{} is no breaker: write 50%/20/5s", word.quoted()))),
     };

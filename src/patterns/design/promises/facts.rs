@@ -6,20 +6,20 @@ use super::last_event;
 use crate::Design;
 use crate::blueprint::{Blueprint, Promise};
 use kernel::ids::{NodeId, RecordId};
-use kernel::table::Table;
 use kernel::time::Time;
-use kernel::verdicts::{Suspicion, Verdict};
+use kernel::vec_map::VecMap;
+use kernel::verdicts::{CheckFailure, Verdict};
 use pattern::declare::Cluster;
 
 /// The memory of one such promise.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Facts {
     /// The requests whose amounts matter.
-    requests: Table<u32, Amounts>,
+    requests: VecMap<u32, Amounts>,
     /// For `a => b`: a bit for each request that has had `b`. A redelivery can repeat `a` at any later time.
     fulfilled: Vec<u64>,
     /// The deadlines that the facts at each node have started, in order. The checker has a timer for the first.
-    deadlines: Table<NodeId, VecDeque<Deadline>>,
+    deadlines: VecMap<NodeId, VecDeque<Deadline>>,
     /// Whether each of the two facts has occurred.
     seen: [bool; 2],
     pub is_exercised: bool,
@@ -105,7 +105,7 @@ impl Facts {
                     format!("{reason}, at {} and at {}", cluster.name(first), cluster.name(id))
                 }
             };
-            return cluster.suspect_since(reason, Some(before.record));
+            return cluster.violation_since(reason, Some(before.record));
         }
         Ok(())
     }
@@ -159,7 +159,7 @@ impl Facts {
                 _ => None,
             };
             if let Some(why) = why {
-                return Err(Suspicion { why, blame: vec![record] });
+                return Err(CheckFailure { why, blame: vec![record] });
             }
             self.deadlines.get_mut(&id).and_then(VecDeque::pop_front);
         }

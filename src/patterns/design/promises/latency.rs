@@ -11,7 +11,7 @@ use super::last_event;
 use crate::Design;
 use kernel::action::Ppm;
 use kernel::ids::NodeId;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use kernel::verdicts::Verdict;
 use pattern::declare::Cluster;
 
@@ -22,7 +22,7 @@ const CHANCE: (u128, u128) = (4, 2);
 #[derive(Clone, Debug, Hash)]
 pub struct ErrorBudget {
     load: NodeId,
-    within: Span,
+    within: Duration,
     /// The share of requests that may miss the target.
     budget: Ppm,
     /// How many requests the load had sent at its last event.
@@ -65,7 +65,7 @@ impl Tally {
 }
 
 impl ErrorBudget {
-    pub fn new(load: NodeId, within: Span, share: Ppm) -> ErrorBudget {
+    pub fn new(load: NodeId, within: Duration, share: Ppm) -> ErrorBudget {
         ErrorBudget {
             load,
             within,
@@ -100,7 +100,7 @@ impl ErrorBudget {
         self.all.misses += misses;
         self.stretch.misses += misses;
         if self.all.excess(self.budget) > 0 && self.stretch.is_significant(self.budget) {
-            return cluster.suspect(self.sentence(cluster));
+            return cluster.violation(self.sentence(cluster));
         }
         Ok(())
     }

@@ -12,8 +12,8 @@ use crate::Design;
 use crate::blueprint::Promise;
 use crate::declared::IDS;
 use crate::node::LastEvent;
+use kernel::config::PropertyInfo;
 use kernel::ids::NodeId;
-use kernel::plan::Heading;
 use kernel::verdicts::Verdict;
 use pattern::declare::{Check, Cluster, Property};
 use pattern::scope::Scope;
@@ -32,7 +32,7 @@ properties!(0 1 2 3 4 5 6 7 8 9 10);
 
 const fn property<const NUMBER: usize>() -> Property<Design> {
     Property {
-        heading: Heading {
+        heading: PropertyInfo {
             id: IDS[NUMBER + 1],
             name: "A promise of the design",
             source: "The design",

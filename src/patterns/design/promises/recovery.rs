@@ -8,9 +8,9 @@ use crate::Design;
 use crate::blueprint::{Block, Priority};
 use crate::declared::IDS;
 use crate::node::Node;
+use kernel::config::PropertyInfo;
 use kernel::ids::NodeId;
-use kernel::plan::Heading;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use pattern::declare::{Check, Cluster, Property};
 use pattern::scope::Scope;
 
@@ -19,19 +19,19 @@ const RECENT: usize = 20;
 /// The number of failures that can be bad luck.
 const FEW: usize = 2;
 /// The time over which the success rate is measured.
-const WINDOW: Span = Span::secs(1);
+const WINDOW: Duration = Duration::secs(1);
 /// By how many percent it may be lower than before the first fault.
 const MARGIN: u64 = 5;
 
 pub const PROPERTY: Property<Design> = Property {
-    heading: Heading {
+    heading: PropertyInfo {
         id: IDS[0],
         name: "The success rate recovers after the last fault, and stays up",
         source: "Bronson et al. 2021, Metastable Failures in Distributed Systems",
         limit: None,
     },
     until: Some(|design, _, cluster, _| {
-        cluster.refute(trouble(design, cluster), |_| String::new())
+        cluster.violation_if(trouble(design, cluster), |_| String::new())
     }),
     check: Check::Eventually {
         // A recovery that comes too late does not keep the promise.
@@ -91,7 +91,7 @@ impl Sample {
 
 impl Outcomes {
     /// A request of a load has ended.
-    pub fn record(node: &mut Node, now: Time, took: Span, ok: bool) {
+    pub fn record(node: &mut Node, now: Time, took: Duration, ok: bool) {
         let sample = Sample::of(node, now);
         let it = &mut node.outcomes.0;
         it.attempt(now, took, ok);
@@ -104,7 +104,7 @@ impl Outcomes {
     }
 
     /// A request has ended, or an attempt has timed out and will be retried.
-    pub fn attempt(&mut self, now: Time, took: Span, ok: bool) {
+    pub fn attempt(&mut self, now: Time, took: Duration, ok: bool) {
         if self.recent.len() == RECENT {
             self.recent.pop_front();
         }
@@ -171,7 +171,7 @@ fn trouble(design: &Design, cluster: &Cluster<Design>) -> Option<(NodeId, Troubl
 }
 
 /// Whether a request has waited for long, while no other has succeeded. It may never end.
-fn is_unanswered(node: &Node, long: Span, now: Time) -> bool {
+fn is_unanswered(node: &Node, long: Duration, now: Time) -> bool {
     let tasks = node.tasks.iter().as_slice();
     let later = tasks.partition_point(|(_, task)| task.since < node.outcomes.0.last_success);
     tasks.get(later).is_some_and(|(_, task)| now.since(task.since) > long)

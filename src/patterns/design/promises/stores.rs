@@ -4,7 +4,7 @@ use super::last_event;
 use crate::Design;
 use crate::node::{Access, CacheEntry};
 use kernel::ids::{NodeId, RecordId};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use kernel::verdicts::Verdict;
 use pattern::declare::Cluster;
 
@@ -13,11 +13,11 @@ use pattern::declare::Cluster;
 pub struct OwnWrites {
     store: u8,
     /// When the store first confirmed a write of each request.
-    written: Table<u32, RecordId>,
+    written: VecMap<u32, RecordId>,
     /// For each request that has missed a cache and not filled it yet: when it read from the store, if it did.
-    filling: Table<u32, Option<RecordId>>,
+    filling: VecMap<u32, Option<RecordId>>,
     /// When the newest value of each cache entry was read from the store.
-    cached: Table<CacheEntry, RecordId>,
+    cached: VecMap<CacheEntry, RecordId>,
     /// When a store without replicas last lost its disk.
     wiped: Option<RecordId>,
     pub is_exercised: bool,
@@ -53,7 +53,7 @@ impl OwnWrites {
                         let node = cluster.name(id);
                         let reason =
                             format!("request {request} did not find its own write at {node}");
-                        return cluster.suspect_since(reason, written);
+                        return cluster.violation_since(reason, written);
                     }
                 }
                 Access::Read | Access::Write => {}
@@ -77,7 +77,7 @@ impl OwnWrites {
                             "stale read: request {request} got an entry from {} that is older than its own write",
                             cluster.name(design.first_node(entry.cache))
                         );
-                        return cluster.suspect_since(reason, Some(written));
+                        return cluster.violation_since(reason, Some(written));
                     }
                 }
             }
@@ -91,7 +91,7 @@ impl OwnWrites {
 pub struct Leaders {
     store: u8,
     /// The newest leader of each service that has written, with its last write.
-    newest: Table<u8, (u32, RecordId)>,
+    newest: VecMap<u8, (u32, RecordId)>,
     /// Whether two leaders of one service have written.
     pub is_exercised: bool,
 }
@@ -114,7 +114,7 @@ impl Leaders {
                 let reason = format!(
                     "leader {term} of {service} has written to {store} after leader {newest}"
                 );
-                return cluster.suspect_since(reason, Some(record));
+                return cluster.violation_since(reason, Some(record));
             }
         }
         Ok(())

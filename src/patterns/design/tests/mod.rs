@@ -15,7 +15,7 @@ use crate::node::Totals;
 use kernel::action::{Action, LinkSettings, Timed};
 use kernel::dist::Latency;
 use kernel::ids::Seed;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use pattern::Pattern;
 use run::entry::Setup;
 use run::frame::PropertyStatus;
@@ -26,7 +26,8 @@ fn run(statements: &str, seed: u64, actions: Vec<Timed>, secs: u64) -> (Design, 
     let mut design = Design::default();
     let lines: Vec<&str> = statements.lines().filter(|line| !line.trim().is_empty()).collect();
     design.read(&lines).unwrap_or_else(|mistake| panic!("{mistake:?}\n{statements}"));
-    let network = LinkSettings { latency: Latency::Fixed(Span::ZERO), ..LinkSettings::default() };
+    let network =
+        LinkSettings { latency: Latency::Fixed(Duration::ZERO), ..LinkSettings::default() };
     let setup = Setup { network, seed: Seed(seed), actions, ..Setup::default() };
     let run = Run::start(design.clone(), &setup).expect("the setup is valid");
     let mut run = run.forward_only().limited_to(u32::MAX);

@@ -13,7 +13,7 @@ use pattern::prelude::*;
 /// The paper's timing requirement: messages are fast against election timeouts, and those are random.
 pub fn timing(rules: &Raft, network: Network) -> Result<(), String> {
     let (shortest, longest) = rules.election_timeout;
-    let needs = |value: Span, what: &str, than: Span, other: &str| match value > than {
+    let needs = |value: Duration, what: &str, than: Duration, other: &str| match value > than {
         true => Ok(()),
         false => Err(format!("{what} ({value}) is not longer than {other} ({than})")),
     };
@@ -21,7 +21,7 @@ pub fn timing(rules: &Raft, network: Network) -> Result<(), String> {
     needs(shortest, minimum, round_trip, "a round trip")?;
     needs(shortest, minimum, rules.heartbeat + network.delay(), "a heartbeat and its delay")?;
     needs(
-        Span(longest.0 - shortest.0),
+        Duration(longest.0 - shortest.0),
         "the range of election timeouts",
         round_trip,
         "a round trip",

@@ -13,17 +13,17 @@ use kernel::order::by_key;
 use pattern::prelude::*;
 
 /// Time for several elections, because votes may be split one time after the other.
-pub fn election_time(rules: &Raft) -> Span {
+pub fn election_time(rules: &Raft) -> Duration {
     rules.election_timeout.1 * 10
 }
 
 /// Time for an election, and for a client to finish its round of the servers and make another one.
-pub fn response_time(rules: &Raft) -> Span {
+pub fn response_time(rules: &Raft) -> Duration {
     election_time(rules) + rules.request_timeout * (2 * u64::from(rules.nodes))
 }
 
 /// Time for the shortest log to catch up with the longest, with a batch in each round trip.
-pub fn catch_up(rules: &Raft, cluster: &Cluster) -> Span {
+pub fn catch_up(rules: &Raft, cluster: &Cluster) -> Duration {
     let lengths = || (0..rules.nodes).map(|id| cluster.disk(NodeId(id)).log.last_index());
     let lag = lengths().max().unwrap_or(0) - lengths().min().unwrap_or(0);
     cluster.network().round_trip() * (lag / BATCH as u64)
@@ -108,7 +108,7 @@ pub fn answer_awaited(
     let op = command.op;
     // The leader of the highest term first.
     let leaders = cluster.ids().filter_map(|id| Some((id, leader(cluster, id)?)));
-    let mut leaders = gathered(leaders);
+    let mut leaders = collect(leaders);
     by_key(&mut leaders, |(_, (.., disk))| u64::MAX - disk.term);
     let held = leaders.iter().find_map(|(id, (leader, server, disk))| {
         let at = disk.log.entries().rposition(|it| it.command == command)?;
@@ -160,7 +160,7 @@ fn acknowledgements(rules: &Raft, config: Config) -> String {
 
 /// Names in a sentence: `n2, n3 and n4`.
 fn list<'a>(names: impl Iterator<Item = &'a str>) -> String {
-    let names = gathered(names);
+    let names = collect(names);
     match names.as_slice() {
         [] => "nobody".into(),
         [one] => (*one).into(),

@@ -9,14 +9,14 @@ use super::{Audit, Cluster, PerServer, leader, server};
 use crate::common::unhashed::Unhashed;
 use kernel::blocks::Blocks;
 use kernel::ids::RecordId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 /// What these checks remember of the run. Lists by index begin at index 1.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Memory {
     /// The first leader of each term, and the record of its election.
-    elected: Table<Term, (NodeId, RecordId)>,
+    elected: VecMap<Term, (NodeId, RecordId)>,
     /// Each server's log when it was last seen to lead.
     leaders: PerServer<LeaderLog>,
     /// The fingerprint of each server's log when it was last found to match the others.
@@ -24,7 +24,7 @@ pub struct Memory {
     /// The term of the first entry that stood at each index.
     stored: Blocks<First<Term>>,
     /// The same of the other entries that have ever stood somewhere, by index and term.
-    stored_later: Table<(Index, Term), First<Term>>,
+    stored_later: VecMap<(Index, Term), First<Term>>,
     /// The committed entries, each with the term of the leader that committed it.
     committed: Blocks<First<(Entry, Term)>>,
     /// The members by the last change that was committed; none before the first.
@@ -70,7 +70,7 @@ pub fn election_safety(_: &Raft, audit: &mut Audit, cluster: &Cluster, id: NodeI
     }
     let (name, other) = (cluster.name(id), cluster.name(first));
     let reason = format!("{name} was elected leader of term {term}, as {other} was before");
-    cluster.suspect_since(reason, Some(record))
+    cluster.violation_since(reason, Some(record))
 }
 
 /// Leader Append-Only (5.3): a leader never overwrites or deletes entries in its log; it only
@@ -90,7 +90,7 @@ pub fn leader_append_only(_: &Raft, audit: &mut Audit, cluster: &Cluster, id: No
             "{name} has led term {term} with a log of {last} entries, and in the same term gave some \
              of them up"
         );
-        return cluster.suspect_since(reason, seen.record);
+        return cluster.violation_since(reason, seen.record);
     }
     let last = log.last_index();
     if server.leads() && (seen.term, seen.last) != (*term, last) {
@@ -158,7 +158,7 @@ fn mismatch(cluster: &Cluster, id: NodeId, index: Index, known: &First<Term>) ->
         let (mine, theirs) = (in_words(mine, at), in_words(theirs, at));
         reason += &format!(": at index {at} {name} has {mine}, {other} has {theirs}");
     }
-    cluster.suspect_since(reason, Some(known.record))
+    cluster.violation_since(reason, Some(known.record))
 }
 
 /// Leader Completeness (5.4): if a log entry is committed in a given term, then that entry will be
@@ -211,7 +211,7 @@ fn has_committed(
         "{name} leads term {term} without “{entry}”, which {by} committed at index {index} in term \
          {earlier}"
     );
-    cluster.suspect_since(reason, Some(lost.record))
+    cluster.violation_since(reason, Some(lost.record))
 }
 
 /// State Machine Safety (5.4.3): if a server has applied a log entry at a given index to its state
@@ -234,7 +234,7 @@ pub fn state_machine_safety(_: &Raft, audit: &mut Audit, cluster: &Cluster, id: 
         let reason = format!(
             "{name} has a snapshot up to index {index} that differs from what {other} applied"
         );
-        return cluster.suspect_since(reason, Some(last.record));
+        return cluster.violation_since(reason, Some(last.record));
     }
     for index in before.max(base.index) + 1..=server.applied {
         let (Some(entry), Some(chain)) = (log.entry(index), log.chain(index)) else { break };
@@ -250,7 +250,7 @@ pub fn state_machine_safety(_: &Raft, audit: &mut Audit, cluster: &Cluster, id: 
                 let reason = format!(
                     "{name} applied “{entry}” at index {index}, where {other} had applied “{what}”"
                 );
-                return cluster.suspect_since(reason, Some(*record));
+                return cluster.violation_since(reason, Some(*record));
             }
         }
     }
@@ -262,7 +262,7 @@ pub fn state_machine_safety(_: &Raft, audit: &mut Audit, cluster: &Cluster, id: 
             let reason = format!(
                 "up to index {index}, {name} applied other commands than the log of {other} had"
             );
-            cluster.suspect_since(reason, Some(first.record))
+            cluster.violation_since(reason, Some(first.record))
         }
         _ => Ok(()),
     }

@@ -63,7 +63,7 @@ pub fn check(rules: &Raft, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> 
     let Campaign { leader, steady, .. } = &mut memory.asked[id.index()];
     let (leader, steady) = (leader.take(), *steady);
     let is_heard = |leader: &NodeId| is_enough(rules, cluster, server.config, *leader, steady);
-    cluster.refute(leader.filter(is_heard), |leader| {
+    cluster.violation_if(leader.filter(is_heard), |leader| {
         let (name, others) = (cluster.name(id), steady.iter().count());
         let leader = cluster.name(leader);
         format!("{name} starts an election for term {term}, though {others} servers hear the leader {leader}")

@@ -5,8 +5,8 @@ use crate::charts::plot::{Plot, describe};
 use crate::charts::series::ChartData;
 use crate::shape::Shape;
 use kernel::ids::{NodeId, RecordId};
-use kernel::record::{Record, Records, What};
-use kernel::time::{Span, Time};
+use kernel::record::{EventKind, Record, Records};
+use kernel::time::{Duration, Time};
 use pattern::declare::{Chart, Form, Info, Series, Source, Tone};
 use scenario::Scenario;
 
@@ -19,7 +19,7 @@ const fn series(source: Source) -> Series {
 }
 
 const fn chart(form: Form, series: &'static [Series]) -> Chart {
-    Chart { title: "", help: "", form, bucket: Span::millis(100), series }
+    Chart { title: "", help: "", form, bucket: Duration::millis(100), series }
 }
 
 const LEVELS: &[Series] = &[series(Source::Level(LEVEL))];
@@ -43,7 +43,7 @@ fn data(measured: impl IntoIterator<Item = (u64, u16, u8, u32)>) -> ChartData {
         at: Time(ms * 1_000),
         cause: RecordId(0),
         node: NodeId(node),
-        what: What::Measured { metric, value },
+        what: EventKind::Measured { metric, value },
     };
     let mut data = ChartData::new(&INFO);
     data.extend(&measured.into_iter().map(record).collect::<Records>());
@@ -130,7 +130,7 @@ fn a_band_reaches_down_to_a_short_false_suspicion() {
     let mut sim = scenario.start().expect("it starts");
     sim.seek(scenario.until).expect("it ends");
     let suspicions = sim.records().iter().filter_map(|record| match record.what {
-        What::Measured { metric, value } if metric == trusted && value < 2 => {
+        EventKind::Measured { metric, value } if metric == trusted && value < 2 => {
             Some((record.at, value))
         }
         _ => None,

@@ -8,7 +8,7 @@ use std::fmt::Write;
 
 use crate::geometry::clamp;
 use crate::text::decimal::decimal;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 
 /// The maximum factor by which the animation is slower than virtual time, so that messages can be
 /// followed by eye.
@@ -106,7 +106,7 @@ impl PlaybackTime {
     }
 
     /// The interval at which the displayed time changes: about a hundred times.
-    pub fn tick(&self) -> Span {
+    pub fn tick(&self) -> Duration {
         let us = self.to.since(self.from).0;
         let mut tick = 1_000;
         for factor in [2, 5, 10, 20, 50, 100, 200, 500, 1_000, 10_000] {
@@ -115,7 +115,7 @@ impl PlaybackTime {
             }
             tick = factor * 1_000;
         }
-        Span(tick)
+        Duration(tick)
     }
 }
 
@@ -242,7 +242,7 @@ mod tests {
     #[test]
     fn a_long_range_plays_faster() {
         let clock = PlaybackTime::of(Time::ZERO, Time(60_000_000));
-        assert_eq!((clock.last(), clock.tick()), (LONGEST_MS, Span(500_000)));
+        assert_eq!((clock.last(), clock.tick()), (LONGEST_MS, Duration(500_000)));
         assert!(PlaybackTime::of(Time::ZERO, Time(100_000)).slowness() > 20.0);
     }
 

@@ -24,7 +24,7 @@ fn an_election_goes_back_to_the_timeout_of_the_one_who_won() {
     let sim = run("until 0.6s\n");
     let records = sim.records();
     let leads = |record: &Record| match record.what {
-        What::Moved { to, .. } => {
+        EventKind::Moved { to, .. } => {
             sim.info().roles[0].diagram.states[usize::from(to)].name == "Leader"
         }
         _ => false,
@@ -34,13 +34,13 @@ fn an_election_goes_back_to_the_timeout_of_the_one_who_won() {
     let cone = Cone::of(records, event_of(records, won), whole(records), sim.roles().len());
     let timeout = |(id, record): &(usize, &Record)| {
         record.node == winner
-            && matches!(record.what, What::Expired { .. })
+            && matches!(record.what, EventKind::Expired { .. })
             && cone.relation(*id as u32, record) == Relation::Cause
     };
     assert!(records.iter().enumerate().any(|it| timeout(&it)), "its timeout led to it");
     let vote = records.iter().enumerate().find(|(id, record)| {
         record.node != winner
-            && matches!(record.what, What::Sent { to, .. } if to == winner)
+            && matches!(record.what, EventKind::Sent { to, .. } if to == winner)
             && cone.relation(*id as u32, record) == Relation::Cause
     });
     assert!(vote.is_some(), "the vote that decided it is in the line");
@@ -54,7 +54,7 @@ fn an_election_goes_back_to_the_timeout_of_the_one_who_won() {
     let received = records.iter().enumerate().skip(won as usize).find(|(id, record)| {
         record.node != winner && cone.relation(*id as u32, record) == Relation::Future
     });
-    assert!(matches!(received, Some((_, Record { what: What::Delivered { .. }, .. }))));
+    assert!(matches!(received, Some((_, Record { what: EventKind::Delivered { .. }, .. }))));
 }
 
 #[test]

@@ -3,13 +3,16 @@
 use crate::view::stage::menu::{Menu, act, row};
 use kernel::action::Action;
 use kernel::ids::MessageId;
-use kernel::time::Span;
+use kernel::time::Duration;
 use view::text;
 use yew::prelude::*;
 
 /// The delays that can be added by a click.
-const DELAYS: [(&str, Span); 3] =
-    [("+20 ms", Span::millis(20)), ("+100 ms", Span::millis(100)), ("+1 s", Span::secs(1))];
+const DELAYS: [(&str, Duration); 3] = [
+    ("+20 ms", Duration::millis(20)),
+    ("+100 ms", Duration::millis(100)),
+    ("+1 s", Duration::secs(1)),
+];
 
 /// The card. It stays readable after the message has arrived.
 pub fn body(menu: &Menu, id: MessageId) -> Html {

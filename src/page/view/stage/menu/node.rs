@@ -6,7 +6,7 @@ use kernel::action::Action;
 use kernel::clock::{ClockChange, Drift, Offset};
 use kernel::host::Status;
 use kernel::ids::NodeId;
-use kernel::time::Span;
+use kernel::time::Duration;
 use page_core::command::{Command, Edit, Selection};
 use page_core::design::block;
 use page_core::notes::command::NoteCommand;
@@ -21,7 +21,7 @@ use view::text;
 use yew::prelude::*;
 
 /// The predefined processing times: the node answers late, misses deadlines, or is useless.
-const SLOW: [Span; 3] = [Span::millis(2), Span::millis(10), Span::millis(50)];
+const SLOW: [Duration; 3] = [Duration::millis(2), Duration::millis(10), Duration::millis(50)];
 
 /// The maximum number of listed links.
 const LISTED: usize = 24;
@@ -160,7 +160,7 @@ fn links(menu: &Menu, node: &NodeFrame) -> Html {
 /// The processing time of the node for each event.
 fn speed(node: &NodeFrame, run: &Callback<Command>) -> Html {
     let (id, name, sender) = (node.id, node.name.clone(), run.clone());
-    let slow = node.slow > Span::ZERO;
+    let slow = node.slow > Duration::ZERO;
     let onsubmit = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
         if let Some(by) = field_of(&event, "input") {
@@ -172,7 +172,7 @@ fn speed(node: &NodeFrame, run: &Callback<Command>) -> Html {
         <form {onsubmit}>
             <div class="row">
                 if slow {
-                    { act("Full speed", Action::Slow(vec![id], Span::ZERO), run) }
+                    { act("Full speed", Action::Slow(vec![id], Duration::ZERO), run) }
                 }
                 { for choices.map(|by| act(&by.to_string(), Action::Slow(vec![id], *by), run)) }
             </div>

@@ -21,7 +21,7 @@
 //!
 //! `src/patterns/bully` uses most of them. Knows no pattern.
 
-mod findings;
+mod observability;
 mod params;
 mod protocol;
 
@@ -31,14 +31,14 @@ use std::ops::RangeInclusive;
 use crate::Pattern;
 use crate::declare::Cluster;
 use crate::value::ParamKind;
-use crate::view::joined;
+use crate::view::join;
 use kernel::action::Ppm;
 use kernel::digest::Digest;
-use kernel::time::Span;
+use kernel::time::Duration;
 
 /// The names that the macros use, so that they work in any module.
 #[doc(hidden)]
-pub mod parts {
+pub mod support {
     pub use crate::HasKind;
     pub use crate::declare::{
         Chart, Check, Diagram, Edge, Form, Glyph, InputSpec, MessageKind, Metric, Param, ParamSpec,
@@ -46,7 +46,7 @@ pub mod parts {
     };
     pub use crate::scope::Scope;
     pub use crate::value::{Choice, ParamKind, Slot};
-    pub use kernel::plan::Heading;
+    pub use kernel::config::PropertyInfo;
 }
 
 /// How long something may take: by the parameters, and longer by the backlog and for a bad network.
@@ -54,9 +54,9 @@ pub mod parts {
 pub fn patience<P: Pattern>(
     pattern: &P,
     cluster: &Cluster<P>,
-    within: fn(&P) -> Span,
-    backlog: fn(&P, &Cluster<P>) -> Span,
-) -> Span {
+    within: fn(&P) -> Duration,
+    backlog: fn(&P, &Cluster<P>) -> Duration,
+) -> Duration {
     cluster.network().stretch(within(pattern) + backlog(pattern, cluster))
 }
 
@@ -71,14 +71,14 @@ pub fn keys(work: impl IntoIterator<Item: Hash>) -> Vec<u64> {
     work.into_iter().map(key).collect()
 }
 
-/// A span of milliseconds.
-pub const fn ms(n: u64) -> Span {
-    Span::millis(n)
+/// A duration of milliseconds.
+pub const fn ms(n: u64) -> Duration {
+    Duration::millis(n)
 }
 
-/// A span of seconds.
-pub const fn secs(n: u64) -> Span {
-    Span::secs(n)
+/// A duration of seconds.
+pub const fn secs(n: u64) -> Duration {
+    Duration::secs(n)
 }
 
 /// A share in percent.
@@ -98,22 +98,22 @@ pub const fn counts(bounds: RangeInclusive<u64>) -> ParamKind {
     ParamKind::Count(*bounds.start(), *bounds.end())
 }
 
-/// A parameter that is a span within these limits.
+/// A parameter that is a duration within these limits.
 #[doc(hidden)]
-pub const fn spans(bounds: RangeInclusive<Span>) -> ParamKind {
+pub const fn spans(bounds: RangeInclusive<Duration>) -> ParamKind {
     ParamKind::Span(*bounds.start(), *bounds.end())
 }
 
 /// A parameter that is a time range within these limits.
 #[doc(hidden)]
-pub const fn ranges(bounds: RangeInclusive<Span>) -> ParamKind {
+pub const fn ranges(bounds: RangeInclusive<Duration>) -> ParamKind {
     ParamKind::Range(*bounds.start(), *bounds.end())
 }
 
 /// The error for an unknown input.
 #[doc(hidden)]
-pub fn unknown_input(text: &str, known: &[parts::InputSpec]) -> String {
-    let examples = joined(known.iter().map(|input| input.example), " or ");
+pub fn unknown_input(text: &str, known: &[support::InputSpec]) -> String {
+    let examples = join(known.iter().map(|input| input.example), " or ");
     format!("“{text}” is not an input of this pattern: write {examples}")
 }
 

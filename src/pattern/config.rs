@@ -1,26 +1,26 @@
-//! Creates the kernel's plan of a run from the declaration of a pattern.
+//! Creates the kernel's configuration of a run from the declaration of a pattern.
 
 use kernel::action::Action;
+use kernel::config::{Config, PropertyInfo};
 use kernel::ids::Names;
 use kernel::narrate::{Machine, Vocabulary};
-use kernel::plan::{Heading, Plan};
 
 use crate::Pattern;
 use crate::declare::{Info, Role};
+use crate::dyn_pattern::DynPattern;
 use crate::names::names;
-use crate::untyped::Untyped;
-use crate::view::gathered;
+use crate::view::collect;
 
-/// The plan of a run without actions. `write_action` writes actions in the syntax of scenarios.
-pub fn plan(pattern: &dyn Untyped, write_action: fn(&Action, &Names) -> String) -> Plan {
+/// The configuration of a run without actions. `write_action` writes actions in the syntax of scenarios.
+pub fn config(pattern: &dyn DynPattern, write_action: fn(&Action, &Names) -> String) -> Config {
     let (info, counts) = (pattern.info(), pattern.topology());
     let vocabulary = vocabulary(info, write_action);
-    Plan::new(vocabulary, pattern.headings(), names(info.roles, &counts), &counts)
+    Config::new(vocabulary, pattern.headings(), names(info.roles, &counts), &counts)
 }
 
 /// The properties of a pattern without their checks.
-pub fn headings<P: Pattern>() -> Vec<Heading> {
-    gathered(P::PROPERTIES.iter().map(|property| property.heading))
+pub fn headings<P: Pattern>() -> Vec<PropertyInfo> {
+    collect(P::PROPERTIES.iter().map(|property| property.heading))
 }
 
 /// The names from the declaration.

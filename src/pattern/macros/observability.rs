@@ -4,7 +4,7 @@
 /// for [`Cx::measure`](crate::Cx::measure), and the list `ALL`.
 ///
 /// ```
-/// use faultline_pattern::kit::metrics;
+/// use faultline_pattern::macros::metrics;
 ///
 /// metrics! {
 ///     /// What clients measure.
@@ -36,8 +36,8 @@ macro_rules! metrics {
 
         impl $metrics {
             /// What there is to know of each.
-            $vis const ALL: &'static [$crate::kit::parts::Metric] = &[$(
-                $crate::kit::parts::Metric { name: $name, unit: concat!($($unit)?) },
+            $vis const ALL: &'static [$crate::macros::support::Metric] = &[$(
+                $crate::macros::support::Metric { name: $name, unit: concat!($($unit)?) },
             )+];
         }
 
@@ -56,7 +56,7 @@ macro_rules! metrics {
 ///
 /// ```
 /// use faultline_pattern::declare::{Chart, Source};
-/// use faultline_pattern::kit::{charts, ms};
+/// use faultline_pattern::macros::{charts, ms};
 ///
 /// enum Kind { Request }
 /// enum Metric { Took }
@@ -84,27 +84,27 @@ macro_rules! charts {
         }
     )*) => {
         &[$(
-            $crate::kit::parts::Chart {
+            $crate::macros::support::Chart {
                 title: $title,
-                help: $crate::kit::help(concat!($($help),+)),
-                form: $crate::kit::parts::Form::$form,
+                help: $crate::macros::help(concat!($($help),+)),
+                form: $crate::macros::support::Form::$form,
                 bucket: $bucket,
                 series: &[$(
-                    $crate::kit::parts::Series {
+                    $crate::macros::support::Series {
                         name: $series,
-                        tone: $crate::kit::parts::Tone::$tone,
+                        tone: $crate::macros::support::Tone::$tone,
                         source: $crate::charts!(@source $source $of $(, $mille)?),
                     },
                 )+],
             },
         )*]
     };
-    (@source sent $kind:expr) => { $crate::kit::parts::Source::Sent($kind as u8) };
-    (@source delivered $kind:expr) => { $crate::kit::parts::Source::Delivered($kind as u8) };
-    (@source level $metric:expr) => { $crate::kit::parts::Source::Level($metric as u8) };
-    (@source count $metric:expr) => { $crate::kit::parts::Source::Count($metric as u8) };
+    (@source sent $kind:expr) => { $crate::macros::support::Source::Sent($kind as u8) };
+    (@source delivered $kind:expr) => { $crate::macros::support::Source::Delivered($kind as u8) };
+    (@source level $metric:expr) => { $crate::macros::support::Source::Level($metric as u8) };
+    (@source count $metric:expr) => { $crate::macros::support::Source::Count($metric as u8) };
     (@source quantile $metric:expr, $mille:literal) => {
-        $crate::kit::parts::Source::Quantile($metric as u8, $mille)
+        $crate::macros::support::Source::Quantile($metric as u8, $mille)
     };
 }
 
@@ -160,11 +160,11 @@ macro_rules! properties {
         )+
     ) => {
         /// The properties, in the order in which they are shown.
-        $vis const $list: &[$crate::kit::parts::Property<$pattern>] = &[$(
-            $crate::kit::parts::Property {
-                heading: $crate::kit::parts::Heading {
+        $vis const $list: &[$crate::macros::support::Property<$pattern>] = &[$(
+            $crate::macros::support::Property {
+                heading: $crate::macros::support::PropertyInfo {
                     id: $id,
-                    name: $crate::kit::help(concat!($($name),+)),
+                    name: $crate::macros::help(concat!($($name),+)),
                     source: $source,
                     limit: $crate::properties!(@optional $($limitation)?),
                 },
@@ -176,21 +176,21 @@ macro_rules! properties {
         impl $pattern {
             /// The scopes of the properties.
             #[allow(dead_code)]
-            pub(crate) const SCOPES: &'static [$crate::kit::parts::Scope<$pattern>] = &[$(
+            pub(crate) const SCOPES: &'static [$crate::macros::support::Scope<$pattern>] = &[$(
                 $crate::properties!(@scope $pattern, $check $($part),+)$(.$clause($($argument),*))*,
             )+];
         }
     };
     (@scope $pattern:ty, each $work:expr, $awaited:expr, $($within:expr),+) => {
-        $crate::kit::parts::Scope::<$pattern>::ALL.work(
-            |pattern, audit, cluster| $crate::kit::keys($work(pattern, audit, cluster)),
+        $crate::macros::support::Scope::<$pattern>::ALL.work(
+            |pattern, audit, cluster| $crate::macros::keys($work(pattern, audit, cluster)),
             |pattern, audit, cluster, index| {
                 let piece = $work(pattern, audit, cluster).into_iter().nth(index);
                 piece.map(|piece| $awaited(pattern, cluster, piece)).unwrap_or_default()
             },
         )
     };
-    (@scope $pattern:ty, $check:ident $($part:expr),+) => { $crate::kit::parts::Scope::<$pattern>::ALL };
+    (@scope $pattern:ty, $check:ident $($part:expr),+) => { $crate::macros::support::Scope::<$pattern>::ALL };
     (@each $work:expr, $($part:expr),+) => {
         $crate::properties!(
             @eventually (|pattern, audit, cluster| $work(pattern, audit, cluster).into_iter().next()),
@@ -199,19 +199,19 @@ macro_rules! properties {
     };
     (@optional) => { None };
     (@optional $value:expr) => { Some($value) };
-    (@always $check:expr) => { $crate::kit::parts::Check::Always($check) };
-    (@history $judge:expr) => { $crate::kit::parts::Check::History($judge) };
+    (@always $check:expr) => { $crate::macros::support::Check::Always($check) };
+    (@history $checker:expr) => { $crate::macros::support::Check::History($checker) };
     (@eventually $open:expr, $awaited:expr, $within:expr) => {
-        $crate::properties!(@eventually $open, $awaited, $within, |_, _| $crate::kit::ms(0))
+        $crate::properties!(@eventually $open, $awaited, $within, |_, _| $crate::macros::ms(0))
     };
     (@eventually $open:expr, $awaited:expr, $within:expr, $backlog:expr) => {
-        $crate::kit::parts::Check::Eventually {
+        $crate::macros::support::Check::Eventually {
             happened: |pattern, audit, cluster| $open(pattern, audit, cluster).is_none(),
             awaited: |pattern, audit, cluster| match $open(pattern, audit, cluster) {
                 Some(open) => $awaited(pattern, cluster, open),
                 None => String::new(),
             },
-            within: |pattern, cluster| $crate::kit::patience(pattern, cluster, $within, $backlog),
+            within: |pattern, cluster| $crate::macros::patience(pattern, cluster, $within, $backlog),
         }
     };
 }

@@ -4,7 +4,7 @@
 ///
 /// ```
 /// use faultline_pattern::declare::{Diagram, Role};
-/// use faultline_pattern::kit::roles;
+/// use faultline_pattern::macros::roles;
 ///
 /// # const NODE: Diagram = Diagram { states: &[], edges: &[] };
 /// roles! {
@@ -23,7 +23,7 @@ macro_rules! roles {
         $crate::roles!(@number 0, $([$(#[doc = $what])* $role])+);
 
         /// The roles, in the order of their numbers.
-        pub const ROLES: &[$crate::kit::parts::Role] = &[$($declared),+];
+        pub const ROLES: &[$crate::macros::support::Role] = &[$($declared),+];
     };
     (@number $number:expr, [$(#[doc = $what:literal])* $role:ident] $($rest:tt)*) => {
         $(#[doc = $what])*
@@ -40,7 +40,7 @@ macro_rules! roles {
 /// as its variant is, unless another name is given.
 ///
 /// ```
-/// use faultline_pattern::kit::states;
+/// use faultline_pattern::macros::states;
 ///
 /// states! {
 ///     /// What the registry is doing.
@@ -82,16 +82,16 @@ macro_rules! states {
 
         impl $states {
             /// The states and the moves between them.
-            $vis const DIAGRAM: $crate::kit::parts::Diagram = $crate::kit::parts::Diagram {
+            $vis const DIAGRAM: $crate::macros::support::Diagram = $crate::macros::support::Diagram {
                 states: &[$(
-                    $crate::kit::parts::State {
+                    $crate::macros::support::State {
                         name: $crate::states!(@name $state $($name)?),
-                        tone: $crate::kit::parts::Tone::$tone,
+                        tone: $crate::macros::support::Tone::$tone,
                         place: ($x, $y),
                     },
                 )+],
                 edges: &[$(
-                    $crate::kit::parts::Edge {
+                    $crate::macros::support::Edge {
                         from: $states::$from as u8,
                         to: $states::$to as u8,
                         label: $label,
@@ -109,7 +109,7 @@ macro_rules! states {
 /// has a glyph and a tone, and is called as its variant is, unless another name is given.
 ///
 /// ```
-/// use faultline_pattern::kit::messages;
+/// use faultline_pattern::macros::messages;
 /// use faultline_pattern::HasKind;
 ///
 /// messages! {
@@ -163,7 +163,7 @@ macro_rules! messages {
 /// Before each kind stands which messages are of it, as in the arms of a `match`, which it becomes.
 ///
 /// ```
-/// use faultline_pattern::kit::kinds;
+/// use faultline_pattern::macros::kinds;
 /// use faultline_pattern::HasKind;
 ///
 /// /// A message.
@@ -209,12 +209,12 @@ macro_rules! kinds {
 
         impl $kinds {
             /// What there is to know of each kind.
-            $vis const ALL: &'static [$crate::kit::parts::MessageKind] = &[$(
-                $crate::kit::parts::MessageKind {
+            $vis const ALL: &'static [$crate::macros::support::MessageKind] = &[$(
+                $crate::macros::support::MessageKind {
                     name: $crate::states!(@name $kind $($name)?),
-                    glyph: $crate::kit::parts::Glyph::$glyph,
-                    tone: $crate::kit::parts::Tone::$tone,
-                    help: $crate::kit::help(concat!($($help),+)),
+                    glyph: $crate::macros::support::Glyph::$glyph,
+                    tone: $crate::macros::support::Tone::$tone,
+                    help: $crate::macros::help(concat!($($help),+)),
                 },
             )+];
         }
@@ -225,7 +225,7 @@ macro_rules! kinds {
             }
         }
 
-        impl $crate::kit::parts::HasKind for $messages {
+        impl $crate::macros::support::HasKind for $messages {
             fn kind(&self) -> u8 {
                 let kind = match self {
                     $($pattern $(if $guard)? => $kinds::$kind,)+
@@ -240,7 +240,7 @@ macro_rules! kinds {
 /// expires; with the word `ring` one is drawn as a ring around its node.
 ///
 /// ```
-/// use faultline_pattern::kit::timers;
+/// use faultline_pattern::macros::timers;
 /// use faultline_pattern::HasKind;
 ///
 /// timers! {
@@ -276,15 +276,15 @@ macro_rules! timers {
 
         impl $timers {
             /// What there is to know of each kind.
-            $vis const ALL: &'static [$crate::kit::parts::TimerKind] = &[$(
-                $crate::kit::parts::TimerKind {
+            $vis const ALL: &'static [$crate::macros::support::TimerKind] = &[$(
+                $crate::macros::support::TimerKind {
                     name: $name,
                     ring: $crate::timers!(@ring $($ring)?),
                 },
             )+];
         }
 
-        impl $crate::kit::parts::HasKind for $timers {
+        impl $crate::macros::support::HasKind for $timers {
             fn kind(&self) -> u8 {
                 enum Place { $($timer),+ }
                 match self {

@@ -10,36 +10,36 @@ use std::hint::select_unpredictable;
 
 /// A map from keys to values, in ascending order of the keys.
 #[derive(Clone, Debug)]
-pub struct Table<K, V> {
+pub struct VecMap<K, V> {
     entries: Vec<(K, V)>,
     /// The index of the entry that was changed last. A handler often looks for the same key several times.
     recent: usize,
 }
 
-impl<K, V> Default for Table<K, V> {
-    fn default() -> Table<K, V> {
-        Table { entries: Vec::new(), recent: 0 }
+impl<K, V> Default for VecMap<K, V> {
+    fn default() -> VecMap<K, V> {
+        VecMap { entries: Vec::new(), recent: 0 }
     }
 }
 
-impl<K: PartialEq, V: PartialEq> PartialEq for Table<K, V> {
-    fn eq(&self, other: &Table<K, V>) -> bool {
+impl<K: PartialEq, V: PartialEq> PartialEq for VecMap<K, V> {
+    fn eq(&self, other: &VecMap<K, V>) -> bool {
         self.entries == other.entries
     }
 }
 
-impl<K: Eq, V: Eq> Eq for Table<K, V> {}
+impl<K: Eq, V: Eq> Eq for VecMap<K, V> {}
 
-impl<K: Hash, V: Hash> Hash for Table<K, V> {
+impl<K: Hash, V: Hash> Hash for VecMap<K, V> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.entries.hash(state);
     }
 }
 
-impl<K: Ord, V> Table<K, V> {
+impl<K: Ord, V> VecMap<K, V> {
     /// The value of a key.
     pub fn get(&self, key: &K) -> Option<&V> {
-        self.place(key).ok().map(|place| &self.entries[place].1)
+        self.place(key).ok().map(|index| &self.entries[index].1)
     }
 
     /// A mutable reference to the value of a key.
@@ -51,10 +51,10 @@ impl<K: Ord, V> Table<K, V> {
     /// Sets the value of a key, and returns the previous one.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         match self.place(&key) {
-            Ok(place) => Some(std::mem::replace(&mut self.entries[place].1, value)),
-            Err(place) => {
-                self.entries.insert(place, (key, value));
-                self.recent = place;
+            Ok(index) => Some(std::mem::replace(&mut self.entries[index].1, value)),
+            Err(index) => {
+                self.entries.insert(index, (key, value));
+                self.recent = index;
                 None
             }
         }
@@ -62,16 +62,16 @@ impl<K: Ord, V> Table<K, V> {
 
     /// The value of a key, which is inserted if it is missing.
     pub fn get_or_insert_with(&mut self, key: K, value: impl FnOnce() -> V) -> &mut V {
-        let place = self.place(&key).unwrap_or_else(|place| {
-            self.entries.insert(place, (key, value()));
-            place
+        let index = self.place(&key).unwrap_or_else(|index| {
+            self.entries.insert(index, (key, value()));
+            index
         });
-        &mut self.entries[place].1
+        &mut self.entries[index].1
     }
 
     /// Removes a key, and returns its value.
     pub fn remove(&mut self, key: &K) -> Option<V> {
-        self.place(key).ok().map(|place| self.entries.remove(place).1)
+        self.place(key).ok().map(|index| self.entries.remove(index).1)
     }
 
     /// Removes all entries for which the function returns false.
@@ -96,7 +96,7 @@ impl<K: Ord, V> Table<K, V> {
 
     /// The index of a key, or the one at which it would be inserted.
     fn place(&self, key: &K) -> Result<usize, usize> {
-        search(self.entries.len(), self.recent, &|place| self.entries[place].0.cmp(key))
+        search(self.entries.len(), self.recent, &|index| self.entries[index].0.cmp(key))
     }
 }
 
@@ -125,7 +125,7 @@ fn search(
     if compare(first).is_eq() { Ok(first) } else { Err(first) }
 }
 
-impl<K, V> IntoIterator for Table<K, V> {
+impl<K, V> IntoIterator for VecMap<K, V> {
     type Item = (K, V);
     type IntoIter = std::vec::IntoIter<(K, V)>;
 
@@ -141,9 +141,9 @@ mod tests {
     #[test]
     fn the_search_finds_what_that_of_the_standard_library_finds() {
         for count in 0..20 {
-            let keys: Vec<usize> = (0..count).map(|place| 2 * place + 1).collect();
+            let keys: Vec<usize> = (0..count).map(|index| 2 * index + 1).collect();
             for (key, recent) in (0..42).flat_map(|key| (0..21).map(move |recent| (key, recent))) {
-                let found = search(count, recent, &|place| keys[place].cmp(&key));
+                let found = search(count, recent, &|index| keys[index].cmp(&key));
                 assert_eq!(found, keys.binary_search(&key), "{key} among {count}");
             }
         }
@@ -151,7 +151,7 @@ mod tests {
 
     #[test]
     fn keys_are_in_order_and_have_one_value_each() {
-        let mut table = Table::default();
+        let mut table = VecMap::default();
         for (key, value) in [(3, 'c'), (1, 'a'), (2, 'b')] {
             assert_eq!(table.insert(key, value), None);
         }

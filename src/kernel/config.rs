@@ -12,11 +12,11 @@ use crate::order::by_key;
 
 /// The constant data of a run.
 #[derive(Clone, Debug)]
-pub struct Plan {
+pub struct Config {
     /// The names of the protocol's parts.
     pub vocabulary: Arc<Vocabulary>,
     /// The properties, in the order of their declaration.
-    pub properties: Vec<Heading>,
+    pub properties: Vec<PropertyInfo>,
     /// The names of the nodes.
     pub names: Names,
     /// The roles of the nodes.
@@ -37,7 +37,7 @@ pub struct Plan {
 
 /// A property without its check.
 #[derive(Clone, Copy, Debug)]
-pub struct Heading {
+pub struct PropertyInfo {
     /// Its id, in kebab-case.
     pub id: &'static str,
     /// The property as a sentence, such as `At most one leader per term`.
@@ -48,14 +48,14 @@ pub struct Heading {
     pub limit: Option<&'static str>,
 }
 
-impl Plan {
-    /// The plan of a run without actions, with so many nodes of each role.
+impl Config {
+    /// The configuration of a run without actions, with so many nodes of each role.
     pub fn new(
         vocabulary: Vocabulary,
-        properties: Vec<Heading>,
+        properties: Vec<PropertyInfo>,
         names: Names,
         counts: &[u16],
-    ) -> Plan {
+    ) -> Config {
         let mut roles = Vec::new();
         let mut ranges = Vec::new();
         for (role, count) in counts.iter().enumerate() {
@@ -64,7 +64,7 @@ impl Plan {
             roles.resize(roles.len() + usize::from(*count), role as u8);
         }
         let (vocabulary, actions) = (Arc::new(vocabulary), Vec::new());
-        Plan {
+        Config {
             vocabulary,
             properties,
             names,

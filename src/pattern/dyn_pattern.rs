@@ -2,30 +2,30 @@
 //!
 //! Code that uses patterns through this trait is compiled once, and not for each pattern.
 
+use kernel::config::{Config, PropertyInfo};
 use kernel::history::HistoryChecker;
 use kernel::ids::NodeId;
-use kernel::plan::{Heading, Plan};
 
 use crate::Pattern;
 use crate::declare::{Check, Info, Param, SafeguardInfo, StatementError};
 use crate::fault_model::FaultModel;
 use crate::instance::{ErasedPattern, Instance};
 use crate::value::Slot;
-use crate::view::gathered;
+use crate::view::collect;
 
 /// What setups and runs need of a pattern. Methods without a comment are those of [`Pattern`].
 #[allow(missing_docs)]
-pub trait Untyped {
-    /// The parameter at a place, and its field.
-    fn param(&mut self, place: usize) -> Option<(&'static Param, Slot<'_>)>;
-    /// The safeguard at a place, and its field.
-    fn safeguard(&mut self, place: usize) -> Option<(&'static SafeguardInfo, &mut bool)>;
+pub trait DynPattern {
+    /// The parameter with this index, and its field.
+    fn param(&mut self, index: usize) -> Option<(&'static Param, Slot<'_>)>;
+    /// The safeguard with this index, and its field.
+    fn safeguard(&mut self, index: usize) -> Option<(&'static SafeguardInfo, &mut bool)>;
     /// Checks an input to a node; the error says what is wrong.
     fn check_input(&self, node: NodeId, text: &str) -> Result<(), String>;
     /// The history checkers, each with the index of its property.
     fn judges(&self) -> Vec<(usize, Box<dyn HistoryChecker>)>;
     /// Its nodes in a run, before they boot.
-    fn instance(&self, plan: &Plan) -> Box<dyn ErasedPattern>;
+    fn instance(&self, config: &Config) -> Box<dyn ErasedPattern>;
     /// Its fault model with these parameters.
     fn fault_model(&self) -> FaultModel {
         FaultModel::tolerating(self.info().tolerates)
@@ -37,20 +37,20 @@ pub trait Untyped {
 
     fn read(&mut self, statements: &[&str]) -> Result<Vec<String>, StatementError>;
     fn info(&self) -> &'static Info;
-    fn headings(&self) -> Vec<Heading>;
+    fn headings(&self) -> Vec<PropertyInfo>;
     fn validate(&self) -> Result<(), String>;
     fn topology(&self) -> Vec<u16>;
     fn label(&self, node: NodeId) -> Option<&'static str>;
 }
 
-impl<P: Pattern> Untyped for P {
-    fn param(&mut self, place: usize) -> Option<(&'static Param, Slot<'_>)> {
-        let param = P::PARAMS.get(place)?;
+impl<P: Pattern> DynPattern for P {
+    fn param(&mut self, index: usize) -> Option<(&'static Param, Slot<'_>)> {
+        let param = P::PARAMS.get(index)?;
         Some((&param.about, (param.field)(self)))
     }
 
-    fn safeguard(&mut self, place: usize) -> Option<(&'static SafeguardInfo, &mut bool)> {
-        let safeguard = P::SAFEGUARDS.get(place)?;
+    fn safeguard(&mut self, index: usize) -> Option<(&'static SafeguardInfo, &mut bool)> {
+        let safeguard = P::SAFEGUARDS.get(index)?;
         Some((&safeguard.about, (safeguard.field)(self)))
     }
 
@@ -60,14 +60,14 @@ impl<P: Pattern> Untyped for P {
 
     fn judges(&self) -> Vec<(usize, Box<dyn HistoryChecker>)> {
         let properties = P::PROPERTIES.iter().enumerate();
-        gathered(properties.filter_map(|(number, property)| match property.check {
-            Check::History(judge) => Some((number, judge())),
+        collect(properties.filter_map(|(index, property)| match property.check {
+            Check::History(checker) => Some((index, checker())),
             Check::Always(_) | Check::Eventually { .. } => None,
         }))
     }
 
-    fn instance(&self, plan: &Plan) -> Box<dyn ErasedPattern> {
-        Box::new(Instance::new(self.clone(), plan))
+    fn instance(&self, config: &Config) -> Box<dyn ErasedPattern> {
+        Box::new(Instance::new(self.clone(), config))
     }
 
     fn fault_model(&self) -> FaultModel {
@@ -86,7 +86,7 @@ impl<P: Pattern> Untyped for P {
         Pattern::info(self)
     }
 
-    fn headings(&self) -> Vec<Heading> {
+    fn headings(&self) -> Vec<PropertyInfo> {
         Pattern::headings(self)
     }
 

@@ -4,13 +4,13 @@
 /// the lists `PARAMS` and `SAFEGUARDS`.
 ///
 /// A parameter has a type, a default, a label and, where its type has them, bounds. The type is
-/// `u16` for a count, `Span` for a length of time, `(Span, Span)` for a range that times are drawn
+/// `u16` for a count, `Duration` for a length of time, `(Duration, Duration)` for a range that times are drawn
 /// from, `Ppm` for a share, or an enum made by [`choices!`](crate::choices). The doc comment of a safeguard says what
 /// is lost without it. All fields are public; safeguards are `bool`s, and on by default.
 ///
 /// ```
-/// use faultline_pattern::kit::{ms, params, secs};
-/// use kernel::time::Span;
+/// use faultline_pattern::macros::{ms, params, secs};
+/// use kernel::time::Duration;
 ///
 /// params! {
 ///     /// The parameters of a small pattern.
@@ -18,7 +18,7 @@
 ///         /// How many nodes there are.
 ///         nodes: u16 = 5, "Nodes", in 2..=12;
 ///         /// How long a node waits for an answer.
-///         answer_timeout: Span = ms(200), "Answer timeout", in ms(1)..=secs(60);
+///         answer_timeout: Duration = ms(200), "Answer timeout", in ms(1)..=secs(60);
 ///     }
 ///     safeguards {
 ///         /// Without it a leader goes on leading beside a higher one.
@@ -65,24 +65,24 @@ macro_rules! params {
 
         impl $pattern {
             /// The parameters, in the order in which they are shown.
-            pub const PARAMS: &'static [$crate::kit::parts::ParamSpec<$pattern>] = &[$(
-                $crate::kit::parts::ParamSpec {
-                    about: $crate::kit::parts::Param {
+            pub const PARAMS: &'static [$crate::macros::support::ParamSpec<$pattern>] = &[$(
+                $crate::macros::support::ParamSpec {
+                    about: $crate::macros::support::Param {
                         key: stringify!($key),
                         label: $label,
-                        help: $crate::kit::help(concat!($($help),+)),
+                        help: $crate::macros::help(concat!($($help),+)),
                         kind: $crate::params!(@kind $type $(, $bounds)?),
                     },
                     field: |it: &mut $pattern| $crate::params!(@slot $type, it.$key),
                 },
             )*];
             /// The safeguards, in the order in which they are shown.
-            pub const SAFEGUARDS: &'static [$crate::kit::parts::Safeguard<$pattern>] = &[$(
-                $crate::kit::parts::Safeguard {
-                    about: $crate::kit::parts::SafeguardInfo {
+            pub const SAFEGUARDS: &'static [$crate::macros::support::Safeguard<$pattern>] = &[$(
+                $crate::macros::support::Safeguard {
+                    about: $crate::macros::support::SafeguardInfo {
                         id: $id,
                         name: $name,
-                        lesson: $crate::kit::help(concat!($($lesson),+)),
+                        lesson: $crate::macros::help(concat!($($lesson),+)),
                         breaks: $breaks,
                     },
                     field: |it: &mut $pattern| &mut it.$guard,
@@ -90,23 +90,28 @@ macro_rules! params {
             )*];
         }
     };
-    (@kind u16, $bounds:expr) => { $crate::kit::counts($bounds) };
-    (@kind Span, $bounds:expr) => { $crate::kit::spans($bounds) };
-    (@kind (Span, Span), $bounds:expr) => { $crate::kit::ranges($bounds) };
-    (@kind Ppm) => { $crate::kit::parts::ParamKind::Share };
-    (@kind $choice:ident) => { $crate::kit::parts::ParamKind::Choice($choice::WORDS) };
-    (@slot u16, $place:expr) => { $crate::kit::parts::Slot::Count(&mut $place) };
-    (@slot Span, $place:expr) => { $crate::kit::parts::Slot::Span(&mut $place) };
-    (@slot (Span, Span), $place:expr) => { $crate::kit::parts::Slot::Range(&mut $place) };
-    (@slot Ppm, $place:expr) => { $crate::kit::parts::Slot::Share(&mut $place) };
-    (@slot $choice:ident, $place:expr) => { $crate::kit::parts::Slot::Word(&mut $place) };
+    (@kind u16, $bounds:expr) => { $crate::macros::counts($bounds) };
+    (@kind Duration, $bounds:expr) => { $crate::macros::spans($bounds) };
+    (@kind (Duration, Duration), $bounds:expr) => { $crate::macros::ranges($bounds) };
+    (@kind Ppm) => { $crate::macros::support::ParamKind::Share };
+    (@kind $choice:ident) => { $crate::macros::support::ParamKind::Choice($choice::WORDS) };
+    (@slot u16, $field:expr) => { $crate::macros::support::Slot::Count(&mut $field) };
+    (@slot Duration, $field:expr) => { $crate::macros::support::Slot::Span(&mut $field) };
+    (@slot (Duration, Duration), $field:expr) => { $crate::macros::support::Slot::Range(&mut $field) };
+    (@slot Ppm, $field:expr) => { $crate::macros::support::Slot::Share(&mut $field) };
+    // `Span` is the earlier name of `Duration`.
+    (@kind Span, $bounds:expr) => { $crate::params!(@kind Duration, $bounds) };
+    (@kind (Span, Span), $bounds:expr) => { $crate::params!(@kind (Duration, Duration), $bounds) };
+    (@slot Span, $field:expr) => { $crate::params!(@slot Duration, $field) };
+    (@slot (Span, Span), $field:expr) => { $crate::params!(@slot (Duration, Duration), $field) };
+    (@slot $choice:ident, $field:expr) => { $crate::macros::support::Slot::Word(&mut $field) };
 }
 
 /// Declares an enum that a parameter can hold, and the word that a scenario has for each variant:
 /// `ALL`, `WORDS` and `word`.
 ///
 /// ```
-/// use faultline_pattern::kit::choices;
+/// use faultline_pattern::macros::choices;
 ///
 /// choices! {
 ///     /// Who speaks first.
@@ -149,7 +154,7 @@ macro_rules! choices {
             }
         }
 
-        impl $crate::kit::parts::Choice for $choice {
+        impl $crate::macros::support::Choice for $choice {
             fn place(&self) -> u8 {
                 *self as u8
             }
@@ -169,7 +174,7 @@ macro_rules! choices {
 /// Inputs that are words alone are read by `parse`.
 ///
 /// ```
-/// use faultline_pattern::kit::inputs;
+/// use faultline_pattern::macros::inputs;
 ///
 /// const SERVER: u8 = 0;
 ///
@@ -190,7 +195,7 @@ macro_rules! choices {
 /// does not understand.
 ///
 /// ```
-/// # use faultline_pattern::kit::inputs;
+/// # use faultline_pattern::macros::inputs;
 /// # const CLIENT: u8 = 0;
 /// inputs! {
 ///     /// What can be asked of a client.
@@ -257,17 +262,17 @@ macro_rules! inputs {
 
         impl $inputs {
             /// What there is to know of each.
-            $vis const ALL: &'static [$crate::kit::parts::InputSpec] = &[$(
-                $crate::kit::parts::InputSpec {
+            $vis const ALL: &'static [$crate::macros::support::InputSpec] = &[$(
+                $crate::macros::support::InputSpec {
                     example: $example,
-                    help: $crate::kit::help(concat!($($help),+)),
+                    help: $crate::macros::help(concat!($($help),+)),
                     roles: &[$($role),+],
                 },
             )+];
 
             /// What is said of a text that is none of them.
             $vis fn unknown(text: &str) -> String {
-                $crate::kit::unknown_input(text, $inputs::ALL)
+                $crate::macros::unknown_input(text, $inputs::ALL)
             }
         }
     };

@@ -1,70 +1,107 @@
 //! Faultline runs distributed-system patterns as real protocols on a deterministic simulator.
 //!
-//! A [`Scenario`](scenario::Scenario) says which pattern runs, with which parameters, and what is
-//! done to its nodes and its network at which time. Starting it gives a [`Sim`](run::Sim):
-//! a run with a cursor that can be moved to any time. The run has a [`Record`](kernel::record::Record)
-//! of every event, a [`Frame`](run::frame::Frame) of the moment at the cursor, and a digest of all
-//! records before the cursor.
+//! # Run a scenario
+//!
+//! A [`Scenario`] says which pattern runs, with which parameters, and what happens to its nodes and its
+//! network. Its [`Simulation`] has a cursor that can move to any time.
 //!
 //! ```
-//! use faultline::catalogue;
-//! use faultline::kernel::host::Status;
-//! use faultline::kernel::record::EventKind;
-//! use faultline::scenario::Scenario;
+//! use faultline::{NodeStatus, Scenario};
 //!
-//! let text = "\
+//! let scenario: Scenario = "
 //! faultline 1
 //! pattern raft nodes=3 clients=0
-//! seed 1
 //! at 1s crash n0
 //! until 3s
-//! ";
-//! let scenario = Scenario::parse(text, catalogue::ALL)?;
-//! let mut run = scenario.start()?;
-//! run.seek(scenario.until)?;
+//! ".parse()?;
+//! let run = scenario.run()?;
 //!
-//! // Records are in order of time, and each names its cause.
-//! let crash = run.records().iter().position(|record| record.what == EventKind::Crashed);
-//! let crash = crash.expect("n0 crashes") as u32;
-//! // They hold numbers only; their words are made on demand.
-//! assert_eq!(run.lines(crash..crash + 1)[0].to_string(), "   1.000000s  n0       crashes");
-//!
-//! // The frame has every node, every message on its way and every property.
-//! let frame = run.frame();
-//! assert_eq!(frame.nodes[0].status, Status::Down);
-//! assert_eq!(frame.nodes.len(), 3);
-//!
-//! // The same scenario gives the same records on every machine.
-//! let mut again = Scenario::parse(&scenario.to_text(), catalogue::ALL)?.start()?;
-//! again.seek(scenario.until)?;
-//! assert_eq!(again.digest(), run.digest());
-//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! assert_eq!(run.node("n0")?.status, NodeStatus::Down);
+//! assert!(run.nodes().iter().any(|node| node.state == Some("Leader")));
+//! assert!(run.violations().is_empty());
+//! // The same scenario gives the same events on every machine.
+//! assert_eq!(run.digest(), scenario.run()?.digest());
+//! # Ok::<(), faultline::Error>(())
 //! ```
 //!
-//! This package names the crates that the program consists of. The way from a scenario to the screen
-//! goes through them in this order, and never back:
+//! # Look for violations
 //!
-//! * [`kernel`] is the deterministic discrete-event simulator.
-//! * [`pattern`] is the trait that every protocol implements, and what a pattern declares.
-//! * [`check`] judges what clients were told: linearizability, sessions, convergence.
-//! * [`patterns`] has the protocols, one folder each; [`catalogue`] is the list of them.
-//! * [`run`] is a run with a cursor, without its pattern's types.
-//! * [`scenario`] is the language of scenarios, and the links that hold them.
-//! * [`compare`] finds where two runs differ first, and why.
-//! * [`search`] runs a pattern under faults drawn at random and shrinks what breaks it.
-//! * [`explore`] visits every state of a small configuration.
-//! * [`view`] turns a frame into shapes.
-//! * [`export`] writes runs for other tools: diagrams, traces, histories.
-//! * [`import`] makes designs of diagrams, Compose files and traces.
-//! * [`cli`] is the command line.
+//! A [`Search`] adds random faults, and an [`Exploration`] visits every state of a small cluster. Both return a
+//! [`Counterexample`], which is a scenario again.
 //!
-//! The page, `src/page`, is a crate of its own and stands on the same crates.
+//! ```
+//! use faultline::{Scenario, Search};
+//!
+//! let mut scenario: Scenario = "faultline 1\npattern raft nodes=3".parse()?;
+//! scenario.set_safeguard("up-to-date-check", false)?;
+//!
+//! let found = Search::new(&scenario).run()?.counterexample.expect("Raft needs that check");
+//! println!("{}\n{}", found.message, found.scenario.to_link()?);
+//! # Ok::<(), faultline::Error>(())
+//! ```
+//!
+//! # Write a pattern
+//!
+//! [`prelude`] has what a pattern needs, and [`testing`] the tests that it must pass. Add it to a
+//! [`Catalogue`], and [`command_line`] runs every command with it. `examples/own-pattern` in the repository is
+//! a complete project.
+//!
+//! # Internals
+//!
+//! The crates that Faultline consists of are re-exported under their names, such as `faultline::kernel`, and
+//! hidden from this documentation. What was released of them keeps working, but they are made for Faultline
+//! itself.
 
 mod compat;
+mod facade;
 
-#[allow(deprecated)]
-pub use compat::compact;
+pub use facade::error::Error;
+pub use facade::scenario::Scenario;
+pub use facade::search::{Counterexample, Exploration, ExplorationReport, Search, SearchReport};
+pub use facade::simulation::{NodeState, Simulation};
+
+#[doc(inline)]
+pub use {
+    catalogue::Catalogue,
+    cli::run as command_line,
+    explore::coverage::{Coverage, Unchecked},
+    kernel::REVISION as ENGINE,
+    kernel::host::Status as NodeStatus,
+    kernel::ids::NodeId,
+    kernel::narrate::Line,
+    kernel::time::{Duration, Time},
+    kernel::verdicts::Violation,
+    pattern::fault::Fault,
+    pattern::prelude,
+    run::assessment::{Assessment, PropertyResult},
+    run::exploration::Budget,
+    run::frame::PropertyFrame,
+    scenario::ScriptError as ParseError,
+    scenario::link::LinkError,
+};
+
+/// The tests that every pattern must pass, and the bugs to plant for them.
+///
+/// ```ignore
+/// #[test]
+/// fn it_conforms() -> Result<(), Failures> {
+///     Conformance::of::<TokenRing>().notes(include_str!("notes.txt")).check_all()
+/// }
+/// ```
+pub mod testing {
+    #[doc(inline)]
+    pub use {
+        conformance::{Check, Conformance, Failures},
+        pattern::bugs::{Bug, Mutation, Planted},
+    };
+}
+
+#[doc(hidden)]
 pub use {
     catalogue, check, cli, compare, explore, export, import, kernel, pattern, patterns, run,
     scenario, search, view,
 };
+
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use compat::compact;

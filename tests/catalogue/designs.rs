@@ -4,7 +4,6 @@ use std::fmt::Write;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use super::is_asked;
-use super::settings::one_of;
 use crate::common::{scenario, seeds};
 use faultline::catalogue::ALL;
 use faultline::kernel::ids::Seed;
@@ -120,4 +119,8 @@ fn random_designs_end_under_all_faults() {
         }));
         assert!(ended.is_ok(), "design {number}:\n{scenario}");
     }
+}
+
+fn one_of<T: Copy>(rng: &mut Rng, choices: &[T]) -> T {
+    choices[rng.below(choices.len() as u64) as usize]
 }

@@ -1,55 +1,35 @@
-//! Tests for every pattern of the catalogue: its texts, stories and golden runs, its properties
-//! with and without safeguards, with planted bugs and with random settings, and the ends of its parameters'
-//! ranges.
+//! Tests for every pattern of the catalogue. Most are those of `faultline::testing`.
 //!
 //! `PATTERN=raft cargo test --test catalogue` tests a single pattern; commas separate several.
 
-mod bounds;
-mod checks;
 #[path = "../common/mod.rs"]
 mod common;
+mod conformance;
 mod designs;
-mod diagrams;
-mod notes;
-mod pictures;
-mod promises;
-mod settings;
-mod stories;
-mod sweep;
+mod limits;
 mod template;
-mod words;
-mod workload;
 
-use faultline::catalogue::ALL;
-use faultline::run::entry::Entry;
-
-/// Every pattern, or those in the environment variable.
-fn patterns() -> impl Iterator<Item = &'static Entry> {
-    let asked: Vec<_> = ALL.iter().copied().filter(|it| is_asked(it.info.id)).collect();
-    assert!(!asked.is_empty(), "PATTERN names no pattern");
-    asked.into_iter()
-}
+use faultline::catalogue::{ALL, FAMILIES};
 
 /// Whether the pattern with this id is to be tested.
 fn is_asked(id: &str) -> bool {
     std::env::var("PATTERN").map_or(true, |only| only.split(',').any(|it| it == id))
 }
 
-/// Collects errors, to report all of them at once.
-#[derive(Default)]
-struct Complaints(Vec<String>);
-
-impl Complaints {
-    /// Adds an error for a pattern, unless `fine`.
-    fn check(&mut self, fine: bool, entry: &Entry, wrong: impl FnOnce() -> String) {
-        if !fine {
-            self.0.push(format!("{}: {}", entry.info.id, wrong()));
-        }
+/// The gallery lists patterns by their families.
+#[test]
+fn every_pattern_belongs_to_a_known_family() {
+    for info in ALL.iter().map(|entry| entry.info) {
+        assert!(FAMILIES.contains(&info.family), "{}: {}", info.id, info.family);
     }
+}
 
-    /// Fails if there are errors.
-    #[track_caller]
-    fn end(self) {
-        assert!(self.0.is_empty(), "{}", self.0.join("\n"));
+/// The page finds a pattern's documentation by the name of its folder.
+#[test]
+fn documentation_lies_in_a_folder_named_for_its_pattern() {
+    for info in ALL.iter().map(|entry| entry.info) {
+        let (root, folder) = (env!("CARGO_MANIFEST_DIR"), info.id.replace('-', "_"));
+        let file = std::fs::read_to_string(format!("{root}/src/patterns/{folder}/doc.md"));
+        assert!(file.is_ok_and(|text| text == info.doc), "{}: not in {folder}/doc.md", info.id);
     }
 }

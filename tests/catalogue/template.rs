@@ -8,43 +8,46 @@
 #[path = "../../xtask/templates/pattern/mod.rs"]
 mod pattern;
 
-use super::{Complaints, checks, words};
 use faultline::cli::report;
 use faultline::kernel::record::EventKind;
 use faultline::run::entry::Entry;
 use faultline::run::frame::PropertyStatus;
 use faultline::scenario::Scenario;
-use faultline::scenario::stories::stories;
-use faultline::search::random::{Options, RandomSearch};
-use faultline::search::violation::find_violations;
+use faultline::testing::{Check, Conformance};
 
 const GOLDEN: &str = include_str!("../../xtask/templates/pattern/golden.txt");
 const NOTES: &str = include_str!("../../xtask/templates/pattern/notes.txt");
 
 static ALL: &[&Entry] = &[&Entry::of::<pattern::Skeleton>()];
 
-fn printed() -> Vec<Scenario> {
-    let printed = stories(ALL[0].info.doc, ALL);
-    printed.map(|story| story.unwrap_or_else(|error| panic!("{error}"))).collect()
+fn suite() -> Conformance {
+    Conformance::of::<pattern::Skeleton>().notes(NOTES)
 }
 
 #[test]
-fn its_stories_are_canonical_and_show_what_they_say() {
-    let stories = printed();
-    assert_eq!(stories.len(), 3);
-    for story in stories {
-        let block = format!("```faultline\n{}```", story.to_text());
-        assert!(ALL[0].info.doc.contains(&block), "{block}");
-        let found: Vec<_> =
-            find_violations(&story, None).into_iter().map(|it| it.property).collect();
-        let expected = if story.setup.without.is_empty() { vec![] } else { vec!["taken-once"] };
-        assert_eq!(found, expected, "{}", story.title);
-    }
+fn it_passes_the_tests_of_all_patterns() {
+    suite().check_all().unwrap();
 }
 
 #[test]
-fn its_notes_are_true() {
-    assert_eq!(super::notes::errors(&printed(), NOTES), [""; 0]);
+fn a_note_that_is_not_true_fails() {
+    let wrong = suite().notes(&NOTES.replace("r0 taken 2", "r0 taken 3"));
+    let failures = wrong.check(Check::Notes).unwrap_err();
+    assert_eq!(failures.messages().len(), 1);
+    assert!(failures.to_string().ends_with("it is not so that r0 taken 3"), "{failures}");
+}
+
+#[test]
+fn a_transition_that_no_golden_run_makes_fails() {
+    let idle = suite().golden_run("pattern skeleton every=0ms\nuntil 1s");
+    let failures = idle.check(Check::Transitions).unwrap_err().to_string();
+    assert!(failures.starts_with("skeleton, Transitions: no sender goes from Idle to Waiting"));
+}
+
+#[test]
+fn a_scenario_that_cannot_be_read_is_a_failure_and_no_panic() {
+    let failures = suite().golden_run("pattern raft").check(Check::Transitions).unwrap_err();
+    assert!(failures.to_string().contains("raft"), "{failures}");
 }
 
 /// Compares the run's records of the kinds in `#! show`, and checks that all properties hold, as
@@ -76,33 +79,7 @@ fn its_golden_run_has_the_expected_records() {
 }
 
 #[test]
-fn faults_break_it_without_its_safeguard_and_not_with_it() {
-    let lines = format!("faultline 1\n{}\nuntil 5s\n", ALL[0].info.trial);
-    let base = Scenario::parse(&lines, ALL).expect("the trial is a scenario");
-    let finds = |base: &Scenario| {
-        let search =
-            RandomSearch::new(base.clone(), 0..60, Options::default()).expect("it is valid");
-        search.flat_map(|trial| trial.found).count()
-    };
-    assert_eq!(finds(&base), 0);
-    let without = Scenario::parse(&lines.replace("until", "without deduplication\nuntil"), ALL);
-    assert!(finds(&without.expect("a scenario")) > 0);
-}
-
-#[test]
-fn its_checks_are_exercised_and_catch_its_bugs() {
-    let mut complaints = Complaints::default();
-    checks::has_subjects::<pattern::Skeleton>(ALL, &mut complaints);
-    checks::catches_bugs::<pattern::Skeleton>(ALL, &mut complaints);
-    checks::is_exercised::<pattern::Skeleton>(ALL, &mut complaints);
-    complaints.end();
-}
-
-#[test]
-fn it_declares_what_every_pattern_declares() {
-    let mut complaints = Complaints::default();
-    words::declarations(ALL[0], &mut complaints);
-    complaints.end();
+fn its_miniature_is_a_scenario() {
     let text = format!("faultline 1\n{}\n", ALL[0].info.miniature);
     Scenario::parse(&text, ALL).expect("the miniature is a scenario");
 }

@@ -11,6 +11,7 @@ mod corpus;
 mod faults;
 mod formats;
 mod language;
+mod library;
 mod links;
 mod project;
 mod runs;

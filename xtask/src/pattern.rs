@@ -51,7 +51,7 @@ impl Places {
             modules: patterns.join("lib.rs"),
             patterns,
             catalogue: root.join("src/catalogue/lib.rs"),
-            types: root.join("tests/catalogue/checks.rs"),
+            types: root.join("tests/catalogue/conformance.rs"),
             golden: root.join("tests/golden"),
         }
     }
@@ -86,7 +86,7 @@ fn write(places: &Places, id: &str, family: &str) -> Result<String> {
     })
     .ok_or("src/catalogue/lib.rs has no list that a pattern could be added to.")?;
     let typed_in = with_type(&sh::read(types)?, &listed_in, &module, &struct_name(id))
-        .ok_or("tests/catalogue/checks.rs has no list of types that matches the catalogue.")?;
+        .ok_or("tests/catalogue/conformance.rs has no list of types that matches the catalogue.")?;
     let golden = golden.join(id);
     for (folder, file, template) in [
         (&folder, "mod.rs", CODE),
@@ -205,7 +205,7 @@ mod tests {
                 "src/patterns/raft/mod.rs",
                 "src/patterns/raft/declare.rs",
                 "src/catalogue/lib.rs",
-                "tests/catalogue/checks.rs",
+                "tests/catalogue/conformance.rs",
             ] {
                 let text = fs::read_to_string(sh::root().join(file)).unwrap_or_default();
                 fs::create_dir_all(copy.join(file).parent().unwrap()).unwrap();
@@ -257,7 +257,7 @@ mod tests {
                 .take_while(|it| *it != "}");
             lines.filter_map(|line| Some(line.rsplit_once("::")?.1.to_string())).collect()
         };
-        let types = copy.read("tests/catalogue/checks.rs");
+        let types = copy.read("tests/catalogue/conformance.rs");
         assert_eq!(names(&types, "for_each_type! {"), names(&list, "patterns! {"));
     }
 

@@ -118,7 +118,15 @@ fn bumped(manifest: &str, version: &str) -> Result<String> {
     if numbers(current) > Some(wanted) {
         return Err(format!("{version} is earlier than {current}, the version in {MANIFEST}."));
     }
-    Ok(format!("{}{version}{}", &manifest[..span.start], &manifest[span.end..]))
+    let manifest = format!("{}{version}{}", &manifest[..span.start], &manifest[span.end..]);
+    // The crates depend on each other by version too.
+    let lines = manifest.split_inclusive('\n').map(|line| match line.contains("path = \"") {
+        true => {
+            line.replace(&format!("version = \"{current}\""), &format!("version = \"{version}\""))
+        }
+        false => line.into(),
+    });
+    Ok(lines.collect())
 }
 
 /// Where the manifest of the workspace has its version.
@@ -209,6 +217,8 @@ mod tests {
     fn only_the_version_of_the_workspace_is_changed() {
         let wanted = WORKSPACE.replace("0.1.0", "0.2.0");
         assert_eq!(bumped(WORKSPACE, "0.2.0"), Ok(wanted));
+        let own = "[workspace.package]\nversion = \"0.1.0\"\n[a]\nb = { path = \"b\", version = \"0.1.0\" }\n";
+        assert_eq!(bumped(own, "0.2.0"), Ok(own.replace("0.1.0", "0.2.0")));
         let first = "[workspace.package]\nversion = \"1.9.0\"\n[x]\nversion = \"1.9.0\"\n";
         let wanted = "[workspace.package]\nversion = \"1.10.0\"\n[x]\nversion = \"1.9.0\"\n";
         assert_eq!(bumped(first, "1.10.0"), Ok(wanted.into()));

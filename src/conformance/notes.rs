@@ -12,36 +12,23 @@
 //!   n0 currentTerm 1
 //! ```
 //!
-//! For a note without facts, the test prints what the run shows, to choose from.
+//! For a note without facts, the check prints what the run shows, to choose from.
 
-use std::fs;
-
-use super::{Complaints, patterns};
-use crate::common::stories;
-use faultline::kernel::host::Status;
-use faultline::kernel::time::Time;
-use faultline::run::Sim;
-use faultline::scenario::{Note, Scenario};
+use crate::{Conformance, Failures};
+use kernel::host::Status;
+use kernel::time::Time;
+use run::Sim;
+use scenario::{Note, Scenario};
 
 /// How long before a note an event may have happened, in microseconds.
 const RECENT: u64 = 1_000_000;
 
-#[test]
-fn every_note_is_true_of_its_run() {
-    let mut complaints = Complaints::default();
-    for entry in patterns() {
-        let folder = entry.info.id.replace('-', "_");
-        let file = format!("{}/src/patterns/{folder}/notes.txt", env!("CARGO_MANIFEST_DIR"));
-        let facts = fs::read_to_string(file).unwrap_or_default();
-        for wrong in errors(&stories(entry), &facts) {
-            complaints.check(false, entry, || wrong);
-        }
-    }
-    complaints.end();
+pub(crate) fn are_true(suite: &Conformance, failures: &mut Failures) {
+    failures.messages.extend(errors(&suite.stories(), &suite.notes));
 }
 
 /// What is wrong with the notes of these stories, or with the facts of `notes.txt`.
-pub fn errors(stories: &[Scenario], facts: &str) -> Vec<String> {
+fn errors(stories: &[Scenario], facts: &str) -> Vec<String> {
     let mut proofs = proofs(facts);
     let mut errors = Vec::new();
     for story in stories {

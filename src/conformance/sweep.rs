@@ -1,8 +1,6 @@
-//! Every pattern with random legal settings under random faults, in which clients fail too. Each setting is
+//! A pattern with random legal settings under random faults, in which clients fail too. Each setting is
 //! run twice. Under all kinds of fault, with some safeguards off, the run ends without a panic. With all
 //! safeguards on, inside the fault model, nothing is violated or stuck.
-//!
-//! `FAULTLINE_SETTINGS=0..500` chooses the settings of each pattern by their numbers.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -11,92 +9,77 @@ use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::thread;
 use std::time::Duration;
 
-use super::settings::{setting, with_value};
-use super::{Complaints, patterns};
-use crate::common::{is_soak, seeds};
-use faultline::kernel::ids::NodeId;
-use faultline::pattern::fault::Fault;
-use faultline::run::Sim;
-use faultline::run::assessment::{Assessment, PropertyResult};
-use faultline::run::entry::Entry;
-use faultline::scenario::Scenario;
-use faultline::search::random::{Options, RandomSearch};
-use faultline::search::shrink::Shrink;
-use faultline::search::violation::{find_violations, run_until_decided, up_to};
+use crate::settings::{setting, with_value};
+use crate::{Conformance, Failures};
+use kernel::ids::NodeId;
+use pattern::fault::Fault;
+use run::Sim;
+use run::assessment::{Assessment, PropertyResult};
+use scenario::Scenario;
+use search::random::{Options, RandomSearch};
+use search::shrink::Shrink;
+use search::violation::{find_violations, run_until_decided, up_to};
 
 /// A run is judged up to so many records. Some settings have millions.
 const RECORDS: u32 = 100_000;
 /// A setting that takes this long is in an endless loop.
 const ENDLESS: Duration = Duration::from_secs(300);
 
-/// The numbers of the settings of each pattern. The soak has more than 100,000 in all.
-fn numbers() -> Range<u64> {
-    let Ok(range) = std::env::var("FAULTLINE_SETTINGS") else {
-        return 0..if is_soak() { seeds(560) } else { seeds(120) };
-    };
-    let (from, to) = range.split_once("..").expect("FAULTLINE_SETTINGS is a range");
-    from.parse().expect("a number")..to.parse().expect("a number")
+/// The numbers of the settings that are tried.
+fn numbers(suite: &Conformance) -> Range<u64> {
+    let usual = 0..suite.seeds(if suite.is_thorough() { 560 } else { 120 });
+    suite.settings.clone().unwrap_or(usual)
 }
 
 /// What went wrong with a setting, by what makes it a kind of its own.
 type Failure = (String, Box<dyn FnOnce() -> String + Send>);
 
-#[test]
-fn random_settings_end_and_keep_their_properties() {
-    let mut complaints = Complaints::default();
-    for entry in patterns() {
-        let mut failures: BTreeMap<String, (u64, String)> = BTreeMap::new();
-        let mut judged: BTreeMap<&str, [u64; 3]> = BTreeMap::new();
-        for_each_setting(entry, |number, outcome| match outcome {
-            Ok(results) => {
-                for it in results.iter().filter(|it| it.property.limit.is_none()) {
-                    let [applies, within, holds] = judged.entry(it.property.id).or_default();
-                    let applicable = it.result != PropertyResult::NotApplicable;
-                    *applies += u64::from(applicable);
-                    *within += u64::from(applicable && !it.property.beyond);
-                    *holds += u64::from(it.result == PropertyResult::Holds && !it.property.beyond);
-                }
+pub(crate) fn random_settings(suite: &Conformance, failures: &mut Failures) {
+    let mut kinds: BTreeMap<String, (u64, String)> = BTreeMap::new();
+    let mut judged: BTreeMap<&str, [u64; 3]> = BTreeMap::new();
+    for_each_setting(suite, |number, outcome| match outcome {
+        Ok(results) => {
+            for it in results.iter().filter(|it| it.property.limit.is_none()) {
+                let [applies, within, holds] = judged.entry(it.property.id).or_default();
+                let applicable = it.result != PropertyResult::NotApplicable;
+                *applies += u64::from(applicable);
+                *within += u64::from(applicable && !it.property.beyond);
+                *holds += u64::from(it.result == PropertyResult::Holds && !it.property.beyond);
             }
-            Err((kind, report)) => {
-                failures
-                    .entry(kind)
-                    .or_insert_with(|| (0, format!("setting {number}: {}", report())))
-                    .0 += 1;
-            }
-        });
-        for (kind, (count, report)) in failures {
-            complaints
-                .check(false, entry, || format!("{kind} in {count} settings, first in {report}"));
         }
-        for (id, [applies, within, holds]) in judged {
-            let name = entry.info.id;
-            println!(
-                "{name}: {id} applies in {applies} settings, {within} inside the fault model, holds in {holds}"
-            );
-            // Assumptions that excuse nearly everything, or a subject that never occurs, would hide any bug.
-            let is_tested = applies < 200 || within * 4 >= applies && holds * 50 >= applies;
-            complaints.check(is_tested, entry, || format!("{id} is hardly ever tested"));
+        Err((kind, report)) => {
+            kinds
+                .entry(kind)
+                .or_insert_with(|| (0, format!("setting {number}: {}", report())))
+                .0 += 1;
         }
+    });
+    for (kind, (count, report)) in kinds {
+        failures.require(false, || format!("{kind} in {count} settings, first in {report}"));
     }
-    complaints.end();
+    for (id, [applies, within, holds]) in judged {
+        // Assumptions that excuse nearly everything, or a subject that never occurs, would hide any bug.
+        let is_tested = applies < 200 || within * 4 >= applies && holds * 50 >= applies;
+        failures.require(is_tested, || format!("{id} is hardly ever tested: it applies in {applies} settings, is inside the fault model in {within}, and holds in {holds}"));
+    }
 }
 
 /// Tries all settings of a pattern on two threads, and fails if one of them does not end.
 fn for_each_setting(
-    entry: &'static Entry,
+    suite: &Conformance,
     mut each: impl FnMut(u64, Result<Vec<Assessment>, Failure>),
 ) {
     let (sender, outcomes) = channel();
     for half in 0..2 {
-        let sender = sender.clone();
+        let (sender, suite) = (sender.clone(), suite.clone());
         thread::spawn(move || {
-            for number in numbers().filter(|number| number % 2 == half) {
-                sender.send((number, attempt(entry, number))).expect("the test listens");
+            for number in numbers(&suite).filter(|number| number % 2 == half) {
+                sender.send((number, attempt(&suite, number))).expect("the check listens");
             }
         });
     }
     drop(sender);
-    let mut left: Vec<u64> = numbers().collect();
+    let mut left: Vec<u64> = numbers(suite).collect();
     loop {
         match outcomes.recv_timeout(ENDLESS) {
             Ok((number, outcome)) => {
@@ -104,14 +87,15 @@ fn for_each_setting(
                 each(number, outcome);
             }
             Err(RecvTimeoutError::Disconnected) if left.is_empty() => return,
-            Err(_) => panic!("{}: setting {} does not end", entry.info.id, left[0]),
+            Err(_) => panic!("setting {} does not end", left[0]),
         }
     }
 }
 
 /// Runs a setting both ways, and returns the results with all safeguards on.
-fn attempt(entry: &'static Entry, number: u64) -> Result<Vec<Assessment>, Failure> {
-    let base = setting(entry, number);
+fn attempt(suite: &Conformance, number: u64) -> Result<Vec<Assessment>, Failure> {
+    let entry = suite.entry;
+    let base = setting(suite, number);
     let mut unguarded = base.clone();
     for (index, guard) in (entry.safeguards)().iter().enumerate() {
         let mut changed = unguarded.clone();
@@ -125,7 +109,10 @@ fn attempt(entry: &'static Entry, number: u64) -> Result<Vec<Assessment>, Failur
     let (results, ended) = run(&scenario)?;
     let is_wrong = |it: &&Assessment| it.result >= PropertyResult::Stuck;
     match results.iter().find(is_wrong).map(|it| it.property.id) {
-        Some(id) => Err((format!("{id} is broken"), Box::new(move || smallest(&ended, id)))),
+        Some(id) => {
+            let suite = suite.clone();
+            Err((format!("{id} is broken"), Box::new(move || smallest(&suite, &ended, id))))
+        }
         None => Ok(results),
     }
 }
@@ -153,8 +140,7 @@ fn run(scenario: &Scenario) -> Result<(Vec<Assessment>, Scenario), Failure> {
         (sim.assess(), sim)
     }));
     let (results, sim) = ran.map_err(|panic| {
-        let message = panic.downcast_ref::<String>().map(String::as_str);
-        let message = message.or_else(|| panic.downcast_ref::<&str>().copied()).unwrap_or_default();
+        let message = crate::panic_message(panic.as_ref());
         fail(format!("the panic “{}”", message.replace(char::is_numeric, "")), message.into())
     })?;
     for it in &results {
@@ -184,7 +170,7 @@ fn named<'a>(message: &'a str, sim: &'a dyn Sim) -> impl Iterator<Item = NodeId>
 }
 
 /// The smallest scenario that breaks a property, with as many default parameters as possible.
-fn smallest(scenario: &Scenario, id: &'static str) -> String {
+fn smallest(suite: &Conformance, scenario: &Scenario, id: &'static str) -> String {
     let breaks = |it: &Scenario| find_violations(it, None).into_iter().find(|it| it.property == id);
     let mut small = scenario.clone();
     if let Ok(shrink) = Shrink::new(scenario, id) {
@@ -193,7 +179,7 @@ fn smallest(scenario: &Scenario, id: &'static str) -> String {
         small = Some(shrink.best()).filter(|it| breaks(it).is_some()).unwrap_or(small);
     }
     for param in (scenario.pattern.params)() {
-        small = with_value(&small, &param, param.default)
+        small = with_value(suite, &small, &param, param.default)
             .filter(|it| breaks(it).is_some())
             .unwrap_or(small);
     }

@@ -3,15 +3,13 @@
 
 use std::collections::BTreeSet;
 
-use super::{Complaints, patterns};
-use crate::common::scenario;
-use faultline::catalogue::FAMILIES;
-use faultline::kernel::ids::NodeId;
-use faultline::pattern::declare::{InputSpec, Source, StoryPanel};
-use faultline::run::entry::{Entry, Setup};
+use crate::{Conformance, Failures};
+use kernel::ids::NodeId;
+use pattern::declare::{InputSpec, Source, StoryPanel};
+use run::entry::{Entry, Setup};
 
 /// The headings of a pattern's documentation, in this order.
-const PARTS: [&str; 5] = [
+const SECTIONS: [&str; 5] = [
     "# What it is\n",
     "# When to use it\n",
     "# What can go wrong\n",
@@ -19,21 +17,12 @@ const PARTS: [&str; 5] = [
     "# Sources\n",
 ];
 
-#[test]
-fn declarations_are_complete_and_refer_to_what_there_is() {
-    let mut complaints = Complaints::default();
-    for entry in patterns() {
-        declarations(entry, &mut complaints);
-    }
-    complaints.end();
-}
-
-pub fn declarations(entry: &Entry, complaints: &mut Complaints) {
+pub(crate) fn complete(suite: &Conformance, failures: &mut Failures) {
+    let entry = suite.entry;
     let info = entry.info;
-    let mut check = |fine, wrong: String| complaints.check(fine, entry, || wrong);
+    let mut check = |fine, wrong: String| failures.require(fine, || wrong);
     check(is_kebab(info.id), format!("the id {} is not in kebab-case", info.id));
-    let known = FAMILIES.contains(&info.family);
-    check(known, format!("there is no family “{}”", info.family));
+    check(!info.family.is_empty(), "it has no family".into());
     check(is_sentence(info.summary), format!("no sentence: {}", info.summary));
     check(info.question.ends_with('?'), format!("no question: {}", info.question));
     check(info.question.chars().count() <= 45, format!("too long for a card: {}", info.question));
@@ -60,7 +49,7 @@ pub fn declarations(entry: &Entry, complaints: &mut Complaints) {
     }
     diagrams(entry, &mut check);
     charts(entry, &mut check);
-    parts(entry, &mut check);
+    sections(entry, &mut check);
 }
 
 fn diagrams(entry: &Entry, check: &mut dyn FnMut(bool, String)) {
@@ -103,58 +92,39 @@ fn charts(entry: &Entry, check: &mut dyn FnMut(bool, String)) {
     }
 }
 
-/// The page finds a pattern's documentation by the name of its folder.
-#[test]
-fn documentation_lies_in_a_folder_named_for_its_pattern() {
-    let mut complaints = Complaints::default();
-    for entry in patterns() {
-        let folder = entry.info.id.replace('-', "_");
-        let home = env!("CARGO_MANIFEST_DIR");
-        let file = std::fs::read_to_string(format!("{home}/src/patterns/{folder}/doc.md"));
-        let own = file.is_ok_and(|text| text == entry.info.doc);
-        complaints.check(own, entry, || format!("its documentation is not in {folder}/doc.md"));
-    }
-    complaints.end();
-}
-
-fn parts(entry: &Entry, check: &mut dyn FnMut(bool, String)) {
+fn sections(entry: &Entry, check: &mut dyn FnMut(bool, String)) {
     let mut rest = entry.info.doc;
-    for part in PARTS {
-        match rest.split_once(part) {
+    for heading in SECTIONS {
+        match rest.split_once(heading) {
             Some((_, after)) => rest = after,
-            None => check(false, format!("its documentation lacks “{}”", part.trim())),
+            None => check(false, format!("its documentation lacks “{}”", heading.trim())),
         }
     }
 }
 
-#[test]
-fn every_example_of_an_input_is_understood_and_nonsense_is_refused_in_a_sentence() {
-    let mut complaints = Complaints::default();
-    for entry in patterns() {
-        let setup = scenario(entry.info.trial).setup;
-        let nodes = (entry.names)(&setup).expect("the trial is valid");
-        for spec in entry.inputs {
-            let refused = nodes.ids().map(|node| (entry.check_input)(&setup, node, spec.example));
-            let refused: Vec<_> = refused.collect();
-            complaints.check(refused.contains(&Ok(())), entry, || format!("{refused:?}"));
-            complaints
-                .check(is_sentence(spec.help), entry, || format!("no sentence: {}", spec.help));
-        }
-        for nonsense in ["", "!", "put put put", "\u{202e}x", "9999999999999999999999"] {
-            if let Err(sentence) = (entry.check_input)(&setup, NodeId(0), nonsense) {
-                // The error quotes the input, and names a valid one, if there is any.
-                let first = |it: &InputSpec| it.example.split(' ').next().unwrap_or(it.example);
-                let names = entry.inputs.iter().any(|it| sentence.contains(first(it)));
-                let helps = names || entry.inputs.is_empty();
-                let quoted = sentence.contains(&format!("“{nonsense}”"));
-                let fine = helps && quoted && !sentence.contains('\n');
-                complaints.check(fine, entry, || format!("“{nonsense}”: {sentence}"));
-            } else {
-                complaints.check(false, entry, || format!("it understands “{nonsense}”"));
-            }
+pub(crate) fn inputs(suite: &Conformance, failures: &mut Failures) {
+    let entry = suite.entry;
+    let setup = suite.scenario(entry.info.trial).setup;
+    let nodes = (entry.names)(&setup).expect("the trial is valid");
+    for spec in entry.inputs {
+        let refused = nodes.ids().map(|node| (entry.check_input)(&setup, node, spec.example));
+        let refused: Vec<_> = refused.collect();
+        failures.require(refused.contains(&Ok(())), || format!("{refused:?}"));
+        failures.require(is_sentence(spec.help), || format!("no sentence: {}", spec.help));
+    }
+    for nonsense in ["", "!", "put put put", "\u{202e}x", "9999999999999999999999"] {
+        if let Err(sentence) = (entry.check_input)(&setup, NodeId(0), nonsense) {
+            // The error quotes the input, and names a valid one, if there is any.
+            let first = |it: &InputSpec| it.example.split(' ').next().unwrap_or(it.example);
+            let names = entry.inputs.iter().any(|it| sentence.contains(first(it)));
+            let helps = names || entry.inputs.is_empty();
+            let quoted = sentence.contains(&format!("“{nonsense}”"));
+            let fine = helps && quoted && !sentence.contains('\n');
+            failures.require(fine, || format!("“{nonsense}”: {sentence}"));
+        } else {
+            failures.require(false, || format!("it understands “{nonsense}”"));
         }
     }
-    complaints.end();
 }
 
 fn is_kebab(id: &str) -> bool {

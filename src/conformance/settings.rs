@@ -1,25 +1,25 @@
 //! Random legal settings of a pattern: its parameters, and the network.
 
-use crate::common::scenario;
-use faultline::catalogue::ALL;
-use faultline::kernel::action::{LinkSettings, Order, Ppm};
-use faultline::kernel::dist::Latency;
-use faultline::kernel::ids::Seed;
-use faultline::kernel::rng::{Purpose, Rng};
-use faultline::kernel::time::Duration;
-use faultline::pattern::fault::Fault;
-use faultline::pattern::value::{ParamKind, Value};
-use faultline::run::entry::{Entry, ParamInfo};
-use faultline::scenario::Scenario;
+use crate::Conformance;
+use kernel::action::{LinkSettings, Order, Ppm};
+use kernel::dist::Latency;
+use kernel::ids::Seed;
+use kernel::rng::{Purpose, Rng};
+use kernel::time::Duration;
+use pattern::fault::Fault;
+use pattern::value::{ParamKind, Value};
+use run::entry::ParamInfo;
+use scenario::Scenario;
 
 /// The setting of a pattern with this number: its default trial, or that of a safeguard, with some or all
 /// parameters drawn anew, on some network.
-pub fn setting(entry: &Entry, number: u64) -> Scenario {
+pub(crate) fn setting(suite: &Conformance, number: u64) -> Scenario {
+    let entry = suite.entry;
     let rng = &mut Rng::stream(Seed(number ^ 0x5e77_1265), Purpose::Faults);
     let trials: Vec<&str> = entry.info.trials.iter().map(|(_, lines)| *lines).collect();
     let mut base = match rng.below(2) {
-        0 if !trials.is_empty() => scenario(one_of(rng, &trials)),
-        _ => scenario(entry.info.trial),
+        0 if !trials.is_empty() => suite.scenario(one_of(rng, &trials)),
+        _ => suite.scenario(entry.info.trial),
     };
     base.setup.network = network(rng, entry.info.tolerates, base.setup.network);
     let one_in = one_of(rng, &[1, 2, 4, 8]);
@@ -28,7 +28,7 @@ pub fn setting(entry: &Entry, number: u64) -> Scenario {
         let param = params.remove(rng.below(params.len() as u64) as usize);
         if rng.below(one_in) == 0 {
             // A value that contradicts the others, or an action of the trial, is not legal.
-            let legal = (0..4).find_map(|_| with_value(&base, &param, value(rng, &param)));
+            let legal = (0..4).find_map(|_| with_value(suite, &base, &param, value(rng, &param)));
             base = legal.unwrap_or(base);
         }
     }
@@ -36,16 +36,21 @@ pub fn setting(entry: &Entry, number: u64) -> Scenario {
 }
 
 /// A scenario with another value of a parameter, if a user could write that.
-pub fn with_value(base: &Scenario, param: &ParamInfo, value: Value) -> Option<Scenario> {
+pub(crate) fn with_value(
+    suite: &Conformance,
+    base: &Scenario,
+    param: &ParamInfo,
+    value: Value,
+) -> Option<Scenario> {
     let mut changed = base.clone();
     changed.setup.params.retain(|(key, _)| *key != param.key);
     changed.setup.params.push((param.key, value));
     // Actions are written with the names of nodes, so those have to exist.
     changed.start().ok()?;
-    Scenario::parse(&changed.to_text(), ALL).ok()
+    Scenario::parse(&changed.to_text(), suite.catalogue).ok()
 }
 
-pub fn one_of<T: Copy>(rng: &mut Rng, choices: &[T]) -> T {
+fn one_of<T: Copy>(rng: &mut Rng, choices: &[T]) -> T {
     choices[rng.below(choices.len() as u64) as usize]
 }
 

@@ -1,0 +1,207 @@
+//! What patterns show at their nodes can be drawn: short badges and cells, few rows, no overlaps,
+//! and nothing outside the stage, at every time of every story.
+
+use crate::{Conformance, Failures};
+use kernel::host::Status;
+use kernel::ids::NodeId;
+use kernel::time::Duration;
+use pattern::widget::{Cell, Widget};
+use run::entry::Entry;
+use run::frame::{Frame, NodeFrame};
+use view::geometry::Rect;
+use view::layout::Layout;
+use view::stage::verdict::{Severity, verdicts_of};
+
+pub(crate) fn texts_fit(suite: &Conformance, failures: &mut Failures) {
+    for story in suite.stories() {
+        let mut sim = story.start().expect("the story starts");
+        let step = Duration((story.until.0 / 40).max(1));
+        while sim.now() < story.until {
+            sim.seek((sim.now() + step).min(story.until)).expect("the story ends");
+            let wrong = wrong(&sim.frame());
+            let at = sim.now();
+            failures.require(wrong.is_none(), || {
+                format!("“{}” at {at}: {}", story.title, wrong.unwrap_or_default())
+            });
+        }
+    }
+}
+
+/// At its last note, one sees what a story is about: a verdict marks nodes, a node is down, or the
+/// node of the note has changed its looks since the story's first action, or since an earlier note.
+pub(crate) fn show_the_point(suite: &Conformance, failures: &mut Failures) {
+    for story in suite.stories() {
+        let Some((last, earlier)) = story.notes.split_last() else { continue };
+        let first = story.setup.actions.first().map(|it| it.at);
+        let mut sim = story.start().expect("the story starts");
+        sim.seek(last.at).expect("the story ends");
+        let (now, verdicts) = (sim.frame(), verdicts_of(&sim.assess(), sim.labels()));
+        let mut frame = |at| {
+            sim.seek(at).expect("the story ends");
+            sim.frame()
+        };
+        let marked = verdicts.iter().any(|it| !it.nodes.is_empty())
+            || now.nodes.iter().any(|it| it.status != Status::Up);
+        let changed = first.into_iter().chain(earlier.iter().map(|it| it.at)).any(|at| {
+            let before = frame(at).nodes;
+            let mut pairs = now.nodes.iter().zip(&before);
+            pairs.any(|(now, before)| {
+                last.node.is_none_or(|node| node == now.id) && picture(now) != picture(before)
+            })
+        });
+        failures.require(marked || changed, || {
+            format!("“{}”: one does not see “{}”", story.title, last.text)
+        });
+    }
+}
+
+/// Who looks at a story at its last note sees its verdict, and not only a less serious one.
+pub(crate) fn last_note_shows_the_verdict(suite: &Conformance, failures: &mut Failures) {
+    for story in suite.stories() {
+        let Some(last) = story.notes.last() else { continue };
+        let mut sim = story.start().expect("the story starts");
+        let mut worst = |at| {
+            sim.seek(at).expect("the story ends");
+            verdicts_of(&sim.assess(), sim.labels()).first().map(|it| it.severity)
+        };
+        let (noted, ended) = (worst(last.at), worst(story.until));
+        // A known limitation may be over at the end.
+        failures.require(noted >= ended, || {
+            format!("“{}”: {noted:?} at the last note, {ended:?} at the end", story.title)
+        });
+    }
+}
+
+/// A verdict without nodes could not be shown on the stage, unless it is over.
+pub(crate) fn verdicts_mark_nodes(suite: &Conformance, failures: &mut Failures) {
+    for story in suite.stories() {
+        let mut sim = story.start().expect("the story starts");
+        sim.seek(story.until).expect("the story ends");
+        for verdict in verdicts_of(&sim.assess(), sim.labels()) {
+            let marks = !verdict.nodes.is_empty() || verdict.severity == Severity::Over;
+            failures.require(marks, || {
+                format!("“{}”: no node is named by “{}”", story.title, verdict.why)
+            });
+        }
+    }
+}
+
+/// What is drawn of a node.
+fn picture(node: &NodeFrame) -> impl PartialEq + '_ {
+    let badges: Vec<&str> = node.view.badges.iter().map(|it| it.text.as_str()).collect();
+    (node.status, node.state, badges, &node.view.widgets)
+}
+
+/// The sizes of the stage on a desktop, on a tablet and on a phone.
+const STAGES: [(f64, f64); 3] = [(1_096.0, 560.0), (724.0, 420.0), (390.0, 450.0)];
+
+pub(crate) fn nothing_overlaps(suite: &Conformance, failures: &mut Failures) {
+    let entry = suite.entry;
+    for story in suite.stories() {
+        let mut sim = story.start().expect("the story starts");
+        let step = Duration((story.until.0 / 40).max(1));
+        let mut layouts: Vec<Layout> = Vec::new();
+        while sim.now() < story.until {
+            sim.seek((sim.now() + step).min(story.until)).expect("the story ends");
+            let (frame, at) = (sim.frame(), sim.now());
+            // The layout depends on the partition.
+            if layouts.first().is_none_or(|it| it.groups != frame.partition) {
+                layouts = STAGES.map(|size| placed(entry, &frame, size)).to_vec();
+            }
+            for layout in &layouts {
+                let wrong = overlaps(layout, &frame);
+                failures.require(wrong.is_none(), || {
+                    let (wrong, size) = (wrong.unwrap_or_default(), layout.size);
+                    format!("“{}” at {at} on {size:?}: {wrong}", story.title)
+                });
+            }
+        }
+    }
+}
+
+fn placed(entry: &Entry, frame: &Frame, size: (f64, f64)) -> Layout {
+    let roles: Vec<u8> = frame.nodes.iter().map(|node| node.role).collect();
+    Layout::labelled(entry.info, &frame.labels, &roles, &frame.partition, size, &[])
+}
+
+/// What overlaps something else, or lies outside the stage.
+fn overlaps(layout: &Layout, frame: &Frame) -> Option<String> {
+    let (width, height) = layout.size;
+    let whole = Rect { left: -0.5, top: -0.5, right: width + 0.5, bottom: height + 0.5 };
+    let mut all: Vec<(NodeId, Rect)> = Vec::new();
+    // The representatives of a node group are drawn in its box.
+    let example =
+        |id: &NodeId| layout.node_groups.iter().any(|node_group| node_group.members.contains(id));
+    for id in layout.drawn.iter().copied().filter(|id| !example(id)) {
+        let (at, build) = (layout.at(id), layout.build(id));
+        let parts = layout.measures.parts(at, build).into_iter();
+        let badges = frame.nodes[id.index()].view.badges.iter().take(1);
+        let badges = badges.filter(|_| layout.measures.badges);
+        let badges = badges.map(|it| layout.measures.badge_of(at, build, &it.text));
+        all.extend(parts.chain(badges).map(|part| (id, part)));
+    }
+    let boxes = layout
+        .node_groups
+        .iter()
+        .filter_map(|node_group| Some((node_group.representative()?, node_group.area)));
+    all.extend(boxes);
+    let name = |id: NodeId| frame.nodes[id.index()].name.clone();
+    for (nth, (id, part)) in all.iter().enumerate() {
+        if !whole.covers(*part) {
+            return Some(format!("{} is outside by {part:?}", name(*id)));
+        }
+        let mut others = all[nth + 1..].iter().filter(|it| it.0 != *id);
+        if let Some((other, _)) = others.find(|it| it.1.overlaps(part.grown(-0.5))) {
+            return Some(format!("{} lies over {}", name(*id), name(*other)));
+        }
+    }
+    None
+}
+
+/// What is too long in a frame.
+fn wrong(frame: &Frame) -> Option<String> {
+    frame
+        .nodes
+        .iter()
+        .find_map(|node| wrong_at(node).map(|wrong| format!("{}: {wrong}", node.name)))
+}
+
+fn wrong_at(node: &NodeFrame) -> Option<String> {
+    let view = &node.view;
+    if view.badges.len() > 2 || view.widgets.len() > 2 {
+        return Some("more than two badges or widgets".into());
+    }
+    if let Some(badge) = view.badges.iter().find(|it| it.text.chars().count() > 7) {
+        return Some(format!("the badge “{}” is long", badge.text));
+    }
+    view.widgets.iter().find_map(too_long)
+}
+
+fn too_long(widget: &Widget) -> Option<String> {
+    let cells = |cells: &[Cell]| match cells {
+        _ if cells.len() > 8 => Some(format!("{} cells", cells.len())),
+        _ => cells.iter().map(|it| &it.text).find(|it| it.chars().count() > 4).cloned(),
+    };
+    match widget {
+        Widget::Log(log) => (log.cells.len() > 8).then(|| format!("{} cells", log.cells.len())),
+        Widget::Queue(queue) => cells(&queue.cells),
+        Widget::Pool(pool) => cells(&pool.cells),
+        Widget::Bucket(bucket) => {
+            (bucket.capacity == 0 || bucket.level > bucket.capacity).then(|| bucket.text.clone())
+        }
+        Widget::Table(table) => {
+            let values = table.rows.iter().flat_map(|row| &row.values);
+            let even = table.rows.iter().all(|row| row.values.len() == table.columns.len());
+            let long = values.into_iter().find(|it| it.chars().count() > 8).cloned();
+            long.or_else(|| (!even || table.rows.len() > 8).then(|| "uneven rows".into()))
+        }
+        Widget::Ring(ring) => {
+            let points = ring.ends.iter().chain(&ring.keys);
+            let known = points.into_iter().all(|it| usize::from(it.owner) < ring.owners.len());
+            (!known).then(|| "a key of nobody".into())
+        }
+        Widget::Ledger(ledger) => {
+            (ledger.entries.len() > 8).then(|| format!("{} entries", ledger.entries.len()))
+        }
+    }
+}

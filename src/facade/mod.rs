@@ -1,0 +1,6 @@
+//! The documented interface of the library: small types around the crates' own, with typed errors.
+
+pub mod error;
+pub mod scenario;
+pub mod search;
+pub mod simulation;

@@ -20,6 +20,14 @@ use pattern::Pattern;
 use pattern::declare::Info;
 use run::entry::Entry;
 
+// A pattern from outside, which `build.rs` adds. Its `faultline::prelude` is that of this crate.
+#[cfg(own_pattern)]
+extern crate pattern as faultline;
+#[cfg(own_pattern)]
+mod own {
+    include!(concat!(env!("OUT_DIR"), "/own.rs"));
+}
+
 loading::patterns! {
     bully: patterns::bully::Bully,
     heartbeat: patterns::heartbeat::Heartbeat,
@@ -66,6 +74,8 @@ loading::patterns! {
     raft_kv_shards: patterns::raft_kv_shards::RaftKvShards,
     tracing: patterns::tracing::Tracing,
     design: design::Design,
+    #[cfg(own_pattern)]
+    own: own::Own,
 }
 
 /// The families of patterns, in the order of the gallery.

@@ -17,20 +17,21 @@ pub type Loader = fn() -> Pin<Box<dyn Future<Output = Loaded>>>;
 
 /// Lists the patterns: the module and the type of each.
 macro_rules! patterns {
-    ($($part:ident: $pattern:ty,)*) => {
+    ($($(#[$only:meta])* $part:ident: $pattern:ty,)*) => {
         /// The cards of all patterns, in the order of the gallery.
-        pub static CARDS: &[Card] = &[$(Card::of(<$pattern as Pattern>::INFO)),*];
+        pub static CARDS: &[Card] = &[$($(#[$only])* Card::of(<$pattern as Pattern>::INFO)),*];
 
         /// What the gallery shows of them, in the same order.
-        static TEXTS: &[GalleryText] = &[$(GalleryText::of(<$pattern as Pattern>::INFO)),*];
+        static TEXTS: &[GalleryText] = &[$($(#[$only])* GalleryText::of(<$pattern as Pattern>::INFO)),*];
 
         /// The functions that fetch the patterns, in the same order.
-        static LOADERS: &[loading::Loader] = &[$(|| Box::pin(parts::$part())),*];
+        static LOADERS: &[loading::Loader] = &[$($(#[$only])* || Box::pin(parts::$part())),*];
 
         #[allow(unsafe_code)]
         mod parts {
             use super::*;
             $(
+                $(#[$only])*
                 #[wasm_split_helpers::wasm_split($part, fallible)]
                 pub fn $part() -> loading::Loaded {
                     static ENTRY: Entry = of::<$pattern>();

@@ -5,19 +5,19 @@ use run::entry::Entry;
 
 /// Lists the patterns: the module and the type of each.
 macro_rules! patterns {
-    ($($part:ident: $pattern:ty,)*) => {
+    ($($(#[$only:meta])* $part:ident: $pattern:ty,)*) => {
         /// The cards of all patterns, in the order of the gallery.
-        pub static CARDS: &[Card] = &[$(Card::of(<$pattern as Pattern>::INFO)),*];
+        pub static CARDS: &[Card] = &[$($(#[$only])* Card::of(<$pattern as Pattern>::INFO)),*];
 
         /// What the gallery shows of them, in the same order.
-        static TEXTS: &[GalleryText] = &[$(GalleryText::of(<$pattern as Pattern>::INFO)),*];
+        static TEXTS: &[GalleryText] = &[$($(#[$only])* GalleryText::of(<$pattern as Pattern>::INFO)),*];
 
         /// Every pattern, in the order of the gallery.
-        pub static ALL: &[&Entry] = &[$(&of::<$pattern>()),*];
+        pub static ALL: &[&Entry] = &[$($(#[$only])* &of::<$pattern>()),*];
 
         /// The exploration of the pattern with this id, which also says what it has left out.
         pub fn explorer(id: &str) -> Option<explore::coverage::Explorer> {
-            let all: &[explore::coverage::Explorer] = &[$(explore::explore_with_coverage::<$pattern>),*];
+            let all: &[explore::coverage::Explorer] = &[$($(#[$only])* explore::explore_with_coverage::<$pattern>),*];
             CARDS.iter().position(|card| card.id == id).map(|index| all[index])
         }
     };

@@ -9,12 +9,24 @@
 #[cfg_attr(target_arch = "wasm32", path = "parts.rs")]
 #[cfg_attr(not(target_arch = "wasm32"), path = "whole.rs")]
 mod loading;
+#[cfg(not(target_arch = "wasm32"))]
+mod value;
 
 pub use loading::{load, loaded};
+#[cfg(not(target_arch = "wasm32"))]
+pub use value::Catalogue;
 
 use pattern::Pattern;
 use pattern::declare::Info;
 use run::entry::Entry;
+
+// A pattern from outside, which `build.rs` adds. Its `faultline::prelude` is that of this crate.
+#[cfg(own_pattern)]
+extern crate pattern as faultline;
+#[cfg(own_pattern)]
+mod own {
+    include!(concat!(env!("OUT_DIR"), "/own.rs"));
+}
 
 loading::patterns! {
     bully: patterns::bully::Bully,
@@ -33,12 +45,12 @@ loading::patterns! {
     paxos: patterns::paxos::Paxos,
     multi_paxos: patterns::multi_paxos::MultiPaxos,
     kraft: patterns::kraft::Kraft,
-    two_phase_commit: compact::two_phase_commit::TwoPhaseCommit,
+    two_phase_commit: patterns::two_phase_commit::TwoPhaseCommit,
     three_phase_commit: patterns::three_phase_commit::ThreePhaseCommit,
     tcc: patterns::tcc::Tcc,
     saga_orchestration: patterns::saga_orchestration::SagaOrchestration,
     saga_choreography: patterns::saga_choreography::SagaChoreography,
-    outbox: compact::outbox::Outbox,
+    outbox: patterns::outbox::Outbox,
     event_sourcing: patterns::event_sourcing::EventSourcing,
     cqrs: patterns::cqrs::Cqrs,
     circuit_breaker: patterns::circuit_breaker::CircuitBreaker,
@@ -52,16 +64,18 @@ loading::patterns! {
     delivery: patterns::delivery::Delivery,
     cap: patterns::cap::Cap,
     strong: patterns::strong::Strong,
-    session: compact::session::SessionGuarantees,
+    session: patterns::session::SessionGuarantees,
     quorum: patterns::quorum::Quorum,
     causal: patterns::causal::Causal,
     eventual: patterns::eventual::Eventual,
     crdt: patterns::crdt::Crdt,
-    sharding: compact::sharding::Sharding,
+    sharding: patterns::sharding::Sharding,
     service_discovery: patterns::service_discovery::ServiceDiscovery,
     raft_kv_shards: patterns::raft_kv_shards::RaftKvShards,
     tracing: patterns::tracing::Tracing,
     design: design::Design,
+    #[cfg(own_pattern)]
+    own: own::Own,
 }
 
 /// The families of patterns, in the order of the gallery.

@@ -1,49 +1,51 @@
-//! A judge of a run that looks at the whole history at every answer, with a function that knows
-//! nothing of runs: for guarantees whose judges keep no memory of their own.
+//! Applies a check of complete histories to a run, by repeating it after every response. This is
+//! for guarantees that have no incremental checker.
 //!
-//! That takes time in proportion to the square of the history, which a picture's history can
-//! afford. [`super::online`] is for histories that are long.
+//! The total time is at least quadratic in the length of the history, which is acceptable for short
+//! runs. [`super::online`] is for long histories.
 
 use std::fmt;
 
-use super::differentiated::Anomaly;
 use super::history::Operation;
+use super::unique_writes::Anomaly;
 use kernel::history as simulated;
 use kernel::history::HistoryChecker;
 use kernel::ids::{OpId, RecordId};
-use kernel::verdicts::Suspicion;
+use kernel::verdicts::CheckFailure;
 
-/// What judges a history from its beginning.
+pub use crate::compat::offline::*;
+
+/// A check of a complete history.
 pub type OfflineCheck = fn(&[Operation]) -> Result<(), Anomaly>;
 
-/// A judge with all that it has heard.
+/// A checker that stores the history of a run, and checks all of it after every response.
 #[derive(Clone)]
-pub struct Offline {
-    verdict: OfflineCheck,
-    heard: Vec<simulated::Operation>,
+pub struct OfflineChecker {
+    check: OfflineCheck,
+    operations: Vec<simulated::Operation>,
 }
 
-impl Offline {
-    /// A judge of a new run.
-    pub fn new(verdict: OfflineCheck) -> Offline {
-        Offline { verdict, heard: Vec::new() }
+impl OfflineChecker {
+    /// Creates a checker for a new run.
+    pub fn new(check: OfflineCheck) -> OfflineChecker {
+        OfflineChecker { check, operations: Vec::new() }
     }
 }
 
-impl HistoryChecker for Offline {
+impl HistoryChecker for OfflineChecker {
     fn invoke(&mut self, _: OpId, operation: &simulated::Operation) {
-        self.heard.push(operation.clone());
+        self.operations.push(operation.clone());
     }
 
-    fn complete(&mut self, _: OpId, operation: &simulated::Operation) -> Result<(), Suspicion> {
-        let asked = self.heard.iter_mut().rev().find(|it| it.invoked == operation.invoked);
+    fn complete(&mut self, _: OpId, operation: &simulated::Operation) -> Result<(), CheckFailure> {
+        let asked = self.operations.iter_mut().rev().find(|it| it.invoked == operation.invoked);
         if let Some(asked) = asked {
             asked.answer = operation.answer.clone();
         }
-        let history = super::history::of_run(&self.heard);
-        (self.verdict)(&history).map_err(|anomaly| Suspicion {
+        let history = super::history::of_run(&self.operations);
+        (self.check)(&history).map_err(|anomaly| CheckFailure {
             why: anomaly.sentence(&history, |process| format!("client {process}")),
-            blame: anomaly.blame.iter().map(|number| RecordId(history[*number].invoked)).collect(),
+            blame: anomaly.blame.iter().map(|index| RecordId(history[*index].invoked)).collect(),
         })
     }
 
@@ -52,31 +54,31 @@ impl HistoryChecker for Offline {
     }
 }
 
-impl fmt::Debug for Offline {
+impl fmt::Debug for OfflineChecker {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Whole").field("heard", &self.heard).finish_non_exhaustive()
+        f.debug_struct("Whole").field("heard", &self.operations).finish_non_exhaustive()
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::differentiated::Differentiated;
     use crate::session;
     use crate::session::Guarantee;
+    use crate::unique_writes::UniqueWrites;
     use kernel::history::{Call, Key, Outcome};
     use kernel::ids::NodeId;
 
     fn read_your_writes(history: &[Operation]) -> Result<(), Anomaly> {
-        // What cannot be judged is not objected to.
-        let Ok(history) = Differentiated::of(history) else { return Ok(()) };
+        // A history without unique writes cannot be checked, and passes.
+        let Ok(history) = UniqueWrites::of(history) else { return Ok(()) };
         let older = |a, b| history.answered_before(a, b);
         session::check_history(Guarantee::ReadYourWrites, &history, older)
     }
 
     #[test]
-    fn an_answer_is_judged_when_it_comes_and_the_records_are_blamed() {
-        let mut judge = Offline::new(read_your_writes);
+    fn a_response_is_checked_when_it_arrives_and_the_records_are_blamed() {
+        let mut checker = OfflineChecker::new(read_your_writes);
         let ask = |call, invoked| simulated::Operation {
             client: NodeId(5),
             call,
@@ -84,14 +86,15 @@ mod tests {
             answer: None,
         };
         let mut tell = |asked: simulated::Operation, seen| {
-            judge.invoke(OpId(0), &asked);
+            checker.invoke(OpId(0), &asked);
             let answer = Some((RecordId(asked.invoked.0 + 2), Outcome::Done(seen)));
-            judge.complete(OpId(0), &simulated::Operation { answer, ..asked })
+            checker.complete(OpId(0), &simulated::Operation { answer, ..asked })
         };
         assert_eq!(tell(ask(Call::Write(Key(b'x'), 1), 10), None), Ok(()));
         assert_eq!(tell(ask(Call::Read(Key(b'x')), 20), Some(1)), Ok(()));
-        let why = "write 1 of x by client 5 is missing from read nil of x by client 5".to_string();
-        let suspicion = Suspicion { why, blame: vec![RecordId(10), RecordId(30)] };
+        let reason =
+            "write 1 of x by client 5 is missing from read nil of x by client 5".to_string();
+        let suspicion = CheckFailure { why: reason, blame: vec![RecordId(10), RecordId(30)] };
         assert_eq!(tell(ask(Call::Read(Key(b'x')), 30), None), Err(suspicion));
     }
 }

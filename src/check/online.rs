@@ -1,17 +1,17 @@
-//! Linearizability of a run's history while it is made.
+//! Checks the linearizability of a run incrementally, as its operations complete.
 //!
-//! Of each object it is remembered what it can be now: every state that some order of the
-//! operations leads to, with those operations that may already have taken effect though their
-//! clients have yet to hear of it. A return is passed by moving on each possibility until the
-//! operation has taken effect; where none is left, what the client was told cannot be. That is
-//! Lowe's (2017) linearization just in time. It forgets what has returned, so its memory does not
-//! grow with the run, and going back to an earlier moment is cheap.
+//! This is Lowe's (2017) just-in-time linearization. For each object, the checker keeps a set of
+//! configurations: every state that some order of the operations leads to, together with the
+//! pending operations that have already taken effect in that order. When an operation returns, each
+//! configuration is advanced until that operation has taken effect. If none is left, the history is
+//! not linearizable. Operations are forgotten once they have returned, so memory does not grow with
+//! the run, and seeking back to an earlier time is cheap.
 //!
-//! A write may take effect just before another one, and nobody can tell. So a write is only tried if
-//! somebody may have seen it, and writes without an answer do not multiply the possibilities.
+//! A write that takes effect just before another write cannot be observed. So a write is only tried
+//! if a read may have seen it, and writes without a response do not multiply the configurations.
 //!
-//! Knows no pattern. `check::search` answers the same question for a history that is complete,
-//! and shows a whole order; it is faster where orders are many.
+//! [`super::linearizability`] checks a complete history instead. It finds a whole linearization, and is
+//! faster if there are many possible orders.
 
 use std::fmt::Debug;
 
@@ -21,132 +21,141 @@ use kernel::history as simulated;
 use kernel::history::HistoryChecker;
 use kernel::ids::{OpId, RecordId};
 use kernel::order::by_key;
-use kernel::table::Table;
-use kernel::verdicts::Suspicion;
+use kernel::vec_map::VecMap;
+use kernel::verdicts::CheckFailure;
 
-/// A judge of all objects of a run, which behave like one model.
+pub use crate::compat::online::*;
+
+/// A linearizability checker for all objects of a run, which share one model.
 #[derive(Clone, Debug)]
-pub struct Online<M: Model> {
+pub struct OnlineChecker<M: Model> {
     model: M,
-    /// By key; none for an object that has become too much to follow.
-    objects: Table<simulated::Key, Option<Object<M::State>>>,
+    /// The objects by key; `None` for one that is no longer checked.
+    objects: VecMap<simulated::Key, Option<Object<M::State>>>,
 }
 
-/// So many configurations are looked at for one answer. An object that takes more is not followed
-/// any further: nothing wrong is said of it, and nothing right.
-const STEPS: usize = 4_096;
+/// The maximum number of configurations that are visited for one response. An object that needs
+/// more is no longer checked, and has no verdict.
+const MAX_CONFIGURATIONS: usize = 4_096;
 
-/// So many returns wait for an earlier question that has no answer yet. Then they are passed without
-/// it, and its answer is not judged when it comes.
-const PATIENCE: usize = 64;
+/// The maximum number of returns that wait for the response to an earlier operation. Beyond it they
+/// are processed without that response, which is not checked when it arrives.
+const MAX_WAITING_RETURNS: usize = 64;
 
-/// What is known of an object.
+/// The checker's state for one object.
 #[derive(Clone, Debug)]
 struct Object<S> {
-    /// What it can be after the returns that were passed.
-    possible: Possible<S>,
-    /// The operations that have yet to take effect in some possibility, or to return, in the order
-    /// of their invocations.
-    open: Vec<Asked>,
+    /// The configurations after the returns that were processed for good.
+    configurations: Configurations<S>,
+    /// The operations that have not returned, or not taken effect in every configuration, in the
+    /// order of their invocations.
+    open: Vec<OpenOperation>,
     /// Those of them that have returned, in the order of their returns.
     returned: Vec<OpId>,
-    /// What the object can be after each of these, as far as that is known: an earlier question that is
-    /// answered later may rule it out.
-    passed: Vec<Possible<S>>,
-    /// The writes without an outcome, by value and number. There can be many of them.
-    writes: Table<(Value, OpId), Asked>,
+    /// The tentative configurations after each of these returns. A late response to an earlier
+    /// operation may rule them out.
+    tentative: Vec<Configurations<S>>,
+    /// The writes without an outcome, by value and id. There can be many of them.
+    writes: VecMap<(Value, OpId), OpenOperation>,
     /// The writes without an outcome that were seen to take effect.
     seen: Vec<OpId>,
 }
 
-/// Possibilities, each with its past.
-type Possible<S> = Table<Possibility<S>, Past>;
+/// A set of configurations, each with its provenance.
+type Configurations<S> = VecMap<Configuration<S>, Provenance>;
 
-/// What is remembered of how a possibility came about.
+/// How a configuration was reached.
 #[derive(Clone, Copy, Debug, Default)]
-struct Past {
+struct Provenance {
     /// The last operation that changed the object.
     last: Option<RecordId>,
-    /// The return before which a write took effect last. Other writes may have done so just before it.
+    /// The position of the return before which the last write took effect. Other writes may have
+    /// taken effect just before that write.
     written: u32,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Possibility<S> {
+struct Configuration<S> {
     /// Which of the open operations have taken effect, in ascending order.
     taken: Vec<OpId>,
     state: S,
-    /// The state before the operation that took effect last, if nobody will know that one's
-    /// outcome.
-    doubted: Option<S>,
+    /// The state before the last operation that took effect, if that operation's outcome is
+    /// unknown.
+    before_unknown: Option<S>,
 }
 
 #[derive(Clone, Debug)]
-struct Asked {
+struct OpenOperation {
     id: OpId,
     operation: Operation,
-    told: Told,
+    response: ResponseState,
 }
 
-/// What the client of an operation knows.
+/// Whether an operation has a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Told {
-    /// Nothing yet.
+enum ResponseState {
+    /// Not yet.
     Nothing,
-    /// Nothing yet, and later returns were passed without it.
+    /// Not yet, and later returns were processed without it.
     Overdue,
-    /// That nobody will ever know.
+    /// It never will: its outcome is unknown.
     Lost,
-    /// The outcome.
+    /// It has one.
     Outcome,
 }
 
-/// Why a return cannot be passed.
-enum Obstacle {
-    /// No possibility is left.
+/// Why a return cannot be processed.
+enum Failure {
+    /// No configuration is left.
     Impossible,
-    /// Too many are.
+    /// There are too many configurations.
     TooMany,
 }
 
-/// A judge of a new run whose objects are registers, empty at first. Asked for in this way it is
-/// compiled here, and not with each pattern that has one.
+/// Creates a checker for initially empty registers. This function is not generic, so the checker is
+/// compiled once, and not for each pattern that uses it.
 pub fn registers() -> Box<dyn HistoryChecker> {
-    Box::new(Online::new(Register::default()))
+    Box::new(OnlineChecker::new(Register::default()))
 }
 
-impl<M: Model> Online<M> {
-    /// A judge for objects that behave like this.
-    pub fn new(model: M) -> Online<M> {
-        Online { model, objects: Table::default() }
+impl<M: Model> OnlineChecker<M> {
+    /// Creates a checker for objects with this model.
+    pub fn new(model: M) -> OnlineChecker<M> {
+        OnlineChecker { model, objects: VecMap::default() }
     }
 
-    /// Whether there is an object that it does not follow any further.
+    /// Whether it has stopped checking an object.
     pub fn gave_up(&self) -> bool {
         self.objects.iter().any(|(_, object)| object.is_none())
     }
 
-    /// Takes in what a client was told.
-    fn told(&mut self, id: OpId, operation: &simulated::Operation) -> Result<(), Suspicion> {
+    /// Checks the response to an operation.
+    fn check_response(
+        &mut self,
+        id: OpId,
+        operation: &simulated::Operation,
+    ) -> Result<(), CheckFailure> {
         let Some(slot) = self.objects.get_mut(&operation.call.key()) else { return Ok(()) };
         let Some(object) = slot else { return Ok(()) };
-        let heard = object.hear(id, operation).and_then(|()| object.settle(&self.model));
-        let Err((culprit, obstacle)) = heard else { return Ok(()) };
-        let verdict = match obstacle {
-            Obstacle::TooMany => Ok(()),
-            Obstacle::Impossible => Err(object.suspicion(&self.model, culprit, operation)),
+        let result =
+            object.record_response(id, operation).and_then(|()| object.settle(&self.model));
+        let Err((culprit, failure)) = result else { return Ok(()) };
+        let verdict = match failure {
+            Failure::TooMany => Ok(()),
+            Failure::Impossible => Err(object.explain(&self.model, culprit, operation)),
         };
         *slot = None;
         verdict
     }
 }
 
-impl<M: Model + Clone + Debug + 'static> HistoryChecker for Online<M> {
+impl<M: Model + Clone + Debug + 'static> HistoryChecker for OnlineChecker<M> {
     fn invoke(&mut self, id: OpId, operation: &simulated::Operation) {
         let first = || Some(Object::new(self.model.initial()));
         let slot = self.objects.get_or_insert_with(operation.call.key(), first);
         if let Some(object) = slot {
-            let asked = Asked { id, operation: operation.into(), told: Told::Nothing };
+            let asked =
+                OpenOperation { id, operation: operation.into(), response: ResponseState::Nothing };
             match &asked.operation.call {
                 Call::Write(value) => drop(object.writes.insert((value.clone(), id), asked)),
                 _ => object.open.push(asked),
@@ -154,8 +163,8 @@ impl<M: Model + Clone + Debug + 'static> HistoryChecker for Online<M> {
         }
     }
 
-    fn complete(&mut self, id: OpId, operation: &simulated::Operation) -> Result<(), Suspicion> {
-        self.told(id, operation)
+    fn complete(&mut self, id: OpId, operation: &simulated::Operation) -> Result<(), CheckFailure> {
+        self.check_response(id, operation)
     }
 
     fn another(&self) -> Box<dyn HistoryChecker> {
@@ -165,162 +174,175 @@ impl<M: Model + Clone + Debug + 'static> HistoryChecker for Online<M> {
 
 impl<S: Clone + Ord> Object<S> {
     fn new(state: S) -> Object<S> {
-        let beginning = Possibility { taken: Vec::new(), state, doubted: None };
-        let mut possible = Possible::default();
-        possible.insert(beginning, Past::default());
+        let beginning = Configuration { taken: Vec::new(), state, before_unknown: None };
+        let mut configurations = Configurations::default();
+        configurations.insert(beginning, Provenance::default());
         Object {
-            possible,
+            configurations,
             open: Vec::new(),
             returned: Vec::new(),
-            passed: Vec::new(),
-            writes: Table::default(),
+            tentative: Vec::new(),
+            writes: VecMap::default(),
             seen: Vec::new(),
         }
     }
 
-    /// Takes in an answer, without drawing conclusions from it.
-    fn hear(&mut self, id: OpId, operation: &simulated::Operation) -> Result<(), (OpId, Obstacle)> {
-        let heard = Operation::from(operation);
-        if let Call::Write(value) = &heard.call {
+    /// Stores a response, without processing its return.
+    fn record_response(
+        &mut self,
+        id: OpId,
+        operation: &simulated::Operation,
+    ) -> Result<(), (OpId, Failure)> {
+        let completed = Operation::from(operation);
+        if let Call::Write(value) = &completed.call {
             let key = (value.clone(), id);
-            if heard.outcome == Outcome::Unknown {
-                self.writes.get_mut(&key).into_iter().for_each(|it| it.told = Told::Lost);
+            if completed.outcome == Outcome::Unknown {
+                self.writes
+                    .get_mut(&key)
+                    .into_iter()
+                    .for_each(|it| it.response = ResponseState::Lost);
                 return Ok(());
             }
             self.open.extend(self.writes.remove(&key));
         }
-        let Some(place) = self.open.iter().position(|it| it.id == id) else {
-            let contradicts = matches!(heard.outcome, Outcome::Failed | Outcome::Refused);
+        let Some(index) = self.open.iter().position(|it| it.id == id) else {
+            let contradicts = matches!(completed.outcome, Outcome::Failed | Outcome::Refused);
             if contradicts && self.seen.contains(&id) {
-                self.possible = Possible::default();
-                return Err((id, Obstacle::Impossible));
+                self.configurations = Configurations::default();
+                return Err((id, Failure::Impossible));
             }
             return Ok(());
         };
-        if !heard.overwrites() {
-            let before = |it: &OpId| self.returned_at(*it) < heard.invoked;
-            self.passed.truncate(self.returned.partition_point(before));
+        if !completed.overwrites() {
+            let before = |it: &OpId| self.returned_at(*it) < completed.invoked;
+            self.tentative.truncate(self.returned.partition_point(before));
         }
-        let asked = &mut self.open[place];
-        let overdue = asked.told == Told::Overdue;
-        asked.operation = heard;
-        let (outcome, observes) = (&asked.operation.outcome, asked.operation.observes());
+        let asked = &mut self.open[index];
+        let overdue = asked.response == ResponseState::Overdue;
+        asked.operation = completed;
+        let (outcome, read_only) = (&asked.operation.outcome, asked.operation.is_read_only());
         match outcome {
-            // Whether it observed or not, it had no effect.
-            Outcome::Failed => return self.undone(id),
-            Outcome::Refused if overdue => return self.undone(id),
+            // It had no effect, whether or not it is read-only.
+            Outcome::Failed => return self.remove_failed(id),
+            Outcome::Refused if overdue => return self.remove_failed(id),
             Outcome::Refused => {
-                asked.told = Told::Outcome;
+                asked.response = ResponseState::Outcome;
                 self.returned.push(id);
-                return self.not_taken(id);
+                return self.rule_out(id);
             }
-            // It says nothing.
-            Outcome::Unknown if observes => drop(self.open.remove(place)),
-            Outcome::Unknown => asked.told = Told::Lost,
+            // A read without a result constrains nothing.
+            Outcome::Unknown if read_only => drop(self.open.remove(index)),
+            Outcome::Unknown => asked.response = ResponseState::Lost,
             Outcome::Done(_) => {
-                asked.told = Told::Outcome;
+                asked.response = ResponseState::Outcome;
                 self.returned.push(id);
             }
         }
         Ok(())
     }
 
-    /// An operation never happened.
-    fn undone(&mut self, id: OpId) -> Result<(), (OpId, Obstacle)> {
+    /// Removes an operation that did not take effect.
+    fn remove_failed(&mut self, id: OpId) -> Result<(), (OpId, Failure)> {
         self.open.retain(|it| it.id != id);
-        self.not_taken(id)
+        self.rule_out(id)
     }
 
-    /// What was possible because an operation took effect is not possible.
-    fn not_taken(&mut self, id: OpId) -> Result<(), (OpId, Obstacle)> {
-        self.passed.clear();
-        self.possible.retain(|it, _| !it.taken.contains(&id));
-        if self.possible.is_empty() { Err((id, Obstacle::Impossible)) } else { Ok(()) }
+    /// Removes the configurations in which an operation has taken effect.
+    fn rule_out(&mut self, id: OpId) -> Result<(), (OpId, Failure)> {
+        self.tentative.clear();
+        self.configurations.retain(|it, _| !it.taken.contains(&id));
+        if self.configurations.is_empty() { Err((id, Failure::Impossible)) } else { Ok(()) }
     }
 
-    /// Passes the returns, as far as everything is known that was asked before them. Those behind
-    /// are passed too, to see that they can be, but not for good.
-    fn settle<M: Model<State = S>>(&mut self, model: &M) -> Result<(), (OpId, Obstacle)> {
+    /// Processes each return for good once all earlier invocations have the responses that it
+    /// depends on. The remaining returns are processed tentatively, to detect violations early.
+    fn settle<M: Model<State = S>>(&mut self, model: &M) -> Result<(), (OpId, Failure)> {
         while let Some(&id) = self.returned.first() {
-            if self.awaits_news(id) {
+            if self.awaits_response(id) {
                 break;
             }
-            self.passed.clear();
-            self.possible =
-                self.pass(model, &self.possible, id).map_err(|obstacle| (id, obstacle))?;
+            self.tentative.clear();
+            self.configurations = self
+                .process_return(model, &self.configurations, id)
+                .map_err(|failure| (id, failure))?;
             self.forget(id);
         }
-        for id in &self.returned[self.passed.len()..] {
-            let before = self.passed.last().unwrap_or(&self.possible);
-            let after = self.pass(model, before, *id).map_err(|obstacle| (*id, obstacle))?;
-            self.passed.push(after);
+        for id in &self.returned[self.tentative.len()..] {
+            let before = self.tentative.last().unwrap_or(&self.configurations);
+            let after =
+                self.process_return(model, before, *id).map_err(|failure| (*id, failure))?;
+            self.tentative.push(after);
         }
         Ok(())
     }
 
-    /// Whether an earlier question could still be answered in a way that decides what is possible at
-    /// this return. One that does the same whatever its client is told needs no answer.
-    fn awaits_news(&mut self, id: OpId) -> bool {
+    /// Whether a return has to wait for the response to an operation that was invoked before it. It
+    /// need not wait for operations whose effect does not depend on their response.
+    fn awaits_response(&mut self, id: OpId) -> bool {
         let end = self.returned_at(id);
-        let impatient = self.returned.len() > PATIENCE;
+        let is_overdue = self.returned.len() > MAX_WAITING_RETURNS;
         let before = self.open.iter_mut().filter(|it| it.operation.invoked < end);
-        let mut awaited =
-            before.filter(|it| it.told == Told::Nothing && !it.operation.is_blind()).peekable();
-        if impatient {
-            awaited.for_each(|it| it.told = Told::Overdue);
-            // What such a read saw could be among what is forgotten by then.
-            self.open.retain(|it| it.told != Told::Overdue || !it.operation.observes());
+        let mut awaited = before
+            .filter(|it| it.response == ResponseState::Nothing && !it.operation.is_blind())
+            .peekable();
+        if is_overdue {
+            awaited.for_each(|it| it.response = ResponseState::Overdue);
+            // The state that an overdue read saw may be forgotten by the time it returns.
+            self.open
+                .retain(|it| it.response != ResponseState::Overdue || !it.operation.is_read_only());
             return false;
         }
         awaited.peek().is_some()
     }
 
-    /// What is possible after an operation's return.
-    fn pass<M: Model<State = S>>(
+    /// The configurations after the return of an operation.
+    fn process_return<M: Model<State = S>>(
         &self,
         model: &M,
-        before: &Possible<S>,
+        before: &Configurations<S>,
         id: OpId,
-    ) -> Result<Possible<S>, Obstacle> {
+    ) -> Result<Configurations<S>, Failure> {
         let Some(returned) = self.open.iter().find(|it| it.id == id) else {
             return Ok(before.clone());
         };
         let end = returned.operation.returned;
         let candidates = self.candidates(end);
-        let mut after = Possible::default();
-        let mut seen = Possible::default();
+        let mut after = Configurations::default();
+        let mut seen = Configurations::default();
         let mut left: Vec<_> = before.iter().cloned().collect();
-        while let Some((possibility, past)) = left.pop() {
-            if possibility.taken.contains(&id) {
-                add(&mut after, possibility, past);
+        while let Some((configuration, provenance)) = left.pop() {
+            if configuration.taken.contains(&id) {
+                add(&mut after, configuration, provenance);
                 continue;
             }
-            if returned.operation.overwrites() && returned.operation.invoked < past.written {
-                add(&mut after, possibility.with(id), past);
+            if returned.operation.overwrites() && returned.operation.invoked < provenance.written {
+                add(&mut after, configuration.with(id), provenance);
             }
-            for (next, by) in possibility.steps(model, &candidates) {
-                let past = match by {
-                    _ if by.observes() => past,
-                    _ if by.overwrites() => Past { last: Some(RecordId(by.invoked)), written: end },
-                    _ => Past { last: Some(RecordId(by.invoked)), ..past },
+            for (next, by) in configuration.steps(model, &candidates) {
+                let provenance = match by {
+                    _ if by.is_read_only() => provenance,
+                    _ if by.overwrites() => {
+                        Provenance { last: Some(RecordId(by.invoked)), written: end }
+                    }
+                    _ => Provenance { last: Some(RecordId(by.invoked)), ..provenance },
                 };
                 if std::ptr::eq(by, &returned.operation) {
-                    add(&mut after, next, past);
-                } else if add(&mut seen, next.clone(), past) {
-                    left.push((next, past));
+                    add(&mut after, next, provenance);
+                } else if add(&mut seen, next.clone(), provenance) {
+                    left.push((next, provenance));
                 }
             }
-            if seen.len() > STEPS {
-                return Err(Obstacle::TooMany);
+            if seen.len() > MAX_CONFIGURATIONS {
+                return Err(Failure::TooMany);
             }
         }
-        if after.is_empty() { Err(Obstacle::Impossible) } else { Ok(after) }
+        if after.is_empty() { Err(Failure::Impossible) } else { Ok(after) }
     }
 
-    /// The operations that may take effect before a return, in the order of their invocations. Writes are
-    /// among them only if an answer may rest on them.
-    fn candidates(&self, end: u32) -> Vec<&Asked> {
-        let asked = |it: &&Asked| it.operation.invoked < end && it.operation.matters();
+    /// The operations that may take effect before a return, in the order of their invocations.
+    /// Writes without an outcome are included only if a response may depend on them.
+    fn candidates(&self, end: u32) -> Vec<&OpenOperation> {
+        let asked = |it: &&OpenOperation| it.operation.invoked < end && it.operation.matters();
         let open = || self.open.iter().filter(asked);
         let reads = open().map(|it| (&it.operation.call, &it.operation.outcome));
         let seen = reads.filter_map(|it| match it {
@@ -330,7 +352,7 @@ impl<S: Clone + Ord> Object<S> {
             _ => Some(None),
         });
         let writes = self.writes.iter().as_slice();
-        let mut candidates: Vec<&Asked> = open().collect();
+        let mut candidates: Vec<&OpenOperation> = open().collect();
         match seen.collect::<Option<Vec<&Value>>>() {
             None => candidates.extend(writes.iter().map(|(_, it)| it).filter(asked)),
             Some(seen) => {
@@ -348,13 +370,16 @@ impl<S: Clone + Ord> Object<S> {
         candidates
     }
 
-    /// An operation has taken effect in every possibility, and is not needed any more; so are those
-    /// without an outcome that have done the same.
+    /// Forgets an operation that has taken effect in every configuration, and all operations
+    /// without an outcome that have too.
     fn forget(&mut self, id: OpId) {
         self.returned.retain(|it| *it != id);
-        let everywhere = |id: &OpId| self.possible.iter().all(|(it, _)| it.taken.contains(id));
-        let taken = self.possible.iter().next().map_or(&[][..], |(it, _)| &it.taken);
-        let answered = |id: &OpId| self.open.iter().any(|it| it.id == *id && it.told != Told::Lost);
+        let everywhere =
+            |id: &OpId| self.configurations.iter().all(|(it, _)| it.taken.contains(id));
+        let taken = self.configurations.iter().next().map_or(&[][..], |(it, _)| &it.taken);
+        let answered = |id: &OpId| {
+            self.open.iter().any(|it| it.id == *id && it.response != ResponseState::Lost)
+        };
         let mut done: Vec<OpId> =
             taken.iter().copied().filter(|it| everywhere(it) && !answered(it)).collect();
         self.seen.extend(&done);
@@ -363,9 +388,9 @@ impl<S: Clone + Ord> Object<S> {
         if done.len() > 1 {
             self.writes.retain(|(_, id), _| !done.contains(id));
         }
-        for (mut possibility, past) in std::mem::take(&mut self.possible) {
-            possibility.taken.retain(|id| !done.contains(id));
-            add(&mut self.possible, possibility, past);
+        for (mut configuration, provenance) in std::mem::take(&mut self.configurations) {
+            configuration.taken.retain(|id| !done.contains(id));
+            add(&mut self.configurations, configuration, provenance);
         }
     }
 
@@ -373,99 +398,111 @@ impl<S: Clone + Ord> Object<S> {
         self.open.iter().find(|it| it.id == id).map_or(0, |it| it.operation.returned)
     }
 
-    /// Why an answer cannot be; it shows when another is heard.
+    /// Explains why `culprit` cannot be linearized. The response to `completed` revealed it.
     #[cold]
-    fn suspicion<M: Model<State = S>>(
+    fn explain<M: Model<State = S>>(
         &self,
         model: &M,
         culprit: OpId,
-        heard: &simulated::Operation,
-    ) -> Suspicion {
+        completed: &simulated::Operation,
+    ) -> CheckFailure {
         let mut states: Vec<String> = Vec::new();
-        for (possibility, _) in self.possible.iter() {
-            let words = model.words(&possibility.state);
+        for (configuration, _) in self.configurations.iter() {
+            let words = model.words(&configuration.state);
             if !states.contains(&words) {
                 states.push(words);
             }
         }
         let asked = self.open.iter().find(|it| it.id == culprit);
-        let told = match asked {
+        let description = match asked {
             Some(asked) => asked.operation.to_string(),
-            None => Operation::from(heard).to_string(),
+            None => Operation::from(completed).to_string(),
         };
-        let key = heard.call.key();
+        let key = completed.call.key();
         let mut blame: Vec<RecordId> =
-            self.possible.iter().filter_map(|(_, past)| past.last).collect();
+            self.configurations.iter().filter_map(|(_, provenance)| provenance.last).collect();
         match asked {
-            Some(Asked { operation: Operation { invoked, returned, .. }, .. }) => {
+            Some(OpenOperation { operation: Operation { invoked, returned, .. }, .. }) => {
                 blame.extend([RecordId(*invoked), RecordId(*returned)]);
             }
             None => blame.extend(
-                [Some(heard.invoked), heard.answer.as_ref().map(|it| it.0)].into_iter().flatten(),
+                [Some(completed.invoked), completed.answer.as_ref().map(|it| it.0)]
+                    .into_iter()
+                    .flatten(),
             ),
         }
         by_key(&mut blame, |it| it.0.into());
         blame.dedup();
-        let why = match states.is_empty() {
-            true => format!("{told} of {key} was seen to take effect"),
-            false => format!("{told} of {key} cannot be right: {key} was {}", states.join(" or ")),
+        let reason = match states.is_empty() {
+            true => format!("{description} of {key} was seen to take effect"),
+            false => {
+                format!("{description} of {key} cannot be right: {key} was {}", states.join(" or "))
+            }
         };
-        Suspicion { why, blame }
+        CheckFailure { why: reason, blame }
     }
 }
 
-/// Adds a possibility; false if it is there, with a past that allows as much.
-fn add<S: Clone + Ord>(to: &mut Possible<S>, possibility: Possibility<S>, past: Past) -> bool {
-    let known = to.get(&possibility).is_some_and(|it| it.written >= past.written);
+/// Adds a configuration. Returns false if it is already there, with a provenance that allows at
+/// least as much.
+fn add<S: Clone + Ord>(
+    to: &mut Configurations<S>,
+    configuration: Configuration<S>,
+    provenance: Provenance,
+) -> bool {
+    let known = to.get(&configuration).is_some_and(|it| it.written >= provenance.written);
     if !known {
-        to.insert(possibility, past);
+        to.insert(configuration, provenance);
     }
     !known
 }
 
-impl<S: Clone + Ord> Possibility<S> {
-    /// What can be next, each with the operation that takes effect.
+impl<S: Clone + Ord> Configuration<S> {
+    /// The successors of this configuration, each with the operation that takes effect.
     fn steps<'a, M: Model<State = S>>(
         &self,
         model: &M,
-        candidates: &[&'a Asked],
-    ) -> Vec<(Possibility<S>, &'a Operation)> {
+        candidates: &[&'a OpenOperation],
+    ) -> Vec<(Configuration<S>, &'a Operation)> {
         let left = || candidates.iter().filter(|it| !self.taken.contains(&it.id));
-        // What leaves the object as it is, and fits now, takes effect now: that does no harm.
-        let observation = left().filter(|it| it.operation.observes());
+        // A read-only operation that fits the current state is taken immediately, which excludes no
+        // linearization.
+        let observation = left().filter(|it| it.operation.is_read_only());
         if let Some(step) = observation.filter_map(|it| self.step(model, it)).next() {
             return vec![step];
         }
-        let twin_before = |it: &Asked| {
+        let twin_before = |it: &OpenOperation| {
             let earlier = left().take_while(|other| other.id < it.id);
-            let lost = |other: &&&Asked| other.told == Told::Lost && it.told == Told::Lost;
-            earlier.filter(lost).any(|other| other.operation.does_the_same_as(&it.operation))
+            let lost = |other: &&&OpenOperation| {
+                other.response == ResponseState::Lost && it.response == ResponseState::Lost
+            };
+            earlier.filter(lost).any(|other| other.operation.is_equivalent_to(&it.operation))
         };
         left().filter(|it| !twin_before(it)).filter_map(|it| self.step(model, it)).collect()
     }
 
-    /// What is next if this operation takes effect now; none if it cannot, or if it makes no
-    /// difference to it that one of unknown outcome has before it.
+    /// The successor if this operation takes effect now. `None` if it cannot, or if it would lead
+    /// to the same state without the preceding operation of unknown outcome.
     fn step<'a, M: Model<State = S>>(
         &self,
         model: &M,
-        asked: &'a Asked,
-    ) -> Option<(Possibility<S>, &'a Operation)> {
+        asked: &'a OpenOperation,
+    ) -> Option<(Configuration<S>, &'a Operation)> {
         let operation = &asked.operation;
         let state = model.step(&self.state, operation)?;
-        let without = self.doubted.as_ref().and_then(|it| model.step(it, operation));
+        let without = self.before_unknown.as_ref().and_then(|it| model.step(it, operation));
         if without.as_ref() == Some(&state) {
             return None;
         }
-        let doubted = (asked.told == Told::Lost).then(|| self.state.clone());
-        Some((Possibility { state, doubted, ..self.with(asked.id) }, operation))
+        let before_unknown = (asked.response == ResponseState::Lost).then(|| self.state.clone());
+        Some((Configuration { state, before_unknown, ..self.with(asked.id) }, operation))
     }
 
-    /// The same after an operation that changes nothing.
-    fn with(&self, id: OpId) -> Possibility<S> {
+    /// The same configuration after an operation that leaves the state unchanged.
+    fn with(&self, id: OpId) -> Configuration<S> {
         let mut next = self.clone();
-        let place = next.taken.binary_search(&id).unwrap_or_else(|place| place);
-        next.taken.insert(place, id);
+        let index = next.taken.binary_search(&id).unwrap_or_else(|index| index);
+        next.taken.insert(index, id);
         next
     }
 }

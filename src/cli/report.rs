@@ -14,7 +14,7 @@ pub use crate::compat::{named_status, status};
 /// A property and its result, in one line, with the names that the scenario gives to nodes.
 pub fn named_result(assessment: &Assessment, sim: &dyn Sim, scenario: &Scenario) -> String {
     // Without roles, all other nodes keep the names that are used in scenarios.
-    Labels::new(&[], sim.names(), &scenario.given_names).put_into(&result(assessment))
+    Labels::new(&[], sim.names(), &scenario.given_names).substitute(&result(assessment))
 }
 
 /// A property and its result, in one line.
@@ -30,8 +30,8 @@ pub fn result(assessment: &Assessment) -> String {
     };
     match (violation.as_ref().map(|it| &it.message), reason) {
         (None, None) => format!("{word}: {name} ({})", property.source),
-        (Some(why), None) | (None, Some(why)) => format!("{word}{when}: {name}: {why}"),
-        (Some(why), Some(reason)) => format!("{word}{when}: {name}: {why} ({reason})"),
+        (Some(text), None) | (None, Some(text)) => format!("{word}{when}: {name}: {text}"),
+        (Some(message), Some(reason)) => format!("{word}{when}: {name}: {message} ({reason})"),
     }
 }
 
@@ -69,7 +69,7 @@ pub(crate) fn summary(assessments: &[Assessment], now: Time) -> String {
     parts.join("; ")
 }
 
-/// The parameters that do not run as they are written, in a line for each.
+/// A line for each parameter that the pattern had to adjust.
 pub(crate) fn remarks(sim: &dyn Sim) -> impl Iterator<Item = String> {
     sim.remarks().iter().map(|remark| format!("changed: {remark}"))
 }

@@ -1,18 +1,19 @@
-//! Who leads in a run: the nodes in a state that the pattern declares in [`Info::leading`].
+//! Tracks the leaders of a run: the nodes in a state that the pattern declares in
+//! [`Info::leading`].
 
 use kernel::host::Status;
 use kernel::ids::NodeId;
-use kernel::record::{Record, What};
+use kernel::record::{EventKind, Record};
 use pattern::declare::Info;
 use run::Sim;
 use std::ops::Range;
 
-/// Which nodes lead. It reads the records of a run one after the other.
+/// The current leaders, updated record by record.
 #[derive(Clone, Debug, Default)]
 pub struct Leaders(Vec<bool>);
 
 impl Leaders {
-    /// Before the first record of a run.
+    /// Creates a tracker for the start of a run.
     pub fn new(sim: &dyn Sim) -> Leaders {
         Leaders(vec![false; sim.roles().len()])
     }
@@ -22,13 +23,13 @@ impl Leaders {
         !info.leading.is_empty()
     }
 
-    /// Reads the first of these records, which are all up to the cursor of the run.
-    pub fn read(&mut self, sim: &dyn Sim, place: Range<usize>) {
-        let record = &sim.records()[place.start];
+    /// Processes the first record of a range. The range must end at the cursor of the run.
+    pub fn read(&mut self, sim: &dyn Sim, range: Range<usize>) {
+        let record = &sim.records()[range.start];
         let state = match record.what {
-            What::Moved { to, .. } => Some(to),
-            What::Booted => booted_into(sim, record, place),
-            What::Crashed => None,
+            EventKind::Moved { to, .. } => Some(to),
+            EventKind::Booted => booted_into(sim, record, range),
+            EventKind::Crashed => None,
             _ => return,
         };
         if let Some(leads) = self.0.get_mut(record.node.index()) {
@@ -38,8 +39,8 @@ impl Leaders {
 
     /// The nodes that lead, by id.
     pub fn ids(&self) -> impl Iterator<Item = NodeId> {
-        let places = self.0.iter().enumerate().filter(|(_, leads)| **leads);
-        places.map(|(place, _)| NodeId(place as u16))
+        let leaders = self.0.iter().enumerate().filter(|(_, leads)| **leads);
+        leaders.map(|(index, _)| NodeId(index as u16))
     }
 }
 
@@ -48,14 +49,14 @@ fn leads_in(sim: &dyn Sim, node: NodeId, state: u8) -> bool {
     sim.info().leading.contains(&(sim.roles()[node.index()], state))
 }
 
-/// The state into which a node boots with the first of these records. Its next transition tells it, or
-/// else the cursor.
-fn booted_into(sim: &dyn Sim, boot: &Record, place: Range<usize>) -> Option<u8> {
-    let later = sim.records().range(place).skip(1).filter(|it| it.node == boot.node);
+/// The state into which a node boots with the first record of a range. It follows from the node's
+/// next transition, or else from its state at the cursor.
+fn booted_into(sim: &dyn Sim, boot: &Record, range: Range<usize>) -> Option<u8> {
+    let later = sim.records().range(range).skip(1).filter(|it| it.node == boot.node);
     let mut recorded = later.filter_map(|it| match it.what {
-        What::Moved { from, .. } => Some(Some(from)),
+        EventKind::Moved { from, .. } => Some(Some(from)),
         // The node crashed before its state was known.
-        What::Crashed | What::Booted => Some(None),
+        EventKind::Crashed | EventKind::Booted => Some(None),
         _ => None,
     });
     recorded.next().unwrap_or_else(|| {

@@ -7,6 +7,7 @@
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
 mod chain;
+mod compat;
 mod leaders;
 pub mod measured;
 mod reader;
@@ -25,7 +26,7 @@ pub use visible::{VisibleDifference, visible_difference};
 use kernel::ids::Names;
 use kernel::narrate::Line;
 use kernel::order::by_key;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use reader::Reader;
 use run::Sim;
 use run::syntax;
@@ -156,7 +157,7 @@ fn first_difference_time(
     };
     // Branches of one scenario are the same up to their first different action.
     let known = acted.unwrap_or(until);
-    if acted.is_some() && (known == Time::ZERO || !differ(known - Span(1))?) {
+    if acted.is_some() && (known == Time::ZERO || !differ(known - Duration(1))?) {
         return Ok(acted);
     }
     if !differ(known)? {
@@ -166,8 +167,8 @@ fn first_difference_time(
         return Ok(Some(Time::ZERO));
     }
     let (mut same, mut different) = (Time::ZERO, known);
-    while different.since(same) > Span(1) {
-        let middle = same + Span(different.since(same).0 / 2);
+    while different.since(same) > Duration(1) {
+        let middle = same + Duration(different.since(same).0 / 2);
         match differ(middle)? {
             true => different = middle,
             false => same = middle,
@@ -206,10 +207,10 @@ fn alone(sims: [&dyn Sim; 2]) -> [Vec<u32>; 2] {
         let mut is_alone = |wanted: &(Time, String)| {
             let from = others.partition_point(|(at, _)| *at < wanted.0);
             let then = from..others.partition_point(|(at, _)| *at <= wanted.0);
-            let same = then.into_iter().find(|place| !taken[*place] && others[*place] == *wanted);
-            same.map(|place| taken[place] = true).is_none()
+            let same = then.into_iter().find(|index| !taken[*index] && others[*index] == *wanted);
+            same.map(|index| taken[index] = true).is_none()
         };
-        (0..).zip(ours).filter(|(_, it)| is_alone(it)).map(|(place, _)| place).collect()
+        (0..).zip(ours).filter(|(_, it)| is_alone(it)).map(|(index, _)| index).collect()
     })
 }
 
@@ -218,8 +219,8 @@ fn own_actions(alone: &[Vec<u32>; 2], sims: [&dyn Sim; 2]) -> Vec<(Side, Time, S
     let mut chains = Vec::new();
     for side in Side::BOTH {
         let sim = sims[side.index()];
-        chains.extend(alone[side.index()].iter().map(|place| {
-            let timed = &sim.actions()[*place as usize];
+        chains.extend(alone[side.index()].iter().map(|index| {
+            let timed = &sim.actions()[*index as usize];
             (side, timed.at, syntax::write(&timed.action, sim.names()))
         }));
     }

@@ -8,11 +8,13 @@ use crate::leaders::Leaders;
 use kernel::history::Outcome;
 use kernel::ids::NodeId;
 use kernel::order::{by_key, quantile};
-use kernel::record::What;
-use kernel::time::{Span, Time};
+use kernel::record::EventKind;
+use kernel::time::{Duration, Time};
 use pattern::declare::{Info, Source};
 use run::Sim;
 use run::frame::{Frame, PropertyStatus};
+
+pub use crate::compat::statistics::*;
 
 /// The statistics of a run so far.
 #[derive(Clone, Debug, Default)]
@@ -25,7 +27,7 @@ pub struct RunStatistics {
     /// Who leads; `None` before the first record.
     leaders: Option<Leaders>,
     /// The total time without a leader, up to `since`.
-    leaderless: Span,
+    leaderless: Duration,
     since: Time,
     measures: Vec<Measure>,
 }
@@ -45,7 +47,7 @@ enum Measure {
 
 /// A statistic of one run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Figure {
+pub struct RunMetric {
     /// Its name.
     pub what: String,
     /// The unit of its value.
@@ -101,25 +103,25 @@ impl RunStatistics {
     pub fn extend(&mut self, sim: &dyn Sim) {
         let (info, nodes) = (sim.info(), sim.roles().len());
         if self.leaders.is_none() {
-            let places = 0..info.metrics.len() as u8;
-            self.measures = places.map(|it| Measure::of(info, it, nodes)).collect();
+            let indexes = 0..info.metrics.len() as u8;
+            self.measures = indexes.map(|it| Measure::of(info, it, nodes)).collect();
         }
         let leaders = self.leaders.get_or_insert_with(|| Leaders::new(sim));
         let (records, known) = (sim.records(), sim.position() as usize);
         let read = self.read as usize;
-        for (record, place) in records.range(read..known).zip(read..) {
+        for (record, index) in records.range(read..known).zip(read..) {
             match record.what {
-                What::Sent { .. } => self.sent += 1,
-                What::Delivered { .. } => self.delivered += 1,
-                What::Lost { .. } => self.lost += 1,
-                What::Moved { .. } | What::Booted | What::Crashed => {
+                EventKind::Sent { .. } => self.sent += 1,
+                EventKind::Delivered { .. } => self.delivered += 1,
+                EventKind::Lost { .. } => self.lost += 1,
+                EventKind::Moved { .. } | EventKind::Booted | EventKind::Crashed => {
                     if leaders.ids().next().is_none() {
                         self.leaderless.0 += record.at.since(self.since).0;
                     }
                     self.since = record.at;
-                    leaders.read(sim, place..known);
+                    leaders.read(sim, index..known);
                 }
-                What::Measured { metric, value } => {
+                EventKind::Measured { metric, value } => {
                     if let Some(measure) = self.measures.get_mut(usize::from(metric)) {
                         measure.take(record.node, value);
                     }
@@ -136,10 +138,10 @@ impl RunStatistics {
     }
 
     /// The total time without a leader; `None` if the pattern has none.
-    fn leaderless(&self, info: &Info, now: Time) -> Option<Span> {
+    fn leaderless(&self, info: &Info, now: Time) -> Option<Duration> {
         let led = self.leaders.as_ref().is_some_and(|it| it.ids().next().is_some());
-        let waiting = if led { Span::ZERO } else { now.since(self.since) };
-        Leaders::exist(info).then(|| Span(self.leaderless.0 + waiting.0))
+        let waiting = if led { Duration::ZERO } else { now.since(self.since) };
+        Leaders::exist(info).then(|| Duration(self.leaderless.0 + waiting.0))
     }
 }
 
@@ -173,25 +175,26 @@ impl Measure {
 
 /// The statistics of two runs at their cursors.
 pub fn statistics(sims: [(&dyn Sim, &Frame, &RunStatistics); 2]) -> Vec<Statistic> {
-    let runs = sims.map(|(sim, frame, statistics)| figures(sim, frame, statistics));
+    let runs = sims.map(|(sim, frame, statistics)| run_metrics(sim, frame, statistics));
     let rows = rows(runs.into()).into_iter();
     rows.map(|Row { what, unit, values }| Statistic { what, unit, sides: [values[0], values[1]] })
         .collect()
 }
 
-/// The statistics of several runs side by side. What only some of them have stands where they list it.
-pub(crate) fn rows(runs: Vec<Vec<Figure>>) -> Vec<Row> {
+/// The statistics of several runs side by side. One that only some runs have keeps its position
+/// among theirs.
+pub(crate) fn rows(runs: Vec<Vec<RunMetric>>) -> Vec<Row> {
     let (count, mut rows) = (runs.len(), Vec::<Row>::new());
     for (run, figures) in runs.into_iter().enumerate() {
-        let mut place = 0;
-        for Figure { what, unit, value } in figures {
+        let mut index = 0;
+        for RunMetric { what, unit, value } in figures {
             let known = rows.iter().position(|it| it.what == what && it.unit == unit);
             let at = known.unwrap_or_else(|| {
-                rows.insert(place, Row { what, unit, values: vec![None; count] });
-                place
+                rows.insert(index, Row { what, unit, values: vec![None; count] });
+                index
             });
             rows[at].values[run] = value;
-            place = at + 1;
+            index = at + 1;
         }
     }
     rows.retain(|it| it.values.iter().any(Option::is_some));
@@ -199,9 +202,9 @@ pub(crate) fn rows(runs: Vec<Vec<Figure>>) -> Vec<Row> {
 }
 
 /// The statistics of a run at its cursor.
-pub fn figures(sim: &dyn Sim, frame: &Frame, statistics: &RunStatistics) -> Vec<Figure> {
+pub fn run_metrics(sim: &dyn Sim, frame: &Frame, statistics: &RunStatistics) -> Vec<RunMetric> {
     let info = sim.info();
-    let figure = |what: &str, unit, value| Figure { what: what.into(), unit, value };
+    let figure = |what: &str, unit, value| RunMetric { what: what.into(), unit, value };
     let count = |what: &str, value: u64| figure(what, Unit::Count, Some(value));
     let time = |what: &str, value: Option<u64>| figure(what, Unit::Time, value);
     let broken =

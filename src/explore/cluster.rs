@@ -9,8 +9,8 @@
 //! if a pattern makes random decisions, only one of them is explored. Clocks stand still.
 //! Properties of client histories and liveness properties are not checked. Nodes are not paused and
 //! links are not cut, but that makes no difference, because messages that never arrive and timers
-//! that never expire are included anyway. Disks are never lost. A [`Coverage`] says what this has
-//! meant for one exploration.
+//! that never expire are included anyway. Disks are never lost. A [`Coverage`] reports what these
+//! limits meant for one exploration.
 
 use std::sync::Arc;
 
@@ -20,13 +20,13 @@ use super::fingerprint::fingerprint;
 use super::model::Model;
 use kernel::action::Action;
 use kernel::clock::Clock;
+use kernel::config::Config;
 use kernel::effect::{Effect, Effects};
 use kernel::ids::{MessageId, NodeId, Numbers, RecordId, Seed};
-use kernel::plan::Plan;
 use kernel::rng::{Purpose, Rng};
 use kernel::time::Time;
 use pattern::declare::{Cause, Check, Cluster, Nodes};
-use pattern::handler::{Event, Subject, handle_reading_clock};
+use pattern::handler::{Event, Subject, dispatch};
 use pattern::scope::Scope;
 use pattern::{HasKind, Pattern};
 use run::entry::{Setup, configure};
@@ -36,7 +36,7 @@ use slab::Slab;
 /// A cluster that gets some inputs, with a budget of timers and faults.
 pub struct ClusterModel<P: Pattern> {
     pattern: P,
-    plan: Plan,
+    config: Config,
     seed: Seed,
     budget: Budget,
     /// The id of the property to check; `None` for all that the pattern guarantees.
@@ -65,7 +65,7 @@ pub enum Step {
     Duplicate(MessageId),
 }
 
-/// The id of the implicit property that nodes follow their state diagrams.
+/// The id of the implicit property that nodes follow their state diagrams and keep their invariants.
 const DIAGRAMS: &str = "state-diagram";
 
 impl<P: Pattern> ClusterModel<P> {
@@ -73,8 +73,8 @@ impl<P: Pattern> ClusterModel<P> {
     /// are ignored. The error says what is wrong with it.
     pub fn new(setup: &Setup, question: &ExplorationOptions) -> Result<ClusterModel<P>, String> {
         let pattern: P = configure(setup)?;
-        let plan = run::plan(&pattern);
-        let mut inputs = vec![Vec::new(); plan.roles.len()];
+        let config = run::config(&pattern);
+        let mut inputs = vec![Vec::new(); config.roles.len()];
         for timed in &setup.actions {
             let Action::Input(node, text) = &timed.action else { continue };
             let given = inputs.get_mut(node.index());
@@ -83,14 +83,14 @@ impl<P: Pattern> ClusterModel<P> {
         }
         let ExplorationOptions { budget, only, .. } = *question;
         let probe = Arc::default();
-        Ok(ClusterModel { pattern, plan, seed: setup.seed, budget, only, inputs, probe })
+        Ok(ClusterModel { pattern, config, seed: setup.seed, budget, only, inputs, probe })
     }
 
     /// The properties that it checks, and those that it does not.
     pub(crate) fn coverage(&self) -> Coverage {
         let mut coverage = Coverage::default();
-        for (number, heading) in self.plan.properties.iter().enumerate() {
-            match self.unchecked(number) {
+        for (index, heading) in self.config.properties.iter().enumerate() {
+            match self.unchecked(index) {
                 None => coverage.checked.push(heading.id),
                 Some(reason) => coverage.unchecked.push((heading.id, reason)),
             }
@@ -101,8 +101,8 @@ impl<P: Pattern> ClusterModel<P> {
     /// The action that has the same effect in a run.
     pub fn action(&self, step: Step) -> Action {
         match step {
-            Step::Input(node, number) => {
-                Action::Input(node, self.inputs[node.index()][number as usize].1.clone())
+            Step::Input(node, index) => {
+                Action::Input(node, self.inputs[node.index()][index as usize].1.clone())
             }
             Step::Fire(node, kind) => Action::Fire(node, P::INFO.timers[usize::from(kind)].name),
             Step::Deliver(id) => Action::Deliver(id),
@@ -139,16 +139,20 @@ impl<P: Pattern> ClusterModel<P> {
             messages: &mut messages,
             effects: &mut effects,
         };
-        if handle_reading_clock(&self.pattern, &self.plan, subject, event) {
+        let handled = dispatch(&self.pattern, &self.config, subject, event);
+        if handled.has_read_clock {
             TimeProbe::set(&self.probe.handlers);
         }
         let moved = machine.node.as_ref().map(|node| self.pattern.state(node));
-        if let (Some(from), Some(to), false) = (state, moved, booting)
-            && from != to
-            && let Some(why) = self.plan.undeclared(id, from, to)
+        let undeclared = || match (state, moved, booting) {
+            (Some(from), Some(to), false) if from != to => self.config.undeclared(id, from, to),
+            _ => None,
+        };
+        let bug = handled.bug.map(|reason| self.config.describe_bug(id, reason));
+        if let Some(reason) = bug.or_else(undeclared)
             && self.only.is_none_or(|only| only == DIAGRAMS)
         {
-            next.broken = Some(Arc::new((DIAGRAMS, why)));
+            next.broken = Some(Arc::new((DIAGRAMS, reason)));
         }
         // Millions of configurations are in memory at a time, so none should have unused capacity.
         next.flights.reserve_exact(messages.len());
@@ -162,7 +166,7 @@ impl<P: Pattern> ClusterModel<P> {
                 next.launch(Flight::new(id, messages.remove(parcel as usize)));
             }
         }
-        machine.sign();
+        machine.update_fingerprint();
         next.machines[id.index()] = Arc::new(machine);
         self.check(&mut next, id, &cause);
         next
@@ -195,14 +199,14 @@ impl<P: Pattern> ClusterModel<P> {
         now: Time,
     ) -> (P::Audit, Option<(&'static str, String)>) {
         let (mut audit, mut broken) = (next.memory.audit.clone(), None);
-        let node_group = ClusterNodes { plan: &self.plan, machines: &next.machines, cause };
+        let node_group = ClusterNodes { config: &self.config, machines: &next.machines, cause };
         let cluster = Cluster::new(&node_group, id, RecordId::NONE, now);
         self.pattern.observe(&mut audit, &cluster, id);
         let runs = cluster.node(id).is_some();
-        let is_due = |number: usize| runs || Scope::<P>::of(number).is_checked_after_crashes();
-        let numbers =
+        let is_due = |index: usize| runs || Scope::<P>::of(index).is_checked_after_crashes();
+        let indexes =
             (0..P::PROPERTIES.len()).filter(|it| self.unchecked(*it).is_none() && is_due(*it));
-        for property in numbers.map(|number| &P::PROPERTIES[number]) {
+        for property in indexes.map(|index| &P::PROPERTIES[index]) {
             let Check::Always(check) = property.check else { continue };
             if let Err(suspicion) = check(&self.pattern, &mut audit, &cluster, id) {
                 broken.get_or_insert((property.heading.id, suspicion.why));
@@ -212,10 +216,10 @@ impl<P: Pattern> ClusterModel<P> {
     }
 
     /// Why a property is not checked; `None` if it is.
-    fn unchecked(&self, number: usize) -> Option<Unchecked> {
-        let property = &P::PROPERTIES[number];
+    fn unchecked(&self, index: usize) -> Option<Unchecked> {
+        let property = &P::PROPERTIES[index];
         match (&property.check, self.only) {
-            _ if Scope::of(number).inapplicable(&self.pattern).is_some() => {
+            _ if Scope::of(index).inapplicable(&self.pattern).is_some() => {
                 Some(Unchecked::NotApplicable)
             }
             (Check::Eventually { .. }, _) => Some(Unchecked::Liveness),
@@ -228,9 +232,9 @@ impl<P: Pattern> ClusterModel<P> {
     }
 
     /// The configuration without one message.
-    fn without(&self, before: &Configuration<P>, place: usize) -> (Configuration<P>, Flight<P>) {
+    fn without(&self, before: &Configuration<P>, index: usize) -> (Configuration<P>, Flight<P>) {
         let mut next = before.clone();
-        let flight = next.flights.remove(place);
+        let flight = next.flights.remove(index);
         (next, flight)
     }
 
@@ -240,14 +244,14 @@ impl<P: Pattern> ClusterModel<P> {
         let mut machine = Machine::clone(&next.machines[id.index()]);
         machine.node = None;
         machine.timers.clear();
-        machine.sign();
+        machine.update_fingerprint();
         next.machines[id.index()] = Arc::new(machine);
         self.check(&mut next, id, &Cause::NONE);
         next
     }
 
-    fn deliver(&self, before: &Configuration<P>, place: usize) -> Configuration<P> {
-        let (next, flight) = self.without(before, place);
+    fn deliver(&self, before: &Configuration<P>, index: usize) -> Configuration<P> {
+        let (next, flight) = self.without(before, index);
         let MessageId { from, to, .. } = flight.id;
         if next.machines[to.index()].node.is_none() {
             return next;
@@ -256,13 +260,13 @@ impl<P: Pattern> ClusterModel<P> {
     }
 
     /// Sends a copy of a message. All copies in flight know the total number.
-    fn duplicate(&self, before: &Configuration<P>, place: usize) -> Option<Configuration<P>> {
+    fn duplicate(&self, before: &Configuration<P>, index: usize) -> Option<Configuration<P>> {
         let mut next = before.clone();
         next.left.duplicates -= 1;
-        let original = &before.flights[place];
-        let number = |id: MessageId| (id.from, id.to, id.nth);
-        let same = |flight: &&mut Flight<P>| number(flight.id) == number(original.id);
-        let copies = before.flights.iter().filter(|it| number(it.id) == number(original.id));
+        let original = &before.flights[index];
+        let identity = |id: MessageId| (id.from, id.to, id.nth);
+        let same = |flight: &&mut Flight<P>| identity(flight.id) == identity(original.id);
+        let copies = before.flights.iter().filter(|it| identity(it.id) == identity(original.id));
         let copy = copies.map(|it| it.copies).max()?.checked_add(1)?;
         next.flights.iter_mut().filter(same).for_each(|flight| flight.copies = copy);
         let id = MessageId { copy, ..original.id };
@@ -272,7 +276,7 @@ impl<P: Pattern> ClusterModel<P> {
 
     /// The possible steps of nodes: inputs, timers, crashes and restarts.
     fn node_steps(&self, now: &Configuration<P>, each: &mut dyn FnMut(Step, Configuration<P>)) {
-        for (id, machine) in self.plan.names.ids().zip(&now.machines) {
+        for (id, machine) in self.config.names.ids().zip(&now.machines) {
             if machine.node.is_none() {
                 each(Step::Restart(id), self.after(now, id, Event::Boot));
                 continue;
@@ -286,7 +290,7 @@ impl<P: Pattern> ClusterModel<P> {
                 let kind = timer.kind();
                 each(Step::Fire(id, kind), self.after(now, id, Event::Timer(timer)));
             }
-            let role = &self.pattern.info().roles[usize::from(self.plan.roles[id.index()])];
+            let role = &self.pattern.info().roles[usize::from(self.config.roles[id.index()])];
             if role.fails && now.left.crashes > 0 {
                 each(Step::Crash(id), self.crash(now, id));
             }
@@ -295,15 +299,15 @@ impl<P: Pattern> ClusterModel<P> {
 
     /// The possible steps of messages in flight.
     fn message_steps(&self, now: &Configuration<P>, each: &mut dyn FnMut(Step, Configuration<P>)) {
-        for (place, flight) in now.distinct_flights() {
-            each(Step::Deliver(flight.id), self.deliver(now, place));
+        for (index, flight) in now.distinct_flights() {
+            each(Step::Deliver(flight.id), self.deliver(now, index));
             if now.left.drops > 0 {
-                let (mut next, _) = self.without(now, place);
+                let (mut next, _) = self.without(now, index);
                 next.left.drops -= 1;
                 each(Step::Drop(flight.id), next);
             }
             if now.left.duplicates > 0
-                && let Some(next) = self.duplicate(now, place)
+                && let Some(next) = self.duplicate(now, index)
             {
                 each(Step::Duplicate(flight.id), next);
             }
@@ -317,7 +321,7 @@ impl<P: Pattern> Model for ClusterModel<P> {
 
     /// All nodes have booted, one after the other.
     fn initial(&self) -> Vec<Configuration<P>> {
-        let nodes = self.plan.roles.len();
+        let nodes = self.config.roles.len();
         let machine = |id| {
             let mut machine = Machine {
                 node: None,
@@ -328,20 +332,20 @@ impl<P: Pattern> Model for ClusterModel<P> {
                 sent: vec![0; nodes],
                 print: 0,
             };
-            machine.sign();
+            machine.update_fingerprint();
             Arc::new(machine)
         };
         let audit = P::Audit::default();
         let print = fingerprint(&audit);
         let off = Configuration {
-            machines: self.plan.names.ids().map(machine).collect(),
+            machines: self.config.names.ids().map(machine).collect(),
             flights: Vec::new(),
             left: self.budget,
             memory: Arc::new(Memory { audit, print }),
             numbers: Numbers::default(),
             broken: None,
         };
-        let booted = self.plan.names.ids();
+        let booted = self.config.names.ids();
         vec![booted.fold(off, |before, id| self.after(&before, id, Event::Boot))]
     }
 
@@ -357,7 +361,7 @@ impl<P: Pattern> Model for ClusterModel<P> {
 
 /// The nodes of a configuration, for the checks.
 struct ClusterNodes<'a, P: Pattern> {
-    plan: &'a Plan,
+    config: &'a Config,
     machines: &'a [Arc<Machine<P>>],
     cause: &'a Cause<P>,
 }
@@ -376,7 +380,7 @@ impl<P: Pattern> Nodes<P> for ClusterNodes<'_, P> {
     }
 
     fn name(&self, id: NodeId) -> &str {
-        self.plan.names.of(id)
+        self.config.names.of(id)
     }
 
     fn cause(&self) -> Option<&Cause<P>> {

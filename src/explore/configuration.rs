@@ -43,7 +43,7 @@ pub struct Machine<P: Pattern> {
     /// The active timers, sorted by kind. Within a kind they are in the order in which they were
     /// set, in which they also expire.
     pub timers: Vec<P::Timer>,
-    /// The number of inputs that it has got.
+    /// The number of inputs that it has received.
     pub given: u32,
     /// Its stream of random numbers.
     pub rng: Rng,
@@ -83,7 +83,7 @@ impl<P: Pattern> Machine<P> {
     }
 
     /// Updates its fingerprint after a change.
-    pub fn sign(&mut self) {
+    pub fn update_fingerprint(&mut self) {
         self.timers.sort_by_key(HasKind::kind);
         self.print = fingerprint(&(&self.node, &self.disk, &self.timers, self.given));
     }
@@ -98,7 +98,7 @@ impl<P: Pattern> Flight<P> {
 
     /// Its key for sorting. Equal messages on the same link are next to each other, in the order of
     /// their sending.
-    fn place(&self) -> (NodeId, NodeId, u64, u32, u8) {
+    fn sort_key(&self) -> (NodeId, NodeId, u64, u32, u8) {
         (self.id.to, self.id.from, self.print, self.id.nth, self.id.copy)
     }
 
@@ -112,16 +112,16 @@ impl<P: Pattern> Flight<P> {
 impl<P: Pattern> Configuration<P> {
     /// Adds a message.
     pub fn launch(&mut self, flight: Flight<P>) {
-        let before = self.flights.partition_point(|other| other.place() < flight.place());
+        let before = self.flights.partition_point(|other| other.sort_key() < flight.sort_key());
         self.flights.insert(before, flight);
     }
 
     /// The distinct messages, with their indexes: of equal ones on the same link only the first.
     pub fn distinct_flights(&self) -> impl Iterator<Item = (usize, &Flight<P>)> {
-        let mut place = 0;
+        let mut index = 0;
         self.flights.chunk_by(Flight::is_like).map(move |alike| {
-            let first = place;
-            place += alike.len();
+            let first = index;
+            index += alike.len();
             (first, &alike[0])
         })
     }

@@ -19,11 +19,12 @@ use kernel::digest::Digest;
 use kernel::history::Outcome;
 use kernel::ids::{NodeId, OpId, RecordId};
 use kernel::narrate::Line;
-use kernel::record::{Record, What};
+use kernel::record::{EventKind, Record};
 use kernel::span::SpanStatus;
 use kernel::time::Time;
 use pattern::declare::Role;
 use run::Sim;
+use serde::{Serialize, Serializer};
 
 /// The microseconds from 1970 to 2020.
 const EPOCH: i64 = 1_577_836_800_000_000;
@@ -46,9 +47,8 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     let clocks = clocks(excerpt.sim);
     let writer = SpanWriter { run, end: excerpt.to(), clocks, spans: &traces.spans };
     let sim = &*excerpt.sim;
-    json::object(out, |all| {
-        all.array("resourceSpans", sim.names().ids(), |out, node| writer.resource(out, sim, node))
-    })?;
+    let resource_spans = Lazy(|| sim.names().ids().map(|node| writer.resource(sim, node)));
+    json::value(out, &TracesData { resource_spans })?;
     writeln!(out)
 }
 
@@ -61,23 +61,23 @@ pub fn has_traces(excerpt: &Excerpt) -> bool {
 }
 
 /// The spans that nodes created and that overlap the excerpt.
-fn node_spans(excerpt: &Excerpt) -> Vec<Span> {
+fn node_spans(excerpt: &Excerpt) -> Vec<OtlpSpan> {
     let (from, to) = (excerpt.from, excerpt.to());
     let sim = &*excerpt.sim;
     let at = |record: RecordId| sim.records()[record.index()].at;
-    let spans = sim.spans().iter().enumerate().map(|(number, work)| {
+    let spans = sim.spans().iter().enumerate().map(|(index, work)| {
         let closed = work.closed.map(|(record, how)| (at(record), how));
         let failed = closed.is_some_and(|(_, how)| how == SpanStatus::Error);
         // What the node does in the same event, while the span is open.
         let event = sim.records()[work.opened.index()].cause;
         let records = sim.records().range(work.opened.index()..sim.position() as usize);
-        let mut records =
-            records.take_while(|it| it.cause == event && it.what != What::Closed(number as u32));
-        let calls = records.any(|it| matches!(it.what, What::Sent { .. }));
-        Span {
+        let mut records = records
+            .take_while(|it| it.cause == event && it.what != EventKind::Closed(index as u32));
+        let calls = records.any(|it| matches!(it.what, EventKind::Sent { .. }));
+        OtlpSpan {
             kind: if calls { Kind::Client } else { Kind::Internal },
             trace: work.trace.into(),
-            number,
+            index,
             node: work.node,
             name: work.name.clone(),
             parent: work.parent.map(|parent| parent.0 as usize),
@@ -89,7 +89,7 @@ fn node_spans(excerpt: &Excerpt) -> Vec<Span> {
             events: Vec::new(),
         }
     });
-    let mut spans: Vec<Span> = spans.collect();
+    let mut spans: Vec<OtlpSpan> = spans.collect();
     set_kinds(sim, &mut spans);
     spans.retain(|span| span.from <= to && span.to.is_none_or(|end| end >= from));
     spans
@@ -118,10 +118,10 @@ enum Kind {
 /// Sets the kind of each span. A caller waits for a span as long as the first span of its trace is open.
 /// At first, spans that begin with a message are calls, and all others are internal. A span has its index
 /// as number, and its parent before it.
-fn set_kinds(sim: &dyn Sim, spans: &mut [Span]) {
+fn set_kinds(sim: &dyn Sim, spans: &mut [OtlpSpan]) {
     let mut roots = Vec::new();
     for at in 0..spans.len() {
-        let Span { parent, node, from, kind, .. } = spans[at];
+        let OtlpSpan { parent, node, from, kind, .. } = spans[at];
         let root = parent.map_or(at, |parent| roots[parent]);
         roots.push(root);
         let awaited = spans[root].to.is_none_or(|end| end > from);
@@ -151,11 +151,11 @@ fn clocks(sim: &dyn Sim) -> Vec<Vec<(Time, Clock)>> {
 }
 
 /// A span that is being created.
-struct Span {
+struct OtlpSpan {
     kind: Kind,
     /// The trace: the number of the operation, or the one that nodes use.
     trace: u64,
-    number: usize,
+    index: usize,
     /// The client, the sender of the message, or the node that does the work.
     node: NodeId,
     name: String,
@@ -175,18 +175,18 @@ struct Span {
 struct Traces {
     /// The id of the first record.
     first: u32,
-    places: Vec<Option<usize>>,
-    spans: Vec<Span>,
+    span_of_record: Vec<Option<usize>>,
+    spans: Vec<OtlpSpan>,
     /// The spans of open operations.
     open: Vec<usize>,
 }
 
 impl Traces {
     fn take(&mut self, sim: &dyn Sim, record: &Record, line: &Line) {
-        let cause = self.place(record.cause);
-        let place = match record.what {
-            What::Invoked(number) => Some(self.begin(sim, record, OpId(number))),
-            What::Sent { to, kind, .. } => cause.map(|cause| {
+        let cause = self.span_index(record.cause);
+        let index = match record.what {
+            EventKind::Invoked(op) => Some(self.begin(sim, record, OpId(op))),
+            EventKind::Sent { to, kind, .. } => cause.map(|cause| {
                 let name = sim.info().messages[usize::from(kind)].name;
                 let mut span = self.span(self.spans[cause].trace, record, name, Some(cause));
                 span.fields.push(("faultline.to", sim.names().of(to).into()));
@@ -194,57 +194,57 @@ impl Traces {
                 self.spans.push(span);
                 self.spans.len() - 1
             }),
-            What::Delivered { .. } => cause.inspect(|at| self.spans[*at].to = Some(record.at)),
-            What::Lost { .. } => cause.inspect(|at| {
+            EventKind::Delivered { .. } => cause.inspect(|at| self.spans[*at].to = Some(record.at)),
+            EventKind::Lost { .. } => cause.inspect(|at| {
                 self.spans[*at].to = Some(record.at);
                 self.spans[*at].failure = Some(line.text.clone());
             }),
-            What::Completed(number) => {
-                self.complete(sim, record, number);
+            EventKind::Completed(op) => {
+                self.complete(sim, record, op);
                 cause
             }
-            What::Expired { .. } => cause.filter(|at| self.is_awaited(sim, *at, record.node)),
-            What::Moved { .. } | What::Noted(_) | What::Violated(_) => {
+            EventKind::Expired { .. } => cause.filter(|at| self.is_awaited(sim, *at, record.node)),
+            EventKind::Moved { .. } | EventKind::Noted(_) | EventKind::Violated(_) => {
                 cause.inspect(|at| self.event(*at, record, line))
             }
-            What::Acted(_) => {
+            EventKind::Acted(_) => {
                 self.add_to_open(record, line);
                 None
             }
-            What::Measured { .. } | What::Opened(_) | What::Closed(_) => cause,
+            EventKind::Measured { .. } | EventKind::Opened(_) | EventKind::Closed(_) => cause,
             // These are caused by actions, and do not belong to an operation.
-            What::Booted
-            | What::Crashed
-            | What::Paused
-            | What::Resumed
-            | What::Slowed(_)
-            | What::Wiped
-            | What::Clogged
-            | What::Unclogged => None,
+            EventKind::Booted
+            | EventKind::Crashed
+            | EventKind::Paused
+            | EventKind::Resumed
+            | EventKind::Slowed(_)
+            | EventKind::Wiped
+            | EventKind::Clogged
+            | EventKind::Unclogged => None,
         };
-        self.places.push(place);
+        self.span_of_record.push(index);
     }
 
     fn begin(&mut self, sim: &dyn Sim, record: &Record, op: OpId) -> usize {
         let call = sim.history()[op.0 as usize].call.to_string();
         let mut root = self.span(op.0.into(), record, &call, None);
         root.fields.push(("faultline.operation", op.0.to_string()));
-        let place = self.spans.len();
-        self.open.push(place);
+        let index = self.spans.len();
+        self.open.push(index);
         self.spans.push(root);
         // Whatever the client does in the rest of this event belongs to the operation.
         let event = record.cause.0.checked_sub(self.first);
-        if let Some(event) = event.and_then(|at| self.places.get_mut(at as usize)) {
-            *event = Some(place);
+        if let Some(event) = event.and_then(|at| self.span_of_record.get_mut(at as usize)) {
+            *event = Some(index);
         }
-        place
+        index
     }
 
-    fn span(&self, trace: u64, record: &Record, name: &str, parent: Option<usize>) -> Span {
-        Span {
+    fn span(&self, trace: u64, record: &Record, name: &str, parent: Option<usize>) -> OtlpSpan {
+        OtlpSpan {
             kind: Kind::Client,
             trace,
-            number: self.spans.len(),
+            index: self.spans.len(),
             node: record.node,
             name: name.into(),
             parent,
@@ -256,9 +256,9 @@ impl Traces {
         }
     }
 
-    fn complete(&mut self, sim: &dyn Sim, record: &Record, number: u32) {
-        let operation = &sim.history()[number as usize];
-        let Some(root) = self.place(operation.invoked) else { return };
+    fn complete(&mut self, sim: &dyn Sim, record: &Record, op: u32) {
+        let operation = &sim.history()[op as usize];
+        let Some(root) = self.span_index(operation.invoked) else { return };
         let Some((_, outcome)) = &operation.answer else { return };
         self.open.retain(|at| *at != root);
         self.spans[root].to.get_or_insert(record.at);
@@ -272,7 +272,7 @@ impl Traces {
     /// answer. Servers that send requests have timers for other purposes too.
     fn is_awaited(&self, sim: &dyn Sim, at: usize, node: NodeId) -> bool {
         let operation = &sim.history()[self.spans[at].trace as usize];
-        let root = self.place(operation.invoked);
+        let root = self.span_index(operation.invoked);
         operation.client == node
             && !role(sim, node).fails
             && root.is_some_and(|root| self.spans[root].to.is_none())
@@ -290,9 +290,9 @@ impl Traces {
     }
 
     /// The span of a record.
-    fn place(&self, id: RecordId) -> Option<usize> {
+    fn span_index(&self, id: RecordId) -> Option<usize> {
         let at = id.0.checked_sub(self.first)?;
-        self.places.get(at as usize).copied().flatten()
+        self.span_of_record.get(at as usize).copied().flatten()
     }
 }
 
@@ -302,68 +302,48 @@ struct SpanWriter<'a> {
     run: Digest,
     end: Time,
     clocks: Vec<Vec<(Time, Clock)>>,
-    spans: &'a [Span],
+    spans: &'a [OtlpSpan],
 }
 
 impl SpanWriter<'_> {
-    fn resource(&self, out: &mut dyn Write, sim: &dyn Sim, node: NodeId) -> io::Result<()> {
-        let spans = self.spans.iter().filter(|span| span.node == node);
-        json::object(out, |resource| {
-            resource.object("resource", |it| {
-                let name = sim.names().of(node);
-                let fields = [
-                    ("service.name", name),
-                    ("service.namespace", sim.info().id),
-                    ("faultline.role", role(sim, node).name),
-                ];
-                it.array("attributes", fields, |out, (key, value)| attribute(out, key, value))
-            })?;
-            resource.array("scopeSpans", [()], |out, ()| {
-                json::object(out, |scope| {
-                    scope.object("scope", |it| it.text("name", "faultline"))?;
-                    scope.array("spans", spans.clone(), |out, span| self.span(out, span))
-                })
-            })
-        })
+    fn resource(&self, sim: &dyn Sim, node: NodeId) -> impl Serialize {
+        let attributes = [
+            attribute("service.name", sim.names().of(node)),
+            attribute("service.namespace", sim.info().id),
+            attribute("faultline.role", role(sim, node).name),
+        ];
+        let own = move || self.spans.iter().filter(move |span| span.node == node);
+        let spans = Lazy(move || own().map(move |span| self.span(span)));
+        let scope_spans = [ScopeSpans { scope: Scope { name: "faultline" }, spans }];
+        ResourceSpans { resource: Resource { attributes }, scope_spans }
     }
 
-    fn span(&self, out: &mut dyn Write, span: &Span) -> io::Result<()> {
-        json::object(out, |it| {
-            let trace = span.trace;
-            it.text("traceId", &format!("{:016x}{:016x}", self.id(1, trace), self.id(2, trace)))?;
-            it.text("spanId", &format!("{:016x}", self.id(3, span.number as u64)))?;
-            if let Some(parent) = span.parent {
-                it.text("parentSpanId", &format!("{:016x}", self.id(3, parent as u64)))?;
-            }
-            it.text("name", &span.name)?;
-            it.number("kind", span.kind as u32)?;
-            it.text("startTimeUnixNano", &self.nanoseconds(span, span.from))?;
-            it.text("endTimeUnixNano", &self.nanoseconds(span, span.to.unwrap_or(self.end)))?;
-            it.array("attributes", &span.fields, |out, (key, value)| attribute(out, key, value))?;
-            it.array("events", &span.events, |out, (at, name)| {
-                json::object(out, |event| {
-                    event.text("timeUnixNano", &self.nanoseconds(span, *at))?;
-                    event.text("name", name)
-                })
-            })?;
-            it.object("status", |status| match (&span.failure, span.to) {
-                (Some(failure), _) => {
-                    status.number("code", 2_u32)?;
-                    status.text("message", failure)
-                }
-                (None, None) => {
-                    status.number("code", 2_u32)?;
-                    status.text("message", "still running at the end of the export")
-                }
-                (None, Some(_)) => status.number("code", 1_u32),
-            })
-        })
+    fn span<'a>(&self, span: &'a OtlpSpan) -> SpanData<'a> {
+        let span_id = |index: usize| format!("{:016x}", self.id(3, index as u64));
+        let event = |(at, name): &'a (Time, String)| SpanEvent {
+            time_unix_nano: self.nanoseconds(span, *at),
+            name,
+        };
+        let running = span.to.is_none().then_some("still running at the end of the export");
+        let message = span.failure.as_deref().or(running);
+        SpanData {
+            trace_id: format!("{:016x}{:016x}", self.id(1, span.trace), self.id(2, span.trace)),
+            span_id: span_id(span.index),
+            parent_span_id: span.parent.map(span_id),
+            name: &span.name,
+            kind: span.kind as u32,
+            start_time_unix_nano: self.nanoseconds(span, span.from),
+            end_time_unix_nano: self.nanoseconds(span, span.to.unwrap_or(self.end)),
+            attributes: span.fields.iter().map(|(key, value)| attribute(key, value)).collect(),
+            events: span.events.iter().map(event).collect(),
+            status: Status { code: if message.is_some() { 2 } else { 1 }, message },
+        }
     }
 
     /// A time in a span, in the format of the protocol: nanoseconds as a string of digits. A node reads its
     /// clock when the span begins, and then measures how long it takes, so that no span ends before it
     /// begins.
-    fn nanoseconds(&self, span: &Span, at: Time) -> String {
+    fn nanoseconds(&self, span: &OtlpSpan, at: Time) -> String {
         let changes = &self.clocks[span.node.index()];
         let clock = |at| changes[changes.partition_point(|(since, _)| *since < at).max(1) - 1].1;
         let begin = span.from.0 as i64 + clock(span.from).ahead(span.from).0;
@@ -381,9 +361,89 @@ impl SpanWriter<'_> {
     }
 }
 
-fn attribute(out: &mut dyn Write, key: &str, value: &str) -> io::Result<()> {
-    json::object(out, |it| {
-        it.text("key", key)?;
-        it.object("value", |it| it.text("stringValue", value))
-    })
+fn attribute<'a>(key: &'a str, string_value: &'a str) -> KeyValue<'a> {
+    KeyValue { key, value: AnyValue { string_value } }
+}
+
+/// An array whose items are created while they are written, so that they are never all in memory.
+struct Lazy<F>(F);
+
+impl<F: Fn() -> I, I: Iterator<Item: Serialize>> Serialize for Lazy<F> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_seq((self.0)())
+    }
+}
+
+// The messages of the protocol.
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct TracesData<R> {
+    resource_spans: R,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct ResourceSpans<'a, S> {
+    resource: Resource<'a>,
+    scope_spans: [ScopeSpans<S>; 1],
+}
+
+#[derive(Serialize)]
+struct Resource<'a> {
+    attributes: [KeyValue<'a>; 3],
+}
+
+#[derive(Serialize)]
+struct ScopeSpans<S> {
+    scope: Scope,
+    spans: S,
+}
+
+#[derive(Serialize)]
+struct Scope {
+    name: &'static str,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct SpanData<'a> {
+    trace_id: String,
+    span_id: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    parent_span_id: Option<String>,
+    name: &'a str,
+    kind: u32,
+    start_time_unix_nano: String,
+    end_time_unix_nano: String,
+    attributes: Vec<KeyValue<'a>>,
+    events: Vec<SpanEvent<'a>>,
+    status: Status<'a>,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct SpanEvent<'a> {
+    time_unix_nano: String,
+    name: &'a str,
+}
+
+#[derive(Serialize)]
+struct Status<'a> {
+    /// 1 is success, and 2 an error.
+    code: u32,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    message: Option<&'a str>,
+}
+
+#[derive(Serialize)]
+struct KeyValue<'a> {
+    key: &'a str,
+    value: AnyValue<'a>,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct AnyValue<'a> {
+    string_value: &'a str,
 }

@@ -14,9 +14,10 @@ use kernel::action::Action;
 use kernel::host::Status;
 use kernel::ids::{NodeId, RecordId};
 use kernel::narrate::Line;
-use kernel::record::{Record, What};
+use kernel::record::{EventKind, Record};
 use kernel::time::Time;
 use run::Sim;
+use serde::Serialize;
 
 /// The process of the nodes, whose threads are numbered from 1.
 const CLUSTER: u32 = 1;
@@ -84,28 +85,28 @@ fn states(excerpt: &mut Excerpt) -> Vec<State> {
         };
         for record in records.clone().filter(|record| record.node == node.id) {
             let (next, left) = match record.what {
-                What::Booted => (Condition { status: Status::Up, state: None }, None),
-                What::Crashed => (Condition { status: Status::Down, state: None }, None),
-                What::Paused => (Condition { status: Status::Paused, ..now }, None),
-                What::Resumed => (Condition { status: Status::Up, ..now }, None),
-                What::Moved { from, to } => (Condition { state: Some(to), ..now }, Some(from)),
+                EventKind::Booted => (Condition { status: Status::Up, state: None }, None),
+                EventKind::Crashed => (Condition { status: Status::Down, state: None }, None),
+                EventKind::Paused => (Condition { status: Status::Paused, ..now }, None),
+                EventKind::Resumed => (Condition { status: Status::Up, ..now }, None),
+                EventKind::Moved { from, to } => (Condition { state: Some(to), ..now }, Some(from)),
                 // These do not change the state.
-                What::Slowed(_)
-                | What::Wiped
-                | What::Clogged
-                | What::Unclogged
-                | What::Sent { .. }
-                | What::Delivered { .. }
-                | What::Lost { .. }
-                | What::Expired { .. }
-                | What::Noted(_)
-                | What::Invoked(_)
-                | What::Completed(_)
-                | What::Acted(_)
-                | What::Violated(_)
-                | What::Measured { .. }
-                | What::Opened(_)
-                | What::Closed(_) => continue,
+                EventKind::Slowed(_)
+                | EventKind::Wiped
+                | EventKind::Clogged
+                | EventKind::Unclogged
+                | EventKind::Sent { .. }
+                | EventKind::Delivered { .. }
+                | EventKind::Lost { .. }
+                | EventKind::Expired { .. }
+                | EventKind::Noted(_)
+                | EventKind::Invoked(_)
+                | EventKind::Completed(_)
+                | EventKind::Acted(_)
+                | EventKind::Violated(_)
+                | EventKind::Measured { .. }
+                | EventKind::Opened(_)
+                | EventKind::Closed(_) => continue,
             };
             push(now, since, record.at, left);
             (now, since) = (next, record.at);
@@ -125,156 +126,159 @@ struct Trace<'a> {
 /// An asynchronous slice: its process, and its number there.
 type Slice = (u32, u32);
 
+/// An event of the trace. Its phase decides which of the optional fields it has.
+#[derive(Default, Serialize)]
+struct Event<'a> {
+    ph: &'a str,
+    pid: u32,
+    tid: u32,
+    ts: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    dur: Option<u64>,
+    /// The scope of an instant.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    s: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cat: Option<&'a str>,
+    name: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    id: Option<u32>,
+    /// The binding point of an arrow.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    bp: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    args: Option<Args<'a>>,
+}
+
+#[derive(Serialize)]
+#[serde(untagged)]
+enum Args<'a> {
+    Name { name: &'a str },
+    Order { sort_index: u32 },
+    Record { place: &'a str, text: &'a str, record: u32 },
+}
+
+impl<'a> Event<'a> {
+    /// An event with its phase, its process and thread, its time and its name.
+    fn new(ph: &'a str, (pid, tid): (u32, u32), at: Time, name: &'a str) -> Event<'a> {
+        Event { ph, pid, tid, ts: at.0, name, ..Event::default() }
+    }
+
+    /// An event for a record, on the thread of its node.
+    fn of(ph: &'a str, record: &Record, line: &'a Line) -> Event<'a> {
+        let event = Event::new(ph, (CLUSTER, thread(record.node)), record.at, &line.text);
+        Event { cat: Some(kind(&record.what)), args: Some(about(line)), ..event }
+    }
+}
+
 impl Trace<'_> {
-    /// Writes an event: its phase, process and thread, its time, and further fields.
-    fn event(
-        &mut self,
-        phase: &str,
-        (process, thread): (u32, u32),
-        at: Time,
-        more: impl FnOnce(&mut json::Object) -> io::Result<()>,
-    ) -> io::Result<()> {
+    fn event(&mut self, event: Event) -> io::Result<()> {
         if !self.empty {
             self.out.write_all(b",\n")?;
         }
         self.empty = false;
-        json::object(self.out, |event| {
-            event.text("ph", phase)?;
-            event.number("pid", process)?;
-            event.number("tid", thread)?;
-            event.number("ts", at.0)?;
-            more(event)
-        })
+        json::value(self.out, &event)
     }
 
     fn names(&mut self, sim: &dyn Sim) -> io::Result<()> {
         let processes = [(CLUSTER, "cluster"), (NETWORK, "network"), (CLIENTS, "clients")];
         let work = (!sim.spans().is_empty()).then_some((WORK, "work"));
         for (process, name) in processes.into_iter().chain(work) {
-            self.name("process_name", (process, 0), name)?;
+            self.metadata("process_name", (process, 0), Args::Name { name })?;
         }
         for id in sim.names().ids() {
-            self.name("thread_name", (CLUSTER, thread(id)), sim.names().of(id))?;
-            self.event("M", (CLUSTER, thread(id)), Time::ZERO, |event| {
-                event.text("name", "thread_sort_index")?;
-                event.object("args", |args| args.number("sort_index", thread(id)))
-            })?;
+            let track = (CLUSTER, thread(id));
+            self.metadata("thread_name", track, Args::Name { name: sim.names().of(id) })?;
+            self.metadata("thread_sort_index", track, Args::Order { sort_index: thread(id) })?;
         }
         Ok(())
     }
 
-    fn name(&mut self, what: &str, place: (u32, u32), name: &str) -> io::Result<()> {
-        self.event("M", place, Time::ZERO, |event| {
-            event.text("name", what)?;
-            event.object("args", |args| args.text("name", name))
-        })
+    fn metadata(&mut self, name: &str, track: (u32, u32), args: Args) -> io::Result<()> {
+        self.event(Event { args: Some(args), ..Event::new("M", track, Time::ZERO, name) })
     }
 
     fn state(&mut self, state: &State) -> io::Result<()> {
-        self.event("X", (CLUSTER, thread(state.node)), state.from, |event| {
-            event.number("dur", state.to.since(state.from).0)?;
-            event.text("cat", "state")?;
-            event.text("name", state.name)
-        })
+        let event = Event::new("X", (CLUSTER, thread(state.node)), state.from, state.name);
+        self.event(Event { dur: Some(state.to.since(state.from).0), cat: Some("state"), ..event })
     }
 
     fn take(&mut self, sim: &dyn Sim, record: &Record, line: &Line) -> io::Result<()> {
-        let place = (CLUSTER, thread(record.node));
+        let track = (CLUSTER, thread(record.node));
         let id = line.record;
         match record.what {
-            What::Sent { kind, .. } => {
-                self.arrow("s", place, record.at, id)?;
+            EventKind::Sent { kind, .. } => {
+                self.arrow("s", track, record.at, id)?;
                 let name = sim.info().messages[usize::from(kind)].name;
                 self.begin((NETWORK, id.0), name, record.at, line)
             }
-            What::Delivered { .. } => {
+            EventKind::Delivered { .. } => {
                 let began = self.end((NETWORK, record.cause.0), record.at)?;
                 self.handle(record, line)?;
-                if began { self.arrow("f", place, record.at, record.cause) } else { Ok(()) }
+                if began { self.arrow("f", track, record.at, record.cause) } else { Ok(()) }
             }
-            What::Lost { .. } => {
+            EventKind::Lost { .. } => {
                 self.end((NETWORK, record.cause.0), record.at)?;
                 self.instant(record, line, "t")
             }
-            What::Expired { .. } => self.handle(record, line),
-            What::Invoked(number) => {
-                let name = sim.history()[number as usize].call.to_string();
-                self.begin((CLIENTS, number), &name, record.at, line)
+            EventKind::Expired { .. } => self.handle(record, line),
+            EventKind::Invoked(index) => {
+                let name = sim.history()[index as usize].call.to_string();
+                self.begin((CLIENTS, index), &name, record.at, line)
             }
-            What::Completed(number) => self.end((CLIENTS, number), record.at).map(drop),
+            EventKind::Completed(index) => self.end((CLIENTS, index), record.at).map(drop),
             // A node handles an input like a message.
-            What::Acted(number) if is_input(sim, number) => self.handle(record, line),
-            What::Acted(_) | What::Violated(_) => self.instant(record, line, "g"),
-            What::Booted
-            | What::Crashed
-            | What::Paused
-            | What::Resumed
-            | What::Slowed(_)
-            | What::Wiped
-            | What::Clogged
-            | What::Unclogged
-            | What::Noted(_) => self.instant(record, line, "t"),
-            What::Opened(number) => {
-                let name = &sim.spans()[number as usize].name;
-                self.begin((WORK, number), name, record.at, line)
+            EventKind::Acted(index) if is_input(sim, index) => self.handle(record, line),
+            EventKind::Acted(_) | EventKind::Violated(_) => self.instant(record, line, "g"),
+            EventKind::Booted
+            | EventKind::Crashed
+            | EventKind::Paused
+            | EventKind::Resumed
+            | EventKind::Slowed(_)
+            | EventKind::Wiped
+            | EventKind::Clogged
+            | EventKind::Unclogged
+            | EventKind::Noted(_) => self.instant(record, line, "t"),
+            EventKind::Opened(index) => {
+                let name = &sim.spans()[index as usize].name;
+                self.begin((WORK, index), name, record.at, line)
             }
-            What::Closed(number) => self.end((WORK, number), record.at).map(drop),
+            EventKind::Closed(index) => self.end((WORK, index), record.at).map(drop),
             // This was written as a slice.
-            What::Moved { .. } => Ok(()),
+            EventKind::Moved { .. } => Ok(()),
             // This belongs to charts.
-            What::Measured { .. } => Ok(()),
+            EventKind::Measured { .. } => Ok(()),
         }
     }
 
     /// Writes an event that a node handles. It takes no virtual time, but gets a microsecond to be
     /// visible.
     fn handle(&mut self, record: &Record, line: &Line) -> io::Result<()> {
-        self.event("X", (CLUSTER, thread(record.node)), record.at, |event| {
-            event.number("dur", 1_u32)?;
-            event.text("cat", kind(&record.what))?;
-            event.text("name", &line.text)?;
-            about(event, line)
-        })
+        self.event(Event { dur: Some(1), ..Event::of("X", record, line) })
     }
 
     /// Writes an end of an arrow, which is connected to the event that the node handles at this
     /// time.
-    fn arrow(&mut self, phase: &str, place: (u32, u32), at: Time, id: RecordId) -> io::Result<()> {
-        self.event(phase, place, at, |event| {
-            event.text("cat", "message")?;
-            event.text("name", "message")?;
-            event.number("id", id.0)?;
-            event.text("bp", "e")
-        })
+    fn arrow(&mut self, phase: &str, track: (u32, u32), at: Time, id: RecordId) -> io::Result<()> {
+        let event = Event::new(phase, track, at, "message");
+        self.event(Event { cat: Some("message"), id: Some(id.0), bp: Some("e"), ..event })
     }
 
     fn instant(&mut self, record: &Record, line: &Line, scope: &str) -> io::Result<()> {
-        self.event("i", (CLUSTER, thread(record.node)), record.at, |event| {
-            event.text("s", scope)?;
-            event.text("cat", kind(&record.what))?;
-            event.text("name", &line.text)?;
-            about(event, line)
-        })
+        self.event(Event { s: Some(scope), ..Event::of("i", record, line) })
     }
 
     fn begin(&mut self, slice: Slice, name: &str, at: Time, line: &Line) -> io::Result<()> {
         self.open.insert(slice, name.to_string());
-        self.event("b", (slice.0, 0), at, |event| {
-            event.text("cat", category(slice))?;
-            event.text("name", name)?;
-            event.number("id", slice.1)?;
-            about(event, line)
-        })
+        let event = Event { args: Some(about(line)), ..Event::new("b", (slice.0, 0), at, name) };
+        self.event(Event { cat: Some(category(slice)), id: Some(slice.1), ..event })
     }
 
     /// Ends a slice; false if it began before the excerpt and so was not written.
     fn end(&mut self, slice: Slice, at: Time) -> io::Result<bool> {
         let Some(name) = self.open.remove(&slice) else { return Ok(false) };
-        self.event("e", (slice.0, 0), at, |event| {
-            event.text("cat", category(slice))?;
-            event.text("name", &name)?;
-            event.number("id", slice.1)
-        })?;
+        let event = Event::new("e", (slice.0, 0), at, &name);
+        self.event(Event { cat: Some(category(slice)), id: Some(slice.1), ..event })?;
         Ok(true)
     }
 
@@ -285,8 +289,8 @@ impl Trace<'_> {
     }
 }
 
-fn is_input(sim: &dyn Sim, number: u32) -> bool {
-    sim.actions().get(number as usize).is_some_and(|it| matches!(it.action, Action::Input(..)))
+fn is_input(sim: &dyn Sim, index: u32) -> bool {
+    sim.actions().get(index as usize).is_some_and(|it| matches!(it.action, Action::Input(..)))
 }
 
 fn thread(node: NodeId) -> u32 {
@@ -301,11 +305,7 @@ fn category((process, _): Slice) -> &'static str {
     }
 }
 
-/// Writes the record number and the text.
-fn about(event: &mut json::Object, line: &Line) -> io::Result<()> {
-    event.object("args", |args| {
-        args.text("place", &line.place)?;
-        args.text("text", &line.text)?;
-        args.number("record", line.record.0)
-    })
+/// The id and the text of a record.
+fn about(line: &Line) -> Args<'_> {
+    Args::Record { place: &line.place, text: &line.text, record: line.record.0 }
 }

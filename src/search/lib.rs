@@ -1,18 +1,19 @@
-//! Searching for counter-examples: runs under random faults until a property is violated, then
-//! shrinks the scenario to the smallest one that still violates it.
+//! Searches for counterexamples: runs a scenario under random faults until a property is violated,
+//! then shrinks it to the smallest scenario that still violates the property.
 //!
-//! [`random`] finds a violation and [`shrink`] makes its scenario smaller. Both are iterators, so that
-//! the caller, on a page or on many threads, can report progress and stop between two runs.
-//! [`futures`] finds the moment that decided a violation, and [`recovery`] whether a scenario recovers from
-//! its faults. They see a pattern only through [`run::Sim`]. All randomness comes from seeds: the same
-//! search finds the same again.
+//! [`random`] finds a violation and [`shrink`] makes its scenario smaller. Both are iterators, so
+//! that the caller, on a page or on many threads, can report progress and stop between two runs.
+//! [`reruns`] finds the time at which a violation became inevitable, and [`recovery`] whether a
+//! scenario recovers from its faults. They see a pattern only through [`run::Sim`]. All randomness
+//! comes from seeds, so every search is reproducible.
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
-pub mod futures;
+mod compat;
 mod lasting;
 pub mod random;
 pub mod recovery;
 pub mod repair;
+pub mod reruns;
 pub mod schedule;
 pub mod shard;
 pub mod shrink;
@@ -22,11 +23,13 @@ use kernel::time::Time;
 use pattern::declare::Info;
 use run::entry::Entry;
 use scenario::{Scenario, ScriptError};
-use violation::{Violation, up_to};
+use violation::{ViolatedProperty, up_to};
+
+pub use compat::root::*;
 
 /// A violation that a trial found.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Finding {
+pub struct Counterexample {
     /// The seed of the trial.
     pub seed: u64,
     /// The property's id.
@@ -41,15 +44,15 @@ pub struct Finding {
     pub scenario: Scenario,
 }
 
-impl Finding {
-    fn new(seed: u64, tried: &Scenario, violation: Violation) -> Finding {
-        let Violation { property, name, at, why, .. } = violation;
-        Finding { seed, property, name, at, why, scenario: up_to(tried, at) }
+impl Counterexample {
+    fn new(seed: u64, tried: &Scenario, violation: ViolatedProperty) -> Counterexample {
+        let ViolatedProperty { property, name, at, why, .. } = violation;
+        Counterexample { seed, property, name, at, why, scenario: up_to(tried, at) }
     }
 }
 
-/// The scenario that a search starts from when it is given only a pattern, and the safeguards to
-/// switch off.
+/// The default scenario for searching a pattern. It may depend on the safeguards that are switched
+/// off.
 pub fn trial<'a>(
     entry: &Entry,
     without: impl IntoIterator<Item = &'a str>,

@@ -4,10 +4,12 @@
 use kernel::action::{Action, Link, LinkChange, LinkSettings, Timed};
 use kernel::clock::{ClockChange, Drift, Offset};
 use kernel::ids::NodeId;
-use kernel::time::Span;
+use kernel::time::Duration;
+
+pub use crate::compat::repair::*;
 
 /// The change that corrects a clock.
-pub const RIGHT: ClockChange = ClockChange { offset: Some(Offset(0)), drift: Some(Drift(0)) };
+pub const CLOCK_RESET: ClockChange = ClockChange { offset: Some(Offset(0)), drift: Some(Drift(0)) };
 
 /// The faults that are active after some actions.
 #[derive(Clone, Debug)]
@@ -90,13 +92,13 @@ impl ActiveFaults {
                     self.shaped.push(*link);
                 }
             }
-            Action::Slow(nodes, Span::ZERO) => self.slow.retain(|node| !nodes.contains(node)),
+            Action::Slow(nodes, Duration::ZERO) => self.slow.retain(|node| !nodes.contains(node)),
             Action::Slow(nodes, _) => {
                 let up: Vec<NodeId> =
                     nodes.iter().copied().filter(|node| !self.down.contains(node)).collect();
                 add(&mut self.slow, &up);
             }
-            Action::Clock(node, RIGHT) => self.clocks.retain(|other| other != node),
+            Action::Clock(node, CLOCK_RESET) => self.clocks.retain(|other| other != node),
             Action::Clock(node, _) => add(&mut self.clocks, &[*node]),
             Action::Clog(nodes) | Action::Swizzle(nodes, _) => add(&mut self.clogged, nodes),
             // A swizzle in progress may clog the node again.
@@ -132,9 +134,9 @@ impl ActiveFaults {
             repairs.push(Action::Resume(self.paused));
         }
         if !self.slow.is_empty() {
-            repairs.push(Action::Slow(self.slow, Span::ZERO));
+            repairs.push(Action::Slow(self.slow, Duration::ZERO));
         }
-        repairs.extend(self.clocks.into_iter().map(|node| Action::Clock(node, RIGHT)));
+        repairs.extend(self.clocks.into_iter().map(|node| Action::Clock(node, CLOCK_RESET)));
         repairs
     }
 }

@@ -1,19 +1,19 @@
-//! Random schedules of faults. The generator knows the nodes, which of them may fail and what else
-//! may be done to them, and nothing of the pattern.
+//! Generates random fault schedules. The generator depends only on the nodes and the faults that
+//! they can have, not on the pattern.
 //!
 //! Each schedule leaves out some kinds of fault and has its own rate (swarm testing, Groce et al.
-//! 2012): a run in which everything fails all the time gets less far into a protocol than one with
-//! crashes alone.
+//! 2012), because a run in which everything fails all the time reaches fewer states of a protocol
+//! than one with crashes alone.
 
 use std::ops::Range;
 
-use super::repair::{ActiveFaults, RIGHT};
+use super::repair::{ActiveFaults, CLOCK_RESET};
 use kernel::action::{Action, Link, LinkChange, LinkSettings, Ppm, Timed};
 use kernel::clock::{ClockChange, Drift, Offset};
 use kernel::dist::Latency;
 use kernel::ids::{NodeId, Seed};
 use kernel::rng::{Purpose, Rng};
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use pattern::adjacency::Adjacency;
 use pattern::fault::Fault;
 
@@ -60,14 +60,14 @@ struct FaultGenerator<'a> {
     rng: Rng,
     targets: &'a Targets,
     kinds: Vec<Fault>,
-    pace: Span,
+    pace: Duration,
     active: ActiveFaults,
 }
 
 impl FaultGenerator<'_> {
     fn new(mut rng: Rng, targets: &Targets) -> FaultGenerator<'_> {
-        let pace = Span::millis(PACES[rng.below(PACES.len() as u64) as usize]);
-        // One coin for every kind, so that a new kind does not change which others are chosen.
+        let pace = Duration::millis(PACES[rng.below(PACES.len() as u64) as usize]);
+        // One coin flip for every kind, so that a new kind does not change which others are chosen.
         let chosen = Fault::ALL.iter().copied().filter(|_| rng.below(2) == 1);
         let mut kinds: Vec<Fault> = chosen.filter(|it| targets.faults.contains(it)).collect();
         if kinds.is_empty() {
@@ -76,9 +76,9 @@ impl FaultGenerator<'_> {
         FaultGenerator { rng, targets, kinds, pace, active: ActiveFaults::none(targets.network) }
     }
 
-    fn next_gap(&mut self) -> Span {
+    fn next_gap(&mut self) -> Duration {
         let pace = self.pace;
-        self.rng.between(Span::millis(1), pace)
+        self.rng.between(Duration::millis(1), pace)
     }
 
     /// The next fault or repair; none if the drawn one would have no effect.
@@ -99,8 +99,8 @@ impl FaultGenerator<'_> {
                 self.shape(repair, LinkChange { duplication, ..LinkChange::default() })
             }
             Fault::Delay => {
-                let slowest = Span::millis(20 + self.rng.below(200));
-                let latency = Some(Latency::Uniform(Span::millis(1), slowest));
+                let slowest = Duration::millis(20 + self.rng.below(200));
+                let latency = Some(Latency::Uniform(Duration::millis(1), slowest));
                 self.shape(repair, LinkChange { latency, ..LinkChange::default() })
             }
             Fault::Input => {
@@ -146,18 +146,21 @@ impl FaultGenerator<'_> {
 
     fn slow(&mut self, repair: bool) -> Option<Action> {
         if repair {
-            return Some(Action::Slow(vec![*pick(&mut self.rng, &self.active.slow)?], Span::ZERO));
+            return Some(Action::Slow(
+                vec![*pick(&mut self.rng, &self.active.slow)?],
+                Duration::ZERO,
+            ));
         }
         let node = *pick(&mut self.rng, &self.targets.failing)?;
-        let by = Span::millis(1 + self.rng.below(50));
+        let by = Duration::millis(1 + self.rng.below(50));
         (!self.active.down.contains(&node)).then(|| Action::Slow(vec![node], by))
     }
 
-    /// Sets a clock up to a second off, and lets it go up to a fifth too fast or too slowly.
+    /// Gives a clock an offset of up to a second, and a drift of up to 20%.
     fn clock(&mut self, repair: bool) -> Option<Action> {
         if repair {
             let node = *pick(&mut self.rng, &self.active.clocks)?;
-            return Some(Action::Clock(node, RIGHT));
+            return Some(Action::Clock(node, CLOCK_RESET));
         }
         let node = *pick(&mut self.rng, &self.targets.failing)?;
         let offset = Offset((self.rng.below(2_001) as i64 - 1_000) * 1_000);
@@ -175,7 +178,7 @@ impl FaultGenerator<'_> {
         }
         let Targets { all, .. } = self.targets;
         let some: Vec<NodeId> = all.iter().copied().filter(|_| self.rng.below(2) == 1).collect();
-        let over = Span::millis(100 + self.rng.below(1_900));
+        let over = Duration::millis(100 + self.rng.below(1_900));
         (!some.is_empty()).then_some(Action::Swizzle(some, over))
     }
 
@@ -207,7 +210,7 @@ impl FaultGenerator<'_> {
         Some(Action::Shape(self.one_link()?, change))
     }
 
-    /// A share of at least one per cent, in whole per cent.
+    /// A random probability in whole percent, at least 1%.
     fn share(&mut self, most: u64) -> Ppm {
         Ppm(10_000 * (1 + self.rng.below(most / 10_000) as u32))
     }
@@ -222,7 +225,7 @@ impl FaultGenerator<'_> {
     }
 }
 
-/// A random one of a list; none if there is none.
+/// Picks a random item; `None` if the list is empty.
 pub(crate) fn pick<'a, T>(rng: &mut Rng, list: &'a [T]) -> Option<&'a T> {
     list.get(rng.below(list.len() as u64) as usize)
 }

@@ -2,14 +2,16 @@
 
 use kernel::ids::NodeId;
 use kernel::order::by_key;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use run::Sim;
 use run::frame::{PropertyFrame, PropertyStatus};
 use scenario::{Scenario, limits};
 
+pub use crate::compat::violation::*;
+
 /// A property that a run violated.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Violation {
+pub struct ViolatedProperty {
     /// The property's id.
     pub property: &'static str,
     /// The property as a sentence.
@@ -24,36 +26,36 @@ pub struct Violation {
     pub beyond: bool,
 }
 
-/// What a run has shown of its properties.
+/// The result of checking the properties of a run.
 #[derive(Clone, Debug, Default)]
-pub struct Judgement {
+pub struct CheckReport {
     /// The violations that count, earliest first.
-    pub violations: Vec<Violation>,
-    /// Whether a property that the pattern guarantees was broken outside the fault model.
+    pub violations: Vec<ViolatedProperty>,
+    /// Whether a property that the pattern guarantees was violated outside the fault model.
     pub beyond: bool,
-    /// Whether the run reached a limit. It is judged up to there.
+    /// Whether the run reached a limit, and was only checked up to there.
     pub stopped: bool,
 }
 
-/// Runs a scenario to its end and judges all properties that the pattern guarantees, inside its fault
-/// model; or only the one named, whatever the pattern says of it. A scenario that
-/// cannot be started violates nothing.
-pub fn judge(scenario: &Scenario, only: Option<&str>) -> Judgement {
-    let Ok(mut sim) = scenario.start() else { return Judgement::default() };
-    sim.judge_only();
+/// Runs a scenario to its end and checks all properties that the pattern guarantees, inside its
+/// fault model. With `only`, it checks that one property, guaranteed or not. A scenario that cannot
+/// start violates nothing.
+pub fn check_scenario(scenario: &Scenario, only: Option<&str>) -> CheckReport {
+    let Ok(mut sim) = scenario.start() else { return CheckReport::default() };
+    sim.check_only();
     let stopped = sim.seek(scenario.until).is_err();
-    judgement(sim.as_ref(), only, stopped)
+    check_run(sim.as_ref(), only, stopped)
 }
 
-/// Runs to a time, and on until what is pending then has happened or is stuck, unless a fault excuses it.
-/// The error says that the run was stopped at a limit.
+/// Runs to a time, and then until all work that is pending at that time has completed or is stuck,
+/// unless a fault excuses it. The error says that the run reached a limit.
 pub fn run_until_decided(sim: &mut dyn Sim, until: Time) -> Result<(), String> {
     let deadlines = |sim: &dyn Sim| sim.assess().into_iter().map(|it| it.deadline);
     sim.seek(until)?;
     let mut undecided: Vec<Option<Time>> = deadlines(sim).collect();
     while let Some(last) = undecided.iter().flatten().max().filter(|_| sim.now() < limits::UNTIL) {
         // The last step passes the deadline, so that the run is still stuck if shrinking shifts it a little.
-        let step = Span((last.since(until).0 / 8).next_multiple_of(STEP.0)).max(STEP);
+        let step = Duration((last.since(until).0 / 8).next_multiple_of(STEP.0)).max(STEP);
         sim.seek((sim.now() + step).min(limits::UNTIL))?;
         for (before, now) in undecided.iter_mut().zip(deadlines(sim)) {
             before.take_if(|before| Some(*before) != now);
@@ -63,50 +65,54 @@ pub fn run_until_decided(sim: &mut dyn Sim, until: Time) -> Result<(), String> {
 }
 
 /// The shortest step by which a run is extended.
-const STEP: Span = Span::millis(100);
+const STEP: Duration = Duration::millis(100);
 
-/// What a run has shown up to its cursor.
-pub(crate) fn judgement(sim: &dyn Sim, only: Option<&str>, stopped: bool) -> Judgement {
+/// Checks the properties of a run up to its cursor.
+pub(crate) fn check_run(sim: &dyn Sim, only: Option<&str>, stopped: bool) -> CheckReport {
     let properties = sim.properties();
     let broken = |it: &PropertyFrame| {
         matches!(it.status, PropertyStatus::Violated(_) | PropertyStatus::Stuck { .. })
     };
     let beyond = properties.iter().any(|it| it.beyond && it.limit.is_none() && broken(it));
     let violations = properties.into_iter().filter_map(|it| violation(sim, it, only));
-    let mut violations: Vec<Violation> = violations.collect();
+    let mut violations: Vec<ViolatedProperty> = violations.collect();
     by_key(&mut violations, |it| it.at.0);
-    Judgement { violations, beyond, stopped }
+    CheckReport { violations, beyond, stopped }
 }
 
-/// The violations of [`judge`].
-pub fn broken(scenario: &Scenario, only: Option<&str>) -> Vec<Violation> {
-    judge(scenario, only).violations
+/// Like [`check_scenario`], but returns only the violations.
+pub fn find_violations(scenario: &Scenario, only: Option<&str>) -> Vec<ViolatedProperty> {
+    check_scenario(scenario, only).violations
 }
 
-/// How a run has violated a property before its cursor, guaranteed or not.
-pub fn breach(sim: &dyn Sim, property: &str) -> Option<Violation> {
+/// The violation of a property up to the cursor of a run, whether or not the pattern guarantees it.
+pub fn violation_of(sim: &dyn Sim, property: &str) -> Option<ViolatedProperty> {
     let found = sim.properties().into_iter().find(|it| it.id == property)?;
     violation(sim, found, Some(property))
 }
 
-/// The violation that a property's status tells of. A known limitation, and what is broken outside the
-/// fault model, count only if they were asked for.
-fn violation(sim: &dyn Sim, property: PropertyFrame, only: Option<&str>) -> Option<Violation> {
+/// The violation in a property's status. Known limitations and violations outside the fault model
+/// count only if `only` names the property.
+fn violation(
+    sim: &dyn Sim,
+    property: PropertyFrame,
+    only: Option<&str>,
+) -> Option<ViolatedProperty> {
     let counts = only.map_or(property.excuse().is_none(), |only| only == property.id);
-    let (at, node, why) = match property.status {
+    let (at, node, reason) = match property.status {
         _ if !counts => return None,
         PropertyStatus::Holds | PropertyStatus::Pending(_) => return None,
         PropertyStatus::Stuck { awaited, since } => {
-            let why = format!("{awaited}; it has been stuck since {since}");
-            (sim.now(), None, why)
+            let reason = format!("{awaited}; it has been stuck since {since}");
+            (sim.now(), None, reason)
         }
         PropertyStatus::Violated(breach) => (breach.at, Some(breach.node), breach.why),
     };
     let PropertyFrame { id, name, beyond, .. } = property;
-    Some(Violation { property: id, name, at, node, why, beyond })
+    Some(ViolatedProperty { property: id, name, at, node, why: reason, beyond })
 }
 
-/// The scenario up to the violation: later actions have no part in it.
+/// Truncates a scenario at the time of a violation, which later actions cannot influence.
 pub fn up_to(scenario: &Scenario, at: Time) -> Scenario {
     let mut shorter = scenario.clone();
     // An action at that same time may be the cause, such as a resume or an input.

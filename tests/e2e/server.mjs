@@ -69,7 +69,7 @@ function acceptsBrotli(request) {
 /** The file for an address, or nothing if the address is outside the page. */
 function fileFor(path, folder) {
   if (!path.startsWith(BELOW)) return null;
-  const inside = normalize(decodeURIComponent(path.slice(BELOW.length)) || "index.html");
+  const inside = normalize(decodeURIComponent(path.slice(BELOW.length)).replace(/(^|\/)$/, "$1index.html"));
   return inside.startsWith("..") ? null : join(folder, inside);
 }
 

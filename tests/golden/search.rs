@@ -13,8 +13,8 @@ use faultline::pattern::fault::Fault;
 use faultline::scenario::Scenario;
 use faultline::search::random::{Options, RandomSearch};
 use faultline::search::shrink::Shrink;
-use faultline::search::violation::{Judgement, broken, judge};
-use faultline::search::{Finding, trial};
+use faultline::search::violation::{CheckReport, check_scenario, find_violations};
+use faultline::search::{Counterexample, trial};
 
 /// Raft's trial without a safeguard.
 fn without(safeguard: &str) -> Scenario {
@@ -24,7 +24,7 @@ fn without(safeguard: &str) -> Scenario {
 }
 
 /// The first finding of a property within this many seeds.
-fn find(scenario: Scenario, property: &str, seeds: u64) -> Finding {
+fn find(scenario: Scenario, property: &str, seeds: u64) -> Counterexample {
     let options = Options { property: Some(property.into()), ..Options::default() };
     let mut search =
         RandomSearch::new(scenario, 0..seeds, options).expect("the search is in order");
@@ -32,7 +32,7 @@ fn find(scenario: Scenario, property: &str, seeds: u64) -> Finding {
     found.unwrap_or_else(|| panic!("{property} holds under {seeds} seeds"))
 }
 
-fn shrunk(finding: &Finding) -> Scenario {
+fn shrunk(finding: &Counterexample) -> Scenario {
     let shrink = Shrink::new(&finding.scenario, finding.property);
     let mut shrink = shrink.expect("the finding breaks its property");
     shrink.by_ref().for_each(drop);
@@ -41,7 +41,7 @@ fn shrunk(finding: &Finding) -> Scenario {
 
 /// The ids of the properties that a scenario violates.
 fn breaks(scenario: &Scenario) -> Vec<&'static str> {
-    broken(scenario, None).into_iter().map(|violation| violation.property).collect()
+    find_violations(scenario, None).into_iter().map(|violation| violation.property).collect()
 }
 
 /// How many commands begin in a run, by clients or as inputs for servers.
@@ -68,7 +68,7 @@ fn every_safeguard_has_a_small_scenario_that_needs_it() {
         let mut read = common::scenario(&small.to_text());
         assert!(breaks(&read).contains(&guard.breaks), "{small}");
         read.set_safeguard(guard.id, true).expect("the safeguard is declared");
-        assert_eq!(broken(&read, None), [], "{small}");
+        assert_eq!(find_violations(&read, None), [], "{small}");
         if guard.id == "current-term-commit" {
             is_no_longer_than_figure_8(&finding.scenario, &small);
         }
@@ -123,7 +123,7 @@ fn what_never_happens_is_found_and_shrunk_like_what_must_not_happen() {
     let finding = find(silent, "leader-elected", 1);
     assert!(!finding.scenario.setup.actions.is_empty(), "faults come on top");
     let small = shrunk(&finding);
-    assert_eq!(broken(&small, Some("leader-elected")).len(), 1, "{small}");
+    assert_eq!(find_violations(&small, Some("leader-elected")).len(), 1, "{small}");
     assert_eq!(small.setup.actions, [], "{small}");
     assert_eq!(small.setup.network.loss, Ppm::ONE, "{small}");
 }
@@ -178,12 +178,12 @@ fn no_fault_is_too_much_for_the_search() {
         found.extend(trial.found);
     }
     assert!(beyond > 5 && found.is_empty(), "{beyond} {found:#?}");
-    let found: Vec<Finding> =
+    let found: Vec<Counterexample> =
         search(Some("leader-completeness")).flat_map(|trial| trial.found).collect();
     assert!(!found.is_empty(), "disks were lost");
     for finding in found.iter().take(20) {
         let read = common::scenario(&finding.scenario.to_text());
-        assert!(!broken(&read, Some(finding.property)).is_empty(), "{read}");
+        assert!(!find_violations(&read, Some(finding.property)).is_empty(), "{read}");
     }
 }
 
@@ -191,7 +191,7 @@ fn no_fault_is_too_much_for_the_search() {
 #[test]
 fn the_limit_of_records_is_no_violation() {
     let crowd = common::scenario("pattern rate-limiter clients=1000 every=100ms\nuntil 30s\n");
-    let Judgement { violations, stopped, .. } = judge(&crowd, None);
+    let CheckReport { violations, stopped, .. } = check_scenario(&crowd, None);
     assert!(stopped && violations.is_empty(), "{violations:?}");
 }
 
@@ -236,6 +236,12 @@ fn the_documented_ways_to_divide_a_search_find_what_the_whole_finds() {
     assert_eq!(status, 1);
     assert!(whole.lines().count() > 50, "{whole}");
     assert_eq!(shell(&format!("{WHOLE} --threads 4"), None), (1, whole.clone()));
+
+    let json = |text: &str| serde_json::from_str::<serde_json::Value>(text).expect("JSON");
+    let example = manual.split("```json").nth(1).and_then(|rest| rest.split("```").next());
+    let mut first = json(whole.lines().next().expect("a finding"));
+    first["scenario"] = "…".into();
+    assert_eq!(json(example.expect("the example of a finding")), first);
 
     let script = manual.split("```sh\n").find(|block| block.starts_with("for shard in"));
     let script = script.and_then(|block| block.split_once("```")).expect("the loop").0;

@@ -13,8 +13,10 @@ use std::time::{Duration, Instant};
 
 use crate::browser;
 use crate::deny;
+use crate::dist;
 use crate::fuzz;
 use crate::javascript;
+use crate::installs;
 use crate::page;
 use crate::ratios::Measured;
 use crate::semver;
@@ -62,8 +64,7 @@ pub fn test(extent: Extent) -> ExitCode {
     }
     report.check("Documentation", document);
     report.check("Licences and sources", deny::check);
-    let args = ["test", "--workspace", "--no-fail-fast"];
-    report.tests("Tests", sh::cargo().args(args));
+    report.tests("Tests", &mut native_tests());
     if let Some(page) = page {
         report.check("JavaScript lints", javascript::lint);
         report.check("JavaScript types", javascript::check_types);
@@ -77,8 +78,7 @@ pub fn test(extent: Extent) -> ExitCode {
 /// Runs what `test` does not.
 pub fn soak() -> ExitCode {
     let mut report = Report::default();
-    let args = ["test", "--workspace", "--no-fail-fast"];
-    report.tests("Tests, more seeds", sh::cargo().args(args).env("FAULTLINE_SEEDS", SOAK_SEEDS));
+    report.tests("Tests, more seeds", native_tests().env("FAULTLINE_SEEDS", SOAK_SEEDS));
     report.runs_on_arm();
     for target in fuzz::TARGETS {
         report.check(&format!("Any {target}"), || fuzz::run(target));
@@ -86,6 +86,8 @@ pub fn soak() -> ExitCode {
     if report.page() {
         report.browser_tests("soak");
     }
+    report.check("Installation from the archive", || installs::archive(&dist::Options::default()));
+    report.check("Installation from a git URL", installs::git);
     report.benchmarks(Ratios::Compare);
     report.check("Sizes", sizes::print);
     report.check("cargo-deny, without advisories", deny::thorough);
@@ -98,6 +100,16 @@ pub fn bench(ratios: Ratios) -> ExitCode {
     let mut report = Report::default();
     report.benchmarks(ratios);
     report.close()
+}
+
+/// All native tests. Those that read the corpora are skipped unless `FAULTLINE_CORPORA` is set.
+fn native_tests() -> Command {
+    let mut cargo = sh::cargo();
+    cargo.args(["test", "--workspace", "--no-fail-fast"]);
+    if std::env::var_os("FAULTLINE_CORPORA").is_some() {
+        cargo.args(["--", "--include-ignored"]);
+    }
+    cargo
 }
 
 /// The path of the native program in a build profile.

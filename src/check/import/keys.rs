@@ -1,17 +1,16 @@
-//! Histories of many objects that name the object in the value: Jepsen's tests of independent keys
-//! write `[key value]` for a value.
+//! Extracts keys from values. Jepsen's tests of independent keys write each value as `[key value]`.
 //!
-//! A single object's history whose values are pairs looks alike. What tells them apart is a read:
-//! asked of a key it is `[key nil]`, else it is nil.
+//! The history of a single object whose values are pairs looks the same, except for its reads: they
+//! are invoked with `[key nil]` if there are keys, and with nil otherwise.
 
-use super::pairing::{Recorded, Told, is_transaction};
+use super::pairing::{Completion, Recorded, is_transaction};
 use crate::history::Value;
 
 /// Moves the keys out of the values if the history can mean nothing else: all values are pairs, and
 /// one of them makes no sense for a single object.
 pub fn out_of_values_if_certain(recorded: &mut [Recorded]) -> Result<(), String> {
     let keyed = |it: &Recorded| {
-        let completion = if let Told::Ok(told) = &it.told { told } else { &it.asked };
+        let completion = if let Completion::Ok(told) = &it.told { told } else { &it.asked };
         it.key == Value::Nil && pair(&it.asked).is_some() && pair(completion).is_some()
     };
     let proves = |it: &Recorded| match (it.f.as_str(), pair(&it.asked)) {
@@ -24,7 +23,7 @@ pub fn out_of_values_if_certain(recorded: &mut [Recorded]) -> Result<(), String>
     if certain { split_values(recorded) } else { Ok(()) }
 }
 
-/// Moves the keys out of the values, if that is where they are in a history of many objects.
+/// Moves the keys out of the values, if a history of several objects has them there.
 pub fn out_of_values(recorded: &mut [Recorded]) -> Result<(), String> {
     let elsewhere = recorded.iter().any(|it| it.key != Value::Nil);
     let mut reads = recorded.iter().filter(|it| matches!(it.f.as_str(), "read" | "get"));
@@ -48,7 +47,7 @@ fn split_values(recorded: &mut [Recorded]) -> Result<(), String> {
             )),
         };
         (it.key, it.asked) = taken(&it.asked)?;
-        if let Told::Ok(told) = &mut it.told {
+        if let Completion::Ok(told) = &mut it.told {
             *told = taken(told)?.1;
         }
     }

@@ -1,23 +1,25 @@
-//! Accounts between which money is transferred: every read sees the same total.
+//! The bank workload: clients transfer money between accounts, and every read sees the same total.
 //!
-//! A read `{0 97, 1 3}` sees all accounts at once. Transfers move money and make none, so a total
-//! that differs shows a read between the two halves of a transfer, or a lost update.
+//! A read such as `{0 97, 1 3}` sees all accounts atomically. Transfers preserve the total, so a
+//! different one shows a read between the two halves of a transfer, or a lost update.
 
 use super::{Report, only, reads};
 use crate::history::Value;
 use crate::import::pairing::Recorded;
 
-/// What a bank promises.
+pub use crate::compat::bank::*;
+
+/// The invariants of a bank.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Bank {
-    /// The total of all accounts; without it, that of the first read.
+    /// The total of all accounts; if `None`, the total of the first read.
     pub total: Option<i64>,
     /// Whether accounts may be overdrawn.
     pub overdraft: bool,
 }
 
-/// Judges a history of reads and transfers.
-pub fn judge(bank: Bank, recorded: &[Recorded]) -> Result<Report, String> {
+/// Checks a history of reads and transfers.
+pub fn check(bank: Bank, recorded: &[Recorded]) -> Result<Report, String> {
     only(recorded, &["read", "transfer"])?;
     let mut report = Report::of(recorded);
     let mut expected = bank.total;
@@ -31,21 +33,21 @@ pub fn judge(bank: Bank, recorded: &[Recorded]) -> Result<Report, String> {
         let mut total = 0i64;
         for (account, balance) in accounts {
             let Value::Number(balance) = balance else {
-                report.object("no-balance", &[line], || {
+                report.add_anomaly("no-balance", &[line], || {
                     format!("line {line} read {balance} for the balance of account {account}")
                 });
                 continue;
             };
             total = total.saturating_add(*balance);
             if *balance < 0 && !bank.overdraft {
-                report.object("negative-balance", &[line], || {
+                report.add_anomaly("negative-balance", &[line], || {
                     format!("line {line} read {balance} for the balance of account {account}")
                 });
             }
         }
         let expected = *expected.get_or_insert(total);
         if total != expected {
-            report.object("wrong-total", &[line], || {
+            report.add_anomaly("wrong-total", &[line], || {
                 format!("line {line} read a total of {total}, not {expected}")
             });
         }

@@ -1,32 +1,35 @@
-//! A counter that clients add to and read: a read sees all that was added before it began, and
-//! nothing that is added after it ended.
+//! The counter workload: a read includes every addition that completed before its invocation, and
+//! none that was invoked after its completion.
 //!
-//! What is added meanwhile, or by an operation of unknown outcome, may be seen or not. So every read
-//! has a lowest and a highest right answer.
+//! It may or may not include concurrent additions and those with an unknown outcome. So every read
+//! has a lower and an upper bound.
 
 use super::{Report, only};
 use crate::history::{NEVER, Value};
-use crate::import::pairing::{Recorded, Told};
+use crate::import::pairing::{Completion, Recorded};
 
-/// Judges a history of reads and additions.
-pub fn judge(recorded: &[Recorded]) -> Result<Report, String> {
+pub use crate::compat::counter::*;
+
+/// Checks a history of reads and additions.
+pub fn check(recorded: &[Recorded]) -> Result<Report, String> {
     only(recorded, &["add", "read"])?;
     let mut report = Report::of(recorded);
-    // The events in their order: what began, and what ended.
+    // The invocations and completions, in order.
     let mut events: Vec<(u32, usize, bool)> = Vec::new();
-    for (number, it) in recorded.iter().enumerate() {
-        if !matches!(it.told, Told::Fail(_)) {
-            events.push((it.invoked, number, false));
-            events.extend((it.returned != NEVER).then_some((it.returned, number, true)));
+    for (index, it) in recorded.iter().enumerate() {
+        if !matches!(it.told, Completion::Fail(_)) {
+            events.push((it.invoked, index, false));
+            events.extend((it.returned != NEVER).then_some((it.returned, index, true)));
         }
     }
     events.sort_unstable();
-    // What was certainly added, and what perhaps was, each with its rises apart from its falls.
+    // The sums of the completed and of the invoked additions, with increments and decrements kept
+    // apart.
     let (mut certain, mut begun) = (Bounds::default(), Bounds::default());
     let mut certain_at_invocation = vec![Bounds::default(); recorded.len()];
     let mut reads = 0;
-    for (_, number, ended) in events {
-        let it = &recorded[number];
+    for (_, index, ended) in events {
+        let it = &recorded[index];
         if it.f == "add" {
             let Value::Number(amount) = it.asked else {
                 return Err(format!("line {}: “{}” cannot be added", it.line, it.asked));
@@ -39,17 +42,17 @@ pub fn judge(recorded: &[Recorded]) -> Result<Report, String> {
             continue;
         }
         if !ended {
-            certain_at_invocation[number] = certain;
+            certain_at_invocation[index] = certain;
             continue;
         }
-        let Told::Ok(seen) = &it.told else { continue };
-        let before = certain_at_invocation[number];
+        let Completion::Ok(seen) = &it.told else { continue };
+        let before = certain_at_invocation[index];
         let lowest = before.rise.saturating_add(begun.fall);
         let highest = begun.rise.saturating_add(before.fall);
         reads += 1;
         if !matches!(seen, Value::Number(seen) if (lowest..=highest).contains(seen)) {
             let line = it.answered;
-            report.object("wrong-count", &[line], || {
+            report.add_anomaly("wrong-count", &[line], || {
                 format!("line {line} read {seen}, where {lowest} to {highest} is right")
             });
         }

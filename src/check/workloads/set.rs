@@ -1,18 +1,20 @@
-//! A set that clients add different elements to and read.
+//! The set workload: clients add distinct elements to a set, and read it.
 //!
-//! Two judges, as in Jepsen: [`judge_last`] wants every element added in the last read, and
-//! [`judge_all`] follows each element through all reads. An element is known from the moment that
-//! its addition was answered or a read has seen it; it is lost if the last reads begun after that do
-//! not see it.
+//! There are two checkers, as in Jepsen. [`check_final_read`] requires every added element in the final
+//! read, and [`check_all_reads`] follows each element through all reads. An element is known once its
+//! addition was acknowledged or a read has seen it. It is lost if the last reads that were invoked
+//! after that do not contain it.
 
 use std::collections::BTreeMap;
 
 use super::{Report, only, reads};
 use crate::history::Value;
-use crate::import::pairing::{Recorded, Told};
+use crate::import::pairing::{Completion, Recorded};
 
-/// Judges the last read alone.
-pub fn judge_last(recorded: &[Recorded]) -> Result<Report, String> {
+pub use crate::compat::set::*;
+
+/// Checks only the final read, like Jepsen's `set`.
+pub fn check_final_read(recorded: &[Recorded]) -> Result<Report, String> {
     only(recorded, &["add", "read"])?;
     let mut report = Report::of(recorded);
     let Some((read, seen)) = reads(recorded).max_by_key(|(read, _)| read.invoked) else {
@@ -26,15 +28,15 @@ pub fn judge_last(recorded: &[Recorded]) -> Result<Report, String> {
     let mut asked = Vec::new();
     for add in recorded.iter().filter(|it| it.f == "add") {
         asked.push(&add.asked);
-        let answered = matches!(add.told, Told::Ok(_)) && add.returned < read.invoked;
+        let answered = matches!(add.told, Completion::Ok(_)) && add.returned < read.invoked;
         if answered && seen.binary_search(&&add.asked).is_err() {
-            report.object("lost", &[add.answered, line], || lost(add, line));
+            report.add_anomaly("lost", &[add.answered, line], || lost(add, line));
         }
     }
     asked.sort_unstable();
     for element in seen {
         if asked.binary_search(&element).is_err() {
-            report.object("unexpected", &[line], || unexpected(line, element));
+            report.add_anomaly("unexpected", &[line], || unexpected(line, element));
         }
     }
     Ok(report)
@@ -44,12 +46,12 @@ pub fn judge_last(recorded: &[Recorded]) -> Result<Report, String> {
 #[derive(Default)]
 struct Element<'a> {
     add: Option<&'a Recorded>,
-    /// The reads that saw it, by their places, in ascending order.
+    /// The indexes of the reads that saw it, in ascending order.
     seen: Vec<usize>,
 }
 
-/// Judges every read.
-pub fn judge_all(recorded: &[Recorded]) -> Result<Report, String> {
+/// Checks every read, like Jepsen's `set-full`.
+pub fn check_all_reads(recorded: &[Recorded]) -> Result<Report, String> {
     only(recorded, &["add", "read"])?;
     let mut report = Report::of(recorded);
     let mut all: BTreeMap<&Value, Element> = BTreeMap::new();
@@ -59,37 +61,40 @@ pub fn judge_all(recorded: &[Recorded]) -> Result<Report, String> {
             return Err(format!("line {line} adds {element}, as line {first} has"));
         }
     }
-    // They stand in the order of their invocations.
+    // The reads are in the order of their invocations.
     let reads: Vec<(&Recorded, &Value)> = reads(recorded).collect();
-    for (place, (read, seen)) in reads.iter().enumerate() {
+    for (index, (read, seen)) in reads.iter().enumerate() {
         let line = read.answered;
         for element in elements(line, seen)? {
             let known = all.entry(element).or_default();
-            if known.seen.last() == Some(&place) {
-                report
-                    .object("duplicated", &[line], || format!("line {line} read {element} twice"));
+            if known.seen.last() == Some(&index) {
+                report.add_anomaly("duplicated", &[line], || {
+                    format!("line {line} read {element} twice")
+                });
                 continue;
             }
-            known.seen.push(place);
+            known.seen.push(index);
             if known.add.is_none() {
-                report.object("unexpected", &[line], || unexpected(line, element));
+                report.add_anomaly("unexpected", &[line], || unexpected(line, element));
             }
         }
     }
     let (mut stable, mut stale) = (0, 0);
     for Element { add, seen } in all.values() {
         let Some(add) = add else { continue };
-        let added = matches!(add.told, Told::Ok(_)).then_some(add.returned);
-        let first_seen = seen.iter().map(|place| reads[*place].0.returned).min();
+        let added = matches!(add.told, Completion::Ok(_)).then_some(add.returned);
+        let first_seen = seen.iter().map(|index| reads[*index].0.returned).min();
         let Some(known) = added.into_iter().chain(first_seen).min() else { continue };
-        // The last read that did not see it: the reads that did are passed from the end.
+        // Finds the last read that did not see it, by skipping those that did from the end.
         let passed = seen.iter().rev().zip((0..reads.len()).rev());
-        let passed = passed.take_while(|(seen, place)| **seen == *place).count();
-        let absent = reads.len().checked_sub(passed + 1).map(|place| reads[place].0);
+        let passed = passed.take_while(|(seen, index)| **seen == *index).count();
+        let absent = reads.len().checked_sub(passed + 1).map(|index| reads[index].0);
         let missed = absent.filter(|read| read.invoked > known);
         match missed {
             Some(read) if passed == 0 => {
-                report.object("lost", &[add.answered, read.answered], || lost(add, read.answered));
+                report.add_anomaly("lost", &[add.answered, read.answered], || {
+                    lost(add, read.answered)
+                });
             }
             missed => {
                 stable += usize::from(passed > 0);
@@ -108,7 +113,7 @@ pub fn judge_all(recorded: &[Recorded]) -> Result<Report, String> {
     Ok(report)
 }
 
-/// What a read of a set saw.
+/// The elements that a read returned.
 fn elements(line: usize, seen: &Value) -> Result<&[Value], String> {
     match seen {
         Value::List(seen) => Ok(seen),

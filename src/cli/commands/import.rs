@@ -1,90 +1,89 @@
-//! The command `import`: makes a design of a diagram, a Compose file or a trace, and compares its run with the
+//! The command `import`: makes a design from a diagram, a Compose file or a trace, and compares its run with the
 //! trace.
 
-use crate::args::Args;
-use crate::{Command, Failure, Io, Outcome, source};
+use crate::{Context, Exit, Failure, source};
 use ::compare::services::{Service, services};
 use ::import::Imported;
 use ::run::syntax::shown;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 
-pub const IMPORT: Command = Command {
-    name: "import",
-    usage: "import FILE|- [--compare]",
-    summary: "Makes a design of a diagram, a Compose file, or a trace.",
-    help: "\
-Reads one of these, and prints a scenario with the pattern design, which runs at once:
+/// Makes a design from a diagram, a Compose file, or a trace
+#[derive(clap::Args)]
+#[command(long_about = DESCRIPTION)]
+pub struct Args {
+    /// A diagram, a Compose file or a trace, or -
+    #[arg(value_name = "FILE|-")]
+    file: String,
+    /// Runs the design of a trace for two minutes instead of printing it, and prints the median and
+    /// p95 latency of each service, in the trace and in the run, and what the design lacks where
+    /// they differ. FILE can also be such a design that you have changed
+    #[arg(long)]
+    compare: bool,
+}
 
-  a Mermaid flowchart or architecture-beta, also within a Markdown document
-  a docker-compose.yml
-  a trace of OpenTelemetry in JSON, also with one object per line, or of Jaeger
+const DESCRIPTION: &str = "
+Reads one of these, and prints a scenario with the pattern design, which is ready to run:
 
-The standard error says what could not be read and what was assumed. A trace also gives the order of
-calls, the rate of requests, and how long the work of each service takes.
+    a Mermaid flowchart or architecture-beta, also within a Markdown document
+    a docker-compose.yml
+    a trace of OpenTelemetry in JSON, also with one object per line, or of Jaeger
+
+The standard error says what could not be read and what was assumed. A trace also gives the
+order of calls, the rate of requests, and how long the work of each service takes.
 
     faultline import docker-compose.yml > shop.faultline
-    faultline run shop.faultline
-
-  --compare  runs the design of a trace for two minutes instead of printing it, and prints how long each
-             service takes to answer: the median and the time that 95 of 100 answers do not exceed,
-             in the trace and in the run, and what the design lacks where they differ. FILE can also
-             be such a design that you have changed.
-",
-    flags: &[COMPARE],
-    run: import,
-};
-
-const COMPARE: (&str, bool) = ("--compare", false);
+    faultline run shop.faultline";
 
 /// How long the design of a trace runs for a comparison.
-const COMPARED: Time = Time(120_000_000);
+const COMPARISON_LENGTH: Time = Time(120_000_000);
 
-fn import(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
-    let file = args.one("a diagram, a Compose file or a trace, or -")?;
-    let text = source::read_architecture(file, io)?;
-    if text.starts_with("faultline ") && args.has(COMPARE.0) {
-        return compare(file, &text, io);
+pub fn import(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
+    let file = &args.file;
+    let text = source::read_architecture(file, cx)?;
+    let _task = cx.progress.spinner("importing");
+    if text.starts_with("faultline ") && args.compare {
+        return compare(file, &text, cx);
     }
     let Imported { scenario, remarks } =
         ::import::import(&text).map_err(|sentence| format!("{file}: {sentence}"))?;
     for sentence in &remarks {
-        writeln!(io.err, "{}", shown(sentence))?;
+        writeln!(cx.err, "{}", shown(sentence))?;
     }
-    if args.has(COMPARE.0) {
-        return compare(file, &scenario, io);
+    if args.compare {
+        return compare(file, &scenario, cx);
     }
-    write!(io.out, "{scenario}")?;
-    Ok(Outcome::Passed)
+    write!(cx.out, "{scenario}")?;
+    Ok(Exit::Passed)
 }
 
 /// Prints how long the services take in the trace and in a run of the design.
-fn compare(file: &str, text: &str, io: &mut Io) -> Result<Outcome, Failure> {
-    let scenario = source::parse(text, file, 0)?;
+fn compare(file: &str, text: &str, cx: &mut Context) -> Result<Exit, Failure> {
+    let scenario = source::parse(text, file, 0, cx.catalogue)?;
     let mut sim = scenario.start().map_err(|reason| format!("{file}: {reason}"))?;
     // A busy design reaches the maximum number of records earlier, which is long enough too.
-    let _ = sim.seek(COMPARED);
+    let _ = sim.seek(COMPARISON_LENGTH);
     let services = services(&scenario, &*sim);
     if services.is_empty() {
         return Err(
-            format!("{file}: {} needs a trace, because only traces have times", COMPARE.0).into()
+            format!("{file}: --compare needs a trace, because only traces have times").into()
         );
     }
     writeln!(
-        io.out,
+        cx.out,
         "{:<16}  {:>11}  {:>11}  {:>11}  {:>11}",
         "service", "trace: 50 %", "run", "trace: 95 %", "run"
     )?;
     for service in &services {
-        write!(io.out, "{:<16}", service.name)?;
+        write!(cx.out, "{:<16}", service.name)?;
         for time in service.times().into_iter().flatten() {
             // Tenths of milliseconds are enough.
-            let time = time.map(|time| Span((time.0 + 50) / 100 * 100).to_string());
-            write!(io.out, "  {:>11}", time.as_deref().unwrap_or("-"))?;
+            let time = time.map(|time| Duration((time.0 + 50) / 100 * 100).to_string());
+            write!(cx.out, "  {:>11}", time.as_deref().unwrap_or("-"))?;
         }
-        writeln!(io.out)?;
+        writeln!(cx.out)?;
     }
     for finding in services.iter().filter_map(Service::finding) {
-        writeln!(io.out, "{finding}.")?;
+        writeln!(cx.out, "{finding}.")?;
     }
-    Ok(Outcome::Passed)
+    Ok(Exit::Passed)
 }

@@ -1,23 +1,40 @@
 //! The command `map`: whether a scenario recovers from its faults, for several values of its settings.
 
 use std::io::Write;
+use std::ops::{ControlFlow, Range};
 
-use super::seeds::{self, SEEDS, THREADS};
-use crate::args::{Args, JSON, OVER};
-use crate::parallel::{self, Enough};
-use crate::{Command, Failure, Io, Outcome, crash, source};
+use crate::flags::{self, Threads};
+use crate::parallel;
+use crate::{Context, Exit, Failure, crash, source};
+use catalogue::Catalogue;
 use export::json;
 use kernel::ids::Seed;
-use run::syntax::there_is_no;
+use run::syntax::unknown_name_error;
 use scenario::{Scenario, template};
 use search::recovery::{Recoveries, Recovery, Stability, recovery};
 
-pub const MAP: Command = Command {
-    name: "map",
-    usage: "map FILE|- --over NAME=VALUE,VALUE... [--over NAME=VALUE,VALUE...] [--seeds N|A..B]\n       \
-            [--threads N] [--json]",
-    summary: "Shows for which loads and faults a system recovers, in a table.",
-    help: "\
+/// Shows for which loads and faults a system recovers, in a table
+#[derive(clap::Args)]
+#[command(long_about = DESCRIPTION, after_help = NOTES)]
+pub struct Args {
+    /// A scenario with names like $load
+    #[arg(value_name = "FILE|-")]
+    template: String,
+    /// The values of a name, with commas between them: the first flag gives the rows, the second
+    /// the columns. After a time and a plus sign, a value is added to the time
+    #[arg(long, value_name = "NAME=VALUES", value_parser = axis)]
+    over: Vec<Axis>,
+    /// The seeds from 0 to N-1, or from A to B-1
+    #[arg(long, value_name = "N|A..B", value_parser = flags::nonempty_seeds, default_value = "10")]
+    seeds: Range<u64>,
+    #[command(flatten)]
+    threads: Threads,
+    /// Prints a JSON object per cell
+    #[arg(long)]
+    json: bool,
+}
+
+const DESCRIPTION: &str = "
 The file is a scenario with names in place of values, such as $load and $pause:
 
     load users open $load
@@ -26,38 +43,38 @@ The file is a scenario with names in place of values, such as $load and $pause:
 
 Each cell of the table has a value for each name, and is run under several seeds:
 
-  stable          every property holds in all runs, from the start to the end
-  vulnerable N/M  a property is broken in some runs, and holds in N of M
-  metastable      no run recovers: after the last fault, something that has to happen does not happen
-                  any more, such as answers to requests. What the fault has left behind keeps the
-                  system down. If a cell without a fault is metastable, the load alone is too much
+    stable          every property holds in all runs, from the start to the end
+    vulnerable N/M  a property is broken in some runs, and holds in N of M
+    metastable      no run recovers: after the last fault, a liveness property stays stuck, for
+                    example because no request succeeds. What the fault has left behind keeps the
+                    system down. If a cell without a fault is metastable, the load alone is too much
 
-A run goes on after its end, for half a minute or a little longer, while something is still awaited. What
-the pattern does not guarantee does not count.
+A run continues after its end, for half a minute or a little longer, while a liveness property
+is pending. What the pattern does not guarantee does not count.";
 
-  --over NAME=VALUES  the values of a name, with commas between them: the first flag gives the rows, the
-                      second the columns. After a time and a plus sign, a value is added to the time
-  --seeds N|A..B      the seeds from 0 to N-1, or from A to B-1; default 10
-  --threads N         the number of threads, which changes no result; default: one per processor
-  --json              prints an object per cell:
-                      {\"values\":{name:value},\"verdict\",\"seeds\",\"unharmed\":runs in which every
-                       property holds,\"recovered\":runs that recover, with those,\"scenario\":text, with
-                       the first seed that breaks something, if there is one}
-",
-    flags: &[OVER, SEEDS, THREADS, JSON],
-    run: map,
-};
+const NOTES: &str = r#"
+JSON output:
 
-/// The default for the number of seeds.
-const RUNS: u64 = 10;
+    {"values":{name:value},"verdict","seeds","unharmed":runs in which every property holds,
+     "recovered":runs that recover, including those,
+     "scenario":text, with the first seed that breaks something, if there is one}"#;
 
 /// A name with its values.
-struct Axis<'a> {
-    name: &'a str,
-    values: Vec<&'a str>,
+#[derive(Clone)]
+struct Axis {
+    name: String,
+    values: Vec<String>,
 }
 
-/// A combination of values, and what becomes of its runs.
+/// Parses `load=20/s,40/s`.
+fn axis(text: &str) -> Result<Axis, String> {
+    let parts = text.split_once('=').filter(|(_, values)| !values.is_empty());
+    let (name, values) =
+        parts.ok_or_else(|| format!("“{text}” has no values: write it like load=20/s,40/s"))?;
+    Ok(Axis { name: name.into(), values: values.split(',').map(String::from).collect() })
+}
+
+/// A combination of values, and the results of its runs.
 struct Cell<'a> {
     values: Vec<(&'a str, &'a str)>,
     scenario: Scenario,
@@ -66,95 +83,92 @@ struct Cell<'a> {
     first: Option<u64>,
 }
 
-fn map(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
-    let (name, text) = source::read_template(args.one("a scenario with names like $load")?, io)?;
-    let axes = axes(args, &text)?;
+pub fn map(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
+    let (name, text) = source::read_template(&args.template, cx)?;
+    let axes = &args.over;
+    check_axes(axes, &text)?;
     let (rows, columns) = (&axes[0], axes.get(1));
     let mut cells = Vec::new();
     for row in &rows.values {
-        let first = (rows.name, *row);
+        let first = (rows.name.as_str(), row.as_str());
         match columns {
-            None => cells.push(Cell::new(vec![first], &text, &name)?),
+            None => cells.push(Cell::new(vec![first], &text, &name, cx.catalogue)?),
             Some(columns) => {
                 for column in &columns.values {
-                    let values = vec![first, (columns.name, *column)];
-                    cells.push(Cell::new(values, &text, &name)?);
+                    let values = vec![first, (columns.name.as_str(), column.as_str())];
+                    cells.push(Cell::new(values, &text, &name, cx.catalogue)?);
                 }
             }
         }
     }
-    let seeds = seeds::some_seeds(args, RUNS)?;
-    let each = seeds.end - seeds.start;
-    let place = |number: u64| ((number / each) as usize, seeds.start + number % each);
+    let seeds = &args.seeds;
+    let seeds_per_cell = seeds.end - seeds.start;
+    let cell_and_seed =
+        |index: u64| ((index / seeds_per_cell) as usize, seeds.start + index % seeds_per_cell);
     let scenarios: Vec<_> =
-        cells.iter().map(|it| (it.scenario.clone(), list(&it.values))).collect();
-    let work = |number| {
-        let (cell, seed) = place(number);
+        cells.iter().map(|it| (it.scenario.clone(), describe(&it.values))).collect();
+    let work = |index| {
+        let (cell, seed) = cell_and_seed(index);
         let (scenario, values) = &scenarios[cell];
         let name = || format!("{name} with {values}, seed {}", Seed(seed));
-        (number, crash::guard(name, || recovery(scenario, seed)))
+        (index, crash::guard(name, || recovery(scenario, seed)))
     };
-    let all = cells.len() as u64 * each;
-    parallel::for_each(0..all, seeds::threads(args)?, work, |(number, run)| {
-        let (cell, seed) = place(number);
+    let total = cells.len() as u64 * seeds_per_cell;
+    let task = cx.progress.bar("mapping", total, "runs");
+    parallel::for_each(0..total, args.threads.count(), work, |(index, run)| {
+        let (cell, seed) = cell_and_seed(index);
         cells[cell].count(seed, run?);
-        Ok(Enough::No)
+        task.advance();
+        Ok(ControlFlow::Continue(()))
     })?;
-    if args.has(JSON.0) {
-        cells.iter_mut().try_for_each(|cell| cell.write(io.out))?;
+    if args.json {
+        cells.iter_mut().try_for_each(|cell| cell.write(cx.out))?;
     } else {
-        print(rows, columns, &cells, io.out)?;
+        print(rows, columns, &cells, cx.out)?;
     }
-    Ok(Outcome::Passed)
+    Ok(Exit::Passed)
 }
 
-/// The names in the flags, which are those in the text.
-fn axes<'a>(args: &'a Args, text: &str) -> Result<Vec<Axis<'a>>, Failure> {
+/// Checks that the names in the flags are those in the template.
+fn check_axes(axes: &[Axis], text: &str) -> Result<(), Failure> {
     let names = template::names(text);
-    let mut axes: Vec<Axis> = Vec::new();
-    for given in args.values(OVER.0) {
-        let Some((name, values)) = given.split_once('=').filter(|(_, values)| !values.is_empty())
-        else {
-            let sentence = format!("--over: “{given}” has no values: write it like load=20/s,40/s");
-            return Err(sentence.into());
-        };
-        if !names.contains(&name) {
-            return Err(format!("--over: {}", there_is_no("name", name, names)).into());
+    for (index, Axis { name, .. }) in axes.iter().enumerate() {
+        if !names.contains(&name.as_str()) {
+            return Err(format!("--over: {}", unknown_name_error("name", name, names)).into());
         }
-        if axes.iter().any(|axis| axis.name == name) {
-            return Err(format!("--over: {name} stands twice").into());
+        if axes[..index].iter().any(|axis| axis.name == *name) {
+            return Err(format!("--over: {name} is given twice").into());
         }
-        axes.push(Axis { name, values: values.split(',').collect() });
     }
     if let Some(missing) = names.iter().find(|name| axes.iter().all(|axis| axis.name != **name)) {
         return Err(format!("${missing} has no values: add --over {missing}=VALUE,VALUE").into());
     }
     match axes.len() {
-        1 | 2 => Ok(axes),
+        1 | 2 => Ok(()),
         0 => Err("The scenario has no name like $load in place of a value".to_string().into()),
         _ => Err("A table has two names at most".to_string().into()),
     }
 }
 
 /// The values of a cell: `load=20/s and pause=1s`.
-fn list(values: &[(&str, &str)]) -> String {
+fn describe(values: &[(&str, &str)]) -> String {
     let values: Vec<_> = values.iter().map(|(name, it)| format!("{name}={it}")).collect();
     values.join(" and ")
 }
 
 impl<'a> Cell<'a> {
-    fn new(values: Vec<(&'a str, &'a str)>, text: &str, name: &str) -> Result<Cell<'a>, Failure> {
+    fn new(
+        values: Vec<(&'a str, &'a str)>,
+        text: &str,
+        name: &str,
+        catalogue: &Catalogue,
+    ) -> Result<Cell<'a>, Failure> {
         let filled = template::fill(text, &values);
-        let scenario = source::parse(&filled, name, 0).and_then(|scenario| {
+        let scenario = source::parse(&filled, name, 0, catalogue).and_then(|scenario| {
             scenario.start().map_err(|reason| format!("{name}: {reason}"))?;
             Ok(scenario)
         });
-        let scenario = scenario.map_err(|failure| match failure {
-            Failure::Message(sentence) => {
-                Failure::Message(format!("With {}, {sentence}", list(&values)))
-            }
-            failure => failure,
-        })?;
+        let scenario = scenario.map_err(|error| format!("With {}, {error}", describe(&values)))?;
         Ok(Cell { values, scenario, runs: Recoveries::default(), first: None })
     }
 
@@ -165,7 +179,7 @@ impl<'a> Cell<'a> {
         }
     }
 
-    fn written(&self) -> String {
+    fn label(&self) -> String {
         let Recoveries { seeds, unharmed, .. } = self.runs;
         match self.runs.stability() {
             it @ Stability::Vulnerable => format!("{} {unharmed}/{seeds}", it.word()),
@@ -198,18 +212,19 @@ fn print(
     cells: &[Cell],
     out: &mut dyn Write,
 ) -> std::io::Result<()> {
-    let heads: Vec<String> = columns.map_or_else(
+    let headers: Vec<String> = columns.map_or_else(
         || vec![String::new()],
         |axis| axis.values.iter().map(|value| format!("{}={value}", axis.name)).collect(),
     );
-    let mut lines = vec![[&[String::new()], &heads[..]].concat()];
-    for (value, cells) in rows.values.iter().zip(cells.chunks(heads.len())) {
-        let head = format!("{}={value}", rows.name);
-        lines.push([head].into_iter().chain(cells.iter().map(Cell::written)).collect());
+    let mut lines = vec![[&[String::new()], &headers[..]].concat()];
+    for (value, cells) in rows.values.iter().zip(cells.chunks(headers.len())) {
+        let header = format!("{}={value}", rows.name);
+        lines.push([header].into_iter().chain(cells.iter().map(Cell::label)).collect());
     }
-    let width = |at: usize| lines.iter().map(|line| line[at].chars().count()).max().unwrap_or(0);
+    let width =
+        |column: usize| lines.iter().map(|line| line[column].chars().count()).max().unwrap_or(0);
     for line in lines.iter().skip(usize::from(columns.is_none())) {
-        let padded = line.iter().enumerate().map(|(at, it)| format!("{it:0$}", width(at)));
+        let padded = line.iter().enumerate().map(|(column, it)| format!("{it:0$}", width(column)));
         writeln!(out, "{}", padded.collect::<Vec<_>>().join("  ").trim_end())?;
     }
     let seeds = cells.first().map_or(0, |cell| cell.runs.seeds);

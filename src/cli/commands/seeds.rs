@@ -1,100 +1,48 @@
-//! Many runs of one scenario, which differ only in their seeds: the flags that choose the seeds, and the
-//! statistics that `run --seeds` prints.
+//! Many runs of one scenario, which differ only in their seeds: the statistics that `run --seeds`
+//! prints.
 
 use std::collections::BTreeMap;
 use std::io::{self, Write};
-use std::ops::Range;
+use std::ops::{ControlFlow, Range};
 
-use super::run;
-use crate::args::{Args, JSON};
-use crate::parallel::{self, Enough};
-use crate::{Failure, Io, Outcome, crash, pipe};
+use super::run::{self, Args};
+use crate::parallel;
+use crate::{Context, Exit, Failure, crash, pipe};
 use ::run::assessment::PropertyResult;
-use compare::spread::{self, SeedRun, Spread, Standing, Tally};
+use compare::spread::{self, FinalStatus, SeedRun, Spread, Tally};
 use compare::statistics::Unit;
 use export::json;
 use kernel::ids::Seed;
-use kernel::time::Span;
+use kernel::time::Duration;
 use pattern::declare::Info;
 use scenario::{End, Scenario};
-use search::shard::Shard;
 use view::charts::bands::{Bands, ChartedRun};
-
-/// The flag that chooses the seeds.
-pub const SEEDS: (&str, bool) = ("--seeds", true);
-
-/// The flag that prints charts instead of statistics.
-pub const CHARTS: (&str, bool) = ("--charts", false);
-
-/// The flag that chooses a part of the seeds.
-pub const SHARD: (&str, bool) = ("--shard", true);
-
-/// The flag that sets the number of threads.
-pub const THREADS: (&str, bool) = ("--threads", true);
-
-/// The seeds in the flags, or so many.
-pub fn seeds(args: &Args, default: u64) -> Result<Range<u64>, Failure> {
-    let seeds = match args.value(SEEDS.0) {
-        None => 0..default,
-        Some(text) => read_seeds(text).ok_or_else(|| {
-            format!("--seeds: “{text}” is not a range of seeds: write 1000 or 500..1000")
-        })?,
-    };
-    let shard = match args.value(SHARD.0) {
-        None => Shard::WHOLE,
-        Some(text) => text.parse().map_err(|message| format!("--shard: {message}"))?,
-    };
-    Ok(shard.of(seeds))
-}
-
-/// The same for a command that needs at least one.
-pub fn some_seeds(args: &Args, default: u64) -> Result<Range<u64>, Failure> {
-    let seeds = seeds(args, default)?;
-    if seeds.is_empty() {
-        return Err("--seeds: at least one is needed".to_string().into());
-    }
-    Ok(seeds)
-}
-
-fn read_seeds(text: &str) -> Option<Range<u64>> {
-    let (start, end) = text.split_once("..").unwrap_or(("0", text));
-    let seeds = start.parse().ok()?..end.parse().ok()?;
-    (seeds.start <= seeds.end).then_some(seeds)
-}
-
-/// The number of threads in the flag, or one per processor.
-pub fn threads(args: &Args) -> Result<usize, Failure> {
-    let Some(text) = args.value(THREADS.0) else {
-        return Ok(parallel::cores());
-    };
-    match text.parse() {
-        Ok(threads @ 1..=1024) => Ok(threads),
-        Ok(_) | Err(_) => Err(format!("--threads: “{text}” is not a number from 1 to 1024").into()),
-    }
-}
 
 /// Runs a scenario under all seeds, and prints the statistics.
 pub fn run(
     args: &Args,
+    seeds: Range<u64>,
     name: &str,
     scenario: &Scenario,
     end: End,
-    io: &mut Io,
-) -> Result<Outcome, Failure> {
-    // A scenario that cannot start is refused here, so runs can only fail at a limit.
-    run::start(args, scenario, name, false)?;
+    cx: &mut Context,
+) -> Result<Exit, Failure> {
+    // A scenario that cannot start is rejected here, so runs can only fail at a limit.
+    run::start(args.limit, scenario, name, false)?;
     let mut scenario = scenario.clone();
     scenario.end_at(end);
-    if args.has(CHARTS.0) {
-        return charts(args, name, &scenario, io);
+    if args.charts {
+        return charts(args, seeds, name, &scenario, cx);
     }
-    let records = args.number(run::RECORDS.0)?;
+    let records = args.limit.records;
     let run = |seed| with_seed(name, seed, || spread::run_with_results(&scenario, seed, records));
     let (mut runs, mut counts) = (Vec::new(), ResultCounts::new());
-    parallel::for_each(seeds(args, 0)?, threads(args)?, run, |run| {
+    let task = cx.progress.bar("running", seeds.end - seeds.start, "seeds");
+    parallel::for_each(seeds, args.threads.count(), run, |run| {
+        task.advance();
         let (run, results) = run?;
-        if args.has(JSON.0) {
-            write_run(&run, &results, io.out)?;
+        if args.json {
+            write_run(&run, &results, cx.out)?;
         }
         for (property, result) in run.properties.iter().zip(results) {
             *counts.entry(property.id).or_default().entry(result).or_default() += 1;
@@ -102,37 +50,52 @@ pub fn run(
         // Only a run that misses its condition fails the command.
         let is_decided = end.goal.is_none() || run.missed;
         runs.push(run);
-        Ok(if is_decided && pipe::is_closed(io.out)? { Enough::Yes } else { Enough::No })
+        Ok(if is_decided && pipe::is_closed(cx.out)? {
+            ControlFlow::Break(())
+        } else {
+            ControlFlow::Continue(())
+        })
     })?;
     let (spreads, tallies) = (spread::spreads(&runs), spread::tallies(&runs));
-    if args.has(JSON.0) {
-        spreads.iter().try_for_each(|it| write_spread(it, io.out))?;
-        tallies.iter().try_for_each(|it| write_tally(it, &counts, io.out))?;
+    if args.json {
+        spreads.iter().try_for_each(|it| write_spread(it, cx.out))?;
+        tallies.iter().try_for_each(|it| write_tally(it, &counts, cx.out))?;
     } else {
-        print(&runs, &spreads, io.out)?;
-        print_results(&tallies, &counts, io.out)?;
+        print(&runs, &spreads, cx.out)?;
+        print_results(&tallies, &counts, cx.out)?;
     }
-    Ok(if runs.iter().any(|run| run.missed) { Outcome::Failed } else { Outcome::Passed })
+    Ok(if runs.iter().any(|run| run.missed) { Exit::Failed } else { Exit::Passed })
 }
 
-/// Runs a scenario under all seeds, and prints where most runs are in its charts.
-fn charts(args: &Args, name: &str, scenario: &Scenario, io: &mut Io) -> Result<Outcome, Failure> {
-    if args.has(JSON.0) {
-        return Err(format!("{} prints a table, not {}", CHARTS.0, JSON.0).into());
+/// Runs a scenario under all seeds, and prints the p10, median and p90 of its charts.
+fn charts(
+    args: &Args,
+    seeds: Range<u64>,
+    name: &str,
+    scenario: &Scenario,
+    cx: &mut Context,
+) -> Result<Exit, Failure> {
+    if args.json {
+        return Err("--charts prints a table, not --json".to_string().into());
     }
     let info = scenario.info();
     if info.charts.is_empty() {
-        return Err(format!("{}: the pattern {} has no charts", CHARTS.0, info.id).into());
+        return Err(format!("--charts: the pattern {} has no charts", info.id).into());
     }
-    let records = args.number(run::RECORDS.0)?;
+    if seeds.is_empty() {
+        return Err("--seeds: at least one is needed".to_string().into());
+    }
+    let records = args.limit.records;
     let run = |seed| with_seed(name, seed, || ChartedRun::start(scenario, seed, records)?.finish());
     let mut runs = Vec::new();
-    parallel::for_each(some_seeds(args, 0)?, threads(args)?, run, |run| {
+    let task = cx.progress.bar("running", seeds.end - seeds.start, "seeds");
+    parallel::for_each(seeds, args.threads.count(), run, |run| {
+        task.advance();
         runs.push(run?);
-        Ok(Enough::No)
+        Ok(ControlFlow::Continue(()))
     })?;
-    write_charts(info, &Bands::of(info, scenario.until, runs.iter()), io.out)?;
-    Ok(Outcome::Passed)
+    write_charts(info, &Bands::of(info, scenario.until, runs.iter()), cx.out)?;
+    Ok(Exit::Passed)
 }
 
 /// The run of one seed. If it reaches a limit or panics, the failure names the seed.
@@ -142,7 +105,7 @@ fn with_seed<T>(
     run: impl FnOnce() -> Result<T, String>,
 ) -> Result<T, Failure> {
     let name = || format!("{name}, seed {}", Seed(seed));
-    crash::guard(name, || run().map_err(|reason| run::stopped(&name(), &reason)))
+    crash::guard(name, || run().map_err(|reason| run::limit_error(&name(), &reason)))
 }
 
 fn print(runs: &[SeedRun], spreads: &[Spread], out: &mut dyn Write) -> io::Result<()> {
@@ -151,9 +114,11 @@ fn print(runs: &[SeedRun], spreads: &[Spread], out: &mut dyn Write) -> io::Resul
     let columns = ["mean", "10 %", "90 %", "lowest", "highest"];
     columns.iter().try_for_each(|it| write!(out, " {it:>11}"))?;
     for it in spreads {
-        write!(out, "\n{:width$} {:>11}", it.what, mean(it))?;
+        write!(out, "\n{:width$} {:>11}", it.what, format_mean(it))?;
         let values = it.band.iter().chain(&it.extremes);
-        values.map(|value| written(*value, it.unit)).try_for_each(|it| write!(out, " {it:>11}"))?;
+        values
+            .map(|value| format_value(*value, it.unit))
+            .try_for_each(|it| write!(out, " {it:>11}"))?;
         if it.runs < runs.len() as u64 {
             write!(out, "  in {} runs", it.runs)?;
         }
@@ -175,14 +140,14 @@ fn print_results(tallies: &[Tally], all: &ResultCounts, out: &mut dyn Write) -> 
             (count(PropertyResult::Holds), count(PropertyResult::NotExercised));
         let counts =
             format!("{holds:>8}  {unexercised:>13}  {pending:>8}  {stuck:>8}  {violated:>8}");
-        let excuses = [PropertyResult::Limitation, PropertyResult::OutsideFaultModel];
+        let exemptions = [PropertyResult::Limitation, PropertyResult::OutsideFaultModel];
         let applies = |it: &PropertyResult| match it {
             PropertyResult::Limitation => property.limited,
             _ => count(*it) > 0,
         };
-        let excuses = excuses.into_iter().filter(applies).map(|it| it.name().to_string());
+        let exemptions = exemptions.into_iter().filter(applies).map(|it| it.name().to_string());
         let first = first.map(|seed| format!("first with seed {}", Seed(seed)));
-        let remarks: Vec<String> = excuses.chain(first).collect();
+        let remarks: Vec<String> = exemptions.chain(first).collect();
         match remarks.as_slice() {
             [] => writeln!(out, "{counts}  {}", property.name)?,
             some => writeln!(out, "{counts}  {} ({})", property.name, some.join(", "))?,
@@ -192,30 +157,30 @@ fn print_results(tallies: &[Tally], all: &ResultCounts, out: &mut dyn Write) -> 
 }
 
 /// The mean, with a decimal if it is small.
-fn mean(of: &Spread) -> String {
+fn format_mean(of: &Spread) -> String {
     let (whole, tenths) = ((of.mean + 500) / 1_000, (of.mean + 50) / 100);
     if of.unit == Unit::Time || tenths >= 1_000 || tenths.is_multiple_of(10) {
-        return written(whole, of.unit);
+        return format_value(whole, of.unit);
     }
     format!("{}.{} {}", tenths / 10, tenths % 10, of.unit.word()).trim().into()
 }
 
 /// A value with its unit. Times are rounded to milliseconds, unless they are short.
-fn written(value: u64, unit: Unit) -> String {
+fn format_value(value: u64, unit: Unit) -> String {
     match unit {
-        Unit::Time if value >= 10_000 => Span((value + 500) / 1_000 * 1_000).to_string(),
-        Unit::Time => Span(value).to_string(),
+        Unit::Time if value >= 10_000 => Duration((value + 500) / 1_000 * 1_000).to_string(),
+        Unit::Time => Duration(value).to_string(),
         Unit::Count | Unit::Own(_) => format!("{value} {}", unit.word()).trim().into(),
     }
 }
 
 fn write_charts(info: &Info, bands: &Bands, out: &mut dyn Write) -> io::Result<()> {
     writeln!(out, "chart,series,seconds,low,median,high")?;
-    for (chart, own) in info.charts.iter().zip(&bands.charts) {
-        for (nth, curve) in own.curves.iter().enumerate() {
+    for (chart, chart_bands) in info.charts.iter().zip(&bands.charts) {
+        for (index, curve) in chart_bands.curves.iter().enumerate() {
             for (column, values) in curve.iter().enumerate() {
-                let (title, name) = (chart.title, own.name(chart, nth));
-                let at = own.begins(chart, column).to_string();
+                let (title, name) = (chart.title, chart_bands.name(chart, index));
+                let at = chart_bands.begins(chart, column).to_string();
                 write!(out, "\"{title}\",\"{name}\",{}", at.trim_end_matches('s'))?;
                 match values {
                     Some([low, median, high]) => writeln!(out, ",{low},{median},{high}")?,
@@ -270,7 +235,7 @@ fn write_tally(it: &Tally, all: &ResultCounts, out: &mut dyn Write) -> io::Resul
         row.text("id", it.property.id)?;
         row.text("name", it.property.name)?;
         row.truth("limited", it.property.limited)?;
-        let mut counts = Standing::ALL.iter().zip(it.counts);
+        let mut counts = FinalStatus::ALL.iter().zip(it.counts);
         counts.try_for_each(|(standing, count)| row.number(standing.word(), count))?;
         row.maybe_number("first", it.first)?;
         let mut results = all[it.property.id].iter();

@@ -2,78 +2,81 @@
 
 use std::io::{self, Write};
 
-use crate::args::{Args, JSON};
-use crate::{Command, Failure, Io, Outcome};
+use crate::{Context, Exit, Failure};
 use export::json;
 
 use pattern::value::ParamKind;
 use run::entry::{Entry, Setup};
-use run::syntax::there_is_no;
+use run::syntax::unknown_name_error;
 
-pub const LIST: Command = Command {
-    name: "list",
-    usage: "list [--json]",
-    summary: "Lists the patterns.",
-    help: "\
-Each line has the id for scenarios, the name, and a summary.
+/// Lists the patterns
+#[derive(clap::Args)]
+#[command(long_about = LIST_DESCRIPTION)]
+pub struct ListArgs {
+    /// Prints an object per line: {"id","name","family","summary"}
+    #[arg(long)]
+    json: bool,
+}
 
-  --json  prints an object per line: {\"id\",\"name\",\"family\",\"summary\"}
-",
-    flags: &[JSON],
-    run: list,
-};
+const LIST_DESCRIPTION: &str = "
+Each line has the id for scenarios, the name, and a summary.";
 
-pub const SHOW: Command = Command {
-    name: "show",
-    usage: "show ID [--json]",
-    summary: "Prints a pattern's parameters, safeguards, properties and keywords.",
-    help: "\
-Parameters belong to the pattern line of a scenario. Safeguards that are switched off have a line of
-their own, inputs are timed lines, and conditions for the end use states and messages:
+/// Prints a pattern's parameters, safeguards, properties and keywords
+#[derive(clap::Args)]
+#[command(long_about = SHOW_DESCRIPTION, after_help = SHOW_NOTES)]
+pub struct ShowArgs {
+    /// The id of a pattern; `faultline list` lists them
+    id: String,
+    /// Prints one JSON object
+    #[arg(long)]
+    json: bool,
+}
+
+const SHOW_DESCRIPTION: &str = "
+Parameters belong to the pattern line of a scenario. Safeguards that are switched off have a
+line of their own, inputs are timed lines, and conditions for the end use states and messages:
 
     faultline 1
     pattern raft nodes=3
     without majority
     at 1s input n0 put x=1
-    until n0 is Leader or 5s
+    until n0 is Leader or 5s";
 
-  --json  prints one object: {\"id\",\"name\",\"family\",\"summary\",
-            \"parameters\":[{\"key\",\"default\",\"values\",\"help\"}],
-            \"safeguards\":[{\"id\",\"name\",\"lesson\",\"breaks\"}],
-            \"properties\":[{\"id\",\"name\"}], \"survives\":[names],
-            \"inputs\":[{\"example\",\"help\"}],
-            \"roles\":[{\"name\",\"prefix\",\"states\":[names]}], \"messages\":[{\"name\",\"help\"}]}
-",
-    flags: &[JSON],
-    run: show,
-};
+const SHOW_NOTES: &str = r#"
+JSON output:
 
-fn list(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
-    args.none()?;
-    for entry in catalogue::ALL {
-        if args.has(JSON.0) {
-            json::object(io.out, |it| head(it, entry))?;
-            writeln!(io.out)?;
+    {"id","name","family","summary",
+     "parameters":[{"key","default","values","help"}],
+     "safeguards":[{"id","name","lesson","breaks"}],
+     "properties":[{"id","name"}],"survives":[names],
+     "inputs":[{"example","help"}],
+     "roles":[{"name","prefix","states":[names]}],"messages":[{"name","help"}]}"#;
+
+pub fn list(args: &ListArgs, cx: &mut Context) -> Result<Exit, Failure> {
+    for entry in cx.catalogue.entries() {
+        if args.json {
+            json::object(cx.out, |it| write_summary(it, entry))?;
+            writeln!(cx.out)?;
         } else {
-            writeln!(io.out, "{:<12} {}: {}", entry.info.id, entry.info.name, entry.info.summary)?;
+            writeln!(cx.out, "{:<12} {}: {}", entry.info.id, entry.info.name, entry.info.summary)?;
         }
     }
-    Ok(Outcome::Passed)
+    Ok(Exit::Passed)
 }
 
-fn show(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
-    let id = args.one("the id of a pattern; `faultline list` lists them")?;
-    let Some(entry) = catalogue::ALL.iter().find(|entry| entry.info.id == id) else {
-        let ids = catalogue::ALL.iter().map(|entry| entry.info.id);
-        return Err(there_is_no("pattern", id, ids).into());
+pub fn show(args: &ShowArgs, cx: &mut Context) -> Result<Exit, Failure> {
+    let id = &args.id;
+    let Some(entry) = cx.catalogue.get(id) else {
+        let ids = cx.catalogue.entries().iter().map(|entry| entry.info.id);
+        return Err(unknown_name_error("pattern", id, ids).into());
     };
-    if args.has(JSON.0) {
-        json::object(io.out, |it| whole(it, entry))?;
-        writeln!(io.out)?;
+    if args.json {
+        json::object(cx.out, |it| write_details(it, entry))?;
+        writeln!(cx.out)?;
     } else {
-        print(entry, io.out)?;
+        print(entry, cx.out)?;
     }
-    Ok(Outcome::Passed)
+    Ok(Exit::Passed)
 }
 
 fn print(entry: &Entry, out: &mut dyn Write) -> io::Result<()> {
@@ -86,8 +89,8 @@ fn print(entry: &Entry, out: &mut dyn Write) -> io::Result<()> {
         row(out, "", &values(param.kind))?;
     }
     writeln!(out, "\nSafeguards")?;
-    for guard in (entry.safeguards)() {
-        row(out, guard.id, guard.lesson)?;
+    for safeguard in (entry.safeguards)() {
+        row(out, safeguard.id, safeguard.lesson)?;
     }
     writeln!(out, "\nProperties")?;
     for (id, sentence) in (entry.properties)(&Setup::default()) {
@@ -100,8 +103,8 @@ fn print(entry: &Entry, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "  {}", statement.example)?;
         writeln!(out, "    {}", statement.help)?;
     }
-    let survives: Vec<_> = info.tolerates.iter().map(|fault| fault.name()).collect();
-    writeln!(out, "\nFault model\n  {}", survives.join(", "))?;
+    let fault_model: Vec<_> = info.tolerates.iter().map(|fault| fault.name()).collect();
+    writeln!(out, "\nFault model\n  {}", fault_model.join(", "))?;
     writeln!(out, "\nInputs")?;
     for input in entry.inputs {
         row(out, input.example, input.help)?;
@@ -117,15 +120,15 @@ fn print(entry: &Entry, out: &mut dyn Write) -> io::Result<()> {
     info.messages.iter().try_for_each(|kind| row(out, kind.name, kind.help))
 }
 
-fn head(pattern: &mut json::Object, entry: &Entry) -> io::Result<()> {
+fn write_summary(pattern: &mut json::Object, entry: &Entry) -> io::Result<()> {
     pattern.text("id", entry.info.id)?;
     pattern.text("name", entry.info.name)?;
     pattern.text("family", entry.info.family)?;
     pattern.text("summary", entry.info.summary)
 }
 
-fn whole(pattern: &mut json::Object, entry: &Entry) -> io::Result<()> {
-    head(pattern, entry)?;
+fn write_details(pattern: &mut json::Object, entry: &Entry) -> io::Result<()> {
+    write_summary(pattern, entry)?;
     pattern.array("parameters", (entry.params)(), |out, param| {
         json::object(out, |it| {
             it.text("key", param.key)?;
@@ -134,12 +137,12 @@ fn whole(pattern: &mut json::Object, entry: &Entry) -> io::Result<()> {
             it.text("help", param.help)
         })
     })?;
-    pattern.array("safeguards", (entry.safeguards)(), |out, guard| {
+    pattern.array("safeguards", (entry.safeguards)(), |out, safeguard| {
         json::object(out, |it| {
-            it.text("id", guard.id)?;
-            it.text("name", guard.name)?;
-            it.text("lesson", guard.lesson)?;
-            it.text("breaks", guard.breaks)
+            it.text("id", safeguard.id)?;
+            it.text("name", safeguard.name)?;
+            it.text("lesson", safeguard.lesson)?;
+            it.text("breaks", safeguard.breaks)
         })
     })?;
     pattern.array("properties", (entry.properties)(&Setup::default()), |out, (id, name)| {

@@ -1,131 +1,146 @@
 //! The command `when`: the moment that decided a violation.
 
 use std::io::{self, Write};
+use std::ops::{ControlFlow, Range};
 
-use super::seeds::{self, SEEDS, THREADS};
-use crate::args::{Args, JSON};
-use crate::parallel::{self, Enough};
-use crate::source::{self, BRANCH};
-use crate::{Command, Failure, Io, Outcome};
+use crate::flags::{self, Threads};
+use crate::parallel;
+use crate::{Context, Exit, Failure, source};
 use export::{Excerpt, json};
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use run::syntax;
 use scenario::Scenario;
-use search::futures::{Futures, Share};
+use search::reruns::{RerunAnalysis, ViolationRate};
 
-pub const WHEN: Command = Command {
-    name: "when",
-    usage: "when FILE|LINK|- [--branch NAME] [--property ID] [--moments K] [--seeds N|A..B]\n       \
-            [--threads N] [--json]",
-    summary: "Finds the moment from which on a violation can hardly be avoided.",
-    help: "\
-The scenario violates a property, or something that has to happen does not. From several moments before
-that, other futures are drawn: copies of the run with the same actions, but other random numbers from
-then on, such as latencies and timeouts. For each moment, this prints in how many of them the property
-is broken all the same. Where the share jumps, something has decided the run; there it looks again, more
-closely, and prints what happens.
+/// Finds the moment from which a violation can hardly be avoided
+#[derive(clap::Args)]
+#[command(long_about = DESCRIPTION, after_help = NOTES)]
+pub struct Args {
+    /// A scenario that violates a property
+    #[arg(value_name = "FILE|LINK|-")]
+    scenario: String,
+    /// Runs this branch instead of the trunk
+    #[arg(long, value_name = "NAME")]
+    branch: Option<String>,
+    /// The property, which may be a known limitation; default: the first that is broken
+    #[arg(long, value_name = "ID")]
+    property: Option<String>,
+    /// The number of moments, from 1 to 1000
+    #[arg(long, value_name = "K", value_parser = flags::number_in(1..=1000), default_value = "20")]
+    moments: u32,
+    /// The seeds of the reruns. With more, the shares are more exact
+    #[arg(long, value_name = "N|A..B", value_parser = flags::nonempty_seeds, default_value = "50")]
+    seeds: Range<u64>,
+    #[command(flatten)]
+    threads: Threads,
+    /// Prints a JSON object per line, with times in microseconds
+    #[arg(long)]
+    json: bool,
+}
 
-  --branch NAME   runs this branch instead of the trunk
-  --property ID   the property, which may be a known limitation; default: the first that is broken
-  --moments K     the number of moments, from 1 to 1000; default 20
-  --seeds N|A..B  the seeds of the futures; default 50. With more, the shares are more exact
-  --threads N     the number of threads, which changes no result; default: one per processor
-  --json          prints an object per line, with times in microseconds:
-                  {\"type\":\"moment\",\"at\",\"futures\",\"broken\"}
-                  {\"type\":\"violation\",\"property\",\"name\",\"at\",\"why\",\"from\",\"to\"}; the share jumps
-                  most between from and to, which are null if it never rises
+const DESCRIPTION: &str = "
+The scenario violates a safety or liveness property. From several moments before that, it is
+rerun with the same actions but other seeds, which change latencies and timeouts from then on;
+the output calls these reruns futures. For each moment, this prints in how many of them the
+property is still broken. Where the share jumps, something has decided the run; there it looks
+again, more closely, and prints what happens.
 
-Futures end with the scenario, but not earlier than 5 s after a violation.
-",
-    flags: &[BRANCH, ("--property", true), ("--moments", true), SEEDS, THREADS, JSON],
-    run: when,
-};
+Reruns end with the scenario, but not earlier than 5 s after a violation.";
 
-/// The default for the number of moments.
-const MOMENTS: u32 = 20;
-/// The default for the number of futures of each.
-const FUTURES: u64 = 50;
+const NOTES: &str = r#"
+JSON output:
 
-/// The most lines that tell what happens where the share jumps.
-const LINES: u32 = 12;
+    {"type":"moment","at","futures","broken"}
+    {"type":"violation","property","name","at","why","from","to"}
+
+The share jumps most between from and to, which are null if it never rises."#;
+
+/// The most records that are printed for the interval in which the share jumps.
+const LINES_MAX: u32 = 12;
 
 /// The length of the longest bar.
-const BAR: u64 = 40;
+const BAR_WIDTH: u64 = 40;
 
-fn when(args: &Args, io: &mut Io) -> Result<Outcome, Failure> {
-    let source = source::read(args.one("a scenario that violates a property")?, io)?;
-    let (name, scenario) = source.chosen(args, io)?;
-    let property = args.value("--property");
+pub fn when(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
+    let source = source::read(&args.scenario, cx)?;
+    let (name, scenario) = source.selected(args.branch.as_deref(), cx)?;
+    let property = args.property.as_deref();
     let known = (scenario.pattern.properties)(&scenario.setup);
     if let Some(id) = property.filter(|id| known.iter().all(|(known, _)| known != id)) {
         let known = known.iter().map(|(id, _)| *id);
-        return Err(format!("--property: {}", syntax::there_is_no("property", id, known)).into());
+        return Err(
+            format!("--property: {}", syntax::unknown_name_error("property", id, known)).into()
+        );
     }
-    let moments = args.number("--moments")?.unwrap_or(MOMENTS);
-    if !(1..=1_000).contains(&moments) {
-        return Err(format!("--moments: {moments} is not a number from 1 to 1000").into());
-    }
-    let seeds = seeds::some_seeds(args, FUTURES)?;
+    let (moments, seeds) = (args.moments, &args.seeds);
+    let task = cx.progress.spinner("running");
     let futures =
-        Futures::new(&scenario, property).map_err(|reason| format!("{name}: {reason}"))?;
+        RerunAnalysis::new(&scenario, property).map_err(|reason| format!("{name}: {reason}"))?;
     let Some(futures) = futures else {
         return Err(match property {
             Some(id) => format!("{name}: {id} is not violated").into(),
             None => format!("{name}: no property is violated").into(),
         });
     };
-    let threads = seeds::threads(args)?;
-    let look = |between, out: &mut dyn Write, report: fn(&Share, &mut dyn Write) -> _| {
-        let moments = Futures::moments(between, moments);
-        let draw = |nth: u64| futures.share(moments[nth as usize], seeds.clone());
+    drop(task);
+    let (threads, progress) = (args.threads.count(), &cx.progress);
+    let sample = |between, out: &mut dyn Write, report: fn(&ViolationRate, &mut dyn Write) -> _| {
+        let moments = RerunAnalysis::moments(between, moments);
+        let rerun = |index: u64| futures.rate_at(moments[index as usize], seeds.clone());
+        let task = progress.bar("rerunning", moments.len() as u64, "moments");
         let mut shares = Vec::new();
-        parallel::for_each(0..moments.len() as u64, threads, draw, |share| {
+        parallel::for_each(0..moments.len() as u64, threads, rerun, |share| {
             let share = share?;
             report(&share, out)?;
             shares.push(share);
-            Ok(Enough::No)
+            task.advance();
+            Ok(ControlFlow::Continue(()))
         })?;
         Ok::<_, Failure>(shares)
     };
-    let (violation, each) = (&futures.violation, seeds.end - seeds.start);
-    let is_json = args.has(JSON.0);
+    let (violation, reruns) = (&futures.violation, seeds.end - seeds.start);
+    let is_json = args.json;
     if !is_json {
-        writeln!(io.out, "At {}: {}: {}", violation.at, violation.name, violation.why)?;
-        writeln!(io.out, "\nFrom each moment, the share of {each} other futures with that end:\n")?;
+        writeln!(cx.out, "At {}: {}: {}", violation.at, violation.name, violation.why)?;
+        writeln!(
+            cx.out,
+            "\nFrom each moment, the share of {reruns} other futures with that end:\n"
+        )?;
     }
     let report = if is_json { write_moment } else { print_moment };
-    let mut shares = look([Time::ZERO, violation.at], io.out, report)?;
-    shares.push(futures.end(each));
-    let mut jump = search::futures::jump(&shares);
+    let mut shares = sample([Time::ZERO, violation.at], cx.out, report)?;
+    shares.push(futures.end(reruns));
+    let mut jump = search::reruns::steepest_rise(&shares);
     if let Some([before, after]) = jump {
-        // A closer look at what happens there.
-        let report = if is_json { write_moment } else { |_: &Share, _: &mut dyn Write| Ok(()) };
-        let mut shares = look([before.at, after.at], io.out, report)?;
+        // Samples the interval of the jump again, more finely.
+        let report =
+            if is_json { write_moment } else { |_: &ViolationRate, _: &mut dyn Write| Ok(()) };
+        let mut shares = sample([before.at, after.at], cx.out, report)?;
         shares.push(after);
-        jump = search::futures::jump(&shares).or(jump);
+        jump = search::reruns::steepest_rise(&shares).or(jump);
     }
     if is_json {
-        write_violation(&futures, jump, io.out)?;
+        write_violation(&futures, jump, cx.out)?;
     } else {
-        conclude(&scenario, jump, io.out)?;
+        print_jump(&scenario, jump, cx.out)?;
     }
-    Ok(Outcome::Passed)
+    Ok(Exit::Passed)
 }
 
-fn percent(share: &Share) -> u64 {
+fn percent(share: &ViolationRate) -> u64 {
     share.broken * 100 / share.futures
 }
 
-fn print_moment(share: &Share, out: &mut dyn Write) -> io::Result<()> {
-    let bar = "█".repeat((share.broken * BAR).div_ceil(share.futures) as usize);
+fn print_moment(share: &ViolationRate, out: &mut dyn Write) -> io::Result<()> {
+    let bar = "█".repeat((share.broken * BAR_WIDTH).div_ceil(share.futures) as usize);
     let line = format!("{:>10}  {:>3} %  {bar}", share.at.to_string(), percent(share));
     writeln!(out, "{}", line.trim_end())
 }
 
 /// Prints where the share jumps most, and what happens there.
-fn conclude(
+fn print_jump(
     scenario: &Scenario,
-    jump: Option<[Share; 2]>,
+    jump: Option<[ViolationRate; 2]>,
     out: &mut dyn Write,
 ) -> Result<(), Failure> {
     let Some([before, after]) = jump else {
@@ -143,17 +158,17 @@ fn conclude(
     let mut sim = scenario.start()?;
     sim.seek(after.at)?;
     let mut count = 0;
-    Excerpt::new(sim.as_mut(), scenario, before.at + Span(1)).for_each_line(|_, _, line| {
+    Excerpt::new(sim.as_mut(), scenario, before.at + Duration(1)).for_each_line(|_, _, line| {
         count += 1;
-        if count <= LINES { writeln!(out, "{line}") } else { Ok(()) }
+        if count <= LINES_MAX { writeln!(out, "{line}") } else { Ok(()) }
     })?;
-    if count > LINES {
-        writeln!(out, "and {} more lines of `faultline run`", count - LINES)?;
+    if count > LINES_MAX {
+        writeln!(out, "and {} more lines of `faultline run`", count - LINES_MAX)?;
     }
     Ok(())
 }
 
-fn write_moment(share: &Share, out: &mut dyn Write) -> io::Result<()> {
+fn write_moment(share: &ViolationRate, out: &mut dyn Write) -> io::Result<()> {
     json::object(out, |row| {
         row.text("type", "moment")?;
         row.number("at", share.at.0)?;
@@ -164,8 +179,8 @@ fn write_moment(share: &Share, out: &mut dyn Write) -> io::Result<()> {
 }
 
 fn write_violation(
-    futures: &Futures,
-    jump: Option<[Share; 2]>,
+    futures: &RerunAnalysis,
+    jump: Option<[ViolationRate; 2]>,
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let violation = &futures.violation;

@@ -1,7 +1,7 @@
-//! Phrases about the cells of a table, from which its closing sentence is made.
+//! Phrases that summarise the cells of a table, for its closing sentence.
 
 use super::{Column, Summary};
-use pattern::view::joined;
+use pattern::view::join;
 use run::entry::Entry;
 
 /// All cells of a table, row by row.
@@ -25,7 +25,7 @@ impl Results<'_> {
         let ends = [medians().min(), medians().max()].map(|it| column.write(it));
         let names = |value: &String| {
             let rows = self.cells(column).filter(|(_, it)| column.write(it.median()) == *value);
-            joined(rows.map(|(name, _)| name), "; ")
+            join(rows.map(|(name, _)| name), "; ")
         };
         match &ends {
             [low, high] if low != high => {
@@ -36,7 +36,8 @@ impl Results<'_> {
         }
     }
 
-    /// The rows in which what one of these columns counts has happened: `in 2 of 4 patterns (A; B)`.
+    /// Lists the rows in which any of these columns counted an occurrence:
+    /// `in 2 of 4 patterns (A; B)`.
     pub fn where_it_happened(&self, columns: &[&Column]) -> String {
         let has = |name: &&str| {
             let mut cells = columns.iter().flat_map(|column| self.cells(column));
@@ -46,7 +47,7 @@ impl Results<'_> {
         match (names.len(), self.rows.len()) {
             (0, _) => "in no run".into(),
             (some, all) if some == all => "in each pattern".into(),
-            (some, all) => format!("in {some} of {all} patterns ({})", joined(names, "; ")),
+            (some, all) => format!("in {some} of {all} patterns ({})", join(names, "; ")),
         }
     }
 }

@@ -1,36 +1,36 @@
-//! Protocols of consensus compared, as their clients see them.
+//! Compares consensus protocols from the clients' point of view.
 
 use super::conclusion::Results;
 use super::contenders::Contender;
 use super::elections::{CANDIDATES, STALE, after_crash, elapsed};
-use super::trial::{PATIENCE, Trial, seek_until};
-use super::{Column, Measurement, Table};
+use super::trial::{TIMEOUT, Trial, seek_until};
+use super::{Column, ComparisonTable, Measurement};
 use kernel::action::Action;
 use kernel::dist::Latency;
 use kernel::history::Outcome;
 use kernel::ids::{NodeId, Seed};
-use kernel::order::by_key;
-use kernel::record::What;
-use kernel::time::{Span, Time};
+use kernel::order::{QuantileMethod::Nearest, by_key};
+use kernel::record::EventKind;
+use kernel::time::{Duration, Time};
 use pattern::widget::{LogView, Widget};
 use run::Sim;
 use run::entry::Entry;
 use scenario::Scenario;
 
-/// The latency of every message, so that the latency of a request counts messages one after the other.
-const HOP: Span = Span::millis(10);
+/// The latency of every message, so that the latency of a request counts its message delays.
+const HOP: Duration = Duration::millis(10);
 
 /// The time in which responses are counted: after the first election, without faults.
 const STEADY: std::ops::Range<Time> = Time(10_000_000)..Time(20_000_000);
 
 /// How long a follower is down.
-const OUTAGE: Span = Span::secs(20);
+const OUTAGE: Duration = Duration::secs(20);
 
-/// What the cells about clients say of a pattern whose log takes no commands.
+/// The text in the cells about clients, for a pattern whose log takes no commands.
 const NO_CLIENTS: &str = "no clients";
 
 /// The table.
-pub const TABLE: Table = Table {
+pub const TABLE: ComparisonTable = ComparisonTable {
     id: "consensus",
     name: "Consensus compared",
     summary: "One client sends a command every 400 ms to three servers. The election timeout is 2.5 to 3.5 s, heartbeats come every \
@@ -113,7 +113,7 @@ fn scenario(pattern: &'static Entry, seed: Seed) -> Result<Scenario, String> {
 struct Steady {
     scenario: Scenario,
     sim: Box<dyn Sim>,
-    /// Those of its requests.
+    /// The latencies of its requests.
     latencies: Vec<u64>,
 }
 
@@ -132,7 +132,7 @@ fn steady(pattern: &'static Entry, seed: Seed) -> Result<Steady, String> {
 fn latency(pattern: &'static Entry, seed: Seed) -> Result<Measurement, String> {
     let Steady { scenario, mut latencies, .. } = steady(pattern, seed)?;
     by_key(&mut latencies, |it| *it);
-    Ok(Measurement { value: latencies.get(latencies.len() / 2).copied(), scenario })
+    Ok(Measurement { value: Nearest.of(&latencies, 500), scenario })
 }
 
 /// Measures the messages that requests add to those that the pattern sends anyway.
@@ -149,18 +149,18 @@ fn messages(pattern: &'static Entry, seed: Seed) -> Result<Measurement, String> 
 }
 
 fn sent(sim: &dyn Sim) -> u64 {
-    let sent = sim.records().iter().filter(|it| matches!(it.what, What::Sent { .. }));
+    let sent = sim.records().iter().filter(|it| matches!(it.what, EventKind::Sent { .. }));
     sent.filter(|it| STEADY.contains(&it.at)).count() as u64
 }
 
-/// A run up to its fault, and whether it has clients.
+/// Runs a pattern up to its fault, and returns whether it has clients.
 fn trial(pattern: &'static Entry, seed: Seed) -> Result<(Trial, bool), String> {
     let trial = Trial::of(scenario(pattern, seed)?)?;
     let has_clients = !trial.sim.history().is_empty();
     Ok((trial, has_clients))
 }
 
-/// Measures the time from the crash of the leader until the client gets a response that the leader has not sent.
+/// Measures the time from the crash of the leader to the first response that another node sent.
 fn crash(pattern: &'static Entry, seed: Seed) -> Result<Measurement, String> {
     let (mut trial, has_clients) = trial(pattern, seed)?;
     trial.crash()?;
@@ -171,19 +171,21 @@ fn crash(pattern: &'static Entry, seed: Seed) -> Result<Measurement, String> {
     if let Some(next) = next {
         let text = format!("The client has a response again, {} after the crash.", next.since(at));
         scenario.note(next, None, &text)?;
-        scenario.until = next + Span::secs(1);
+        scenario.until = next + Duration::secs(1);
     }
     Ok(Measurement { value: next.map(|next| next.since(at).0), scenario })
 }
 
-/// Measures how many messages a follower needs that comes back after a crash.
+/// Measures how many messages a follower needs to catch up after a crash.
 fn catch_up(pattern: &'static Entry, seed: Seed) -> Result<Measurement, String> {
     let (mut trial, has_clients) = trial(pattern, seed)?;
     let another = |id: &NodeId| *id != trial.leader && committed(&*trial.sim, *id).is_some();
     let server =
         trial.sim.names().ids().find(another).ok_or("There is no other server with a log")?;
-    let actions =
-        vec![(Span::ZERO, Action::Crash(vec![server])), (OUTAGE, Action::Restart(vec![server]))];
+    let actions = vec![
+        (Duration::ZERO, Action::Crash(vec![server])),
+        (OUTAGE, Action::Restart(vec![server])),
+    ];
     trial.inject("a follower comes back after 20 s", actions)?;
     let Trial { mut scenario, mut sim, leader, at } = trial;
     // Without clients it has missed nothing.
@@ -193,16 +195,17 @@ fn catch_up(pattern: &'static Entry, seed: Seed) -> Result<Measurement, String> 
     sim.seek(at + OUTAGE)?;
     let (from, wanted) = (sim.position() as usize, committed(&*sim, leader));
     while committed(&*sim, server) < wanted {
-        if sim.now() > at + OUTAGE + PATIENCE || !sim.step() {
+        if sim.now() > at + OUTAGE + TIMEOUT || !sim.step() {
             return Err(format!("A follower of {} does not catch up", pattern.info.name));
         }
     }
     let text =
         format!("{} has all that was committed before it came back.", sim.names().of(server));
     scenario.note(sim.now(), Some(server), &text)?;
-    scenario.until = sim.now() + Span::secs(1);
+    scenario.until = sim.now() + Duration::secs(1);
     let records = sim.records().range(from..sim.position() as usize);
-    let got = records.filter(|it| it.node == server && matches!(it.what, What::Delivered { .. }));
+    let got =
+        records.filter(|it| it.node == server && matches!(it.what, EventKind::Delivered { .. }));
     Ok(Measurement { value: Some(got.count() as u64), scenario })
 }
 
@@ -216,7 +219,7 @@ fn committed(sim: &dyn Sim, server: NodeId) -> Option<u64> {
     })
 }
 
-/// The times of each answered request: when it was sent, and when the client got the answer.
+/// The invocation and response times of each completed request.
 fn answers(sim: &dyn Sim) -> impl Iterator<Item = (Time, Time)> {
     let at = |record: usize| sim.records()[record].at;
     sim.history().iter().filter_map(move |operation| {

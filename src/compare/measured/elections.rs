@@ -1,20 +1,21 @@
-//! Elections and locks compared: how long it takes to replace a leader, and whether the old one can do damage.
+//! Compares elections and locks: how long a failover takes, and whether the old leader can do
+//! damage.
 
 use super::conclusion::Results;
 use super::contenders::Contender;
 use super::stale::{Outage, stale_write};
 use super::trial::{Trial, can_lead, elects, periods, seek_until};
-use super::{Column, Measurement, Table};
-use kernel::record::What;
-use kernel::time::{Span, Time};
+use super::{Column, ComparisonTable, Measurement};
+use kernel::record::EventKind;
+use kernel::time::{Duration, Time};
 use run::Sim;
 use scenario::Scenario;
 
-/// How long the run of a cell goes on after what it shows.
-const AFTERWARDS: Span = Span::secs(2);
+/// How long the run of a cell continues after the measured event.
+const AFTERWARDS: Duration = Duration::secs(2);
 
 /// The table.
-pub const TABLE: Table = Table {
+pub const TABLE: ComparisonTable = ComparisonTable {
     id: "elections",
     name: "Elections compared",
     summary: "The leader, or the holder of the lock, fails at a random time. In every pattern three nodes can lead, the \
@@ -116,11 +117,11 @@ pub fn elapsed(_: &dyn Sim, from: Time, until: Time) -> u64 {
     until.since(from).0
 }
 
-/// The number of messages between candidates and those who elect in a range of time.
+/// The number of messages between candidates and voters in a range of time.
 fn sent(sim: &dyn Sim, from: Time, until: Time) -> u64 {
     let asks = |from, to| can_lead(sim, from) && elects(sim, to);
     let counts =
-        |node, what| matches!(what, What::Sent { to, .. } if asks(node, to) || asks(to, node));
+        |node, what| matches!(what, EventKind::Sent { to, .. } if asks(node, to) || asks(to, node));
     let records = sim.records().iter().filter(|it| (from..until).contains(&it.at));
     records.filter(|it| counts(it.node, it.what)).count() as u64
 }

@@ -1,13 +1,13 @@
-//! Sagas compared: led by an orchestrator, or by events that the services listen to.
+//! Compares sagas: orchestration and choreography.
 
 use super::conclusion::Results;
 use super::effects::{contradiction, ended, half_done, messages, responded};
 use super::transaction::{Fault, Subject, cell};
 use super::transactions::ORCHESTRATION;
-use super::{Column, Table};
+use super::{Column, ComparisonTable};
 
 /// The table.
-pub const TABLE: Table = Table {
+pub const TABLE: ComparisonTable = ComparisonTable {
     id: "sagas",
     name: "Sagas compared",
     summary: "A client requests one saga of three steps, which take no time themselves. Each message takes 10 ms, and \

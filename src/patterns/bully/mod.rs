@@ -33,14 +33,14 @@ params! {
         /// How many nodes there are; the one with the highest number leads.
         nodes: u16 = 5, "Nodes", in 2..=12;
         /// How often the leader tells all lower nodes that it is there.
-        heartbeat: Span = ms(500), "Heartbeat", in ms(10)..=secs(60);
+        heartbeat: Duration = ms(500), "Heartbeat", in ms(10)..=secs(60);
         /// How long a node waits for a heartbeat before it takes the leader for failed.
-        leader_timeout: Span = ms(1_200), "Leader timeout", in ms(20)..=secs(60);
+        leader_timeout: Duration = ms(1_200), "Leader timeout", in ms(20)..=secs(60);
         /// How long a node that stands waits for a higher one to answer before it leads; it has to
         /// be longer than a message there and one back.
-        answer_timeout: Span = ms(200), "Answer timeout", in ms(1)..=secs(60);
+        answer_timeout: Duration = ms(200), "Answer timeout", in ms(1)..=secs(60);
         /// How long a node that was answered waits for a new leader before it stands again.
-        coordinator_timeout: Span = ms(500), "Coordinator timeout", in ms(1)..=secs(60);
+        coordinator_timeout: Duration = ms(500), "Coordinator timeout", in ms(1)..=secs(60);
     }
     safeguards {
         /// Without it a leader goes on beside a higher one, after a partition for ever.
@@ -169,14 +169,14 @@ impl Pattern for Bully {
         vec![self.nodes]
     }
 
-    /// At the first start all wait for the highest node to come forward. A node that comes back
-    /// stands at once.
+    /// At the first start, all nodes wait for the highest one to announce itself. A restarted node starts an
+    /// election immediately.
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<Bully>) -> Node {
         let mut node = Node { state: State::Follower, leader: None, sent: 0 };
         cx.set_timer(Timer::Leader, self.leader_timeout);
         let returning = std::mem::replace(&mut disk.returning, true);
         if returning || cx.me() == self.highest() {
-            self.stand(&mut node, cx);
+            self.start_election(&mut node, cx);
         }
         node
     }
@@ -194,7 +194,7 @@ impl Pattern for Bully {
                 send_counted(node, from, Message::Answer, cx);
                 // A node that is standing or waiting has asked the higher nodes already.
                 if matches!(node.state, State::Follower | State::Leader) {
-                    self.stand(node, cx);
+                    self.start_election(node, cx);
                 }
             }
             Message::Answer => match node.state {
@@ -204,7 +204,7 @@ impl Pattern for Bully {
                     cx.set_timer(Timer::Coordinator, self.coordinator_timeout);
                 }
                 // The answer came too late: a higher node is running after all.
-                State::Leader if self.yields => self.stand(node, cx),
+                State::Leader if self.yields => self.start_election(node, cx),
                 // A second answer, or one to an earlier election.
                 State::Follower | State::Waiting | State::Leader => {}
             },
@@ -228,11 +228,11 @@ impl Pattern for Bully {
         match timer {
             Timer::Leader => {
                 cx.note("misses its leader");
-                self.stand(node, cx);
+                self.start_election(node, cx);
             }
-            Timer::Coordinator => self.stand(node, cx),
-            Timer::Answer => self.lead(node, cx),
-            Timer::Heartbeat => self.beat(cx),
+            Timer::Coordinator => self.start_election(node, cx),
+            Timer::Answer => self.become_leader(node, cx),
+            Timer::Heartbeat => self.send_heartbeat(cx),
         }
     }
 
@@ -242,7 +242,7 @@ impl Pattern for Bully {
 
     fn on_input(&self, node: &mut Node, _: &mut Disk, input: &Input, cx: &mut Cx<Bully>) {
         match input {
-            Input::Stand => self.stand(node, cx),
+            Input::Stand => self.start_election(node, cx),
         }
     }
 
@@ -276,29 +276,29 @@ impl Bully {
     }
 
     /// Asks all higher nodes whether they are running. If there are none, it leads immediately.
-    fn stand(&self, node: &mut Node, cx: &mut Cx<Bully>) {
+    fn start_election(&self, node: &mut Node, cx: &mut Cx<Bully>) {
         enter(node, State::Standing, cx);
         let me = cx.me();
         for higher in cx.nodes(NODE).filter(|other| *other > me) {
             send_counted(node, higher, Message::Election, cx);
         }
         if me == self.highest() {
-            self.lead(node, cx);
+            self.become_leader(node, cx);
         } else {
             cx.set_timer(Timer::Answer, self.answer_timeout);
         }
     }
 
-    fn lead(&self, node: &mut Node, cx: &mut Cx<Bully>) {
+    fn become_leader(&self, node: &mut Node, cx: &mut Cx<Bully>) {
         enter(node, State::Leader, cx);
         let me = cx.me();
         for lower in cx.nodes(NODE).filter(|other| *other < me) {
             send_counted(node, lower, Message::Coordinator, cx);
         }
-        self.beat(cx);
+        self.send_heartbeat(cx);
     }
 
-    fn beat(&self, cx: &mut Cx<Bully>) {
+    fn send_heartbeat(&self, cx: &mut Cx<Bully>) {
         let me = cx.me();
         for lower in cx.nodes(NODE).filter(|other| *other < me) {
             cx.send(lower, Message::Heartbeat);
@@ -365,7 +365,7 @@ properties! {
 
 /// Looks at the message and at the state after it, not at anything that the handler says about them.
 fn gives_way(_: &Bully, _: &mut Audit, cluster: &Cluster<Bully>, id: NodeId) -> Verdict {
-    cluster.refute(higher_sender(cluster, id).filter(|_| leads(cluster, id)), |higher| {
+    cluster.violation_if(higher_sender(cluster, id).filter(|_| leads(cluster, id)), |higher| {
         let (name, higher) = (cluster.name(id), cluster.name(higher));
         format!("{name} is still leader, although it has heard from {higher}")
     })
@@ -411,7 +411,7 @@ fn awaited(_: &Bully, cluster: &Cluster<Bully>, (stray, highest): (NodeId, NodeI
 
 /// The highest running node may wait for its leader or for a new one first. Then it holds an election, and
 /// another if a lower node asks it late, and its next heartbeat reaches all.
-fn within(it: &Bully) -> Span {
+fn within(it: &Bully) -> Duration {
     it.leader_timeout + it.coordinator_timeout + it.answer_timeout * 2 + it.heartbeat + secs(1)
 }
 

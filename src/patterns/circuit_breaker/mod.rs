@@ -44,19 +44,19 @@ params! {
         /// How many users ask for something.
         users: u16 = 4, "Users", in 1..=1_000;
         /// How often each user asks for something; with 0ms, only on request.
-        every: Span = ms(100), "A request every", in Span::ZERO..=secs(60);
+        every: Duration = ms(100), "A request every", in Duration::ZERO..=secs(60);
         /// How many of the requests take a call to the dependency.
         orders: Ppm = percent(50), "Orders";
         /// How long a user waits for an answer.
-        patience: Span = secs(10), "Patience", in ms(1)..=secs(60);
+        patience: Duration = secs(10), "Patience", in ms(1)..=secs(60);
         /// How many requests the caller works on at a time.
         threads: u16 = 10, "Threads", in 1..=200;
         /// How many requests can wait for a thread; what comes then is turned away.
         queue: u16 = 20, "Queue", in 0..=1_000;
         /// How long a thread takes for a request that needs no dependency.
-        page: Span = ms(10), "A page takes", in ms(1)..=secs(10);
+        page: Duration = ms(10), "A page takes", in ms(1)..=secs(10);
         /// How long a thread waits for the dependency.
-        timeout: Span = secs(3), "Call timeout", in ms(1)..=secs(60);
+        timeout: Duration = secs(3), "Call timeout", in ms(1)..=secs(60);
         /// What opens the circuit: failures in a row, or the rate of failures or slow calls over a
         /// window.
         trip: Policy = Policy::Consecutive, "Opens by";
@@ -67,9 +67,9 @@ params! {
         /// The rate of failures, or of slow calls, that opens the circuit.
         rate: Ppm = percent(50), "Rate threshold";
         /// How long a call takes that counts as slow. None does if the call timeout is shorter.
-        slow_call: Span = secs(2), "Slow-call threshold", in ms(1)..=secs(60);
+        slow_call: Duration = secs(2), "Slow-call threshold", in ms(1)..=secs(60);
         /// How long the circuit stays open before it lets probes pass.
-        reset: Span = secs(30), "Reset timeout", in ms(1)..=secs(300);
+        reset: Duration = secs(30), "Reset timeout", in ms(1)..=secs(300);
         /// How many calls a half-open circuit lets pass; if all of them succeed it closes.
         probes: u16 = 2, "Probes", in 1..=20;
         /// What users get where the dependency cannot serve them: an error, or the next best thing.
@@ -79,9 +79,9 @@ params! {
         /// How many calls can wait there; what comes then is answered with an error.
         backlog: u16 = 100, "Backlog of the dependency", in 0..=10_000;
         /// How long a call takes in good health; drawn from this range.
-        service: (Span, Span) = (ms(20), ms(60)), "Service time", in ms(1)..=secs(10);
+        service: (Duration, Duration) = (ms(20), ms(60)), "Service time", in ms(1)..=secs(10);
         /// How long a call takes while the dependency is slow.
-        slow_service: Span = secs(10), "Service time when slow", in ms(1)..=secs(300);
+        slow_service: Duration = secs(10), "Service time when slow", in ms(1)..=secs(300);
     }
     safeguards {
         /// Every order goes on to wait for a dependency that is known not to answer; threads pile up,
@@ -209,7 +209,7 @@ at 1s input u1 order",
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(0),
+    telling: StoryPanel::Chart(0),
     charts: charts! {
         /// What users get, and whether the failure of the dependency reaches those who do not need
         /// it.
@@ -256,7 +256,7 @@ pub struct Disk {
     counter: u32,
 }
 
-type Turn<'a, 'w> = crate::common::turn::Turn<'a, 'w, CircuitBreaker>;
+type Context<'a, 'w> = crate::common::context::Context<'a, 'w, CircuitBreaker>;
 
 impl Pattern for CircuitBreaker {
     const INFO: &'static Info = &INFO;
@@ -282,11 +282,11 @@ impl Pattern for CircuitBreaker {
     }
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<CircuitBreaker>) -> Node {
-        let turn = &mut Turn::new(self, disk, cx);
-        match turn.cx.role() {
-            CALLER => Node::Caller(Caller::boot(turn)),
+        let ctx = &mut Context::new(self, disk, cx);
+        match ctx.cx.role() {
+            CALLER => Node::Caller(Caller::boot(ctx)),
             DEPENDENCY => Node::Dependency(Dependency::boot(self)),
-            _ => Node::User(User::boot(turn)),
+            _ => Node::User(User::boot(ctx)),
         }
     }
 
@@ -298,12 +298,12 @@ impl Pattern for CircuitBreaker {
         message: Message,
         cx: &mut Cx<CircuitBreaker>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, message) {
-            (Node::Caller(it), message) => it.on_message(turn, from, message),
-            (Node::Dependency(it), Message::Call { number, .. }) => it.on_call(turn, from, number),
+            (Node::Caller(it), message) => it.on_message(ctx, from, message),
+            (Node::Dependency(it), Message::Call { number, .. }) => it.on_call(ctx, from, number),
             (Node::User(it), Message::Response(number, answer)) => {
-                it.on_response(turn, number, answer);
+                it.on_response(ctx, number, answer);
             }
             // All other messages are for the caller.
             (Node::Dependency(_) | Node::User(_), _) => {}
@@ -317,14 +317,15 @@ impl Pattern for CircuitBreaker {
         timer: Timer,
         cx: &mut Cx<CircuitBreaker>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
-            (Node::Caller(it), timer) => it.on_timer(turn, timer),
-            (Node::Dependency(it), Timer::Service(worker)) => it.finish(turn, worker),
-            (Node::User(it), Timer::Patience(number)) => it.give_up(turn, number),
-            (Node::User(it), Timer::Workload) => it.on_workload(turn),
-            // These timers belong to other roles.
-            (Node::Dependency(_) | Node::User(_), _) => {}
+            (Node::Caller(it), timer) => it.on_timer(ctx, timer),
+            (Node::Dependency(it), Timer::Service(worker)) => it.finish(ctx, worker),
+            (Node::User(it), Timer::Patience(id)) => it.give_up(ctx, id),
+            (Node::User(it), Timer::Workload) => it.on_workload(ctx),
+            (Node::Dependency(_) | Node::User(_), _) => {
+                ctx.cx.bug("a timer of another role expired")
+            }
         }
     }
 
@@ -339,13 +340,13 @@ impl Pattern for CircuitBreaker {
         input: &Input,
         cx: &mut Cx<CircuitBreaker>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, input) {
-            (Node::User(it), Input::Order) => it.ask(turn, true),
-            (Node::User(it), Input::Page) => it.ask(turn, false),
-            (Node::Dependency(it), Input::Slow) => it.change(turn, Health::Slow),
-            (Node::Dependency(it), Input::Fail) => it.change(turn, Health::Failing),
-            (Node::Dependency(it), Input::Recover) => it.change(turn, Health::Healthy),
+            (Node::User(it), Input::Order) => it.ask(ctx, true),
+            (Node::User(it), Input::Page) => it.ask(ctx, false),
+            (Node::Dependency(it), Input::Slow) => it.change(ctx, Health::Slow),
+            (Node::Dependency(it), Input::Fail) => it.change(ctx, Health::Failing),
+            (Node::Dependency(it), Input::Recover) => it.change(ctx, Health::Healthy),
             // Other roles do not accept these inputs.
             (Node::Caller(_) | Node::Dependency(_) | Node::User(_), _) => {}
         }
@@ -393,7 +394,7 @@ impl CircuitBreaker {
         };
         Config {
             trip,
-            interval: Span::ZERO,
+            interval: Duration::ZERO,
             reset: self.reset,
             probes: self.probes.into(),
             probe_limit: self.probe_limit,
@@ -402,7 +403,7 @@ impl CircuitBreaker {
     }
 
     /// The answer to a user if the dependency cannot serve the request.
-    fn instead(&self) -> Answer {
+    fn fallback_response(&self) -> Answer {
         match self.fallback {
             Fallback::No => Answer::Failed,
             Fallback::Yes => Answer::Fallback,

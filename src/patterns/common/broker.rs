@@ -2,16 +2,16 @@
 //!
 //! Every group gets each message, and the messages of a partition one after the other. What was delivered
 //! stays hidden from the group until it is acknowledged, or until its visibility timeout expires. Then it is
-//! delivered again. After so many deliveries, a message can become a dead letter, so that those behind it
+//! delivered again. After too many deliveries, a message can become a dead letter, so that those behind it
 //! go on.
 //!
 //! A topic is plain data for the disk of a broker. It knows neither nodes nor time: its owner decides which
 //! consumer of a group gets a delivery, and sets a timer for each. So it is a log with offsets, as in Apache
 //! Kafka, and a queue with visibility timeouts, as in Amazon SQS.
 
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::declare::Tone;
-use pattern::view::gathered;
+use pattern::view::collect;
 use pattern::widget::{Cell, QueueView};
 
 /// A partition, as a group of consumers reads it.
@@ -49,7 +49,7 @@ pub struct Delivery<M> {
 #[derive(Clone, Debug, Hash)]
 pub struct Topic<M> {
     partitions: Vec<Vec<M>>,
-    progress: Table<Subscription, Progress>,
+    progress: VecMap<Subscription, Progress>,
     /// Messages that were given up, each with its group.
     dead: Vec<(u16, M)>,
 }
@@ -57,12 +57,12 @@ pub struct Topic<M> {
 impl<M> Default for Topic<M> {
     fn default() -> Topic<M> {
         let (partitions, dead) = (Vec::new(), Vec::new());
-        Topic { partitions, progress: Table::default(), dead }
+        Topic { partitions, progress: VecMap::default(), dead }
     }
 }
 
 impl<M: Clone> Topic<M> {
-    /// The broker boots, with so many partitions and groups. After a crash it delivers again what was not
+    /// The broker boots, with this many partitions and groups. After a crash it delivers again what was not
     /// acknowledged.
     pub fn boot(&mut self, partitions: u16, groups: u16) {
         self.partitions.resize(partitions.into(), Vec::new());
@@ -79,8 +79,8 @@ impl<M: Clone> Topic<M> {
         self.partitions[usize::from(partition)].push(message);
     }
 
-    /// The next messages for a consumer of a group, at most so many. They come from the partition in which
-    /// the group has come least far, and are hidden from then on.
+    /// A limited batch of messages for a consumer of a group. They come from the partition with the group's
+    /// lowest offset, and are invisible to other consumers from then on.
     pub fn deliver(&mut self, group: u16, most: usize) -> Option<Delivery<M>> {
         let visible = |(of, it): &&(Subscription, Progress)| {
             let length = self.partitions[usize::from(of.partition)].len();
@@ -107,7 +107,7 @@ impl<M: Clone> Topic<M> {
     }
 
     /// A visibility timeout expires: the messages can be delivered again. If `most` is given, the first one
-    /// becomes a dead letter after so many deliveries, and is returned.
+    /// becomes a dead letter after this many deliveries, and is returned.
     pub fn expire(&mut self, of: Subscription, most: Option<u16>) -> Option<M> {
         let it = self.progress.get_mut(&of)?;
         it.hidden = 0;
@@ -126,7 +126,7 @@ impl<M: Clone> Topic<M> {
     }
 
     /// All subscriptions, group after group, with their progress.
-    pub fn progress(&self) -> &Table<Subscription, Progress> {
+    pub fn progress(&self) -> &VecMap<Subscription, Progress> {
         &self.progress
     }
 
@@ -149,7 +149,7 @@ impl<M: Clone> Topic<M> {
     /// How many messages some group has not acknowledged.
     pub fn lag(&self) -> u32 {
         let partitions = (0..).zip(&self.partitions);
-        partitions.map(|(number, messages)| messages.len() as u32 - self.first(number)).sum()
+        partitions.map(|(index, messages)| messages.len() as u32 - self.first(index)).sum()
     }
 
     /// These messages, partition after partition. With each comes how often it was delivered to the group that
@@ -177,7 +177,7 @@ impl<M: Clone> Topic<M> {
             };
             Cell::new(short, format_args!("{full} {how}"), tone)
         };
-        let cells = gathered(self.waiting().take(8).map(cell));
+        let cells = collect(self.waiting().take(8).map(cell));
         QueueView { name, cells, length: self.lag(), capacity: None }
     }
 }
@@ -190,8 +190,8 @@ mod tests {
     fn topic(partitions: u16, messages: &str) -> Topic<char> {
         let mut topic = Topic::default();
         topic.boot(partitions, 1);
-        for (number, message) in (0..).zip(messages.chars()) {
-            topic.publish(number % partitions, message);
+        for (index, message) in (0..).zip(messages.chars()) {
+            topic.publish(index % partitions, message);
         }
         topic
     }
@@ -223,7 +223,7 @@ mod tests {
             ("a".into(), Some('a'))
         );
         assert_eq!((topic.dead(), topic.lag()), (&[(0, 'a')][..], 1));
-        // Without a limit, it is delivered for ever.
+        // Without a limit, it is delivered forever.
         for _ in 0..9 {
             assert_eq!((delivered(&mut topic, 1), topic.expire(FIRST, None)), ("b".into(), None));
         }

@@ -1,7 +1,7 @@
 //! The row locks of a database, and who waits for them.
 //!
 //! A transaction asks for all its rows at once. It gets them together, as soon as nobody who asked before it
-//! has or wants one of them. So no two transactions wait for each other, and nobody waits for ever behind
+//! has or wants one of them. So no two transactions wait for each other, and nobody waits forever behind
 //! others that came later.
 
 /// What can be locked: a row, or a set of rows.
@@ -60,8 +60,8 @@ impl<T: Copy + PartialEq, R: Rows> RowLocks<T, R> {
 
     /// All that have asked, and whether they wait.
     fn all(&self) -> impl Iterator<Item = ((T, R), bool)> {
-        (0..).zip(&self.asked).map(|(place, it): (usize, _)| {
-            (*it, self.asked[..place].iter().any(|before| before.1.meets(it.1)))
+        (0..).zip(&self.asked).map(|(index, it): (usize, _)| {
+            (*it, self.asked[..index].iter().any(|before| before.1.meets(it.1)))
         })
     }
 }
@@ -70,7 +70,7 @@ impl<T: Copy + PartialEq, R: Rows> RowLocks<T, R> {
 mod tests {
     use super::*;
     use check::history::{Access, Call, Operation, Outcome, Value};
-    use check::linear::{CheckResult, check_history};
+    use check::linearizability::{CheckResult, check_history};
     use check::model::Registers;
     use kernel::ids::Seed;
     use kernel::rng::{Purpose, Rng};

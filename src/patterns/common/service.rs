@@ -12,17 +12,18 @@
 //! leads. A question that has no answer yet waits until a change gives it one. This is a watch, which
 //! fires once.
 
+pub use crate::compat::service::*;
 use std::fmt::Debug;
 use std::hash::Hash;
 use std::mem::{discriminant, take};
 
 use super::lease::Lease;
-use super::replicated::{self, Due, Replica};
+use super::replicated::{self, Replica, Timeout};
 use kernel::ids::NodeId;
-use kernel::table::Table;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
+use kernel::vec_map::VecMap;
 use pattern::declare::Cluster;
-use pattern::kit::timers;
+use pattern::macros::timers;
 use pattern::scope::Network;
 use pattern::{Cx, Pattern};
 
@@ -35,18 +36,18 @@ pub struct Session {
     pub number: u32,
 }
 
-/// What clients and servers agree on.
+/// The settings that clients and servers share.
 #[derive(Clone, Copy, Debug, Hash)]
-pub struct Terms {
+pub struct SessionConfig {
     /// How many servers there are. They are the first nodes of the pattern.
     pub servers: u16,
     /// How often the leading server is heard by the others.
-    pub heartbeat: Span,
+    pub heartbeat: Duration,
     /// How long a session lasts that is not kept alive.
-    pub length: Span,
+    pub length: Duration,
 }
 
-impl Terms {
+impl SessionConfig {
     /// What progress assumes of the parameters with these keys. A request takes three round trips if it is
     /// forwarded, and two requests have to fit into the third of a session that is left to renew it.
     pub(crate) fn suit(
@@ -145,11 +146,11 @@ timers! {
     }
 }
 
-impl From<Due> for Timer {
-    fn from(due: Due) -> Timer {
+impl From<Timeout> for Timer {
+    fn from(due: Timeout) -> Timer {
         match due {
-            Due::Election => Timer::Election,
-            Due::Heartbeat => Timer::Heartbeat,
+            Timeout::Election => Timer::Election,
+            Timeout::Heartbeat => Timer::Heartbeat,
         }
     }
 }
@@ -183,7 +184,7 @@ pub type DiskOf<S> = replicated::Disk<(Session, Command<<S as Store>::Change>)>;
 /// A running server.
 #[derive(Clone, Debug, Hash)]
 pub struct Server<S: Store> {
-    terms: Terms,
+    terms: SessionConfig,
     /// Its part in the replication of the log.
     pub replica: Replica,
     /// What it stores.
@@ -194,7 +195,7 @@ pub struct Server<S: Store> {
     /// to confirm the leader first; 0 if that is done, and only a change can give the answer.
     waiting: Vec<(u32, Session, RequestOf<S>)>,
     /// Leader: the node from which it got the last request of each client. Responses take the same way back.
-    routes: Table<NodeId, NodeId>,
+    routes: VecMap<NodeId, NodeId>,
     /// Leader: how many questions this event has answered that waited for the same change.
     pub notified: u16,
 }
@@ -202,13 +203,13 @@ pub struct Server<S: Store> {
 impl<S: Store> Server<S> {
     /// A server boots.
     pub fn boot<P: Pattern<Msg = MessageOf<S>, Timer = Timer>>(
-        terms: Terms,
+        terms: SessionConfig,
         disk: &mut DiskOf<S>,
         cx: &mut Cx<P>,
     ) -> Server<S> {
         let replica = Replica::boot(cx.me(), terms.servers, terms.heartbeat, disk, cx);
         let (store, sessions, waiting) = (S::default(), Vec::new(), Vec::new());
-        let routes = Table::default();
+        let routes = VecMap::default();
         let mut server = Server { terms, replica, store, sessions, waiting, routes, notified: 0 };
         server.apply(disk, cx);
         server
@@ -270,7 +271,7 @@ impl<S: Store> Server<S> {
     ) {
         if !self.replica.leads() {
             self.waiting.clear();
-            self.routes = Table::default();
+            self.routes = VecMap::default();
             self.sessions.iter_mut().for_each(|it| it.until = Time::NEVER);
         }
         self.notified = 0;

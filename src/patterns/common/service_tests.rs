@@ -1,9 +1,9 @@
 //! Tests the service and its clients with a small pattern: a counter that clients increase once, and
 //! wait for.
 
-use super::connection::{Connection, News};
+use super::connection::{Connection, SessionEvent};
 use super::service::{
-    Answer, Command, DiskOf, MessageOf, Request, Server, Session, Store, Terms, Timer,
+    Answer, Command, DiskOf, MessageOf, Request, Server, Session, SessionConfig, Store, Timer,
 };
 use kernel::action::{Action, Link, LinkChange, Timed};
 use kernel::dist::Latency;
@@ -92,13 +92,13 @@ fn stops_in_time(
         }
         _ => false,
     });
-    cluster.refute(mistaken, |id| format!("{} counts on its session", cluster.name(id)))
+    cluster.violation_if(mistaken, |id| format!("{} counts on its session", cluster.name(id)))
 }
 
 const INFO: Info =
     Info { id: "counting", roles: ROLES, messages: Kind::ALL, timers: Timer::ALL, ..Info::EMPTY };
 
-const TERMS: Terms = Terms { servers: 3, heartbeat: ms(50), length: secs(1) };
+const TERMS: SessionConfig = SessionConfig { servers: 3, heartbeat: ms(50), length: secs(1) };
 
 /// A node.
 #[derive(Clone, Debug, Hash)]
@@ -148,17 +148,17 @@ impl Pattern for Counting {
             (Node::Server(server), message) => server.on_message(disk, from, message, cx),
             (Node::Client(connection, told), Message::Answer(session, answer)) => {
                 match connection.on_answer(from, session, answer, cx) {
-                    Some(News::Opened) => {
+                    Some(SessionEvent::Opened) => {
                         connection.request(Request::Command(Command::Change(())), cx)
                     }
-                    Some(News::Reply(count)) => {
+                    Some(SessionEvent::Reply(count)) => {
                         told.push(count);
                         connection.settle();
                         if count == 1 {
                             connection.request(Request::Question(2), cx);
                         }
                     }
-                    Some(News::Expired) | None => {}
+                    Some(SessionEvent::Expired) | None => {}
                 }
             }
             (Node::Client(..), _) => {}
@@ -190,13 +190,13 @@ impl Pattern for Counting {
                 view.field("sessions", server.sessions.len());
                 view.field("count", server.store.0);
             }
-            Node::Client(_, told) => view.field("told", joined(told, " ")),
+            Node::Client(_, told) => view.field("told", join(told, " ")),
         }
         view
     }
 }
 
-/// What a node shows after so many seconds, if these actions happen.
+/// What a node shows after this many seconds, if these actions happen.
 fn shown(node: u16, seconds: u64, actions: &[(u64, Action)]) -> String {
     let at =
         |(at, action): &(u64, Action)| Timed { at: Time::ZERO + ms(*at), action: action.clone() };
@@ -204,7 +204,7 @@ fn shown(node: u16, seconds: u64, actions: &[(u64, Action)]) -> String {
     let mut run = Run::start(Counting::default(), &setup).expect("it starts");
     run.seek(Time::ZERO + secs(seconds)).expect("nothing runs away");
     let values = run.node(NodeId(node)).view.fields;
-    joined(values.iter().map(|it| &it.value), ", ")
+    join(values.iter().map(|it| &it.value), ", ")
 }
 
 #[test]

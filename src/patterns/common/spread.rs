@@ -6,7 +6,7 @@
 use super::gossip::{Operation, OperationId};
 use kernel::ids::NodeId;
 use kernel::order::remove;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 
 /// A write: the replica that accepted it, and its position among that replica's writes, from 1.
 pub(crate) type WriteId = (NodeId, u32);
@@ -15,15 +15,15 @@ pub(crate) type WriteId = (NodeId, u32);
 #[derive(Clone, Debug, Default, Hash)]
 pub(crate) struct Spread {
     /// The numbers that each replica has given to its writes.
-    numbers: Table<NodeId, Vec<u32>>,
+    numbers: VecMap<NodeId, Vec<u32>>,
     /// The positions of the writes that a replica lacks, by that replica and their origin.
-    lacking: Table<(NodeId, NodeId), Vec<u32>>,
+    lacking: VecMap<(NodeId, NodeId), Vec<u32>>,
     /// How many operations of each replica's log were observed.
-    observed: Table<NodeId, usize>,
+    observed: VecMap<NodeId, usize>,
 }
 
 impl Spread {
-    /// One of so many replicas has accepted a write.
+    /// One of this many replicas has accepted a write.
     pub(crate) fn write(&mut self, id: OperationId, replicas: u16) -> WriteId {
         let numbers = self.numbers.get_or_insert_with(id.node, Vec::new);
         numbers.push(id.number);
@@ -49,7 +49,7 @@ impl Spread {
         }
     }
 
-    /// Observes the log of one of so many replicas after an event, and returns the writes that are new to it.
+    /// Observes the log of one of this many replicas after an event, and returns the writes that are new to it.
     /// `received` says whether that event was a message; in any other, new operations are new writes.
     pub(crate) fn observe_log<'a, T>(
         &mut self,

@@ -24,13 +24,13 @@ mod server;
 mod shop;
 
 use crate::common::client::Workload;
+use crate::common::context::Context;
 use crate::common::event_store::{EventStore, Recorded};
-use crate::common::turn::Turn;
 use crate::common::unhashed::Unhashed;
 use client::Client;
 use kernel::history::Key;
 use kernel::ids::OpId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 use server::{Reading, Server, Writing};
 use shop::{Entry, Event, Product, Rows};
@@ -48,13 +48,13 @@ params! {
         /// How many of the clients’ requests are queries.
         queries: Ppm = percent(80), "Queries";
         /// How long a read model waits before it asks for new events again.
-        lag: Span = ms(200), "Projection lag", in ms(5)..=secs(60);
+        lag: Duration = ms(200), "Projection lag", in ms(5)..=secs(60);
         /// How long a server works on a request; a new random value each time.
-        work: (Span, Span) = (ms(2), ms(8)), "Service time", in ms(1)..=secs(1);
+        work: (Duration, Duration) = (ms(2), ms(8)), "Service time", in ms(1)..=secs(1);
         /// How long a client waits for an answer before it asks again.
-        timeout: Span = secs(1), "Request timeout", in ms(5)..=secs(60);
+        timeout: Duration = secs(1), "Request timeout", in ms(5)..=secs(60);
         /// How often each client makes a request; with 0ms, only if it is told to.
-        every: Span = ms(400), "A request every", in Span::ZERO..=secs(60);
+        every: Duration = ms(400), "A request every", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// The write model commits, and publishes the event afterwards: a crash between the two, or a lost
@@ -93,7 +93,7 @@ messages! {
 #[derive(Clone, Copy, Debug, Hash)]
 pub struct Request {
     /// The client counts its requests.
-    number: u32,
+    id: u32,
     product: Key,
     /// What a command wants to happen; `None` for a query.
     event: Option<Event>,
@@ -179,7 +179,7 @@ at 1s input c0 show a",
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::History,
+    telling: StoryPanel::History,
     charts: charts! {
         /// How long do clients wait? Requests queue at a busy server.
         "Latency, in ms": Lines, every ms(500) => {
@@ -217,7 +217,7 @@ pub struct Disk {
     /// Write model: all events.
     log: EventStore<Key, Entry>,
     /// Write model: the last command of each client, and the position of its event, if there is one.
-    handled: Table<NodeId, (u32, Option<u32>)>,
+    handled: VecMap<NodeId, (u32, Option<u32>)>,
     /// Read model: rows that are being made from the first event on.
     rebuilt: Option<Rows>,
     /// Read model without [`Cqrs::position`]: the position in the log, which is stored later than the rows.
@@ -249,8 +249,8 @@ impl Pattern for Cqrs {
                 self.workload().start(cx);
                 Node::Client(Client::default())
             }
-            WRITER => Node::Writer(Server::boot(&mut Turn::new(self, disk, cx))),
-            _ => Node::Reader(Server::boot(&mut Turn::new(self, disk, cx))),
+            WRITER => Node::Writer(Server::boot(&mut Context::new(self, disk, cx))),
+            _ => Node::Reader(Server::boot(&mut Context::new(self, disk, cx))),
         }
     }
 
@@ -262,23 +262,24 @@ impl Pattern for Cqrs {
         message: Message,
         cx: &mut Cx<Cqrs>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Client(client) => client.on_message(turn, message),
-            Node::Writer(server) | Node::Reader(server) => server.on_message(turn, from, message),
+            Node::Client(client) => client.on_message(ctx, message),
+            Node::Writer(server) | Node::Reader(server) => server.on_message(ctx, from, message),
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Cqrs>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
-            (Node::Client(client), Timer::Request) => client.ask(turn),
-            (Node::Client(client), Timer::Workload) => client.on_workload(turn),
-            (Node::Writer(server) | Node::Reader(server), Timer::Work) => server.finish(turn),
-            (Node::Reader(server), Timer::Follow) => server.follow(turn),
-            (Node::Writer(server), Timer::Publish) => server.publish(turn),
-            // These timers belong to other roles.
-            (Node::Client(_) | Node::Writer(_) | Node::Reader(_), _) => {}
+            (Node::Client(client), Timer::Request) => client.ask(ctx),
+            (Node::Client(client), Timer::Workload) => client.on_workload(ctx),
+            (Node::Writer(server) | Node::Reader(server), Timer::Work) => server.finish(ctx),
+            (Node::Reader(server), Timer::Follow) => server.follow(ctx),
+            (Node::Writer(server), Timer::Publish) => server.publish(ctx),
+            (Node::Client(_) | Node::Writer(_) | Node::Reader(_), _) => {
+                ctx.cx.bug("a timer of another role expired")
+            }
         }
     }
 
@@ -306,18 +307,18 @@ impl Pattern for Cqrs {
     }
 
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Cqrs>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, input) {
-            (Node::Client(client), Input::Show(product)) => client.handle(turn, *product, None),
+            (Node::Client(client), Input::Show(product)) => client.handle(ctx, *product, None),
             (
                 Node::Client(client),
                 Input::Deliver(product, event) | Input::Sell(product, event),
             ) => {
-                client.handle(turn, *product, Some(*event));
+                client.handle(ctx, *product, Some(*event));
             }
-            (Node::Reader(server), Input::Rebuild) => server.rebuild(turn),
+            (Node::Reader(server), Input::Rebuild) => server.rebuild(ctx),
             (Node::Client(_) | Node::Writer(_) | Node::Reader(_), _) => {
-                turn.cx.note("cannot do this");
+                ctx.cx.note("cannot do this");
             }
         }
     }
@@ -377,7 +378,7 @@ impl Pattern for Cqrs {
             Message::Follow(position) => MessageView::labelled(format_args!("after {position}")),
             Message::Events(after, events) => MessageView::new(
                 format_args!("{} after {after}", events.len()),
-                &[("events", &joined(events.iter().map(|it| it.event.event), ", "))],
+                &[("events", &join(events.iter().map(|it| it.event.event), ", "))],
             ),
             Message::Published(position, product, entry) => {
                 MessageView::labelled(format_args!("{position}: {} of {product}", entry.event))

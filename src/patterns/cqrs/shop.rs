@@ -5,17 +5,17 @@ use std::fmt;
 use crate::common::unhashed::Unhashed;
 use kernel::history::Key;
 use kernel::ids::OpId;
-use kernel::table::Table;
 use kernel::time::Time;
+use kernel::vec_map::VecMap;
 use pattern::declare::Tone;
 use pattern::widget::{Row, TableView};
 
 /// What has happened to a product, or what a command wants to happen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Event {
-    /// So many came into the store.
+    /// This many items were delivered.
     Delivered(u32),
-    /// So many were sold.
+    /// This many items were sold.
     Sold(u32),
 }
 
@@ -46,7 +46,7 @@ pub struct Rows {
     pub events: u32,
     /// The position of the last one in the log.
     pub last: u32,
-    products: Table<Key, Product>,
+    products: VecMap<Key, Product>,
 }
 
 impl Rows {

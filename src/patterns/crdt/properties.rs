@@ -6,7 +6,7 @@ use crate::common::gossip::OperationId;
 use crate::common::spread::{Spread, WriteId};
 use crate::common::unhashed::Unhashed;
 use crate::common::versions::VersionVector;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Crdt>;
@@ -30,8 +30,8 @@ properties! {
 pub struct Audit {
     spread: Spread,
     /// The changes of each replica's users, each with the additions that it removes.
-    changes: Table<NodeId, Vec<(Input, Vec<WriteId>)>>,
-    replicas: Table<NodeId, Expected>,
+    changes: VecMap<NodeId, Vec<(Input, Vec<WriteId>)>>,
+    replicas: VecMap<NodeId, Expected>,
 }
 
 /// What a replica has to show, by the changes that have reached it.
@@ -41,7 +41,7 @@ struct Expected {
     own: usize,
     known: VersionVector,
     count: i64,
-    items: Table<WriteId, char>,
+    items: VecMap<WriteId, char>,
 }
 
 impl Audit {
@@ -57,7 +57,7 @@ impl Audit {
             let number = expected.known.increment(id);
             new.push(self.spread.write(OperationId { node: id, number }, it.replicas));
             let removed = expected.items.iter().filter(|it| *input == Input::Remove(it.1));
-            let change = (*input, gathered(removed.map(|it| it.0)));
+            let change = (*input, collect(removed.map(|it| it.0)));
             self.changes.get_or_insert_with(id, Vec::new).push(change);
         }
         expected.own = done.len();
@@ -85,14 +85,14 @@ impl Audit {
         }
     }
 
-    fn lacking(&self) -> impl Iterator<Item = Flaw> {
-        self.spread.outstanding().map(|(id, change)| Flaw::Lacks(id, change))
+    fn lacking(&self) -> impl Iterator<Item = Divergence> {
+        self.spread.outstanding().map(|(id, change)| Divergence::Lacks(id, change))
     }
 }
 
 /// What has to end before the replicas have converged.
 #[derive(Hash)]
-enum Flaw {
+enum Divergence {
     /// A change has not reached a replica.
     Lacks(NodeId, WriteId),
     /// Two replicas would show different values even if each had the other's changes.
@@ -101,7 +101,7 @@ enum Flaw {
     Wrong(NodeId, Unhashed<String>),
 }
 
-fn divergences(it: &Crdt, audit: &Audit, cluster: &Cluster) -> Vec<Flaw> {
+fn divergences(it: &Crdt, audit: &Audit, cluster: &Cluster) -> Vec<Divergence> {
     let merged_value = |own: NodeId, other: NodeId| {
         let (mut own, other) = (cluster.disk(own).contents.clone(), &cluster.disk(other).contents);
         if !own.known.covers(&other.known) {
@@ -111,37 +111,37 @@ fn divergences(it: &Crdt, audit: &Audit, cluster: &Cluster) -> Vec<Flaw> {
     };
     let pairs = cluster.ids().zip(cluster.ids().skip(1));
     let diverged = pairs.filter(|(a, b)| merged_value(*a, *b) != merged_value(*b, *a));
-    gathered(diverged.map(|(a, b)| Flaw::Diverged(a, b)).chain(audit.lacking()))
+    collect(diverged.map(|(a, b)| Divergence::Diverged(a, b)).chain(audit.lacking()))
 }
 
-fn losses(it: &Crdt, audit: &Audit, cluster: &Cluster) -> Vec<Flaw> {
+fn losses(it: &Crdt, audit: &Audit, cluster: &Cluster) -> Vec<Divergence> {
     let wrong = audit.replicas.iter().filter_map(|(id, Expected { count, items, .. })| {
         let right: String = match it.data_type {
             Type::OrSet => in_order(items.iter().map(|it| it.1).collect()).into_iter().collect(),
             _ => count.to_string(),
         };
         let is_wrong = cluster.disk(*id).contents.value(it.data_type) != right;
-        is_wrong.then_some(Flaw::Wrong(*id, Unhashed(right)))
+        is_wrong.then_some(Divergence::Wrong(*id, Unhashed(right)))
     });
-    gathered(wrong.chain(audit.lacking()))
+    collect(wrong.chain(audit.lacking()))
 }
 
-fn awaited(it: &Crdt, cluster: &Cluster, flaw: Flaw) -> String {
+fn awaited(it: &Crdt, cluster: &Cluster, flaw: Divergence) -> String {
     let shows = |id: NodeId| {
         format!("{} shows “{}”", cluster.name(id), cluster.disk(id).contents.value(it.data_type))
     };
     match flaw {
-        Flaw::Lacks(id, (origin, position)) => {
+        Divergence::Lacks(id, (origin, position)) => {
             format!("{} lacks change {position} of {}", cluster.name(id), cluster.name(origin))
         }
-        Flaw::Diverged(one, other) => format!("{}, and {}", shows(one), shows(other)),
-        Flaw::Wrong(id, Unhashed(right)) => {
+        Divergence::Diverged(one, other) => format!("{}, and {}", shows(one), shows(other)),
+        Divergence::Wrong(id, Unhashed(right)) => {
             format!("{}, but the changes that it has merged amount to “{right}”", shows(id))
         }
     }
 }
 
 /// Time to reach all others.
-fn within(it: &Crdt) -> Span {
+fn within(it: &Crdt) -> Duration {
     it.gossip_every * (it.replicas + 1).into() + secs(1)
 }

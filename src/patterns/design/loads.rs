@@ -1,23 +1,23 @@
 //! Where requests come from: at a rate, or from users who wait for their answers.
 
 use crate::blueprint::{Arrivals, Block, BlockKind, Target};
-use crate::calls::{MOMENT, Origin};
+use crate::calls::{MIN_DELAY, Origin};
 use crate::delay::Delay;
-use crate::node::{Failure, LoadState, Task, Turn};
+use crate::node::{Failure, Handler, LoadState, Task};
 use crate::promises::recovery::Outcomes;
 use crate::{Metric, Timer};
-use kernel::time::{Span, Time};
-use patterns::common::spans::Context;
+use kernel::time::{Duration, Time};
+use patterns::common::spans::SpanContext;
 use patterns::common::unhashed::Unhashed;
 use patterns::common::window::Outcome;
 
 /// The minimum time between two requests of a load that are traced.
-const TRACED: Span = Span::millis(200);
+const TRACED: Duration = Duration::millis(200);
 
 /// The user of requests that come at a rate.
 const NOBODY: u16 = u16::MAX;
 
-impl Turn<'_, '_> {
+impl Handler<'_, '_> {
     /// Starts the requests of a load; does nothing for other blocks.
     pub fn open(&mut self) {
         match self.block.kind {
@@ -41,10 +41,11 @@ impl Turn<'_, '_> {
         self.cx.add_timer(Timer::Arrival, wait);
     }
 
-    /// A user waits before the next request; the last one took so long.
-    fn think(&mut self, user: u16, think: Delay, took: Option<Span>) {
+    /// Starts a user's think time. `took` is the latency of their last request.
+    fn think(&mut self, user: u16, think: Delay, took: Option<Duration>) {
         let wait = think.draw(self.cx.rng());
-        let wait = if (took, wait) == (Some(Span::ZERO), Span::ZERO) { MOMENT } else { wait };
+        let wait =
+            if (took, wait) == (Some(Duration::ZERO), Duration::ZERO) { MIN_DELAY } else { wait };
         self.cx.add_timer(Timer::Think(user), wait);
     }
 
@@ -56,13 +57,13 @@ impl Turn<'_, '_> {
     }
 
     /// A user sends a request.
-    pub fn ask_as(&mut self, user: u16) {
+    pub fn request_as(&mut self, user: u16) {
         self.cx.workload("request");
         self.request(user);
     }
 
     /// A request that an input asks for.
-    pub fn ask_once(&mut self) {
+    pub fn request_once(&mut self) {
         self.request(NOBODY);
     }
 
@@ -78,22 +79,22 @@ impl Turn<'_, '_> {
         let traced = self.node.traced.is_none_or(|last| now.since(last) >= TRACED);
         let trace = if traced {
             self.node.traced = Some(now);
-            Context::begin(self.cx, request, &self.block.name)
+            SpanContext::begin(self.cx, request, &self.block.name)
         } else {
-            Context::default()
+            SpanContext::default()
         };
         let key = self.block.keys.draw(self.cx.rng());
         let target = Target { block: role, operation: 0, edge: u8::MAX };
         let from = (self.cx.me(), u32::from(user), 0);
         let origin = Origin { request, key, trace, leader: None, path: Unhashed(0) };
-        let number = self.begin(Task::new(from, target, origin, now));
-        self.go_on(number);
+        let id = self.begin(Task::new(from, target, origin, now));
+        self.resume(id);
     }
 
     /// A request of a load has ended.
-    pub fn answered(&mut self, user: u16, took: Span, outcome: Result<(), Failure>) {
+    pub fn answered(&mut self, user: u16, took: Duration, outcome: Result<(), Failure>) {
         let ok = outcome.is_ok();
-        self.node.news.0.answers.push((took, ok));
+        self.node.last_event.0.answers.push((took, ok));
         self.node.answered.0 += u32::from(ok);
         self.node.answered.1 += u32::from(!ok);
         Outcomes::record(self.node, self.now, took, ok);

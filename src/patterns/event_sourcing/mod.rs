@@ -23,11 +23,11 @@ mod properties;
 mod service;
 
 use crate::common::client::Workload;
+use crate::common::context::Context;
 use crate::common::event_store::EventStore;
-use crate::common::turn::Turn;
 use account::{Account, Command, Event};
 use kernel::history::Key;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 use pattern::widget::{LedgerEntry, LedgerView};
 use properties::PROPERTIES;
@@ -43,9 +43,9 @@ params! {
         /// What services start with: 1 writes events in an old schema, 1 and 2 overlook fees, and 3 is correct.
         release: u16 = 3, "Release", in 1..=3;
         /// How long a service waits for the store before it asks again.
-        timeout: Span = ms(250), "Request timeout", in ms(5)..=secs(60);
+        timeout: Duration = ms(250), "Request timeout", in ms(5)..=secs(60);
         /// How often each service gets a command; with 0ms, only on request.
-        every: Span = ms(400), "A command every", in Span::ZERO..=secs(60);
+        every: Duration = ms(400), "A command every", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// Two services decide on the same version, and the second one overlooks what the first one did.
@@ -248,7 +248,7 @@ pub struct Disk {
     /// Store: the events of all accounts.
     events: EventStore<Key, Entry>,
     /// Store: the last snapshot of each account.
-    snapshots: Table<Key, Snapshot>,
+    snapshots: VecMap<Key, Snapshot>,
 }
 
 /// An event as it is stored.
@@ -305,7 +305,7 @@ impl Pattern for EventSourcing {
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<EventSourcing>) -> Node {
         match cx.role() {
-            SERVICE => Node::Service(Service::boot(&mut Turn::new(self, disk, cx))),
+            SERVICE => Node::Service(Service::boot(&mut Context::new(self, disk, cx))),
             _ => Node::Store,
         }
     }
@@ -318,26 +318,25 @@ impl Pattern for EventSourcing {
         message: Message,
         cx: &mut Cx<EventSourcing>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         node.begin_event();
         match node {
-            Node::Service(service) => service.on_message(turn, message),
+            Node::Service(service) => service.on_message(ctx, message),
             Node::Store => {
-                if let Some(answer) = store(turn, from, message) {
-                    turn.cx.send(from, answer);
+                if let Some(answer) = store(ctx, from, message) {
+                    ctx.cx.send(from, answer);
                 }
             }
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<EventSourcing>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         node.begin_event();
         match (node, timer) {
-            (Node::Service(service), Timer::Request) => service.ask(turn),
-            (Node::Service(service), Timer::Workload) => service.on_workload(turn),
-            // The store waits for nothing.
-            (Node::Store, _) => {}
+            (Node::Service(service), Timer::Request) => service.ask(ctx),
+            (Node::Service(service), Timer::Workload) => service.on_workload(ctx),
+            (Node::Store, _) => ctx.cx.bug("a timer of another role expired"),
         }
     }
 
@@ -379,10 +378,10 @@ impl Pattern for EventSourcing {
         input: &Input,
         cx: &mut Cx<EventSourcing>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         node.begin_event();
         match (node, input) {
-            (Node::Service(service), Input::Deploy) => service.deploy(turn),
+            (Node::Service(service), Input::Deploy) => service.deploy(ctx),
             (
                 Node::Service(service),
                 Input::Open(order)
@@ -390,8 +389,8 @@ impl Pattern for EventSourcing {
                 | Input::Withdraw(order)
                 | Input::Charge(order)
                 | Input::Balance(order),
-            ) => service.handle(turn, *order),
-            (Node::Store, _) => turn.cx.note("only stores events: services handle commands"),
+            ) => service.handle(ctx, *order),
+            (Node::Store, _) => ctx.cx.note("only stores events: services handle commands"),
         }
     }
 
@@ -428,7 +427,7 @@ impl Pattern for EventSourcing {
             }
             Message::Events(_, snapshot, events) => MessageView::new(
                 format_args!("{} after {}", events.len(), snapshot.version),
-                &[("events", &joined(events, ", ")), ("snapshot", &snapshot.balance)],
+                &[("events", &join(events, ", ")), ("snapshot", &snapshot.balance)],
             ),
             Message::Append(_, _, change) => MessageView::new(
                 format_args!("{} after {}", change.event, change.expected),
@@ -456,8 +455,8 @@ impl EventSourcing {
 }
 
 /// The store handles a request, and returns its answer.
-fn store(turn: &mut Turn<EventSourcing>, from: NodeId, message: Message) -> Option<Message> {
-    let Turn { rules, disk: Disk { events, snapshots, .. }, cx } = turn;
+fn store(ctx: &mut Context<EventSourcing>, from: NodeId, message: Message) -> Option<Message> {
+    let Context { rules, disk: Disk { events, snapshots, .. }, cx } = ctx;
     let answer = match message {
         Message::Load(request, Query { account, release, until }) => {
             let current = |it: &&Snapshot| it.release == release || !rules.own_snapshots;

@@ -26,9 +26,9 @@ pub struct Registry {
     /// Whether it is just sending a probe.
     sends: bool,
     /// How long it has worked since its last round.
-    busy: Span,
+    busy: Duration,
     /// The same between the two rounds before.
-    was_busy: Unhashed<Span>,
+    was_busy: Unhashed<Duration>,
     /// The workers whose status changed in its last round, with the new opinion.
     pub verdicts: Vec<(NodeId, Opinion)>,
     /// How often it has gone through its list since it started.
@@ -70,7 +70,7 @@ impl Registry {
             next: 0,
             is_behind: false,
             sends: false,
-            busy: Span::ZERO,
+            busy: Duration::ZERO,
             was_busy: Unhashed::default(),
             verdicts: Vec::new(),
             rounds: 0,
@@ -93,7 +93,7 @@ impl Registry {
 
     /// Whether it has declared a worker dead, and not heard enough of it since.
     pub fn buried(&self, worker: NodeId) -> bool {
-        let opinion = worker.index().checked_sub(1).and_then(|place| self.list.get(place));
+        let opinion = worker.index().checked_sub(1).and_then(|index| self.list.get(index));
         opinion.is_some_and(|it| !it.alive)
     }
 
@@ -118,8 +118,8 @@ impl Registry {
     /// A heartbeat arrives. It counts when the registry has processed it.
     pub fn on_sign(&mut self, it: &Heartbeat, sign: (NodeId, Time), cx: &mut Cx<Heartbeat>) {
         self.verdicts.clear();
-        if it.service == Span::ZERO {
-            self.take_in(sign);
+        if it.service == Duration::ZERO {
+            self.receive(sign);
             return;
         }
         if self.line.len() >= it.line.into() {
@@ -130,7 +130,7 @@ impl Registry {
         let idle = self.line.is_empty() && !self.sends;
         self.line.push_back(sign);
         if idle {
-            self.go_on(it, cx);
+            self.process_next(it, cx);
         }
     }
 
@@ -145,13 +145,13 @@ impl Registry {
             self.next = (self.next + 1) % self.list.len() as u16;
         } else if let Some(sign) = self.line.pop_front() {
             self.busy = self.busy + it.service;
-            self.take_in(sign);
+            self.receive(sign);
         }
-        self.go_on(it, cx);
+        self.process_next(it, cx);
     }
 
     /// Begins with the next message in line. It sends a probe only when none waits.
-    fn go_on(&mut self, it: &Heartbeat, cx: &mut Cx<Heartbeat>) {
+    fn process_next(&mut self, it: &Heartbeat, cx: &mut Cx<Heartbeat>) {
         if !self.line.is_empty() {
             cx.set_timer(Timer::Served, it.service);
         } else if self.due > 0 {
@@ -160,7 +160,7 @@ impl Registry {
         }
     }
 
-    fn take_in(&mut self, (worker, started): (NodeId, Time)) {
+    fn receive(&mut self, (worker, started): (NodeId, Time)) {
         self.served += 1;
         if let Some(opinion) = self.list.get_mut(worker.index() - 1) {
             (opinion.heard, opinion.started) = (2.min(opinion.heard + 1), Some(started));
@@ -187,7 +187,7 @@ impl Registry {
         }
         let busy = std::mem::take(&mut self.busy);
         self.was_busy = Unhashed(busy);
-        if it.sending > Span::ZERO {
+        if it.sending > Duration::ZERO {
             cx.measure(Metric::Busy, (busy.0 * 100 / it.interval.0) as u32);
         }
         self.probe(it, cx);
@@ -211,7 +211,7 @@ impl Registry {
             match count {
                 0 => {}
                 1..=4 => {
-                    let names = joined(about.map(|(worker, _)| it.name(*worker)), " ");
+                    let names = join(about.map(|(worker, _)| it.name(*worker)), " ");
                     cx.note(format_args!("declares {names} {verdict}"));
                 }
                 many => cx.note(format_args!("declares {many} workers {verdict}")),
@@ -224,12 +224,12 @@ impl Registry {
         if it.mode == Mode::Push {
             return;
         }
-        if it.sending > Span::ZERO {
+        if it.sending > Duration::ZERO {
             let idle = self.line.is_empty() && !self.sends;
             self.is_behind = self.due > 0;
             self.due = self.list.len() as u16;
             if idle {
-                self.go_on(it, cx);
+                self.process_next(it, cx);
             }
             return;
         }

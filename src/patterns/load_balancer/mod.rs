@@ -20,8 +20,8 @@ mod bugs;
 mod properties;
 
 use crate::common::client::Workload;
+use crate::common::context::Context;
 use crate::common::pool::{Admission, Pool};
-use crate::common::turn::Turn;
 use crate::common::unhashed::Unhashed;
 use balancer::Balancer;
 use kernel::action::Action;
@@ -35,7 +35,7 @@ params! {
         /// How many clients make requests.
         clients: u16 = 4, "Clients", in 1..=1_000;
         /// How often each client makes a request; with 0ms, only on request.
-        every: Span = ms(100), "A request every", in Span::ZERO..=secs(60);
+        every: Duration = ms(100), "A request every", in Duration::ZERO..=secs(60);
         /// How the balancer chooses the server of a request.
         balancing: Balancing = Balancing::Least, "Balancing";
         /// How many servers there are behind the balancer.
@@ -46,17 +46,17 @@ params! {
         /// server gets as many times the requests of a slow one.
         factor: u16 = 4, "Slow by a factor of", in 1..=100;
         /// How long a server is slow after a restart, until its caches are warm.
-        warm_up: Span = secs(3), "Warm-up", in ms(1)..=secs(600);
+        warm_up: Duration = secs(3), "Warm-up", in ms(1)..=secs(600);
         /// How many requests a server works on at a time.
         workers: u16 = 2, "Workers of a server", in 1..=1_000;
         /// How many more requests can wait at a server; what comes then is turned away.
         queue: u16 = 20, "Queue of a server", in 0..=1_000;
         /// How long a worker takes for a request; drawn from this range.
-        service: (Span, Span) = (ms(100), ms(200)), "Service time", in ms(1)..=secs(10);
+        service: (Duration, Duration) = (ms(100), ms(200)), "Service time", in ms(1)..=secs(10);
         /// How long the balancer waits for a server before it answers with an error.
-        timeout: Span = secs(2), "Request timeout", in ms(1)..=secs(60);
+        timeout: Duration = secs(2), "Request timeout", in ms(1)..=secs(60);
         /// How often the balancer checks the health of each server.
-        check: Span = ms(500), "A health check every", in ms(50)..=secs(60);
+        check: Duration = ms(500), "A health check every", in ms(50)..=secs(60);
         /// How many requests ask for the same, such as the video of the day. The others ask for anything.
         popular: Ppm = percent(0), "Requests for one key";
         /// With hashing: by how much a server may have more open requests than the average.
@@ -244,7 +244,7 @@ at 1s input c0 request",
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(0),
+    telling: StoryPanel::Chart(0),
     charts: charts! {
         /// How long do clients wait, errors and timeouts included? The p99 shows a slow server that the median hides.
         "Latency, in ms": Lines, every ms(500) => {
@@ -335,7 +335,7 @@ impl Pattern for LoadBalancer {
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<LoadBalancer>) -> Node {
         match cx.role() {
-            BALANCER => Node::Balancer(Balancer::boot(&mut Turn::new(self, disk, cx))),
+            BALANCER => Node::Balancer(Balancer::boot(&mut Context::new(self, disk, cx))),
             SERVER => {
                 disk.counter += 1;
                 let cold = disk.counter > 1;
@@ -359,22 +359,22 @@ impl Pattern for LoadBalancer {
         message: Message,
         cx: &mut Cx<LoadBalancer>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, message) {
-            (Node::Balancer(it), message) => it.on_message(turn, from, message),
-            (Node::Server(it), Message::Forward(number)) => it.take(turn, number),
-            (Node::Server(it), Message::HealthCheck(number)) if !it.failing => {
-                turn.cx.send(from, Message::Healthy(number));
+            (Node::Balancer(it), message) => it.on_message(ctx, from, message),
+            (Node::Server(it), Message::Forward(id)) => it.take(ctx, id),
+            (Node::Server(it), Message::HealthCheck(id)) if !it.failing => {
+                ctx.cx.send(from, Message::Healthy(id));
             }
             (Node::Client(it), Message::Response(sent)) => {
                 (it.served, it.failing) = (it.served + 1, false);
-                turn.cx.measure(Metric::Served, 1);
-                turn.cx.measure_since(Metric::Took, sent.0);
+                ctx.cx.measure(Metric::Served, 1);
+                ctx.cx.measure_since(Metric::Took, sent.0);
             }
             (Node::Client(it), Message::Error(sent)) => {
                 (it.refused, it.failing) = (it.refused + 1, true);
-                turn.cx.measure(Metric::Refused, 1);
-                turn.cx.measure_since(Metric::Took, sent.0);
+                ctx.cx.measure(Metric::Refused, 1);
+                ctx.cx.measure_since(Metric::Took, sent.0);
             }
             // A failing server answers no health check. All other messages are for the balancer.
             (Node::Server(_) | Node::Client(_), _) => {}
@@ -382,15 +382,15 @@ impl Pattern for LoadBalancer {
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<LoadBalancer>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
-            (Node::Balancer(it), timer) => it.on_timer(turn, timer),
-            (Node::Server(it), Timer::Service(worker)) => it.finish(turn, worker),
+            (Node::Balancer(it), timer) => it.on_timer(ctx, timer),
+            (Node::Server(it), Timer::Service(worker)) => it.finish(ctx, worker),
             (Node::Server(it), _) => it.cold = false,
             (Node::Client(_), _) => {
-                self.workload().due(turn.cx);
-                turn.cx.workload("request");
-                self.ask(turn.cx);
+                self.workload().due(ctx.cx);
+                ctx.cx.workload("request");
+                self.ask(ctx.cx);
             }
         }
     }
@@ -402,7 +402,7 @@ impl Pattern for LoadBalancer {
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<LoadBalancer>) {
         match (node, input) {
             (Node::Client(_), _) => self.ask(cx),
-            (Node::Server(it), Input::Fail) => it.fail(&mut Turn::new(self, disk, cx)),
+            (Node::Server(it), Input::Fail) => it.fail(&mut Context::new(self, disk, cx)),
             (Node::Server(it), _) => it.failing = false,
             // The balancer accepts no input.
             (Node::Balancer(_), _) => {}
@@ -430,9 +430,7 @@ impl Pattern for LoadBalancer {
         match node {
             Node::Balancer(it) => it.show(self, &mut view),
             Node::Server(it) => {
-                let pool = it
-                    .pool
-                    .view("workers", |number| Cell::new(number % 10_000, number, Tone::Quiet));
+                let pool = it.pool.view("workers", |id| Cell::new(id % 10_000, id, Tone::Quiet));
                 view.field("busy workers", pool.busy);
                 view.field("requests waiting", pool.waiting);
                 view.field("caches", if it.cold { "cold" } else { "warm" });
@@ -457,11 +455,11 @@ impl Pattern for LoadBalancer {
         match message {
             Message::Request(key, _) => MessageView::labelled(format_args!("key {key}")),
             Message::Response(_) | Message::Error(_) => MessageView::default(),
-            Message::Forward(number) | Message::Done(number) | Message::Failed(number) => {
-                MessageView::labelled(format_args!("request {number}"))
+            Message::Forward(id) | Message::Done(id) | Message::Failed(id) => {
+                MessageView::labelled(format_args!("request {id}"))
             }
-            Message::HealthCheck(number) | Message::Healthy(number) => {
-                MessageView::labelled(format_args!("check {number}"))
+            Message::HealthCheck(id) | Message::Healthy(id) => {
+                MessageView::labelled(format_args!("check {id}"))
             }
         }
     }
@@ -495,40 +493,40 @@ impl LoadBalancer {
 
 impl Server {
     /// A request arrives.
-    fn take(&mut self, turn: &mut Turn<LoadBalancer>, number: u32) {
+    fn take(&mut self, ctx: &mut Context<LoadBalancer>, id: u32) {
         if self.failing {
-            return turn.cx.send(THE_BALANCER, Message::Failed(number));
+            return ctx.cx.send(THE_BALANCER, Message::Failed(id));
         }
-        match self.pool.admit(number) {
-            Admission::Free(worker, number) => self.start(turn, worker, number),
+        match self.pool.admit(id) {
+            Admission::Free(worker, id) => self.start(ctx, worker, id),
             Admission::Queued => {}
-            Admission::Full(number) => turn.cx.send(THE_BALANCER, Message::Failed(number)),
+            Admission::Full(id) => ctx.cx.send(THE_BALANCER, Message::Failed(id)),
         }
     }
 
-    fn start(&mut self, turn: &mut Turn<LoadBalancer>, worker: u16, number: u32) {
-        let LoadBalancer { service: (shortest, longest), slow, servers, factor, .. } = *turn.rules;
-        let slow = self.cold || turn.cx.index() >= servers - slow;
-        let time = turn.cx.rng().between(shortest, longest);
-        self.pool.start(worker, number);
-        turn.cx.set_timer(Timer::Service(worker), time * if slow { factor.into() } else { 1 });
+    fn start(&mut self, ctx: &mut Context<LoadBalancer>, worker: u16, id: u32) {
+        let LoadBalancer { service: (shortest, longest), slow, servers, factor, .. } = *ctx.rules;
+        let slow = self.cold || ctx.cx.index() >= servers - slow;
+        let time = ctx.cx.rng().between(shortest, longest);
+        self.pool.start(worker, id);
+        ctx.cx.set_timer(Timer::Service(worker), time * if slow { factor.into() } else { 1 });
     }
 
     /// A worker is done, and takes what waits.
-    fn finish(&mut self, turn: &mut Turn<LoadBalancer>, worker: u16) {
-        if let Some(number) = self.pool.finish(worker) {
-            turn.cx.send(THE_BALANCER, Message::Done(number));
+    fn finish(&mut self, ctx: &mut Context<LoadBalancer>, worker: u16) {
+        if let Some(id) = self.pool.finish(worker) {
+            ctx.cx.send(THE_BALANCER, Message::Done(id));
         }
-        if let Some(number) = self.pool.dequeue() {
-            self.start(turn, worker, number);
+        if let Some(id) = self.pool.dequeue() {
+            self.start(ctx, worker, id);
         }
     }
 
     /// Everything that it works on fails, and so will what comes.
-    fn fail(&mut self, turn: &mut Turn<LoadBalancer>) {
-        let pool = std::mem::replace(&mut self.pool, turn.rules.pool());
-        for number in pool.busy().map(|(_, number)| number).chain(pool.waiting()) {
-            turn.cx.send(THE_BALANCER, Message::Failed(*number));
+    fn fail(&mut self, ctx: &mut Context<LoadBalancer>) {
+        let pool = std::mem::replace(&mut self.pool, ctx.rules.pool());
+        for id in pool.busy().map(|(_, id)| id).chain(pool.waiting()) {
+            ctx.cx.send(THE_BALANCER, Message::Failed(*id));
         }
         self.failing = true;
     }

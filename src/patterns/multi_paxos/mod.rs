@@ -29,7 +29,7 @@ use server::Server;
 
 use crate::common::ballot::{self, Ballot};
 use crate::common::client::{Workload, parse_call};
-use crate::common::turn;
+use crate::common::context;
 use kernel::history::{Call, Key};
 use pattern::prelude::*;
 use pattern::widget::{LogCell, LogView};
@@ -43,13 +43,13 @@ params! {
         clients: u16 = 2, "Clients", in 0..=4;
         /// How long a server hears no leader before it wants to lead; drawn anew from this range each
         /// time.
-        leader_timeout: (Span, Span) = (ms(150), ms(300)), "Leader timeout", in ms(5)..=secs(60);
+        leader_timeout: (Duration, Duration) = (ms(150), ms(300)), "Leader timeout", in ms(5)..=secs(60);
         /// How often the leader tells the others that it leads, and repeats lost proposals.
-        heartbeat: Span = ms(50), "Heartbeat", in ms(1)..=secs(60);
+        heartbeat: Duration = ms(50), "Heartbeat", in ms(1)..=secs(60);
         /// How often each client sends a command by itself; with 0ms, never.
-        request_every: Span = ms(400), "A command every", in Span::ZERO..=secs(60);
+        request_every: Duration = ms(400), "A command every", in Duration::ZERO..=secs(60);
         /// How long a client waits for an answer before it asks another server.
-        request_timeout: Span = ms(250), "Request timeout", in ms(5)..=secs(60);
+        request_timeout: Duration = ms(250), "Request timeout", in ms(5)..=secs(60);
     }
     safeguards {
         /// A new leader that ignores what was accepted before puts another command into a slot that
@@ -224,7 +224,7 @@ pub struct Disk {
     serial: u32,
 }
 
-type Turn<'a, 'w> = turn::Turn<'a, 'w, MultiPaxos>;
+type Context<'a, 'w> = context::Context<'a, 'w, MultiPaxos>;
 
 impl MultiPaxos {
     /// The server that leads with a ballot.
@@ -265,10 +265,10 @@ impl Pattern for MultiPaxos {
     }
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<MultiPaxos>) -> Node {
-        let turn = &mut Turn::new(self, disk, cx);
-        match turn.cx.role() {
-            SERVER => Node::Server(Server::boot(turn)),
-            _ => Node::Client(Client::boot(turn)),
+        let ctx = &mut Context::new(self, disk, cx);
+        match ctx.cx.role() {
+            SERVER => Node::Server(Server::boot(ctx)),
+            _ => Node::Client(Client::boot(ctx)),
         }
     }
 
@@ -280,31 +280,31 @@ impl Pattern for MultiPaxos {
         message: Message,
         cx: &mut Cx<MultiPaxos>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Server(it) => it.on_message(turn, from, message),
-            Node::Client(it) => it.on_message(turn, from, message),
+            Node::Server(it) => it.on_message(ctx, from, message),
+            Node::Client(it) => it.on_message(ctx, from, message),
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<MultiPaxos>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
-            (Node::Server(it), Timer::Heartbeat) => it.beat(turn),
-            (Node::Server(it), _) => it.prepare(turn),
-            (Node::Client(it), Timer::Workload) => it.on_workload(turn),
-            (Node::Client(it), _) => it.on_timeout(turn),
+            (Node::Server(it), Timer::Heartbeat) => it.send_heartbeat(ctx),
+            (Node::Server(it), _) => it.prepare(ctx),
+            (Node::Client(it), Timer::Workload) => it.on_workload(ctx),
+            (Node::Client(it), _) => it.on_timeout(ctx),
         }
     }
 
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<MultiPaxos>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         let Node::Client(client) = node else { return };
         let call = match *input {
             Input::Put(key, value) => Call::Write(key, value),
             Input::Get(key) => Call::Read(key),
         };
-        client.ask(turn, call);
+        client.ask(ctx, call);
     }
 
     fn state(&self, node: &Node) -> u8 {

@@ -1,4 +1,4 @@
-//! Quorum replication without a leader: reads and writes ask so many replicas that they meet.
+//! Quorum replication without a leader: read and write quorums are large enough to intersect.
 //!
 //! After G. DeCandia et al., *Dynamo: Amazon's Highly Available Key-value Store* (SOSP 2007).
 //!
@@ -31,10 +31,10 @@ use replica::Replica;
 use versions::{Siblings, Version};
 
 use crate::common::client::{Workload, parse_call};
-use crate::common::turn;
+use crate::common::context;
 use crate::common::versions::VersionVector;
 use kernel::history::{Call, Key};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 choices! {
@@ -64,13 +64,13 @@ params! {
         /// How many clients read and write.
         clients: u16 = 2, "Clients", in 1..=4;
         /// How long a coordinator waits for replicas before it asks other nodes, or gives up.
-        answer_timeout: Span = ms(100), "Answer timeout", in ms(1)..=secs(60);
+        answer_timeout: Duration = ms(100), "Answer timeout", in ms(1)..=secs(60);
         /// How often a node tries to hand off its hints.
-        hand_off_every: Span = ms(500), "Hand-off every", in ms(10)..=secs(60);
+        hand_off_every: Duration = ms(500), "Hand-off every", in ms(10)..=secs(60);
         /// How often each client reads or writes by itself; with 0ms, only on request.
-        request_every: Span = ms(400), "A request every", in Span::ZERO..=secs(60);
+        request_every: Duration = ms(400), "A request every", in Duration::ZERO..=secs(60);
         /// How long a client waits for its coordinator before it asks another node.
-        request_timeout: Span = ms(300), "Request timeout", in ms(5)..=secs(60);
+        request_timeout: Duration = ms(300), "Request timeout", in ms(5)..=secs(60);
     }
     safeguards {
         /// The quorums shrink until `R` + `W` is not more than `N`. Then a read can ask only replicas that
@@ -191,7 +191,7 @@ at 1s input c0 get x",
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::History,
+    telling: StoryPanel::History,
     charts: charts! {
         /// How many reads miss a write? The coordinator learns it when the slower replicas answer.
         "Reads per 500 ms": Bars, every ms(500) => {
@@ -220,22 +220,22 @@ pub enum Node {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Disk {
     /// Node: the keys of which it is a replica.
-    versions: Table<Key, Siblings>,
+    versions: VecMap<Key, Siblings>,
     /// Node: what replicas have not acknowledged yet.
-    hints: Table<(NodeId, Key), Siblings>,
+    hints: VecMap<(NodeId, Key), Siblings>,
     /// Client: the number of its last request.
     serial: u32,
     /// Client: the writes that it has seen or made.
-    seen: Table<Key, VersionVector>,
+    seen: VecMap<Key, VersionVector>,
 }
 
-type Turn<'a, 'w> = turn::Turn<'a, 'w, Quorum>;
+type Context<'a, 'w> = context::Context<'a, 'w, Quorum>;
 
 impl Quorum {
     /// All nodes in the order of the ring, from the first replica of a key on.
     fn ring(&self, key: Key) -> impl Iterator<Item = NodeId> + use<> {
         let (nodes, first) = (self.nodes, u16::from(key.0));
-        (first..first + nodes).map(move |place| NodeId(place % nodes))
+        (first..first + nodes).map(move |index| NodeId(index % nodes))
     }
 
     /// The replicas of a key.
@@ -285,7 +285,7 @@ impl Pattern for Quorum {
             ("read_quorum", read_quorum, self.read_quorum),
             ("write_quorum", write_quorum, self.write_quorum),
         ];
-        gathered(quorums.into_iter().filter(|(_, written, run)| written != run).map(
+        collect(quorums.into_iter().filter(|(_, written, run)| written != run).map(
             |(key, written, run)| {
                 format!("{key}={written} runs as {key}={run}, so that the quorums need not overlap")
             },
@@ -311,10 +311,10 @@ impl Pattern for Quorum {
     }
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<Quorum>) -> Node {
-        let turn = &mut Turn::new(self, disk, cx);
-        match turn.cx.role() {
-            NODE => Node::Replica(Replica::boot(turn)),
-            _ => Node::Client(Client::boot(turn)),
+        let ctx = &mut Context::new(self, disk, cx);
+        match ctx.cx.role() {
+            NODE => Node::Replica(Replica::boot(ctx)),
+            _ => Node::Client(Client::boot(ctx)),
         }
     }
 
@@ -326,22 +326,22 @@ impl Pattern for Quorum {
         message: Message,
         cx: &mut Cx<Quorum>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Replica(it) => it.on_message(turn, from, message),
-            Node::Client(it) => it.on_message(turn, message),
+            Node::Replica(it) => it.on_message(ctx, from, message),
+            Node::Client(it) => it.on_message(ctx, message),
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Quorum>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, timer) {
             (Node::Replica(it), Timer::Answers(client, serial)) => {
-                it.on_timeout(turn, client, serial);
+                it.on_timeout(ctx, client, serial);
             }
-            (Node::Replica(_), _) => replica::hand_off(turn),
-            (Node::Client(it), Timer::Workload) => it.on_workload(turn),
-            (Node::Client(it), _) => it.on_timeout(turn),
+            (Node::Replica(_), _) => replica::hand_off(ctx),
+            (Node::Client(it), Timer::Workload) => it.on_workload(ctx),
+            (Node::Client(it), _) => it.on_timeout(ctx),
         }
     }
 
@@ -355,7 +355,7 @@ impl Pattern for Quorum {
 
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Request, cx: &mut Cx<Quorum>) {
         if let Node::Client(it) = node {
-            it.ask(&mut Turn::new(self, disk, cx), *input);
+            it.ask(&mut Context::new(self, disk, cx), *input);
         }
     }
 

@@ -1,5 +1,6 @@
 //! The messages of Raft: their kinds and their words.
 
+pub use crate::compat::raft_message::*;
 use std::hash::{Hash, Hasher};
 
 use super::Raft;
@@ -13,8 +14,8 @@ use pattern::prelude::*;
 #[derive(Clone, Debug, Hash)]
 #[allow(missing_docs)]
 pub enum Message {
-    /// With the candidate's last entry, and whether the leader has asked it to stand.
-    RequestVote { term: Term, last: Position, by_transfer: Rider<bool> },
+    /// With the candidate's last entry, and whether this is a leadership transfer.
+    RequestVote { term: Term, last: Position, by_transfer: Extension<bool> },
     /// Whether the candidate has the vote.
     RequestVoteResponse { term: Term, granted: bool },
     /// With the entry just before the new ones, which the follower must have too, and up to where
@@ -24,10 +25,10 @@ pub enum Message {
         prev: Position,
         commit: Index,
         entries: Vec<Entry>,
-        round: Rider<Round>,
+        round: Extension<Round>,
     },
     /// With the round of the message that it answers.
-    AppendEntriesResponse { term: Term, result: AppendResult, round: Rider<Round> },
+    AppendEntriesResponse { term: Term, result: AppendResult, round: Extension<Round> },
     /// Of a client, or passed on by a server that was given the command.
     ClientRequest(Command),
     /// To the command of this number within its session.
@@ -97,19 +98,19 @@ kinds! {
     }
 }
 
-/// Something that a message carries only where a parameter or an input asks for it. Without it the
-/// message has the same digest as before there was such a thing.
+/// An optional field of a message, which only some parameters and inputs use. If it is absent, it does not
+/// affect the digest.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Rider<T>(pub Option<Box<T>>);
+pub struct Extension<T>(pub Option<Box<T>>);
 
-impl<T: Hash> Hash for Rider<T> {
+impl<T: Hash> Hash for Extension<T> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.0.iter().for_each(|rider| rider.hash(state));
     }
 }
 
-/// What a leader's message and its answer carry where they are numbered: whoever answers a round says
-/// that the leader led when it was sent.
+/// The round that an AppendEntries and its response carry. A response confirms that the sender was still the
+/// leader when the round began.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Round {
     /// Its number within the term.
@@ -118,25 +119,24 @@ pub struct Round {
     pub(super) sent: Time,
     /// The message's number among those to this follower.
     pub(super) serial: u64,
-    /// From the leader: how long its last answer took. From the follower: how often it would like to
-    /// hear from the leader. Zero if there is nothing to say.
-    pub(super) span: Span,
-    /// How often the leader speaks to its followers at present.
-    pub(super) every: Span,
+    /// From the leader: the last round-trip time. From the follower: the heartbeat interval that it asks for.
+    /// Zero if unknown.
+    pub(super) span: Duration,
+    /// The leader's current heartbeat interval.
+    pub(super) every: Duration,
 }
 
-/// What became of a leader's entries at a follower.
+/// A follower's response to entries or a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[allow(missing_docs)]
 pub enum AppendResult {
     /// The follower's log equals the leader's up to an index; with how many entries the message had.
     Matched { index: Index, entries: u32 },
-    /// The follower does not have the entry before them, at an index by which the leader tells an old
-    /// answer from a new one; and what it has there.
+    /// The consistency check has failed at this index, by which the leader recognises stale responses.
     Rejected { prev_index: Index, conflict: Conflict },
     /// The leader's term is over.
     Deposed,
-    /// The follower has taken over a snapshot up to an index, or has what is in it.
+    /// The follower has installed a snapshot up to this index, or had its content already.
     Installed { index: Index },
 }
 

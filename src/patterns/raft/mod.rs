@@ -60,8 +60,8 @@ use server::Server;
 use snapshot::Snapshot;
 
 use crate::common::client::{Workload, numbered, parse_call};
+use crate::common::context;
 use crate::common::quorum::NodeSet;
-use crate::common::turn;
 use kernel::action::Action;
 use kernel::digest::Digest;
 use kernel::history::{Call, Key};
@@ -81,14 +81,14 @@ params! {
         clients: u16 = 1, "Clients", in 0..=4;
         /// How long a server waits for a leader before it stands for election; drawn anew from this
         /// range each time.
-        election_timeout: (Span, Span) = (ms(150), ms(300)), "Election timeout",
+        election_timeout: (Duration, Duration) = (ms(150), ms(300)), "Election timeout",
             in ms(5)..=secs(60);
         /// How often the leader speaks to its followers, and sends again what they lack.
-        heartbeat: Span = ms(50), "Heartbeat", in ms(1)..=secs(60);
+        heartbeat: Duration = ms(50), "Heartbeat", in ms(1)..=secs(60);
         /// How often each client issues a command of its own; with 0ms, only those that it is given.
-        request_every: Span = ms(400), "A command every", in Span::ZERO..=secs(60);
+        request_every: Duration = ms(400), "A command every", in Duration::ZERO..=secs(60);
         /// How long a client waits for an answer before it asks another server.
-        request_timeout: Span = ms(250), "Request timeout", in ms(5)..=secs(60);
+        request_timeout: Duration = ms(250), "Request timeout", in ms(5)..=secs(60);
         /// Whether a server that hears no leader asks whether it could win before it stands for
         /// election: one that was cut off then comes back without a higher term.
         pre_vote: Switch = Switch::Off, "Pre-vote";
@@ -227,7 +227,7 @@ at 250ms crash n2
 at 400ms restart n2
 at 2s heal",
         ),
-        // Whoever writes on the side that was left behind waits for ever, and reads no more.
+        // Whoever writes on the side that was left behind waits forever, and reads no more.
         (
             "drift-margin",
             "\
@@ -278,12 +278,12 @@ pub struct Disk {
     pub serial: u32,
 }
 
-type Turn<'a, 'w> = turn::Turn<'a, 'w, Raft>;
+type Context<'a, 'w> = context::Context<'a, 'w, Raft>;
 
 impl Raft {
     /// Nodes in a list: `n0 n2 n3`.
     fn names(&self, nodes: impl IntoIterator<Item = NodeId>) -> String {
-        joined(nodes.into_iter().map(|node| self.name(node)), " ")
+        join(nodes.into_iter().map(|node| self.name(node)), " ")
     }
 
     fn workload(&self) -> Workload<Timer> {
@@ -308,7 +308,7 @@ impl Pattern for Raft {
 
     fn adjust(&mut self) -> Vec<String> {
         let Raft { nodes, voters, cabinet, .. } = *self;
-        (self.voters, self.cabinet) = (voters.min(nodes), self.spare(nodes));
+        (self.voters, self.cabinet) = (voters.min(nodes), self.failure_threshold(nodes));
         let members = self.first_config().members.len();
         let mut remarks = Vec::new();
         if voters > nodes {
@@ -316,8 +316,8 @@ impl Pattern for Raft {
                 "voters={voters} runs as voters={nodes}, because there are only {nodes} servers"
             ));
         }
-        if cabinet > self.spare(members) {
-            let spare = self.spare(members);
+        if cabinet > self.failure_threshold(members) {
+            let spare = self.failure_threshold(members);
             remarks.push(format!(
                 "cabinet={cabinet} runs as cabinet={spare} while the number of members is {members}, \
                  because only a minority may fail"
@@ -328,9 +328,9 @@ impl Pattern for Raft {
 
     fn validate(&self) -> Result<(), String> {
         if self.reads == Reads::Lease && self.tunes() {
-            let why = "A lease rests on election timeouts that stay as they are: reads=lease and \
+            let reason = "A lease rests on election timeouts that stay as they are: reads=lease and \
                        dynatune=on do not go together";
-            return Err(why.into());
+            return Err(reason.into());
         }
         Ok(())
     }
@@ -372,10 +372,10 @@ impl Pattern for Raft {
     }
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<Raft>) -> Node {
-        let turn = &mut Turn::new(self, disk, cx);
-        match turn.cx.role() {
-            SERVER => Node::Server(Server::boot(turn)),
-            _ => Node::Client(Client::boot(turn)),
+        let ctx = &mut Context::new(self, disk, cx);
+        match ctx.cx.role() {
+            SERVER => Node::Server(Server::boot(ctx)),
+            _ => Node::Client(Client::boot(ctx)),
         }
     }
 
@@ -387,26 +387,26 @@ impl Pattern for Raft {
         message: Message,
         cx: &mut Cx<Raft>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Server(it) => it.on_message(turn, from, message),
-            Node::Client(it) => it.on_message(turn, from, message),
+            Node::Server(it) => it.on_message(ctx, from, message),
+            Node::Client(it) => it.on_message(ctx, from, message),
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Raft>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Server(it) => it.on_timer(turn, timer),
-            Node::Client(it) => it.on_timer(turn, timer),
+            Node::Server(it) => it.on_timer(ctx, timer),
+            Node::Client(it) => it.on_timer(ctx, timer),
         }
     }
 
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Raft>) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Server(it) => it.on_input(turn, *input),
-            Node::Client(it) => it.on_input(turn, *input),
+            Node::Server(it) => it.on_input(ctx, *input),
+            Node::Client(it) => it.on_input(ctx, *input),
         }
     }
 

@@ -9,12 +9,12 @@ use super::machine::{Command, Op};
 use super::message::Message;
 use super::quorum::Config;
 use super::server::{Role, Server};
-use super::{Disk, Raft, Turn};
+use super::{Context, Disk, Raft};
 use crate::common::quorum::NodeSet;
 use pattern::prelude::*;
 
 impl Disk {
-    /// The latest configuration up to an index, and where it stands; index 0 is that of the start.
+    /// The latest configuration up to an index, and its index; the initial one has index 0.
     pub(super) fn config_at(&self, rules: &Raft, index: Index) -> (Config, Index) {
         let first = self.log.base().index + 1;
         let found = (first..=index).rev().find_map(|at| match self.log.entry(at)?.command.op {
@@ -27,92 +27,90 @@ impl Disk {
 }
 
 impl Server {
-    /// The log has changed: so may have who decides.
-    pub(super) fn refresh_config(&mut self, turn: &Turn) {
-        let latest = turn.disk.config_at(turn.rules, turn.disk.log.last_index());
+    /// Reads the current configuration from the log, which has changed.
+    pub(super) fn refresh_config(&mut self, ctx: &Context) {
+        let latest = ctx.disk.config_at(ctx.rules, ctx.disk.log.last_index());
         (self.config, self.config_index) = latest;
     }
 
-    /// The members are to be these. A server that does not lead passes it on, once.
-    pub(super) fn reconfigure(&mut self, turn: &mut Turn, members: NodeSet) {
-        let me = turn.cx.me();
+    /// Starts a membership change. A server that is not the leader forwards it once.
+    pub(super) fn reconfigure(&mut self, ctx: &mut Context, members: NodeSet) {
+        let me = ctx.cx.me();
         if !self.leads() {
             let command = Command::of_server(me, Op::Reconfigure(Config::of(members)));
             return match self.leader(me) {
-                Some(leader) => turn.cx.send(leader, Message::ClientRequest(command)),
-                None => turn.cx.note("knows no leader: the members stay"),
+                Some(leader) => ctx.cx.send(leader, Message::ClientRequest(command)),
+                None => ctx.cx.note("knows no leader: the members stay"),
             };
         }
         if self.config.is_joint() || self.config_index > self.commit {
-            return turn.cx.note("one change of the members at a time: refused");
+            return ctx.cx.note("one change of the members at a time: refused");
         }
         if members == self.config.members {
-            return turn.cx.note("these are the members already");
+            return ctx.cx.note("these are the members already");
         }
         let new = members.without(self.config.members);
         if !new.is_empty() {
-            turn.cx.note(format_args!("brings {} up to date", turn.rules.names(new.iter())));
+            ctx.cx.note(format_args!("brings {} up to date", ctx.rules.names(new.iter())));
         }
         if let Role::Leader(leader) = &mut self.role {
-            leader.candidates = Some(members);
-            new.iter().for_each(|server| leader.progress[server.index()].forget_its_log());
+            leader.pending_members = Some(members);
+            new.iter().for_each(|server| leader.progress[server.index()].reset());
         }
         for server in new.iter() {
-            self.append_to(turn, server, BATCH);
+            self.send_append(ctx, server, BATCH);
         }
-        self.admit(turn);
+        self.promote_learners(ctx);
     }
 
-    /// Begins the transition when no new member is behind what is committed. Until then they have no
-    /// say, so that they keep nobody waiting who has nothing to do with them.
-    pub(super) fn admit(&mut self, turn: &mut Turn) {
+    /// Begins the transition once all new members have caught up with the commit index. Until then they are
+    /// learners, so that they delay no commit.
+    pub(super) fn promote_learners(&mut self, ctx: &mut Context) {
         let Role::Leader(leader) = &mut self.role else { return };
-        let Some(members) = leader.candidates else { return };
+        let Some(members) = leader.pending_members else { return };
         let new = members.without(self.config.members);
         if new.iter().any(|it| leader.progress[it.index()].matched < self.commit) {
             return;
         }
-        leader.candidates = None;
-        let config = if turn.rules.joint_consensus {
+        leader.pending_members = None;
+        let config = if ctx.rules.joint_consensus {
             Config { members: self.config.members, next: members }
         } else {
             Config::of(members)
         };
-        self.propose_config(turn, config);
+        self.propose_config(ctx, config);
     }
 
-    /// More is committed: the transition may be, and the new members take over; or the end of it,
-    /// and a leader that is no member any more has nothing left to do but to hand over, if it was asked
-    /// to.
-    pub(super) fn on_config_committed(&mut self, turn: &mut Turn) {
+    /// Continues a membership change after a commit. After the joint configuration comes the new one; after
+    /// that, a leader that was removed steps down.
+    pub(super) fn on_config_committed(&mut self, ctx: &mut Context) {
         if !self.leads() || self.config_index > self.commit {
             return;
         }
         if self.config.is_joint() {
-            self.propose_config(turn, Config::of(self.config.next));
-        } else if self.leading().is_some_and(|leader| leader.successor.is_none()) {
-            // Otherwise it retires when it has asked its successor to stand.
-            self.retire(turn);
+            self.propose_config(ctx, Config::of(self.config.next));
+        } else if self.leading().is_some_and(|leader| leader.transferee.is_none()) {
+            // Otherwise it steps down after it has sent TimeoutNow.
+            self.step_down_if_removed(ctx);
         }
     }
 
-    /// Leads no longer if it is known that the others decide without it.
-    pub(super) fn retire(&mut self, turn: &mut Turn) {
-        if self.leads() && !self.may_stand(turn.cx.me()) {
-            turn.cx.note("steps down: is no member any more");
-            self.step_down(turn);
+    /// Steps down if a committed configuration has removed this server.
+    pub(super) fn step_down_if_removed(&mut self, ctx: &mut Context) {
+        if self.leads() && !self.is_promotable(ctx.cx.me()) {
+            ctx.cx.note("steps down: is no member any more");
+            self.step_down(ctx);
         }
     }
 
-    fn propose_config(&mut self, turn: &mut Turn, config: Config) {
-        turn.cx.note(format_args!("puts {config} into the log"));
-        self.replicate(turn, Command::of_server(turn.cx.me(), Op::Reconfigure(config)));
+    fn propose_config(&mut self, ctx: &mut Context, config: Config) {
+        ctx.cx.note(format_args!("puts {config} into the log"));
+        self.replicate(ctx, Command::of_server(ctx.cx.me(), Op::Reconfigure(config)));
     }
 
-    /// Whether it stands for election when it hears from nobody. Those who have no say wait; but one
-    /// that is to leave may be needed until it is known that the others decide without it
+    /// Whether it may start an election. Non-voters may not, unless their removal is not committed yet
     /// (dissertation 4.2.2).
-    pub(super) fn may_stand(&self, me: NodeId) -> bool {
+    pub(super) fn is_promotable(&self, me: NodeId) -> bool {
         self.config.voters().contains(me) || self.config_index > self.commit
     }
 }

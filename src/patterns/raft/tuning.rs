@@ -18,42 +18,42 @@ use pattern::prelude::*;
 pub struct Tuning {
     /// Whose messages.
     leader: Option<NodeId>,
-    /// The latest messages: their numbers, and the round trips that they told of.
-    seen: Vec<(u64, Span)>,
+    /// The latest messages: their serial numbers, and the round-trip times that they carried.
+    seen: Vec<(u64, Duration)>,
     /// How often the leader speaks at present.
-    every: Span,
+    every: Duration,
 }
 
 /// How many messages are looked back on.
 const WINDOW: usize = 40;
-/// Before so many messages nothing is tuned.
+/// The number of messages before anything is tuned.
 const FEWEST: usize = 10;
 /// How many deviations a round trip may take longer than the mean before it is late.
 const DEVIATIONS: u64 = 2;
 /// The share of election timeouts in which no heartbeat at all may arrive.
 const MISSED: u64 = 1_000;
 /// A timeout is never tuned below this.
-const SHORTEST: Span = ms(5);
+const SHORTEST: Duration = ms(5);
 
 impl Tuning {
-    /// Takes in what a message of the leader tells of the network, and puts into the answer how often
-    /// this server would like to hear from it.
+    /// Records the measurements in a message of the leader, and puts the wanted heartbeat interval into the
+    /// response.
     pub(super) fn measure(&mut self, leader: NodeId, round: &mut Round) {
         if self.leader != Some(leader) {
             *self = Tuning { leader: Some(leader), ..Tuning::default() };
         }
         self.every = round.every;
-        if round.span > Span::ZERO {
+        if round.span > Duration::ZERO {
             self.seen.push((round.serial, round.span));
         }
         if self.seen.len() > WINDOW {
             self.seen.remove(0);
         }
-        round.span = self.heartbeat().unwrap_or(Span::ZERO);
+        round.span = self.heartbeat().unwrap_or(Duration::ZERO);
     }
 
     /// The election timeout that fits the network, if enough is known of it.
-    pub(super) fn timeout(&self) -> Option<Span> {
+    pub(super) fn timeout(&self) -> Option<Duration> {
         if self.seen.len() < FEWEST {
             return None;
         }
@@ -63,12 +63,12 @@ impl Tuning {
         let squares =
             spans().map(|it| it.abs_diff(mean).saturating_pow(2)).fold(0, u64::saturating_add);
         let deviation = (squares / count).isqrt();
-        Some(Span(mean + DEVIATIONS * deviation).max(SHORTEST))
+        Some(Duration(mean + DEVIATIONS * deviation).max(SHORTEST))
     }
 
-    /// How often the leader should be heard from: so often within a timeout that it is all but
-    /// certain that one heartbeat arrives, and at least twice, because they may take unequally long.
-    pub(super) fn heartbeat(&self) -> Option<Span> {
+    /// The heartbeat interval: short enough that one heartbeat per timeout almost certainly arrives, and at
+    /// most half the timeout, because latency varies.
+    pub(super) fn heartbeat(&self) -> Option<Duration> {
         let timeout = self.timeout()?;
         let lost = self.lost();
         let (mut heartbeats, mut missed) = (1, lost);
@@ -76,7 +76,7 @@ impl Tuning {
             missed = missed * lost / u64::from(Ppm::ONE.0);
             heartbeats += 1;
         }
-        Some(Span(timeout.0 / heartbeats.max(2)).max(ms(1)))
+        Some(Duration(timeout.0 / heartbeats.max(2)).max(ms(1)))
     }
 
     /// The share of messages that were lost, in parts per million.
@@ -95,12 +95,12 @@ impl Raft {
         self.dynatune == Switch::On
     }
 
-    /// The range of a follower's election timeouts. It is not tuned before the leader speaks as often
-    /// as that takes.
-    pub(super) fn timeouts(&self, tuning: &Tuning) -> (Span, Span) {
+    /// The range of a follower's election timeouts. It is only tuned once the leader's heartbeats are frequent
+    /// enough.
+    pub(super) fn timeouts(&self, tuning: &Tuning) -> (Duration, Duration) {
         match tuning.timeout() {
             Some(timeout) if self.tunes() && tuning.every.0 * 2 <= timeout.0 => {
-                (timeout, Span(timeout.0 * 2))
+                (timeout, Duration(timeout.0 * 2))
             }
             Some(_) | None => self.election_timeout,
         }

@@ -35,8 +35,8 @@ use server::Server;
 use storage::Storage;
 use worker::Worker;
 
+use crate::common::context::Context;
 use crate::common::lock::{Attempt as Token, Fence};
-use crate::common::turn::Turn;
 use pattern::prelude::*;
 
 params! {
@@ -45,26 +45,26 @@ params! {
         /// How many workers take the lock.
         workers: u16 = 3, "Workers", in 1..=8;
         /// How long the server keeps a lock that is not released.
-        ttl: Span = secs(10), "Time to live", in ms(10)..=secs(600);
+        ttl: Duration = secs(10), "Time to live", in ms(10)..=secs(600);
         /// How long a worker works between its read and its write.
-        work: Span = ms(400), "Work", in Span::ZERO..=secs(60);
+        work: Duration = ms(400), "Work", in Duration::ZERO..=secs(60);
         /// How long a worker rests before it takes the lock again.
-        rest: (Span, Span) = (ms(200), ms(800)), "Rest", in ms(1)..=secs(600);
+        rest: (Duration, Duration) = (ms(200), ms(800)), "Rest", in ms(1)..=secs(600);
         /// How long a worker waits before it asks again for a lock that another holds.
-        retry: Span = ms(200), "Retry", in ms(1)..=secs(60);
+        retry: Duration = ms(200), "Retry", in ms(1)..=secs(60);
         /// How long a worker waits for an answer before it asks again.
-        request_timeout: Span = ms(250), "Request timeout", in ms(1)..=secs(60);
+        request_timeout: Duration = ms(250), "Request timeout", in ms(1)..=secs(60);
         /// How long a worker waits for a lock that others hold before it gives up; with 0ms, it never does.
-        block_timeout: Span = Span::ZERO, "Limit on waiting", in Span::ZERO..=secs(600);
+        block_timeout: Duration = Duration::ZERO, "Limit on waiting", in Duration::ZERO..=secs(600);
         /// How often a worker extends its lock to a whole time to live again; with 0ms, never.
-        renew: Span = Span::ZERO, "Renewal by a watchdog", in Span::ZERO..=secs(60);
+        renew: Duration = Duration::ZERO, "Renewal by a watchdog", in Duration::ZERO..=secs(60);
         /// When the lock server writes to disk: with each change, once per second, or when the operating
         /// system does.
         fsync: Fsync = Fsync::Always, "Writes to disk";
         /// How many replicas the lock server has. They get its data late.
         replicas: u16 = 0, "Replicas of the lock server", in 0..=1;
         /// How long a replica does not hear from the lock server before it takes over.
-        failover: Span = secs(1), "Fail-over after", in ms(10)..=secs(60);
+        failover: Duration = secs(1), "Fail-over after", in ms(10)..=secs(60);
     }
     safeguards {
         /// Without the storage's check, a worker whose lock has expired overwrites the value of the
@@ -97,9 +97,9 @@ choices! {
 
 impl Fsync {
     /// How often data is written that was not written with the change.
-    fn every(self) -> Span {
+    fn every(self) -> Duration {
         match self {
-            Fsync::Always => Span::ZERO,
+            Fsync::Always => Duration::ZERO,
             Fsync::EverySecond => secs(1),
             Fsync::No => secs(30),
         }
@@ -252,7 +252,7 @@ const INFO: Info = Info {
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(1),
+    telling: StoryPanel::Chart(1),
     charts: charts! {
         /// Does the lock exclude other workers? If there is more than one, fencing tokens protect
         /// the counter.
@@ -312,9 +312,9 @@ impl Pattern for RedisLock {
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<RedisLock>) -> Node {
         match cx.role() {
-            SERVER => Node::Server(Server::boot(&mut Turn::new(self, &mut disk.server, cx))),
-            STORAGE => Node::Storage(Storage::boot(&mut Turn::new(self, &mut disk.storage, cx))),
-            _ => Node::Worker(Worker::boot(&mut Turn::new(self, &mut disk.worker, cx))),
+            SERVER => Node::Server(Server::boot(&mut Context::new(self, &mut disk.server, cx))),
+            STORAGE => Node::Storage(Storage::boot(&mut Context::new(self, &mut disk.storage, cx))),
+            _ => Node::Worker(Worker::boot(&mut Context::new(self, &mut disk.worker, cx))),
         }
     }
 
@@ -328,18 +328,17 @@ impl Pattern for RedisLock {
     ) {
         let Disk { server, storage, worker } = disk;
         match node {
-            Node::Server(it) => it.on_message(&mut Turn::new(self, server, cx), from, message),
-            Node::Storage(it) => it.on_message(&mut Turn::new(self, storage, cx), from, message),
-            Node::Worker(it) => it.on_message(&mut Turn::new(self, worker, cx), message),
+            Node::Server(it) => it.on_message(&mut Context::new(self, server, cx), from, message),
+            Node::Storage(it) => it.on_message(&mut Context::new(self, storage, cx), from, message),
+            Node::Worker(it) => it.on_message(&mut Context::new(self, worker, cx), message),
         }
     }
 
     fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<RedisLock>) {
         match node {
-            Node::Server(it) => it.on_timer(&mut Turn::new(self, &mut disk.server, cx), timer),
-            Node::Worker(it) => it.on_timer(&mut Turn::new(self, &mut disk.worker, cx), timer),
-            // The storage sets no timers.
-            Node::Storage(_) => {}
+            Node::Server(it) => it.on_timer(&mut Context::new(self, &mut disk.server, cx), timer),
+            Node::Worker(it) => it.on_timer(&mut Context::new(self, &mut disk.worker, cx), timer),
+            Node::Storage(_) => cx.bug("a timer of another role expired"),
         }
     }
 
@@ -350,7 +349,7 @@ impl Pattern for RedisLock {
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<RedisLock>) {
         match (node, input) {
             (Node::Worker(it), Input::Increment) => {
-                it.on_increment(&mut Turn::new(self, &mut disk.worker, cx));
+                it.on_increment(&mut Context::new(self, &mut disk.worker, cx));
             }
             // Only workers accept this input.
             (Node::Server(_) | Node::Storage(_), Input::Increment) => {}

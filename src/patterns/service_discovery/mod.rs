@@ -43,19 +43,19 @@ params! {
         /// How many clients call the service.
         clients: u16 = 2, "Clients", in 1..=4;
         /// How often the registry checks each instance.
-        check_interval: Span = secs(10), "Check interval", in ms(20)..=secs(60);
+        check_interval: Duration = secs(10), "Check interval", in ms(20)..=secs(60);
         /// How long the registry waits for the answer to a check.
-        check_timeout: Span = secs(5), "Check timeout", in ms(10)..=secs(60);
+        check_timeout: Duration = secs(5), "Check timeout", in ms(10)..=secs(60);
         /// How long an instance fails its checks before the registry forgets it.
-        deregister_after: Span = secs(30), "Deregister after", in ms(10)..=secs(600);
+        deregister_after: Duration = secs(30), "Deregister after", in ms(10)..=secs(600);
         /// How often copies of the list are renewed, except in DNS caches. After three times this, they are too old.
-        refresh: Span = secs(2), "Refresh", in ms(10)..=secs(60);
+        refresh: Duration = secs(2), "Refresh", in ms(10)..=secs(60);
         /// How long a DNS cache uses an answer.
-        ttl: Span = secs(30), "Time to live", in ms(10)..=secs(600);
+        ttl: Duration = secs(30), "Time to live", in ms(10)..=secs(600);
         /// How long a client waits for the answer to a call.
-        call_timeout: Span = ms(500), "Call timeout", in ms(5)..=secs(60);
+        call_timeout: Duration = ms(500), "Call timeout", in ms(5)..=secs(60);
         /// How often each client calls the service; with 0ms, only on request.
-        every: Span = secs(1), "A call every", in Span::ZERO..=secs(60);
+        every: Duration = secs(1), "A call every", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// A crashed instance cannot deregister, so it stays on the list for ever.
@@ -90,7 +90,7 @@ pub struct Call {
 }
 
 /// The number of a request to the registry among those of its instance.
-type Number = u32;
+type RequestId = u32;
 
 messages! {
     /// A message.
@@ -98,12 +98,12 @@ messages! {
     #[allow(missing_docs)]
     pub enum Message as Kind {
         /// An instance starts, or was not checked for long, and wants to be listed.
-        Register(Number), Diamond, Leading;
+        Register(RequestId), Diamond, Leading;
         /// An instance is about to stop, and gives the id that it has registered with; or no id, but the name of the
         /// service.
-        Deregister(Number, Option<NodeId>), Diamond, Bad;
+        Deregister(RequestId, Option<NodeId>), Diamond, Bad;
         /// Nobody is registered under the given name any more.
-        Deregistered(Number), Ring, Quiet;
+        Deregistered(RequestId), Ring, Quiet;
         /// The registry asks an instance whether it works, and says when it asks.
         Check(Time) = "GET /health", Dot, Quiet;
         /// The instance works.
@@ -246,7 +246,7 @@ at 1s input i0 stop",
     messages: Kind::ALL,
     timers: Timer::ALL,
     metrics: Metric::ALL,
-    telling: Telling::Chart(0),
+    telling: StoryPanel::Chart(0),
     charts: charts! {
         /// How many calls fail? Their clients do not know yet which instances run.
         "Calls per second": Bars, every secs(1) => {
@@ -292,12 +292,12 @@ pub struct Disk {
     /// Registry: how often the list has changed.
     revision: u32,
     /// Instance: the number of its last request to the registry. Client: the number of its last call.
-    number: Number,
+    number: RequestId,
     /// Client: how many calls have succeeded, for the checks.
     successes: Unhashed<u32>,
 }
 
-type Turn<'a, 'w> = crate::common::turn::Turn<'a, 'w, ServiceDiscovery>;
+type Context<'a, 'w> = crate::common::context::Context<'a, 'w, ServiceDiscovery>;
 
 impl Pattern for ServiceDiscovery {
     const INFO: &'static Info = &INFO;
@@ -343,26 +343,26 @@ impl Pattern for ServiceDiscovery {
     }
 
     fn label(&self, node: NodeId) -> Option<&'static str> {
-        let place = usize::from(node.0.checked_sub(1 + self.instances)?);
+        let index = usize::from(node.0.checked_sub(1 + self.instances)?);
         match self.mode {
-            Mode::ServerSide if place == 0 => Some("load balancer"),
-            Mode::Mesh => SIDECARS[..usize::from(self.clients)].get(place).copied(),
+            Mode::ServerSide if index == 0 => Some("load balancer"),
+            Mode::Mesh => SIDECARS[..usize::from(self.clients)].get(index).copied(),
             _ => None,
         }
     }
 
     fn boot(&self, disk: &mut Disk, cx: &mut Cx<ServiceDiscovery>) -> Node {
-        let turn = &mut Turn::new(self, disk, cx);
-        match turn.cx.role() {
-            REGISTRY => Node::Registry(Registry::boot(turn)),
-            INSTANCE => Node::Instance(Instance::boot(turn)),
-            PROXY => Node::Proxy(Directory::boot(turn)),
+        let ctx = &mut Context::new(self, disk, cx);
+        match ctx.cx.role() {
+            REGISTRY => Node::Registry(Registry::boot(ctx)),
+            INSTANCE => Node::Instance(Instance::boot(ctx)),
+            PROXY => Node::Proxy(Directory::boot(ctx)),
             _ => {
-                self.workload().start(turn.cx);
+                self.workload().start(ctx.cx);
                 let own = self.proxies() == 0;
                 Node::Client(
                     Calling::Idle,
-                    if own { Directory::boot(turn) } else { Directory::default() },
+                    if own { Directory::boot(ctx) } else { Directory::default() },
                 )
             }
         }
@@ -376,18 +376,18 @@ impl Pattern for ServiceDiscovery {
         message: Message,
         cx: &mut Cx<ServiceDiscovery>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match (node, message) {
-            (Node::Registry(registry), message) => registry.on_message(turn, from, message),
-            (Node::Instance(instance), message) => instance.on_message(turn, from, message),
+            (Node::Registry(registry), message) => registry.on_message(ctx, from, message),
+            (Node::Instance(instance), message) => instance.on_message(ctx, from, message),
             (Node::Proxy(it), message) => {
-                it.look_at_clock(turn);
+                it.expire_cache(ctx);
                 match message {
-                    Message::Request(call) => it.call(turn, call),
-                    Message::Response(call) => turn.cx.send(call.client, message),
+                    Message::Request(call) => it.call(ctx, call),
+                    Message::Response(call) => ctx.cx.send(call.client, message),
                     Message::Instances { asked, revision, listed } => {
-                        for call in it.learn(turn, asked, revision, listed) {
-                            turn.cx.send(call.client, Message::Unavailable(call));
+                        for call in it.learn(ctx, asked, revision, listed) {
+                            ctx.cx.send(call.client, Message::Unavailable(call));
                         }
                     }
                     // These messages are for other roles.
@@ -395,14 +395,14 @@ impl Pattern for ServiceDiscovery {
                 }
             }
             (Node::Client(state, it), message) => {
-                it.look_at_clock(turn);
-                let open = |call: Call| call.number == turn.disk.number;
+                it.expire_cache(ctx);
+                let open = |call: Call| call.number == ctx.disk.number;
                 match message {
-                    Message::Response(call) if open(call) => end(state, turn, Calling::Idle),
-                    Message::Unavailable(call) if open(call) => end(state, turn, Calling::Failed),
+                    Message::Response(call) if open(call) => end(state, ctx, Calling::Idle),
+                    Message::Unavailable(call) if open(call) => end(state, ctx, Calling::Failed),
                     Message::Instances { asked, revision, listed } => {
-                        for _call in it.learn(turn, asked, revision, listed) {
-                            end(state, turn, Calling::Failed);
+                        for _call in it.learn(ctx, asked, revision, listed) {
+                            end(state, ctx, Calling::Failed);
                         }
                     }
                     // Late answers, and messages for other roles.
@@ -419,38 +419,36 @@ impl Pattern for ServiceDiscovery {
         timer: Timer,
         cx: &mut Cx<ServiceDiscovery>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Registry(registry) => registry.on_timer(turn, timer),
-            Node::Instance(instance) => instance.on_timer(turn, timer),
+            Node::Registry(registry) => registry.on_timer(ctx, timer),
+            Node::Instance(instance) => instance.on_timer(ctx, timer),
             Node::Proxy(it) | Node::Client(_, it)
                 if matches!(timer, Timer::Refresh | Timer::Expiry) =>
             {
-                it.look_at_clock(turn);
+                it.expire_cache(ctx);
                 if timer == Timer::Refresh {
-                    it.on_refresh_due(turn);
+                    it.on_refresh_due(ctx);
                 }
             }
             Node::Client(state, it) => {
-                it.look_at_clock(turn);
+                it.expire_cache(ctx);
                 match timer {
                     Timer::Call => {
                         it.forget_calls();
-                        end(state, turn, Calling::Failed);
+                        end(state, ctx, Calling::Failed);
                     }
                     Timer::Workload => {
-                        self.workload().due(turn.cx);
+                        self.workload().due(ctx.cx);
                         if *state != Calling::Waiting {
-                            turn.cx.workload("call");
-                            begin(state, it, turn);
+                            ctx.cx.workload("call");
+                            begin(state, it, ctx);
                         }
                     }
-                    // These timers belong to other roles.
-                    _ => {}
+                    _ => ctx.cx.bug("a timer of another role expired"),
                 }
             }
-            // A proxy has no other timers.
-            Node::Proxy(_) => {}
+            Node::Proxy(_) => ctx.cx.bug("a timer of another role expired"),
         }
     }
 
@@ -465,16 +463,16 @@ impl Pattern for ServiceDiscovery {
         input: &Input,
         cx: &mut Cx<ServiceDiscovery>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         match node {
-            Node::Instance(instance) => instance.on_input(turn, *input),
+            Node::Instance(instance) => instance.on_input(ctx, *input),
             Node::Client(Calling::Waiting, it) => {
-                it.look_at_clock(turn);
-                turn.cx.note("waits for the answer to its last call");
+                it.expire_cache(ctx);
+                ctx.cx.note("waits for the answer to its last call");
             }
             Node::Client(state, it) => {
-                it.look_at_clock(turn);
-                begin(state, it, turn);
+                it.expire_cache(ctx);
+                begin(state, it, ctx);
             }
             // The other roles have no inputs.
             Node::Registry(_) | Node::Proxy(_) => {}
@@ -514,7 +512,7 @@ impl Pattern for ServiceDiscovery {
             Message::Deregister(_, Some(id)) => MessageView::labelled(self.name(*id)),
             Message::Deregister(_, None) => MessageView::labelled("the service"),
             Message::Instances { listed, .. } => {
-                let names = joined(listed.iter().map(|it| self.name(it)), ", ");
+                let names = join(listed.iter().map(|it| self.name(it)), ", ");
                 MessageView::labelled(if names.is_empty() { "none" } else { &names })
             }
             Message::Request(call) | Message::Response(call) | Message::Unavailable(call) => {
@@ -542,31 +540,31 @@ impl ServiceDiscovery {
     }
 
     /// For how long a copy of the list is used, after it was asked for.
-    fn staleness(&self) -> Span {
+    fn staleness(&self) -> Duration {
         if self.mode == Mode::Dns { self.ttl } else { self.refresh * 3 }
     }
 }
 
 /// A client calls the service: through its proxy, if it has one.
-fn begin(state: &mut Calling, directory: &mut Directory, turn: &mut Turn) {
-    turn.disk.number += 1;
+fn begin(state: &mut Calling, directory: &mut Directory, ctx: &mut Context) {
+    ctx.disk.number += 1;
     *state = Calling::Waiting;
-    turn.cx.set_timer(Timer::Call, turn.rules.call_timeout);
-    let call = Call { client: turn.cx.me(), number: turn.disk.number };
+    ctx.cx.set_timer(Timer::Call, ctx.rules.call_timeout);
+    let call = Call { client: ctx.cx.me(), number: ctx.disk.number };
     // One load balancer is for all clients, and each sidecar for one.
-    match turn.cx.nodes(PROXY).take(usize::from(turn.cx.index()) + 1).last() {
-        Some(proxy) => turn.cx.send(proxy, Message::Request(call)),
-        None => directory.call(turn, call),
+    match ctx.cx.nodes(PROXY).take(usize::from(ctx.cx.index()) + 1).last() {
+        Some(proxy) => ctx.cx.send(proxy, Message::Request(call)),
+        None => directory.call(ctx, call),
     }
 }
 
 /// The call of a client ends, if it has not ended before.
-fn end(state: &mut Calling, turn: &mut Turn, how: Calling) {
+fn end(state: &mut Calling, ctx: &mut Context, how: Calling) {
     if *state == Calling::Waiting {
         *state = how;
-        turn.cx.cancel_timer(Timer::Call);
+        ctx.cx.cancel_timer(Timer::Call);
         let failed = how == Calling::Failed;
-        turn.disk.successes.0 += u32::from(!failed);
-        turn.cx.measure(if failed { Metric::Failed } else { Metric::Answered }, 1);
+        ctx.disk.successes.0 += u32::from(!failed);
+        ctx.cx.measure(if failed { Metric::Failed } else { Metric::Answered }, 1);
     }
 }

@@ -4,7 +4,7 @@
 use super::SessionGuarantees;
 use super::log::{Lsn, Post, in_words};
 use kernel::history::Key;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 choices! {
@@ -25,7 +25,7 @@ pub struct Memory {
     /// The token: the highest log position that the session has written or read.
     pub(super) token: Lsn,
     /// What it has written and read.
-    cache: Table<Key, Vec<Post>>,
+    cache: VecMap<Key, Vec<Post>>,
     /// The replica of a sticky session.
     pub(super) replica: Option<NodeId>,
 }
@@ -105,8 +105,8 @@ impl Memory {
 fn merge(list: &mut Vec<Post>, other: &[Post]) {
     for post in other {
         if !list.contains(post) {
-            let place = list.iter().position(|it| it.lsn > post.lsn).unwrap_or(list.len());
-            list.insert(place, *post);
+            let index = list.iter().position(|it| it.lsn > post.lsn).unwrap_or(list.len());
+            list.insert(index, *post);
         }
     }
 }

@@ -31,11 +31,11 @@ mod process;
 mod properties;
 
 use crate::common::client::Workload;
+use crate::common::context::Context;
 use crate::common::transaction::Tid;
-use crate::common::turn::Turn;
 use crate::common::unhashed::Unhashed;
 use kernel::ids::OpId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 use pattern::widget::{Cell, QueueView};
 use process::{Process, Round};
@@ -47,9 +47,9 @@ params! {
         /// How many participants there are.
         participants: u16 = 3, "Participants", in 2..=6;
         /// How long a process waits for answers before it takes the others for crashed.
-        timeout: Span = ms(100), "Answer timeout", in ms(5)..=secs(60);
+        timeout: Duration = ms(100), "Answer timeout", in ms(5)..=secs(60);
         /// How often the coordinator begins a transaction; with 0ms, only on request.
-        every: Span = secs(1), "A transaction every", in Span::ZERO..=secs(60);
+        every: Duration = secs(1), "A transaction every", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// A coordinator that commits as soon as it has all votes may be the only one that knows it, and the
@@ -200,7 +200,7 @@ pub struct Disk {
     /// The transaction on which it has voted Yes and has no decision, and the client's operation.
     open: Option<(Tid, Unhashed<OpId>)>,
     /// Which transactions are committed, and which are not.
-    decisions: Table<Tid, bool>,
+    decisions: VecMap<Tid, bool>,
 }
 
 impl Pattern for ThreePhaseCommit {
@@ -226,7 +226,7 @@ impl Pattern for ThreePhaseCommit {
         if cx.me() == THE_COORDINATOR {
             self.workload().start(cx);
         }
-        Process::boot(&mut Turn::new(self, disk, cx))
+        Process::boot(&mut Context::new(self, disk, cx))
     }
 
     fn on_message(
@@ -238,7 +238,7 @@ impl Pattern for ThreePhaseCommit {
         cx: &mut Cx<ThreePhaseCommit>,
     ) {
         process.decided = Unhashed(None);
-        process.on_message(&mut Turn::new(self, disk, cx), from, message);
+        process.on_message(&mut Context::new(self, disk, cx), from, message);
     }
 
     fn on_timer(
@@ -248,16 +248,16 @@ impl Pattern for ThreePhaseCommit {
         timer: Timer,
         cx: &mut Cx<ThreePhaseCommit>,
     ) {
-        let turn = &mut Turn::new(self, disk, cx);
+        let ctx = &mut Context::new(self, disk, cx);
         process.decided = Unhashed(None);
         match timer {
-            Timer::Answer => process.proceed(turn),
-            Timer::Silence => process.end_silence(turn),
+            Timer::Answer => process.proceed(ctx),
+            Timer::Silence => process.on_leader_timeout(ctx),
             Timer::Workload => {
-                self.workload().due(turn.cx);
+                self.workload().due(ctx.cx);
                 if process.is_idle() {
-                    turn.cx.workload("begin");
-                    process.begin(turn);
+                    ctx.cx.workload("begin");
+                    process.begin(ctx);
                 }
             }
         }
@@ -276,7 +276,7 @@ impl Pattern for ThreePhaseCommit {
     ) {
         process.decided = Unhashed(None);
         match input {
-            Input::Begin if process.is_idle() => process.begin(&mut Turn::new(self, disk, cx)),
+            Input::Begin if process.is_idle() => process.begin(&mut Context::new(self, disk, cx)),
             Input::Begin => cx.note("has another transaction"),
             Input::Refuse => process.refuse(),
         }

@@ -5,7 +5,7 @@ use super::{GATEWAY, Message, Metric, Request, Timer, Tracing, Work};
 use crate::common::unhashed::Unhashed;
 use pattern::prelude::*;
 
-type Turn<'a, 'w> = super::Turn<'a, 'w, Tracing>;
+type Context<'a, 'w> = crate::common::context::Context<'a, 'w, Tracing>;
 
 states! {
     pub enum State {
@@ -24,17 +24,17 @@ pub struct Client {
     /// The number of the request that it waits for, and when it sent it.
     pub(super) waiting: Option<(u32, Time)>,
     /// How long the last answer took.
-    took: Option<Span>,
+    took: Option<Duration>,
     /// How many requests have succeeded, for the checks.
     pub(super) successes: Unhashed<u32>,
 }
 
 /// How long a client waits for an answer.
-pub(super) const PATIENCE: Span = secs(5);
+pub(super) const PATIENCE: Duration = secs(5);
 
 impl Client {
     pub(super) fn boot(rules: &Tracing, cx: &mut Cx<Tracing>) -> Client {
-        if rules.every > Span::ZERO {
+        if rules.every > Duration::ZERO {
             let first = cx.rng().between(ms(1), rules.every);
             cx.set_timer(Timer::Next, first);
         }
@@ -42,26 +42,26 @@ impl Client {
     }
 
     /// The next request is due.
-    pub(super) fn on_next(&mut self, turn: &mut Turn) {
-        turn.rules.workload().due(turn.cx);
+    pub(super) fn on_next(&mut self, ctx: &mut Context) {
+        ctx.rules.workload().due(ctx.cx);
         if self.waiting.is_none() {
-            turn.cx.workload("get");
+            ctx.cx.workload("get");
         }
-        self.ask(turn);
+        self.ask(ctx);
     }
 
     /// Sends a request, unless one is on its way.
-    pub(super) fn ask(&mut self, turn: &mut Turn) {
+    pub(super) fn ask(&mut self, ctx: &mut Context) {
         if self.waiting.is_some() {
             return;
         }
-        turn.disk.requests += 1;
-        let number = turn.disk.requests;
-        self.waiting = Some((number, turn.cx.monotonic()));
-        let request = Request { client: turn.cx.index(), number };
+        ctx.disk.requests += 1;
+        let number = ctx.disk.requests;
+        self.waiting = Some((number, ctx.cx.monotonic()));
+        let request = Request { client: ctx.cx.index(), number };
         let message = Message::Call { job: number, work: Work::Get, request, context: None };
-        turn.cx.send(Tracing::service(GATEWAY), message);
-        turn.cx.set_timer(Timer::Request, PATIENCE);
+        ctx.cx.send(Tracing::service(GATEWAY), message);
+        ctx.cx.set_timer(Timer::Request, PATIENCE);
     }
 
     /// The gateway answers.
@@ -72,7 +72,7 @@ impl Client {
             // Clients are not called.
             Message::Call { .. } => return,
         };
-        if self.waiting.is_some_and(|(number, _)| number == job) {
+        if self.waiting.is_some_and(|(id, _)| id == job) {
             self.took = self.end(how, cx);
         }
     }
@@ -83,7 +83,7 @@ impl Client {
     }
 
     /// Ends the request, and returns its latency.
-    fn end(&mut self, how: Metric, cx: &mut Cx<Tracing>) -> Option<Span> {
+    fn end(&mut self, how: Metric, cx: &mut Cx<Tracing>) -> Option<Duration> {
         let (_, since) = self.waiting.take()?;
         let took = cx.monotonic().since(since);
         self.successes.0 += u32::from(how == Metric::Answered);

@@ -2,8 +2,9 @@
 //! the outcome is unknown.
 
 use super::message::Message;
+use super::properties::Step;
 use super::sets::Rows;
-use super::{Decision, Disk, Timer, Turn};
+use super::{Context, Decision, Disk, Timer};
 use crate::common::client::Requests;
 use crate::common::unhashed::Unhashed;
 use kernel::history::{Call, Outcome};
@@ -25,16 +26,18 @@ states! {
 /// recognises new ones.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Client {
-    /// The rows of the transactions that it is to begin.
+    /// The rows of the queued transactions, and the request in flight.
     requests: Requests<Rows, Waiting>,
     /// For the checks: the request that has ended last, and its outcome unless the client gave up.
     pub(super) ended: Unhashed<Option<(u32, Option<Decision>)>>,
+    /// What its last event did, for the checks.
+    pub(super) steps: Unhashed<Vec<Step>>,
 }
 
 /// A request that waits for its outcome.
 #[derive(Clone, Debug, Hash)]
 struct Waiting {
-    number: u32,
+    serial: u32,
     rows: Rows,
     /// What it writes into all of them.
     value: u32,
@@ -43,8 +46,8 @@ struct Waiting {
 }
 
 impl Client {
-    pub(super) fn boot(turn: &mut Turn) -> Client {
-        turn.rules.workload().start(turn.cx);
+    pub(super) fn boot(ctx: &mut Context) -> Client {
+        ctx.rules.workload().start(ctx.cx);
         Client::default()
     }
 
@@ -52,81 +55,81 @@ impl Client {
         if self.requests.is_idle() { State::Idle } else { State::Waiting }
     }
 
-    pub(super) fn on_message(&mut self, turn: &mut Turn, message: Message) {
+    pub(super) fn on_message(&mut self, ctx: &mut Context, message: Message) {
         // Everything else is between coordinators and participants.
-        let Message::Outcome(number, decision) = message else { return };
-        self.end(turn, number, Some(decision));
+        let Message::Outcome(serial, decision) = message else { return };
+        self.end(ctx, serial, Some(decision));
     }
 
     /// Its next own transaction is due: it writes one row at every participant. A client that waits
     /// does not ask for more.
-    pub(super) fn on_workload(&mut self, turn: &mut Turn) {
-        turn.rules.workload().due(turn.cx);
+    pub(super) fn on_workload(&mut self, ctx: &mut Context) {
+        ctx.rules.workload().due(ctx.cx);
         let mut rows = Rows::default();
-        for place in 0..turn.rules.participants as u8 {
-            let slot = turn.cx.rng().below(turn.rules.rows.into()) as u16;
-            rows = rows.with(Rows::one(turn.rules, place, slot));
+        for index in 0..ctx.rules.participants as u8 {
+            let slot = ctx.cx.rng().below(ctx.rules.rows.into()) as u16;
+            rows = rows.with(Rows::one(ctx.rules, index, slot));
         }
         if self.requests.is_idle() {
-            turn.cx.workload(format!("begin {rows}"));
-            self.ask(turn, rows);
+            ctx.cx.workload(format!("begin {rows}"));
+            self.ask(ctx, rows);
         }
     }
 
     /// It has waited long enough.
-    pub(super) fn give_up(&mut self, turn: &mut Turn, number: u32) {
-        turn.cx.note("gives up: the transaction may be committed or not");
-        self.end(turn, number, None);
+    pub(super) fn give_up(&mut self, ctx: &mut Context, serial: u32) {
+        ctx.cx.note("gives up: the transaction may be committed or not");
+        self.end(ctx, serial, None);
     }
 
-    /// It is to begin a transaction.
-    pub(super) fn ask(&mut self, turn: &mut Turn, rows: Rows) {
+    /// Queues a transaction.
+    pub(super) fn ask(&mut self, ctx: &mut Context, rows: Rows) {
         self.requests.push(rows);
-        self.begin_next(turn);
+        self.begin_next(ctx);
     }
 
     /// A request is over, as far as the client knows.
-    fn end(&mut self, turn: &mut Turn, number: u32, decision: Option<Decision>) {
+    fn end(&mut self, ctx: &mut Context, serial: u32, decision: Option<Decision>) {
         // It may have given up on this one.
-        let Some(waiting) = self.requests.end_if(|it| it.number == number) else { return };
-        turn.cx.cancel_timer(Timer::Request(number));
-        self.ended = Unhashed(Some((number, decision)));
+        let Some(waiting) = self.requests.end_if(|it| it.serial == serial) else { return };
+        ctx.cx.cancel_timer(Timer::Request(serial));
+        self.ended = Unhashed(Some((serial, decision)));
         let outcome = match decision {
             Some(Decision::Commit) => Outcome::Done(None),
             Some(Decision::Abort) => Outcome::Failed,
             None => Outcome::Unknown,
         };
         for op in waiting.ops {
-            turn.cx.complete(op, outcome.clone());
+            ctx.cx.complete(op, outcome.clone());
         }
-        self.begin_next(turn);
+        self.begin_next(ctx);
     }
 
     /// Begins the next transaction, with a value that no other transaction writes.
-    fn begin_next(&mut self, turn: &mut Turn) {
+    fn begin_next(&mut self, ctx: &mut Context) {
         let Some(rows) = self.requests.start_next() else { return };
-        turn.disk.serial += 1;
-        let (number, me) = (turn.disk.serial, turn.cx.index());
-        let value = (number - 1) * u32::from(turn.rules.clients) + u32::from(me) + 1;
-        let writes = rows.keys().map(|key| turn.cx.invoke(Call::Write(key, value)));
-        let ops = gathered(writes);
+        ctx.disk.serial += 1;
+        let (serial, me) = (ctx.disk.serial, ctx.cx.index());
+        let value = (serial - 1) * u32::from(ctx.rules.clients) + u32::from(me) + 1;
+        let writes = rows.keys().map(|key| ctx.cx.invoke(Call::Write(key, value)));
+        let ops = collect(writes);
         let Some(op) = ops.first().copied() else { return };
-        let coordinator = NodeId(me % turn.rules.coordinators);
-        turn.cx.send(coordinator, Message::Begin { request: number, op, rows, value });
+        let coordinator = NodeId(me % ctx.rules.coordinators);
+        ctx.cx.send(coordinator, Message::Begin { request: serial, op, rows, value });
         // With everything in order the outcome comes within the time for votes.
-        turn.cx.set_timer(Timer::Request(number), turn.rules.vote_timeout * 2);
-        self.requests.wait(Waiting { number, rows, value, ops });
+        ctx.cx.set_timer(Timer::Request(serial), ctx.rules.vote_timeout * 2);
+        self.requests.wait(Waiting { serial, rows, value, ops });
     }
 
     pub(super) fn show(&self, disk: &Disk, view: &mut NodeView) {
-        if let Some(Waiting { number, rows, value, .. }) = self.requests.waiting() {
-            let meaning = format_args!("waits for the outcome of request {number}");
-            view.badge(format_args!("r{number}"), meaning);
+        if let Some(Waiting { serial, rows, value, .. }) = self.requests.waiting() {
+            let meaning = format_args!("waits for the outcome of request {serial}");
+            view.badge(format_args!("r{serial}"), meaning);
             view.field("writes", format_args!("{value} to {rows}"));
         }
         view.field("last request", disk.serial);
         if !self.requests.queue().is_empty() {
-            view.field("to do", joined(self.requests.queue(), "; "));
+            view.field("to do", join(self.requests.queue(), "; "));
         }
     }
 }

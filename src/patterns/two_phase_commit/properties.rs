@@ -9,10 +9,10 @@ use super::message::Kind;
 use super::participant::{Participant, Stage};
 use super::sets::{Members, Rows};
 use super::wal::Record;
-use super::{Decision, Part, Tid, Timer, TwoPhaseCommit};
+use super::{Decision, RoleState, Tid, Timer, TwoPhaseCommit};
 use crate::common::row_locks::Rows as _;
 use kernel::ids::RecordId;
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, TwoPhaseCommit>;
@@ -83,7 +83,7 @@ properties! {
     /// Transactions keep committing, unless they wait for locks or are refused
     "progress" from "Bernstein et al. 1987, 7.3, AC4":
         eventually(|_, audit: &Audit, _| audit.failed, awaited_commit, requests, further_requests)
-        .only_if("only with a workload", |p| p.request_every > Span::ZERO)
+        .only_if("only with a workload", |p| p.request_every > Duration::ZERO)
         .subject(NO_COMMIT, |_, audit, _, _| !audit.rows.is_empty())
         .assumes(|p, network| network.outlasts("vote_timeout", p.vote_timeout, 1));
 }
@@ -92,18 +92,18 @@ properties! {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Audit {
     /// The first transaction that each client's request has begun, by the request's number.
-    begun: Table<(NodeId, u32), (Tid, RecordId)>,
+    begun: VecMap<(NodeId, u32), (Tid, RecordId)>,
     /// The first decision on each transaction: of all machines, for AC1, and of each, for AC4.
-    first: Table<(Tid, Option<NodeId>), Decided>,
+    first: VecMap<(Tid, Option<NodeId>), Decided>,
     /// The participants that have not voted Yes on each transaction, for AC2 and AC3.
-    missing: Table<Tid, Members>,
+    missing: VecMap<Tid, Members>,
     /// The transactions without a reason to abort, for AC3: since they began, no participant has
     /// voted No, voted too late, or crashed.
-    sound: Table<Tid, ()>,
+    sound: VecMap<Tid, ()>,
     /// The last committed write to each row, by its participant and slot.
-    rows: Table<(NodeId, u16), (u32, RecordId)>,
+    rows: VecMap<(NodeId, u16), (u32, RecordId)>,
     /// The transactions that have waited for a lock, or were refused by chance.
-    hindered: Table<Tid, ()>,
+    hindered: VecMap<Tid, ()>,
     /// The node at which the last transaction has ended, if it has failed without being hindered.
     failed: Option<NodeId>,
 }
@@ -112,15 +112,15 @@ impl Audit {
     pub(super) fn observe(&mut self, p: &TwoPhaseCommit, cluster: &Cluster, id: NodeId) {
         for step in steps(cluster, id) {
             self.count_votes(p, id, *step);
-            match (*step, p.place(id)) {
+            match (*step, p.participant_index(id)) {
                 (Step::Began(tid, _, request), _) => {
                     self.begun.get_or_insert_with(request, || (tid, cluster.record));
                 }
                 (Step::Voted(tid, false), _) if p.no_votes.0 > 0 => {
                     self.hindered.insert(tid, ());
                 }
-                (Step::Decided(tid, Decision::Commit), Some(place)) => {
-                    self.write(p, cluster, place, tid)
+                (Step::Decided(tid, Decision::Commit), Some(index)) => {
+                    self.write(p, cluster, index, tid)
                 }
                 (Step::Decided(tid, decision), None) => {
                     let is_hindered = self.hindered.remove(&tid).is_some();
@@ -146,14 +146,16 @@ impl Audit {
     fn count_votes(&mut self, p: &TwoPhaseCommit, id: NodeId, step: Step) {
         match step {
             // The crash may have affected every running transaction.
-            Step::Booted => self.sound = Table::default(),
+            Step::Booted => self.sound = VecMap::default(),
             Step::Began(tid, members, _) => {
                 self.missing.insert(tid, members);
                 self.sound.insert(tid, ());
             }
             Step::Voted(tid, true) => {
-                if let (Some(missing), Some(place)) = (self.missing.get_mut(&tid), p.place(id)) {
-                    *missing = missing.without(Members::of(place));
+                if let (Some(missing), Some(index)) =
+                    (self.missing.get_mut(&tid), p.participant_index(id))
+                {
+                    *missing = missing.without(Members::of(index));
                 }
             }
             Step::Voted(tid, false) | Step::GaveUp(tid) => drop(self.sound.remove(&tid)),
@@ -162,16 +164,16 @@ impl Audit {
     }
 
     /// A participant has committed what it had prepared.
-    fn write(&mut self, p: &TwoPhaseCommit, cluster: &Cluster, place: u8, tid: Tid) {
-        let id = p.participant(place);
-        let unforced = cluster.node(id).into_iter().flat_map(|node| &node.unforced);
+    fn write(&mut self, p: &TwoPhaseCommit, cluster: &Cluster, index: u8, tid: Tid) {
+        let id = p.participant(index);
+        let unforced = cluster.node(id).into_iter().flat_map(|node| node.unforced());
         let work =
             cluster.disk(id).log.iter().chain(unforced).rev().find_map(|record| match record {
                 Record::Prepared(of, work) if *of == tid => Some(*work),
                 _ => None,
             });
         let Some(work) = work else { return };
-        for slot in (0..p.rows).filter(|slot| Rows::one(p, place, *slot).meets(work.rows)) {
+        for slot in (0..p.rows).filter(|slot| Rows::one(p, index, *slot).meets(work.rows)) {
             self.rows.insert((id, slot), (work.value, cluster.record));
         }
     }
@@ -187,7 +189,7 @@ struct Decided {
 
 /// The steps of the event.
 fn steps<'a>(cluster: &'a Cluster, id: NodeId) -> &'a [Step] {
-    cluster.node(id).map_or(&[], |node| &node.steps.0)
+    cluster.node(id).map_or(&[], |node| node.steps())
 }
 
 /// The decisions of the event.
@@ -200,7 +202,7 @@ fn decisions<'a>(cluster: &'a Cluster, id: NodeId) -> impl Iterator<Item = (Tid,
 }
 
 fn has_decided(p: &TwoPhaseCommit, _: &Audit, cluster: &Cluster, id: NodeId) -> bool {
-    p.place(id).is_some() && decisions(cluster, id).next().is_some()
+    p.participant_index(id).is_some() && decisions(cluster, id).next().is_some()
 }
 
 /// AC1, after an event of a machine: its decisions are the same as those of the others.
@@ -220,13 +222,13 @@ fn unchanged(audit: &Audit, cluster: &Cluster, id: NodeId, of: Option<NodeId>) -
         if first.decision != now.decision {
             let (name, other) = (cluster.name(id), cluster.name(first.node));
             let (now, then) = (now.decision.verb(), first.decision.verb());
-            let why = match of {
+            let reason = match of {
                 None => format!("{name} decided to {now} {tid}, {other} had decided to {then} it"),
                 Some(_) => {
                     format!("{name} decided to {now} {tid} after it had decided to {then} it")
                 }
             };
-            return cluster.suspect_since(why, Some(first.record));
+            return cluster.violation_since(reason, Some(first.record));
         }
     }
     Ok(())
@@ -244,9 +246,9 @@ fn commit_validity(
         let missing = *audit.missing.get(&tid)?;
         (!missing.is_empty()).then_some((tid, missing))
     });
-    cluster.refute(lacking, |(tid, missing)| {
+    cluster.violation_if(lacking, |(tid, missing)| {
         let name = cluster.name(id);
-        let without = joined(missing.iter().map(|place| cluster.name(p.participant(place))), " ");
+        let without = join(missing.iter().map(|index| cluster.name(p.participant(index))), " ");
         format!("{name} committed {tid} without a Yes from {without}")
     })
 }
@@ -261,7 +263,7 @@ fn abort_validity(_: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: 
     let mut aborts = decisions(cluster, id).filter(|(_, it)| it.decision == Decision::Abort);
     let needless = aborts.find(|(tid, _)| willing(*tid));
     let all_run = || cluster.ids().all(|id| cluster.node(id).is_some());
-    cluster.refute(needless.filter(|_| all_run()), |(tid, _)| {
+    cluster.violation_if(needless.filter(|_| all_run()), |(tid, _)| {
         let name = cluster.name(id);
         format!("{name} aborted {tid}, although all voted Yes and none failed")
     })
@@ -274,10 +276,10 @@ fn begun_once(_: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: Node
         let Some(&(first, record)) = audit.begun.get(&(client, request)) else { continue };
         if tid != first {
             let (name, client) = (cluster.name(id), cluster.name(client));
-            let why = format!(
+            let reason = format!(
                 "{name} began {tid} for request {request} of {client}, which had begun {first}"
             );
-            return cluster.suspect_since(why, Some(record));
+            return cluster.violation_since(reason, Some(record));
         }
     }
     Ok(())
@@ -290,7 +292,7 @@ fn non_blocking(p: &TwoPhaseCommit, _: &mut Audit, cluster: &Cluster, id: NodeId
         Stage::Blocked(undecided) => Some((*tid, job.work.rows, undecided)),
         Stage::Waiting | Stage::Prepared | Stage::Inquiring | Stage::Asking(_) => None,
     });
-    cluster.refute({ blocked }.next(), |(tid, rows, undecided)| {
+    cluster.violation_if({ blocked }.next(), |(tid, rows, undecided)| {
         let (name, coordinator) = (cluster.name(id), cluster.name(p.coordinator(tid)));
         let others = if undecided.count() > 0 { ", and nobody else knows" } else { "" };
         format!("{name} keeps {rows} locked for {tid}: {coordinator} does not answer{others}")
@@ -300,19 +302,20 @@ fn non_blocking(p: &TwoPhaseCommit, _: &mut Audit, cluster: &Cluster, id: NodeId
 /// After an event of a participant: its rows have their committed values, unless a transaction in doubt hides
 /// them. If it is down, it has a log to recover them from.
 fn durable(p: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
-    let Some(place) = p.place(id) else { return Ok(()) };
+    let Some(index) = p.participant_index(id) else { return Ok(()) };
     for slot in 0..p.rows {
         let Some(&(value, record)) = audit.rows.get(&(id, slot)) else { continue };
-        let row = Rows::one(p, place, slot);
+        let row = Rows::one(p, index, slot);
         let is_lost = participant(cluster, id).map_or(cluster.disk(id).log.is_empty(), |it| {
             let is_locked =
                 it.open.iter().any(|(_, job)| job.in_doubt() && job.work.rows.meets(row));
             it.values[usize::from(slot)] != value && !is_locked
         });
         if is_lost {
-            let why =
+            let reason =
                 format!("{} has committed {value} to {row}, and has lost it", cluster.name(id));
-            return cluster.suspect_since(why, Some(record).filter(|it| *it != cluster.record));
+            return cluster
+                .violation_since(reason, Some(record).filter(|it| *it != cluster.record));
         }
     }
     Ok(())
@@ -320,7 +323,7 @@ fn durable(p: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId)
 
 /// The request whose outcome this event has brought to a client.
 fn outcome(cluster: &Cluster, id: NodeId) -> Option<(u32, Decision)> {
-    let Part::Client(client) = &cluster.node(id)?.part else { return None };
+    let RoleState::Client(client) = &cluster.node(id)?.role else { return None };
     let is_outcome = cluster.received(Kind::Committed) || cluster.received(Kind::Aborted);
     let (request, decision) = client.ended.0.filter(|_| is_outcome)?;
     Some((request, decision?))
@@ -336,18 +339,20 @@ fn reported(p: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId
     }
     let (name, told) =
         (cluster.name(id), if told == Decision::Commit { "committed" } else { "aborted" });
-    let why = format!("{name} is told that request {request} is {told}, which it is not");
-    cluster.suspect_since(why, first.map(|it| it.record))
+    let reason = format!("{name} is told that request {request} is {told}, which it is not");
+    cluster.violation_since(reason, first.map(|it| it.record))
 }
 
 /// The transactions that coordinators and participants have not decided.
 fn undecided(_: &TwoPhaseCommit, _: &Audit, cluster: &Cluster) -> Vec<(NodeId, Tid)> {
     let mut all = Vec::new();
     for id in cluster.ids() {
-        match cluster.node(id).map(|node| &node.part) {
-            Some(Part::Coordinator(it)) => all.extend(it.undecided().map(|tid| (id, tid))),
-            Some(Part::Participant(it)) => all.extend(it.open.iter().map(|(tid, _)| (id, *tid))),
-            Some(Part::Client(_)) | None => {}
+        match cluster.node(id).map(|node| &node.role) {
+            Some(RoleState::Coordinator(it)) => all.extend(it.undecided().map(|tid| (id, tid))),
+            Some(RoleState::Participant(it)) => {
+                all.extend(it.open.iter().map(|(tid, _)| (id, *tid)))
+            }
+            Some(RoleState::Client(_)) | None => {}
         }
     }
     all
@@ -362,11 +367,11 @@ fn awaited(p: &TwoPhaseCommit, cluster: &Cluster, (id, tid): (NodeId, Tid)) -> S
 }
 
 /// How long decisions may take without failures, if all transactions wait for the same row.
-fn within(p: &TwoPhaseCommit) -> Span {
+fn within(p: &TwoPhaseCommit) -> Duration {
     ((p.vote_timeout + p.lock_timeout + p.decision_timeout * 2) * 2).max(ms(200))
 }
 
-fn inquiries(p: &TwoPhaseCommit, cluster: &Cluster) -> Span {
+fn inquiries(p: &TwoPhaseCommit, cluster: &Cluster) -> Duration {
     p.decision_timeout * cluster.network().retries(2)
 }
 
@@ -375,18 +380,18 @@ fn awaited_commit(_: &TwoPhaseCommit, cluster: &Cluster, id: NodeId) -> String {
 }
 
 /// The request under way may fail, and so may one that a participant is told to refuse.
-fn requests(p: &TwoPhaseCommit) -> Span {
+fn requests(p: &TwoPhaseCommit) -> Duration {
     (p.request_every + p.vote_timeout * 2) * 3
 }
 
-fn further_requests(p: &TwoPhaseCommit, cluster: &Cluster) -> Span {
+fn further_requests(p: &TwoPhaseCommit, cluster: &Cluster) -> Duration {
     (p.request_every + p.vote_timeout * 2) * cluster.network().retries(2 * p.participants + 1)
 }
 
 /// The running participant on this node; `None` if the node is down or has another role.
 fn participant<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Participant> {
-    match &cluster.node(id)?.part {
-        Part::Participant(participant) => Some(participant),
-        Part::Coordinator(_) | Part::Client(_) => None,
+    match &cluster.node(id)?.role {
+        RoleState::Participant(participant) => Some(participant),
+        RoleState::Coordinator(_) | RoleState::Client(_) => None,
     }
 }

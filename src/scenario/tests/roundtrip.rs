@@ -10,7 +10,7 @@ use kernel::action::{Action, Link, LinkChange, LinkSettings, Order, Ppm, Timed};
 use kernel::clock::{ClockChange, Drift, Offset};
 use kernel::dist::Latency;
 use kernel::ids::{MessageId, Seed};
-use kernel::time::Span;
+use kernel::time::Duration;
 use pattern::value::{ParamKind, Value};
 use run::condition::Condition;
 
@@ -90,9 +90,9 @@ fn steps() -> impl Strategy<Value = Step> {
 }
 
 fn take(scenario: &mut Scenario, others: &[Scenario], step: Step) -> Result<(), String> {
-    let branch = |number: usize| match number {
+    let branch = |index: usize| match index {
         0 => BranchId::Trunk,
-        number => BranchId::Branch(number - 1),
+        index => BranchId::Branch(index - 1),
     };
     match step {
         Step::Fork(at, of, name) => scenario.fork(at, branch(of), &name).map(|_| ()),
@@ -120,8 +120,8 @@ fn take(scenario: &mut Scenario, others: &[Scenario], step: Step) -> Result<(), 
             Ok(())
         }),
         Step::Name(of, node, name) => scenario.name_node(branch(of), node, name),
-        Step::Promote(number) => scenario.promote(number),
-        Step::Drop(number) => scenario.remove_branch(number),
+        Step::Promote(index) => scenario.promote(index),
+        Step::Drop(index) => scenario.remove_branch(index),
     }
 }
 
@@ -138,9 +138,9 @@ fn hostile() -> impl Strategy<Value = String> {
     let slip = (any::<Index>(), select("x0 =.|>-#\"“é\u{202e}\t~%9ns".chars().collect::<Vec<_>>()));
     let line = (select(lines), vec(slip, 0..3)).prop_map(|(line, slips)| {
         let mut line: Vec<char> = line.chars().collect();
-        for (place, c) in slips {
-            let place = place.index(line.len());
-            line[place] = c;
+        for (index, c) in slips {
+            let index = index.index(line.len());
+            line[index] = c;
         }
         String::from_iter(line)
     });
@@ -204,9 +204,11 @@ fn params(entry: &Entry) -> impl Strategy<Value = Vec<(&'static str, Value)>> + 
 fn values(kind: ParamKind) -> BoxedStrategy<Value> {
     match kind {
         ParamKind::Count(low, high) => (low..=high).prop_map(Value::Count).boxed(),
-        ParamKind::Span(low, high) => (low.0..=high.0).prop_map(|n| Value::Span(Span(n))).boxed(),
+        ParamKind::Span(low, high) => {
+            (low.0..=high.0).prop_map(|n| Value::Span(Duration(n))).boxed()
+        }
         ParamKind::Range(low, high) => (low.0..=high.0, low.0..=high.0)
-            .prop_map(|(a, b)| Value::Range(Span(a.min(b)), Span(a.max(b))))
+            .prop_map(|(a, b)| Value::Range(Duration(a.min(b)), Duration(a.max(b))))
             .boxed(),
         ParamKind::Share => shares().prop_map(Value::Share).boxed(),
         ParamKind::Choice(words) => select(words).prop_map(Value::Choice).boxed(),
@@ -226,9 +228,9 @@ fn shares() -> impl Strategy<Value = Ppm> {
 fn latencies() -> impl Strategy<Value = Latency> {
     let span = 0..=60_000_000u64;
     prop_oneof![
-        span.clone().prop_map(|n| Latency::Fixed(Span(n))),
-        span.clone().prop_map(|n| Latency::LongTail(Span(n))),
-        (span.clone(), span).prop_map(|(a, b)| match (Span(a.min(b)), Span(a.max(b))) {
+        span.clone().prop_map(|n| Latency::Fixed(Duration(n))),
+        span.clone().prop_map(|n| Latency::LongTail(Duration(n))),
+        (span.clone(), span).prop_map(|(a, b)| match (Duration(a.min(b)), Duration(a.max(b))) {
             (low, high) if low == high => Latency::Fixed(low),
             (low, high) => Latency::Uniform(low, high),
         }),
@@ -310,8 +312,8 @@ fn actions(nodes: u16) -> impl Strategy<Value = Action> {
     ]
 }
 
-fn spans(most: u64) -> impl Strategy<Value = Span> {
-    (0..=most * 1_000_000).prop_map(Span)
+fn spans(most: u64) -> impl Strategy<Value = Duration> {
+    (0..=most * 1_000_000).prop_map(Duration)
 }
 
 fn clocks() -> impl Strategy<Value = ClockChange> {

@@ -19,11 +19,11 @@ mod statements;
 mod times;
 mod workload;
 
-use super::violation::{self, Violation};
+use super::violation::{self, ViolatedProperty};
 use kernel::action::Action;
 use kernel::ids::Seed;
-use kernel::record::What;
-use kernel::time::{Span, Time};
+use kernel::record::EventKind;
+use kernel::time::{Duration, Time};
 use scenario::Scenario;
 use size::Size;
 
@@ -31,14 +31,14 @@ use size::Size;
 pub struct Shrink {
     best: Case,
     size: Size,
-    /// The property's number in a run's records; none if violations of it are not recorded, as those
-    /// of liveness properties.
-    number: Option<u8>,
+    /// The property's index in a run's records; `None` if its violations are not recorded, as for
+    /// liveness properties.
+    property_index: Option<u8>,
     /// Later violations are not looked for.
     horizon: Time,
     attempts: u32,
     limit: u32,
-    /// The current pass, and the number of its next variation and seed.
+    /// The current pass, and the index of its next variation and seed.
     pass: usize,
     turn: u32,
     /// Whether this round of passes has found a smaller scenario.
@@ -48,7 +48,7 @@ pub struct Shrink {
 /// A scenario that violates the property.
 struct Case {
     scenario: Scenario,
-    violation: Violation,
+    violation: ViolatedProperty,
     /// How many requests of the automatic workload come before the violation.
     requests: usize,
 }
@@ -69,15 +69,15 @@ pub struct Progress {
 /// What a pass proposes.
 #[allow(clippy::large_enum_variant, reason = "one at a time, made to be taken apart")]
 enum Variation {
-    /// Run this.
+    /// A scenario to run.
     Try(Box<Scenario>),
-    /// No variation has this number, but one with a higher number may follow.
+    /// No variation has this index, but one with a higher index may follow.
     Skip,
-    /// No variation has this number or a higher one.
+    /// The pass has no more variations.
     Over,
 }
 
-/// A pass: the variations of a scenario by number, and how many other seeds each is run with.
+/// A pass: the variations of a scenario by index, and how many other seeds each is run with.
 struct Pass {
     vary: fn(&Scenario, u32) -> Variation,
     seeds: u32,
@@ -121,20 +121,21 @@ const LAST_RESORTS: &[Pass] = &[
 pub const ATTEMPTS: u32 = 15_000;
 
 /// How much later than in the given scenario a violation may come.
-const SLACK: Span = Span::secs(1);
+const SLACK: Duration = Duration::secs(1);
 
 /// A run is advanced by this much at a time, and ends at the violation.
-const SLICE: Span = Span::millis(250);
+const SLICE: Duration = Duration::millis(250);
 
 impl Shrink {
     /// Begins to shrink a scenario that violates this property; the error says why it cannot.
     pub fn new(scenario: &Scenario, property: &str) -> Result<Shrink, String> {
         scenario.start()?;
-        let found = violation::broken(scenario, Some(property)).into_iter().next();
+        let found = violation::find_violations(scenario, Some(property)).into_iter().next();
         let violation = found.ok_or_else(|| format!("The scenario does not violate {property}"))?;
         let known = (scenario.pattern.properties)(&scenario.setup);
-        let number = known.iter().position(|(id, _)| *id == property).unwrap_or(known.len());
-        let recorded = is_recorded(scenario, number as u8);
+        let property_index =
+            known.iter().position(|(id, _)| *id == property).unwrap_or(known.len());
+        let recorded = is_recorded(scenario, property_index as u8);
         let mut shortened = violation::up_to(scenario, violation.at);
         // Notes, branches and the goal describe the run before shrinking.
         shortened.notes.clear();
@@ -146,7 +147,7 @@ impl Shrink {
             size: Size::of(&best),
             horizon: best.violation.at + SLACK,
             best,
-            number: recorded.then_some(number as u8),
+            property_index: recorded.then_some(property_index as u8),
             attempts: 0,
             limit: ATTEMPTS,
             pass: 0,
@@ -167,7 +168,7 @@ impl Shrink {
     }
 
     /// The violation in the smallest scenario so far.
-    pub fn violation(&self) -> &Violation {
+    pub fn violation(&self) -> &ViolatedProperty {
         &self.best.violation
     }
 
@@ -209,8 +210,9 @@ impl Shrink {
     /// Runs a scenario up to its violation; none if it does not violate the property.
     fn run(&self, scenario: Scenario) -> Option<Case> {
         let property = self.best.violation.property;
-        let Some(number) = self.number else {
-            let violation = violation::broken(&scenario, Some(property)).into_iter().next()?;
+        let Some(property_index) = self.property_index else {
+            let violation =
+                violation::find_violations(&scenario, Some(property)).into_iter().next()?;
             let requests = requests(&scenario, violation.at);
             return Some(Case {
                 scenario: violation::up_to(&scenario, violation.at),
@@ -226,9 +228,11 @@ impl Shrink {
             sim.seek(to).ok()?;
             let known = sim.records().len();
             let mut new = sim.records().range(std::mem::replace(&mut seen, known)..known);
-            let Some(record) = new.find(|it| it.what == What::Violated(number)) else { continue };
+            let Some(record) = new.find(|it| it.what == EventKind::Violated(property_index)) else {
+                continue;
+            };
             let at = record.at;
-            let violation = violation::breach(sim.as_ref(), property)?;
+            let violation = violation::violation_of(sim.as_ref(), property)?;
             let requests = workload::requests(sim.as_ref(), at).count();
             return Some(Case { scenario: violation::up_to(&scenario, at), violation, requests });
         }
@@ -246,7 +250,7 @@ impl Iterator for Shrink {
         }
         let proposed = self.propose()?;
         self.attempts += 1;
-        // What the pattern guarantees may not become something that it does not claim.
+        // A violation inside the fault model must not shrink to one outside it.
         let counts =
             |it: &Case| it.violation.beyond <= self.best.violation.beyond && self.is_same_cause(it);
         let smaller = self.run(proposed).filter(|it| Size::of(it) < self.size && counts(it));
@@ -260,7 +264,7 @@ impl Iterator for Shrink {
             self.size = Size::of(&smaller);
             self.best = smaller;
             self.gained = true;
-            // The next variation of the smaller scenario has this one's number.
+            // In the smaller scenario, the next variation has the index of this one.
             let seeds = pass(self.pass).map_or(1, |pass| pass.seeds + 1);
             self.turn = (self.turn - 1) / seeds * seeds;
         }
@@ -269,8 +273,8 @@ impl Iterator for Shrink {
 }
 
 /// The passes in their order.
-fn pass(number: usize) -> Option<&'static Pass> {
-    PASSES.iter().chain(LAST_RESORTS).nth(number)
+fn pass(index: usize) -> Option<&'static Pass> {
+    PASSES.iter().chain(LAST_RESORTS).nth(index)
 }
 
 /// A scenario with its inputs only.
@@ -289,9 +293,9 @@ fn requests(scenario: &Scenario, at: Time) -> usize {
 }
 
 /// Whether a violation of the property is recorded.
-fn is_recorded(scenario: &Scenario, number: u8) -> bool {
+fn is_recorded(scenario: &Scenario, property_index: u8) -> bool {
     let Ok(mut sim) = scenario.start() else { return false };
     // A run that reaches a limit may have recorded it before.
     let _ = sim.seek(scenario.until);
-    sim.records().iter().any(|record| record.what == What::Violated(number))
+    sim.records().iter().any(|record| record.what == EventKind::Violated(property_index))
 }

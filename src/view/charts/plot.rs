@@ -30,7 +30,7 @@ pub struct Plot {
     pub ground: Vec<Shape>,
     /// The data. It is drawn faintly as a whole, and in full colour up to the cursor.
     pub series: Vec<Shape>,
-    /// Where most of many runs are, and their median.
+    /// The percentile bands of many runs, and their median.
     pub bands: Vec<Shape>,
     /// How many of these runs are closer to the median than this one, if it is known to its end.
     pub closer: Option<usize>,
@@ -47,7 +47,7 @@ pub struct Plots {
     pub gathered: ChartData,
     /// The drawn charts.
     pub plots: Vec<Plot>,
-    /// Where most of many runs are in these charts.
+    /// The percentile bands of many runs in these charts.
     pub bands: Option<Rc<Bands>>,
 }
 
@@ -57,7 +57,7 @@ impl Plots {
         Plots { gathered: ChartData::new(info), plots: Vec::new(), bands: None }
     }
 
-    /// Takes in new records, and draws the charts up to `known`, on an axis that ends at `until`.
+    /// Reads the new records, and draws the charts up to `known`, on an axis that ends at `until`.
     /// `records` are all records of the run.
     pub fn extend(&mut self, info: &Info, records: &Records, known: Time, until: Time) {
         self.gathered.extend(records);
@@ -72,7 +72,7 @@ impl Plots {
         self.plots = charts.map(plot).collect();
     }
 
-    /// Where most of many runs are in a chart, by its index.
+    /// The percentile bands of a chart, by its index.
     pub fn bands_of(&self, chart: usize) -> Option<&ChartBands> {
         self.bands.as_ref()?.charts.get(chart)
     }
@@ -104,7 +104,7 @@ impl Plot {
 /// The area of a chart's data, and the scale of its axis, which ends at a time.
 pub(super) fn frame(chart: &Chart, until: Time) -> (Rect, Scale) {
     let names = chart.series.iter().map(|it| width(it.name, LETTERS, Ink::Label));
-    // With some reserve, because short words can have wide letters.
+    // With some margin, because short words can have wide letters.
     let names = names.fold(0.0, f64::max).min(NAMES_MAX) + 19.0;
     let (left, right) = match chart.form {
         Form::Lanes => (4.0, SIZE.0 - 4.0),
@@ -115,7 +115,7 @@ pub(super) fn frame(chart: &Chart, until: Time) -> (Rect, Scale) {
 }
 
 /// How many intervals of a chart are drawn as one, so that none is too narrow.
-pub(super) fn joined(chart: &Chart, scale: &Scale) -> usize {
+pub(super) fn intervals_per_column(chart: &Chart, scale: &Scale) -> usize {
     let pixels = scale.x(Time(chart.bucket.0.max(1))) - scale.x(Time::ZERO);
     (NARROWEST / pixels.max(1e-6)).ceil().max(1.0) as usize
 }
@@ -205,15 +205,20 @@ impl Plotter<'_> {
         self.plot
     }
 
-    /// The known intervals. Those that share a pixel are combined, and as in the bands, if there are any.
+    /// The columns of the computed intervals. Intervals that share a pixel are combined, in the
+    /// same way as in the bands if there are any.
     fn steps(&self) -> Vec<Column> {
         let Some(first) = self.tracks.first() else { return Vec::new() };
-        let joined = self.joined();
-        let columns =
-            columns(self.chart, self.tracks, (first.interval(self.known) + 1, joined), self.known);
+        let intervals_per_column = self.intervals_per_column();
+        let columns = columns(
+            self.chart,
+            self.tracks,
+            (first.interval(self.known) + 1, intervals_per_column),
+            self.known,
+        );
         let mut steps = Vec::new();
         for (index, column) in columns.iter().enumerate() {
-            let [from, to] = [index, index + 1].map(|it| self.edge(it * joined));
+            let [from, to] = [index, index + 1].map(|it| self.edge(it * intervals_per_column));
             let (high, middle) = (column.high.clone(), (from + to) / 2.0);
             let Some(low) = dip(self.chart, &columns, index) else {
                 steps.push(Column { from, to, values: high });
@@ -227,8 +232,11 @@ impl Plotter<'_> {
         steps
     }
 
-    fn joined(&self) -> usize {
-        self.bands.map_or_else(|| joined(self.chart, &self.plot.scale), ChartBands::joined)
+    fn intervals_per_column(&self) -> usize {
+        self.bands.map_or_else(
+            || intervals_per_column(self.chart, &self.plot.scale),
+            ChartBands::intervals_per_column,
+        )
     }
 
     /// The x coordinate at which an interval begins.
@@ -245,16 +253,16 @@ impl Plotter<'_> {
     /// Draws a band and its median.
     fn band(&mut self, curve: usize, tone: Tone, y: impl Fn(u64) -> f64) {
         let Some(columns) = self.bands.and_then(|it| it.curves.get(curve)) else { return };
-        let joined = self.joined();
+        let intervals_per_column = self.intervals_per_column();
         let (mut area, mut median, mut drawn) = (String::new(), String::new(), false);
         for (nth, column) in columns.iter().enumerate() {
-            // Bars and lanes show nothing where there is nothing.
+            // Bars and lanes have no band where all runs are zero.
             let seen = |it: &[u64; 3]| self.chart.form == Form::Lines || it[2] > 0;
             let Some(values) = column.filter(seen) else {
                 drawn = false;
                 continue;
             };
-            let [from, to] = [nth, nth + 1].map(|it| self.edge(it * joined));
+            let [from, to] = [nth, nth + 1].map(|it| self.edge(it * intervals_per_column));
             let [low, middle, high] = values.map(&y);
             // Writing to a string cannot fail.
             let _ = write!(
@@ -379,10 +387,10 @@ impl Plotter<'_> {
 
     /// Draws the names of the series on the right, as close to their values as possible without
     /// overlaps, with a sample of the line or filling.
-    fn names(&mut self, places: &[f64], ink: impl Fn(usize, Tone) -> Ink) {
+    fn names(&mut self, positions: &[f64], ink: impl Fn(usize, Tone) -> Ink) {
         let Rect { right, top, bottom, .. } = self.plot.area;
         let left = right + 4.0;
-        for (index, y) in apart(places, LETTERS + 2.0, (top, bottom)).into_iter().enumerate() {
+        for (index, y) in apart(positions, LETTERS + 2.0, (top, bottom)).into_iter().enumerate() {
             let series = &self.chart.series[index];
             let sample = match ink(index, series.tone) {
                 ink @ Ink::Line(..) => Shape::Path(format!("M{}h9", point(left, y)), ink),
@@ -420,10 +428,10 @@ fn filling(index: usize, tone: Tone) -> Ink {
 }
 
 /// Moves positions as little as necessary so that they are at least `least` apart, within limits.
-fn apart(places: &[f64], least: f64, (low, high): (f64, f64)) -> Vec<f64> {
-    let mut order: Vec<usize> = (0..places.len()).collect();
-    by_key(&mut order, |index| rank(places[*index]));
-    let mut moved = places.to_vec();
+fn apart(positions: &[f64], least: f64, (low, high): (f64, f64)) -> Vec<f64> {
+    let mut order: Vec<usize> = (0..positions.len()).collect();
+    by_key(&mut order, |index| rank(positions[*index]));
+    let mut moved = positions.to_vec();
     let mut floor = low;
     for index in &order {
         moved[*index] = moved[*index].max(floor);
@@ -463,8 +471,8 @@ mod tests {
     use super::*;
     use crate::shape::extent;
     use kernel::ids::{NodeId, RecordId};
-    use kernel::record::{Record, What};
-    use kernel::time::Span;
+    use kernel::record::{EventKind, Record};
+    use kernel::time::Duration;
     use pattern::declare::Series;
 
     const SERIES: &[Series] = &[
@@ -474,7 +482,7 @@ mod tests {
     ];
 
     const fn chart(form: Form) -> Chart {
-        Chart { title: "A chart", help: "", form, bucket: Span::millis(100), series: SERIES }
+        Chart { title: "A chart", help: "", form, bucket: Duration::millis(100), series: SERIES }
     }
 
     static INFO: Info = Info {
@@ -489,7 +497,7 @@ mod tests {
                 at: Time(i * every * 1_000),
                 cause: RecordId(0),
                 node: NodeId(0),
-                what: What::Measured { metric: (i % 3) as u8, value: (i * 37 % 91) as u32 },
+                what: EventKind::Measured { metric: (i % 3) as u8, value: (i * 37 % 91) as u32 },
             })
             .collect();
         let mut gathered = ChartData::new(&INFO);

@@ -6,10 +6,10 @@
 use std::ops::Range;
 
 use super::{BOTTOM, Source, TOP};
-use crate::geometry::within;
+use crate::geometry::clamp;
 use kernel::ids::NodeId;
 use kernel::order::by_key;
-use kernel::record::{Record, What};
+use kernel::record::{EventKind, Record};
 
 /// A lane.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -39,9 +39,9 @@ pub(super) fn lanes(source: Source, range: Range<usize>, height: f64) -> (Vec<La
     let most = ((room / LOWEST) as usize).saturating_sub(1).max(1);
     let shown = if count <= most { (0..count).collect() } else { busiest(source, range, most) };
     let hidden = count - shown.len();
-    let pitch = within(room / (shown.len() + 1) as f64, LOWEST, HIGHEST);
+    let pitch = clamp(room / (shown.len() + 1) as f64, LOWEST, HIGHEST);
     let nodes = shown.into_iter().map(|index: usize| Some(NodeId(index as u16)));
-    let lane = |(place, node)| Lane { node, y: TOP + (place as f64 + 0.5) * pitch, pitch };
+    let lane = |(row, node)| Lane { node, y: TOP + (row as f64 + 0.5) * pitch, pitch };
     (std::iter::once(None).chain(nodes).enumerate().map(lane).collect(), hidden)
 }
 
@@ -70,14 +70,22 @@ fn busiest(source: Source, range: Range<usize>, most: usize) -> Vec<usize> {
 /// Rare events are more important than frequent ones.
 fn weight(record: &Record) -> u64 {
     match record.what {
-        What::Crashed | What::Paused | What::Booted | What::Resumed | What::Violated(_) => 20,
-        What::Moved { .. } | What::Wiped | What::Clogged | What::Unclogged | What::Slowed(_) => 10,
-        What::Acted(_) | What::Lost { .. } | What::Noted(_) => 4,
-        What::Sent { .. }
-        | What::Delivered { .. }
-        | What::Expired { .. }
-        | What::Invoked(_)
-        | What::Completed(_) => 1,
-        What::Measured { .. } | What::Opened(_) | What::Closed(_) => 0,
+        EventKind::Crashed
+        | EventKind::Paused
+        | EventKind::Booted
+        | EventKind::Resumed
+        | EventKind::Violated(_) => 20,
+        EventKind::Moved { .. }
+        | EventKind::Wiped
+        | EventKind::Clogged
+        | EventKind::Unclogged
+        | EventKind::Slowed(_) => 10,
+        EventKind::Acted(_) | EventKind::Lost { .. } | EventKind::Noted(_) => 4,
+        EventKind::Sent { .. }
+        | EventKind::Delivered { .. }
+        | EventKind::Expired { .. }
+        | EventKind::Invoked(_)
+        | EventKind::Completed(_) => 1,
+        EventKind::Measured { .. } | EventKind::Opened(_) | EventKind::Closed(_) => 0,
     }
 }

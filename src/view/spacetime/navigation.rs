@@ -1,6 +1,6 @@
 //! Navigation in a space-time diagram by pointer and keyboard.
 
-use super::{Arrow, Diagram, Event, EventMark, Fate};
+use super::{Arrow, Diagram, Event, EventMark, MessageEnd};
 use crate::geometry::Point;
 
 /// A direction to another event.
@@ -19,8 +19,8 @@ pub enum Direction {
 impl Diagram {
     /// The index of the event that contains a record.
     pub fn find(&self, record: u32) -> Option<usize> {
-        let place = self.events.partition_point(|event| event.records.end <= record);
-        self.events.get(place).filter(|it| it.records.contains(&record)).map(|_| place)
+        let index = self.events.partition_point(|event| event.records.end <= record);
+        self.events.get(index).filter(|it| it.records.contains(&record)).map(|_| index)
     }
 
     /// The event closest to a point, within a distance. More important events are preferred.
@@ -29,7 +29,7 @@ impl Diagram {
             let bonus = if event.mark == EventMark::Plain { 0.0 } else { 3.0 };
             event.place.distance(at) - bonus
         };
-        let near = self.events.iter().enumerate().map(|(place, event)| (place, away(event)));
+        let near = self.events.iter().enumerate().map(|(index, event)| (index, away(event)));
         let near = near.filter(|(_, away)| *away <= within);
         near.min_by(|a, b| a.1.total_cmp(&b.1)).map(|it| it.0)
     }
@@ -58,7 +58,7 @@ impl Diagram {
     fn along(&self, here: &Event, above: bool) -> Option<usize> {
         let other_end = |arrow: &Arrow| {
             let there = if here.records.contains(&arrow.sent) {
-                (arrow.end.filter(|_| arrow.fate == Fate::Arrived)?, arrow.lanes.1)
+                (arrow.end.filter(|_| arrow.fate == MessageEnd::Arrived)?, arrow.lanes.1)
             } else if arrow.end.is_some_and(|end| here.records.contains(&end)) {
                 (arrow.sent, arrow.lanes.0)
             } else {

@@ -8,9 +8,11 @@ use crate::layout::{DragTarget, Layout};
 use kernel::ids::NodeId;
 use kernel::order::by_key;
 
+pub use crate::compat::gesture::*;
+
 /// The effect of dropping a node at a point.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Drop {
+pub enum DropEffect {
     /// Nothing changes: the node returns to its position.
     Stay,
     /// The partition is healed.
@@ -20,17 +22,17 @@ pub enum Drop {
 }
 
 /// The effect of dropping a node or a node group at a point. `layout` is the one before the drag.
-pub fn drop(layout: &Layout, grip: DragTarget, at: Point) -> Drop {
+pub fn drop(layout: &Layout, grip: DragTarget, at: Point) -> DropEffect {
     let moved = layout.moved(grip);
     if moved.last().is_none_or(|id| id.index() >= layout.nodes.len()) {
-        return Drop::Stay;
+        return DropEffect::Stay;
     }
     match goal(layout, grip, &moved, at) {
-        Goal::Home => Drop::Stay,
+        Goal::Home => DropEffect::Stay,
         Goal::Island(island) => join(layout, grip, Some(island)),
         Goal::Alone => {
-            let place = layout.islands.iter().filter(|it| it.centre.x < at.x).count();
-            settle(layout, split_off(layout, moved, place, at))
+            let index = layout.islands.iter().filter(|it| it.centre.x < at.x).count();
+            settle(layout, split_off(layout, moved, index, at))
         }
         Goal::Commons => join(layout, grip, None),
     }
@@ -38,9 +40,9 @@ pub fn drop(layout: &Layout, grip: DragTarget, at: Point) -> Drop {
 
 /// The effect of moving a node or a node group to the next island on the right or left. Beyond the
 /// last one, a new island is created.
-pub fn move_sideways(layout: &Layout, grip: DragTarget, right: bool) -> Drop {
+pub fn move_sideways(layout: &Layout, grip: DragTarget, right: bool) -> DropEffect {
     let moved = layout.moved(grip);
-    let Some(own) = moved.first().map(|id| layout.group_of(*id)) else { return Drop::Stay };
+    let Some(own) = moved.first().map(|id| layout.group_of(*id)) else { return DropEffect::Stay };
     let last = layout.groups.len().saturating_sub(1);
     let next = match own {
         // A node that reaches all groups moves to the outermost island.
@@ -52,17 +54,17 @@ pub fn move_sideways(layout: &Layout, grip: DragTarget, right: bool) -> Drop {
     let alone = own.is_some_and(|own| layout.groups[own].len() == moved.len());
     match next {
         Some(island) => join(layout, grip, Some(island)),
-        None if alone => Drop::Stay,
+        None if alone => DropEffect::Stay,
         None => {
-            let (place, x) = if right { (layout.groups.len(), f64::MAX) } else { (0, f64::MIN) };
-            settle(layout, split_off(layout, moved, place, Point { x, y: 0.0 }))
+            let (index, x) = if right { (layout.groups.len(), f64::MAX) } else { (0, f64::MIN) };
+            settle(layout, split_off(layout, moved, index, Point { x, y: 0.0 }))
         }
     }
 }
 
 /// The effect of moving a node or a node group to an island, by its index; `None` reconnects it to
 /// all groups.
-pub fn join(layout: &Layout, grip: DragTarget, island: Option<usize>) -> Drop {
+pub fn join(layout: &Layout, grip: DragTarget, island: Option<usize>) -> DropEffect {
     let moved = layout.moved(grip);
     let groups = regroup(layout, &moved, |groups| {
         if let Some(group) = island.and_then(|island| groups.get_mut(island)) {
@@ -76,9 +78,9 @@ pub fn join(layout: &Layout, grip: DragTarget, island: Option<usize>) -> Drop {
 /// The groups that dropping something at a point would create, for the preview.
 pub fn preview(layout: &Layout, grip: DragTarget, at: Point) -> Vec<Vec<NodeId>> {
     match drop(layout, grip, at) {
-        Drop::Stay => layout.groups.clone(),
-        Drop::Heal => Vec::new(),
-        Drop::Partition(groups) => groups,
+        DropEffect::Stay => layout.groups.clone(),
+        DropEffect::Heal => Vec::new(),
+        DropEffect::Partition(groups) => groups,
     }
 }
 
@@ -135,8 +137,8 @@ pub fn split(layout: &Layout, cuts: &[(NodeId, NodeId)]) -> Split {
         |a: NodeId, b: NodeId| was_cut(a, b) || cuts.contains(&(a, b)) || cuts.contains(&(b, a));
     let (clients, servers): (Vec<NodeId>, Vec<NodeId>) =
         layout.representatives().partition(|id| layout.adjacency.is_bystander(*id));
-    let mut groups = held_together(&servers, is_cut);
-    if groups.len() <= held_together(&servers, was_cut).len() {
+    let mut groups = components(&servers, is_cut);
+    if groups.len() <= components(&servers, was_cut).len() {
         return Split { groups: Vec::new(), cuts: cuts.to_vec() };
     }
     groups = sides(layout, groups, cuts);
@@ -152,8 +154,8 @@ pub fn split(layout: &Layout, cuts: &[(NodeId, NodeId)]) -> Split {
         }
     }
     let middle = |group: &Vec<NodeId>| {
-        let places: Vec<Point> = group.iter().map(|id| layout.middle(*id)).collect();
-        mean(&places).x
+        let positions: Vec<Point> = group.iter().map(|id| layout.middle(*id)).collect();
+        mean(&positions).x
     };
     by_key(&mut groups, |group| rank(middle(group)));
     let group_of = |id: &NodeId| groups.iter().position(|group| group.contains(id));
@@ -169,7 +171,7 @@ pub fn split(layout: &Layout, cuts: &[(NodeId, NodeId)]) -> Split {
 }
 
 /// The connected components of some nodes.
-fn held_together(nodes: &[NodeId], is_cut: impl Fn(NodeId, NodeId) -> bool) -> Vec<Vec<NodeId>> {
+fn components(nodes: &[NodeId], is_cut: impl Fn(NodeId, NodeId) -> bool) -> Vec<Vec<NodeId>> {
     let mut groups: Vec<Vec<NodeId>> = Vec::new();
     for id in nodes {
         // A node merges all groups that it is linked to.
@@ -257,8 +259,9 @@ fn goal(layout: &Layout, grip: DragTarget, moved: &[NodeId], at: Point) -> Goal 
         (Some(_), None) => Goal::Alone,
         // Without a partition, the area of all nodes counts as an island.
         (None, _) => {
-            let places: Vec<Point> = layout.representatives().map(|id| layout.middle(id)).collect();
-            let away = nearest_in(&hull(&places), at).map_or(0.0, |near| near.distance(at));
+            let positions: Vec<Point> =
+                layout.representatives().map(|id| layout.middle(id)).collect();
+            let away = nearest_in(&hull(&positions), at).map_or(0.0, |near| near.distance(at));
             let largest = layout.representatives().map(|id| layout.radius(id)).fold(0.0, f64::max);
             if away < 1.3 * largest { Goal::Home } else { Goal::Alone }
         }
@@ -283,9 +286,9 @@ fn regroup(
 }
 
 /// Puts some nodes into a new group at this index.
-fn split_off(layout: &Layout, moved: Vec<NodeId>, place: usize, at: Point) -> Vec<Vec<NodeId>> {
+fn split_off(layout: &Layout, moved: Vec<NodeId>, index: usize, at: Point) -> Vec<Vec<NodeId>> {
     if !layout.groups.is_empty() {
-        return regroup(layout, &moved.clone(), |groups| groups.insert(place, moved));
+        return regroup(layout, &moved.clone(), |groups| groups.insert(index, moved));
     }
     let mut stays = vec![true; layout.nodes.len()];
     moved.iter().for_each(|id| stays[id.index()] = false);
@@ -297,19 +300,19 @@ fn split_off(layout: &Layout, moved: Vec<NodeId>, place: usize, at: Point) -> Ve
     let rest = layout
         .representatives()
         .filter(|id| stays[id.index()] && !layout.adjacency.is_bystander(*id));
-    let places: Vec<Point> = rest.map(|id| layout.middle(id)).collect();
-    if at.x < mean(&places).x { vec![moved, others] } else { vec![others, moved] }
+    let positions: Vec<Point> = rest.map(|id| layout.middle(id)).collect();
+    if at.x < mean(&positions).x { vec![moved, others] } else { vec![others, moved] }
 }
 
 /// The effect that creates these groups.
-fn settle(layout: &Layout, groups: Vec<Vec<NodeId>>) -> Drop {
+fn settle(layout: &Layout, groups: Vec<Vec<NodeId>>) -> DropEffect {
     let groups: Vec<Vec<NodeId>> = groups.into_iter().filter(|group| !group.is_empty()).collect();
     if groups == layout.groups {
-        Drop::Stay
+        DropEffect::Stay
     } else if groups.len() < 2 {
-        Drop::Heal
+        DropEffect::Heal
     } else {
-        Drop::Partition(groups)
+        DropEffect::Partition(groups)
     }
 }
 

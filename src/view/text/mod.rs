@@ -9,7 +9,7 @@ use decimal::decimal;
 use kernel::flights::Flight;
 use kernel::ids::{Names, NodeId};
 use kernel::record::Loss;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use pattern::declare::Info;
 
 /// A time in seconds with three decimals: `1.320 s`.
@@ -18,7 +18,7 @@ pub fn clock(at: Time) -> String {
 }
 
 /// A span with about three digits: `850 µs`, `8.2 ms`, `150 ms`, `1.32 s`.
-pub fn span(span: Span) -> String {
+pub fn span(span: Duration) -> String {
     match span.0 {
         us @ 0..1_000 => format!("{us} µs"),
         us @ 1_000..10_000 => format!("{} ms", short(us as f64 / 1e3, 1)),
@@ -32,13 +32,13 @@ pub fn mentions(text: &str, name: &str) -> bool {
     text.split(name).skip(1).any(|after| !after.starts_with(char::is_alphanumeric))
 }
 
-/// A list in one line. If it has more than so many characters, the end says how much is left out.
+/// A list in one line. If it has more than this many characters, the end says how much is left out.
 pub fn fitting(words: &[String], characters: usize) -> String {
     let mut text = String::new();
-    for (place, word) in words.iter().enumerate() {
+    for (index, word) in words.iter().enumerate() {
         let separator = if text.is_empty() { "" } else { " · " };
-        let more = format!("{separator}and {} more", words.len() - place);
-        let last = place + 1 == words.len();
+        let more = format!("{separator}and {} more", words.len() - index);
+        let last = index + 1 == words.len();
         let reserved = if last { 0 } else { more.chars().count() };
         if text.chars().count() + separator.len() + word.chars().count() + reserved > characters {
             return text + &more;
@@ -88,8 +88,8 @@ pub fn capital(words: &str) -> String {
 }
 
 /// Why a message was lost, or will be.
-pub fn loss(why: Loss) -> &'static str {
-    match why {
+pub fn loss(reason: Loss) -> &'static str {
+    match reason {
         Loss::Chance => "lost by chance",
         Loss::Cut => "lost at the cut",
         Loss::Down => "lost: the receiver is down",
@@ -107,13 +107,13 @@ pub fn flight(flight: &Flight, info: &Info, names: &Names, now: Time) -> String 
     let kind = info.messages.get(usize::from(flight.kind)).map_or("message", |kind| kind.name);
     let (from, to) = (names.of(flight.id.from), names.of(flight.id.to));
     let end = match flight.doom {
-        Some((at, why)) => format!("will be {} in {}", loss(why), span(at.since(now))),
+        Some((at, reason)) => format!("will be {} in {}", loss(reason), span(at.since(now))),
         None => format!("arrives in {}", span(flight.due.since(now))),
     };
     format!("{kind} from {from} to {to}, {end}")
 }
 
-/// A number with at most so many decimals, without trailing zeros.
+/// A number with at most this many decimals, without trailing zeros.
 pub fn short(number: f64, decimals: u32) -> String {
     let text = decimal(number, decimals).to_string();
     if !text.contains('.') {
@@ -148,10 +148,10 @@ mod tests {
         for (us, text) in
             [(0, "0 µs"), (850, "850 µs"), (8_200, "8.2 ms"), (9_000, "9 ms"), (150_400, "150 ms")]
         {
-            assert_eq!(span(Span(us)), text);
+            assert_eq!(span(Duration(us)), text);
         }
-        assert_eq!(span(Span(1_320_000)), "1.32 s");
-        assert_eq!(span(Span(2_000_000)), "2 s");
+        assert_eq!(span(Duration(1_320_000)), "1.32 s");
+        assert_eq!(span(Duration(2_000_000)), "2 s");
     }
 
     #[test]

@@ -17,7 +17,7 @@ use impaired::{ImpairedPeriod, ImpairedPeriods};
 use kernel::action::{Action, Timed};
 use kernel::host::Status;
 use kernel::ids::{Names, NodeId};
-use kernel::record::{Record, Records, What};
+use kernel::record::{EventKind, Record, Records};
 use kernel::time::Time;
 use message_kinds::MessageKinds;
 use pattern::declare::Info;
@@ -95,7 +95,7 @@ pub struct Segment {
 }
 
 impl Timeline {
-    /// The empty timeline of a run with so many nodes.
+    /// The empty timeline of a run with this many nodes.
     pub fn new(nodes: usize) -> Timeline {
         Timeline {
             lanes: vec![Lane::default(); nodes],
@@ -116,7 +116,8 @@ impl Timeline {
 
     /// The same with node groups. State changes of their members are not interesting moments.
     pub fn of(info: &Info, roles: &[u8], grouped_roles: &[u8]) -> Timeline {
-        let place = |role: &u8| grouped_roles.iter().position(|it| it == role).map(|it| it as u8);
+        let group_index =
+            |role: &u8| grouped_roles.iter().position(|it| it == role).map(|it| it as u8);
         let tally = |role: &u8| {
             let states = info.roles.get(usize::from(*role)).map_or(0, |it| it.diagram.states.len());
             let members = roles.iter().filter(|it| *it == role).count();
@@ -124,7 +125,7 @@ impl Timeline {
         };
         Timeline {
             state_counts: grouped_roles.iter().map(tally).collect(),
-            counted_in: roles.iter().map(place).collect(),
+            counted_in: roles.iter().map(group_index).collect(),
             ..Timeline::new(roles.len())
         }
     }
@@ -139,12 +140,12 @@ impl Timeline {
         self.counted_in.get(node.index()).is_some_and(Option::is_none)
     }
 
-    /// Takes in the new records. `records` are all records of the run.
+    /// Reads the new records. `records` are all records of the run.
     pub fn extend(&mut self, records: &Records) {
         for (record, index) in records.range(self.checked..records.len()).zip(self.checked..) {
-            self.look(index, record);
-            self.impairments.look(record);
-            self.kinds.look(record);
+            self.observe(index, record);
+            self.impairments.observe(record);
+            self.kinds.observe(record);
         }
         self.checked = self.checked.max(records.len());
     }
@@ -202,42 +203,43 @@ impl Timeline {
         stretches
     }
 
-    fn look(&mut self, index: usize, record: &Record) {
+    fn observe(&mut self, index: usize, record: &Record) {
         match record.what {
-            What::Booted => self.change(record, Status::Up, None),
-            What::Crashed => self.change(record, Status::Down, None),
-            What::Paused => self.carry(record, Status::Paused),
-            What::Resumed => self.carry(record, Status::Up),
-            What::Moved { from, to } => {
+            EventKind::Booted => self.change(record, Status::Up, None),
+            EventKind::Crashed => self.change(record, Status::Down, None),
+            EventKind::Paused => self.carry(record, Status::Paused),
+            EventKind::Resumed => self.carry(record, Status::Up),
+            EventKind::Moved { from, to } => {
                 self.settle(record.node, from);
                 self.change(record, Status::Up, Some(to));
                 if self.has_lane(record.node) {
                     self.moment(index, record, MomentKind::Moved(from, to));
                 }
             }
-            What::Acted(action) => self.moment(index, record, MomentKind::Acted(action)),
-            What::Violated(property) => {
+            EventKind::Acted(action) => self.moment(index, record, MomentKind::Acted(action)),
+            EventKind::Violated(property) => {
                 self.moment(index, record, MomentKind::Violated(property));
             }
             // These are drawn as impairments, and their actions are marked.
-            What::Slowed(_) | What::Wiped | What::Clogged | What::Unclogged => {}
+            EventKind::Slowed(_) | EventKind::Wiped | EventKind::Clogged | EventKind::Unclogged => {
+            }
             // These are too frequent to be marked.
-            What::Sent { .. }
-            | What::Delivered { .. }
-            | What::Lost { .. }
-            | What::Expired { .. }
-            | What::Noted(_)
-            | What::Invoked(_)
-            | What::Completed(_)
-            | What::Measured { .. }
-            | What::Opened(_)
-            | What::Closed(_) => {}
+            EventKind::Sent { .. }
+            | EventKind::Delivered { .. }
+            | EventKind::Lost { .. }
+            | EventKind::Expired { .. }
+            | EventKind::Noted(_)
+            | EventKind::Invoked(_)
+            | EventKind::Completed(_)
+            | EventKind::Measured { .. }
+            | EventKind::Opened(_)
+            | EventKind::Closed(_) => {}
         }
     }
 
     fn change(&mut self, record: &Record, status: Status, state: Option<u8>) {
-        if let Some(Some(place)) = self.counted_in.get(record.node.index()) {
-            self.state_counts[usize::from(*place)].change(record.at, record.node, status, state);
+        if let Some(Some(group)) = self.counted_in.get(record.node.index()) {
+            self.state_counts[usize::from(*group)].change(record.at, record.node, status, state);
             return;
         }
         if let Some(lane) = self.lanes.get_mut(record.node.index()) {
@@ -294,7 +296,7 @@ pub fn sentence(
             .map_or_else(String::new, |timed| syntax::write(&timed.action, names)),
         MomentKind::Violated(index) => match properties.get(usize::from(index)) {
             Some(property) => format!("violated: {}", property.name),
-            None => format!("{name} leaves its state diagram"),
+            None => format!("{name} violates its state diagram or an invariant"),
         },
     }
 }

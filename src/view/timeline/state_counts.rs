@@ -7,9 +7,9 @@ use super::scale::Scale;
 use crate::geometry::{Point, point, polyline};
 use kernel::host::Status;
 use kernel::ids::NodeId;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 
-/// The counts of a crowd over time.
+/// The state counts of a node group over time.
 #[derive(Clone, Debug)]
 pub struct StateCounts {
     /// The role of its members.
@@ -26,7 +26,7 @@ pub struct StateCounts {
     /// The counts over time.
     steps: Vec<(Time, Vec<u32>)>,
     /// The minimum distance between two steps.
-    grain: Span,
+    grain: Duration,
 }
 
 /// A layer of the stacked area of a node group.
@@ -56,11 +56,11 @@ impl StateCounts {
             kinds: vec![UNCOUNTED; nodes],
             counts: vec![0; states + 2],
             steps: Vec::new(),
-            grain: Span::millis(2),
+            grain: Duration::millis(2),
         }
     }
 
-    /// Takes in a change of a node's status or state; `None` leaves the state as it was.
+    /// Records a change of a node's status or state; `None` leaves the state as it was.
     pub fn change(&mut self, at: Time, node: NodeId, status: Status, state: Option<u8>) {
         let Some(kind) = self.kinds.get_mut(node.index()) else { return };
         let known = usize::from(*kind) < self.states;
@@ -79,11 +79,11 @@ impl StateCounts {
         *kind = next as u8;
         self.counts[next] += 1;
         if self.steps.len() >= STEPS_MAX {
-            self.grain = Span(self.grain.0 * 2);
-            let mut number = 0;
+            self.grain = Duration(self.grain.0 * 2);
+            let mut index = 0;
             self.steps.retain(|_| {
-                number += 1;
-                number % 2 == 1
+                index += 1;
+                index % 2 == 1
             });
         }
         match self.steps.last_mut() {
@@ -144,9 +144,9 @@ fn edge(
     height: &dyn Fn(u32) -> f64,
 ) -> Vec<Point> {
     let mut points: Vec<Point> = Vec::with_capacity(2 * steps.len());
-    for (number, ((x, _), count)) in steps.iter().zip(counts).enumerate() {
+    for (index, ((x, _), count)) in steps.iter().zip(counts).enumerate() {
         let y = height(*count);
-        let next = steps.get(number + 1).map_or(end, |(next, _)| *next);
+        let next = steps.get(index + 1).map_or(end, |(next, _)| *next);
         match points.last_mut() {
             Some(last) if last.y == y => last.x = next,
             _ => points.extend([point(*x, y), point(next, y)]),

@@ -1,9 +1,9 @@
 //! The breaker with the test scripts of other implementations: Sony's gobreaker with default and
 //! custom settings, and the sliding window of resilience4j.
 
-use crate::common::vectors::{self, number};
+use crate::corpora::{self, number};
 use faultline::kernel::action::Ppm;
-use faultline::kernel::time::{Span, Time};
+use faultline::kernel::time::{Duration, Time};
 use faultline::patterns::common::breaker::{Breaker, Config, Counts, Permit, Refusal, State, Trip};
 use faultline::patterns::common::window::{Outcome, Window};
 use serde_json::Value;
@@ -49,9 +49,9 @@ impl Script {
                 let permit = self.slow.take().expect("a call is under way");
                 assert!(breaker.report(config, permit, Outcome::Success, *now));
             }
-            "advance_ms" => *now += Span::millis(number(value)),
+            "advance_ms" => *now += Duration::millis(number(value)),
             // Rounded up to whole microseconds.
-            "advance_ns" => *now += Span(number(value).div_ceil(1_000)),
+            "advance_ns" => *now += Duration(number(value).div_ceil(1_000)),
             "state" => {
                 let expected = match value.as_str() {
                     Some("closed") => State::Closed,
@@ -84,14 +84,15 @@ fn play(mut script: Script, steps: &Value) -> usize {
 }
 
 #[test]
+#[ignore = "needs the corpora"]
 fn gobreaker_s_scripts_are_played_to_their_ends() {
-    let Some(file) = vectors::json("circuit_breaker_gobreaker.json") else { return };
+    let file = corpora::json("vectors/circuit_breaker_gobreaker.json");
     let defaults = &file["defaults"];
     let config = Config {
         // More than five failures in a row.
         trip: Trip::Consecutive(6),
-        interval: Span::millis(number(&defaults["interval_ms"])),
-        reset: Span::millis(number(&defaults["open_timeout_ms"])),
+        interval: Duration::millis(number(&defaults["interval_ms"])),
+        reset: Duration::millis(number(&defaults["open_timeout_ms"])),
         probes: number(&defaults["half_open_max_requests"]) as u32,
         probe_limit: true,
         generations: true,
@@ -101,8 +102,8 @@ fn gobreaker_s_scripts_are_played_to_their_ends() {
     let config = Config {
         // At least three calls, of which three in five have failed.
         trip: Trip::Ratio(3, Ppm(600_000)),
-        interval: Span::millis(number(&custom["interval_ms"])),
-        reset: Span::millis(number(&custom["open_timeout_ms"])),
+        interval: Duration::millis(number(&custom["interval_ms"])),
+        reset: Duration::millis(number(&custom["open_timeout_ms"])),
         probes: number(&custom["half_open_max_requests"]) as u32,
         ..config
     };
@@ -115,8 +116,9 @@ fn outcome(letter: &str) -> Outcome {
 }
 
 #[test]
+#[ignore = "needs the corpora"]
 fn resilience4j_s_windows_have_its_rates() {
-    let Some(file) = vectors::json("circuit_breaker_resilience4j.json") else { return };
+    let file = corpora::json("vectors/circuit_breaker_resilience4j.json");
     let table = &file["count_window"];
     let mut window = Window::new(number(&table["size"]) as u16);
     let least = number(&table["min_calls"]) as u16;

@@ -3,8 +3,8 @@
 //! acknowledgements.
 
 use crate::common;
-use faultline::compact::outbox::Metric;
-use faultline::kernel::record::What;
+use faultline::kernel::record::EventKind;
+use faultline::patterns::outbox::Metric;
 use faultline::run::Sim;
 
 /// Four minutes of a client that sends a command three times a second. Its interval is no multiple
@@ -21,7 +21,7 @@ fn four_minutes(settings: &str, actions: &str) -> Box<dyn Sim> {
 /// All values of a metric.
 fn values(sim: &dyn Sim, metric: Metric) -> Vec<u64> {
     let measured = sim.records().iter().filter_map(|record| match record.what {
-        What::Measured { metric: it, value } if it == metric as u8 => Some(u64::from(value)),
+        EventKind::Measured { metric: it, value } if it == metric as u8 => Some(u64::from(value)),
         _ => None,
     });
     measured.collect()

@@ -1,15 +1,19 @@
 //! Notes: texts that are pinned to a time of the run, and to a node if wanted.
 
+pub mod command;
 pub mod form;
 pub mod outdated;
+pub mod update;
+
 use crate::notes::form::Form;
+use crate::notes::outdated::Outdated;
 use kernel::ids::NodeId;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use scenario::{Note, Scenario};
 
 /// The minimum virtual time that a note stays visible, so that it can be read while the user steps
 /// through events.
-const LEAST: Span = Span::millis(600);
+const LEAST: Duration = Duration::millis(600);
 
 /// While the run plays, a note stays visible for this wall time plus a time for each character.
 const READ_MS: f64 = 2_500.0;
@@ -44,15 +48,20 @@ pub struct Notes {
 /// The notes that are visible at a time, while the run plays at a rate in virtual seconds per
 /// second. For each node, and for notes without a node, only the latest is shown. The latest comes
 /// first, because bubbles are placed in this order. `outdated` says which notes are.
-pub fn shown(scenario: &Scenario, outdated: &[bool], now: Time, rate: f64) -> Vec<NoteShown> {
+pub fn shown(
+    scenario: &Scenario,
+    outdated: &[Option<Outdated>],
+    now: Time,
+    rate: f64,
+) -> Vec<NoteShown> {
     let mut shown: Vec<NoteShown> = Vec::new();
     let behind = scenario.notes.iter().enumerate().rev().filter(|(_, note)| note.at <= now);
     for (index, note) in behind {
         let lasts = now.since(note.at) <= stays(note, rate);
         if lasts && !shown.iter().any(|other| other.node == note.node) {
-            let outdated = outdated.get(index) == Some(&true);
+            let outdated = outdated.get(index).copied().flatten();
             let text = outdated::words(&note.text, outdated);
-            shown.push(NoteShown { index, node: note.node, text, outdated });
+            shown.push(NoteShown { index, node: note.node, text, outdated: outdated.is_some() });
         }
         if shown.len() == AT_A_TIME {
             break;
@@ -61,9 +70,9 @@ pub fn shown(scenario: &Scenario, outdated: &[bool], now: Time, rate: f64) -> Ve
     shown
 }
 
-fn stays(note: &Note, rate: f64) -> Span {
+fn stays(note: &Note, rate: f64) -> Duration {
     let ms = READ_MS + CHARACTER_MS * note.text.chars().count() as f64;
-    LEAST.max(Span((ms * 1_000.0 * rate) as u64))
+    LEAST.max(Duration((ms * 1_000.0 * rate) as u64))
 }
 
 #[cfg(test)]

@@ -1,16 +1,14 @@
 //! The state of the side panel.
 
-pub mod announced;
-pub mod design;
-pub mod events;
+pub mod command;
 pub mod layout;
-pub mod past;
-pub mod slider;
-pub mod snapshot;
-use crate::panels::announced::Announced;
-use crate::panels::events::Table;
+pub mod tab;
+pub mod update;
+
+use crate::announcements::Announced;
+use crate::events::EventTable;
+use crate::inspector::{Past, PastKey};
 use crate::panels::layout::{Panel, PanelLayout};
-use crate::panels::past::{Asked, Past};
 use std::rc::Rc;
 
 /// The id of the buttons that hide and show the side panel.
@@ -24,11 +22,11 @@ pub struct Panels {
     /// The layout.
     pub layout: PanelLayout,
     /// The table of events.
-    pub table: Table,
+    pub table: EventTable,
     /// The last announcement for screen readers.
     pub announced: Announced,
-    /// The last answer of `Model::past`, with its question.
-    pub past: Option<(Asked, Rc<Past>)>,
+    /// The cached result of `Model::past`.
+    pub past: Option<(PastKey, Rc<Past>)>,
     /// The panel heading that was pressed last.
     pub pressed: Option<Pressed>,
     /// Why the last typed action was invalid.
@@ -54,7 +52,7 @@ impl Panels {
         let layout = stored.map_or_else(PanelLayout::default, PanelLayout::read);
         Panels {
             layout,
-            table: Table::default(),
+            table: EventTable::default(),
             announced: Announced::default(),
             past: None,
             pressed: None,

@@ -3,11 +3,13 @@
 //! Links are only texts here; other modules use the clipboard and the address bar.
 
 use crate::command::Selection;
-use crate::comparison::{Placed, linked};
+use crate::comparison::{SecondPane, linked};
+use crate::notices::Notice;
 use crate::session::Session;
-use crate::share::stamp::{Expected, compare, number_of};
+use crate::share::stamp::{Expected, branch_parameter, compare};
 use kernel::ids::Names;
 use kernel::time::Time;
+use scenario::checkpoints::Fingerprint;
 use scenario::link::{Link, LinkError, LinkTarget, Stamp};
 use scenario::{BranchId, Scenario, link};
 use view::image::svg::escape;
@@ -26,11 +28,11 @@ pub struct Opened {
     /// The selection.
     pub selection: Selection,
     /// Warnings, if the run or the scenario differs from what was shared.
-    pub warnings: Vec<String>,
+    pub warnings: Vec<Notice>,
     /// The recorded digest, if its time has not been reached yet.
     pub stamp: Option<Expected>,
     /// The second pane of a comparison.
-    pub beside: Option<Placed>,
+    pub beside: Option<SecondPane>,
 }
 
 impl Opened {
@@ -41,17 +43,16 @@ impl Opened {
     }
 
     /// Adds the second pane, or a warning if it cannot be opened.
-    pub fn beside(&mut self, beside: Result<Option<(Placed, Option<String>)>, String>) {
+    pub fn beside(&mut self, beside: Result<Option<(SecondPane, Option<Notice>)>, String>) {
         match beside {
             Ok(None) => {}
             Ok(Some((placed, warning))) => {
-                // The same warning can apply to both panes.
-                let warning = warning.filter(|it| !self.warnings.contains(it));
                 self.warnings.extend(warning);
                 self.beside = Some(placed);
             }
             Err(sentence) => {
-                self.warnings.push(format!("The second scenario cannot be opened: {sentence}"));
+                let text = format!("The second scenario cannot be opened: {sentence}");
+                self.warnings.push(Notice::alert(text));
             }
         }
     }
@@ -62,7 +63,7 @@ pub fn fragment(session: &mut Session, selection: Selection) -> Result<String, L
     let digest = session.settle();
     let moment = LinkTarget {
         at: session.now(),
-        branch: number_of(session.branch()),
+        branch: branch_parameter(session.branch()),
         selected: name_of(selection, session.sim().names()),
         stamp: Some(Stamp { engine: kernel::REVISION, digest }),
     };
@@ -72,10 +73,10 @@ pub fn fragment(session: &mut Session, selection: Selection) -> Result<String, L
 /// The fragment of a link to the start of the run.
 pub fn to_the_start(session: &Session) -> Result<String, LinkError> {
     let text = session.document().to_text();
-    let branch = number_of(session.branch());
-    let moment = branch.map(|number| LinkTarget {
+    let branch = branch_parameter(session.branch());
+    let moment = branch.map(|branch| LinkTarget {
         at: Time::ZERO,
-        branch: Some(number),
+        branch: Some(branch),
         selected: None,
         stamp: None,
     });
@@ -139,13 +140,17 @@ pub fn open(fragment: &str) -> Result<Opened, String> {
     let mut session = Session::open_branch(scenario, branch.clone().unwrap_or_default(), at)?;
     let selected = link.moment.as_ref().and_then(|moment| moment.selected.as_deref());
     let selection = selected.map_or(Selection::Nothing, |name| find(name, session.sim().names()));
-    let promised = link.moment.and_then(|moment| moment.stamp);
+    let expected = Fingerprint::of_first(fragment).map(|fingerprint| Expected {
+        fingerprint,
+        link: Some(fragment.into()),
+        second: false,
+    });
     // The digest belongs to another branch, so it cannot be compared.
     let (warning, stamp) = match branch {
-        Err(sentence) => (Some(format!("{sentence}: this is the trunk")), None),
-        Ok(_) => compare(promised.map(Expected::Link), &mut session),
+        Err(sentence) => (Some(Notice::alert(format!("{sentence}: this is the trunk"))), None),
+        Ok(_) => compare(expected, &mut session),
     };
-    let beside = linked::open(fragment, promised, &session);
+    let beside = linked::open(fragment, &session);
     let warnings = warning.into_iter().collect();
     let mut opened = Opened { session, selection, warnings, stamp, beside: None };
     opened.beside(beside);
@@ -168,9 +173,9 @@ fn find(name: &str, names: &Names) -> Selection {
 
 /// Parses the name of a message, `n0>n1#17` or `n0>n1#17+1`.
 fn message(name: &str, names: &Names) -> Option<Selection> {
-    let (ends, number) = name.split_once('#')?;
+    let (ends, suffix) = name.split_once('#')?;
     let (from, to) = ends.split_once('>')?;
-    let (nth, copy) = number.split_once('+').unwrap_or((number, "0"));
+    let (nth, copy) = suffix.split_once('+').unwrap_or((suffix, "0"));
     let (from, to) = (names.find(from)?, names.find(to)?);
     let id = kernel::ids::MessageId { from, to, nth: nth.parse().ok()?, copy: copy.parse().ok()? };
     Some(Selection::Message(id))
@@ -179,7 +184,7 @@ fn message(name: &str, names: &Names) -> Option<Selection> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::share::stamp::warning;
+
     use kernel::ids::{MessageId, NodeId};
 
     #[test]
@@ -205,7 +210,7 @@ mod tests {
         assert_eq!((opened.session.branch(), opened.warnings), (BranchId::Branch(1), Vec::new()));
         let opened = open(&link.replace("&b=2", "&b=7")).expect("still a link");
         assert_eq!(opened.session.branch(), BranchId::Trunk);
-        assert!(opened.warnings[0].starts_with("There is no branch “7”"));
+        assert!(opened.warnings[0].text.starts_with("There is no branch “7”"));
     }
 
     #[test]
@@ -249,12 +254,10 @@ mod tests {
     }
 
     #[test]
-    fn another_outcome_is_never_passed_over() {
-        let stamp = Stamp { engine: kernel::REVISION, digest: 1 };
-        assert_eq!(warning(stamp, 1), None);
-        assert!(warning(stamp, 2).is_some_and(|text| text.contains("does not come out")));
-        let other = Stamp { engine: kernel::REVISION + 1, digest: 1 };
-        assert_eq!(warning(other, 1), None);
-        assert!(warning(other, 2).is_some_and(|text| text.contains("engine")));
+    fn another_digest_of_the_same_engine_is_reported_without_a_release() {
+        let link =
+            format!("#faultline%201%0Apattern%20raft&t=1s&e={}&d={:016x}", kernel::REVISION, 1);
+        let warnings = open(&link).expect("a link").warnings;
+        assert!(warnings[0].text.contains("does not come out") && warnings[0].release.is_none());
     }
 }

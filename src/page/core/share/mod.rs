@@ -1,12 +1,18 @@
 //! The dialog for sharing.
 
+pub mod command;
+pub mod export_file;
 pub mod link;
-pub mod made;
+pub mod releases;
 pub mod stamp;
+#[cfg(test)]
+mod tests;
 pub mod time_range;
-use crate::command::share::{Page, What};
+pub mod update;
+
 use crate::session::Session;
-use crate::share::made::Made;
+use crate::share::command::{CopyTarget, ShareTab};
+use crate::share::export_file::ExportFile;
 use export::Format;
 use kernel::time::Time;
 
@@ -28,17 +34,17 @@ pub struct Sharing {
     /// The formats of exports. Their code is loaded with the dialog.
     pub formats: &'static [Format],
     /// What is being shared, while the dialog is open.
-    pub shared: Option<Shared>,
+    pub shared: Option<ShareContent>,
     /// The tab that was open last.
-    pub page: Page,
+    pub page: ShareTab,
     /// The index of the format that was chosen last.
     pub format: Option<usize>,
     /// What was copied last, and whether the browser allowed it.
-    pub copied: Option<(What, bool)>,
+    pub copied: Option<(CopyTarget, bool)>,
 }
 
 /// What is shared.
-pub struct Shared {
+pub struct ShareContent {
     /// The address of the current moment, and the address of the start.
     pub addresses: [String; 2],
     /// Whether the link opens the start of the run.
@@ -56,15 +62,15 @@ pub struct Shared {
     /// Whether pictures are dark.
     pub dark: bool,
     /// The file of the open tab, or why it cannot be created.
-    pub made: Option<Result<Made, String>>,
+    pub export_file: Option<Result<ExportFile, String>>,
 }
 
 /// The tabs in order, with their names.
-pub const PAGES: [(Page, &str); 4] = [
-    (Page::Link, "Link"),
-    (Page::Picture, "Picture"),
-    (Page::Animation, "Animation"),
-    (Page::Export, "Export"),
+pub const TABS: [(ShareTab, &str); 4] = [
+    (ShareTab::Link, "Link"),
+    (ShareTab::Picture, "Picture"),
+    (ShareTab::Animation, "Animation"),
+    (ShareTab::Export, "Export"),
 ];
 
 impl Sharing {
@@ -82,15 +88,15 @@ impl Sharing {
     pub fn format(&self) -> Option<usize> {
         let find = |id: &str| self.formats.iter().position(|format| format.id == id);
         match self.page {
-            Page::Link => None,
-            Page::Picture => find("svg"),
-            Page::Animation => find("animated-svg"),
-            Page::Export => self.format.or_else(|| find("mermaid")),
+            ShareTab::Link => None,
+            ShareTab::Picture => find("svg"),
+            ShareTab::Animation => find("animated-svg"),
+            ShareTab::Export => self.format.or_else(|| find("mermaid")),
         }
     }
 }
 
-impl Shared {
+impl ShareContent {
     /// The shared address, depending on the options.
     pub fn address(&self) -> String {
         let address = &self.addresses[usize::from(self.from_start)];

@@ -4,15 +4,21 @@
 //! None of it is part of the scenario. All of it except the selection is stored in the browser.
 
 pub mod branches;
+pub mod build_scene;
 pub mod chart;
+pub mod command;
+pub mod drag_marks;
 pub mod marks;
+pub mod pinch;
 pub mod scene;
-use crate::shared::Same;
+pub mod update;
+
+use crate::shared::ByAddress;
 use crate::timeline::chart::VisiblePart;
 use crate::timeline::marks::Dragged;
-use crate::timeline::scene::{Highlight, Made, Scene};
-use kernel::time::{Span, Time};
-use view::geometry::{Point, within};
+use crate::timeline::scene::{Highlight, Scene, SceneKey};
+use kernel::time::{Duration, Time};
+use view::geometry::{Point, clamp};
 use view::timeline::window::Window;
 
 /// The id of the diagram.
@@ -26,7 +32,7 @@ pub const SHARE: (f64, f64, f64) = (0.25, 0.45, 0.75);
 pub const AROUND: f64 = 156.0;
 
 /// The initial time range of the diagram: long enough for some messages and timeouts.
-pub const USUAL: Span = Span::millis(400);
+pub const USUAL: Duration = Duration::millis(400);
 
 /// The view state of a timeline.
 pub struct TimelineState {
@@ -39,11 +45,11 @@ pub struct TimelineState {
     /// The visible range of the diagram.
     pub close: Window,
     /// The diagram, if it is shown.
-    pub scene: Option<Same<Scene>>,
+    pub scene: Option<ByAddress<Scene>>,
     /// The inputs from which `scene` was computed.
-    pub made: Option<Made>,
+    pub scene_key: Option<SceneKey>,
     /// The highlighted causes and effects of an event, with descriptions.
-    pub highlight: Option<Same<Highlight>>,
+    pub highlight: Option<ByAddress<Highlight>>,
     /// The edition of the run, and a record of the selected event.
     pub chosen: Option<(u32, u32)>,
     /// A record of the event under the pointer.
@@ -75,11 +81,11 @@ impl TimelineState {
         let share = share.parse().map_or(SHARE.1, |it: u8| f64::from(it) / 100.0);
         TimelineState {
             diagram: mode == "space-time",
-            share: within(share, SHARE.0, SHARE.2),
+            share: clamp(share, SHARE.0, SHARE.2),
             part: None,
             close: Window::about(Time::ZERO, USUAL),
             scene: None,
-            made: None,
+            scene_key: None,
             highlight: None,
             chosen: None,
             hovered: None,
@@ -97,7 +103,7 @@ impl TimelineState {
     pub fn visible(&self) -> VisiblePart {
         match (self.diagram, self.part) {
             (true, _) => VisiblePart::Slim,
-            (false, Some(part)) => VisiblePart::Part(part),
+            (false, Some(part)) => VisiblePart::Range(part),
             (false, None) => VisiblePart::Whole,
         }
     }

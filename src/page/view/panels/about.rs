@@ -1,10 +1,10 @@
 //! The tab About: the documentation of a pattern, with its stories.
 
-use crate::view::memo::Part;
-use crate::view::parts::icon;
+use crate::view::controls::icon;
+use crate::view::memo::MemoView;
 
 use page_core::command::Command;
-use page_core::command::comparison::ComparisonCommand;
+use page_core::comparison::command::ComparisonCommand;
 use page_core::docs::Docs;
 use page_core::shared::Declared;
 use pattern::declare::Info;
@@ -12,7 +12,7 @@ use scenario::Scenario;
 use std::rc::Rc;
 use view::icons;
 use view::text::markdown;
-use view::text::markdown::{Block, Look, Span};
+use view::text::markdown::{Block, Inline, InlineStyle};
 use yew::prelude::*;
 
 #[derive(PartialEq)]
@@ -23,7 +23,7 @@ pub struct About {
     pub run: Callback<Command>,
 }
 
-impl Part for About {
+impl MemoView for About {
     fn view(&self) -> Html {
         let info = self.info.0;
         let whole = self.docs.of(info.id);
@@ -106,14 +106,14 @@ fn story(scenario: Scenario, run: &Callback<Command>) -> Html {
     }
 }
 
-fn spans(words: &[Span]) -> Html {
+fn spans(words: &[Inline]) -> Html {
     let drawn = words.iter().map(|span| {
         let text = &span.text;
         match span.look {
-            Look::Plain => html! { text },
-            Look::Strong => html! { <strong>{ text }</strong> },
-            Look::Emphasized => html! { <em>{ text }</em> },
-            Look::Literal => html! { <code>{ text }</code> },
+            InlineStyle::Plain => html! { text },
+            InlineStyle::Strong => html! { <strong>{ text }</strong> },
+            InlineStyle::Emphasized => html! { <em>{ text }</em> },
+            InlineStyle::Literal => html! { <code>{ text }</code> },
         }
     });
     drawn.collect()

@@ -1,15 +1,15 @@
 //! The properties with their status and, if they are violated, the causes.
 
+use crate::view::controls::icon;
 use crate::view::memo::memo_of;
-use crate::view::parts::icon;
 use crate::view::stage::verdict::sign;
 use kernel::ids::RecordId;
-use kernel::verdicts::Breach;
+use kernel::verdicts::ViolationEvent;
 use page_core::command::Command;
-use page_core::command::panels::PanelCommand;
-use page_core::command::tab::Tab;
-use page_core::panels::snapshot::Snapshot;
-use page_core::shared::Same;
+use page_core::panels::command::PanelCommand;
+use page_core::panels::tab::Tab;
+use page_core::shared::ByAddress;
+use page_core::snapshot::Snapshot;
 use run::assessment::{Assessment, PropertyResult, count};
 use run::frame::PropertyStatus;
 use std::sync::Arc;
@@ -23,7 +23,7 @@ const PENDING: &str = "M3.5 8h.01M8 8h.01M12.5 8h.01";
 /// A dash, for properties that this run says nothing about.
 const UNTESTED: &str = "M4.5 8h7";
 
-pub fn properties(snapshot: &Same<Snapshot>, run: &Callback<Command>) -> Html {
+pub fn properties(snapshot: &ByAddress<Snapshot>, run: &Callback<Command>) -> Html {
     let Snapshot { frame, assessments, remarks, blamed, misplaced, .. } = &**snapshot;
     let labels = Arc::clone(&frame.labels);
     let data = (assessments.clone(), remarks.clone(), labels, blamed.clone(), misplaced.clone());
@@ -60,7 +60,7 @@ fn item(it: &Assessment, snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     let heading = html! {
         <>{ sign }<span>{ property.name }</span><span class="standing">{ standing(it) }</span></>
     };
-    let reason = it.reason.as_ref().map(|reason| text::capital(&labels.put_into(reason)));
+    let reason = it.reason.as_ref().map(|reason| text::capital(&labels.substitute(reason)));
     let (breach, title) = match &property.status {
         PropertyStatus::Violated(breach) => (Some(breach), property.source.into()),
         PropertyStatus::Holds => (None, reason.clone().unwrap_or_else(|| property.source.into())),
@@ -78,7 +78,7 @@ fn item(it: &Assessment, snapshot: &Snapshot, run: &Callback<Command>) -> Html {
             }
             if let Some(violation) = &it.violation {
                 <div class="why">
-                    <p>{ labels.put_into(&violation.message) }</p>
+                    <p>{ labels.substitute(&violation.message) }</p>
                     { for breach.map(|breach| causes(breach, snapshot, run)) }
                     { for reason.map(|reason| html! { <p>{ reason }</p> }) }
                     if snapshot.misplaced.contains(&property.name) {
@@ -109,7 +109,7 @@ fn show(record: RecordId, run: &Callback<Command>) -> Callback<MouseEvent> {
 }
 
 /// The records that caused a violation.
-fn causes(breach: &Breach, snapshot: &Snapshot, run: &Callback<Command>) -> Html {
+fn causes(breach: &ViolationEvent, snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     let lines = snapshot.blamed.iter().filter(|line| breach.blame.contains(&line.record));
     let lines = lines.map(|line| labelled(line, &snapshot.frame.labels));
     let causes = lines.map(|line| {

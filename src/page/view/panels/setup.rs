@@ -2,15 +2,15 @@
 //!
 //! A change restarts the run with the same faults. The cursor stays at its time.
 
-use crate::view::memo::Part;
-use crate::view::parts::{checked_of, icon_button, order, typed, value_of};
+use crate::view::controls::{checked_of, icon_button, order, typed, value_of};
+use crate::view::memo::MemoView;
 use kernel::action::LinkSettings;
 use kernel::dist::Latency;
 use kernel::quantity::parse_share;
-use kernel::time::Span;
+use kernel::time::Duration;
 use page_core::command::{Command, Edit};
 use page_core::panels::layout::Panel;
-use page_core::shared::Same;
+use page_core::shared::ByAddress;
 use pattern::value::{ParamKind, Value};
 use run::entry::{ParamInfo, SafeguardInfo};
 use scenario::Scenario;
@@ -21,11 +21,11 @@ use yew::prelude::*;
 pub struct Setup {
     /// The panel that contains the form.
     pub of: Panel,
-    pub scenario: Same<Scenario>,
+    pub scenario: ByAddress<Scenario>,
     pub run: Callback<Command>,
 }
 
-impl Part for Setup {
+impl MemoView for Setup {
     fn view(&self) -> Html {
         let Setup { of, scenario, run } = self;
         match of {
@@ -124,7 +124,7 @@ const HOUR: u64 = 3_600_000_000;
 /// A value as scenarios have it, but long times in hours: `24h` instead of `86400s`.
 fn hours(value: Value) -> String {
     match value {
-        Value::Span(Span(us)) if us > 0 && us.is_multiple_of(HOUR) => format!("{}h", us / HOUR),
+        Value::Span(Duration(us)) if us > 0 && us.is_multiple_of(HOUR) => format!("{}h", us / HOUR),
         value => value.to_string(),
     }
 }
@@ -148,15 +148,15 @@ fn network(settings: LinkSettings, run: &Callback<Command>) -> Html {
     let latency =
         run.reform(move |event: Event| match value_of(&event).trim().parse::<Latency>() {
             Ok(latency) => Command::Edit(Edit::Network(LinkSettings { latency, ..settings })),
-            Err(error) => Command::Refuse(format!("Latency: {error}.")),
+            Err(error) => Command::ReportError(format!("Latency: {error}.")),
         });
     let loss = run.reform(move |event: Event| match parse_share(value_of(&event).trim()) {
         Ok(loss) => Command::Edit(Edit::Network(LinkSettings { loss, ..settings })),
-        Err(error) => Command::Refuse(format!("Loss: {error}.")),
+        Err(error) => Command::ReportError(format!("Loss: {error}.")),
     });
     let duplication = run.reform(move |event: Event| match parse_share(value_of(&event).trim()) {
         Ok(share) => Command::Edit(Edit::Network(LinkSettings { duplication: share, ..settings })),
-        Err(error) => Command::Refuse(format!("Duplication: {error}.")),
+        Err(error) => Command::ReportError(format!("Duplication: {error}.")),
     });
     let ordered = run.reform(move |event: Event| {
         let order = value_of(&event).parse().unwrap_or_default();

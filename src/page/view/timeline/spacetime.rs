@@ -1,17 +1,17 @@
 //! The space-time diagram, its caption, and the edge that changes the height of the timeline.
 
-use crate::view::memo::{Part, memo};
+use crate::view::memo::{MemoView, memo};
 use crate::view::timeline::pointer::{keys, pointers};
 use kernel::host::Status;
 use page_core::command::Command;
-use page_core::command::timeline::TimelineCommand;
-use page_core::shared::{Same, px, tone_class};
+use page_core::shared::{ByAddress, px, tone_class};
+use page_core::timeline::command::TimelineCommand;
 use page_core::timeline::scene::{Highlight, Scene};
 use page_core::timeline::{SHARE, SPACETIME, TimelineState};
 use pattern::declare::Tone;
 use view::geometry::point;
 use view::spacetime::cone::Relation;
-use view::spacetime::{Arrow, Event, EventMark, Fate};
+use view::spacetime::{Arrow, Event, EventMark, MessageEnd};
 use view::timeline::Segment;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, PointerEvent};
@@ -97,12 +97,12 @@ fn caption(scene: &Scene, highlight: Option<&Highlight>) -> Html {
 
 #[derive(PartialEq)]
 struct Picture {
-    scene: Same<Scene>,
-    highlight: Option<Same<Highlight>>,
+    scene: ByAddress<Scene>,
+    highlight: Option<ByAddress<Highlight>>,
     run: Callback<Command>,
 }
 
-impl Part for Picture {
+impl MemoView for Picture {
     fn view(&self) -> Html {
         let (scene, diagram) = (&self.scene, &self.scene.diagram);
         let (floor, height) = (diagram.floor, scene.height);
@@ -194,13 +194,13 @@ fn state((time_range, tone): &(Segment, Tone), y: f64) -> Html {
 }
 
 fn arrow(arrow: &Arrow, relation_class: Option<&'static str>) -> Html {
-    let lost = matches!(arrow.fate, Fate::Lost(_));
+    let lost = matches!(arrow.fate, MessageEnd::Lost(_));
     let class = classes!(
         "st-arrow",
         tone_class(arrow.tone),
         arrow.quiet.then_some("faint"),
         lost.then_some("lost"),
-        (arrow.fate == Fate::Unknown).then_some("open"),
+        (arrow.fate == MessageEnd::Unknown).then_some("open"),
         relation_class
     );
     html! { <path {class} d={arrow.path()} /> }

@@ -1,6 +1,6 @@
 //! The liveness properties of these services: every thread comes back, and users get what they want.
 
-use super::{Blocking, FIRST, Node, Service, Terms};
+use super::{Blocking, FIRST, Node, RequestPolicy, Service};
 use crate::common::goodput::{Capacity, Load};
 use crate::common::pool::Pool;
 use pattern::prelude::*;
@@ -17,8 +17,8 @@ pub(crate) fn busy_threads<P: Blocking>(
     cluster: &Cluster<P>,
 ) -> Vec<(NodeId, u32)> {
     let pools = |id| Service::of(cluster, id).into_iter().flat_map(|it| &it.pools);
-    let busy = |id| pools(id).flat_map(Pool::busy).map(move |(_, job)| (id, job.number));
-    gathered((0..services(rules)).map(NodeId).flat_map(busy))
+    let busy = |id| pools(id).flat_map(Pool::busy).map(move |(_, job)| (id, job.id));
+    collect((0..services(rules)).map(NodeId).flat_map(busy))
 }
 
 /// What is awaited, as a sentence.
@@ -32,9 +32,9 @@ pub(crate) fn timers_work<P: Blocking>(rules: &P, _: &P::Audit, cluster: &Cluste
 }
 
 /// The services that a request for something passes.
-fn path<P: Blocking>(rules: &P, wanted: u8) -> Vec<(NodeId, Terms)> {
+fn path<P: Blocking>(rules: &P, wanted: u8) -> Vec<(NodeId, RequestPolicy)> {
     let step = |id| (id, rules.terms(id, wanted));
-    gathered(std::iter::successors(Some(step(FIRST)), |(_, terms)| terms.next.map(step)))
+    collect(std::iter::successors(Some(step(FIRST)), |(_, terms)| terms.next.map(step)))
 }
 
 /// The users who want something.
@@ -43,14 +43,14 @@ fn users<P: Blocking>(rules: &P, wanted: u8) -> impl Iterator<Item = NodeId> + u
     (first..rules.topology().iter().sum()).step_by(P::WANTED.len()).map(NodeId)
 }
 
-/// What somebody wants.
+/// The kinds of request that some user sends.
 fn all_wanted<P: Blocking>(rules: &P) -> impl Iterator<Item = u8> {
     (0..P::WANTED.len() as u8).filter(|wanted| users(rules, *wanted).next().is_some())
 }
 
 /// Whether users make requests by themselves.
 pub(crate) fn has_workload<P: Blocking>(rules: &P) -> bool {
-    rules.users().0 > Span::ZERO
+    rules.users().0 > Duration::ZERO
 }
 
 /// How many requests of a user have succeeded.
@@ -67,12 +67,12 @@ pub(crate) fn next_responses<P: Blocking>(
     _: &P::Audit,
     cluster: &Cluster<P>,
 ) -> Vec<(u8, u32)> {
-    let works = |(id, terms): &(NodeId, Terms)| {
+    let works = |(id, terms): &(NodeId, RequestPolicy)| {
         Service::of(cluster, *id).is_some_and(|it| !it.slow)
             && terms.next.is_none_or(|next| cluster.are_connected(*id, next))
     };
     let available = all_wanted(rules).filter(|wanted| path(rules, *wanted).iter().all(works));
-    gathered(
+    collect(
         available.map(|wanted| (wanted, users(rules, wanted).map(|id| served(cluster, id)).sum())),
     )
 }
@@ -97,7 +97,7 @@ pub(crate) fn users_connected<P: Blocking>(rules: &P, _: &P::Audit, cluster: &Cl
 /// A service on the path of a request, whose threads also wait for the services behind it.
 struct Hop {
     service: NodeId,
-    terms: Terms,
+    terms: RequestPolicy,
     threads: Capacity,
     queue: u16,
 }
@@ -105,7 +105,7 @@ struct Hop {
 fn hops<P: Blocking>(rules: &P, wanted: u8, network: Network) -> Vec<Hop> {
     let path = path(rules, wanted);
     let mut load = Load::of(users(rules, wanted).count() as u16, rules.users().0);
-    let hop = |(index, (service, terms)): (usize, &(NodeId, Terms))| {
+    let hop = |(index, (service, terms)): (usize, &(NodeId, RequestPolicy))| {
         let later = path[index + 1..].iter();
         let time = later.fold(terms.work.1, |sum, (_, it)| sum + network.round_trip() + it.work.1);
         let (_, workers, queue) = rules.pools(*service)[terms.pool];
@@ -117,7 +117,7 @@ fn hops<P: Blocking>(rules: &P, wanted: u8, network: Network) -> Vec<Hop> {
             queue,
         }
     };
-    gathered(path.iter().enumerate().map(hop))
+    collect(path.iter().enumerate().map(hop))
 }
 
 /// Assumes that healthy services respond within all timeouts, and that their threads keep up with the load.
@@ -140,11 +140,11 @@ pub(crate) fn can_serve<P: Blocking>(rules: &P, network: Network) -> Result<(), 
 }
 
 /// Time for full queues, for each circuit to close, and for requests that are lost and block their threads.
-pub(crate) fn served_within<P: Blocking>(rules: &P, cluster: &Cluster<P>) -> Span {
+pub(crate) fn served_within<P: Blocking>(rules: &P, cluster: &Cluster<P>) -> Duration {
     let (network, (every, patience)) = (cluster.network(), rules.users());
     let within = |wanted| {
         let hops = hops(rules, wanted, network);
-        let (mut drain, mut attempt) = (Span::ZERO, patience);
+        let (mut drain, mut attempt) = (Duration::ZERO, patience);
         let mut attempts = 1 + network.attempts(2 * hops.len() as u16);
         for Hop { terms, threads, queue, .. } in hops {
             let reset = terms.breaker.map(|(config, _)| config.reset);

@@ -7,7 +7,7 @@ use crate::parse::values::{
     is_on, read_backoff, read_choice, read_count, read_share, read_span, read_trip,
 };
 use crate::settings::keys;
-use kernel::time::Span;
+use kernel::time::Duration;
 use run::syntax::{Token, Tokens, unknown};
 
 impl Reader {
@@ -52,7 +52,7 @@ impl Reader {
         }
         if edge.policy.slow_start.is_some() {
             // Only health checks tell that a node was down.
-            edge.policy.check.get_or_insert(Span::secs(1));
+            edge.policy.check.get_or_insert(Duration::secs(1));
         }
         Ok(())
     }
@@ -71,12 +71,12 @@ impl Reader {
             all.push(words.word("a word")?);
         }
         let texts: Vec<&str> = all.iter().map(|word| word.text).collect();
-        let fact = |place: usize| {
+        let fact = |index: usize| {
             let facts = &self.design.facts;
-            let found = facts.iter().position(|fact| fact == texts[place]);
+            let found = facts.iter().position(|fact| fact == texts[index]);
             found
                 .map(|fact| fact as u8)
-                .ok_or_else(|| unknown(all[place], "fact", facts.iter().map(String::as_str)))
+                .ok_or_else(|| unknown(all[index], "fact", facts.iter().map(String::as_str)))
         };
         let promise = match texts[..] {
             ["recovers", "within", _] => {

@@ -7,22 +7,22 @@
 
 use std::collections::VecDeque;
 
-use super::news;
+use super::last_event;
 use crate::Design;
 use kernel::action::Ppm;
 use kernel::ids::NodeId;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 use kernel::verdicts::Verdict;
 use pattern::declare::Cluster;
 
-/// Chance explains an excess of so many standard deviations, and so many requests more.
+/// The excess that chance can explain: this many standard deviations, plus this many requests.
 const CHANCE: (u128, u128) = (4, 2);
 
 /// The memory of one such promise.
 #[derive(Clone, Debug, Hash)]
 pub struct ErrorBudget {
     load: NodeId,
-    within: Span,
+    within: Duration,
     /// The share of requests that may miss the target.
     budget: Ppm,
     /// How many requests the load had sent at its last event.
@@ -65,7 +65,7 @@ impl Tally {
 }
 
 impl ErrorBudget {
-    pub fn new(load: NodeId, within: Span, share: Ppm) -> ErrorBudget {
+    pub fn new(load: NodeId, within: Duration, share: Ppm) -> ErrorBudget {
         ErrorBudget {
             load,
             within,
@@ -91,7 +91,7 @@ impl ErrorBudget {
             self.begin(cluster);
         }
         let mut misses = if cluster.is_deadline() { self.expire(cluster) } else { 0 };
-        for &(took, ok) in news(cluster, id).into_iter().flat_map(|it| &it.answers) {
+        for &(took, ok) in last_event(cluster, id).into_iter().flat_map(|it| &it.answers) {
             misses += u64::from(self.end(cluster.monotonic(id) - took) && !ok);
         }
         if misses == 0 {
@@ -100,7 +100,7 @@ impl ErrorBudget {
         self.all.misses += misses;
         self.stretch.misses += misses;
         if self.all.excess(self.budget) > 0 && self.stretch.is_significant(self.budget) {
-            return cluster.suspect(self.sentence(cluster));
+            return cluster.violation(self.sentence(cluster));
         }
         Ok(())
     }

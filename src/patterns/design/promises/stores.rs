@@ -1,10 +1,10 @@
 //! Promises about stores: requests read their own writes, and no old leader overwrites a newer one.
 
-use super::news;
+use super::last_event;
 use crate::Design;
 use crate::node::{Access, CacheEntry};
 use kernel::ids::{NodeId, RecordId};
-use kernel::table::Table;
+use kernel::vec_map::VecMap;
 use kernel::verdicts::Verdict;
 use pattern::declare::Cluster;
 
@@ -13,11 +13,11 @@ use pattern::declare::Cluster;
 pub struct OwnWrites {
     store: u8,
     /// When the store first confirmed a write of each request.
-    written: Table<u32, RecordId>,
+    written: VecMap<u32, RecordId>,
     /// For each request that has missed a cache and not filled it yet: when it read from the store, if it did.
-    filling: Table<u32, Option<RecordId>>,
+    filling: VecMap<u32, Option<RecordId>>,
     /// When the newest value of each cache entry was read from the store.
-    cached: Table<CacheEntry, RecordId>,
+    cached: VecMap<CacheEntry, RecordId>,
     /// When a store without replicas last lost its disk.
     wiped: Option<RecordId>,
     pub is_exercised: bool,
@@ -29,14 +29,14 @@ impl OwnWrites {
     }
 
     pub fn check(&mut self, design: &Design, cluster: &Cluster<Design>, id: NodeId) -> Verdict {
-        let is_store = design.place(id) == self.store;
-        let Some(news) = news(cluster, id) else {
+        let is_store = design.block_index(id) == self.store;
+        let Some(last_event) = last_event(cluster, id) else {
             if is_store && design.block(id).replicas == 1 && cluster.disk(id).boots == 0 {
                 self.wiped = Some(cluster.record);
             }
             return Ok(());
         };
-        for &(request, access) in &news.accesses {
+        for &(request, access) in &last_event.accesses {
             let written = self.written.get(&request).copied();
             match access {
                 Access::Write if is_store => {
@@ -47,11 +47,13 @@ impl OwnWrites {
                         *read = Some(cluster.record);
                     }
                     self.is_exercised |= written.is_some();
-                    let is_missing = news.rows.contains(&(request, false)) || written < self.wiped;
+                    let is_missing =
+                        last_event.rows.contains(&(request, false)) || written < self.wiped;
                     if written.is_some() && is_missing {
                         let node = cluster.name(id);
-                        let why = format!("request {request} did not find its own write at {node}");
-                        return cluster.suspect_since(why, written);
+                        let reason =
+                            format!("request {request} did not find its own write at {node}");
+                        return cluster.violation_since(reason, written);
                     }
                 }
                 Access::Read | Access::Write => {}
@@ -71,11 +73,11 @@ impl OwnWrites {
                     self.is_exercised = true;
                     if *read < written {
                         cluster.blame(id);
-                        let why = format!(
+                        let reason = format!(
                             "stale read: request {request} got an entry from {} that is older than its own write",
                             cluster.name(design.first_node(entry.cache))
                         );
-                        return cluster.suspect_since(why, Some(written));
+                        return cluster.violation_since(reason, Some(written));
                     }
                 }
             }
@@ -89,7 +91,7 @@ impl OwnWrites {
 pub struct Leaders {
     store: u8,
     /// The newest leader of each service that has written, with its last write.
-    newest: Table<u8, (u32, RecordId)>,
+    newest: VecMap<u8, (u32, RecordId)>,
     /// Whether two leaders of one service have written.
     pub is_exercised: bool,
 }
@@ -100,8 +102,8 @@ impl Leaders {
     }
 
     pub fn check(&mut self, design: &Design, cluster: &Cluster<Design>, id: NodeId) -> Verdict {
-        let news = news(cluster, id).filter(|_| design.place(id) == self.store);
-        for &(block, term) in news.into_iter().flat_map(|it| &it.leaders) {
+        let last_event = last_event(cluster, id).filter(|_| design.block_index(id) == self.store);
+        for &(block, term) in last_event.into_iter().flat_map(|it| &it.leaders) {
             let Some((newest, record)) = self.newest.insert(block, (term, cluster.record)) else {
                 continue;
             };
@@ -109,10 +111,10 @@ impl Leaders {
             if newest > term {
                 let service = &design.blueprint.blocks[usize::from(block)].name;
                 let store = cluster.name(id);
-                let why = format!(
+                let reason = format!(
                     "leader {term} of {service} has written to {store} after leader {newest}"
                 );
-                return cluster.suspect_since(why, Some(record));
+                return cluster.violation_since(reason, Some(record));
             }
         }
         Ok(())

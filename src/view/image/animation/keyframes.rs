@@ -6,9 +6,9 @@
 
 use std::fmt::Write;
 
-use crate::geometry::within;
+use crate::geometry::clamp;
 use crate::text::decimal::decimal;
-use kernel::time::{Span, Time};
+use kernel::time::{Duration, Time};
 
 /// The maximum factor by which the animation is slower than virtual time, so that messages can be
 /// followed by eye.
@@ -51,7 +51,7 @@ impl PlaybackTime {
     /// The clock for a range of virtual time.
     pub fn of(from: Time, to: Time) -> PlaybackTime {
         let us = to.since(from).0.max(1) as f64;
-        let ms = within(us / 1_000.0 * SLOWEST, SHORTEST_MS, LONGEST_MS);
+        let ms = clamp(us / 1_000.0 * SLOWEST, SHORTEST_MS, LONGEST_MS);
         PlaybackTime { from, to, rate: ms / us, pauses: Vec::new() }
     }
 
@@ -106,7 +106,7 @@ impl PlaybackTime {
     }
 
     /// The interval at which the displayed time changes: about a hundred times.
-    pub fn tick(&self) -> Span {
+    pub fn tick(&self) -> Duration {
         let us = self.to.since(self.from).0;
         let mut tick = 1_000;
         for factor in [2, 5, 10, 20, 50, 100, 200, 500, 1_000, 10_000] {
@@ -115,7 +115,7 @@ impl PlaybackTime {
             }
             tick = factor * 1_000;
         }
-        Span(tick)
+        Duration(tick)
     }
 }
 
@@ -200,8 +200,8 @@ fn list<T>(
     let all = || led.into_iter().chain(keys.iter().map(|(at, it)| (*at, it))).chain(ended);
     for (name, times) in [("values", false), ("keyTimes", true)] {
         let _ = write!(out, " {name}=\"");
-        for (place, (at, it)) in all().enumerate() {
-            if place > 0 {
+        for (index, (at, it)) in all().enumerate() {
+            if index > 0 {
                 out.push(';');
             }
             match times {
@@ -217,7 +217,7 @@ fn list<T>(
 
 /// Formats a share as briefly as possible: `0`, `.0125`, `1`.
 fn share(share: f64) -> String {
-    let text = decimal(within(share, 0.0, 1.0), 5).to_string();
+    let text = decimal(clamp(share, 0.0, 1.0), 5).to_string();
     let text = text.trim_end_matches('0').trim_end_matches('.');
     match text.strip_prefix('0') {
         Some("") | None => text.into(),
@@ -242,7 +242,7 @@ mod tests {
     #[test]
     fn a_long_range_plays_faster() {
         let clock = PlaybackTime::of(Time::ZERO, Time(60_000_000));
-        assert_eq!((clock.last(), clock.tick()), (LONGEST_MS, Span(500_000)));
+        assert_eq!((clock.last(), clock.tick()), (LONGEST_MS, Duration(500_000)));
         assert!(PlaybackTime::of(Time::ZERO, Time(100_000)).slowness() > 20.0);
     }
 

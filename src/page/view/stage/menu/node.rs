@@ -1,17 +1,17 @@
 //! The menu of a node: its faults and repairs, its timers, and the pattern's inputs.
 
-use crate::view::parts::field_of;
+use crate::view::controls::field_of;
 use crate::view::stage::menu::{Menu, act, button, group, node_group, row};
 use kernel::action::Action;
 use kernel::clock::{ClockChange, Drift, Offset};
 use kernel::host::Status;
 use kernel::ids::NodeId;
-use kernel::time::Span;
-use page_core::command::notes::NoteCommand;
-use page_core::command::stage::StageCommand;
-use page_core::command::tab::Tab;
+use kernel::time::Duration;
 use page_core::command::{Command, Edit, Selection};
-use page_core::panels::design::block;
+use page_core::design::block;
+use page_core::notes::command::NoteCommand;
+use page_core::panels::tab::Tab;
+use page_core::stage::command::StageCommand;
 use pattern::declare::InputSpec;
 use pattern::editor::Change;
 use run::entry::Entry;
@@ -21,7 +21,7 @@ use view::text;
 use yew::prelude::*;
 
 /// The predefined processing times: the node answers late, misses deadlines, or is useless.
-const SLOW: [Span; 3] = [Span::millis(2), Span::millis(10), Span::millis(50)];
+const SLOW: [Duration; 3] = [Duration::millis(2), Duration::millis(10), Duration::millis(50)];
 
 /// The maximum number of listed links.
 const LISTED: usize = 24;
@@ -160,11 +160,11 @@ fn links(menu: &Menu, node: &NodeFrame) -> Html {
 /// The processing time of the node for each event.
 fn speed(node: &NodeFrame, run: &Callback<Command>) -> Html {
     let (id, name, sender) = (node.id, node.name.clone(), run.clone());
-    let slow = node.slow > Span::ZERO;
+    let slow = node.slow > Duration::ZERO;
     let onsubmit = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
         if let Some(by) = field_of(&event, "input") {
-            sender.emit(Command::Edit(Edit::ActInWords(format!("slow {name} by {by}"))));
+            sender.emit(Command::Edit(Edit::ActFromText(format!("slow {name} by {by}"))));
         }
     });
     let choices = SLOW.iter().filter(|by| **by != node.slow);
@@ -172,7 +172,7 @@ fn speed(node: &NodeFrame, run: &Callback<Command>) -> Html {
         <form {onsubmit}>
             <div class="row">
                 if slow {
-                    { act("Full speed", Action::Slow(vec![id], Span::ZERO), run) }
+                    { act("Full speed", Action::Slow(vec![id], Duration::ZERO), run) }
                 }
                 { for choices.map(|by| act(&by.to_string(), Action::Slow(vec![id], *by), run)) }
             </div>
@@ -195,7 +195,7 @@ fn clock(node: &NodeFrame, run: &Callback<Command>) -> Html {
         event.prevent_default();
         let field = |id| field_of(&event, id).unwrap_or_default();
         let text = format!("clock {name} offset={} drift={}", field("#offset"), field("#drift"));
-        sender.emit(Command::Edit(Edit::ActInWords(text)));
+        sender.emit(Command::Edit(Edit::ActFromText(text)));
     });
     let set = |label: &str, offset, drift| {
         let change = ClockChange { offset, drift };
@@ -255,7 +255,7 @@ fn input_form(entry: &'static Entry, node: &NodeFrame, run: &Callback<Command>) 
     let onsubmit = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
         if let Some(value) = field_of(&event, "input") {
-            run.emit(Command::Edit(Edit::ActInWords(format!("input {name} {value}"))));
+            run.emit(Command::Edit(Edit::ActFromText(format!("input {name} {value}"))));
         }
     });
     let helps = known.iter().map(|it| {

@@ -1,0 +1,114 @@
+//! Handles animation frames, and changes of the sizes of elements.
+use crate::command::Measures;
+use crate::model::Model;
+use std::rc::Rc;
+
+/// The minimum wall time between two updates of the panels while the run plays.
+const SNAPSHOT_MS: f64 = 250.0;
+
+/// The same interval while the run has no new records.
+const QUIET_MS: f64 = 1_000.0;
+
+/// The minimum wall time between two frames of the run while it plays. In between, only what moves is
+/// drawn.
+const FRAME_MS: f64 = 30.0;
+
+/// The same interval per node. It only exceeds [`FRAME_MS`] in clusters of thousands of nodes.
+const FRAME_OF_NODE_MS: f64 = 0.01;
+
+/// The minimum wall time between two renderings, if nothing but the run has changed. What happens after
+/// a longer break is visible at once.
+const RENDER_MS: f64 = 100.0;
+
+impl Model {
+    /// Makes a new frame of the run if there is more to show, and enough time has passed since the
+    /// last one; true if it has.
+    pub fn make_due_frame(&mut self, stamp_ms: f64) -> bool {
+        let nodes = self.panes.active().session.frame().nodes.len();
+        let due = stamp_ms - self.framed_ms >= FRAME_MS.max(nodes as f64 * FRAME_OF_NODE_MS);
+        if due && self.panes.active_mut().session.refresh() {
+            self.framed_ms = stamp_ms;
+        }
+        due
+    }
+
+    /// An animation frame: moves the cursor and continues animations. True if the page has to be
+    /// rendered. For most events it does not, because only the motion layer changes.
+    pub fn frame(&mut self, stamp_ms: f64) -> bool {
+        let before = Rc::clone(self.panes.active().session.frame());
+        let played = self.playback.playing;
+        let pace = self.adapt_speed();
+        if self.other_lags() {
+            self.playback.wait(stamp_ms);
+        } else {
+            self.advance(stamp_ms);
+        }
+        let due = self.make_due_frame(stamp_ms);
+        let arrived = self.continue_seek(stamp_ms);
+        let found = self.continue_until() | self.draw_slides() | self.draw_thumbnails();
+        let found = found | self.compare_with_before();
+        let glided = self.panes.active_mut().picture.tick(stamp_ms) | self.tick_gestures(stamp_ms);
+        if !Rc::ptr_eq(&before, self.panes.active().session.frame()) {
+            self.panes.active_mut().follow();
+        } else if due {
+            // While nothing happens, the cursor still moves on, and the end of the timeline with it.
+            self.panes.active_mut().draw_chart();
+        }
+        let turned = {
+            let playing = self.playback.playing;
+            self.panes.active_mut().follow_cursor(playing)
+        };
+        let beside = self.tick_other(stamp_ms);
+        let mut changed =
+            turned || pace != self.playback.auto_pace() || arrived || found || glided || beside;
+        changed |= played != self.playback.playing;
+        // The panels wait for the stage, so that the page is rendered once for both.
+        let may_render = due && stamp_ms - self.rendered_ms >= RENDER_MS;
+        let old_ms = stamp_ms - self.snapshot_ms;
+        if self.playback.playing && (may_render || changed) && old_ms >= SNAPSHOT_MS {
+            let records = self.panes.active().session.frame().records;
+            let has_changed = self.panes.are_two() || self.snapshot.frame.records != records;
+            if has_changed || old_ms >= QUIET_MS {
+                self.snapshot_ms = stamp_ms;
+                self.announce(stamp_ms);
+                self.panels.table.playing = true;
+                self.take_snapshot();
+                changed = true;
+            }
+        }
+        if !self.playback.playing && self.panels.table.is_busy() {
+            self.take_snapshot();
+            changed = true;
+        }
+        if may_render {
+            changed |= self.panes.iter_mut().any(|pane| !pane.is_shown());
+            changed |= self.browser.embedded && self.playback.playing;
+        }
+        if changed {
+            self.rendered_ms = stamp_ms;
+        }
+        changed
+    }
+
+    /// Handles the sizes of elements; true if one has changed.
+    pub fn measured(&mut self, measures: &Measures) -> bool {
+        self.panels.table.settled = None;
+        let mut changed = false;
+        for (pane, measure) in self.panes.iter_mut().zip(measures.sides) {
+            pane.timeline_state.page_height = measures.page_height;
+            changed |= pane.measured(measure);
+        }
+        changed
+    }
+
+    /// Updates both panes after a command.
+    pub fn after_command(&mut self) {
+        self.follow_clock();
+        if let Some((active, other)) = self.panes.active_and_other() {
+            other.rate = active.rate;
+            other.timeline_state.part = active.timeline_state.part;
+            other.show_selected();
+            other.follow();
+        }
+    }
+}

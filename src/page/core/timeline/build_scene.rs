@@ -1,0 +1,270 @@
+//! Computes the space-time diagram. It is computed again only when the visible range leaves the
+//! computed one, or when the run, the size or the lanes change.
+
+use crate::pane::Pane;
+use crate::session::Session;
+use crate::shared::ByAddress;
+use crate::timeline::chart::{lane_name, names_width};
+use crate::timeline::highlighted;
+use crate::timeline::scene::{Highlight, Scene, SceneKey};
+use kernel::ids::{Names, NodeId};
+use kernel::record::EventKind;
+use pattern::declare::Tone;
+use std::rc::Rc;
+use view::geometry::clamp;
+use view::spacetime::cone::{Cone, event_of};
+use view::spacetime::{Diagram, Extent, Source};
+use view::timeline::window::Window;
+use view::{text, timeline};
+
+/// The range that is computed on either side of the visible one, as a share of its length.
+const BESIDE: f64 = 0.6;
+
+/// In runs with more records than this, hovering does not show the text of an event, because
+/// computing it repeats a part of the run.
+const MANY: usize = 200_000;
+
+impl Pane {
+    /// Computes the diagram again if that is necessary; true if it has changed.
+    pub fn draw_diagram(&mut self) -> bool {
+        if !self.timeline_state.diagram {
+            let had = self.timeline_state.scene.take().is_some();
+            (self.timeline_state.scene_key, self.timeline_state.highlight) = (None, None);
+            return had;
+        }
+        let close = self.timeline_state.close;
+        let left = names_width(self.session.frame(), self.width);
+        let right = if self.width < 700.0 { 16.0 } else { 26.0 };
+        let width = self.width - left - right;
+        if width < 40.0 {
+            return false;
+        }
+        let time_range = match &self.timeline_state.scene {
+            Some(scene) if scene.time_range.covers(&close) => scene.time_range,
+            _ => close.widened(BESIDE),
+        };
+        let known = self.session.known_until();
+        let records = if known > time_range.to { 0 } else { self.session.sim().records().len() };
+        let scene_key = SceneKey {
+            edition: self.session.edition(),
+            visible: close.span().0,
+            height: self.timeline_state.height(self.width),
+            wanted: self.wanted_lane(),
+            records,
+            width,
+        };
+        let stands =
+            self.timeline_state.scene.as_ref().is_some_and(|it| it.time_range == time_range);
+        let fresh = !stands || self.timeline_state.scene_key != Some(scene_key);
+        if fresh {
+            // A change of the length needs a new layout anyway, so the computed range is centred
+            // again.
+            let time_range = close.widened(BESIDE);
+            let cone = self.cone(&time_range);
+            let scene = scene(self, (time_range, scene_key), left, cone.as_ref());
+            self.timeline_state.scene = Some(ByAddress::new(scene));
+            self.timeline_state.scene_key = Some(scene_key);
+        }
+        self.light(scene_key) || fresh
+    }
+
+    /// The selected node, which must have a lane if there are more nodes than lanes.
+    fn wanted_lane(&self) -> Option<NodeId> {
+        let hidden =
+            self.timeline_state.scene.as_ref().is_none_or(|scene| scene.diagram.hidden > 0);
+        self.selection.node().filter(|_| hidden)
+    }
+
+    fn cone(&mut self, time_range: &Window) -> Option<Cone> {
+        let record = highlighted(&self.timeline_state, self.session.edition())?;
+        let sim = self.session.sim();
+        let records = sim.records();
+        let first = records.partition_point(|record| record.at < time_range.from) as u32;
+        let last = records.partition_point(|record| record.at <= time_range.to) as u32;
+        ((record as usize) < records.len())
+            .then(|| Cone::of(records, event_of(records, record), first..last, sim.roles().len()))
+    }
+
+    /// Highlights the causes and effects of an event; true if the highlight has changed.
+    fn light(&mut self, scene_key: SceneKey) -> bool {
+        let edition = self.session.edition();
+        let Some(scene) = self.timeline_state.scene.clone() else { return false };
+        let Some(record) = highlighted(&self.timeline_state, edition) else {
+            return self.timeline_state.highlight.take().is_some();
+        };
+        let key = (record, scene_key, scene.time_range);
+        if self.timeline_state.highlight.as_ref().is_some_and(|highlight| highlight.key == key) {
+            return false;
+        }
+        let Some(cone) = self.cone(&scene.time_range) else {
+            return self.timeline_state.highlight.take().is_some();
+        };
+        let (events, arrows) = scene.diagram.relations(self.session.sim().records(), &cone);
+        let nodes = self.session.sim().roles().len();
+        let reaches = scene.diagram.reaches(self.session.sim().records(), &cone, nodes);
+        let (place, text) = describe(&mut self.session, &self.names, &cone);
+        let before = before(&mut self.session, &self.names, &cone);
+        let after = match cone.after {
+            0 => "nothing follows here".to_string(),
+            1 => "1 follows".to_string(),
+            n => format!("{} follow", text::count(n as u64)),
+        };
+        self.timeline_state.highlight = Some(ByAddress::new(Highlight {
+            key,
+            events,
+            arrows,
+            reaches,
+            place,
+            text,
+            before,
+            after,
+        }));
+        true
+    }
+}
+
+fn scene(
+    pane: &mut Pane,
+    (time_range, scene_key): (Window, SceneKey),
+    left: f64,
+    cone: Option<&Cone>,
+) -> Scene {
+    let known = pane.session.known_until();
+    let actions = timeline::link_faults(&pane.session.scenario().setup.actions);
+    let frame = Rc::clone(pane.session.frame());
+    let sim = pane.session.sim();
+    let (info, roles) = (sim.info(), sim.roles());
+    let source = Source { records: sim.records(), info, roles, wanted: scene_key.wanted };
+    let room = Extent {
+        time_range,
+        visible: scene_key.visible,
+        width: scene_key.width,
+        height: scene_key.height,
+    };
+    let diagram = Diagram::of(source, room, cone);
+    let tone = |node: NodeId, state: u8| {
+        let role = roles.get(node.index()).and_then(|it| info.roles.get(usize::from(*it)));
+        let state = role.and_then(|it| it.diagram.states.get(usize::from(state)));
+        state.map_or(Tone::Quiet, |it| it.tone)
+    };
+    let states = diagram.lanes.iter().map(|lane| {
+        let Some(node) = lane.node else { return Vec::new() };
+        let stretches = pane.timeline.lane(node, &diagram.scale, known).into_iter();
+        stretches.map(|it| (it, tone(node, it.state))).collect()
+    });
+    let names = diagram.lanes.iter().map(|lane| match lane.node {
+        Some(node) => lane_name(&frame, node, left),
+        None if scene_key.width < 600.0 => "acts".to_string(),
+        None => "actions".to_string(),
+    });
+    let near = |x: f64| clamp(x, diagram.scale.left - 4.0, diagram.scale.right + 4.0);
+    let link_faults = actions.iter().map(|shade| {
+        let to = shade.to.map_or(diagram.scale.right + 4.0, |to| diagram.scale.x(to));
+        (near(diagram.scale.x(shade.from)), near(to))
+    });
+    let text = match diagram.hidden {
+        0 => diagram.omitted.clone(),
+        hidden => {
+            let shown = diagram.lanes.len() - 1;
+            let whole = shown + hidden;
+            format!(
+                "{shown} of {whole} nodes: the busiest here, and the selected one. {}",
+                diagram.omitted
+            )
+        }
+    };
+    Scene {
+        states: states.collect(),
+        names: names.collect(),
+        link_faults: link_faults.filter(|(from, to)| to > from).collect(),
+        width: scene_key.width,
+        height: scene_key.height,
+        time_range,
+        diagram,
+        left,
+        text,
+    }
+}
+
+/// Describes an event: its place, its time, what triggered it, and its most important effect.
+fn describe(session: &mut Session, names: &Names, cone: &Cone) -> (String, String) {
+    let event = cone.event.clone();
+    let records = session.sim().records();
+    let record = records[event.start as usize];
+    let all = records.range(event.start as usize..event.end as usize);
+    let sent = all.filter(|it| matches!(it.what, EventKind::Sent { .. })).count();
+    let weighty = |record: &kernel::record::Record| {
+        matches!(
+            record.what,
+            EventKind::Moved { .. }
+                | EventKind::Violated(_)
+                | EventKind::Completed(_)
+                | EventKind::Crashed
+        )
+    };
+    let rest: Vec<u32> = (event.start + 1..event.end)
+        .filter(|id| records.get(*id as usize).is_some_and(weighty))
+        .take(3)
+        .collect();
+    let many = records.len() > MANY;
+    let who = match record.what {
+        EventKind::Acted(_) => "action",
+        _ => names.of(record.node),
+    };
+    let place = format!("{who}, {}", text::clock(record.at));
+    if many {
+        return (place, String::new());
+    }
+    let lines = session.sim().lines(event.start..event.end.min(event.start + 64));
+    let line = |id: u32| lines.get((id - event.start) as usize).cloned();
+    let mut text = match (line(event.start), record.what) {
+        (Some(line), EventKind::Sent { .. } | EventKind::Delivered { .. }) => {
+            format!("{}: {}", line.place, line.text)
+        }
+        (Some(line), _) => line.text,
+        (None, _) => String::new(),
+    };
+    for line in rest.into_iter().filter_map(line) {
+        text = format!("{text}; {}", line.text);
+    }
+    match sent {
+        0 => {}
+        1 if matches!(record.what, EventKind::Sent { .. }) => {}
+        1 => text.push_str("; sends a message"),
+        n => text = format!("{text}; sends {n} messages"),
+    }
+    (place, text)
+}
+
+/// Describes the causes of an event: how many there are, and the first one.
+fn before(session: &mut Session, names: &Names, cone: &Cone) -> String {
+    let more = if cone.reaches_back { " and more before" } else { "" };
+    let led = match cone.before {
+        0 if cone.reaches_back => "what led here lies before".to_string(),
+        0 => "nothing led here".to_string(),
+        1 => format!("1 event led here{more}"),
+        n => format!("{} events led here{more}", text::count(n as u64)),
+    };
+    let timers = session.info().timers;
+    let records = session.sim().records();
+    let own = records.get(cone.event.start as usize);
+    if own.is_some_and(|record| sets_off(record.what)) {
+        return led;
+    }
+    let line = cone.line().iter().rev().filter_map(|id| records.get(*id as usize));
+    let Some(origin) = line.clone().find(|record| sets_off(record.what)) else { return led };
+    let by = match origin.what {
+        EventKind::Expired { kind } => {
+            let timer = timers.get(usize::from(kind)).map_or("a timer", |it| it.name);
+            format!("{timer} of {}", names.of(origin.node))
+        }
+        EventKind::Invoked(_) => format!("a request of {}", names.of(origin.node)),
+        _ => "what was done to the cluster".to_string(),
+    };
+    format!("{led}, set off by {by} at {}", text::clock(origin.at))
+}
+
+/// Whether an event starts a chain of causes: an action or a timer, for example.
+fn sets_off(what: EventKind) -> bool {
+    matches!(what, EventKind::Expired { .. } | EventKind::Acted(_) | EventKind::Invoked(_))
+}

@@ -1,0 +1,126 @@
+//! Loads the lazy chunks once the page is interactive. A command that needs one earlier waits for
+//! it, and is dropped if the user asks for something else meanwhile.
+
+use wasm_bindgen_futures::spawn_local;
+
+use crate::app::{App, Loaded, Msg};
+use crate::chunks;
+use crate::view::props::LazyChunks;
+use ::import::Imported;
+use page_core::command::Command;
+use page_core::loading::{self, Chunk};
+use page_core::storage::command::StorageCommand;
+
+impl App {
+    /// Loads all of them in the background.
+    pub fn load_lazy_chunks(&self) {
+        let inbox = self.inbox.clone();
+        spawn_local(async move {
+            inbox.emit(load(Chunk::Tools).await.unwrap_or_else(|| failure(Chunk::Tools)));
+            // If this fails, the user learns it when they share.
+            load(Chunk::Share).await.into_iter().for_each(|loaded| inbox.emit(loaded));
+        });
+    }
+
+    /// The command, if it can be carried out now. Otherwise it waits for its code.
+    pub fn unless_awaited(&mut self, command: Command) -> Option<Command> {
+        if self.awaited.extract_if(.., |it| loading::replaces(&command, it)).count() > 0 {
+            self.inbox.emit(Msg::Changed);
+        }
+        if let Some(text) = loading::to_import(&command) {
+            self.wait(command.clone(), import(text.to_string()));
+            return None;
+        }
+        let missing = loading::missing(&command);
+        if !missing.is_empty() {
+            self.wait(command.clone(), async { catalogue::load(missing).await.map(|()| command) });
+            return None;
+        }
+        self.unless_chunk_awaited(command)
+    }
+
+    /// Defers a command until `work` finishes, and then runs the command that `work` returns.
+    fn wait(
+        &mut self,
+        command: Command,
+        work: impl Future<Output = Result<Command, String>> + 'static,
+    ) {
+        self.awaited.push(command.clone());
+        let inbox = self.inbox.clone();
+        spawn_local(async move {
+            let ready = work.await.unwrap_or_else(Command::ReportError);
+            inbox.emit(Msg::Loaded(Loaded::For(Box::new((command, ready)))));
+        });
+    }
+
+    /// The command, if the view that it opens is loaded.
+    fn unless_chunk_awaited(&mut self, command: Command) -> Option<Command> {
+        let chunk = loading::chunk(&command).filter(|chunk| self.lacks(*chunk));
+        let Some(chunk) = chunk else { return Some(command) };
+        let inbox = self.inbox.clone();
+        spawn_local(async move { inbox.emit(load(chunk).await.unwrap_or_else(|| failure(chunk))) });
+        match command {
+            // A tab opens at once, and is filled later.
+            Command::Tab(_) => return Some(command),
+            // The user wants to share this moment, not a later one.
+            Command::Share if self.model.playback.playing => drop(self.run(Command::TogglePlay)),
+            _ => {}
+        }
+        self.awaited.push(command);
+        None
+    }
+
+    /// Runs the command that was waiting for this code.
+    pub fn loaded(&mut self, loaded: Loaded) {
+        let ready = match loaded {
+            Loaded::Chunk(chunks) => {
+                let chunk = self.install(chunks);
+                self.stop_waiting(&|it| loading::chunk(it) == Some(chunk))
+            }
+            Loaded::For(both) => self.stop_waiting(&|it| *it == both.0).map(|_| both.1),
+        };
+        ready.into_iter().for_each(|command| _ = self.run(command));
+    }
+
+    fn stop_waiting(&mut self, is_ready: &dyn Fn(&Command) -> bool) -> Option<Command> {
+        let index = self.awaited.iter().position(is_ready)?;
+        Some(self.awaited.remove(index))
+    }
+
+    /// Installs a loaded chunk, and returns which one it is.
+    fn install(&mut self, LazyChunks { tools, share }: LazyChunks) -> Chunk {
+        self.chunks =
+            LazyChunks { tools: tools.or(self.chunks.tools), share: share.or(self.chunks.share) };
+        self.model.sharing.formats = self.chunks.share.map_or(&[], |share| share.formats);
+        let chunk = if tools.is_some() { Chunk::Tools } else { Chunk::Share };
+        self.model.notices.retain(|notice| !notice.text.starts_with(&chunk.not_loaded()));
+        chunk
+    }
+
+    /// Whether a chunk is still to be loaded. An embedded page needs none.
+    fn lacks(&self, chunk: Chunk) -> bool {
+        match chunk {
+            _ if self.model.browser.embedded => false,
+            Chunk::Tools => self.chunks.tools.is_none(),
+            Chunk::Share => self.chunks.share.is_none(),
+        }
+    }
+}
+
+async fn load(chunk: Chunk) -> Option<Msg> {
+    Some(Msg::Loaded(Loaded::Chunk(match chunk {
+        Chunk::Tools => LazyChunks { tools: Some(chunks::tools().await.ok()?), share: None },
+        Chunk::Share => LazyChunks { tools: None, share: Some(chunks::share().await.ok()?) },
+    })))
+}
+
+/// Makes a design of another tool's text, and returns the command that opens it.
+async fn import(text: String) -> Result<Command, String> {
+    let import = chunks::import().await.map_err(|_| catalogue::not_loaded("The import"))?;
+    let Imported { scenario, remarks } = import(&text)?;
+    Ok(Command::Storage(StorageCommand::Imported(scenario, remarks)))
+}
+
+fn failure(chunk: Chunk) -> Msg {
+    Msg::Do(Command::ReportError(chunk.not_loaded()))
+}

@@ -11,6 +11,7 @@ use crate::common::program::{BROKEN, out, refusal};
 fn serve(args: &[&str], input: &str) -> (String, String) {
     let page = tempfile::tempdir().expect("a directory");
     fs::write(page.path().join("index.html"), "<head></head>").expect("a page");
+    fs::write(page.path().join("_headers"), "").expect("its headers");
     let mut server = Command::new(env!("CARGO_BIN_EXE_faultline"))
         .args(["open", "--no-browser", "--port", "0"])
         .args(args)

@@ -6,6 +6,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use crate::own_pattern;
 use crate::sh::{self, Result};
 
 /// The name of the file, which is next to the page.
@@ -13,7 +14,11 @@ const FILE: &str = "docs.md";
 
 /// Writes the file to the folder in which Trunk builds the page.
 pub fn collect(folder: &Path) -> Result<()> {
-    sh::write(&folder.join(FILE), concatenate(&sh::root().join("src/patterns"))?)
+    let mut whole = concatenate(&sh::root().join("src/patterns"))?;
+    if let Some((id, document)) = own_pattern::document()? {
+        whole += &format!("%% {id}\n{document}");
+    }
+    sh::write(&folder.join(FILE), whole)
 }
 
 /// The documents in a folder of patterns, each after a line with the pattern's id.

@@ -10,9 +10,10 @@ mod docs;
 mod fuzz;
 mod hashed;
 mod headers;
-mod javascript;
 mod installs;
+mod javascript;
 mod lock;
+mod own_pattern;
 mod page;
 mod pattern;
 mod ratios;
@@ -43,6 +44,9 @@ Usage: cargo xtask <command>
   bench [--record]     run the benchmarks, and compare them with benches/ratios.toml, or record
                        them there
   build                build the page for publishing into dist/
+  serve --pattern FILE [...] | build --pattern FILE
+                       the same with one more pattern, from outside the project
+  check-own-pattern    build the page with examples/own-pattern, and test it; part of `soak`
   new-pattern NAME --family FAMILY
                        write a starter pattern into src/patterns/NAME
   release VERSION      commit and tag a version: its number, the changelog, a sample link
@@ -60,6 +64,10 @@ fn main() -> ExitCode {
     let words: Vec<&str> = args.iter().map(String::as_str).collect();
     let outcome = match words.as_slice() {
         args if split::is_shim() => split::split(args),
+        [command @ ("serve" | "build"), "--pattern", file, rest @ ..] => {
+            own_pattern::build_with(file.as_ref(), &[&[*command], rest].concat())
+        }
+        ["check-own-pattern"] => own_pattern::check_page(),
         ["serve", rest @ ..] => page::serve(rest),
         ["build"] => page::build().map(|dist| {
             println!("The page is in {}: copy it to any web server.", dist.display());

@@ -15,8 +15,9 @@ use crate::browser;
 use crate::deny;
 use crate::dist;
 use crate::fuzz;
-use crate::javascript;
 use crate::installs;
+use crate::javascript;
+use crate::own_pattern;
 use crate::page;
 use crate::ratios::Measured;
 use crate::semver;
@@ -66,6 +67,7 @@ pub fn test(extent: Extent) -> ExitCode {
     report.check("Licences and sources", deny::check);
     report.tests("Tests", &mut native_tests());
     if let Some(page) = page {
+        report.own_pattern();
         report.check("JavaScript lints", javascript::lint);
         report.check("JavaScript types", javascript::check_types);
         if report.check("The page, built in the background", || page.wait()) {
@@ -92,6 +94,10 @@ pub fn soak() -> ExitCode {
     report.check("Sizes", sizes::print);
     report.check("cargo-deny, without advisories", deny::thorough);
     report.check("Compatibility of the library", semver::check);
+    report.check("Packages", || {
+        sh::run(sh::cargo().args(["package", "--workspace", "--allow-dirty"]))
+    });
+    report.check("The page with a pattern from outside", own_pattern::check_page);
     report.close()
 }
 
@@ -187,6 +193,25 @@ impl Report {
             // Failed tests are counted already. A program that failed without a failed test counts
             // as one.
             Err(sentence) if tally.failed > 0 => self.failures.push(format!("{name}: {sentence}")),
+            Err(sentence) => self.fail(name, &sentence),
+        }
+    }
+
+    /// Checks and tests the example, which is a project of its own.
+    fn own_pattern(&mut self) {
+        self.check("Formatting of the example", || {
+            sh::run(&mut own_pattern::cargo(&["fmt", "--check"])?)
+        });
+        let name = "Tests of the example";
+        match own_pattern::cargo(&["test", "--no-fail-fast"]) {
+            Ok(mut cargo) => {
+                // Linting it while it is compiled saves checking all its dependencies once more.
+                cargo.env("RUSTC_WORKSPACE_WRAPPER", "clippy-driver");
+                if is_pinned_rust() {
+                    cargo.env("RUSTFLAGS", "--deny warnings");
+                }
+                self.tests(name, &mut cargo);
+            }
             Err(sentence) => self.fail(name, &sentence),
         }
     }

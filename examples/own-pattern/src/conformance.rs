@@ -10,18 +10,22 @@ impl Planted for TokenRing {
             property: "mutual-exclusion",
             what: "A node enters its critical section again when its handover is acknowledged.",
             scenario: "pattern token-ring\nuntil 1s",
-            mutation: Mutation::<Self>::Message(|ring, phase, disk, (from, message), cx| match message {
-                Message::Ack(_) => *phase = Phase::Holding,
-                Message::Token(_) => ring.on_message(phase, disk, from, message, cx),
+            mutation: Mutation::<Self>::Message(|ring, phase, disk, (from, message), cx| {
+                match message {
+                    Message::Ack(_) => *phase = Phase::Holding,
+                    Message::Token(_) => ring.on_message(phase, disk, from, message, cx),
+                }
             }),
         },
         Bug {
             property: "circulates",
             what: "A node acknowledges the token without taking it.",
             scenario: "pattern token-ring\nuntil 3s",
-            mutation: Mutation::<Self>::Message(|ring, phase, disk, (from, message), cx| match message {
-                Message::Token(sequence) => cx.send(from, Message::Ack(sequence)),
-                Message::Ack(_) => ring.on_message(phase, disk, from, message, cx),
+            mutation: Mutation::<Self>::Message(|ring, phase, disk, (from, message), cx| {
+                match message {
+                    Message::Token(sequence) => cx.send(from, Message::Ack(sequence)),
+                    Message::Ack(_) => ring.on_message(phase, disk, from, message, cx),
+                }
             }),
         },
     ];

@@ -117,7 +117,14 @@ impl Pattern for TokenRing {
         }
     }
 
-    fn on_message(&self, phase: &mut Phase, disk: &mut Disk, from: NodeId, message: Message, cx: &mut Cx<Self>) {
+    fn on_message(
+        &self,
+        phase: &mut Phase,
+        disk: &mut Disk,
+        from: NodeId,
+        message: Message,
+        cx: &mut Cx<Self>,
+    ) {
         match message {
             Message::Token(sequence) => {
                 // A duplicate is acknowledged too: the first acknowledgement may have been lost.
@@ -184,7 +191,12 @@ properties! {
 }
 
 /// Runs after each event, with the node of that event.
-fn mutual_exclusion(_: &TokenRing, _: &mut (), cluster: &Cluster<TokenRing>, id: NodeId) -> Verdict {
+fn mutual_exclusion(
+    _: &TokenRing,
+    _: &mut (),
+    cluster: &Cluster<TokenRing>,
+    id: NodeId,
+) -> Verdict {
     let other = cluster.another(id, |id| cluster.node(id) == Some(&Phase::Holding));
     cluster.violation_if(other, |other| {
         format!("{} and {} both hold a token", cluster.name(id), cluster.name(other))

@@ -1,0 +1,64 @@
+//! Patterns from outside the workspace: the page with one of them, and the tests of the example.
+
+use std::env;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use crate::browser;
+use crate::sh::{self, Result};
+
+/// Names the source file of the pattern to `src/catalogue/build.rs`, and to [`document`].
+const VARIABLE: &str = "FAULTLINE_PATTERN";
+
+const EXAMPLE: &str = "examples/own-pattern";
+
+/// Runs a command of this tool that builds the page, with the pattern in a file.
+pub fn build_with(file: &Path, args: &[&str]) -> Result<()> {
+    let file =
+        std::path::absolute(file).map_err(|error| format!("{}: {error}.", file.display()))?;
+    // A mistake is reported now, and not after minutes of compiling.
+    document_of(&file)?;
+    let xtask = env::current_exe().map_err(|error| format!("This program was moved: {error}."))?;
+    sh::run(sh::command(xtask).args(args).env(VARIABLE, file))
+}
+
+/// The id and the documentation of the pattern that the page is being built with, if there is one.
+pub fn document() -> Result<Option<(String, String)>> {
+    env::var_os(VARIABLE).map(|file| document_of(&PathBuf::from(file))).transpose()
+}
+
+fn document_of(file: &Path) -> Result<(String, String)> {
+    let source = sh::read(file)?;
+    let id = source.lines().find_map(|line| line.trim().strip_prefix("id: \"")?.split('"').next());
+    let id = id.ok_or_else(|| format!("{} declares no pattern with an `id`.", file.display()))?;
+    Ok((id.into(), sh::read(&file.with_file_name("doc.md"))?))
+}
+
+/// A Cargo command in the example, with the workspace's versions of all dependencies.
+pub fn cargo(args: &[&str]) -> Result<Command> {
+    let example = sh::root().join(EXAMPLE);
+    sh::write(&example.join("Cargo.lock"), sh::read(&sh::root().join("Cargo.lock"))?)?;
+    let mut cargo = sh::cargo();
+    cargo.current_dir(example).env("CARGO_TARGET_DIR", sh::target().join("own-pattern")).args(args);
+    Ok(cargo)
+}
+
+/// Builds the page with the example's pattern, and opens that in a browser.
+pub fn check_page() -> Result<()> {
+    build_with(&sh::root().join(EXAMPLE).join("src/pattern.rs"), &["build"])?;
+    sh::run(&mut browser::script("own-pattern.mjs")?)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_pattern_has_an_id_and_a_document_beside_it() {
+        let folder = sh::root().join(EXAMPLE).join("src");
+        let (id, document) = document_of(&folder.join("pattern.rs")).unwrap();
+        assert!(id == "token-ring" && document.starts_with("# What it is"), "{id}");
+        assert!(document_of(&folder.join("main.rs")).unwrap_err().contains("declares no pattern"));
+        assert!(document_of(&folder.join("missing.rs")).unwrap_err().contains("missing.rs"));
+    }
+}

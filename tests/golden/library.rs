@@ -92,7 +92,7 @@ fn a_search_finds_what_a_missing_safeguard_breaks_and_nothing_with_it() {
 
 #[test]
 fn an_exploration_says_whether_it_has_seen_all_states() {
-    let raft = scenario("faultline 1\npattern raft nodes=2 clients=0\n");
+    let raft = scenario("faultline 1\npattern raft nodes=3 clients=0\n");
     let budget = Budget { timers: Some(1), ..Budget::default() };
     let all = Exploration::new(&raft).budget(budget).run().unwrap();
     assert!(all.exhausted && all.counterexample.is_none() && !all.coverage.checked.is_empty());

@@ -1,6 +1,7 @@
 //! Notes: texts that are pinned to a time of the run, and to a node if wanted.
 
 pub mod command;
+mod find_outdated;
 pub mod form;
 pub mod outdated;
 pub mod update;

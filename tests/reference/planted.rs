@@ -21,6 +21,8 @@ const CHECKS_TIME: u8 = 6;
 const BREAKS_INVARIANT: u8 = 7;
 const BREAKS_AT_BOOT: u8 = 8;
 
+timers! { enum Timer { Tick = "tick"; } }
+
 /// Two nodes, each of which has one timer.
 #[derive(Clone, Default)]
 struct Planted<const WHAT: u8>;
@@ -32,7 +34,7 @@ roles! {
 }
 
 impl<const WHAT: u8> Pattern for Planted<WHAT> {
-    const INFO: &'static Info = &Info { roles: ROLES, ..Info::EMPTY };
+    const INFO: &'static Info = &Info { roles: ROLES, timers: Timer::ALL, ..Info::EMPTY };
     const PARAMS: &'static [ParamSpec<Self>] = &[];
     const SAFEGUARDS: &'static [Safeguard<Self>] = &[];
     const PROPERTIES: &'static [Property<Self>] = &[Property {
@@ -48,7 +50,7 @@ impl<const WHAT: u8> Pattern for Planted<WHAT> {
     type Node = ();
     type Disk = ();
     type Msg = ();
-    type Timer = ();
+    type Timer = Timer;
     type Input = ();
     type Audit = ();
 
@@ -60,12 +62,12 @@ impl<const WHAT: u8> Pattern for Planted<WHAT> {
         if WHAT == BREAKS_AT_BOOT {
             cx.bug("the disk is unreadable");
         }
-        cx.set_timer((), secs(1));
+        cx.set_timer(Timer::Tick, secs(1));
     }
 
     fn on_message(&self, (): &mut (), (): &mut (), _: NodeId, (): (), _: &mut Cx<Self>) {}
 
-    fn on_timer(&self, (): &mut (), (): &mut (), (): (), cx: &mut Cx<Self>) {
+    fn on_timer(&self, (): &mut (), (): &mut (), _: Timer, cx: &mut Cx<Self>) {
         match WHAT {
             DRAWS_FOREVER => {
                 let rng = cx.rng();
@@ -76,7 +78,7 @@ impl<const WHAT: u8> Pattern for Planted<WHAT> {
             },
             DRAWS_MUCH => {
                 (0..6_000_000).for_each(|_| _ = cx.rng().bits());
-                cx.set_timer((), secs(1));
+                cx.set_timer(Timer::Tick, secs(1));
             }
             READS_CLOCK => _ = cx.monotonic(),
             MEASURES => cx.measure_since(0, Time::ZERO),

@@ -254,7 +254,7 @@ mod tests {
                 .lines()
                 .skip_while(|it| !it.ends_with(start))
                 .skip(1)
-                .take_while(|it| *it != "}");
+                .take_while(|it| *it != "}" && !it.contains("cfg(own_pattern)"));
             lines.filter_map(|line| Some(line.rsplit_once("::")?.1.to_string())).collect()
         };
         let types = copy.read("tests/catalogue/conformance.rs");

@@ -19,7 +19,10 @@ const SCENARIO: &str = "faultline 1\npattern token-ring nodes=4\nuntil 1s\n";
 fn it_is_run_and_exported() {
     for command in ["run -", "export - --as mermaid"] {
         let (status, output) = token_ring(command, SCENARIO);
-        assert!(status == Some(0) && output.contains("Token #4"), "{command}: {output}");
+        assert!(
+            status == Some(0) && output.contains("n3") && output.contains("Token"),
+            "{command}: {output}"
+        );
     }
 }
 

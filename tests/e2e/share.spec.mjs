@@ -115,7 +115,7 @@ test("a link opens as slides if there are notes, in Markdown and in an embedded 
   await page.keyboard.press("Space");
   await expect(slides).toBeChecked();
   for (const id of ["#link", "#link-markdown"]) await expect(page.locator(id)).toHaveValue(/z&present=1&c=\w+&k=[^&]+&t=1s&e=/);
-  await expect(page.locator("#link-frame")).toHaveValue(/z&amp;embed=1&amp;present=1&amp;c=\w+&amp;t=1s&amp;e=/);
+  await expect(page.locator("#link-frame")).toHaveValue(/z&amp;embed=1&amp;present=1&amp;c=\w+&amp;k=[^&]+&amp;t=1s&amp;e=/);
   const link = await page.locator("#link").inputValue();
   await slides.click();
   await expect(page.locator("#link")).toHaveValue(link.replace("&present=1", ""));

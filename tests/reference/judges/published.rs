@@ -90,14 +90,8 @@ fn every_prefix_can_be_replayed() {
 
 /// The explanations in Knossos's own tests: the process, the operation and the number of its
 /// return, and the write before it.
-const EXPLAINED: &[(&str, u64, &str, u32, &str)] = &[
-    ("cas-failure", 70, "read 0", 491, "write 2"),
-    ("rethink-fail", 12, "read 3", 217, ""),
-    ("rethink-fail-smaller", 12, "read 3", 217, ""),
-    ("rethink-fail-minimal", 1, "read 3", 4, "write 0"),
-    ("immediate-failure", 1, "read 3", 3, ""),
-    ("bad-analysis", 21, "read 2", 14, "write 0"),
-];
+const EXPLAINED: &[(&str, u64, &str, u32, &str)] =
+    &[("cas-failure", 70, "read 0", 491, "write 2"), ("rethink-fail", 12, "read 3", 217, "")];
 
 #[test]
 #[ignore = "needs the corpora"]

@@ -4,7 +4,7 @@
 //! `cargo bench --bench histories`
 #![allow(clippy::disallowed_types, reason = "what is measured here is real time")]
 
-#[path = "../tests/reference/judges/database.rs"]
+#[path = "../tests/reference/checkers/database.rs"]
 mod database;
 mod stopwatch;
 

@@ -2,12 +2,12 @@
 //! of papers, and numbers of explored states.
 
 mod cases;
+mod checkers;
 #[path = "../common/mod.rs"]
 mod common;
 mod corpora;
 mod explore;
 mod figures;
-mod judges;
 mod planted;
 mod raft;
 mod replication;

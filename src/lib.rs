@@ -72,7 +72,6 @@ pub use {
     kernel::time::{Duration, Time},
     kernel::verdicts::Violation,
     pattern::fault::Fault,
-    pattern::prelude,
     run::assessment::{Assessment, PropertyResult},
     run::exploration::Budget,
     run::frame::PropertyFrame,
@@ -80,9 +79,22 @@ pub use {
     scenario::link::LinkError,
 };
 
+/// What a pattern needs: `use faultline::prelude::*;`, and implement [`Pattern`](prelude::Pattern).
+pub mod prelude {
+    // The prelude of that crate, without its deprecated names.
+    #[doc(inline)]
+    pub use pattern::prelude::{
+        Arrangement, Check, Cluster, Cx, Duration, Fault, Info, InputSpec, MessageView, Network,
+        NodeId, NodeView, Outline, ParamSpec, Pattern, Ppm, Property, RecordId, Role, Room,
+        Safeguard, Scope, StoryPanel, Time, Tone, Verdict, charts, choices, collect, inputs, join,
+        kinds, longer, messages, metrics, ms, params, percent, properties, roles, secs, states,
+        timers,
+    };
+}
+
 /// The tests that every pattern must pass, and the bugs to plant for them.
 ///
-/// ```ignore
+/// ```text
 /// #[test]
 /// fn it_conforms() -> Result<(), Failures> {
 ///     Conformance::of::<TokenRing>().notes(include_str!("notes.txt")).check_all()

@@ -27,6 +27,9 @@ jobs:
     timeout-minutes: 240
     steps:
       - uses: actions/checkout@v4
+        with:
+          # The soak compares the library with an earlier commit.
+          fetch-depth: 0
       - uses: ./.github/actions/rust
       - uses: actions/setup-node@v4
         with:

@@ -69,7 +69,9 @@ impl Tools {
             drop_build(&home);
         }
         let own = bin.join(format!("wasm-bindgen{}", env::consts::EXE_SUFFIX));
-        let bindgen = if own.is_file() { own } else { "wasm-bindgen".into() };
+        // The shim needs the full path: under the bare name it would find itself.
+        let bindgen = if own.is_file() { Some(own) } else { sh::on_path("wasm-bindgen") };
+        let bindgen = bindgen.ok_or("wasm-bindgen is not on the search path.")?;
         let Shim { folder, variables } = split::install_shim(&home, bindgen)?;
         Ok(Tools { path: path_with(&[&folder, &bin])?, variables })
     }

@@ -6,9 +6,11 @@ use std::sync::Arc;
 use kernel::action::LinkSettings;
 use kernel::dist::Latency;
 use kernel::time::Duration;
+use pattern::architecture::Architecture;
 use pattern::declare::StatementError;
 use pattern::language::{Group, Language};
 
+use crate::architecture;
 use crate::input::COMMANDS;
 use crate::model::{self, Model};
 use crate::text;
@@ -66,6 +68,10 @@ impl Language for Designs {
             nodes: it.ids().collect(),
         });
         model.placement.groups.iter().cloned().chain(blocks).collect()
+    }
+
+    fn architecture(&self, statements: &[&str]) -> Option<Architecture> {
+        read(statements, &[]).ok().map(|it| architecture::describe(&it.model))
     }
 
     fn commands(&self) -> &'static [&'static str] {

@@ -12,6 +12,7 @@
 //! back-off, budgets and limiters are those of the patterns that explain them. `promises` only see what nodes observe.
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
+mod architecture;
 mod blocks;
 #[cfg(feature = "planted-bugs")]
 mod bugs;

@@ -3,21 +3,16 @@
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::declare::Cluster;
-use pattern::statistics::{Level, Statistics};
+use pattern::statistics::{Gauges, Level, NodeStatus, Phase, Statistics};
 
 use crate::Design;
 use crate::model::{Block, Edge, Kind, Model};
-use crate::runtime::meter::Meters;
+use crate::runtime::meter::{Meter, Meters};
 
 /// The metrics of the declared blocks, then of the edges between them.
 pub fn collect(model: &Model, cluster: &Cluster<Design>) -> Vec<Statistics> {
-    let is_declared = |block: &Block| !matches!(block.kind, Kind::Autoscaler(..) | Kind::KeyStore);
-    let blocks = model.blocks.iter().filter(|it| is_declared(it)).map(|it| of_block(it, cluster));
-    let edges = model
-        .edges
-        .iter()
-        .filter(|it| is_declared(model.block(it.to)))
-        .map(|it| of_edge(model, it, cluster));
+    let blocks = model.declared_blocks().map(|it| of_block(it, cluster));
+    let edges = model.declared_edges().map(|it| of_edge(model, it, cluster));
     blocks.chain(edges).collect()
 }
 
@@ -43,6 +38,13 @@ fn of_block(block: &Block, cluster: &Cluster<Design>) -> Statistics {
         meters.own.add_to(&mut it, until);
         it.lag = it.lag.map(|lag| lag.merge(meters.lag.level(until)));
         it.hits = it.hits.map(|(hits, lookups)| (hits + meters.hits.0, lookups + meters.hits.1));
+        let mut status = NodeStatus::default();
+        if let Some(running) = cluster.node(node) {
+            status.gauges = Gauges { lag: meters.lag.value(), ..meters.own.gauges() };
+            status.phase = Phase::Ready;
+            running.state.status(block, &cluster.disk(node).kept, &mut status);
+        }
+        it.nodes.push(status);
     }
     it
 }
@@ -54,8 +56,12 @@ fn of_edge(model: &Model, edge: &Edge, cluster: &Cluster<Design>) -> Statistics 
     let has_pool = edge.policy.pool.is_some();
     (it.attempts, it.utilisation, it.queue) =
         (Some(0), has_pool.then_some((0, 0)), has_pool.then(Level::default));
-    for (meters, until) in from.ids().map(|node| meters(node, cluster)) {
-        meters.edges.get(edge.slot).into_iter().for_each(|meter| meter.add_to(&mut it, until));
+    for node in from.ids() {
+        let (meters, until) = meters(node, cluster);
+        let meter = meters.edges.get(edge.slot);
+        meter.into_iter().for_each(|meter| meter.add_to(&mut it, until));
+        let gauges = meter.filter(|_| cluster.node(node).is_some()).map(Meter::gauges);
+        it.nodes.push(NodeStatus { gauges: gauges.unwrap_or_default(), ..NodeStatus::default() });
     }
     it
 }

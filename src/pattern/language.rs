@@ -3,6 +3,7 @@
 use kernel::action::LinkSettings;
 use kernel::ids::NodeId;
 
+use crate::architecture::Architecture;
 use crate::declare::StatementError;
 
 /// The language of a pattern's statements. Its functions take all statements of a scenario, one a line, with
@@ -16,6 +17,10 @@ pub trait Language: Sync {
     fn errors(&self, statements: &[&str], keywords: &[&str]) -> Vec<StatementError>;
     /// The groups of nodes that actions can name, the largest kind first.
     fn groups(&self, statements: &[&str]) -> Vec<Group>;
+    /// The blocks and edges, if the statements declare a system.
+    fn architecture(&self, _statements: &[&str]) -> Option<Architecture> {
+        None
+    }
     /// The inputs that are also written as actions: `deploy api` is `input api deploy`.
     fn commands(&self) -> &'static [&'static str];
 }

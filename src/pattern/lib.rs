@@ -10,6 +10,8 @@
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
 pub mod adjacency;
+#[doc(hidden)]
+pub mod architecture;
 pub mod bugs;
 mod checker;
 mod cluster;

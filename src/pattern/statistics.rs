@@ -33,6 +33,75 @@ pub struct Statistics {
     pub lag: Option<Level>,
     /// For a cache: the hits, and all lookups.
     pub hits: Option<(u64, u64)>,
+    /// How each node stands at the end of that time: those of a block, or those that call along an edge.
+    #[doc(hidden)]
+    pub nodes: Vec<NodeStatus>,
+}
+
+/// The levels of a node, a block or an edge at one moment.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Gauges {
+    /// The workers or connections that are busy.
+    pub busy: u32,
+    /// Those that there are; 0 if they are not limited.
+    pub capacity: u32,
+    /// The requests that wait for one.
+    pub queue: u32,
+    /// The requests or calls that have begun and not ended.
+    pub in_flight: u32,
+    /// The events that consumers have not committed, or the writes that a replica lacks.
+    pub lag: u32,
+}
+
+impl Gauges {
+    /// The levels of both together.
+    pub fn merge(self, other: Gauges) -> Gauges {
+        Gauges {
+            busy: self.busy + other.busy,
+            capacity: self.capacity + other.capacity,
+            queue: self.queue + other.queue,
+            in_flight: self.in_flight + other.in_flight,
+            lag: self.lag + other.lag,
+        }
+    }
+}
+
+/// How a node stands at one moment. That of a machine that is down is the default.
+#[doc(hidden)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct NodeStatus {
+    /// Its levels.
+    pub gauges: Gauges,
+    /// Where its process is in its life cycle.
+    pub phase: Phase,
+    /// Whether it is a primary or a leader among several replicas.
+    pub leads: bool,
+    /// The faults that inputs have set, as they are written: `latency 3s`.
+    pub faults: Vec<String>,
+    /// For a store: the statements that wait for a lock.
+    pub lock_waits: u32,
+    /// For a log: the lag of each partition, for the group that is furthest behind.
+    pub partition_lags: Vec<u32>,
+    /// For a broker: the events that were given up.
+    pub dead_letters: u32,
+}
+
+/// The life cycle of a process.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub enum Phase {
+    /// It does not run, because fewer replicas are wanted, or its machine is down.
+    #[default]
+    Stopped,
+    /// It is not ready yet.
+    Starting,
+    /// It serves requests.
+    Ready,
+    /// It finishes its requests, and then stops.
+    Draining,
+    /// It has crashed, and waits for its restart.
+    Crashed,
 }
 
 /// A quantity that changes over time.
@@ -57,6 +126,13 @@ pub struct Histogram {
 
 /// Each doubling of the duration has two to the power of this many buckets.
 const PRECISION: u32 = 6;
+
+/// The duration in the middle of a bucket.
+fn middle(bucket: usize) -> Duration {
+    let shift = (bucket as u64 >> PRECISION).saturating_sub(1);
+    let low = (bucket as u64 - (shift << PRECISION)) << shift;
+    Duration(low + (1 << shift) / 2)
+}
 
 impl Histogram {
     /// Adds a duration.
@@ -125,10 +201,16 @@ impl Histogram {
             seen += count;
             seen >= rank
         };
-        let index = (self.first + self.buckets.iter().position(reaches)?) as u64;
-        let shift = (index >> PRECISION).saturating_sub(1);
-        let low = (index - (shift << PRECISION)) << shift;
-        Some(Duration(low + (1 << shift) / 2).min(self.max))
+        Some(middle(self.first + self.buckets.iter().position(reaches)?).min(self.max))
+    }
+
+    /// The durations that it has and an earlier state of it has not: the middle of each bucket, with their number.
+    #[doc(hidden)]
+    pub fn since(&self, earlier: &Histogram) -> impl Iterator<Item = (Duration, u64)> {
+        (self.first..).zip(&self.buckets).filter_map(move |(index, count)| {
+            let before = earlier.buckets.get(index.wrapping_sub(earlier.first)).unwrap_or(&0);
+            (count > before).then(|| (middle(index).min(self.max), count - before))
+        })
     }
 
     /// About how many bytes it takes.
@@ -148,6 +230,12 @@ impl Statistics {
     /// The metrics of a part that has done nothing in this time.
     pub fn new(kind: &'static str, name: String, time: Duration) -> Statistics {
         Statistics { kind, name, time, ..Statistics::default() }
+    }
+
+    /// The levels of all its nodes together.
+    #[doc(hidden)]
+    pub fn gauges(&self) -> Gauges {
+        self.nodes.iter().fold(Gauges::default(), |sum, it| sum.merge(it.gauges))
     }
 
     /// Counts errors.

@@ -193,6 +193,18 @@ impl Scenario {
         }
     }
 
+    /// The blocks and edges, if it is a design.
+    #[doc(hidden)]
+    pub fn architecture(&self) -> Option<pattern::architecture::Architecture> {
+        let language = self.pattern.language()?;
+        // Without statements, the pattern has its default ones.
+        let statements = match &self.setup.statements[..] {
+            [] => (self.pattern.read)(&[]).ok()?,
+            stated => stated.to_vec(),
+        };
+        language.architecture(&statements.iter().map(String::as_str).collect::<Vec<_>>())
+    }
+
     /// The names of the nodes; the error says what is wrong with the parameters.
     pub fn names(&self) -> Result<Names, String> {
         (self.pattern.names)(&self.setup)

@@ -59,7 +59,7 @@ pub struct Cache {
     /// The missing entries that a caller is about to fill: until when others wait, and which.
     flights: BTreeMap<Slot, (Time, Vec<Handle>)>,
     requests: Slots<Pending>,
-    faults: Faults,
+    pub(super) faults: Faults,
 }
 
 #[derive(Clone, Copy, Debug, Hash)]

@@ -11,6 +11,7 @@ mod terms;
 
 use kernel::ids::NodeId;
 use kernel::time::Time;
+use pattern::statistics::NodeStatus;
 use pattern::view::NodeView;
 use patterns::common::unhashed::Unhashed;
 
@@ -144,6 +145,17 @@ impl State {
             State::Broker(it) => it.view(block, &kept.topics, view),
             State::Autoscaler(it) => it.view(view),
             State::KeyStore => {}
+        }
+    }
+
+    /// Reports what its meters do not have.
+    pub fn status(&self, block: &Block, kept: &Kept, status: &mut NodeStatus) {
+        match self {
+            State::Service(it) => it.status(block, status),
+            State::Store(it) => it.status(block, status),
+            State::Cache(it) => it.faults.report(block, status),
+            State::Broker(it) => it.status(block, &kept.topics, status),
+            State::Load(_) | State::Autoscaler(_) | State::KeyStore => {}
         }
     }
 

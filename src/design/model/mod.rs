@@ -98,6 +98,16 @@ impl Model {
         self.block(self.node_blocks[node.index()])
     }
 
+    /// The blocks that the text declares.
+    pub fn declared_blocks(&self) -> impl Iterator<Item = &Block> {
+        self.blocks.iter().filter(|it| !it.is_implied())
+    }
+
+    /// The edges between them.
+    pub fn declared_edges(&self) -> impl Iterator<Item = &Edge> {
+        self.edges.iter().filter(|it| !self.block(it.to).is_implied())
+    }
+
     /// The edge between two blocks.
     pub fn edge_between(&self, from: BlockId, to: BlockId) -> Option<EdgeId> {
         self.block(from).edges.iter().copied().find(|edge| self.edge(*edge).to == to)
@@ -117,6 +127,11 @@ impl Model {
 }
 
 impl Block {
+    /// Whether it follows from the settings of another block.
+    pub fn is_implied(&self) -> bool {
+        matches!(self.kind, Kind::Autoscaler(..) | Kind::KeyStore)
+    }
+
     /// Its node with this index.
     pub fn node(&self, index: u16) -> NodeId {
         NodeId(self.nodes.start + index)

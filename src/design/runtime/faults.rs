@@ -2,6 +2,7 @@
 
 use kernel::action::Ppm;
 use kernel::time::{Duration, Time};
+use pattern::statistics::NodeStatus;
 use pattern::view::NodeView;
 use patterns::common::limiter::rate;
 use patterns::common::limiter::token_bucket::{Bucket, TokenBucket};
@@ -10,7 +11,7 @@ use super::context::Context;
 use super::failure::Reason;
 use super::observation::Observation;
 use crate::input::{Fault, Input};
-use crate::model::{Fails, Reliability};
+use crate::model::{Block, Fails, Reliability};
 use crate::quantity::{Delay, Rate};
 
 #[derive(Clone, Debug, Default, Hash)]
@@ -129,6 +130,24 @@ impl Faults {
     /// Draws whether a request to a block without declared errors fails.
     pub fn strikes_node(&self, when: Fails, cx: &mut Context) -> bool {
         self.node.strikes(&Reliability::PERFECT, when, cx)
+    }
+
+    /// Lists the faults that inputs have set.
+    pub fn report(&self, block: &Block, status: &mut NodeStatus) {
+        let operations = self.operations.iter().zip(&block.operations);
+        let operations = operations.map(|(injected, it)| (injected, Some(&it.name)));
+        for (injected, operation) in [(&self.node, None)].into_iter().chain(operations) {
+            let errors = injected.errors.filter(|it| it.0 > Ppm(0));
+            let faults = [
+                injected.latency.map(|it| format!("latency {it}")),
+                errors.map(|(share, _)| format!("errors {share}")),
+                injected.limit.map(|it| format!("limit {it}")),
+            ];
+            status.faults.extend(faults.into_iter().flatten().map(|fault| match operation {
+                Some(name) => format!("{fault} on {name}"),
+                None => fault,
+            }));
+        }
     }
 
     pub fn view(&self, view: &mut NodeView) {

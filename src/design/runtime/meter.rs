@@ -1,7 +1,7 @@
 //! The counters of a node, for the metrics of a run. They are on its disk, so that a crash does not lose them.
 
 use kernel::time::{Duration, Time};
-use pattern::statistics::{Histogram, Level, Statistics};
+use pattern::statistics::{Gauges, Histogram, Level, Statistics};
 
 use super::failure::Reason;
 
@@ -29,6 +29,8 @@ pub struct Meter {
     pub successes: u64,
     pub errors: Vec<(Reason, u64)>,
     pub latency: Histogram,
+    /// The requests that were in flight when the process stopped.
+    abandoned: u64,
     pub usage: Usage,
 }
 
@@ -82,6 +84,19 @@ impl Meter {
         }
     }
 
+    /// Its levels at this moment.
+    pub fn gauges(&self) -> Gauges {
+        let Usage { available, busy, queue, .. } = self.usage;
+        let in_flight = self.requests.saturating_sub(self.latency.count() + self.abandoned) as u32;
+        Gauges {
+            busy: busy.value,
+            capacity: available.value,
+            queue: queue.value,
+            in_flight,
+            lag: 0,
+        }
+    }
+
     /// Adds it to the metrics of its block or edge, as it was at a time.
     pub fn add_to(&self, statistics: &mut Statistics, now: Time) {
         let Usage { available, busy, queue, .. } = self.usage;
@@ -102,6 +117,9 @@ impl Meter {
 impl Meters {
     /// The process has stopped at this time, and with it its workers and queues.
     pub fn stop(&mut self, at: Time) {
+        for meter in self.edges.iter_mut().chain([&mut self.own]) {
+            meter.abandoned = meter.requests.saturating_sub(meter.latency.count());
+        }
         let edges = self.edges.iter_mut().map(|edge| &mut edge.usage);
         for usage in edges.chain([&mut self.own.usage, &mut self.cores]) {
             [&mut usage.available, &mut usage.busy, &mut usage.queue]

@@ -8,6 +8,7 @@ mod queue;
 
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
+use pattern::statistics::NodeStatus;
 use pattern::view::NodeView;
 use pattern::widget::QueueView;
 use patterns::common::broker::Topic;
@@ -337,6 +338,19 @@ impl Broker {
             view.field("rebalances", rebalances.sum::<u32>());
         }
         self.faults.view(view);
+    }
+
+    pub fn status(&self, block: &Block, disk: &Topics, status: &mut NodeStatus) {
+        let Kind::Broker(declared) = &block.kind else { return };
+        let lag = |partition| {
+            let behind = |it: &model::Subscription| {
+                disk.topics[usize::from(it.event)].unacknowledged(of(it, partition)).len() as u32
+            };
+            declared.subscriptions.iter().map(behind).max().unwrap_or(0)
+        };
+        status.partition_lags = (0..declared.partitions.unwrap_or(0)).map(lag).collect();
+        status.dead_letters = disk.groups.iter().map(|it| it.dead).sum();
+        self.faults.report(block, status);
     }
 
     pub fn size(&self) -> u64 {

@@ -11,6 +11,7 @@ pub use process::Standing;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::declare::Tone;
+use pattern::statistics::NodeStatus;
 use pattern::view::NodeView;
 
 use super::{Event, Kept, key_store};
@@ -124,6 +125,12 @@ impl Service {
             view.field("repeated requests recognised", self.repeated);
         }
         self.runner.view(model, block, now, view);
+    }
+
+    pub fn status(&self, block: &Block, status: &mut NodeStatus) {
+        status.phase = self.process.phase();
+        status.leads = self.token.is_some();
+        self.runner.faults.report(block, status);
     }
 
     pub fn size(&self) -> u64 {

@@ -6,6 +6,7 @@
 use kernel::dist::Latency;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
+use pattern::statistics::Phase;
 use pattern::view::NodeView;
 
 use super::{Handler, Service, respond};
@@ -31,18 +32,6 @@ pub struct Process {
     reported: (Time, u64),
 }
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-enum Phase {
-    #[default]
-    Stopped,
-    Starting,
-    Ready,
-    /// It was told to stop, and still serves.
-    Draining,
-    /// It waits to be restarted.
-    Crashed,
-}
-
 /// What the platform knows of a replica, also after its machine has crashed.
 #[derive(Clone, Copy, Debug, Default, Hash)]
 pub struct Standing {
@@ -59,6 +48,10 @@ impl Process {
 
     pub fn is_ready(&self) -> bool {
         self.phase == Phase::Ready
+    }
+
+    pub fn phase(&self) -> Phase {
+        self.phase
     }
 
     pub fn view(&self, view: &mut NodeView) {

@@ -21,6 +21,7 @@ use std::collections::{BTreeMap, VecDeque};
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::declare::Tone;
+use pattern::statistics::NodeStatus;
 use pattern::view::NodeView;
 use pattern::widget::QueueView;
 
@@ -204,6 +205,15 @@ impl Store {
             ("highest fencing token", data.fences.values().max().map_or(0, |it| *it as usize)),
         ];
         counts.into_iter().filter(|it| it.1 > 0).for_each(|(name, count)| view.field(name, count));
+    }
+
+    pub fn status(&self, block: &Block, status: &mut NodeStatus) {
+        let has_backups =
+            matches!(&block.kind, model::Kind::Store(it) if it.replicas > 1 && !it.is_leaderless());
+        status.leads = has_backups && matches!(self.role, replication::Role::Primary(_));
+        status.lock_waits = self.locks.waiting() as u32;
+        status.faults.extend(self.is_read_only.then(|| "read-only".into()));
+        self.faults.report(block, status);
     }
 
     pub fn size(&self) -> u64 {

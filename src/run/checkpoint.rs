@@ -1,8 +1,10 @@
 //! A state of a run from which it can continue.
 
+use std::rc::Rc;
 use std::sync::Arc;
 
 use crate::frame::{ClockFrame, NodeFrame, TimerFrame};
+use crate::monitor::Scrape;
 use kernel::config::Config;
 use kernel::host::ActiveTimer;
 use kernel::ids::NodeId;
@@ -20,6 +22,8 @@ pub(crate) struct Checkpoint {
     pub(crate) world: World,
     /// The nodes.
     pub(crate) protocol: Box<dyn ErasedPattern>,
+    /// The last scrape of its metrics, if the run is monitored.
+    pub(crate) scraped: Option<Rc<Scrape>>,
 }
 
 impl Checkpoint {

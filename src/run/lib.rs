@@ -21,6 +21,8 @@ pub mod frame;
 pub mod idle;
 pub mod line_reader;
 #[doc(hidden)]
+pub mod monitor;
+#[doc(hidden)]
 pub mod panic;
 #[allow(clippy::module_inception, reason = "the file is named for the type in it")]
 mod run;

@@ -6,6 +6,7 @@
 
 mod future;
 mod properties;
+mod scrapes;
 mod start;
 
 use std::any::Any;
@@ -19,6 +20,7 @@ use crate::assessment::Assessment;
 use crate::checkpoint::Checkpoint;
 use crate::frame::{DETAILED, Frame, NodeFrame, PropertyFrame};
 use crate::line_reader::LineReader;
+use crate::monitor::Sample;
 use kernel::action::Timed;
 use kernel::config::Config;
 use kernel::flights::Flight;
@@ -31,7 +33,7 @@ use kernel::record::Records;
 use kernel::span::TraceSpan;
 use kernel::time::{Duration, Time};
 use kernel::trace::{NoOpAction, Trace};
-use kernel::world::{Env, World};
+use kernel::world::Env;
 use pattern::Pattern;
 use pattern::declare::{Cluster, Info};
 use pattern::dyn_pattern::DynPattern;
@@ -65,6 +67,8 @@ pub struct Run {
     /// The state at the cursor.
     here: Checkpoint,
     trace: Trace,
+    /// The time series of its metrics, if it is monitored.
+    samples: Vec<Rc<Sample>>,
     /// The time of the cursor. It can be later than the last event of the world, but not later than
     /// the next one.
     cursor: Time,
@@ -129,6 +133,7 @@ impl Run {
 
     /// Moves the world by one step, and creates a checkpoint if necessary.
     fn advance(&mut self) -> bool {
+        self.scrape_until_next_event();
         let stepped = self.here.step(&self.config, &mut self.trace);
         self.keep_due_checkpoint();
         stepped
@@ -172,8 +177,13 @@ impl Run {
         let end = self.here.world.records.saturating_add(records);
         loop {
             let pause = end.min(self.next_checkpoint());
+            let scrape = self.next_scrape().filter(|due| *due <= to);
             let env = &mut Env::new(self.here.protocol.as_mut(), &self.config, &mut self.trace);
-            let arrived = self.here.world.run(env, to, pause);
+            let arrived = self.here.world.run(env, scrape.unwrap_or(to), pause);
+            if arrived && scrape.is_some() {
+                self.scrape();
+                continue;
+            }
             self.keep_due_checkpoint();
             let world = &self.here.world;
             self.cursor = if arrived { to } else { world.now };
@@ -187,8 +197,8 @@ impl Run {
     }
 
     /// Moves the cursor to the latest checkpoint that satisfies `fits`.
-    fn go_back(&mut self, fits: &dyn Fn(&World) -> bool) {
-        let moment = self.checkpoints.iter().rev().find(|moment| fits(&moment.world));
+    fn go_back(&mut self, fits: &dyn Fn(&Checkpoint) -> bool) {
+        let moment = self.checkpoints.iter().rev().find(|moment| fits(moment));
         self.here = Checkpoint::clone(moment.unwrap_or(&self.checkpoints[0]));
     }
 
@@ -324,7 +334,7 @@ impl Sim for Run {
             return false;
         }
         let wanted = self.here.world.steps - 1;
-        self.go_back(&|world| world.steps <= wanted);
+        self.go_back(&|it| it.world.steps <= wanted);
         self.near.retain(|moment| moment.world.steps <= wanted);
         if let Some(near) = self.near.last()
             && near.world.steps > self.here.world.steps
@@ -356,7 +366,7 @@ impl Sim for Run {
         // Copying the nodes takes about as long as so many steps.
         let nodes = self.config.roles.len() as u64;
         if best.is_some_and(|best| here.is_none_or(|here| best.world.steps > here + nodes)) {
-            self.go_back(&|world| world.now <= to);
+            self.go_back(&|it| it.world.now <= to);
         }
         if !self.keep_lines {
             return self.advance_to(to, records);
@@ -411,8 +421,13 @@ impl Sim for Run {
         };
         // A checkpoint is valid if nothing before it has changed. The run is the same up to the
         // first difference, so its records stay.
-        let fits = |world: &World| world.acted as usize <= same && world.now <= difference;
-        if !fits(&self.here.world) {
+        let fits = |it: &Checkpoint| {
+            let scraped = it.scraped.as_ref().map_or(Time::ZERO, |it| it.at);
+            it.world.acted as usize <= same
+                && it.world.now <= difference
+                && (scraped == Time::ZERO || scraped < difference)
+        };
+        if !fits(&self.here) {
             self.go_back(&fits);
         }
         self.config.actions.truncate(same);
@@ -423,7 +438,7 @@ impl Sim for Run {
             && self.advance()
         {}
         self.forget_future();
-        self.checkpoints.retain(|it| fits(&it.world));
+        self.checkpoints.retain(|it| fits(it));
         self.config = config;
         self.seek(cursor)
     }
@@ -460,6 +475,17 @@ impl Sim for Run {
 
     fn statistics(&self) -> Vec<Statistics> {
         self.here.protocol.statistics(&self.here.world, self.cursor)
+    }
+
+    fn monitor(&mut self) -> Result<(), String> {
+        if self.here.scraped.is_none() {
+            self.restart_monitored();
+        }
+        self.seek(self.cursor)
+    }
+
+    fn samples(&self) -> &[Rc<Sample>] {
+        &self.samples
     }
 
     fn remarks(&self) -> &[String] {

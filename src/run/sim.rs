@@ -2,11 +2,13 @@
 //! search.
 
 use std::ops::Range;
+use std::rc::Rc;
 use std::sync::Arc;
 
 use crate::assessment::Assessment;
 use crate::frame::{Frame, NodeFrame, PropertyFrame};
 use crate::line_reader::LineReader;
+use crate::monitor::Sample;
 use kernel::action::Timed;
 use kernel::history::{Operation, WorkloadRequest};
 use kernel::ids::{MessageId, Names, NodeId, RecordId, Seed};
@@ -102,6 +104,17 @@ pub trait Sim {
     /// The metrics of each part of the system from the start to the cursor, if the pattern counts them.
     fn statistics(&self) -> Vec<Statistics> {
         Vec::new()
+    }
+    /// Scrapes these metrics at fixed times. What is before the cursor is computed again, so it is best called at the
+    /// start.
+    #[doc(hidden)]
+    fn monitor(&mut self) -> Result<(), String> {
+        Ok(())
+    }
+    /// The time series of a monitored run, as far as it is computed.
+    #[doc(hidden)]
+    fn samples(&self) -> &[Rc<Sample>] {
+        &[]
     }
     /// A sentence for each parameter that does not run as it is written.
     fn remarks(&self) -> &[String] {

@@ -14,6 +14,8 @@ impl Run {
         let World { records, notes, misses, numbers, .. } = self.here.world;
         self.trace.truncate(records, notes, numbers);
         self.trace.misses.truncate(misses as usize);
+        let scraped = self.here.scraped.as_ref().map(|it| it.at);
+        self.samples.retain(|it| Some(it.to) <= scraped);
         self.cached_lines.retain(|line| line.record.0 < records);
         self.checkpoints.retain(|it| it.world.records <= records);
     }

@@ -30,7 +30,7 @@ impl Run {
     }
 
     fn result(&self, index: usize) -> Assessment {
-        let Checkpoint { world, protocol } = &self.here;
+        let Checkpoint { world, protocol, .. } = &self.here;
         let (verdicts, heading) = (&world.verdicts, &self.config.properties[index]);
         let beyond = self.config.is_beyond(world.acted) || verdicts.is_excused(index);
         let assess = |status, beyond, over| {
@@ -93,7 +93,7 @@ impl Run {
 
     /// Why a property is broken outside the fault model.
     fn outside(&self, index: usize) -> Option<String> {
-        let Checkpoint { world, protocol } = &self.here;
+        let Checkpoint { world, protocol, .. } = &self.here;
         let actions = &self.config.actions[..self.acted(index)];
         let fault = self.fault_model.first_outside(world.links.usual(), actions);
         fault.map(|(_, reason)| reason).or_else(|| protocol.unmet_assumption(world, index))

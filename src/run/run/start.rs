@@ -62,7 +62,7 @@ impl Run {
         let env = &mut Env::new(protocol.as_mut(), &config, &mut trace);
         let world = World::start(setup.seed, setup.network, pattern.judges(), env);
         let boots = trace.narrator.take().map(|narrator| narrator.lines).unwrap_or_default();
-        let here = Checkpoint { world, protocol };
+        let here = Checkpoint { world, protocol, scraped: None };
         let spacing = SPACING.max(4 * config.roles.len() as u32);
         Ok(Run {
             info,
@@ -78,6 +78,7 @@ impl Run {
             near: Vec::new(),
             here,
             trace,
+            samples: Vec::new(),
             cursor: Time::ZERO,
             spacing,
             boots,

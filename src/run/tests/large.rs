@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::assessment::PropertyResult;
+use crate::monitor::Window;
 use crate::toy::Timer;
 use kernel::config::PropertyInfo;
 use kernel::geography::Geography;
@@ -127,6 +128,28 @@ fn statistics_are_those_at_the_cursor_and_distance_adds_to_latency() {
     }
     assert!(run.frame().links.is_empty());
     assert!(run_to(&setup(1, Vec::new()), 100).statistics().is_empty());
+}
+
+#[test]
+fn samples_are_the_same_however_the_cursor_has_moved() {
+    let cut = at(1_000, Action::Partition(vec![vec![N[0]], vec![N[1]]]));
+    let mut straight = rally(0, vec![cut.clone()]);
+    straight.monitor().unwrap();
+    straight.seek(Time(50_000_000)).unwrap();
+    let samples = straight.samples();
+    assert_eq!((samples.len(), samples[449].from), (450, Time(49_800_000)));
+    assert_eq!(Window::of(samples, 0, Time(200_000), Time(799_999)).requests, 5);
+    assert_eq!(Window::of(samples, 0, Time(1_000_000), Time(50_000_000)).requests, 0);
+
+    let mut wandering = rally(0, Vec::new());
+    wandering.seek(Time(450_000)).unwrap();
+    wandering.monitor().unwrap();
+    (0..20).for_each(|_| assert!(wandering.step()));
+    wandering.look_ahead(Time(9_000_000), u32::MAX);
+    wandering.seek(Time(1_000_000)).unwrap();
+    wandering.set_actions(vec![cut]).unwrap();
+    wandering.seek(Time(50_000_000)).unwrap();
+    assert_eq!(wandering.samples(), samples);
 }
 
 #[test]

@@ -1,0 +1,176 @@
+//! Time series of the metrics of a run, scraped at fixed times as a monitoring system does it. They need no records.
+
+use std::rc::Rc;
+
+use kernel::order::by_key;
+use kernel::time::{Duration, Time};
+use pattern::statistics::{Gauges, Statistics};
+
+/// The interval between two scrapes at the start of a run.
+const INTERVAL: Duration = Duration::millis(100);
+/// The interval doubles whenever the time has more than so many intervals, so that an hour has 1,700 samples.
+const INTERVALS: u64 = 400;
+
+/// What all parts of a system did between two scrapes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Sample {
+    /// The time of the earlier scrape.
+    pub from: Time,
+    /// That of the later one, after all its events and actions.
+    pub to: Time,
+    /// The parts, in the order of [`crate::Sim::statistics`].
+    pub parts: Vec<Window>,
+}
+
+/// What a load, a block or an edge did in some time.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Window {
+    /// How long that was.
+    pub span: Duration,
+    /// The requests or calls that began.
+    pub requests: u32,
+    /// For an edge: the attempts of its calls, with retries and hedged requests.
+    pub attempts: u32,
+    /// Those that succeeded.
+    pub successes: u32,
+    /// Those that failed, by reason.
+    pub errors: Vec<(&'static str, u32)>,
+    /// For a cache: the hits, and all lookups.
+    pub hits: (u32, u32),
+    /// The microseconds for which workers or connections were busy, and for which they were available.
+    pub utilisation: (u64, u64),
+    /// The levels at its end.
+    pub gauges: Gauges,
+    /// The latencies of those that ended, in microseconds, each with how often it occurred.
+    latencies: Vec<(u32, u32)>,
+}
+
+/// The metrics at the last scrape.
+#[derive(Debug, Default)]
+pub(crate) struct Scrape {
+    pub(crate) at: Time,
+    totals: Vec<Statistics>,
+}
+
+impl Scrape {
+    /// The time of the next one.
+    pub(crate) fn next(&self) -> Time {
+        let doublings = (self.at.0 / INTERVAL.0 / INTERVALS).checked_ilog2().map_or(0, |it| it + 1);
+        self.at + Duration(INTERVAL.0 << doublings)
+    }
+
+    /// The next one, which has found these metrics.
+    pub(crate) fn then(&self, totals: Vec<Statistics>) -> Scrape {
+        Scrape { at: self.next(), totals }
+    }
+
+    /// What has happened since an earlier one.
+    pub(crate) fn since(&self, earlier: &Scrape) -> Sample {
+        let (span, nothing) = (self.at.since(earlier.at), Statistics::default());
+        let window = |(index, now)| {
+            Window::between(earlier.totals.get(index).unwrap_or(&nothing), now, span)
+        };
+        Sample {
+            from: earlier.at,
+            to: self.at,
+            parts: self.totals.iter().enumerate().map(window).collect(),
+        }
+    }
+}
+
+impl Window {
+    /// What a part did in the samples that end after `from`, and not after `to`.
+    pub fn of(samples: &[Rc<Sample>], part: usize, from: Time, to: Time) -> Window {
+        let range =
+            samples.partition_point(|it| it.to <= from)..samples.partition_point(|it| it.to <= to);
+        let mut sum = Window::default();
+        let windows =
+            samples.get(range).unwrap_or_default().iter().filter_map(|it| it.parts.get(part));
+        windows.for_each(|it| sum.append(it));
+        sum
+    }
+
+    /// The difference of two totals. A wiped disk loses its counters, so they can fall.
+    fn between(before: &Statistics, now: &Statistics, span: Duration) -> Window {
+        let more = |now: u64, before: u64| now.saturating_sub(before) as u32;
+        let pair = |now: Option<(u64, u64)>, before: Option<(u64, u64)>| {
+            let (now, before) = (now.unwrap_or_default(), before.unwrap_or_default());
+            (now.0.saturating_sub(before.0), now.1.saturating_sub(before.1))
+        };
+        let errors = now.errors.iter().map(|(reason, count)| {
+            let known = before.errors.iter().find(|it| it.0 == *reason);
+            (*reason, more(*count, known.map_or(0, |it| it.1)))
+        });
+        let latencies = now.latency.since(&before.latency);
+        let hits = pair(now.hits, before.hits);
+        Window {
+            span,
+            requests: more(now.requests, before.requests),
+            attempts: more(now.attempts.unwrap_or(0), before.attempts.unwrap_or(0)),
+            successes: more(now.successes, before.successes),
+            errors: errors.filter(|it| it.1 > 0).collect(),
+            hits: (hits.0 as u32, hits.1 as u32),
+            utilisation: pair(now.utilisation, before.utilisation),
+            gauges: now.gauges(),
+            latencies: latencies
+                .map(|(it, count)| (it.0.min(u32::MAX.into()) as u32, count as u32))
+                .collect(),
+        }
+    }
+
+    /// Adds the window that follows it.
+    pub fn append(&mut self, later: &Window) {
+        self.count(later);
+        (self.span, self.gauges) = (self.span + later.span, later.gauges);
+    }
+
+    /// Adds what another part did in the same time.
+    pub fn merge(&mut self, other: &Window) {
+        self.count(other);
+        (self.span, self.gauges) = (self.span.max(other.span), self.gauges.merge(other.gauges));
+    }
+
+    fn count(&mut self, other: &Window) {
+        self.requests += other.requests;
+        self.attempts += other.attempts;
+        self.successes += other.successes;
+        for (reason, count) in &other.errors {
+            match self.errors.iter_mut().find(|it| it.0 == *reason) {
+                Some((_, sum)) => *sum += count,
+                None => self.errors.push((reason, *count)),
+            }
+        }
+        self.hits = (self.hits.0 + other.hits.0, self.hits.1 + other.hits.1);
+        self.utilisation =
+            (self.utilisation.0 + other.utilisation.0, self.utilisation.1 + other.utilisation.1);
+        self.latencies.extend(&other.latencies);
+    }
+
+    /// The requests or calls that failed.
+    pub fn failures(&self) -> u32 {
+        self.errors.iter().map(|it| it.1).sum()
+    }
+
+    /// The requests or calls that ended.
+    pub fn ended(&self) -> u32 {
+        self.successes + self.failures()
+    }
+
+    /// The attempts that repeated a call.
+    pub fn retries(&self) -> u32 {
+        self.attempts.saturating_sub(self.requests)
+    }
+
+    /// The latency that so many thousandths of those that ended do not exceed, if any did. It is within 1 %.
+    pub fn quantile(&self, thousandths: u64) -> Option<Duration> {
+        let mut latencies = self.latencies.clone();
+        by_key(&mut latencies, |it| it.0.into());
+        let count: u64 = latencies.iter().map(|it| u64::from(it.1)).sum();
+        let (rank, mut seen) = ((count * thousandths).div_ceil(1_000).max(1), 0);
+        let reaches = |it: &&(u32, u32)| {
+            seen += u64::from(it.1);
+            seen >= rank
+        };
+        latencies.iter().find(reaches).map(|it| Duration(it.0.into()))
+    }
+}

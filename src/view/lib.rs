@@ -14,6 +14,8 @@
 //! * [`events`] has the table of all events; [`summary`] describes a frame in sentences.
 //! * [`image`] creates complete SVG documents: pictures, animations and thumbnails.
 
+#[doc(hidden)]
+pub mod architecture;
 pub mod charts;
 mod compat;
 pub mod diagram;

@@ -1,0 +1,1 @@
+//! What breaks a design: single faults and pairs against its promises.

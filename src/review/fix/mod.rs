@@ -1,0 +1,1 @@
+//! What fixes a design: small changes with which its promises hold, and their price.

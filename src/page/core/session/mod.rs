@@ -125,7 +125,7 @@ impl Session {
     fn arrive(scenario: Scenario, branch: BranchId, at: Time) -> Result<Session, String> {
         let shown = Rc::new(scenario.branch(branch).ok_or("There is no such branch")?.clone());
         journal::record(&scenario, branch, at);
-        let sim = shown.start()?;
+        let sim = runs::start(&shown)?;
         let (frame, assessments) = (Rc::new(sim.frame()), sim.assess().into());
         let document = Rc::new(scenario);
         let mut session = Session {

@@ -43,7 +43,7 @@ impl Runs {
             return Ok(self.0.remove(index).sim);
         }
         if !same_start(shown.0, scenario) {
-            return scenario.start();
+            return start(scenario);
         }
         // Both runs are equal up to the first different action.
         let mut sim = shown.1.fork();
@@ -62,6 +62,15 @@ impl Runs {
     fn records(&self) -> usize {
         self.0.iter().map(|run| run.sim.records().len()).sum()
     }
+}
+
+/// A new run to be shown. That of a design is monitored, because its diagram and its charts show time series.
+pub fn start(scenario: &Scenario) -> Result<Box<dyn Sim>, String> {
+    let mut sim = scenario.start()?;
+    if sim.language().is_some() {
+        sim.monitor()?;
+    }
+    Ok(sim)
 }
 
 /// Replaces the actions of a run. If the cursor is beyond the first difference, it moves back to

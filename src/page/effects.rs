@@ -78,11 +78,6 @@ impl App {
             }
         }
         self.services.keeper.iter().for_each(FocusKeeper::mend);
-        let tab = self.model.open_tab();
-        if self.services.tab != tab {
-            self.services.tab = tab;
-            edge::reveal(tab);
-        }
         let sight = &mut self.services.table;
         if self.model.panels.table.visible
             && sight.as_ref().is_none_or(table::VisibilityObserver::is_outdated)

@@ -4,14 +4,14 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test, expect, open } from "./fixtures.mjs";
-import { moment, RAFT, written } from "./page.mjs";
+import { moment, RAFT, show, written } from "./page.mjs";
 import { DIST } from "./server.mjs";
 
 const about = (page) => page.getByRole("article", { name: /^About/ });
 
 /** Turns to the documentation and waits until it is there. */
 async function read(page) {
-  await page.getByRole("tab", { name: "About" }).click();
+  await show(page, "About");
   await expect(about(page).getByRole("heading", { name: "Sources" })).toBeVisible();
 }
 
@@ -65,11 +65,11 @@ test.describe("if it cannot be fetched", () => {
     });
     await open(page);
     await expect.poll(() => refused).toBe(1);
-    await page.getByRole("tab", { name: "About" }).click();
+    await show(page, "About");
     await expect(about(page).getByRole("status")).toHaveText(/could not be loaded/);
     await expect(about(page).locator(".story").first()).toBeVisible();
     await page.unroute("**/docs.md");
-    await page.getByRole("tab", { name: "Watch" }).click();
+    await show(page, "Watch");
     await read(page);
   });
 });

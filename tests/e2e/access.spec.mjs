@@ -3,7 +3,7 @@
 
 import AxeBuilder from "@axe-core/playwright";
 import { test, expect, open } from "./fixtures.mjs";
-import { menu, runUntil, written } from "./page.mjs";
+import { menu, runUntil, show, written } from "./page.mjs";
 
 const LOOKS = [
   { colorScheme: "light", viewport: { width: 1440, height: 900 } },
@@ -86,7 +86,7 @@ for (const look of LOOKS) {
       await open(page, written(`faultline 2\npattern design\nload users open 20/s\n  do web.show\n${service}until 9s\n`));
       await page.locator("#stage").focus();
       await page.keyboard.press("End");
-      await page.getByRole("tab", { name: "Design", exact: true }).click();
+      await show(page, "Design");
       await page.locator(".services .go").click();
       await page.locator("#set-workers").fill("2");
       await page.keyboard.press("Enter");
@@ -112,14 +112,14 @@ for (const look of LOOKS) {
 
     test("axe finds nothing in the documentation", async ({ page }) => {
       await open(page);
-      await page.getByRole("tab", { name: "About" }).click();
+      await show(page, "About");
       await expect(page.getByRole("heading", { name: "Sources" })).toBeVisible();
       expect(await complaints(page)).toBe("");
     });
 
     test("axe finds nothing with every impairment, and everything open", { tag }, async ({ page }) => {
       await open(page, `${written(TROUBLED)}&b=1&t=1.4s`);
-      await page.getByRole("tab", { name: "Faults" }).click();
+      await show(page, "Faults");
       await page.locator("summary", { hasText: "several" }).click();
       await page.getByRole("button", { name: "Compare with trunk" }).click();
       await expect(page.locator(".compared")).toBeVisible();
@@ -146,7 +146,7 @@ for (const colorScheme of ["light", "dark"]) {
     test("axe finds nothing, and filled shapes and switches are visible", async ({ page }) => {
       await open(page, `${written(TROUBLED)}&b=1&t=1.4s`);
       expect(await complaints(page)).toBe("");
-      await page.getByRole("tab", { name: "Setup" }).click();
+      await show(page, "Setup");
       for (const part of ["#share", ".switch input:checked", '[role="tab"][aria-selected="true"]']) {
         expect(await contrastIn(page.locator(part).first()), part).toBeGreaterThan(4.5);
       }

@@ -133,7 +133,7 @@ test("another pattern runs with the same faults, with the keyboard only", async 
   // A fault that is typed with a node's name also affects the corresponding node.
   await left(page).locator(".side-name").focus();
   await page.keyboard.press("Enter");
-  await page.locator("#tab-Faults").focus();
+  await page.locator("#tab-Edit").focus();
   await page.keyboard.press("Enter");
   await page.locator("#new-action").fill("crash p1");
   await page.locator("#new-action").press("Enter");

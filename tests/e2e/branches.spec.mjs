@@ -44,7 +44,7 @@ test("a second node at the same time, or an undo, creates no more branches", asy
 });
 
 test("branches are switched, renamed, promoted and removed with the keyboard", async ({ page }) => {
-  await page.getByRole("tab", { name: "Faults" }).focus();
+  await page.getByRole("tab", { name: "Edit" }).focus();
   await page.keyboard.press("Enter");
   await page.locator("#timeline").focus();
   for (const key of ["PageUp", "PageUp", "PageUp", "PageDown", "PageDown"]) await page.keyboard.press(key);
@@ -99,7 +99,7 @@ test("two branches are compared: the first difference, its cause, and the way th
   await whatIf(page, "n1", 1.2);
   const { now } = await moment(page);
   await seek(page, 2);
-  await page.getByRole("tab", { name: "Faults" }).focus();
+  await page.getByRole("tab", { name: "Edit" }).focus();
   await page.keyboard.press("Enter");
   await page.getByRole("button", { name: "Compare with trunk" }).focus();
   await page.keyboard.press("Enter");

@@ -2,7 +2,7 @@
 // in tiers.
 
 import { test, expect, open } from "./fixtures.mjs";
-import { actions, drag, longestTask, menu, seek, write, written } from "./page.mjs";
+import { actions, drag, longestTask, menu, seek, show, write, written } from "./page.mjs";
 
 const CROWD = "faultline 1\npattern retry clients=1000\nseed k3f9\nuntil 3s\n";
 const HOST = "faultline 1\npattern heartbeat workers=10000\nseed k3f9\nuntil 3s\n";
@@ -59,7 +59,7 @@ test("ten thousand workers are entered as text, not in a list, and the page does
   await open(page, `${written(HOST)}&t=0.5s`);
   const size = () => page.evaluate(() => document.querySelectorAll("*").length);
   expect(await size()).toBeLessThan(2_500);
-  await page.getByRole("tab", { name: "Inspect" }).click();
+  await show(page, "Inspect");
   await write(page.locator("#inspected"), "w9876");
   await page.locator("#inspected").press("Enter");
   await expect(page.locator('[data-node="w9876"]')).toBeVisible();

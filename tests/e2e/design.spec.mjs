@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { test, expect, open } from "./fixtures.mjs";
-import { drag, middle, moment, openPattern } from "./page.mjs";
+import { drag, middle, moment, openPattern, show, view } from "./page.mjs";
 
 const SHOP = `load users open 60/s
   do web.show
@@ -14,7 +14,7 @@ store catalogue
 /** Opens a design of two blocks, and its tab. */
 async function openDesign(page, text = SHOP) {
   await open(page, encodeURIComponent(`faultline 2\ntitle A shop\npattern design\n${text}seed 1\nuntil 20s\n`));
-  await page.getByRole("tab", { name: "Design", exact: true }).click();
+  await show(page, "Design");
 }
 
 const text = (page) => page.getByLabel("Design", { exact: true }).last();
@@ -23,7 +23,7 @@ test("a design is drawn: blocks are added, connected, changed and removed @main"
   await open(page);
   await page.locator(".bar .pattern").click();
   await page.getByRole("button", { name: "Draw your own" }).click();
-  await expect(page.getByRole("tab", { name: "Design", exact: true })).toHaveAttribute("aria-selected", "true");
+  await expect(view(page, "Design")).toBeChecked();
   await openDesign(page);
 
   // A new block is called by the selected one, and selected itself.
@@ -124,7 +124,7 @@ test("a comment survives the editor and a link", async ({ page }) => {
   const link = await page.evaluate((it) => window.faultline.link(it), `faultline 2\ntitle Linked\npattern design\n${design}\n`);
   await open(page, link.slice(link.indexOf("#") + 1));
   await expect(page.getByLabel("Title")).toHaveValue("Linked");
-  await page.getByRole("tab", { name: "Design", exact: true }).click();
+  await show(page, "Design");
   await expect(text(page)).toHaveValue(design);
 });
 
@@ -146,7 +146,7 @@ test("an incident opens from the gallery as its first story, and can be edited",
   await openPattern(page, "github-2018");
   await expect(page.getByLabel("Title")).toHaveValue(title);
   await expect(page.getByRole("tab", { name: "Watch" })).toHaveAttribute("aria-selected", "true");
-  await page.getByRole("tab", { name: "Design", exact: true }).click();
+  await show(page, "Design");
   await expect(text(page)).toHaveValue(/^promise /m);
 });
 
@@ -203,7 +203,7 @@ test("a diagram and a trace of other tools become a running design", async ({ pa
   await open(page);
   const file = page.locator("#open-file");
   await file.setInputFiles({ name: "shop.md", mimeType: "", buffer: Buffer.from(FLOWCHART) });
-  await expect(page.getByRole("tab", { name: "Design", exact: true })).toHaveAttribute("aria-selected", "true");
+  await expect(view(page, "Design")).toBeChecked();
   await expect(text(page)).toHaveValue(/external bank/);
   await expect(page.locator("[data-node]")).toHaveCount(5);
   await file.setInputFiles({ name: "trace.json", mimeType: "", buffer: Buffer.from(JSON.stringify(TRACE)) });
@@ -247,7 +247,7 @@ test("the times of a trace stay beside those of the run, and say where the desig
 
   // The times are a part of the design.
   await page.reload();
-  await page.getByRole("tab", { name: "Design", exact: true }).click();
+  await show(page, "Design");
   await expect(times.getByRole("row", { name: "payment" })).toContainText("150 ms");
 });
 
@@ -288,7 +288,7 @@ test("a pattern shows it too", async ({ page }) => {
   await open(page, encodeURIComponent("faultline 1\npattern raft\nseed k3f9\nat 1s crash n0\nuntil 3s\n"));
   await page.locator("#stage").focus();
   await page.keyboard.press("End");
-  await page.getByRole("tab", { name: "Faults" }).click();
+  await show(page, "Faults");
   await page.getByRole("button", { name: /^Remove/ }).first().click();
   await expect(page.getByRole("button", { name: "changed from 1.000 s on" })).toBeVisible();
 });

@@ -2,7 +2,7 @@
 
 import AxeBuilder from "@axe-core/playwright";
 import { test, expect, open } from "./fixtures.mjs";
-import { RAFT, each, moment, openPattern, written } from "./page.mjs";
+import { each, moment, openPattern, RAFT, show, view, written } from "./page.mjs";
 
 /** Clients that retry while their server restarts. */
 const RETRY = `faultline 1
@@ -46,9 +46,9 @@ test("a node's widgets are drawn and described in words, and stay within their b
 
 test("there are charts for patterns that declare them, and only for those", async ({ page }) => {
   await open(page, at(RAFT, 1));
-  await expect(tab(page, "Charts")).toHaveCount(0);
+  await expect(view(page, "Charts")).toHaveCount(0);
   await open(page, at(RETRY, 2));
-  await tab(page, "Charts").click();
+  await show(page, "Charts");
   const charts = page.getByRole("slider").and(page.locator(".chart"));
   expect(await charts.count()).toBeGreaterThan(1);
   for (const chart of await each(charts)) {
@@ -64,7 +64,7 @@ test("there are charts for patterns that declare them, and only for those", asyn
 
 test("a pattern without the open tab shows its own charts in Watch", async ({ page }) => {
   await open(page, written("faultline 1\npattern two-phase-commit\nseed 1\nuntil 1s\n") + "&t=0.5s");
-  await tab(page, "History").click();
+  await show(page, "History");
   await openPattern(page, "swim");
   await expect(tab(page, "Watch")).toHaveAttribute("aria-selected", "true");
   await expect(page.locator(".told").first()).toContainText("a suspicion");
@@ -75,7 +75,7 @@ test("a pattern without the open tab shows its own charts in Watch", async ({ pa
 
 test("a chart shows its values at the pointer, and a click goes to that time", async ({ page }) => {
   await open(page, at(RETRY, 2));
-  await tab(page, "Charts").click();
+  await show(page, "Charts");
   const panel = page.getByRole("region", { name: /^Requests at the server/ });
   const chart = panel.locator(".chart");
   const told = panel.locator(".told");
@@ -101,9 +101,10 @@ test("a chart shows its values at the pointer, and a click goes to that time", a
 
 test("a trace is a table of spans below their parents, and each goes to its beginning", async ({ page }) => {
   await open(page, at(RAFT, 1));
-  await expect(tab(page, "Trace")).toHaveCount(0);
+  await show(page, "Inspect");
+  await expect(view(page, "Trace")).toHaveCount(0);
   await open(page, at(TRACING, 2));
-  await tab(page, "Trace").click();
+  await show(page, "Trace");
   const rows = page.locator(".waterfall tbody tr");
   await page.getByRole("combobox", { name: "Trace", exact: true }).selectOption({ index: 1 });
   await expect(rows.first()).toHaveAttribute("data-depth", "0");
@@ -132,7 +133,7 @@ for (const colorScheme of ["light", "dark"]) {
     test("axe finds nothing in charts and traces", async ({ page }) => {
       for (const [scenario, name] of [[RETRY, "Charts"], [TRACING, "Trace"]]) {
         await open(page, at(scenario, 2));
-        await tab(page, name).click();
+        await show(page, name);
         const { violations } = await new AxeBuilder({ page }).analyze();
         expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`)).toEqual([]);
       }

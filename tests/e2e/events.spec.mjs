@@ -1,7 +1,7 @@
 // The table of events: the whole run, synchronised with the picture, with filters and search.
 
 import { test, expect, open } from "./fixtures.mjs";
-import { each, longestTask, moment, RAFT, written } from "./page.mjs";
+import { each, longestTask, moment, RAFT, show, written } from "./page.mjs";
 
 const rows = (page) => page.locator("[data-record]");
 const ids = (page) => rows(page).evaluateAll((all) => all.map((it) => Number(it.dataset.record)));
@@ -10,7 +10,7 @@ const count = async (page) => Number((await page.locator(".event-foot span").tex
 
 async function events(page, fragment) {
   await open(page, fragment);
-  await page.getByRole("tab", { name: "Events" }).click();
+  await show(page, "Events");
   await expect(rows(page).first()).toBeVisible();
 }
 
@@ -80,7 +80,7 @@ test("the rows of the selected node are marked, or are the only ones", async ({ 
 test("words are found in events, notes and properties, forwards and backwards", async ({ page }) => {
   const text = `${RAFT}at 1s note n0 A leader was found\n`;
   await events(page, `${written(text)}&t=0.1s`);
-  await page.getByRole("tab", { name: "Watch" }).click();
+  await show(page, "Watch");
   await page.keyboard.press("/");
   await expect(page.locator("#event-search")).toBeFocused();
   await page.keyboard.type("leader");
@@ -156,6 +156,6 @@ test("the table follows the cursor until the user scrolls it, and then keeps its
   await expect(back).toHaveCount(0);
   await page.locator("#events-scroll").evaluate((it) => it.scrollTo(0, 3_000));
   await expect(back).toHaveCount(1);
-  await page.getByRole("tab", { name: "Events" }).click();
+  await show(page, "Events");
   await expect(page.locator('tr[aria-rowindex="130"]')).toBeInViewport();
 });

@@ -1,7 +1,7 @@
 // Every fault by mouse: on nodes, messages and links; each can be undone.
 
 import { test, expect, open } from "./fixtures.mjs";
-import { actions, draw, menu, middle, moment, RAFT, seek, written } from "./page.mjs";
+import { actions, draw, menu, middle, moment, RAFT, seek, show, written } from "./page.mjs";
 
 const node = (page, name) => page.locator(`[data-node="${name}"]`);
 const link = (page, ends) => page.locator(`[data-link="${ends}"]`);
@@ -40,7 +40,7 @@ test("a node is isolated, and a click on the partition line heals it", { tag: "@
 
 test("actions without effect are told in the list and on the timeline", async ({ page }) => {
   await open(page, `${written(`${RAFT}at 0.5s crash n1\nat 0.8s crash n1\n`)}&t=1s`);
-  await page.getByRole("tab", { name: "Faults" }).click();
+  await show(page, "Faults");
   const rows = page.locator("[data-action]");
   await expect(rows.nth(0)).not.toContainText("No effect");
   await expect(rows.nth(1)).toContainText("No effect: n1 is down already");
@@ -135,7 +135,7 @@ test("everything is undone and redone step by step", { tag: "@main" }, async ({ 
 test("another number of servers makes another cluster with the same faults", async ({ page }) => {
   await menu(page, "n1");
   await page.getByRole("button", { name: "Crash", exact: true }).click();
-  await page.getByRole("tab", { name: "Setup" }).click();
+  await show(page, "Setup");
   await page.getByLabel("Servers").fill("3");
   await expect(page.locator('[data-node^="n"]')).toHaveCount(3);
   expect(await actions(page)).toEqual(["crash n1"]);
@@ -143,7 +143,7 @@ test("another number of servers makes another cluster with the same faults", asy
 });
 
 test("the scenario contains a safeguard that is switched off", async ({ page }) => {
-  await page.getByRole("tab", { name: "Setup" }).click();
+  await show(page, "Setup");
   const before = (await moment(page)).digest;
   const guard = page.getByRole("switch").first();
   await guard.uncheck();
@@ -240,7 +240,7 @@ test("a link keeps the order of messages, in one direction", async ({ page }) =>
 });
 
 test("several nodes are swizzled with the keyboard only", async ({ page }) => {
-  await page.getByRole("tab", { name: "Faults" }).focus();
+  await page.getByRole("tab", { name: "Edit" }).focus();
   await page.keyboard.press("Enter");
   await page.locator("summary", { hasText: "several" }).focus();
   await page.keyboard.press("Enter");
@@ -261,7 +261,7 @@ test("several nodes are swizzled with the keyboard only", async ({ page }) => {
 
 test("the examples of actions name nodes that the pattern has", async ({ page }) => {
   await open(page, written("faultline 1\npattern outbox\nseed 1\nuntil 1s\n"));
-  await page.getByRole("tab", { name: "Faults" }).click();
+  await show(page, "Faults");
   const nodes = await page.locator("#stage [data-node]").evaluateAll((all) => all.map((it) => it.dataset.node));
   const examples = await page.locator("#action-help").textContent();
   const named = examples.match(/\b[a-z]\d+\b/g);

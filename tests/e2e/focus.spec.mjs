@@ -1,7 +1,7 @@
 // The focus: a focused element may be removed or disabled, but then another one gets the focus.
 
 import { test, expect, open } from "./fixtures.mjs";
-import { RAFT, written } from "./page.mjs";
+import { RAFT, show, written } from "./page.mjs";
 
 /** Three notes, and a partitioned cluster. */
 const NOTED = `${RAFT}at 0.5s note - First
@@ -17,7 +17,7 @@ const press = async (control, key = "Enter") => {
 
 test("after a row is removed, the next one gets the focus, or else the previous one", { tag: "@main" }, async ({ page }) => {
   await open(page, `${written(NOTED)}&t=1s`);
-  await page.getByRole("tab", { name: "Faults" }).click();
+  await show(page, "Faults");
   const remove = (name) => page.getByRole("button", { name: `Remove note: ${name}`, exact: true });
   await press(remove("Second"));
   await expect(remove("Second")).toHaveCount(0);
@@ -46,7 +46,7 @@ test("after a message is dismissed, the focus stays on the page", async ({ page 
 
 test("a control that is rendered again keeps the focus", async ({ page }) => {
   await open(page, `${written(RAFT)}&t=1s`);
-  await page.getByRole("tab", { name: "About" }).click();
+  await show(page, "About");
   const run = page.getByRole("button", { name: /^Run:/ }).nth(1);
   const name = await run.getAttribute("aria-label");
   await press(run);

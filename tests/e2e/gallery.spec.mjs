@@ -2,7 +2,7 @@
 // current work.
 
 import { test, expect, open } from "./fixtures.mjs";
-import { actions, each, longestTask, moment, RAFT, written } from "./page.mjs";
+import { actions, each, eachView, longestTask, moment, RAFT, show, written } from "./page.mjs";
 
 const gallery = (page) => page.getByRole("dialog", { name: "Patterns" });
 const card = (page, id) => page.locator(`[data-pattern="${id}"]`);
@@ -151,8 +151,8 @@ test("another pattern is chosen with keys only, and undo restores the work", { t
   // Its stories are offered, and the first one is open.
   const stories = await page.locator("#stories [role=menuitem]").allTextContents();
   expect(stories[0]).toBe(await title.inputValue());
-  for (const tab of await each(page.getByRole("tab"))) await tab.click();
-  await page.getByRole("tab", { name: "Watch" }).click();
+  for await (const name of eachView(page)) await expect(page.getByRole("tabpanel"), name).toBeVisible();
+  await show(page, "Watch");
 
   await page.getByRole("button", { name: "Undo" }).click();
   await expect(page.locator(".bar .pattern")).toHaveText("Raft");

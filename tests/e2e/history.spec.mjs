@@ -1,7 +1,7 @@
 // The requests and answers of clients, and the inspector's history of a node.
 
 import { test, expect, open } from "./fixtures.mjs";
-import { moment, RAFT, runUntil, written } from "./page.mjs";
+import { moment, RAFT, runUntil, show, view, written } from "./page.mjs";
 
 /** A write, and a read from a replica that does not have it. */
 const FORGETFUL = `faultline 1
@@ -18,7 +18,7 @@ const operations = (page) => page.locator("[data-operation]");
 test("an operation that is not linearizable is marked with the reason, and a click goes to its time", { tag: "@main" }, async ({ page }) => {
   await open(page, `${written(FORGETFUL)}&t=1s`);
   await page.getByRole("button", { name: "See it in the clients’ history" }).click();
-  await expect(page.getByRole("tab", { name: "History" })).toBeFocused();
+  await expect(view(page, "History")).toBeFocused();
   await expect(operations(page)).toHaveCount(2);
   const misplaced = operations(page).filter({ hasText: "contradicts the others" });
   await expect(misplaced).toContainText("get p");
@@ -37,12 +37,12 @@ test("an operation that is not linearizable is marked with the reason, and a cli
 
 test("an operation is open until it is answered; patterns without clients have no history", async ({ page }) => {
   await open(page, `${written(FORGETFUL)}&t=0.201s`);
-  await page.getByRole("tab", { name: "History" }).click();
+  await show(page, "History");
   await expect(operations(page)).toHaveText(/no answer yet/);
   await page.goto("about:blank");
   await open(page, written("faultline 1\npattern raft clients=0\nseed 1\nuntil 2s\n"));
-  await expect(page.getByRole("tab", { name: "Faults" })).toBeVisible();
-  await expect(page.getByRole("tab", { name: "History" })).toHaveCount(0);
+  await show(page, "Inspect");
+  await expect(view(page, "History")).toHaveCount(0);
 });
 
 test("the inspector shows what the last event has changed, and its causes", async ({ page }) => {
@@ -50,7 +50,7 @@ test("the inspector shows what the last event has changed, and its causes", asyn
   await runUntil(page, "n3 is Candidate");
   await expect(page.locator('[data-node="n3"]')).toHaveAttribute("data-state-name", "Candidate");
   await page.keyboard.press("Escape");
-  await page.getByRole("tab", { name: "Inspect" }).click();
+  await show(page, "Inspect");
   await page.getByLabel("Node", { exact: true }).selectOption("n3");
   const variables = page.getByRole("region", { name: "Variables" });
   await expect(variables.locator(".changed").filter({ hasText: "Candidate" })).toContainText("was Follower");
@@ -60,7 +60,7 @@ test("the inspector shows what the last event has changed, and its causes", asyn
 
 test("a message leads to its cause", async ({ page }) => {
   await open(page, `${written(RAFT)}&t=0.155s`);
-  await page.getByRole("tab", { name: "Inspect" }).click();
+  await show(page, "Inspect");
   await page.getByRole("region", { name: "In flight" }).getByRole("listitem").getByRole("button").first().click();
   await page.keyboard.press("Escape");
   const message = page.getByRole("region", { name: "Message" });

@@ -1,7 +1,7 @@
 // The same story without a mouse: by keys, and with the list of faults.
 
 import { test, expect, open } from "./fixtures.mjs";
-import { actions, log, moment, RAFT, servers, written } from "./page.mjs";
+import { actions, log, moment, RAFT, servers, show, written } from "./page.mjs";
 
 /** Types an action on the cluster. */
 async function type(page, action) {
@@ -13,7 +13,7 @@ async function type(page, action) {
 
 test("typed text stays while the page is rendered again", async ({ page }) => {
   await open(page);
-  await page.getByRole("tab", { name: "Setup" }).click();
+  await show(page, "Setup");
   await page.locator("#play").click();
   for (const field of [page.getByLabel("Latency"), page.locator("#seed")]) {
     await field.focus();
@@ -39,7 +39,7 @@ test("a cluster is partitioned, healed and shared with the keyboard only", { tag
   await open(page);
   await on(page, 7);
   await expect.poll(async () => (await moment(page)).now).toBe(1_199_000);
-  await page.getByRole("tab", { name: "Faults" }).focus();
+  await page.getByRole("tab", { name: "Edit" }).focus();
   await page.keyboard.press("Enter");
   const [leader] = await servers(page, "Leader");
   const names = await servers(page);
@@ -130,7 +130,7 @@ test("a message is dropped from the list of messages in flight", async ({ page }
   const card = page.getByRole("dialog", { name: "Message" });
   await card.getByRole("button", { name: "Drop" }).focus();
   await page.keyboard.press("Enter");
-  await page.getByRole("tab", { name: "Faults" }).focus();
+  await page.getByRole("tab", { name: "Edit" }).focus();
   await page.keyboard.press("Enter");
   await expect(page.locator(`[data-action^="drop ${ends}#"]`)).toHaveCount(1);
 });

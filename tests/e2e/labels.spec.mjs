@@ -1,7 +1,7 @@
 // What nodes are called: by their role, or as in the user's own system.
 
 import { test, expect, open } from "./fixtures.mjs";
-import { menu, moment, written } from "./page.mjs";
+import { menu, moment, show, written } from "./page.mjs";
 
 const COMMIT = "faultline 1\ntitle A payment\npattern two-phase-commit clients=1 coordinators=1\nseed 1\nuntil 1s\n";
 
@@ -55,11 +55,11 @@ test("a changed story marks its title and its later notes", async ({ page }) => 
   await page.getByRole("button", { name: "Stories" }).click();
   await page.getByRole("menuitem", { name: "Leader election" }).click();
   await expect(page.locator(".bar .edited")).toHaveCount(0);
-  await page.getByRole("tab", { name: "Setup" }).click();
+  await show(page, "Setup");
   // Firefox reports no change of a field that a script has filled.
   await page.locator("#seed").pressSequentially("z");
   await page.keyboard.press("Enter");
   await expect(page.locator(".bar .edited")).toHaveText("edited");
-  await page.getByRole("tab", { name: "Faults" }).click();
+  await show(page, "Faults");
   await expect(page.locator(".notes .outdated").first()).toContainText("From before a change");
 });

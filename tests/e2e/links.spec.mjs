@@ -2,7 +2,7 @@
 // their work.
 
 import { test, expect, open, running } from "./fixtures.mjs";
-import { actions, moment, openPattern, RAFT, seek, write, written } from "./page.mjs";
+import { actions, moment, openPattern, RAFT, seek, show, write, written } from "./page.mjs";
 
 const banner = (page) => page.locator(".banner p");
 
@@ -70,7 +70,7 @@ test("a different digest is reported", async ({ page }) => {
 test("a link opens at its time, paused, with its selection", { tag: "@main" }, async ({ page }) => {
   await open(page, `${written(RAFT)}&sel=n3&t=1.5s`);
   expect(await moment(page)).toMatchObject({ now: 1_500_000, state: "paused" });
-  await page.getByRole("tab", { name: "Inspect" }).click();
+  await show(page, "Inspect");
   await expect(page.getByLabel("Node", { exact: true })).toHaveValue("n3");
   await expect(page.getByLabel("Title")).toHaveValue("A test");
 });

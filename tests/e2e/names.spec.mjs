@@ -2,7 +2,7 @@
 // screens, without knowing their controls.
 
 import { test, expect, open } from "./fixtures.mjs";
-import { each, menu, RAFT, written } from "./page.mjs";
+import { each, eachView, menu, RAFT, written } from "./page.mjs";
 
 const STORY = RAFT.replace("until 3s\n", `at 1.2s partition n0 n1 | n2 n3 n4
 at 1.3s note n0 Hears nothing
@@ -55,11 +55,7 @@ test("every control of every screen has a name, and a text or a tooltip", async 
   test.setTimeout(120_000);
   await open(page, `${written(STORY)}&b=1&t=2.5s&sel=n0`);
   await check(page, "the page");
-  for (const tab of await each(page.getByRole("tab"))) {
-    const name = await tab.textContent();
-    await tab.click();
-    await check(page, `tab ${name}`);
-  }
+  for await (const name of eachView(page)) await check(page, `view ${name}`);
   await menu(page, "n0");
   for (const summary of await each(page.locator(".menu summary"))) {
     await summary.click();

@@ -1,7 +1,7 @@
 // Notes: adding, editing, moving and removing, by mouse and by keyboard; in links, and with undo.
 
 import { test, expect, open } from "./fixtures.mjs";
-import { menu, moment, RAFT, seek, written } from "./page.mjs";
+import { menu, moment, RAFT, seek, show, written } from "./page.mjs";
 
 const form = (page, name = "New note") => page.getByRole("dialog", { name });
 const bubble = (page, words) => page.locator("g.bubble").filter({ hasText: words });
@@ -49,7 +49,7 @@ test("notes are added, listed and removed with the keyboard only, and are part o
   await page.keyboard.press("Escape");
   await expect(form(page, "Edit note")).toHaveCount(0);
 
-  await page.getByRole("tab", { name: "Faults" }).click();
+  await show(page, "Faults");
   const rows = page.locator("[data-note]");
   await expect(rows).toHaveCount(1);
   await page.keyboard.press("s");

@@ -5,7 +5,7 @@ import { cp, mkdtemp, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test, expect, open, running } from "./fixtures.mjs";
-import { moment, RAFT, seek, written } from "./page.mjs";
+import { moment, RAFT, seek, show, written } from "./page.mjs";
 import { DIST, start } from "./server.mjs";
 
 /** Waits until the page works offline. */
@@ -26,7 +26,7 @@ test.describe("without a network", () => {
     await seek(page, 1.5);
     expect((await moment(page)).position).toBeGreaterThan(10);
     // The files that it fetches while it runs: the documentation, and the program in its workers.
-    await page.getByRole("tab", { name: "About" }).click();
+    await show(page, "About");
     await expect(page.getByRole("heading", { name: "Sources" })).toBeVisible();
     await page.getByRole("tab", { name: "Break" }).click();
     await page.reload();
@@ -98,7 +98,7 @@ test("no data leaves the page, and it only fetches its own files", async ({ page
   await page.getByRole("button", { name: "More", exact: true }).click();
   await page.getByRole("menuitem", { name: "Recent…" }).click();
   await page.keyboard.press("Escape");
-  await page.getByRole("tab", { name: "About" }).click();
+  await show(page, "About");
   await expect(page.getByRole("heading", { name: "Sources" })).toBeVisible();
   expect(asked.length).toBeGreaterThan(5);
   for (const request of asked) {

@@ -86,9 +86,43 @@ export async function log(page, node) {
   );
 }
 
+/** The views of the side panel's tabs. */
+const VIEWS = {
+  Watch: ["Overview", "Comparison", "Charts", "About"],
+  Edit: ["Design", "Faults", "Setup"],
+  Inspect: ["Selection", "Events", "History", "Trace", "Request"],
+};
+
+/** The button of a view in the open tab. */
+export const view = (page, name) => page.locator(".views").getByRole("radio", { name, exact: true });
+
+/** Opens a view of the side panel, or the first view of a tab. `press` presses a button. */
+export async function show(page, name, press = (button) => button.click()) {
+  const main = Object.keys(VIEWS).find((it) => VIEWS[it].includes(name)) ?? name;
+  const tab = page.locator(`#tab-${main}`);
+  if (main === name || (await tab.getAttribute("aria-selected")) !== "true") await press(tab);
+  await expect(tab).toHaveAttribute("aria-selected", "true");
+  if (name === "Break") return;
+  const button = main === name ? page.locator(".views").getByRole("radio").first() : view(page, name);
+  if (main !== name || !(await button.isChecked())) await press(button);
+  await expect(button).toBeChecked();
+}
+
+/** Opens each view that the run has, and yields its name. */
+export async function* eachView(page) {
+  for (const tab of ["Watch", "Break", "Edit", "Inspect"]) {
+    await show(page, tab);
+    const names = await page.locator(".views").getByRole("radio").allTextContents();
+    for (const name of names.length > 0 ? names : [tab]) {
+      await show(page, name);
+      yield name;
+    }
+  }
+}
+
 /** The actions of the scenario in the list of faults. */
 export async function actions(page) {
-  await page.getByRole("tab", { name: "Faults" }).click();
+  await show(page, "Faults");
   return page.locator("[data-action]").evaluateAll((rows) => rows.map((row) => row.dataset.action));
 }
 

@@ -3,7 +3,7 @@
 
 import AxeBuilder from "@axe-core/playwright";
 import { test, expect, open, running } from "./fixtures.mjs";
-import { moment, RAFT, write, written } from "./page.mjs";
+import { moment, RAFT, show, view, write, written } from "./page.mjs";
 
 const side = (page) => page.locator(".side");
 const panel = (page, id) => page.locator(`[data-panel="${id}"]`);
@@ -40,10 +40,10 @@ test("a panel is collapsed, and stays so when the page is opened again", async (
 test("panels can be added to Watch, in any order, and returned", { tag: "@main" }, async ({ page }) => {
   await open(page, written(RAFT));
   expect(await watch(page)).toEqual(DEFAULT);
-  await tab(page, "Inspect").click();
+  await show(page, "Inspect");
   await panel(page, "timers").hover();
   await panel(page, "timers").getByRole("button", { name: "Keep Timers in Watch" }).click();
-  await tab(page, "Watch").click();
+  await show(page, "Watch");
   expect(await watch(page)).toEqual([...DEFAULT, "timers"]);
   // Two positions up, by keys.
   const up = panel(page, "timers").getByRole("button", { name: "Move Timers up" });
@@ -125,21 +125,39 @@ test("the panels are hidden and shown with a key, and the focus is kept", async 
   await expect(page.getByRole("button", { name: "Hide the panels" })).toBeFocused();
 });
 
-test("arrow keys change tabs, and there is a list of all tabs", async ({ page }) => {
+test("arrow keys change tabs and views, and a tab opens where it was left", async ({ page }) => {
   await open(page, written(RAFT));
   await page.locator("#timeline").focus();
   await tab(page, "Watch").focus();
   const before = await moment(page);
   await page.keyboard.press("ArrowRight");
-  await expect(tab(page, "Inspect")).toBeFocused();
-  await expect(tab(page, "Inspect")).toHaveAttribute("aria-selected", "true");
+  await expect(tab(page, "Break")).toBeFocused();
+  await expect(tab(page, "Break")).toHaveAttribute("aria-selected", "true");
   await page.keyboard.press("End");
-  await expect(tab(page, "About")).toBeFocused();
-  await expect(tab(page, "About")).toBeInViewport();
+  await expect(tab(page, "Inspect")).toBeFocused();
+  await page.keyboard.press("Tab");
+  await page.keyboard.press("Tab");
+  await expect(view(page, "Selection")).toBeFocused();
+  await page.keyboard.press("ArrowRight");
+  await expect(view(page, "Events")).toBeFocused();
   expect((await moment(page)).position).toBe(before.position);
-  await page.getByLabel("All panels").selectOption("Faults");
-  await expect(tab(page, "Faults")).toBeFocused();
+  await page.keyboard.press("e");
   await expect(page.locator("#new-action")).toBeVisible();
+  await expect(panel(page, "events")).toHaveCount(0);
+  await tab(page, "Inspect").click();
+  await expect(view(page, "Events")).toBeChecked();
+});
+
+test("the four tabs and their views are whole at every size", async ({ page }) => {
+  await page.addInitScript(() => localStorage.setItem("faultline.panels", "width 260"));
+  await open(page, `${written("faultline 1\npattern tracing\nseed 1\nuntil 3s\n")}&t=2s`);
+  for (const [width, height] of [[1440, 900], [1024, 768], [390, 844], [320, 568]]) {
+    await page.setViewportSize({ width, height });
+    await show(page, "Inspect");
+    await expect(page.getByRole("tab")).toHaveText(["Watch", "Break", "Edit", "Inspect"]);
+    const cut = await page.locator(".side .tabs, .views").evaluateAll((rows) => rows.filter((it) => it.scrollWidth > it.clientWidth).length);
+    expect(cut, `rows that are cut off at ${width}`).toBe(0);
+  }
 });
 
 test("the situation can be read at any time, and changes with the run", async ({ page }) => {
@@ -151,7 +169,7 @@ test("the situation can be read at any time, and changes with the run", async ({
   await page.keyboard.press("End");
   await expect(words).toContainText("Down: n0.");
   await expect(words).toContainText("Partitioned since 1.200 s: n1 and n2, from n3 and n4");
-  await tab(page, "Events").click();
+  await show(page, "Events");
   await expect(words).toHaveCount(1);
   await expect(words.getByRole("checkbox")).toBeChecked();
 });
@@ -166,7 +184,7 @@ test("events are announced while the run plays, unless this is switched off", { 
   // A node starts an election and wins again, without an announcement.
   await page.goto("about:blank");
   await open(page, `${written(RAFT)}&t=0.1s`);
-  await tab(page, "Events").click();
+  await show(page, "Events");
   await page.getByLabel("say aloud what happens").uncheck();
   await page.locator("#play").click();
   await expect(page.locator('[data-state-name="Leader"]')).toHaveCount(1, { timeout: 20_000 });
@@ -180,7 +198,7 @@ for (const colorScheme of ["light", "dark"]) {
     for (const name of ["Inspect", "Events", "History", "Setup"]) {
       test(`axe finds nothing under ${name}`, async ({ page }) => {
         await open(page, `${written("faultline 1\npattern raft clients=2 request_every=80ms\nseed k3f9\nuntil 3s\n")}&t=1.5s&sel=n0`);
-        await tab(page, name).click();
+        await show(page, name);
         expect(await complaints(page)).toBe("");
       });
     }
@@ -189,7 +207,7 @@ for (const colorScheme of ["light", "dark"]) {
 
 test("long times are shown and typed in hours", async ({ page }) => {
   await open(page, written("faultline 1\npattern idempotency\nseed 1\nuntil 1s\n"));
-  await page.getByRole("tab", { name: "Setup" }).click();
+  await show(page, "Setup");
   const field = page.getByLabel("Keys are kept for");
   await expect(field).toHaveValue("24h");
   await write(field, "2h");

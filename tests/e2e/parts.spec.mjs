@@ -2,7 +2,7 @@
 // be fetched, there is only a message.
 
 import { test, expect, open } from "./fixtures.mjs";
-import { hold, openPattern, RAFT, written } from "./page.mjs";
+import { hold, openPattern, RAFT, show, written } from "./page.mjs";
 
 const OUTBOX = "faultline 1\ntitle An outbox\npattern outbox\nuntil 3s\n";
 
@@ -37,7 +37,7 @@ test.describe("for users who do not save data", () => {
 test("for users who save data, the gallery fetches the patterns", async ({ page }) => {
   const asked = parts(page);
   await open(page);
-  await page.getByRole("tab", { name: "About" }).click();
+  await show(page, "About");
   await expect(page.getByRole("heading", { name: "Sources" })).toBeVisible();
   expect(asked.filter((name) => !["raft", "rest", "shared", "search", "tools", "share"].includes(name))).toEqual([]);
   await page.locator(".bar .pattern").click();

@@ -2,7 +2,7 @@
 // offers the release that made it, if the site has that release.
 
 import { test, expect, open, running } from "./fixtures.mjs";
-import { write, written } from "./page.mjs";
+import { show, write, written } from "./page.mjs";
 
 const STORY =
   "faultline 1\ntitle A story\npattern raft\nseed 1\nat 1s note - Early\nat 3s note - Late\nuntil 4s\n";
@@ -59,14 +59,14 @@ test("a link says from when its run differs, and flags the notes after that", as
   expect(requested).toEqual([`${host.url}releases.json`]);
 
   await expect(page.locator(".bubble.outdated")).toHaveAttribute("aria-label", /May no longer be true: Late/);
-  await page.getByRole("tab", { name: "Faults" }).click();
+  await show(page, "Faults");
   await expect(page.locator(".notes .words")).toHaveText(["Early", "May no longer be true: Late"]);
 });
 
 test("a link whose run is the same says nothing, and fetches nothing", async ({ page }) => {
   const requested = await serveList(page, { json: RELEASES });
   await open(page, await linkOfEngineOne(page, STORY));
-  await page.getByRole("tab", { name: "Faults" }).click();
+  await show(page, "Faults");
   await expect(page.locator(".notes .words")).toHaveText(["Early", "Late"]);
   await expect(page.locator(".banner")).toHaveCount(0);
   expect(requested).toEqual([]);
@@ -90,7 +90,7 @@ test.describe("on a site without releases", () => {
     const answered = page.waitForResponse("**/releases.json");
     await open(page, link);
     await answered;
-    await page.getByRole("tab", { name: "Faults" }).click();
+    await show(page, "Faults");
     await expect(page.locator(".notes .outdated")).toHaveCount(1);
     await expect(banner(page)).toBeVisible();
     await expect(offer(page)).toHaveCount(0);

@@ -5,7 +5,7 @@ import { spawnSync } from "node:child_process";
 import AxeBuilder from "@axe-core/playwright";
 import { test, expect, open } from "./fixtures.mjs";
 import { begin, ended, state, BREAKABLE } from "./search.mjs";
-import { RAFT, longestTask, moment, written } from "./page.mjs";
+import { longestTask, moment, RAFT, show, written } from "./page.mjs";
 
 /** A cluster whose followers accept entries without the consistency check. */
 const MATCHLESS = "faultline 1\ntitle A test\npattern raft\nwithout log-matching\nseed 7\nuntil 3s\n";
@@ -130,7 +130,7 @@ test("with the keyboard only, with announcements", async ({ page }) => {
 test("a search continues while another panel is open", async ({ page }) => {
   await open(page, written(RAFT));
   await begin(page, { schedules: 100, lasts: "4s" });
-  await page.getByRole("tab", { name: "Watch" }).click();
+  await show(page, "Watch");
   await expect(state(page)).toBeHidden();
   await page.getByRole("tab", { name: "Break" }).click();
   await ended(page, "clear");

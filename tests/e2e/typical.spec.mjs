@@ -3,7 +3,7 @@
 
 import AxeBuilder from "@axe-core/playwright";
 import { test, expect, open } from "./fixtures.mjs";
-import { each, written } from "./page.mjs";
+import { each, show, written } from "./page.mjs";
 
 /** Clients that retry while their server restarts. */
 const RETRY = "faultline 1\npattern retry\nseed k3f9\nat 1s crash s0\nat 1.5s restart s0\nuntil 4s\n";
@@ -18,7 +18,6 @@ seed k3f9
 until 4s
 `;
 
-const tab = (page, name) => page.getByRole("tab", { name, exact: true });
 const panel = (page) => page.getByRole("region", { name: "Many runs" });
 const act = (page, name) => panel(page).getByRole("button", { name });
 const charts = (page) => page.locator("svg.chart");
@@ -34,7 +33,7 @@ test.describe.configure({ timeout: 90_000 });
 
 test("charts show where most runs are, and open the furthest one", { tag: "@main" }, async ({ page }) => {
   await open(page, `${written(RETRY)}&t=2s`);
-  await tab(page, "Charts").click();
+  await show(page, "Charts");
   await expect(bands(page)).toHaveCount(0);
   await compare(page);
   await expect.poll(() => page.workers().length, "workers that are left").toBe(0);
@@ -56,7 +55,7 @@ test("charts show where most runs are, and open the furthest one", { tag: "@main
 
 test("with the keyboard alone, the runs are started and stopped", async ({ page }) => {
   await open(page, written(RETRY.replace("until 4s", "until 60s")));
-  await tab(page, "Charts").click();
+  await show(page, "Charts");
   await act(page, "Compare with 100 runs").focus();
   await page.keyboard.press("Enter");
   await expect(panel(page).getByRole("progressbar", { name: "Finished runs" })).toBeVisible();
@@ -70,15 +69,15 @@ test("with the keyboard alone, the runs are started and stopped", async ({ page 
 
 test("after a change of a design, its runs are compared again", async ({ page }) => {
   await open(page, `${written(SHOP)}&t=2s`);
-  await tab(page, "Charts").click();
+  await show(page, "Charts");
   await compare(page);
   const before = await bands(page).first().getAttribute("d");
 
-  await tab(page, "Design").click();
+  await show(page, "Design");
   await page.locator('[data-node="server"] .body').click();
   await page.getByRole("slider", { name: "workers" }).focus();
   await page.keyboard.press("ArrowLeft");
-  await tab(page, "Charts").click();
+  await show(page, "Charts");
   await expect(bands(page)).toHaveCount(0);
   await expect(panel(page)).toContainText("The scenario has changed.");
   await compare(page);
@@ -97,7 +96,7 @@ for (const colorScheme of ["light", "dark"]) {
 
     test("axe finds nothing in charts with bands", async ({ page }) => {
       await open(page, `${written(RETRY)}&t=2s`);
-      await tab(page, "Charts").click();
+      await show(page, "Charts");
       await compare(page);
       const { violations } = await new AxeBuilder({ page }).analyze();
       expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`)).toEqual([]);

@@ -212,6 +212,8 @@ impl Model {
                 self.panes.active_mut().picture.cut_tool = !self.panes.active().picture.cut_tool;
             }
             Command::Tab(tab) => {
+                let left = self.open_tab();
+                self.panels.left_in[left.main() as usize] = Some(left);
                 self.tab = tab;
                 self.panels.table.settled = None;
                 if tab == Tab::Inspect {
@@ -395,6 +397,7 @@ impl Model {
     /// Opens a story. This can be undone.
     pub fn open_story(&mut self, story: Rc<Scenario>) {
         self.leave();
+        self.panels.left_in = [None; 4];
         self.push_history();
         self.close_menu();
         self.edit(Edit::Replace(story));
@@ -413,7 +416,7 @@ impl Model {
         if self.edit(Edit::Adopt("Counter-example".into(), scenario)) {
             self.seek(at);
             self.tab = Tab::Watch;
-            self.emit(Effect::Focus(Tab::Watch.id().into()));
+            self.emit(Effect::Focus(Tab::Watch.main().id().into()));
         }
     }
 
@@ -440,6 +443,7 @@ impl Model {
     /// Opens another scenario. The previous one stays saved.
     pub fn replace_scenario(&mut self, startup: Startup) {
         self.leave();
+        self.panels.left_in = [None; 4];
         if let Some(closed) = self.close_other_pane() {
             self.history.forget(closed.pane.id);
         }

@@ -6,7 +6,6 @@ use crate::dom::focus::FocusKeeper;
 use crate::dom::table::VisibilityObserver;
 use crate::dom::workers::web_workers::WebWorkers;
 use page_core::effect::Effect;
-use page_core::panels::tab::Tab;
 
 /// The browser services that are in use.
 #[derive(Default)]
@@ -23,9 +22,7 @@ pub struct Services {
     pub asking: Option<Listener>,
     /// Observes the table of events.
     pub table: Option<VisibilityObserver>,
-    /// The tab that was open when the page was rendered last.
-    pub tab: Tab,
-    /// Whether a dialog was open then.
+    /// Whether a dialog was open when the page was rendered last.
     pub dialog: bool,
     /// The workers of each [`Job`](page_core::workers::pool::Job).
     pub web_workers: [Option<WebWorkers>; 4],

@@ -84,7 +84,7 @@ pub fn help(single_keys: bool, run: &Callback<Command>) -> Html {
                 { group("Page", &others, "") }
                 { for GESTURES.iter().map(|(title, rows)| group(title, rows, "gestures")) }
             </div>
-            <p>{ "Everything that can be dragged can also be typed, in the panel “Faults”." }</p>
+            <p>{ "Everything that can be dragged can also be typed, in the tab Edit, under Faults." }</p>
             <div class="row">
                 <label><input type="checkbox" checked={single_keys} onchange={switch} />
                     { " Single keys" }</label>

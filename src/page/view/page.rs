@@ -14,7 +14,7 @@ use crate::view::timeline::tools;
 use crate::view::timeline::transport::{self, Timing, Transport};
 use crate::view::until::{self, UntilProps};
 use compare::Side;
-use page_core::panels::tab::Tab;
+use page_core::panels::tab::MainTab;
 use page_core::shared::{ByAddress, Declared};
 use std::rc::Rc;
 use yew::prelude::*;
@@ -42,7 +42,8 @@ impl Page<'_> {
         let side = SidePanel {
             info,
             snapshot: self.model.snapshot.clone(),
-            tabs: Tab::ALL.into_iter().filter(|it| self.model.has_tab(it.0)).collect(),
+            targets: MainTab::ALL.map(|it| self.model.target_of(it)),
+            views: self.model.views(self.model.open_tab().main()).collect(),
             tab: self.model.open_tab(),
             layout: self.model.panels.layout.clone(),
             search: self.model.search.clone(),

@@ -20,8 +20,10 @@ pub enum PanelCommand {
     Drag(i32, Vec<(Panel, f64)>),
     /// Drops the panel.
     Drop,
-    /// Shows a tab and focuses it.
+    /// Shows a view, and focuses its button.
     Turn(Tab),
+    /// Shows a view, and focuses its tab.
+    TurnMain(Tab),
     /// Sets the width of the side panel, in pixels.
     Width(f64),
     /// Restores the default width.

@@ -62,15 +62,15 @@ pub enum Panel {
     Divergence,
 }
 
-/// All panels except the charts: the id under which it is stored, its name, and its tab.
+/// All panels except the charts: the id under which it is stored, its name, and its view.
 const ALL: [(Panel, &str, &str, Tab); 24] = [
     (Panel::Properties, "properties", "Properties", Tab::Watch),
     (Panel::Events, "events", "Events", Tab::Events),
     (Panel::Situation, "situation", "In words", Tab::Events),
+    (Panel::Statements, "statements", "Text", Tab::Design),
     (Panel::Services, "services", "Measured in production", Tab::Design),
     (Panel::Blocks, "blocks", "Blocks", Tab::Design),
     (Panel::Promises, "promises", "Promises", Tab::Design),
-    (Panel::Statements, "statements", "As text", Tab::Design),
     (Panel::Message, "message", "Message", Tab::Inspect),
     (Panel::Variables, "variables", "Variables", Tab::Inspect),
     (Panel::Timers, "timers", "Timers", Tab::Inspect),
@@ -104,7 +104,7 @@ impl Panel {
         ALL.iter().find(|it| it.0 == self).map_or("Chart", |it| it.2)
     }
 
-    /// The tab in which it appears if it is not in Watch.
+    /// The view in which it appears if it is not in Watch.
     pub fn home(self) -> Tab {
         ALL.iter().find(|it| it.0 == self).map_or(Tab::Charts, |it| it.3)
     }
@@ -335,6 +335,13 @@ mod tests {
         assert_eq!(layout.watch, [Panel::StateMachine, Panel::Properties, Panel::Events]);
         layout.set_pinned(Panel::Events, true);
         assert_eq!(layout.watch.len(), 3);
+    }
+
+    #[test]
+    fn a_layout_from_before_the_four_tabs_opens_whole() {
+        let stored =
+            "watch statements parting chart-2 events\nfolded timers blocks\nwidth 500\nsilent";
+        assert_eq!(PanelLayout::read(stored).write(), stored);
     }
 
     #[test]

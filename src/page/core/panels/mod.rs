@@ -9,6 +9,7 @@ use crate::announcements::Announced;
 use crate::events::EventTable;
 use crate::inspector::{Past, PastKey};
 use crate::panels::layout::{Panel, PanelLayout};
+use crate::panels::tab::Tab;
 use std::rc::Rc;
 
 /// The id of the buttons that hide and show the side panel.
@@ -21,6 +22,8 @@ pub const SIDE: &str = "side";
 pub struct Panels {
     /// The layout.
     pub layout: PanelLayout,
+    /// The view in which each tab was left, since this scenario was opened.
+    pub left_in: [Option<Tab>; 4],
     /// The table of events.
     pub table: EventTable,
     /// The last announcement for screen readers.
@@ -52,6 +55,7 @@ impl Panels {
         let layout = stored.map_or_else(PanelLayout::default, PanelLayout::read);
         Panels {
             layout,
+            left_in: [None; 4],
             table: EventTable::default(),
             announced: Announced::default(),
             past: None,

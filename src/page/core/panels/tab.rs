@@ -1,6 +1,34 @@
-//! The tabs of the side panel.
+//! The four tabs of the side panel, and the views in each.
 
-/// The tabs of the side panel.
+/// A tab of the side panel. Every run has all four.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MainTab {
+    /// How the run goes.
+    Watch,
+    /// What breaks it.
+    Break,
+    /// What it consists of.
+    Edit,
+    /// What happened, in detail.
+    Inspect,
+}
+
+impl MainTab {
+    /// All of them, in order.
+    pub const ALL: [MainTab; 4] = [MainTab::Watch, MainTab::Break, MainTab::Edit, MainTab::Inspect];
+
+    /// Its name.
+    pub fn name(self) -> &'static str {
+        ["Watch", "Break", "Edit", "Inspect"][self as usize]
+    }
+
+    /// The id of its button.
+    pub fn id(self) -> String {
+        format!("tab-{}", self.name())
+    }
+}
+
+/// A view of a [`MainTab`]: panels that are shown together. A tab with several has a row of buttons for them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Tab {
     /// The panels that the user has collected.
@@ -18,7 +46,7 @@ pub enum Tab {
     Faults,
     /// Parameters, safeguards and network.
     Setup,
-    /// The search for violations.
+    /// The review of a design, and the search for violations.
     Break,
     /// The pattern's charts, if it has any.
     Charts,
@@ -30,38 +58,43 @@ pub enum Tab {
     About,
 }
 
-impl Tab {
-    /// All tabs, in order, with their names.
-    pub const ALL: [(Tab, &'static str); 12] = [
-        (Tab::Compare, "Compare"),
-        (Tab::Watch, "Watch"),
-        (Tab::Design, "Design"),
-        (Tab::Inspect, "Inspect"),
-        (Tab::Events, "Events"),
-        (Tab::History, "History"),
-        (Tab::Faults, "Faults"),
-        (Tab::Setup, "Setup"),
-        (Tab::Break, "Break"),
-        (Tab::Charts, "Charts"),
-        (Tab::Trace, "Trace"),
-        (Tab::About, "About"),
-    ];
+/// All views, in order, with their names and their tabs.
+const VIEWS: &[(Tab, &str, MainTab)] = &[
+    (Tab::Watch, "Overview", MainTab::Watch),
+    (Tab::Compare, "Comparison", MainTab::Watch),
+    (Tab::Charts, "Charts", MainTab::Watch),
+    (Tab::About, "About", MainTab::Watch),
+    (Tab::Break, "Break", MainTab::Break),
+    (Tab::Design, "Design", MainTab::Edit),
+    (Tab::Faults, "Faults", MainTab::Edit),
+    (Tab::Setup, "Setup", MainTab::Edit),
+    (Tab::Inspect, "Selection", MainTab::Inspect),
+    (Tab::Events, "Events", MainTab::Inspect),
+    (Tab::History, "History", MainTab::Inspect),
+    (Tab::Trace, "Trace", MainTab::Inspect),
+];
 
-    /// The id of the tab's button.
-    pub fn id(self) -> &'static str {
-        match self {
-            Tab::Watch => "tab-Watch",
-            Tab::Design => "tab-Design",
-            Tab::Inspect => "tab-Inspect",
-            Tab::Events => "tab-Events",
-            Tab::History => "tab-History",
-            Tab::Faults => "tab-Faults",
-            Tab::Setup => "tab-Setup",
-            Tab::Break => "tab-Break",
-            Tab::Charts => "tab-Charts",
-            Tab::Trace => "tab-Trace",
-            Tab::Compare => "tab-Compare",
-            Tab::About => "tab-About",
+impl Tab {
+    /// The views of a tab, in order.
+    pub fn of(main: MainTab) -> impl Iterator<Item = Tab> {
+        VIEWS.iter().filter(move |it| it.2 == main).map(|it| it.0)
+    }
+
+    /// The tab that it belongs to.
+    pub fn main(self) -> MainTab {
+        VIEWS.iter().find(|it| it.0 == self).map_or(MainTab::Watch, |it| it.2)
+    }
+
+    /// Its name.
+    pub fn name(self) -> &'static str {
+        VIEWS.iter().find(|it| it.0 == self).map_or("", |it| it.1)
+    }
+
+    /// The id of its button, which is that of its tab if that has no other view.
+    pub fn id(self) -> String {
+        match Tab::of(self.main()).count() {
+            1 => self.main().id(),
+            _ => format!("view-{}", self.name()),
         }
     }
 }

@@ -6,7 +6,7 @@ use crate::effect::Effect;
 use crate::model::Model;
 use crate::panels::command::PanelCommand;
 use crate::panels::layout::Panel;
-use crate::panels::tab::Tab;
+use crate::panels::tab::{MainTab, Tab};
 use crate::panels::{Pressed, SIDE, TOGGLE};
 use crate::storage::settings;
 
@@ -38,6 +38,10 @@ impl Model {
                 self.emit(Effect::Focus(tab.id().into()));
                 return self.execute(Command::Tab(tab));
             }
+            PanelCommand::TurnMain(tab) => {
+                self.emit(Effect::Focus(tab.main().id().into()));
+                return self.execute(Command::Tab(tab));
+            }
             PanelCommand::Width(width) => self.panels.layout.widen(width),
             PanelCommand::UsualWidth => self.panels.layout.width = None,
             PanelCommand::Toggle => self.toggle_panels(),
@@ -52,6 +56,18 @@ impl Model {
         self.emit(Effect::Store(settings::PANELS, self.panels.layout.write()));
         self.emit(Effect::PanelWidth(self.panels.layout.width));
         true
+    }
+
+    /// The views that a tab has in this run.
+    pub fn views(&self, main: MainTab) -> impl Iterator<Item = Tab> {
+        Tab::of(main).filter(|it| self.has_tab(*it))
+    }
+
+    /// The view that a press on a tab opens: the one in which it was left, or its first if it is open.
+    pub fn target_of(&self, main: MainTab) -> Tab {
+        let left = self.panels.left_in[main as usize];
+        let left = left.filter(|it| main != self.open_tab().main() && self.has_tab(*it));
+        left.or_else(|| self.views(main).next()).unwrap_or_default()
     }
 
     fn toggle_panels(&mut self) {

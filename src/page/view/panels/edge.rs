@@ -1,16 +1,14 @@
-//! The edge of the side panel, which changes its width, and its tabs.
+//! The edge of the side panel, which changes its width.
 
 use crate::dom::browser;
-use crate::view::controls::{icon, value_of};
-use crate::view::search;
+use crate::view::controls::icon;
 use page_core::command::Command;
 use page_core::panels::command::PanelCommand;
 use page_core::panels::layout::{PanelLayout, WIDTHS};
-use page_core::panels::tab::Tab;
 use page_core::panels::{SIDE, TOGGLE};
 use view::icons;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement, PointerEvent};
+use web_sys::{Element, PointerEvent};
 use yew::prelude::*;
 
 /// The number of pixels by which an arrow key changes the width.
@@ -65,18 +63,6 @@ fn bounds() -> Option<(f64, f64)> {
     Some((bounds.left(), bounds.right()))
 }
 
-/// Scrolls the row of tabs to an open tab. The browser cannot do that, because an open tab is always in sight.
-pub fn reveal(tab: Tab) {
-    const FADED: i32 = 28;
-    let Some(tab) = browser::element::<HtmlElement>(tab.id()) else { return };
-    let Some(row) = tab.parent_element() else { return };
-    let earlier =
-        std::iter::successors(tab.previous_element_sibling(), |it| it.previous_element_sibling());
-    let left: i32 = earlier.map(|it| it.client_width()).sum();
-    let least = left + tab.offset_width() + FADED - row.client_width();
-    row.set_scroll_left(row.scroll_left().clamp(least.max(0), (left - FADED).max(least).max(0)));
-}
-
 /// On a phone the panels are below everything else: scrolls to them if only their tabs can be seen.
 pub fn bring_up() {
     if let Some(side) = browser::element::<Element>(SIDE)
@@ -84,76 +70,6 @@ pub fn bring_up() {
     {
         side.scroll_into_view();
     }
-}
-
-/// The tabs: a row that scrolls if there is not enough space, and a list of all of them.
-pub fn tabs(there: &[(Tab, &'static str)], open: Tab, run: &Callback<Command>) -> Html {
-    let turn = |it| run.reform(move |_: MouseEvent| Command::Tab(it));
-    let tab = |(it, name): &(Tab, &'static str)| {
-        let (it, selected) = (*it, *it == open);
-        let body = if it == Tab::Break { search::ID } else { "tab-body" };
-        html! {
-            <button key={*name} type="button" role="tab" id={it.id()}
-                onclick={turn(it)} tabindex={if selected { "0" } else { "-1" }}
-                aria-selected={selected.to_string()} aria-controls={body}>{ *name }</button>
-        }
-    };
-    let onchange = run.reform(|event: Event| {
-        let name = value_of(&event);
-        let chosen = Tab::ALL.iter().find(|it| it.1 == name).map_or(Tab::Watch, |it| it.0);
-        Command::Panels(PanelCommand::Turn(chosen))
-    });
-    let put_away = run.reform(|_: MouseEvent| Command::Panels(PanelCommand::Toggle));
-    html! {
-        <div class="tab-row" key="tabs">
-            <div class="tabs" role="tablist" aria-label="Panels" onkeydown={turning(there, open, run)}>
-                { for there.iter().map(tab) }
-            </div>
-            <span class="all-tabs" title="All panels">
-                { icon(icons::MORE) }
-                <select aria-label="All panels" title="All panels" {onchange}>
-                    { for there.iter().map(|(it, name)| html! {
-                        <option key={*name} value={*name} selected={*it == open}>{ *name }</option>
-                    }) }
-                </select>
-            </span>
-            <button type="button" class="button plain" id={TOGGLE} aria-label="Hide the panels"
-                title="Hide the panels (W)" aria-expanded="true" aria-controls={SIDE} onclick={put_away}>
-                { icon(icons::ASIDE) }
-            </button>
-        </div>
-    }
-}
-
-/// Keyboard navigation: arrow keys go to the next tab, Home and End to the first and the last.
-fn turning(
-    there: &[(Tab, &'static str)],
-    open: Tab,
-    run: &Callback<Command>,
-) -> Callback<KeyboardEvent> {
-    let tabs: Vec<Tab> = there.iter().map(|it| it.0).collect();
-    let run = run.clone();
-    Callback::from(move |event: KeyboardEvent| {
-        // If a tab was clicked, arrow keys still step through the run.
-        let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
-        if !target.is_some_and(|it| it.matches(":focus-visible").unwrap_or(true)) {
-            return;
-        }
-        let count = tabs.len().max(1);
-        let at = tabs.iter().position(|it| *it == open).unwrap_or(0);
-        let next = match event.key().as_str() {
-            "ArrowRight" => (at + 1) % count,
-            "ArrowLeft" => (at + count - 1) % count,
-            "Home" => 0,
-            "End" => count - 1,
-            // The browser handles Enter and Space.
-            _ => return,
-        };
-        event.prevent_default();
-        if let Some(tab) = tabs.get(next) {
-            run.emit(Command::Panels(PanelCommand::Turn(*tab)));
-        }
-    })
 }
 
 /// The button that shows the hidden side panel.

@@ -1,6 +1,6 @@
 //! The side panel. Each panel renders a part of a snapshot; none has state of its own.
 //!
-//! A panel appears in its own tab, and in Watch if the user has added it there.
+//! A panel appears in its own view, and in Watch if the user has added it there.
 
 pub mod about;
 pub mod branches;
@@ -20,6 +20,7 @@ pub mod section;
 pub mod services;
 pub mod setup;
 pub mod situation;
+pub mod tabs;
 pub mod trace;
 use crate::dom::browser;
 use crate::view::comparison::table;
@@ -53,8 +54,10 @@ use yew::prelude::*;
 pub struct Side {
     pub info: Declared<Info>,
     pub snapshot: ByAddress<Snapshot>,
-    /// The tabs that the run has, with their names.
-    pub tabs: Vec<(Tab, &'static str)>,
+    /// The view that each of the four tabs opens.
+    pub targets: [Tab; 4],
+    /// The views that the open tab has in this run.
+    pub views: Vec<Tab>,
     /// The open one.
     pub tab: Tab,
     pub layout: PanelLayout,
@@ -80,7 +83,7 @@ pub static DETAILS: Details = Details {
 
 impl MemoView for Side {
     fn view(&self) -> Html {
-        let Side { snapshot, tabs, tab, layout, run, .. } = self;
+        let Side { snapshot, targets, views, tab, layout, run, .. } = self;
         let tab = *tab;
         let searching = tab == Tab::Break && !layout.hidden && self.details.is_some();
         html! {
@@ -88,9 +91,9 @@ impl MemoView for Side {
                 if layout.hidden {
                     { edge::rail(run) }
                 } else {
-                    { keyed("top", Top { layout: layout.clone(), tabs: tabs.clone(), tab, run: run.clone() }) }
+                    { keyed("top", Top { layout: layout.clone(), targets: *targets, views: views.clone(), tab, run: run.clone() }) }
                     <div class="tab-body" id="tab-body" role="tabpanel" tabindex="0" hidden={searching}
-                        aria-labelledby={tab.id()} key={tab.id()} data-tab={tab.id()}
+                        aria-labelledby={tab.main().id()} key={tab.id()} data-tab={tab.id()}
                         onpointermove={dragging(run)} onpointerup={run.reform(|_| Command::Panels(PanelCommand::Drop))}>
                         { self.body(tab) }
                     </div>
@@ -254,14 +257,16 @@ impl Side {
 #[derive(PartialEq)]
 struct Top {
     layout: PanelLayout,
-    tabs: Vec<(Tab, &'static str)>,
+    targets: [Tab; 4],
+    views: Vec<Tab>,
     tab: Tab,
     run: Callback<Command>,
 }
 
 impl MemoView for Top {
     fn view(&self) -> Html {
-        html! { <>{ edge::edge(&self.layout, &self.run) }{ edge::tabs(&self.tabs, self.tab, &self.run) }</> }
+        let Top { layout, targets, views, tab, run } = self;
+        html! { <>{ edge::edge(layout, run) }{ tabs::tabs(*targets, *tab, run) }{ tabs::views(views, *tab, run) }</> }
     }
 }
 

@@ -1,10 +1,43 @@
 //! The layout of an architecture diagram. It depends on the design, the size of the stage and what the user has folded,
 //! and never on the run, so it stays still while that plays.
+//!
+//! It is a layered layout (Sugiyama, Tagawa and Toda, 1981) that has to fit a given size:
+//!
+//! 1. `groups` folds blocks until there are few enough, and `graph` has the resulting cards and links.
+//! 2. `layers` chooses the density and the direction, and assigns the cards to layers of limited capacity.
+//! 3. `order` reduces the crossings, and `place` computes the coordinates.
+//! 4. `routes`, `frames` and `labels` add the rest.
+//!
+//! *Along* is the direction of the calls, and *across* that within a layer.
+
+mod frames;
+mod graph;
+mod groups;
+mod labels;
+mod layers;
+mod order;
+mod place;
+mod routes;
 
 use kernel::ids::NodeId;
-use pattern::architecture::Architecture;
+use kernel::order::by_key;
+use pattern::architecture::{Architecture, Kind};
 
+use self::graph::Graph;
+use self::groups::Groups;
+use self::layers::Layers;
+use self::order::Order;
+use self::place::Placement;
 use crate::geometry::{Point, Rect};
+
+/// The height of the line of text at the top of the stage.
+const HEADLINE: f64 = 24.0;
+/// The room around a card for its badges.
+const MARGIN: f64 = 14.0;
+/// How far the stack behind a card with several nodes reaches up and to the right.
+pub const SHADOW: f64 = 6.0;
+/// The font size of labels, and of the names of regions and zones.
+pub const SMALL_FONT: f64 = 11.0;
 
 /// Where everything is. Nothing overlaps, and no route passes through a card.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -29,6 +62,48 @@ pub enum Density {
     Full,
     /// A title, one line of figures and a thin bar.
     Compact,
+}
+
+impl Density {
+    /// The font size of a title, which is bold.
+    pub const fn title_font(self) -> f64 {
+        self.pick(14.0, 12.0)
+    }
+
+    /// The width of a character of a title. Wide characters, such as Chinese ones, count twice.
+    pub const fn character_width(self) -> f64 {
+        self.pick(8.2, 7.0)
+    }
+
+    /// The room at the right of a title for the number of nodes.
+    pub const fn count_width(self) -> f64 {
+        self.pick(28.0, 22.0)
+    }
+
+    /// The room between the text of a card and its left and right sides.
+    pub const fn padding(self) -> f64 {
+        self.pick(11.0, 8.0)
+    }
+
+    const fn least_width(self) -> f64 {
+        self.pick(132.0, 84.0)
+    }
+
+    const fn height(self, kind: Kind) -> f64 {
+        let full = match kind {
+            Kind::Store => 96.0,
+            Kind::Service | Kind::Broker => 88.0,
+            Kind::Load | Kind::Cache | Kind::External => 72.0,
+        };
+        self.pick(full, 42.0)
+    }
+
+    const fn pick(self, full: f64, compact: f64) -> f64 {
+        match self {
+            Density::Full => full,
+            Density::Compact => compact,
+        }
+    }
 }
 
 /// What the user has chosen to see.
@@ -85,7 +160,95 @@ pub struct Frame {
 
 impl Plan {
     /// Lays out a design for a stage of this size.
-    pub fn of(_architecture: &Architecture, _folding: &Folding, size: (f64, f64)) -> Plan {
-        Plan { size, ..Plan::default() }
+    pub fn of(architecture: &Architecture, folding: &Folding, size: (f64, f64)) -> Plan {
+        if architecture.blocks.is_empty() {
+            return Plan { size, ..Plan::default() };
+        }
+        let mut groups = Groups::of(architecture, true);
+        if !architecture.regions.is_empty() && Layers::of(&groups.folded(), size).is_none() {
+            // There are more regions than the stage has room for.
+            groups = Groups::of(architecture, false);
+        }
+        groups.apply(folding);
+        let (graph, layers) = fit(&groups, size);
+        let mut placement = Placement::of(&graph, &layers, Order::of(&graph, &layers));
+        let mut plan = Plan {
+            size: layers.size,
+            density: layers.density,
+            cards: Vec::new(),
+            routes: routes::of(&graph, &mut placement),
+            frames: Vec::new(),
+        };
+        plan.frames = frames::of(architecture, &graph, &placement, &plan.routes);
+        let reading = placement.order.layers.concat();
+        let mut reading: Vec<usize> =
+            reading.into_iter().filter(|it| *it < graph.vertices.len()).collect();
+        plan.cards =
+            reading.iter().map(|it| groups.card(&graph, *it, placement.area(*it))).collect();
+        reading = inverse(&reading);
+        for route in &mut plan.routes {
+            (route.from, route.to) = (reading[route.from], reading[route.to]);
+        }
+        labels::place(&mut plan);
+        plan
     }
+}
+
+/// Unfolds as many groups as fit, the largest first. If not even the least that the user wants to see fits, the plan
+/// grows beyond the stage.
+fn fit(groups: &Groups, mut size: (f64, f64)) -> (Graph, Layers) {
+    let closed = groups.by_size();
+    let attempt = |open: &[usize]| {
+        // What has to be folded anyway is folded until it is easy to read.
+        let (share, clutter) = if open.len() == closed.len() { (1.0, 3.0) } else { (0.6, 1.5) };
+        let most = (share * layers::capacity(size)).max(10.0);
+        let graph = groups.graph(open, most as usize)?;
+        let layers = Layers::of(&graph, size).filter(|it| it.clutter <= clutter)?;
+        Some((graph, layers))
+    };
+    if let Some(unfolded) = attempt(&closed) {
+        return unfolded;
+    }
+    let (mut best, mut fitting, mut failing) = (None, 0, closed.len());
+    while fitting + 1 < failing {
+        let middle = fitting.midpoint(failing);
+        match attempt(&closed[..middle]) {
+            None => failing = middle,
+            found => (best, fitting) = (found, middle),
+        }
+    }
+    // Some smaller groups may still fit.
+    let mut open = closed[..fitting].to_vec();
+    for group in closed.iter().skip(failing).take(6) {
+        open.push(*group);
+        match attempt(&open) {
+            None => open.truncate(open.len() - 1),
+            found => best = found,
+        }
+    }
+    best.unwrap_or_else(|| {
+        let graph = groups.folded();
+        loop {
+            if let Some(layers) = Layers::of(&graph, size) {
+                return (graph, layers);
+            }
+            // Scrolling down is easier than sideways, so the height grows first.
+            size = match size.1 < 1.5 * size.0 {
+                true => (size.0, (size.1 * 1.15).max(120.0).ceil()),
+                false => ((size.0 * 1.25).max(120.0).ceil(), size.1),
+            };
+        }
+    })
+}
+
+/// The numbers below `count`, sorted by a key.
+fn sorted(count: usize, key: &dyn Fn(usize) -> u64) -> Vec<usize> {
+    let mut indices: Vec<usize> = (0..count).collect();
+    by_key(&mut indices, |it| key(*it));
+    indices
+}
+
+/// The position of each number in a permutation.
+fn inverse(permutation: &[usize]) -> Vec<usize> {
+    sorted(permutation.len(), &|it| permutation[it] as u64)
 }

@@ -6,4 +6,5 @@
 
 pub mod faults;
 pub mod fix;
+pub mod trial;
 pub mod why;

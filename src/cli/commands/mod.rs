@@ -14,6 +14,7 @@ mod link;
 mod map;
 mod measure;
 mod open;
+mod review;
 mod run;
 mod search;
 mod seeds;
@@ -41,6 +42,8 @@ pub enum Command {
     Explore(explore::Args),
     Shrink(shrink::Args),
     When(when::Args),
+    Review(review::Args),
+    Fix(fix::Args),
     Link(link::LinkArgs),
     Unlink(link::UnlinkArgs),
     Export(export::Args),
@@ -86,6 +89,8 @@ impl Command {
             Command::Explore(args) => explore::explore(args, cx),
             Command::Shrink(args) => shrink::shrink(args, cx),
             Command::When(args) => when::when(args, cx),
+            Command::Review(args) => review::review(args, cx),
+            Command::Fix(args) => fix::fix(args, cx),
             Command::Link(args) => link::link(args, cx),
             Command::Unlink(args) => link::unlink(args, cx),
             Command::Export(args) => export::export(args, cx),

@@ -16,5 +16,6 @@ mod open;
 mod output;
 mod own_pattern;
 mod pipes;
+mod review;
 mod stamps;
 mod tutorial;

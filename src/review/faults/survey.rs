@@ -1,0 +1,226 @@
+//! The baseline of a review: runs of the design without any fault. They show which promises are broken anyway, when
+//! each part has work, how full it normally is, and what a run costs.
+
+use std::ops::Range;
+
+use kernel::action::Action;
+use kernel::ids::Seed;
+use kernel::time::{Duration, Time};
+use pattern::architecture::{Architecture, Kind};
+use pattern::statistics::{Phase, Statistics};
+use run::Sim;
+use scenario::{Scenario, limits};
+use serde::{Deserialize, Serialize};
+
+use crate::trial::{self, Verdict};
+
+/// How long a fault lasts, unless the options say otherwise.
+pub const OUTAGE: Duration = Duration::secs(5);
+/// How long a design runs before a fault.
+pub(super) const WARM_UP: Time = Time(2_000_000);
+/// How often a run is looked at.
+pub(super) const POLL: Duration = Duration::millis(500);
+/// How long a run goes on after the repair while requests hang: a little more than the default timeout.
+pub(super) const AFTERMATH: Duration = Duration::secs(32);
+/// The longest deadline of a promise that runs wait for.
+pub(super) const DEADLINE_MAX: Duration = Duration::secs(120);
+/// The records after which the survey no longer waits for the first request of a part.
+const PATIENCE: u32 = 5_000_000;
+
+/// What a user can choose.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Options {
+    /// The seeds under which each fault runs; by default up to five, fewer for a design that takes long.
+    pub seeds: Option<Range<u64>>,
+    /// How long a fault lasts; by default [`OUTAGE`].
+    pub outage: Option<Duration>,
+}
+
+/// What a design does without faults. Times are in microseconds.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Survey {
+    pub(super) seeds: Range<u64>,
+    pub(super) outage: u64,
+    /// The blocks, then the edges.
+    pub(super) parts: Vec<Part>,
+    /// The properties that were undecided at the end of a run.
+    pub(super) undecided: Vec<usize>,
+    /// The properties that some run has exercised.
+    pub(super) exercised: Vec<usize>,
+    /// The records of a simulated second.
+    pub(super) cost: u64,
+    /// One run for each seed.
+    pub(super) runs: Vec<Run>,
+}
+
+/// A block or an edge without faults.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Part {
+    /// When it first has work after the warm-up, or else during it; `None` if it never has any.
+    pub onset: Option<u64>,
+    /// The most work that it had at a time.
+    pub backlog: u32,
+    /// Its median latency.
+    pub median: u64,
+    /// The nodes that run after the warm-up, and whether each leads.
+    pub running: Vec<(u16, bool)>,
+}
+
+/// The result of one seed. Times are in microseconds.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Run {
+    /// The seed.
+    pub seed: u64,
+    /// When it was stopped.
+    pub end: u64,
+    /// The properties that it broke, each with the time at which that was seen.
+    pub broken: Vec<(usize, u64)>,
+    /// The properties that were undecided at its end.
+    pub undecided: Vec<usize>,
+}
+
+impl Run {
+    /// When a property was seen to be broken.
+    pub(super) fn broke(&self, property: usize) -> Option<Time> {
+        self.broken.iter().find(|it| it.0 == property).map(|it| Time(it.1))
+    }
+
+    /// Takes in the verdicts at the cursor of its simulation, of the properties that count.
+    pub(super) fn observe(&mut self, sim: &dyn Sim, counts: &dyn Fn(usize) -> bool) {
+        self.end = sim.now().0;
+        self.undecided.clear();
+        for (property, verdict) in trial::verdicts(sim).into_iter().enumerate() {
+            match verdict {
+                _ if !counts(property) || self.broke(property).is_some() => {}
+                Verdict::Broken(_) => self.broken.push((property, self.end)),
+                Verdict::Pending => self.undecided.push(property),
+                Verdict::Holds | Verdict::NotExercised => {}
+            }
+        }
+    }
+}
+
+/// A design with its workload and nothing else. Of the scenario's actions, only single requests stay, and rates that
+/// are set at the start.
+pub fn workload(scenario: &Scenario) -> Scenario {
+    let mut base = scenario.clone();
+    base.setup.actions.retain(|it| match &it.action {
+        Action::Input(_, text) => text == "request" || it.at.0 == 0 && text.starts_with("rate "),
+        _ => false,
+    });
+    base.setup.seed = Seed(0);
+    base.notes.clear();
+    base.branches.clear();
+    base.goal = None;
+    base
+}
+
+/// The blocks and edges of a scenario; the error says that it is not a design.
+pub(super) fn design_of(scenario: &Scenario) -> Result<Architecture, String> {
+    let id = scenario.pattern.info.id;
+    scenario.architecture().ok_or_else(|| {
+        format!("A review needs a design, and this scenario has the pattern {id}; try a search")
+    })
+}
+
+/// For each property, how long after a fault it can take to show a violation: the time after “within” in its name.
+pub(super) fn deadlines(scenario: &Scenario) -> Vec<Duration> {
+    let deadline = |name: &str| {
+        let (_, rest) = name.rsplit_once(" within ")?;
+        rest.split(' ').next()?.parse().ok()
+    };
+    let properties = (scenario.pattern.properties)(&scenario.setup);
+    properties.iter().map(|(_, name)| deadline(name).unwrap_or_default()).collect()
+}
+
+/// The longest of some deadlines that runs wait for.
+pub(super) fn longest(deadlines: impl Iterator<Item = Duration>) -> Duration {
+    deadlines.filter(|it| *it <= DEADLINE_MAX).max().unwrap_or_default()
+}
+
+/// The work that a part has begun or queued.
+pub(super) fn backlog(part: &Statistics) -> u32 {
+    let gauges = part.gauges();
+    gauges.in_flight + gauges.lag
+}
+
+/// Starts a run whose length only its time limits.
+pub(super) fn start(scenario: &Scenario, seed: u64) -> Result<Box<dyn Sim>, String> {
+    let mut sim = trial::start(scenario, Seed(seed))?;
+    sim.limit(u32::MAX / 2);
+    Ok(sim)
+}
+
+impl Survey {
+    /// Runs a design under one seed, and returns a survey that has yet to run the other seeds.
+    pub(super) fn begin(base: &Scenario, seed: u64, outage: Duration) -> Result<Survey, String> {
+        let design = design_of(base)?;
+        let parts = vec![Part::default(); design.blocks.len() + design.edges.len()];
+        let (undecided, exercised, runs) = Default::default();
+        let (seeds, outage) = (seed..seed + 1, outage.0);
+        let mut survey = Survey { seeds, outage, parts, undecided, exercised, cost: 0, runs };
+        let after = Duration(outage) + AFTERMATH.max(longest(deadlines(base).into_iter()));
+        let (mut sim, mut run) = (start(base, seed)?, Run { seed, ..Run::default() });
+        let mut requests = vec![0; survey.parts.len()];
+        loop {
+            let before = sim.now();
+            let is_cut_short = sim.seek(before + POLL).is_err();
+            run.observe(sim.as_ref(), &|_| true);
+            let statistics = sim.statistics();
+            for (index, (part, now)) in survey.parts.iter_mut().zip(&statistics).enumerate() {
+                let has_work = std::mem::replace(&mut requests[index], now.requests) < now.requests;
+                if has_work && part.onset.is_none_or(|it| it < WARM_UP.0) {
+                    part.onset = Some(before.0);
+                }
+                part.backlog = part.backlog.max(backlog(now));
+                if let Some(block) = design.blocks.get(index).filter(|_| before < WARM_UP) {
+                    let nodes = block.nodes.clone().zip(&now.nodes);
+                    let running = nodes.filter(|(_, it)| it.phase != Phase::Stopped);
+                    part.running = running.map(|(id, it)| (id, it.leads)).collect();
+                }
+            }
+            let onsets = || survey.parts.iter().map(|it| it.onset);
+            let last = Time(onsets().flatten().max().unwrap_or_default()).max(WARM_UP);
+            let waits = onsets().any(|it| it.is_none())
+                && sim.now() < base.until
+                && sim.position() < PATIENCE;
+            if is_cut_short || !waits && sim.now() >= (last + after).min(limits::UNTIL) {
+                for (part, now) in survey.parts.iter_mut().zip(&statistics) {
+                    part.median = now.latency.quantile(500).unwrap_or_default().0;
+                }
+                break;
+            }
+        }
+        survey.cost = u64::from(sim.position()) * 1_000_000 / sim.now().0.max(1);
+        survey.add(sim.as_ref(), run);
+        Ok(survey)
+    }
+
+    /// Runs the seeds after the first, for as long as that one.
+    pub(super) fn extend(&mut self, base: &Scenario, seeds: Range<u64>) -> Result<(), String> {
+        for seed in seeds.clone().skip(1) {
+            let (mut sim, mut run) = (start(base, seed)?, Run { seed, ..Run::default() });
+            while run.end < self.runs[0].end && sim.seek(Time(run.end) + POLL).is_ok() {
+                run.observe(sim.as_ref(), &|_| true);
+            }
+            self.add(sim.as_ref(), run);
+        }
+        self.seeds = seeds;
+        Ok(())
+    }
+
+    fn add(&mut self, sim: &dyn Sim, run: Run) {
+        let verdicts = trial::verdicts(sim).into_iter().enumerate();
+        let exercised = verdicts.filter(|it| it.1 != Verdict::NotExercised);
+        self.exercised.extend(exercised.map(|it| it.0));
+        self.undecided.extend(&run.undecided);
+        self.runs.push(run);
+    }
+
+    /// The names of the blocks that never get a request.
+    pub(super) fn idle<'a>(&self, design: &'a Architecture) -> Vec<&'a str> {
+        let blocks = design.blocks.iter().zip(&self.parts);
+        let idle = blocks.filter(|(block, part)| block.kind != Kind::Load && part.onset.is_none());
+        idle.map(|(block, _)| block.name.as_str()).collect()
+    }
+}

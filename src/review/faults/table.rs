@@ -1,0 +1,218 @@
+//! The results of a review: for each fault and promise, in how many seeds the promise broke.
+
+use kernel::order::by_key;
+use kernel::time::Time;
+use scenario::Scenario;
+
+use super::fault::{Fault, Scope};
+use super::plan::Plan;
+use super::survey::Run;
+
+/// The experiments of a review and their results. An experiment is a single fault or a pair.
+#[derive(Clone)]
+pub struct Table {
+    /// The design and its faults.
+    pub plan: Plan,
+    /// The single faults in the order of the plan, then the pairs.
+    experiments: Vec<(Vec<Fault>, Option<Vec<Run>>)>,
+    /// How many pairs there are, including those that are not tried; `None` until they are asked for.
+    pub possible_pairs: Option<usize>,
+}
+
+/// The result of an experiment or of the baseline, for one promise or for any.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Cell {
+    /// The index of the experiment; `None` for the baseline.
+    pub experiment: Option<usize>,
+    /// The index of the property; `None` for any.
+    pub property: Option<usize>,
+    /// The number of runs.
+    pub runs: usize,
+    /// In how many it broke.
+    pub broken: usize,
+    /// In how many others it was undecided at the end.
+    pub undecided: usize,
+}
+
+/// The single faults of a target.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Row {
+    /// The index of the target.
+    pub target: usize,
+    /// For each [`Mode`](super::Mode), the result; `None` if the target cannot fail so, or has not been run.
+    pub cells: [Option<Cell>; 5],
+}
+
+impl Cell {
+    /// Whether nothing broke, and nothing was undecided.
+    pub fn holds(&self) -> bool {
+        self.broken + self.undecided == 0
+    }
+
+    /// What a table says: `2/3` if it broke, `?` if it was undecided, and else `·`.
+    pub fn label(&self) -> String {
+        match self {
+            _ if self.holds() => "·".into(),
+            Cell { broken: 0, .. } => "?".into(),
+            Cell { broken, runs, .. } => format!("{broken}/{runs}"),
+        }
+    }
+}
+
+impl Row {
+    /// Whether every fault of the target was harmless.
+    pub fn holds(&self) -> bool {
+        self.cells.iter().flatten().all(Cell::holds)
+    }
+}
+
+impl Table {
+    /// A table without results. If every promise is broken anyway, it has no experiments.
+    pub fn new(plan: Plan) -> Table {
+        let has_promises = (0..plan.properties.len()).any(|it| plan.counts(it));
+        let singles = plan.faults.iter().filter(|_| has_promises).map(|it| (vec![*it], None));
+        Table { experiments: singles.collect(), plan, possible_pairs: None }
+    }
+
+    /// The number of experiments.
+    pub fn size(&self) -> usize {
+        self.experiments.len()
+    }
+
+    /// The number of experiments with a single fault, which come first.
+    pub fn singles(&self) -> usize {
+        self.plan.faults.len().min(self.size())
+    }
+
+    /// The faults of an experiment; none for the baseline.
+    pub fn faults(&self, experiment: Option<usize>) -> &[Fault] {
+        experiment.map_or(&[], |it| &self.experiments[it].0)
+    }
+
+    /// Sets or removes the result of an experiment.
+    pub fn set(&mut self, experiment: usize, runs: Option<Vec<Run>>) {
+        self.experiments[experiment].1 = runs;
+    }
+
+    /// Adds the pairs of faults that are harmless alone. To be called once all single faults have their results.
+    pub fn add_pairs(&mut self) {
+        let is_harmless = |it: &usize| self.cell(Some(*it), None).is_some_and(|it| it.holds());
+        let harmless = (0..self.singles()).filter(is_harmless).map(|it| self.plan.faults[it]);
+        let (pairs, possible) = self.plan.pairs(&harmless.collect::<Vec<_>>());
+        self.experiments.truncate(self.singles());
+        self.experiments.extend(pairs.iter().map(|it| (it.to_vec(), None)));
+        self.possible_pairs = Some(possible);
+    }
+
+    fn runs(&self, experiment: Option<usize>) -> Option<&[Run]> {
+        match experiment {
+            Some(index) => self.experiments.get(index)?.1.as_deref(),
+            None => Some(self.plan.baseline()),
+        }
+    }
+
+    /// The result of an experiment for a property, once it has run.
+    pub fn cell(&self, experiment: Option<usize>, property: Option<usize>) -> Option<Cell> {
+        let runs = self.runs(experiment)?;
+        let broken = runs.iter().filter(|run| broke(run, property).is_some()).count();
+        let undecided = runs.iter().filter(|run| is_undecided(run, property)).count();
+        Some(Cell { experiment, property, runs: runs.len(), broken, undecided })
+    }
+
+    /// The results of an experiment for the properties that it broke.
+    pub fn broken_by(&self, experiment: Option<usize>) -> Vec<Cell> {
+        let cells =
+            (0..self.plan.properties.len()).filter_map(|it| self.cell(experiment, Some(it)));
+        cells.filter(|it| it.broken > 0).collect()
+    }
+
+    /// The scenario that shows a cell, and when it has: that of the first seed that broke it, or else was undecided.
+    pub fn example(&self, cell: &Cell) -> Option<(Scenario, Time)> {
+        let (runs, property) = (self.runs(cell.experiment)?, cell.property);
+        let broken = runs.iter().find(|run| broke(run, property).is_some());
+        let run = broken.or(runs.iter().find(|run| is_undecided(run, property))).or(runs.first())?;
+        let scenario = self.plan.scenario(self.faults(cell.experiment), run);
+        Some((scenario, broke(run, property).unwrap_or(Time(run.end))))
+    }
+
+    /// A row for each target that has results. Those that break something come first: single nodes, then zones,
+    /// blocks, edges and regions, and among these the ones that break most.
+    pub fn rows(&self, property: Option<usize>) -> Vec<Row> {
+        let targets = &self.plan.targets;
+        let mut rows: Vec<Row> =
+            (0..targets.len()).map(|target| Row { target, cells: [None; 5] }).collect();
+        for (index, fault) in self.plan.faults.iter().enumerate().take(self.singles()) {
+            rows[fault.target].cells[fault.mode as usize] = self.cell(Some(index), property);
+        }
+        rows.retain(|row| row.cells.iter().any(Option::is_some));
+        by_key(&mut rows, |row| {
+            let broken: usize = row.cells.iter().flatten().map(|it| it.broken).sum();
+            let class = u64::from(broken == 0) + u64::from(row.holds());
+            class << 40 | (targets[row.target].scope as u64) << 32 | u64::from(!(broken as u32))
+        });
+        rows
+    }
+
+    /// The names of the single nodes and zones whose failure breaks a promise.
+    pub fn single_points_of_failure(&self) -> Vec<&str> {
+        let rows = self.rows(None).into_iter();
+        let broken = rows.filter(|row| row.cells.iter().flatten().any(|it| it.broken > 0));
+        let targets = broken.map(|row| &self.plan.targets[row.target]);
+        let single = targets.filter(|it| matches!(it.scope, Scope::Node | Scope::Zone));
+        single.map(|it| it.name.as_str()).collect()
+    }
+
+    /// The pairs that break a property, those that do so most often first.
+    pub fn breaking_pairs(&self, property: Option<usize>) -> Vec<Cell> {
+        let cells = (self.singles()..self.size()).filter_map(|it| self.cell(Some(it), property));
+        let mut cells: Vec<Cell> = cells.filter(|it| it.broken > 0).collect();
+        by_key(&mut cells, |it| (it.runs - it.broken) as u64);
+        cells
+    }
+
+    /// How many single faults break a promise, as a sentence.
+    pub fn summary(&self) -> String {
+        match self.tally(0..self.singles()) {
+            _ if self.plan.faults.is_empty() => "The design has no part that could fail.".into(),
+            _ if self.size() == 0 => "Every promise is broken without any fault.".into(),
+            (broken, tried) => format!("{}.", share(broken, tried, "single fault")),
+        }
+    }
+
+    /// The same for the pairs, if they were asked for.
+    pub fn summary_of_pairs(&self) -> Option<String> {
+        let (possible, planned) = (self.possible_pairs?, self.size() - self.singles());
+        if possible == 0 {
+            return Some("There is no pair of faults that are harmless alone.".into());
+        }
+        let (broken, tried) = self.tally(self.singles()..self.size());
+        let mut sentence =
+            share(broken, tried, "pair") + ". Each fault of a pair is harmless alone.";
+        if possible > planned {
+            sentence += &format!(" Of {possible} such pairs, the {planned} closest are tried.");
+        }
+        Some(sentence)
+    }
+
+    /// How many of these experiments broke something, and how many have run.
+    fn tally(&self, experiments: std::ops::Range<usize>) -> (usize, usize) {
+        let cells = experiments.filter_map(|it| self.cell(Some(it), None));
+        cells.fold((0, 0), |(broken, tried), it| (broken + usize::from(it.broken > 0), tried + 1))
+    }
+}
+
+fn share(broken: usize, tried: usize, noun: &str) -> String {
+    let plural = if tried == 1 { "" } else { "s" };
+    let verb = if broken == 1 { "breaks" } else { "break" };
+    format!("{broken} of {tried} {noun}{plural} {verb} a promise")
+}
+
+/// When a run broke a property, or the first of any.
+fn broke(run: &Run, property: Option<usize>) -> Option<Time> {
+    run.broke(property.or(run.broken.first().map(|it| it.0))?)
+}
+
+fn is_undecided(run: &Run, property: Option<usize>) -> bool {
+    broke(run, property).is_none()
+        && run.undecided.iter().any(|it| property.is_none_or(|p| p == *it))
+}

@@ -1,0 +1,164 @@
+//! Reviews of small designs whose weak points are known.
+
+use kernel::ids::Seed;
+use kernel::time::Duration;
+use scenario::Scenario;
+
+use super::{Cell, Mode, Options, Plan, Table};
+use crate::trial;
+
+fn parse(design: &str) -> Scenario {
+    let text = format!("faultline 2\npattern design\n{design}");
+    Scenario::parse(&text, catalogue::ALL).unwrap_or_else(|error| panic!("{error}"))
+}
+
+fn fill(table: &mut Table, from: usize) {
+    for experiment in from..table.size() {
+        let runs = table.plan.run(table.faults(Some(experiment))).unwrap();
+        table.set(experiment, Some(runs));
+    }
+}
+
+fn review(design: &str) -> Table {
+    let options = Options { seeds: Some(0..2), ..Options::default() };
+    let mut table = Table::new(Plan::new(&parse(design), &options).unwrap());
+    fill(&mut table, 0);
+    table
+}
+
+fn cell(table: &Table, target: &str, mode: Mode, property: Option<usize>) -> Cell {
+    let rows = table.rows(property);
+    let row = rows.iter().find(|row| table.plan.targets[row.target].name == target);
+    row.unwrap_or_else(|| panic!("no row {target}")).cells[mode as usize].unwrap()
+}
+
+const REDUNDANT: &str = "region eu zones=2
+load users open 20/s
+  do api.get
+service api replicas=2 workers=200
+  on get: work 2ms; read db via hot
+store db
+cache hot ttl=1ms
+edge users -> api timeout=500ms retries=3
+edge api -> hot timeout=50ms
+edge api -> db timeout=200ms
+promise 95% of users succeed
+";
+
+#[test]
+fn a_single_store_comes_first_and_a_replica_or_a_cache_may_fail() {
+    let table = review(REDUNDANT);
+    assert_eq!(table.plan.targets[table.rows(None)[0].target].name, "db");
+    assert_eq!(cell(&table, "db", Mode::Down, Some(1)).label(), "2/2");
+    assert_eq!(cell(&table, "api", Mode::Down, Some(1)).label(), "2/2");
+    assert_eq!(cell(&table, "api -> db", Mode::CutOff, Some(1)).label(), "2/2");
+    assert_eq!(cell(&table, "db", Mode::Down, Some(0)).label(), "·");
+    for mode in Mode::ALL {
+        assert!(cell(&table, "hot", mode, None).holds(), "{mode:?}");
+    }
+    assert!(cell(&table, "api0", Mode::Down, None).holds());
+    let points = table.single_points_of_failure();
+    assert!(points.contains(&"db") && !points.contains(&"api"), "{points:?}");
+    assert_eq!(points.iter().filter(|it| it.starts_with("zone")).count(), 1, "{points:?}");
+}
+
+#[test]
+fn the_text_of_each_cell_shows_what_the_cell_says() {
+    let table = review(REDUNDANT);
+    for cell in table.rows(Some(1)).iter().flat_map(|row| row.cells).flatten() {
+        let (scenario, _) = table.example(&cell).unwrap();
+        let read = Scenario::parse(&scenario.to_text(), catalogue::ALL).unwrap();
+        let mut sim = read.start().unwrap();
+        sim.seek(read.until).unwrap();
+        assert_eq!(trial::verdicts(sim.as_ref())[1].is_broken(), cell.broken > 0, "{read}");
+    }
+}
+
+#[test]
+fn stopping_early_misses_no_violation_of_a_longer_run() {
+    let table = review(
+        "load users open 10/s
+  do api.order
+service api
+  on order: pay.charge; write orders fact placed; publish events.placed
+service pay
+  on charge: work 100ms; fact charged
+store orders
+broker events
+service mailer
+  on events.placed commit=before: work 50ms; fact mailed
+edge api -> pay retries=1
+promise charged at most once
+promise placed => mailed within 20s
+promise 99% of users succeed
+",
+    );
+    assert!(cell(&table, "api -> pay", Mode::Failing, Some(1)).broken > 0);
+    assert!(cell(&table, "events", Mode::Down, Some(2)).broken > 0);
+    for (experiment, property) in (0..table.size()).flat_map(|it| [1, 2, 3].map(|of| (it, of))) {
+        let cell = table.cell(Some(experiment), Some(property)).unwrap();
+        if cell.holds() {
+            let (mut scenario, _) = table.example(&cell).unwrap();
+            scenario.until += Duration::secs(60);
+            let longer = trial::run(&scenario, Seed(0), &|_| false).unwrap();
+            assert!(!longer.verdicts[property].is_broken(), "{property}: {scenario}");
+        }
+    }
+}
+
+#[test]
+fn a_promise_that_breaks_without_a_fault_is_not_blamed_on_one() {
+    let design = "load users open 20/s\n  do api.get\nservice api errors=30%\n  on get: work 1ms
+edge users -> api timeout=1s\npromise 99% of users succeed\n";
+    let table = review(design);
+    let baseline = table.broken_by(None);
+    assert_eq!((baseline.len(), baseline[0].property, baseline[0].broken), (1, Some(1), 2));
+    assert!(table.rows(Some(1)).iter().all(|row| row.holds()));
+    assert!(table.example(&baseline[0]).unwrap().0.setup.actions.is_empty());
+}
+
+#[test]
+fn the_scenarios_own_faults_are_left_out_and_its_requests_stay() {
+    let table = review(&format!("{REDUNDANT}at 1s crash db\nat 3s input users request\n"));
+    assert!(table.broken_by(None).is_empty());
+    assert!(table.plan.remarks().contains(&"The scenario's own action is left out.".into()));
+    let (scenario, _) = table.example(&cell(&table, "hot", Mode::Down, None)).unwrap();
+    let text = scenario.to_text();
+    assert!(text.contains("input users request") && !text.contains("crash db"), "{text}");
+}
+
+#[test]
+fn a_fault_waits_for_the_first_request_of_its_target() {
+    let table = review(
+        "load nightly once at 50s\n  do report.run\nservice report\n  on run: work 1ms
+service unused\n  on run: work 1ms\nedge nightly -> report timeout=1s
+promise 100% of nightly succeed\nuntil 60s\n",
+    );
+    assert_eq!(cell(&table, "report", Mode::Down, Some(1)).label(), "2/2");
+    assert!(table.plan.remarks().iter().any(|it| it.ends_with("no request reaches unused.")));
+}
+
+#[test]
+fn pairs_are_of_faults_that_are_harmless_alone() {
+    let mut table = review(
+        "load users open 20/s\n  do try a.get else b.get\nexternal a\nexternal b
+edge users -> a timeout=100ms\nedge users -> b timeout=100ms\npromise 99% of users succeed\n",
+    );
+    assert!(table.rows(None).iter().all(|row| row.holds()));
+    table.add_pairs();
+    let singles = table.singles();
+    fill(&mut table, singles);
+    let pairs = table.breaking_pairs(Some(1));
+    let named = |it: &Cell| table.plan.describe(table.faults(it.experiment));
+    let names: Vec<String> = pairs.iter().map(named).collect();
+    for pair in ["a down and b down", "a cut off and b cut off", "b slow and users -> a cut off"] {
+        assert!(names.contains(&pair.into()), "{pair}: {names:?}");
+    }
+    assert!(names.iter().all(|it| it.contains(" a ") || it.starts_with("a ")), "{names:?}");
+}
+
+#[test]
+fn only_a_design_can_be_reviewed() {
+    let raft = Scenario::parse("faultline 1\npattern raft\n", catalogue::ALL).unwrap();
+    assert!(Plan::new(&raft, &Options::default()).is_err_and(|it| it.contains("needs a design")));
+}

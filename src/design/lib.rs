@@ -276,6 +276,13 @@ impl Pattern for Design {
                 .sum::<u64>()
     }
 
+    fn least_record_rate(&self, node: NodeId) -> u64 {
+        match self.loads {
+            Loads::On => limits::least_record_rate(&self.model, self.model.block_of(node)),
+            Loads::Off => 0,
+        }
+    }
+
     fn statistics(&self, cluster: &Cluster<Design>) -> Vec<Statistics> {
         statistics::collect(&self.model, cluster)
     }

@@ -18,6 +18,10 @@ pub const RECORDS_MAX: u32 = 5_000_000;
 /// twenty million.
 pub const FORGOTTEN_MAX: u32 = 50_000_000;
 
+/// The number of records before its cursor that a run keeps if it only has a window of them.
+#[doc(hidden)]
+pub const WINDOW: u32 = 600_000;
+
 /// The memory that a run may need for each record that it may have. A record itself takes most of it, if it
 /// is kept.
 const BYTES_PER_RECORD: u64 = 32;
@@ -58,6 +62,18 @@ impl World {
     #[doc(hidden)]
     pub fn set_forgotten_max(&mut self, records: u32) {
         self.forgotten_max = records;
+    }
+
+    /// Goes on recording although its run has the limits of one that does not. The run discards old records.
+    #[doc(hidden)]
+    pub fn keep_window(&mut self) {
+        self.has_window = true;
+    }
+
+    /// Whether it does.
+    #[doc(hidden)]
+    pub fn has_window(&self) -> bool {
+        self.has_window
     }
 
     /// The limit that the run has reached, if any. It cannot continue then.

@@ -67,7 +67,11 @@ impl Trace {
         if id.index() >= self.records.len() {
             self.records.push(record);
         } else {
-            debug_assert_eq!(self.records[id.index()], record, "a replay must not differ");
+            let is_same = |known: &Record| *known == record;
+            debug_assert!(
+                self.records.get(id.index()).is_none_or(is_same),
+                "a replay must not differ"
+            );
         }
     }
 

@@ -76,6 +76,8 @@ pub struct World {
     pub(crate) memory: u64,
     /// The protocol's own limit of records for a run that does not keep them.
     pub(crate) forgotten_max: u32,
+    /// Whether such a run still keeps its latest records.
+    pub(crate) has_window: bool,
     /// The numbers of operations and spans so far.
     pub numbers: Numbers,
     /// The hasher of everything so far; see [`World::digest`].
@@ -144,6 +146,7 @@ impl World {
             told: 0,
             memory: 0,
             forgotten_max: limits::FORGOTTEN_MAX,
+            has_window: false,
             numbers: Numbers::default(),
             digest: Digest::EMPTY,
             verdicts: Verdicts::none(config.properties.len(), judges),
@@ -550,7 +553,7 @@ impl World {
         let id = RecordId(self.records);
         let record = Record { at: self.now, cause, node, what };
         self.records += 1;
-        if !recorder.plan.forgets {
+        if !recorder.plan.forgets || self.has_window && !recorder.plan.is_only_judged {
             recorder.trace.record(id, record);
         } else if recorder.plan.is_only_judged {
             return id;

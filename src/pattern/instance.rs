@@ -54,6 +54,11 @@ pub trait ErasedPattern: Protocol {
     }
     /// Whether a known limitation that was reached is over.
     fn is_over(&self, record: RecordId, now: Time, index: usize) -> bool;
+    /// See [`Pattern::least_record_rate`].
+    #[doc(hidden)]
+    fn least_record_rate(&self, _node: NodeId) -> u64 {
+        0
+    }
     /// The metrics of each part, at a time up to the world's next event.
     fn statistics(&self, _world: &World, _now: Time) -> Vec<Statistics> {
         Vec::new()
@@ -203,6 +208,10 @@ impl<P: Pattern> ErasedPattern for Instance<P> {
 
     fn is_over(&self, record: RecordId, now: Time, index: usize) -> bool {
         self.has_ended(&self.cluster(record, now), index)
+    }
+
+    fn least_record_rate(&self, node: NodeId) -> u64 {
+        self.pattern.least_record_rate(node)
     }
 
     fn statistics(&self, world: &World, now: Time) -> Vec<Statistics> {

@@ -180,6 +180,11 @@ pub trait Pattern: Clone + Default + Send + Sync + 'static {
     fn memory(&self, _audit: &Self::Audit, _cluster: &Cluster<Self>) -> u64 {
         0
     }
+    /// The records per second that a node causes in any case, as long as no action disturbs it.
+    #[doc(hidden)]
+    fn least_record_rate(&self, _node: NodeId) -> u64 {
+        0
+    }
     /// The metrics of each part so far, if nodes count them. Every run with these statements has the same parts.
     fn statistics(&self, _cluster: &Cluster<Self>) -> Vec<Statistics> {
         Vec::new()

@@ -10,6 +10,8 @@ use pattern::statistics::{Gauges, Statistics};
 const INTERVAL: Duration = Duration::millis(100);
 /// The interval doubles whenever the time has more than so many intervals, so that an hour has 1,700 samples.
 const INTERVALS: u64 = 400;
+/// With many parts there are fewer intervals, down to the first number, so that all have the second number of windows.
+const BUDGET: (u64, u64) = (64, 60_000);
 
 /// What all parts of a system did between two scrapes.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,7 +57,8 @@ pub(crate) struct Scrape {
 impl Scrape {
     /// The time of the next one.
     pub(crate) fn next(&self) -> Time {
-        let doublings = (self.at.0 / INTERVAL.0 / INTERVALS).checked_ilog2().map_or(0, |it| it + 1);
+        let intervals = (BUDGET.1 / self.totals.len().max(1) as u64).clamp(BUDGET.0, INTERVALS);
+        let doublings = (self.at.0 / INTERVAL.0 / intervals).checked_ilog2().map_or(0, |it| it + 1);
         self.at + Duration(INTERVAL.0 << doublings)
     }
 
@@ -76,6 +79,27 @@ impl Scrape {
             parts: self.totals.iter().enumerate().map(window).collect(),
         }
     }
+}
+
+/// Merges ascending latencies into a few dozen, as a t-digest does: each group has at most a third as many as are slower
+/// than it, and is represented by its median.
+fn summarize(mut rest: &[(u32, u32)]) -> Vec<(u32, u32)> {
+    let (mut groups, mut slower) = (Vec::new(), 0);
+    while let Some(slowest) = rest.last() {
+        let (mut start, mut count) = (rest.len() - 1, slowest.1);
+        while start > 0 && count + rest[start - 1].1 <= slower / 3 {
+            start -= 1;
+            count += rest[start].1;
+        }
+        let mut seen = 0;
+        let median = rest[start..].iter().find(|it| {
+            seen += it.1;
+            seen > count / 2
+        });
+        groups.push((median.unwrap_or(slowest).0, count));
+        (rest, slower) = (&rest[..start], slower + count);
+    }
+    groups
 }
 
 impl Window {
@@ -102,6 +126,13 @@ impl Window {
             (*reason, more(*count, known.map_or(0, |it| it.1)))
         });
         let latencies = now.latency.since(&before.latency);
+        let latencies =
+            latencies.map(|(it, count)| (it.0.min(u32::MAX.into()) as u32, count as u32));
+        let mut latencies: Vec<(u32, u32)> = latencies.collect();
+        if now.kind != "load" {
+            latencies = summarize(&latencies);
+        }
+        latencies.shrink_to_fit();
         let hits = pair(now.hits, before.hits);
         Window {
             span,
@@ -112,9 +143,7 @@ impl Window {
             hits: (hits.0 as u32, hits.1 as u32),
             utilisation: pair(now.utilisation, before.utilisation),
             gauges: now.gauges(),
-            latencies: latencies
-                .map(|(it, count)| (it.0.min(u32::MAX.into()) as u32, count as u32))
-                .collect(),
+            latencies,
         }
     }
 
@@ -161,7 +190,8 @@ impl Window {
         self.attempts.saturating_sub(self.requests)
     }
 
-    /// The latency that so many thousandths of those that ended do not exceed, if any did. It is within 1 %.
+    /// The latency that so many thousandths of those that ended do not exceed, if any did. It is within 1 % for a load.
+    /// For other parts, the number of slower ones is within a sixth.
     pub fn quantile(&self, thousandths: u64) -> Option<Duration> {
         let mut latencies = self.latencies.clone();
         by_key(&mut latencies, |it| it.0.into());
@@ -172,5 +202,21 @@ impl Window {
             seen >= rank
         };
         latencies.iter().find(reaches).map(|it| Duration(it.0.into()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_summary_is_short_and_keeps_the_tail() {
+        let all: Vec<(u32, u32)> = (1..=10_000).map(|it| (it, 1)).collect();
+        let window = Window { latencies: summarize(&all), ..Window::default() };
+        assert!(window.latencies.len() < 40, "{}", window.latencies.len());
+        for thousandths in [500, 900, 990, 999, 1_000] {
+            let (exact, found) = (thousandths * 10, window.quantile(thousandths).unwrap().0);
+            assert!(found.abs_diff(exact) <= (10_000 - exact).div_ceil(6), "{found} for {exact}");
+        }
     }
 }

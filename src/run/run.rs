@@ -8,6 +8,7 @@ mod future;
 mod properties;
 mod scrapes;
 mod start;
+mod window;
 
 use std::any::Any;
 use std::cell::OnceCell;
@@ -134,6 +135,7 @@ impl Run {
     /// Moves the world by one step, and creates a checkpoint if necessary.
     fn advance(&mut self) -> bool {
         self.scrape_until_next_event();
+        self.slide_window();
         let stepped = self.here.step(&self.config, &mut self.trace);
         self.keep_due_checkpoint();
         stepped
@@ -157,7 +159,7 @@ impl Run {
     fn keep_checkpoint(&mut self) {
         self.checkpoints.push(Rc::new(self.here.clone()));
         while self.checkpoints.len() > CHECKPOINTS_MAX
-            || self.checkpoints.len() > 1 && self.checkpoint_bytes() > CHECKPOINT_BYTES
+            || self.checkpoints.len() > 1 && self.checkpoint_bytes() > self.checkpoint_budget()
         {
             let mut number = 0;
             self.checkpoints.retain(|_| {
@@ -176,6 +178,7 @@ impl Run {
     fn advance_to(&mut self, to: Time, records: u32) -> Result<bool, String> {
         let end = self.here.world.records.saturating_add(records);
         loop {
+            self.slide_window();
             let pause = end.min(self.next_checkpoint());
             let scrape = self.next_scrape().filter(|due| *due <= to);
             let env = &mut Env::new(self.here.protocol.as_mut(), &self.config, &mut self.trace);
@@ -198,8 +201,7 @@ impl Run {
 
     /// Moves the cursor to the latest checkpoint that satisfies `fits`.
     fn go_back(&mut self, fits: &dyn Fn(&Checkpoint) -> bool) {
-        let moment = self.checkpoints.iter().rev().find(|moment| fits(moment));
-        self.here = Checkpoint::clone(moment.unwrap_or(&self.checkpoints[0]));
+        self.here = self.latest(fits).clone();
     }
 
     /// Computes lines while `body` moves the world, and adds them to the cache.
@@ -236,9 +238,7 @@ impl Run {
     }
 
     fn read_from(&self, from: u32) -> LineReader {
-        let first = &self.checkpoints[0];
-        let before = |moment: &&Rc<Checkpoint>| moment.world.records <= from;
-        let checkpoint = self.checkpoints.iter().rev().find(before).unwrap_or(first);
+        let checkpoint = self.latest(&|it| it.world.records <= from);
         // Texts need the answers that they tell, which the reader computes again.
         let asked = self.trace.history.iter().map(|it| Operation {
             client: it.client,
@@ -361,13 +361,10 @@ impl Sim for Run {
     }
 
     fn seek_bounded(&mut self, to: Time, records: u32) -> Result<bool, String> {
-        let here = (self.here.world.now <= to).then_some(self.here.world.steps);
-        let best = self.checkpoints.iter().rev().find(|moment| moment.world.now <= to);
-        // Copying the nodes takes about as long as so many steps.
-        let nodes = self.config.roles.len() as u64;
-        if best.is_some_and(|best| here.is_none_or(|here| best.world.steps > here + nodes)) {
+        if self.here.world.now > to || self.skips_to(self.latest(&|it| it.world.now <= to)) {
             self.go_back(&|it| it.world.now <= to);
         }
+        self.leave_trail();
         if !self.keep_lines {
             return self.advance_to(to, records);
         }
@@ -387,6 +384,18 @@ impl Sim for Run {
 
     fn forget(&mut self) {
         (self.config.forgets, self.config.limit) = (true, self.here.world.forgotten_max());
+    }
+
+    fn keep_window(&mut self) {
+        self.begin_window();
+    }
+
+    fn has_window(&self) -> bool {
+        self.here.world.has_window()
+    }
+
+    fn refusal(&self, until: Time) -> Option<String> {
+        self.exceeds_limit(until)
     }
 
     fn check_only(&mut self) {
@@ -432,7 +441,9 @@ impl Sim for Run {
         }
         self.config.actions.truncate(same);
         let cursor = self.cursor;
-        let end = self.trace.records.len() as u32;
+        // A window can be far ahead, and is filled again anyway.
+        let most = if self.has_window() { self.position() + SPACING } else { u32::MAX };
+        let end = most.min(self.trace.records.len() as u32);
         while self.here.world.records < end
             && self.here.world.next_at(&self.config).is_some_and(|next| next <= difference)
             && self.advance()
@@ -519,7 +530,7 @@ impl Sim for Run {
         if range.is_empty() {
             return Vec::new();
         }
-        self.keep_lines = true;
+        self.keep_lines = !self.has_window();
         let first = self.cached_lines.first().map_or(u32::MAX, |line| line.record.0);
         if first > range.start || self.cached_until() < range.end || self.cached_lines.is_empty() {
             self.cached_lines = self.compute_lines(range.clone());

@@ -79,6 +79,20 @@ pub trait Sim {
     /// Keeps no records from now on, so that the run can be much longer: it may have
     /// [`pattern::Pattern::RECORDS_MAX`] records. It can still be read line by line. To be called at the start.
     fn forget(&mut self);
+    /// Has the limits of [`Sim::forget`], but keeps the [`kernel::limits::WINDOW`] records before the cursor, and rare
+    /// ones of the rest. After a move back, the window begins at the checkpoint before it. To be called at the start.
+    #[doc(hidden)]
+    fn keep_window(&mut self) {}
+    /// Whether it does.
+    #[doc(hidden)]
+    fn has_window(&self) -> bool {
+        false
+    }
+    /// The reason if the run is certain to exceed its maximum number of records before a time.
+    #[doc(hidden)]
+    fn refusal(&self, _until: Time) -> Option<String> {
+        None
+    }
     /// From now on computes only what the properties need: no records, no checkpoints, and no valid digest.
     /// The run may be as long as one that keeps its records.
     #[allow(deprecated)]

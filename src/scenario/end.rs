@@ -85,6 +85,7 @@ impl End {
     /// Moves a run from its start to its end. The error says why it was stopped earlier.
     pub fn reach(&self, sim: &mut dyn Sim) -> Result<Ending, String> {
         let Some(goal) = self.goal else {
+            sim.refusal(self.until).map_or(Ok(()), Err)?;
             sim.seek(self.until)?;
             return Ok(Ending::InTime);
         };

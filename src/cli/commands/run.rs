@@ -124,6 +124,9 @@ pub fn run(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     }
     let mut sim = start(args.limit, scenario, &name, end.goal.is_none())?;
     check_metrics(args, sim.as_ref())?;
+    if let Some(reason) = sim.refusal(end.until).filter(|_| end.goal.is_none()) {
+        return Err(limit_error(&name, &reason).into());
+    }
     // A run that had to be stopped is printed up to that point.
     let task = cx.progress.spinner("running");
     let ending = reach(&end, sim.as_mut(), &task);
@@ -225,7 +228,8 @@ pub fn start(
 pub fn reach(end: &End, sim: &mut dyn Sim, task: &Task) -> Result<Ending, String> {
     /// The number of records between two reports.
     const BATCH: u32 = 50_000;
-    while end.goal.is_none() && !sim.seek_bounded(end.until, BATCH)? {
+    let moves_in_batches = end.goal.is_none() && sim.refusal(end.until).is_none();
+    while moves_in_batches && !sim.seek_bounded(end.until, BATCH)? {
         let seconds = sim.now().0 / 1_000_000;
         task.unit_detail(|| format!("{seconds}s of {} simulated", end.until));
     }

@@ -6,7 +6,7 @@ use crate::monitor::Window;
 use crate::toy::Timer;
 use kernel::config::PropertyInfo;
 use kernel::geography::Geography;
-use kernel::limits::FORGOTTEN_MAX;
+use kernel::limits::{FORGOTTEN_MAX, WINDOW};
 use pattern::declare::{Check, Cluster, Info, InputSpec, ParamSpec, Property, Safeguard};
 use pattern::statistics::Statistics;
 use pattern::view::{MessageView, NodeView};
@@ -71,6 +71,10 @@ impl Pattern for Rally {
         all.requests = hits(cluster);
         all.successes = u64::from(cluster.carries(N[0], N[1]));
         vec![all]
+    }
+
+    fn least_record_rate(&self, node: NodeId) -> u64 {
+        if node == N[0] { 1_000 } else { 0 }
     }
 
     fn boot(&self, _: &mut u64, cx: &mut Cx<Rally>) {
@@ -150,6 +154,48 @@ fn samples_are_the_same_however_the_cursor_has_moved() {
     wandering.set_actions(vec![cut]).unwrap();
     wandering.seek(Time(50_000_000)).unwrap();
     assert_eq!(wandering.samples(), samples);
+}
+
+#[test]
+fn a_window_has_the_records_of_the_whole_run_wherever_the_cursor_goes() {
+    let seconds = |it: u64| Time(it * 1_000_000);
+    let actions = |secs: u64| vec![at(secs * 1_000, Action::Slow(vec![N[1]], Duration::millis(1)))];
+    let (mut whole, mut windowed) = (rally(0, actions(7)), rally(0, actions(7)));
+    windowed.keep_window();
+    let agree = |whole: &mut Run, windowed: &mut Run, to: Time| {
+        whole.seek(to).unwrap();
+        while !windowed.seek_bounded(to, 8_192).unwrap() {}
+        windowed.look_ahead(to + Duration::secs(60), 1_000);
+        assert!(windowed.step_back() && windowed.step());
+        assert_eq!((windowed.position(), windowed.digest()), (whole.position(), whole.digest()));
+        let (kept, position) = (windowed.records(), whole.position());
+        assert!(kept.iter().len() < WINDOW as usize + 20_000, "{}", kept.iter().len());
+        assert!((kept.start()..kept.len()).contains(&(position as usize - 1)));
+        let past = kept.entries(0).take_while(|it| it.0 < position as usize);
+        assert!(past.clone().all(|(index, it)| whole.records()[index] == *it));
+        assert_eq!(past.filter(|it| it.1.what == EventKind::Acted(0)).count(), 1);
+        let last = position - 3..position;
+        assert_eq!(windowed.lines(last.clone()), whole.lines(last));
+    };
+    for to in [80_000, 79_990, 100, 60_000, 61_000, 90_000] {
+        agree(&mut whole, &mut windowed, seconds(to));
+    }
+    assert!(windowed.records().start() > 1_000_000);
+    for run in [&mut whole, &mut windowed] {
+        run.set_actions(actions(9)).unwrap();
+    }
+    agree(&mut whole, &mut windowed, seconds(50_000));
+}
+
+#[test]
+fn a_run_is_refused_only_if_undisturbed_nodes_exceed_its_limit() {
+    let until = Time(10_000_000_000);
+    let sentence =
+        "The loads make at least 9700000 records until 10000s, above the limit of 5000000 records";
+    assert_eq!(rally(0, Vec::new()).refusal(until).as_deref(), Some(sentence));
+    assert_eq!(rally(0, Vec::new()).refusal(Time(5_000_000_000)), None);
+    assert_eq!(rally(0, vec![at(5, Action::Crash(vec![N[0]]))]).refusal(until), None);
+    assert!(rally(0, vec![at(5, Action::Crash(vec![N[1]]))]).refusal(until).is_some());
 }
 
 #[test]

@@ -13,6 +13,7 @@ use pattern::language::{Group, Language};
 use crate::architecture;
 use crate::input::COMMANDS;
 use crate::model::{self, Model};
+use crate::promises::subjects::subjects;
 use crate::text;
 
 /// The latency within a zone.
@@ -72,6 +73,10 @@ impl Language for Designs {
 
     fn architecture(&self, statements: &[&str]) -> Option<Architecture> {
         read(statements, &[]).ok().map(|it| architecture::describe(&it.model))
+    }
+
+    fn subjects(&self, statements: &[&str]) -> Vec<pattern::tracing::Subject> {
+        read(statements, &[]).map(|it| subjects(&it.model)).unwrap_or_default()
     }
 
     fn commands(&self) -> &'static [&'static str] {

@@ -42,6 +42,7 @@ use pattern::editor::Editor;
 use pattern::language::Language;
 use pattern::prelude::*;
 use pattern::statistics::Statistics;
+use pattern::tracing::Tracer;
 use pattern::value::{ParamKind, Slot};
 
 use blocks::{Disk, Event, Node, State};
@@ -70,6 +71,8 @@ pub struct Design {
     /// How the catalogue lists it, and its statements if a scenario has none.
     listing: (&'static Info, &'static str),
     loads: Loads,
+    /// What its nodes report to, in a replay.
+    tracer: Option<Tracer>,
 }
 
 choices! {
@@ -110,6 +113,7 @@ impl Design {
             model,
             listing: (info, statements),
             loads: Loads::On,
+            tracer: None,
         }
     }
 
@@ -127,11 +131,10 @@ impl Design {
             event => Some(event),
         };
         if let Some(event) = event {
-            state.handle(
-                event,
-                kept,
-                &mut Context { model, block, now, kernel, common, meters, observations, serial },
-            );
+            let tracer = self.tracer.as_ref();
+            let mut cx =
+                Context { model, block, now, kernel, common, meters, observations, serial, tracer };
+            state.handle(event, kept, &mut cx);
         }
     }
 }
@@ -224,6 +227,7 @@ impl Pattern for Design {
             meters,
             observations: &mut observations,
             serial,
+            tracer: self.tracer.as_ref(),
         };
         let state = State::boot(kept, self.loads == Loads::On, *boots == 1, cx);
         Node {
@@ -285,6 +289,11 @@ impl Pattern for Design {
 
     fn statistics(&self, cluster: &Cluster<Design>) -> Vec<Statistics> {
         statistics::collect(&self.model, cluster)
+    }
+
+    fn trace(&mut self, tracer: Tracer) -> bool {
+        self.tracer = Some(tracer);
+        true
     }
 
     fn view(&self, node: &Node, disk: &Disk) -> NodeView {

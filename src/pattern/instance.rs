@@ -26,6 +26,7 @@ use crate::cluster::{Cause, Trigger};
 use crate::declare::{AlwaysCheck, Check, Cluster, Nodes};
 use crate::handler::{Event, Handled, Subject, dispatch};
 use crate::statistics::Statistics;
+use crate::tracing::Tracer;
 use crate::view::{MessageView, NodeView, collect};
 
 pub use crate::checker::Progress;
@@ -62,6 +63,11 @@ pub trait ErasedPattern: Protocol {
     /// The metrics of each part, at a time up to the world's next event.
     fn statistics(&self, _world: &World, _now: Time) -> Vec<Statistics> {
         Vec::new()
+    }
+    /// [`Pattern::trace`].
+    #[doc(hidden)]
+    fn trace(&mut self, _tracer: Tracer) -> bool {
+        false
     }
     /// Checks an input; the error says what is wrong.
     fn check_input(&self, text: &str) -> Result<(), String>;
@@ -216,6 +222,10 @@ impl<P: Pattern> ErasedPattern for Instance<P> {
 
     fn statistics(&self, world: &World, now: Time) -> Vec<Statistics> {
         self.pattern.statistics(&self.members.at(world, now))
+    }
+
+    fn trace(&mut self, tracer: Tracer) -> bool {
+        self.pattern.trace(tracer)
     }
 
     fn check_input(&self, text: &str) -> Result<(), String> {

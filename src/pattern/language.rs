@@ -21,6 +21,10 @@ pub trait Language: Sync {
     fn architecture(&self, _statements: &[&str]) -> Option<Architecture> {
         None
     }
+    /// What each property is about, if the statements declare a system.
+    fn subjects(&self, _statements: &[&str]) -> Vec<crate::tracing::Subject> {
+        Vec::new()
+    }
     /// The inputs that are also written as actions: `deploy api` is `input api deploy`.
     fn commands(&self) -> &'static [&'static str];
 }

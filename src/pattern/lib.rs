@@ -36,6 +36,8 @@ mod pattern;
 pub mod prelude;
 pub mod scope;
 pub mod statistics;
+#[doc(hidden)]
+pub mod tracing;
 pub mod value;
 mod variant;
 pub mod view;

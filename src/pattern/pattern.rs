@@ -189,6 +189,11 @@ pub trait Pattern: Clone + Default + Send + Sync + 'static {
     fn statistics(&self, _cluster: &Cluster<Self>) -> Vec<Statistics> {
         Vec::new()
     }
+    /// Lets its nodes report to a tracer from now on. Returns whether they do.
+    #[doc(hidden)]
+    fn trace(&mut self, _tracer: crate::tracing::Tracer) -> bool {
+        false
+    }
 
     /// The data to show of a running node.
     fn view(&self, node: &Self::Node, disk: &Self::Disk) -> NodeView;

@@ -24,6 +24,8 @@ pub mod line_reader;
 pub mod monitor;
 #[doc(hidden)]
 pub mod panic;
+#[doc(hidden)]
+pub mod replay;
 #[allow(clippy::module_inception, reason = "the file is named for the type in it")]
 mod run;
 mod sim;

@@ -544,6 +544,12 @@ impl Sim for Run {
         self.read_from(from)
     }
 
+    fn replay(&self, before: Time) -> Option<crate::replay::Replay> {
+        let moment = self.checkpoints.iter().rev().find(|it| it.world.now < before);
+        let moment = Checkpoint::clone(moment.unwrap_or(&self.checkpoints[0]));
+        crate::replay::Replay::new(moment, self.config.clone())
+    }
+
     fn message(&self, id: MessageId) -> Option<MessageView> {
         let flights = &self.here.world.flights;
         let flight = flights.get(flights.find(id)?)?;

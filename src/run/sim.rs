@@ -153,6 +153,11 @@ pub trait Sim {
     fn line_reader(&self, from: u32) -> LineReader {
         self.reading(from)
     }
+    /// A replay with a tracer that begins before a time, if the pattern can be traced. It does not change the run.
+    #[doc(hidden)]
+    fn replay(&self, _before: Time) -> Option<crate::replay::Replay> {
+        None
+    }
     /// The content of a message in flight.
     fn message(&self, id: MessageId) -> Option<MessageView>;
     /// The log messages of nodes, by the number in [`kernel::record::EventKind::Noted`].

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use kernel::time::{Duration, Time};
+use pattern::tracing::Change;
 use pattern::view::NodeView;
 
 use super::Event;
@@ -19,7 +20,7 @@ const TOLERANCE: u64 = 10;
 /// The load of a replica in the last period.
 #[derive(Clone, Copy, Debug, Hash)]
 pub struct Report {
-    /// A utilisation in millionths, the length of its queue, or the lag of its consumer groups.
+    /// In millionths: its utilisation, the length of its queue, or the lag of its consumer groups.
     pub load: u64,
     /// The number of replicas as it knows it, which may have been set by hand.
     pub replicas: u16,
@@ -66,7 +67,7 @@ impl Autoscaler {
         let load = if declared.signal == Signal::Lag { loads.max()? } else { loads.sum() };
         let target = match declared.bounds.target {
             Target::Share(share) => u64::from(share.0),
-            Target::Count(count) => count.into(),
+            Target::Count(count) => u64::from(count) * 1_000_000,
         };
         let usual = target * u64::from(current);
         let needed = if load.abs_diff(usual) * TOLERANCE <= usual {
@@ -85,6 +86,13 @@ impl Autoscaler {
                 "scales from {current} to {} replicas",
                 usize::from(needed).min(reports.len())
             ));
+            let unit = if matches!(declared.bounds.target, Target::Share(_)) { 10_000 } else { 1_000_000 };
+            let load = (load / u64::from(current.max(1)) / unit) as u32;
+            cx.trace_change(Change::Scaled {
+                from: current,
+                to: needed.min(reports.len() as u16),
+                load,
+            });
             return Some(wanted);
         }
         Some(replicas)

@@ -90,6 +90,9 @@ impl Cache {
                     since: cx.now,
                 };
                 let handle = self.requests.insert(cx.next_serial(), pending);
+                let name =
+                    if matches!(query.verb, Verb::LookUp | Verb::Get) { "get" } else { "put" };
+                cx.trace_received(handle, (&request.origin, query.key), name, pending.caller);
                 let latency = self.faults.latency(None).unwrap_or(declared.latency).draw(cx.rng());
                 cx.meters.own.requests += 1;
                 cx.add_timer(Timer::Work(handle), latency);
@@ -124,6 +127,7 @@ impl Cache {
         }
         self.requests.remove(handle);
         cx.meters.own.end(cx.now.since(since), result.err().map(|it| it.reason));
+        cx.trace_end(handle, &result);
         cx.respond(caller, result);
     }
 

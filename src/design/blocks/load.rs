@@ -3,6 +3,7 @@
 use kernel::time::{Duration, Time};
 use pattern::declare::Tone;
 use pattern::macros::states;
+use pattern::tracing::Source;
 use pattern::view::NodeView;
 use patterns::common::spans::SpanContext;
 use patterns::common::unhashed::Unhashed;
@@ -188,6 +189,7 @@ impl Load {
         let other = other.unwrap_or((key + 1) % declared.keys.count().max(2));
         let origin = Origin { request, key, other, order: request, trace, ..Origin::default() };
         let handle = self.runner.tasks.insert(cx.next_serial(), Task::new(0, origin, client, cx));
+        cx.trace_received(handle, (&origin, key), &cx.block.name, Source::Load);
         cx.meters.own.requests += 1;
         cx.observe(Observation::Began(request));
         self.outcomes.0.begin(now, request);
@@ -200,6 +202,7 @@ impl Load {
         };
         let (latency, error) = (cx.now.since(since), result.err().map(|it| it.reason));
         origin.trace.close(cx.kernel, if error.is_none() { Tone::Good } else { Tone::Bad });
+        cx.trace_end(handle, &result);
         cx.meters.own.end(latency, error);
         cx.observe(Observation::Ended { request: origin.request, error });
         cx.kernel.measure(if error.is_none() { Metric::Answered } else { Metric::Failed }, 1);

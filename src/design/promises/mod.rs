@@ -12,6 +12,7 @@ mod objective;
 mod reads;
 pub mod recovery;
 mod rows;
+pub mod subjects;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{Hash, Hasher};

@@ -4,6 +4,7 @@ use kernel::ids::NodeId;
 use kernel::rng::Rng;
 use kernel::time::{Duration, Time};
 use pattern::Cx;
+use pattern::tracing::{Change, Tracer};
 
 use super::message::{Caller, Message, Outcome};
 use super::meter::Meters;
@@ -40,6 +41,7 @@ pub struct Context<'a, 'w> {
     pub observations: &'a mut Vec<Observation>,
     /// The last serial number, which is on the disk.
     pub serial: &'a mut u32,
+    pub tracer: Option<&'a Tracer>,
 }
 
 impl<'a> Context<'a, '_> {
@@ -90,6 +92,11 @@ impl<'a> Context<'a, '_> {
 
     /// Sends a message to all nodes that call this block.
     pub fn tell_callers(&mut self, message: &Message) {
+        match *message {
+            Message::Endpoint { is_ready, .. } => self.trace_change(Change::Announced(is_ready)),
+            Message::Promoted(_) => self.trace_change(Change::Promoted),
+            _ => {}
+        }
         for caller in self.model.callers_of(self.block) {
             self.send(caller, message.clone());
         }
@@ -117,6 +124,9 @@ impl<'a> Context<'a, '_> {
 
     /// Tells the checks of the promises what has happened.
     pub fn observe(&mut self, observation: Observation) {
+        if self.tracer.is_some() {
+            self.trace_observation(&observation);
+        }
         if !self.model.promises.is_empty() {
             self.observations.push(observation);
         }

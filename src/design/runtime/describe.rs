@@ -8,7 +8,7 @@ use super::keys::KeyQuery;
 use super::message::{Body, Message, Reply, Request, Status};
 use super::statement::Verb;
 use crate::blocks::{cache, store};
-use crate::model::Model;
+use crate::model::{EdgeId, Model};
 
 pub fn describe(model: &Model, message: &Message) -> MessageView {
     let label = match message {
@@ -44,10 +44,11 @@ pub fn describe(model: &Model, message: &Message) -> MessageView {
     MessageView::labelled(label)
 }
 
-fn of_request(model: &Model, Request { edge, origin, attempt, body, .. }: &Request) -> MessageView {
-    let called = model.block(model.edge(*edge).to);
+/// What a call along an edge is called.
+pub fn call(model: &Model, edge: EdgeId, body: &Body) -> String {
+    let called = model.block(model.edge(edge).to);
     let (name, operation) = (&called.name, |index: u8| &called.operations[usize::from(index)].name);
-    let call = match body {
+    match body {
         Body::Operation(index, _) => format!("{name}.{}", operation(*index)),
         Body::Publish(events) => {
             format!("{name}.{}", events.first().map_or("", |it| operation(it.topic)))
@@ -63,10 +64,17 @@ fn of_request(model: &Model, Request { edge, origin, attempt, body, .. }: &Reque
         },
         Body::Key(KeyQuery::Claim { .. }) => "claim".into(),
         Body::Key(KeyQuery::Finish(_)) => "finish".into(),
-        Body::Key(KeyQuery::Restarted(_)) => return MessageView::labelled("restarted"),
-        Body::Rewind(_) => return MessageView::labelled("rewind"),
-        Body::Ping => return MessageView::default(),
-    };
+        Body::Key(KeyQuery::Restarted(_)) => "restarted".into(),
+        Body::Rewind(_) => "rewind".into(),
+        Body::Ping => "health check".into(),
+    }
+}
+
+fn of_request(model: &Model, Request { edge, origin, attempt, body, .. }: &Request) -> MessageView {
+    let call = call(model, *edge, body);
+    if matches!(body, Body::Key(KeyQuery::Restarted(_)) | Body::Rewind(_)) {
+        return MessageView::labelled(call);
+    }
     let fields: [(_, &dyn Display); 3] =
         [("request", &origin.request), ("key", &origin.key), ("attempt", attempt)];
     let token = origin.fence.map(|it| format!(" with token {}", it.token)).unwrap_or_default();

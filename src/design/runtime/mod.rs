@@ -15,4 +15,5 @@ pub mod runner;
 pub mod slots;
 pub mod statement;
 pub mod timers;
+mod tracing;
 pub mod workers;

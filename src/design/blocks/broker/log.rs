@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 
 use kernel::ids::NodeId;
 use kernel::time::Time;
+use pattern::tracing::Change;
 
 use super::{Acknowledgement, News, POLL, Poll, Reader, Receipt, of};
 use crate::model::{Commit, EdgeId};
@@ -77,6 +78,7 @@ impl Group {
                     reader.cx.kernel.note(format_args!(
                         "{name} has exceeded the poll timeout, and leaves its group"
                     ));
+                    reader.cx.trace_change(Change::Evicted { member: batch.member, is_slow: true });
                     self.evict(batch.member, reader);
                 }
                 None => self.partitions[partition as usize].state = State::Idle,
@@ -128,6 +130,7 @@ impl Group {
             .iter()
             .filter(|(_, it)| now.since(it.heard) > reader.declared.session_timeout);
         for member in silent.map(|(id, _)| *id).collect::<Vec<NodeId>>() {
+            reader.cx.trace_change(Change::Evicted { member, is_slow: false });
             self.evict(member, reader);
         }
     }

@@ -9,6 +9,7 @@ mod queue;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::statistics::NodeStatus;
+use pattern::tracing::Effect;
 use pattern::view::NodeView;
 use pattern::widget::QueueView;
 use patterns::common::broker::Topic;
@@ -192,7 +193,9 @@ impl Broker {
                     .latency(topic_of(&request))
                     .unwrap_or(declared.latency)
                     .draw(cx.rng());
+                let (origin, caller) = (request.origin, request.caller(from));
                 let handle = self.requests.insert(cx.next_serial(), (from, request, cx.now));
+                cx.trace_received(handle, (&origin, origin.key), "publish", caller);
                 cx.meters.own.requests += 1;
                 cx.add_timer(Timer::Work(handle), latency);
             }
@@ -236,7 +239,9 @@ impl Broker {
             result = Err(Reason::Error);
         }
         cx.meters.own.end(cx.now.since(since), result.err());
-        cx.respond(request.caller(from), result.map(|()| Reply::default()).map_err(Into::into));
+        let result = result.map(|()| Reply::default()).map_err(Into::into);
+        cx.trace_end(handle, &result);
+        cx.respond(request.caller(from), result);
     }
 
     fn publish(
@@ -250,8 +255,11 @@ impl Broker {
         let partition = modulo(hash(key.into()), declared.partitions.unwrap_or(1).into()) as u16;
         event.origin.order = disk.published[topic];
         disk.published[topic] += 1;
+        let (Origin { request, order, .. }, name) =
+            (event.origin, &cx.block.operations[topic].name);
+        cx.trace_effect(request, None, || Effect::Published { topic: name.clone(), key });
         if let Some(fact) = cx.block.operations[topic].fact {
-            let Origin { request, order, .. } = event.origin;
+            cx.trace_fact(request, None, fact, 1);
             cx.observe(Observation::Fact(Fact { fact, amount: 1, request, key, order }));
         }
         if cx.block.is_watched {
@@ -377,6 +385,10 @@ impl Reader<'_, '_, '_> {
     fn commit(&mut self, stored: &Stored, edge: EdgeId, error: Option<Reason>) {
         let latency = self.cx.now.since(stored.published);
         self.meter(edge).end(latency, error);
+        self.cx.trace_effect(stored.event.origin.request, None, || Effect::Committed {
+            consumer: self.cx.model.edge(edge).to,
+            error: error.map(|it| it.word()),
+        });
         self.position.lag = self.position.lag.saturating_sub(1);
         if error.is_some() {
             self.position.dead += 1;
@@ -395,6 +407,9 @@ impl Reader<'_, '_, '_> {
     }
 
     fn deliver(&mut self, to: NodeId, batches: Vec<(Receipt, Vec<Event>)>, ends_poll: bool) {
+        for event in batches.iter().flat_map(|(_, events)| events) {
+            self.cx.trace_effect(event.origin.request, None, || Effect::Delivered(to));
+        }
         let delivery =
             Delivery { subscription: self.id, lag: self.position.lag, batches, ends_poll };
         self.cx.send(to, Message::Deliver(delivery));

@@ -12,6 +12,7 @@ use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::declare::Tone;
 use pattern::statistics::NodeStatus;
+use pattern::tracing::{Activity, Change, Pool, Source};
 use pattern::view::NodeView;
 
 use super::{Event, Kept, key_store};
@@ -83,6 +84,7 @@ impl Service {
         let mut handler = Handler { it: &mut service, declared, kept, cx };
         handler.boot(is_first);
         handler.settle();
+        cx.trace_change(Change::Process(service.process.phase()));
         service
     }
 
@@ -93,6 +95,7 @@ impl Service {
         kept: &mut Kept,
         cx: &mut Context,
     ) {
+        let phase = self.process.phase();
         let mut handler = Handler { it: self, declared, kept, cx };
         match event {
             Event::Message(from, Message::Request(request)) => handler.receive(from, request),
@@ -101,6 +104,9 @@ impl Service {
             Event::Input(input) => handler.on_input(input),
         }
         handler.settle();
+        if self.process.phase() != phase {
+            cx.trace_change(Change::Process(self.process.phase()));
+        }
     }
 
     fn workers(&self) -> &Workers {
@@ -250,7 +256,12 @@ impl Handler<'_, '_, '_> {
             (task.origin, cx.policy(edge).key_ttl.is_some() && !task.origin.is_probe());
         task.keyed_by = (is_keyed && admission.is_ok()).then_some(edge);
         cx.meters.own.requests += u64::from(!origin.is_probe());
+        let source = match task.client {
+            Client::Caller(caller) => caller.into(),
+            _ => Source::Broker(cx.model.edge(edge).from),
+        };
         let handle = self.it.runner.tasks.insert(cx.next_serial(), task);
+        cx.trace_received(handle, (&origin, origin.key), &operation.name, source);
         match (admission, self.declared.key_store) {
             (Err(reason), _) => self.it.ending.push((handle, Err(reason.into()))),
             _ if !is_keyed => self.enqueue(handle),
@@ -311,12 +322,13 @@ impl Handler<'_, '_, '_> {
             self.cx.now,
         ) {
             Offer::Started(worker) => self.start(handle, worker),
-            Offer::Queued => {}
+            Offer::Queued => self.cx.trace_activity(handle, Activity::Queued(Pool::Workers)),
             Offer::Full => self.it.ending.push((handle, Err(Reason::QueueFull.into()))),
         }
     }
 
     fn start(&mut self, handle: Handle, worker: u16) {
+        self.cx.trace_took(handle, Pool::Workers, worker);
         self.it
             .runner
             .tasks
@@ -381,7 +393,7 @@ impl Handler<'_, '_, '_> {
         let Some(task) = self.it.runner.tasks.remove(handle) else { return };
         let concurrent = &mut self.it.concurrent[usize::from(task.operation)];
         *concurrent = concurrent.saturating_sub(1);
-        respond(&task, result, self.cx);
+        respond(handle, &task, result, self.cx);
         if let Some(worker) = task.worker
             && let Some(next) =
                 self.it.threads.release(worker, &mut self.cx.meters.own.usage, self.cx.now)
@@ -395,7 +407,8 @@ impl Handler<'_, '_, '_> {
 }
 
 /// Counts a request that has ended, and tells its caller.
-fn respond(task: &Task, result: Outcome, cx: &mut Context) {
+fn respond(handle: Handle, task: &Task, result: Outcome, cx: &mut Context) {
+    cx.trace_end(handle, &result);
     task.origin.trace.close(cx.kernel, if result.is_ok() { Tone::Good } else { Tone::Bad });
     if !task.origin.is_probe() {
         cx.meters.own.end(cx.now.since(task.since), result.err().map(|it| it.reason));

@@ -157,8 +157,8 @@ impl Handler<'_, '_, '_> {
 
     /// The process ends, and with it all connections. The faults that inputs have set are those of the machine.
     fn stop(&mut self) {
-        for (_, task) in self.it.runner.tasks.iter() {
-            respond(task, Err(Reason::Reset.into()), self.cx);
+        for (handle, task) in self.it.runner.tasks.iter() {
+            respond(handle, task, Err(Reason::Reset.into()), self.cx);
         }
         let (process, faults) = (self.it.process, std::mem::take(&mut self.it.runner.faults));
         *self.it = Service {
@@ -294,8 +294,8 @@ impl Handler<'_, '_, '_> {
             _ if !self.it.process.is_ready() => 0,
             Signal::Cpu if cores > 0 => millionths / u64::from(cores),
             Signal::Cpu | Signal::Workers => millionths / u64::from(workers.max(1)),
-            Signal::Queue => millionths / 1_000_000,
-            Signal::Lag => self.it.consumers.iter().map(|it| u64::from(it.lag)).sum(),
+            Signal::Queue => millionths,
+            Signal::Lag => self.it.consumers.iter().map(|it| u64::from(it.lag) * 1_000_000).sum(),
         };
         let report = Report { load, replicas: self.replicas() };
         self.cx.send(self.cx.callee(edge).node(0), Message::Report(report));

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use kernel::time::{Duration, Time};
+use pattern::tracing::Activity;
 use patterns::common::lease::Lease;
 
 use super::data::{Entry, Row};
@@ -31,7 +32,7 @@ impl Handler<'_, '_, '_> {
         match self.run(handle, &session) {
             Ok(Executed::Now(reply)) => self.succeed(handle, reply),
             Ok(Executed::Logged(reply)) => self.succeed_when_durable(handle, reply),
-            Ok(Executed::Gathering) => {}
+            Ok(Executed::Gathering) => self.cx.trace_activity(handle, Activity::Replicating),
             Err(reason) => self.fail(handle, reason),
         }
     }
@@ -96,6 +97,7 @@ impl Handler<'_, '_, '_> {
     pub(super) fn reply(&self, key: Key, row: Row) -> Reply {
         Reply {
             seen: Some(Seen { store: self.cx.block_id(), key, version: row.version }),
+            is_row: true,
             ..Reply::of(row.value)
         }
     }

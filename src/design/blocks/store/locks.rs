@@ -74,6 +74,13 @@ impl Locks {
         true
     }
 
+    /// The first holder that a lock has to wait for.
+    pub fn blocker(&self, lock: Lock) -> Option<Holder> {
+        let lock =
+            if self.asked.has_asked(lock) { lock } else { Lock { is_exclusive: true, ..lock } };
+        self.asked.blockers(lock).next().map(|it| it.holder)
+    }
+
     /// Releases all locks of a holder, and returns the statements that need not wait any longer.
     pub fn release(&mut self, holder: Holder) -> Vec<Handle> {
         self.asked.release_all(|it| it.holder == holder);

@@ -22,6 +22,7 @@ use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::declare::Tone;
 use pattern::statistics::NodeStatus;
+use pattern::tracing::{self, Activity, Pool};
 use pattern::view::NodeView;
 use pattern::widget::QueueView;
 
@@ -310,7 +311,9 @@ impl Handler<'_, '_, '_> {
             gathering,
         };
         let (operation, membership) = (session.operation(), session.statement.transaction);
+        let (key, name) = (session.statement.key, session.statement.verb.name());
         let handle = self.it.sessions.insert(self.cx.next_serial(), session);
+        self.cx.trace_received(handle, (&origin, key), name, caller);
         self.cx.meters.own.requests += 1;
         let Some(operation) = operation else { return self.begin_work(handle) };
         let needs_connection = match membership.map(|it| self.enlist(handle, it)) {
@@ -326,7 +329,7 @@ impl Handler<'_, '_, '_> {
                 && self.cx.model.is_sheddable(origin.request);
             match self.it.workers.offer(handle, is_sheddable, &mut self.cx.meters.own.usage, now) {
                 Offer::Started(worker) => self.connect(handle, worker),
-                Offer::Queued => {}
+                Offer::Queued => self.cx.trace_activity(handle, Activity::Queued(Pool::Workers)),
                 Offer::Full => self.fail(handle, Reason::QueueFull),
             }
         }
@@ -335,6 +338,7 @@ impl Handler<'_, '_, '_> {
     /// A statement has got a connection, for itself or for its transaction.
     fn connect(&mut self, handle: Handle, worker: u16) {
         let Some(session) = self.it.sessions.get_mut(handle) else { return };
+        self.cx.trace_took(handle, Pool::Workers, worker);
         match session.transaction() {
             Some(id) => self.start_transaction(id, worker),
             None => {
@@ -413,7 +417,26 @@ impl Handler<'_, '_, '_> {
         if until != Time::NEVER {
             self.cx.add_timer(Timer::Lock(handle), until.since(self.cx.now));
         }
+        self.cx.trace(|| tracing::Event::Entered {
+            span: handle.serial,
+            activity: Activity::Locked {
+                behind: self.it.locks.blocker(denied).and_then(|it| self.request_of(it)),
+                is_table: denied.row.is_none(),
+                is_exclusive: denied.is_exclusive,
+            },
+        });
         false
+    }
+
+    /// The request for which a lock is held.
+    fn request_of(&self, holder: Holder) -> Option<u32> {
+        match holder {
+            Holder::Statement(handle) => self.it.sessions.get(handle).map(|it| it.origin.request),
+            Holder::Transaction(id) => {
+                let open = self.it.transactions.get(&id).map(|it| it.commit.request);
+                open.or_else(|| self.data.prepared.get(&id).map(|it| it.request))
+            }
+        }
     }
 
     fn begin_work(&mut self, handle: Handle) {
@@ -427,6 +450,7 @@ impl Handler<'_, '_, '_> {
             _ => (WRITE, self.declared.write),
         };
         session.stage = Stage::Working;
+        self.cx.trace_activity(handle, Activity::Working);
         let time: Duration =
             self.it.faults.latency(Some(operation)).unwrap_or(declared).draw(self.cx.rng());
         self.cx.add_timer(Timer::Work(handle), time);
@@ -435,6 +459,7 @@ impl Handler<'_, '_, '_> {
     /// A statement has been executed. Its response waits until all that it rests on is durable.
     fn succeed_when_durable(&mut self, handle: Handle, reply: Reply) {
         self.it.sessions.get_mut(handle).into_iter().for_each(|it| it.stage = Stage::Replicating);
+        self.cx.trace_activity(handle, Activity::Replicating);
         self.it.unacknowledged.push_back((self.data.last.index(), handle, reply));
         if !self.it.locks.is_empty() {
             self.it.ready.extend(self.it.locks.release(Holder::Statement(handle)));
@@ -481,6 +506,7 @@ impl Handler<'_, '_, '_> {
         }
         session.origin.trace.close(cx.kernel, if result.is_ok() { Tone::Good } else { Tone::Bad });
         cx.meters.own.end(cx.now.since(session.since), result.err().map(|it| it.reason));
+        cx.trace_end(handle, &result);
         cx.respond(session.caller, result);
         if !self.it.locks.is_empty() && session.transaction().is_none() {
             self.it.ready.extend(self.it.locks.release(Holder::Statement(handle)));

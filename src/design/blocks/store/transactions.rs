@@ -11,7 +11,7 @@ use super::data::{Entry, Row};
 use super::execute::new_commit;
 use super::locks::{Holder, Lock};
 use super::{Handler, Session, Stage};
-use crate::model::{Isolation, Key};
+use crate::model::{Isolation, Key, Mode};
 use crate::runtime::failure::Reason;
 use crate::runtime::message::{Caller, Message, Reply};
 use crate::runtime::slots::Handle;
@@ -164,6 +164,12 @@ impl Handler<'_, '_, '_> {
             Verb::Commit(statements) => (statements, None),
             Verb::Prepare(statements, participants) => (statements, Some(participants)),
             _ => {
+                // A primary that was replaced without knowing it lacks the transaction too. Its response has to rest
+                // on a new entry, which the others refuse, or the coordinator would forget its decision too early.
+                let is_known = self.data.prepared.contains_key(&id) || self.it.ended.outcomes.get(&id) == Some(&true);
+                if !is_known && self.declared.mode != Mode::Async {
+                    self.append(Entry::Finish(id, true));
+                }
                 self.finish(id, true);
                 return Ok(());
             }

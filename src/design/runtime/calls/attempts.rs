@@ -2,6 +2,7 @@
 
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
+use pattern::tracing::{Activity, Event};
 use patterns::common::window;
 
 use super::{Aim, Calls, Connection, Outgoing, Owner, Persistence, Phase};
@@ -27,9 +28,13 @@ impl Calls {
             && call.out.connection != Connection::Unneeded
         {
             match pool.offer(handle, false, &mut cx.meters.edges[slot].usage, cx.now) {
-                Offer::Started(connection) => call.connection = Some(connection),
+                Offer::Started(connection) => {
+                    call.connection = Some(connection);
+                    cx.trace_took(handle, cx.connections(call.out.edge), connection);
+                }
                 Offer::Queued => {
                     call.phase = Phase::Pooling;
+                    cx.trace_activity(handle, Activity::Queued(cx.connections(call.out.edge)));
                     return cx.add_timer(
                         Timer::Pool(handle),
                         timeout.min(call.out.deadline.since(cx.now)),
@@ -92,7 +97,9 @@ impl Calls {
         let left = (deadline != Time::NEVER).then(|| deadline.since(cx.now));
         let body = call.out.body.clone();
         let request = Request { call: handle, attempt: call.attempt, edge, origin, left, body };
-        cx.send(cx.callee(edge).node(index), Message::Request(request));
+        let (to, attempt) = (cx.callee(edge).node(index), call.attempt);
+        cx.trace(|| Event::Sent { span: handle.serial, attempt, to, is_hedged: nth > 0 });
+        cx.send(to, Message::Request(request));
         true
     }
 
@@ -237,6 +244,7 @@ impl Calls {
         let (edge, now) = (call.out.edge, cx.now);
         let (slot, policy) = (cx.model.edge(edge).slot, cx.policy(edge));
         let client = &mut self.clients[slot];
+        cx.trace_settled(handle, &result);
         match std::mem::replace(&mut call.phase, Phase::Idle) {
             Phase::Idle => {}
             Phase::BackingOff => cx.cancel_timer(Timer::Retry(handle)),
@@ -254,6 +262,8 @@ impl Calls {
         }
         if let (Owner::HealthCheck, Aim::Node(index)) = (call.out.owner, call.out.aim) {
             client.endpoints.checked(index, is_healthy(&result), policy, now);
+            cx.trace_health(edge, &client.endpoints);
+            cx.trace_end(handle, &result);
             self.open.remove(handle);
             return;
         }
@@ -264,6 +274,9 @@ impl Calls {
                 client.endpoints.doubt_primary(index, cx.callee(edge));
             }
             call.failed_at = Some(index);
+        }
+        if policy.eject.is_some() {
+            cx.trace_health(edge, &client.endpoints);
         }
         client.throttle.accepted += u64::from(is_healthy(&result));
         if let (Some(breaker), Some(config), Some(permit)) =
@@ -314,6 +327,7 @@ impl Calls {
             self.timeouts.push(policy.timeout);
         }
         cx.kernel.measure(Metric::Retries, 1);
+        cx.trace_activity(handle, Activity::BackingOff);
         cx.add_timer(Timer::Retry(handle), wait);
     }
 }

@@ -248,7 +248,9 @@ impl Calls {
             connection: None,
             out,
         };
-        self.open.insert(cx.next_serial(), call)
+        let handle = self.open.insert(cx.next_serial(), call);
+        self.open.get(handle).into_iter().for_each(|it| cx.trace_call(handle, &it.out));
+        handle
     }
 
     /// The next call that has ended.
@@ -281,6 +283,7 @@ impl Calls {
         };
         let slot = cx.model.edge(edge).slot;
         self.clients[slot].open -= 1;
+        cx.trace_end(handle, &result);
         cx.meters.edges[slot].end(cx.now.since(began), result.err().map(|it| it.reason));
         self.ended.push_back(Ended { owner, edge, result, connection });
     }
@@ -293,6 +296,7 @@ impl Calls {
             pool.and_then(|it| it.release(connection, &mut cx.meters.edges[slot].usage, cx.now));
         if let Some((handle, call)) = next.and_then(|it| Some((it, self.open.get_mut(it)?))) {
             (call.connection, call.phase) = (Some(connection), Phase::Idle);
+            cx.trace_took(handle, cx.connections(edge), connection);
             cx.cancel_timer(Timer::Pool(handle));
             self.connected.push_back(handle);
         }

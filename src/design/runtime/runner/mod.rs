@@ -16,6 +16,7 @@ use kernel::action::Ppm;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::declare::Tone;
+use pattern::tracing::{Activity, Effect, Pool, Source};
 use pattern::view::NodeView;
 use pattern::widget::{Row, TableView};
 
@@ -139,6 +140,10 @@ impl Runner {
                 task.client = Client::Nobody;
             }
             let handle = self.tasks.insert(cx.next_serial(), task.clone());
+            let source =
+                if let Client::Caller(it) = task.client { it.into() } else { Source::Load };
+            let name = &task.declared(cx).name;
+            cx.trace_received(handle, (&task.origin, task.origin.key), name, source);
             journal.sagas.insert(handle.serial, task);
             self.ready.push_back(handle);
         }
@@ -152,6 +157,7 @@ impl Runner {
         match self.faults.latency(Some(task.operation)).filter(|_| !has_work()) {
             Some(latency) => {
                 task.phase = Phase::Delayed;
+                cx.trace_activity(handle, Activity::Working);
                 let latency = latency.draw(cx.rng());
                 cx.add_timer(Timer::Work(handle), latency);
             }
@@ -257,12 +263,13 @@ impl Runner {
                         cx.now,
                     ) {
                         Offer::Started(core) => self.work(handle, core, cx),
-                        Offer::Queued => {}
+                        Offer::Queued => cx.trace_activity(handle, Activity::Queued(Pool::Cores)),
                         Offer::Full => self.fail(handle, Reason::QueueFull.into(), None, cx),
                     };
                 }
                 Instruction::Wait(delay) => {
                     task.phase = Phase::Waiting;
+                    cx.trace_activity(handle, Activity::Sleeping);
                     let time = delay.draw(cx.rng()).min(task.deadline.since(cx.now));
                     return cx.add_timer(Timer::Work(handle), time);
                 }
@@ -281,6 +288,7 @@ impl Runner {
                     if !task.origin.is_probe() {
                         let sum = self.facts.entry(*fact).or_default();
                         *sum = sum.saturating_add(amount);
+                        cx.trace_fact(request, Some(handle), *fact, amount);
                         cx.observe(Observation::Fact(Fact {
                             fact: *fact,
                             amount,
@@ -314,7 +322,7 @@ impl Runner {
                     task.frames.push(Frame::Transaction(Box::new(transaction)));
                 }
                 Instruction::Leave if matches!(task.frames.last(), Some(Frame::Transaction(_))) => {
-                    return self.commit(handle, cx);
+                    return self.commit(handle, journal, cx);
                 }
                 Instruction::Leave => {
                     self.leave(handle, cx);
@@ -323,7 +331,10 @@ impl Runner {
                 }
                 Instruction::Fail => return self.fail(handle, Reason::Failed.into(), None, cx),
                 Instruction::Reject => return self.fail(handle, Reason::Rejected.into(), None, cx),
-                Instruction::Crash => return self.events.push_back(Event::Crashed),
+                Instruction::Crash => {
+                    cx.trace_effect(task.origin.request, Some(handle), || Effect::Crashed);
+                    return self.events.push_back(Event::Crashed);
+                }
             }
             task.advance();
         }
@@ -350,6 +361,10 @@ impl Runner {
             }
         }
         task.phase = Phase::Working(Some(core));
+        if self.cores.is_limited() {
+            cx.trace_took(handle, Pool::Cores, core);
+        }
+        cx.trace_activity(handle, Activity::Working);
         cx.add_timer(Timer::Work(handle), time.min(task.deadline.since(cx.now)));
     }
 
@@ -379,14 +394,13 @@ impl Runner {
                     task.phase = Phase::Undoing(failure);
                     return self.ready.push_back(handle);
                 }
-                Some(frame) => {
-                    if matches!(frame, Frame::Transaction(_))
-                        && self.retry(handle, &mut failure, edge, cx)
-                    {
+                Some(Frame::Transaction(_)) => {
+                    if self.retry(handle, &mut failure, edge, cx) {
                         return;
                     }
-                    self.leave(handle, cx);
+                    self.give_up(handle, failure, cx);
                 }
+                Some(_) => self.leave(handle, cx),
             }
         }
     }
@@ -395,7 +409,10 @@ impl Runner {
     fn leave(&mut self, handle: Handle, cx: &mut Context) {
         let Some(task) = self.tasks.get_mut(handle) else { return };
         match task.frames.pop() {
-            Some(Frame::Transaction(mut transaction)) => self.roll_back(&mut transaction, cx),
+            Some(Frame::Transaction(mut transaction)) => {
+                task.undos.retain(|it| it.transaction != Some(transaction.serial()));
+                self.roll_back(&mut transaction, cx);
+            }
             Some(Frame::Lease(edge, fence, before)) => {
                 task.origin.fence = before;
                 requests::release(task, edge, fence, &mut self.calls, cx);
@@ -415,7 +432,7 @@ impl Runner {
         match (task.undos.last(), handler) {
             (Some(undo), _) if task.undos.len() > handler.map_or(0, |(_, kept)| kept) => {
                 task.step = task::Step { outstanding: 1, ..Default::default() };
-                let undo = super::calls::Outgoing { owner: Owner::Aside(handle), ..undo.clone() };
+                let undo = super::calls::Outgoing { owner: Owner::Aside(handle), ..undo.call.clone() };
                 self.calls.start(undo, cx);
             }
             (_, Some((to, _))) => {

@@ -2,7 +2,7 @@
 
 use kernel::time::{Duration, Time};
 
-use super::task::{Frame, Phase, Step, Task};
+use super::task::{Frame, Phase, Step, Task, Undo};
 use super::{Journal, Runner, transaction};
 use crate::blocks::cache::{self, Source as CacheSource};
 use crate::model::{Call, EdgeId, Expression, Instruction, Key, Kind, Query, Request, Source};
@@ -148,7 +148,8 @@ impl Runner {
                     if task.declared(cx).is_saga {
                         undo.persistence = Persistence::Always;
                     }
-                    task.undos.push(undo);
+                    let transaction = transaction::covering(task, call, cx);
+                    task.undos.push(Undo { call: undo, transaction });
                 }
                 match (failure, stale, call.via) {
                     (Some((failure, edge)), None, _) => {

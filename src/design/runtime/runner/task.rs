@@ -3,7 +3,7 @@
 use kernel::time::Time;
 use patterns::common::placement::hash;
 
-use super::transaction::Transaction;
+use super::transaction::{Continuation, Transaction};
 use crate::model::{self, Address, Condition, EdgeId, Expression, Instruction, Key, Operand};
 use crate::runtime::calls::Outgoing;
 use crate::runtime::context::Context;
@@ -36,10 +36,20 @@ pub struct Task {
     /// What it is inside of, the outermost first.
     pub(super) frames: Vec<Frame>,
     /// The compensations of its steps so far.
-    pub(super) undos: Vec<Outgoing>,
+    pub(super) undos: Vec<Undo>,
+    /// Where it goes on if a commit without a response turns out to have succeeded.
+    pub(super) if_committed: Option<Box<Continuation>>,
     pub(super) step: Step,
     /// Whether an earlier execution of the current step may have had its effect.
     pub(super) in_doubt: bool,
+}
+
+/// The compensation of a step.
+#[derive(Clone, Debug, Hash)]
+pub(super) struct Undo {
+    pub call: Outgoing,
+    /// The serial number of the transaction whose rollback undoes the step instead.
+    pub transaction: Option<u32>,
 }
 
 /// Who gets the result of a task.
@@ -116,6 +126,7 @@ impl Task {
             seen: Vec::new(),
             frames: Vec::new(),
             undos: Vec::new(),
+            if_committed: None,
             step: Step::default(),
             in_doubt: false,
         }

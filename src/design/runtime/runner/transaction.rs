@@ -5,15 +5,16 @@
 //! Statements are not retried. If one fails, the policy of its edge retries the whole transaction.
 
 use kernel::time::{Duration, Time};
+use pattern::tracing::Activity;
 
-use super::task::{Frame, Phase, Step, Task};
+use super::task::{Frame, Phase, Step, Task, Undo};
 use super::{Decision, Journal, Runner};
 use crate::declaration::Metric;
-use crate::model::{Address, BlockId, EdgeId, Isolation};
+use crate::model::{Address, BlockId, Call, EdgeId, Isolation, Query};
 use crate::runtime::calls::{Aim, Connection, Outgoing, Owner, Persistence};
 use crate::runtime::context::{Context, MIN_DELAY};
 use crate::runtime::failure::Failure;
-use crate::runtime::message::{Body, Message};
+use crate::runtime::message::{Body, Message, Reply};
 use crate::runtime::slots::Handle;
 use crate::runtime::statement::{Membership, Statement, TransactionId, Verb};
 use crate::runtime::timers::Timer;
@@ -31,6 +32,17 @@ pub struct Transaction {
     attempt: u16,
     /// The last back-off.
     waited: Duration,
+}
+
+/// What a task had computed when it asked for a commit in one phase. A later attempt that finds the transaction
+/// committed skips its steps, and takes their results from here.
+#[derive(Clone, Debug, Hash)]
+pub struct Continuation {
+    /// The first instruction of the transaction, and the one after the commit.
+    span: (Address, Address),
+    variables: Vec<i64>,
+    response: Reply,
+    undos: Vec<Undo>,
 }
 
 /// A shard of a store.
@@ -99,6 +111,22 @@ pub(super) fn enlist(task: &mut Task, out: &mut Outgoing, cx: &Context) {
     out.connection = if is_connected { Connection::Unneeded } else { Connection::Kept };
 }
 
+/// The serial number of the transaction whose rollback undoes all that a step does.
+pub(super) fn covering(task: &mut Task, call: &Call, cx: &Context) -> Option<u32> {
+    let mut serials = call.requests.iter().map(|request| match request.query {
+        Query::Write(_) | Query::Lock { .. } => of(task, request.edge, cx).map(|it| it.serial()),
+        _ => None,
+    });
+    let first = serials.next()?;
+    first.filter(|_| serials.all(|it| it == first))
+}
+
+/// Takes the continuation of a task's innermost transaction, which is the last that it has entered.
+fn continuation(task: &mut Task) -> Option<Box<Continuation>> {
+    let Some(Frame::Transaction(transaction)) = task.frames.last() else { return None };
+    task.if_committed.take_if(|it| it.span.0 == transaction.span.0)
+}
+
 /// Passes the connection of a statement to its transaction. Returns whether the edge leads to a participant.
 pub(super) fn adopt(task: &mut Task, edge: EdgeId, connection: Option<u16>, cx: &Context) -> bool {
     let Some(transaction) = of(task, edge, cx) else { return false };
@@ -108,7 +136,7 @@ pub(super) fn adopt(task: &mut Task, edge: EdgeId, connection: Option<u16>, cx: 
 
 impl Runner {
     /// Asks the participants of a task's innermost transaction to commit, or to prepare.
-    pub(super) fn commit(&mut self, handle: Handle, cx: &mut Context) {
+    pub(super) fn commit(&mut self, handle: Handle, journal: &mut Journal, cx: &mut Context) {
         let Some(task) = self.tasks.get_mut(handle) else { return };
         let Some(Frame::Transaction(transaction)) = task.frames.last() else { return };
         let count = transaction.participants.len() as u16;
@@ -116,6 +144,18 @@ impl Runner {
             self.leave(handle, cx);
             self.tasks.get_mut(handle).into_iter().for_each(Task::advance);
             return self.ready.push_back(handle);
+        }
+        if let [only] = transaction.participants[..]
+            && (cx.policy(only.edge).key_ttl.is_some() || !task.undos.is_empty())
+        {
+            task.if_committed = Some(Box::new(Continuation {
+                span: (transaction.span.0, task.address + 1),
+                variables: task.variables.clone(),
+                response: task.response,
+                undos: task.undos.clone(),
+            }));
+            let logged = journal.sagas.get_mut(&handle.serial);
+            logged.into_iter().for_each(|it| it.if_committed.clone_from(&task.if_committed));
         }
         for &Participant { edge, shard, statements } in &transaction.participants {
             let verb = if count == 1 {
@@ -150,6 +190,7 @@ impl Runner {
         if let Some((failure, edge)) = task.step.failure {
             return self.fail(handle, failure, Some(edge), cx);
         }
+        continuation(task);
         let Some(Frame::Transaction(mut transaction)) = task.frames.pop() else { return };
         task.in_doubt = false;
         task.advance();
@@ -259,6 +300,7 @@ impl Runner {
             return false;
         };
         let mut failed = (**transaction).clone();
+        task.undos.retain(|it| it.transaction != Some(failed.serial()));
         transaction.membership.id.serial = cx.next_serial();
         (transaction.participants, transaction.connections) = Default::default();
         (transaction.attempt, transaction.waited) = (attempt.saturating_add(1), wait);
@@ -266,20 +308,37 @@ impl Runner {
         (task.address, task.phase) = (transaction.span.0, Phase::Delayed);
         self.roll_back(&mut failed, cx);
         cx.kernel.measure(Metric::Retries, 1);
+        cx.trace_activity(handle, Activity::BackingOff);
         cx.add_timer(Timer::Work(handle), wait);
         true
+    }
+
+    /// A task's innermost transaction has failed for good. If an attempt may have committed, it is compensated.
+    pub(super) fn give_up(&mut self, handle: Handle, failure: Failure, cx: &mut Context) {
+        let attempt = self.tasks.get_mut(handle).and_then(continuation);
+        self.leave(handle, cx);
+        if let Some((task, attempt)) = self.tasks.get_mut(handle).zip(attempt)
+            && failure.in_doubt
+        {
+            task.undos = attempt.undos;
+        }
     }
 
     /// A store knows the idempotency key of a task's transaction, which has therefore committed before.
     pub(super) fn skip_transaction(&mut self, handle: Handle, cx: &mut Context) {
         while let Some(task) = self.tasks.get_mut(handle).filter(|it| it.is_in_transaction()) {
-            if let Some(Frame::Transaction(transaction)) = task.frames.last() {
-                (task.address, task.phase, task.in_doubt) =
-                    (transaction.span.1, Phase::Ready, false);
+            let Some(Frame::Transaction(transaction)) = task.frames.last() else {
                 self.leave(handle, cx);
-                break;
-            }
+                continue;
+            };
+            (task.address, task.phase, task.in_doubt) = (transaction.span.1, Phase::Ready, false);
+            let attempt = continuation(task);
             self.leave(handle, cx);
+            if let Some((task, it)) = self.tasks.get_mut(handle).zip(attempt) {
+                (task.address, task.response) = (it.span.1, it.response);
+                (task.variables, task.undos) = (it.variables, it.undos);
+            }
+            break;
         }
         self.ready.push_back(handle);
     }

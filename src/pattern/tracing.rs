@@ -1,0 +1,169 @@
+//! What the nodes of a design report while its run is replayed with a [`Tracer`]: the spans of all requests, as in
+//! distributed tracing, their effects, and the changes of processes and replicas.
+//!
+//! Tracing changes no record and no digest. A run without a tracer reports nothing.
+
+use std::sync::{Arc, Mutex, PoisonError};
+
+use kernel::ids::NodeId;
+use kernel::time::Duration;
+
+use crate::statistics::Phase;
+
+/// Collects what nodes report. Its clones share their events.
+#[derive(Clone, Debug, Default)]
+pub struct Tracer(Arc<Mutex<Vec<(NodeId, Event)>>>);
+
+impl Tracer {
+    /// Adds an event of a node.
+    pub fn report(&self, node: NodeId, event: Event) {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).push((node, event));
+    }
+
+    /// Passes on the events since the last call, in order.
+    pub fn drain(&self, each: &mut dyn FnMut(NodeId, Event)) {
+        let mut events = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        events.drain(..).for_each(|(node, event)| each(node, event));
+    }
+}
+
+/// Something that has happened at a node. A node gives each of its spans a number of its own, and health checks belong
+/// to no request. Errors are named by their reason.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs)]
+pub enum Event {
+    /// The node has taken a request, a statement or an event.
+    Received { span: u32, request: Option<u32>, key: u32, operation: String, source: Source },
+    /// It has begun a call of the block with this index, for which the span `parent` waits.
+    Called { span: u32, request: Option<u32>, parent: Option<u32>, callee: u8, operation: String },
+    /// A call has sent an attempt. A hedged request and a redirected one have the number of their attempt.
+    Sent { span: u32, attempt: u16, to: NodeId, is_hedged: bool },
+    /// The current attempt of a call has ended, or was not even sent.
+    Settled { span: u32, error: Option<&'static str> },
+    /// A span spends its time on something else from now on.
+    Entered { span: u32, activity: Activity },
+    /// A span has got this worker, core or connection. A transaction keeps its connection beyond the span.
+    Took { span: u32, pool: Pool, slot: u16 },
+    /// A span has ended.
+    Ended { span: u32, error: Option<&'static str>, is_miss: bool },
+    /// A request has had an effect, in this span if that is known.
+    Affected { request: u32, span: Option<u32>, effect: Effect },
+    /// The node has changed, or its view of others.
+    Changed(Change),
+}
+
+/// Where a node has got a request from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[allow(missing_docs)]
+pub enum Source {
+    /// It is a load, and has made the request itself.
+    Load,
+    /// An attempt of a call.
+    Call { node: NodeId, span: u32, attempt: u16 },
+    /// The broker with this index.
+    Broker(u8),
+}
+
+/// What a node has a limited number of.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Pool {
+    /// The threads of a service, or the connections of a store.
+    Workers,
+    /// The cores of a service. They are the workers of an asynchronous one.
+    Cores,
+    /// A caller's connections to the block with this index.
+    Connections(u8),
+}
+
+/// What a span spends its time on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[allow(missing_docs)]
+pub enum Activity {
+    /// It waits for a member of a pool.
+    Queued(Pool),
+    /// It waits for a lock, which this request has or has asked for first.
+    Locked { behind: Option<u32>, is_table: bool, is_exclusive: bool },
+    /// It uses the CPU or the disk.
+    Working,
+    /// It carries out a step `wait`.
+    Sleeping,
+    /// It waits for calls, or for the response to an attempt.
+    Calling,
+    /// It waits before a retry.
+    BackingOff,
+    /// It waits for other replicas.
+    Replicating,
+}
+
+/// What a request has done, or what was done with its event.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs)]
+pub enum Effect {
+    /// A fact has become true, with an amount.
+    Fact { name: String, amount: i64 },
+    /// A write of a row is committed and acknowledged.
+    Wrote { key: u32, before: i64, after: i64, version: u64 },
+    /// It has got this version of a row of the store with this index, also from a cache. Only the reads of stores that
+    /// a promise is about are reported.
+    Read { store: u8, key: u32, version: u64 },
+    /// A broker has stored its event.
+    Published { topic: String, key: u32 },
+    /// The broker has sent the event to a consumer.
+    Delivered(NodeId),
+    /// The broker will not deliver it to the block with this index again; with an error, it is a dead letter.
+    Committed { consumer: u8, error: Option<&'static str> },
+    /// One of its steps has crashed the process.
+    Crashed,
+}
+
+/// A change of a node, or of its view of others.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[allow(missing_docs)]
+pub enum Change {
+    /// Its machine has crashed, with all its spans.
+    Down,
+    /// Its machine has booted again.
+    Up,
+    /// Its process has entered a phase.
+    Process(Phase),
+    /// It has told its callers whether it takes requests.
+    Announced(bool),
+    /// It has taken over as the primary or the leader.
+    Promoted,
+    /// It is the primary of a store from now on, also after a boot, and has the commits up to this version.
+    Leads { version: u64 },
+    /// It takes so many of the ready replicas of a block for unhealthy.
+    Health { callee: u8, unhealthy: u16, ready: u16 },
+    /// An autoscaler changes the number of replicas. `load` is the mean of its signal: in percent if that is a share.
+    Scaled { from: u16, to: u16, load: u32 },
+    /// A broker has removed a consumer from its group, for exceeding the poll timeout or else for its silence.
+    Evicted { member: NodeId, is_slow: bool },
+}
+
+/// What a promise is about. Blocks are named by their index.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs)]
+pub enum Subject {
+    /// The loads with these indexes recover.
+    Recovery { loads: Vec<usize>, within: Duration },
+    /// The requests of a load succeed, are in time, or both.
+    Objective { load: usize, within: Option<Duration>, counts_errors: bool },
+    /// The queue of a block, or the lag of a broker.
+    Level(usize),
+    /// How often a request has these facts, and when. Without the first, it is the success of the request.
+    Facts { first: Option<String>, second: String, within: Option<Duration> },
+    /// The order of a fact.
+    Order(String),
+    /// The updates of a store's rows, and their bounds.
+    Updates(usize),
+    /// The sum of the rows of these stores.
+    Sum(Vec<usize>),
+    /// The acknowledged writes of a store stay.
+    Durability(usize),
+    /// No old leader writes to a store.
+    Fencing(usize),
+    /// The reads of a store are fresh.
+    Reads(usize),
+    /// A store follows a source.
+    Projection { view: usize, source: usize, within: Duration },
+}

@@ -4,5 +4,6 @@ pub mod bands;
 mod columns;
 pub mod history;
 pub mod plot;
+mod sampled;
 pub mod series;
 pub mod waterfall;

@@ -61,6 +61,12 @@ impl Plots {
     /// `records` are all records of the run.
     pub fn extend(&mut self, info: &Info, records: &Records, known: Time, until: Time) {
         self.gathered.extend(records);
+        self.draw(info, known, until);
+    }
+
+    /// Draws the charts of the data that is gathered.
+    #[doc(hidden)]
+    pub fn draw(&mut self, info: &Info, known: Time, until: Time) {
         let charts = info.charts.iter().enumerate();
         let plot = |(at, chart)| {
             let (tracks, bands) = (self.gathered.of(at), self.bands_of(at));

@@ -4,11 +4,16 @@
 //! Each record is read once. The size of the data depends on time, not on the number of records,
 //! except for quantiles, which need all values.
 
+use std::rc::Rc;
+
+use super::sampled::Sampled;
 use kernel::ids::NodeId;
 use kernel::order::quantile;
 use kernel::record::{EventKind, Record, Records};
 use kernel::time::{Duration, Time};
+use pattern::architecture::Architecture;
 use pattern::declare::{Chart, Info, Source};
+use run::monitor::Sample;
 
 /// The series of all charts of a run.
 #[derive(Clone, Debug)]
@@ -34,6 +39,8 @@ enum Values {
     Levels(Levels),
     /// All values of each interval, sorted.
     All(Vec<Vec<u32>>),
+    /// The value in each sample of the metrics.
+    Sampled(Sampled),
 }
 
 #[derive(Clone, Debug, Default)]
@@ -105,6 +112,19 @@ impl ChartData {
         self.checked = self.checked.max(records.len());
     }
 
+    /// Takes the series of a design from all samples of its run, instead of from its records.
+    #[doc(hidden)]
+    pub fn extend_sampled(&mut self, design: (&Info, &Architecture), samples: &[Rc<Sample>]) {
+        for series in self.charts.iter_mut().flatten() {
+            if !matches!(series.values, Values::Sampled(_)) {
+                series.values = Values::Sampled(Sampled::default());
+            }
+            if let Values::Sampled(values) = &mut series.values {
+                values.extend(series.source, design, samples);
+            }
+        }
+    }
+
     /// The series of a chart, by the chart's index.
     pub fn of(&self, chart: usize) -> &[SeriesData] {
         self.charts.get(chart).map_or(&[], Vec::as_slice)
@@ -137,6 +157,9 @@ impl SeriesData {
                 let Source::Quantile(_, share) = self.source else { return None };
                 quantile(values, share.into()).map(u64::from)
             }
+            Values::Sampled(values) => {
+                values.value(self.source, Time(interval as u64 * self.bucket.0), self.bucket)
+            }
         }
     }
 
@@ -144,7 +167,7 @@ impl SeriesData {
     pub fn lowest(&self, interval: usize) -> Option<u64> {
         match &self.values {
             Values::Levels(levels) => Some(levels.lowest(interval)),
-            Values::Counts(_) | Values::All(_) => self.value(interval),
+            Values::Counts(_) | Values::All(_) | Values::Sampled(_) => self.value(interval),
         }
     }
 
@@ -177,6 +200,7 @@ impl SeriesData {
                 let values = grown(values, interval, Vec::new());
                 values.insert(values.partition_point(|it| *it < value), value);
             }
+            Values::Sampled(_) => {}
         }
     }
 }

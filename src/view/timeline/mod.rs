@@ -9,6 +9,8 @@ pub mod branches;
 pub mod impaired;
 pub mod markers;
 pub mod message_kinds;
+#[doc(hidden)]
+pub mod metrics;
 pub mod scale;
 pub mod state_counts;
 pub mod window;
@@ -35,6 +37,8 @@ pub struct Timeline {
     /// The index of each node's group; `None` if the node has its own lane.
     counted_in: Vec<Option<u8>>,
     moments: Vec<Moment>,
+    /// The number of violations among them.
+    violations: usize,
     impairments: ImpairedPeriods,
     kinds: MessageKinds,
     /// The number of records that have been read.
@@ -102,6 +106,7 @@ impl Timeline {
             state_counts: Vec::new(),
             counted_in: vec![None; nodes],
             moments: Vec::new(),
+            violations: 0,
             impairments: ImpairedPeriods::default(),
             kinds: MessageKinds::default(),
             checked: 0,
@@ -142,7 +147,7 @@ impl Timeline {
 
     /// Reads the new records. `records` are all records of the run.
     pub fn extend(&mut self, records: &Records) {
-        for (record, index) in records.range(self.checked..records.len()).zip(self.checked..) {
+        for (index, record) in records.entries(self.checked) {
             self.observe(index, record);
             self.impairments.observe(record);
             self.kinds.observe(record);
@@ -168,6 +173,12 @@ impl Timeline {
     /// The kinds of messages that were sent.
     pub fn kinds(&self) -> MessageKinds {
         self.kinds
+    }
+
+    /// The number of violations.
+    #[doc(hidden)]
+    pub fn violations(&self) -> usize {
+        self.violations
     }
 
     /// All interesting moments, in order.
@@ -218,6 +229,7 @@ impl Timeline {
             }
             EventKind::Acted(action) => self.moment(index, record, MomentKind::Acted(action)),
             EventKind::Violated(property) => {
+                self.violations += 1;
                 self.moment(index, record, MomentKind::Violated(property));
             }
             // These are drawn as impairments, and their actions are marked.

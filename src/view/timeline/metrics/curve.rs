@@ -1,0 +1,107 @@
+//! The values of a chart over time, from the samples of a run.
+//!
+//! A sample of a sparse load has few requests or none. So rates, shares and percentiles are taken over a trailing window
+//! that has enough of them, and a share or a percentile keeps its value while nothing ends.
+
+use std::rc::Rc;
+
+use super::quantity::{Quantity, Source, windows};
+use crate::timeline::scale::Scale;
+use kernel::time::{Duration, Time};
+use run::monitor::{Sample, Window};
+
+/// The minimum distance between two points in pixels, unless one is the last.
+pub(super) const COLUMN: f64 = 3.0;
+/// A window has so many requests on average, unless that takes too much of the visible time.
+const REQUESTS: u64 = 100;
+/// The same for shares, which are steady with fewer.
+const REQUESTS_OF_SHARE: u64 = 24;
+/// It has at least so many however long that takes.
+const REQUESTS_MIN: u64 = 5;
+/// The visible time has at least so many windows otherwise.
+const WINDOWS: u64 = 24;
+/// Requests hang if none has ended for a second, and for so many times the highest latency before.
+const HANGING: f64 = 3.0;
+
+/// The points of a chart in order of time: those in a scale, and one beyond each end.
+pub(super) fn points(source: &Source, samples: &[Rc<Sample>], scale: &Scale) -> Vec<(Time, f64)> {
+    let Source { quantity, parts, .. } = source;
+    let span = trailing_span(source, samples, scale);
+    let first = samples.partition_point(|it| it.to < scale.from).saturating_sub(1);
+    let end = samples.len().min(samples.partition_point(|it| it.to < scale.to) + 1);
+    let column = |it: &Rc<Sample>| (scale.x(it.to) / COLUMN).floor();
+    let over = |from: Time, to: Time| {
+        let mut sum = Window::default();
+        parts.iter().for_each(|part| sum.merge(&Window::of(samples, *part, from, to)));
+        sum
+    };
+    let hangs = hangs(source, samples, end);
+    // What a share or a percentile was before the scale begins.
+    let active = samples[..first].iter().rev().find(|it| total(source, it, Window::ended) > 0);
+    let mut held = active.and_then(|it| quantity.of(&over(it.to - span, it.to)));
+    let mut points = Vec::new();
+    for group in samples[first..end].chunk_by(|a, b| column(a) == column(b)) {
+        let (from, to) = (group[0].from, group[group.len() - 1].to);
+        let value = if quantity.is_gauge() {
+            let level = |it: &Rc<Sample>| quantity.of(it.parts.get(*parts.first()?)?);
+            Some(group.iter().filter_map(level).fold(0.0, f64::max))
+        } else {
+            // The rate of the first few requests would be far off, so the first window stands for all times in it.
+            let to = if *quantity == Quantity::Rate { to.max(Time::ZERO + span) } else { to };
+            held = quantity.of(&over(from.min(to - span), to)).or(held);
+            held
+        };
+        let hanging = hangs.iter().find(|it| it.1 <= to && to <= it.2).map(|it| to.since(it.0));
+        let value = match (quantity, hanging) {
+            (Quantity::SuccessRate, Some(_)) => Some(0.0),
+            (Quantity::Latency, Some(waited)) => Some(waited.0 as f64),
+            _ => value,
+        };
+        points.extend(value.map(|value| (to, value)));
+    }
+    points
+}
+
+/// The sum of a count over the parts of a source.
+fn total(source: &Source, sample: &Sample, count: impl Fn(&Window) -> u32) -> u32 {
+    source.parts.iter().filter_map(|part| sample.parts.get(*part)).map(count).sum()
+}
+
+/// The length of the trailing window. It is one of few lengths, so that it stays the same while the run grows.
+fn trailing_span(source: &Source, samples: &[Rc<Sample>], scale: &Scale) -> Duration {
+    let (Some(first), Some(last)) = (samples.first(), samples.last()) else { return Duration(0) };
+    let all = source.parts.iter().flat_map(|part| windows(samples, *part));
+    let requests: u64 = all.map(|it| u64::from(it.requests)).sum();
+    let time_for = |wanted: u64| last.to.0.saturating_mul(wanted) / requests.max(wanted);
+    let wanted = match source.quantity {
+        Quantity::SuccessRate | Quantity::HitRate => REQUESTS_OF_SHARE,
+        _ => REQUESTS,
+    };
+    let most = scale.to.since(scale.from).0 / WINDOWS;
+    let interval = first.to.0.max(1);
+    let span = time_for(wanted).min(most).max(time_for(REQUESTS_MIN));
+    Duration(interval << (span * 3 / 2 / interval).max(1).ilog2())
+}
+
+/// The periods in which requests hang, so that neither successes nor failures are counted. Each has the time since
+/// which they wait, the time from which that is unusual, and its end. Only the samples before `end` are read.
+fn hangs(source: &Source, samples: &[Rc<Sample>], end: usize) -> Vec<(Time, Time, Time)> {
+    if !matches!(source.quantity, Quantity::SuccessRate | Quantity::Latency) {
+        return Vec::new();
+    }
+    let is_waiting = |it: &Rc<Sample>| {
+        total(source, it, Window::ended) == 0 && total(source, it, |it| it.gauges.in_flight) > 0
+    };
+    let (mut periods, mut usual, mut read, mut passed) = (Vec::new(), None::<Duration>, 0, 0);
+    for group in samples[..end].chunk_by(|a, b| is_waiting(a) == is_waiting(b)) {
+        let (since, until) = (group[0].to, group[group.len() - 1].to);
+        if is_waiting(&group[0]) && until.since(since) >= Duration::secs(1) {
+            let before = source.parts.iter().flat_map(|it| windows(&samples[read..passed], *it));
+            (usual, read) = (usual.max(before.filter_map(|it| it.quantile(1_000)).max()), passed);
+            let allowed = usual.map(|it| Duration((it.0 as f64 * HANGING) as u64));
+            periods.extend(allowed.map(|it| (since, since + it.max(Duration::secs(1)), until)));
+        }
+        passed += group.len();
+    }
+    periods
+}

@@ -1,0 +1,312 @@
+//! The charts that the timeline of a design has in place of lanes, as plain shapes: one above the other on one time axis,
+//! with the numbered steps of a chain of causes.
+
+mod curve;
+mod quantity;
+#[cfg(test)]
+mod tests;
+
+pub(crate) use quantity::loads;
+pub use quantity::{Quantity, Subject};
+
+use std::fmt::Write;
+use std::rc::Rc;
+
+use super::scale::Scale;
+use crate::geometry::{Point, Rect, point};
+use crate::shape::{Anchor, Ink, LETTERS, Shape, cut, line, width};
+use crate::text::clock;
+use crate::text::decimal::tenths;
+use kernel::time::Time;
+use pattern::architecture::Architecture;
+use pattern::declare::Tone;
+use run::monitor::Sample;
+
+/// The width that names and values need to the left of the charts. With less, they are above each chart.
+pub const LABELS: f64 = 148.0;
+/// The height of all charts together, with the row of the steps, if there is room.
+pub const HEIGHT: f64 = 184.0;
+/// The radius of a step's badge.
+pub const BADGE: f64 = 9.0;
+/// The height of the row with the subject's name and the badges.
+const HEAD: f64 = 22.0;
+/// The height of a line of text.
+const LINE: f64 = 14.0;
+/// The minimum height of a chart with its labels beside it, and above it.
+const ROW: (f64, f64) = (30.0, 38.0);
+/// The distance between two charts.
+const GAP: f64 = 6.0;
+
+/// The charts of a subject.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Metrics {
+    /// The name of the subject; empty for the system.
+    pub title: String,
+    /// The charts, from the top.
+    pub charts: Vec<MetricChart>,
+    /// Converts times to x coordinates.
+    pub scale: Scale,
+    /// The area of everything, with the labels.
+    pub area: Rect,
+}
+
+/// A quantity over time.
+#[derive(Clone, Debug, PartialEq)]
+pub struct MetricChart {
+    /// Its name, such as `api queue`.
+    pub name: String,
+    /// What it measures.
+    pub quantity: Quantity,
+    /// The value at the top of its area. That at the bottom is 0.
+    pub top: f64,
+    /// The area of its curve.
+    pub area: Rect,
+    /// Its values in order of time.
+    points: Vec<(Time, f64)>,
+}
+
+/// The mark of a step of a chain of causes.
+#[derive(Clone, Debug, PartialEq)]
+pub struct StepMark {
+    /// The index of the step.
+    pub index: usize,
+    /// The centre of its badge, which moves aside for others.
+    pub badge: Point,
+    /// The path from there to its time, and through all charts.
+    pub path: String,
+}
+
+/// The charts of the system from the start to `until` within an area, for a document: with labels, the values at `now`,
+/// a line there, and the time axis. [`Metrics::steps`] places the steps of a chain.
+pub fn picture(
+    architecture: &Architecture,
+    samples: &[Rc<Sample>],
+    (now, until): (Time, Time),
+    area: Rect,
+) -> (Metrics, Vec<Shape>) {
+    let (left, right, bottom) = (area.left + LABELS, area.right - 16.0, area.bottom - 18.0);
+    let scale = Scale { from: Time::ZERO, to: until, left, right };
+    let metrics =
+        Metrics::of(architecture, samples, Subject::System, scale, Rect { bottom, ..area });
+    let mut shapes = [metrics.ground(), metrics.curves(), metrics.readings(now)].concat();
+    let cursor = format!("M{}V{}", point(scale.x(now.min(until)), area.top + HEAD), tenths(bottom));
+    shapes.push(Shape::Path(cursor, Ink::Line(Tone::Quiet, 0)));
+    for tick in scale.ticks(110.0) {
+        let edges = (tick.x - 40.0, tick.x + 40.0);
+        shapes.extend(line(&tick.label, edges, bottom + LINE, Anchor::Middle, LETTERS, Ink::Label));
+    }
+    (metrics, shapes)
+}
+
+/// A number that changes when further samples would lengthen the curves visibly.
+pub fn progress(samples: &[Rc<Sample>], scale: &Scale) -> usize {
+    let known = samples.last().map_or(Time::ZERO, |it| it.to);
+    match known >= scale.to {
+        true => usize::MAX,
+        false => usize::from(known > Time::ZERO) + (scale.x(known) / curve::COLUMN) as usize,
+    }
+}
+
+impl Metrics {
+    /// As many charts of a subject as fit into an area, but at least three.
+    pub fn of(
+        architecture: &Architecture,
+        samples: &[Rc<Sample>],
+        subject: Subject,
+        scale: Scale,
+        area: Rect,
+    ) -> Metrics {
+        let title = subject.label(architecture);
+        let mut metrics = Metrics { title, charts: Vec::new(), scale, area };
+        let visible = &samples[samples.partition_point(|it| it.to < scale.from)..];
+        let visible = &visible[..visible.partition_point(|it| it.from <= scale.to)];
+        let mut sources = subject.sources(architecture, visible);
+        let (least, above) =
+            if metrics.has_labels_beside() { (ROW.0, GAP) } else { (ROW.1, LINE + 2.0) };
+        let height = area.height() - HEAD;
+        sources.truncate(((height / least) as usize).max(3));
+        let pitch = height / sources.len() as f64;
+        for (row, source) in sources.into_iter().enumerate() {
+            let (points, top) =
+                (curve::points(&source, samples, &scale), area.top + HEAD + row as f64 * pitch);
+            let area = Rect {
+                left: scale.left,
+                top: top + above,
+                right: scale.right,
+                bottom: top + pitch,
+            };
+            let mut chart = MetricChart {
+                name: source.name,
+                quantity: source.quantity,
+                top: 0.0,
+                area,
+                points,
+            };
+            chart.top = chart.own_top();
+            metrics.charts.push(chart);
+        }
+        metrics
+    }
+
+    /// Raises each scale to that of the same quantity in other charts, so that both can be compared by eye.
+    pub fn match_scales(&mut self, others: &[(Quantity, f64)]) {
+        for chart in &mut self.charts {
+            let tops = others.iter().filter(|it| it.0 == chart.quantity).map(|it| it.1);
+            chart.top = tops.fold(chart.top, f64::max);
+        }
+    }
+
+    /// The scale that each chart needs for itself.
+    pub fn scales(&self) -> Vec<(Quantity, f64)> {
+        self.charts.iter().map(|it| (it.quantity, it.own_top())).collect()
+    }
+
+    /// What does not depend on the cursor and is not data: the title, and the name, scale and base line of each chart.
+    pub fn ground(&self) -> Vec<Shape> {
+        let label =
+            |text: &str, edges, foot, anchor| line(text, edges, foot, anchor, LETTERS, Ink::Label);
+        let mut shapes = Vec::new();
+        let (edges, foot) = ((self.area.left + 4.0, self.area.centre().x), self.area.top + LINE);
+        shapes.extend(line(&self.title, edges, foot, Anchor::Start, LETTERS + 1.0, Ink::Value));
+        for chart in &self.charts {
+            let Rect { left, right, bottom, .. } = chart.area;
+            shapes.push(Shape::Path(
+                format!("M{}H{}", point(left, bottom), tenths(right)),
+                Ink::Rule,
+            ));
+            let [name, (edges, foot)] = self.label_places(chart);
+            shapes.extend(label(
+                &chart.short_name(name.0.1 - name.0.0),
+                name.0,
+                name.1,
+                Anchor::Start,
+            ));
+            let scale = format!("max {}", chart.quantity.text(chart.top));
+            shapes.extend(label(&scale, edges, foot, Anchor::End));
+        }
+        shapes
+    }
+
+    /// The curves, each with the area below it.
+    pub fn curves(&self) -> Vec<Shape> {
+        self.charts.iter().flat_map(|it| it.curve(&self.scale)).collect()
+    }
+
+    /// The value of each chart at a time.
+    pub fn readings(&self, now: Time) -> Vec<Shape> {
+        let reading = |chart: &MetricChart| {
+            let ([_, (edges, foot)], ink) =
+                (self.label_places(chart), Ink::Toned(chart.quantity.tone()));
+            line(&chart.text_at(now)?, edges, foot, Anchor::Start, LETTERS, ink)
+        };
+        self.charts.iter().filter_map(reading).collect()
+    }
+
+    /// The marks of the visible steps, from the times of all.
+    pub fn steps(&self, times: &[Time]) -> Vec<StepMark> {
+        let Scale { from, to, right, .. } = self.scale;
+        let visible = times.iter().enumerate().filter(|it| (from..=to).contains(it.1));
+        let mut places: Vec<_> =
+            visible.map(|(index, at)| (index, self.scale.x(*at), 0.0)).collect();
+        let pitch = 2.0 * BADGE + 2.0;
+        let mut least =
+            self.area.left + BADGE + width(&self.title, LETTERS + 1.0, Ink::Value) + 8.0;
+        for (_, x, badge) in &mut places {
+            *badge = x.max(least);
+            least = *badge + pitch;
+        }
+        let mut most = right;
+        for (.., badge) in places.iter_mut().rev() {
+            *badge = most.min(*badge);
+            most = *badge - pitch;
+        }
+        let mark = |(index, x, badge): (usize, f64, f64)| {
+            let badge = point(badge, self.area.top + BADGE);
+            let (bend, bottom) = (point(x, self.area.top + HEAD + GAP), tenths(self.area.bottom));
+            StepMark { index, badge, path: format!("M{badge}L{bend}V{bottom}") }
+        };
+        places.into_iter().map(mark).collect()
+    }
+
+    /// The chart at a y coordinate.
+    pub fn chart_at(&self, y: f64) -> Option<&MetricChart> {
+        self.charts.iter().find(|it| y <= it.area.bottom)
+    }
+
+    fn has_labels_beside(&self) -> bool {
+        self.scale.left - self.area.left > LABELS - 1.0
+    }
+
+    /// The edges and the baseline of a chart's name, and of its value with its scale.
+    fn label_places(&self, chart: &MetricChart) -> [((f64, f64), f64); 2] {
+        let Rect { left, top, right, bottom } = chart.area;
+        if self.has_labels_beside() {
+            let (edges, middle) = ((self.area.left + 4.0, left - 10.0), (top + bottom) / 2.0);
+            return [(edges, middle - 3.0), (edges, middle + LINE - 3.0)];
+        }
+        let values = right - LABELS + 10.0;
+        [((left, values - 4.0), top - 4.0), ((values, right), top - 4.0)]
+    }
+}
+
+impl MetricChart {
+    /// Its value at a time, with its unit.
+    pub fn text_at(&self, at: Time) -> Option<String> {
+        let passed = self.points.partition_point(|it| it.0 <= at);
+        Some(self.quantity.text(self.points.get(passed.checked_sub(1)?)?.1))
+    }
+
+    /// The chart in words, for those who do not see it.
+    pub fn describe(&self, now: Time) -> String {
+        let first_of = |better: fn(f64, f64) -> bool| {
+            let best =
+                self.points.iter().reduce(|best, it| if better(it.1, best.1) { it } else { best });
+            best.map(|(at, value)| (self.quantity.text(*value), clock(*at)))
+        };
+        let range = match first_of(|a, b| a < b).zip(first_of(|a, b| a > b)) {
+            None => return format!("{}: no data yet", self.name),
+            Some((low, high)) if low.0 == high.0 => format!("always {}", low.0),
+            Some((low, high)) => {
+                format!("lowest {} at {}, highest {} at {}", low.0, low.1, high.0, high.1)
+            }
+        };
+        let value = self.text_at(now).map_or(String::new(), |it| format!("{it} at the cursor; "));
+        format!("{}: {value}{range}", self.name)
+    }
+
+    /// Its name in a width. The last word says what is measured, so the words before it are shortened.
+    fn short_name(&self, room: f64) -> String {
+        let Some((owner, last)) = self.name.rsplit_once(' ') else { return self.name.clone() };
+        let room = room - width(last, LETTERS, Ink::Label) - LETTERS;
+        format!("{} {last}", cut(owner, room, LETTERS, Ink::Label))
+    }
+
+    fn own_top(&self) -> f64 {
+        self.quantity.top(self.points.iter().map(|it| it.1).fold(0.0, f64::max))
+    }
+
+    fn curve(&self, scale: &Scale) -> Vec<Shape> {
+        let Rect { left, right, bottom, .. } = self.area;
+        let place = |(at, value): &(Time, f64)| {
+            point(scale.x(*at), bottom - self.area.height() * (value / self.top).min(1.0))
+        };
+        let mut places: Vec<Point> = self.points.iter().map(place).collect();
+        // The first value stands for the time before it, unless that is long.
+        if let Some(first) = places.first().filter(|it| it.x > left && it.x < left + 40.0) {
+            places.insert(0, point(left, first.y));
+        }
+        let (mut path, mut first) = (String::new(), None);
+        for pair in places.windows(2).filter(|it| it[1].x > left && it[0].x < right) {
+            let at = |x: f64| pair[0].towards(pair[1], (x - pair[0].x) / (pair[1].x - pair[0].x));
+            let (from, to) = (at(pair[0].x.max(left)), at(pair[1].x.min(right)));
+            // Writing to a string cannot fail.
+            let _ =
+                if first.is_none() { write!(path, "M{from}L{to}") } else { write!(path, "L{to}") };
+            first = first.or(Some(from.x));
+        }
+        let Some(first) = first else { return Vec::new() };
+        let (area, tone) =
+            (format!("{path}V{}H{}Z", tenths(bottom), tenths(first)), self.quantity.tone());
+        vec![Shape::Path(area, Ink::Level(tone)), Shape::Path(path, Ink::Line(tone, 0))]
+    }
+}

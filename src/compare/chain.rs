@@ -22,6 +22,8 @@ struct Pair<'a> {
     nodes: &'a [String],
     divergences: Vec<Option<Divergence>>,
     alone: &'a [Vec<u32>; 2],
+    /// The first lines of each run from the time of the first difference on.
+    read: [Vec<Line>; 2],
     /// The chains of causes that were found so far, for nodes with earlier differences.
     chains: Vec<Option<Vec<Cause>>>,
 }
@@ -38,13 +40,14 @@ pub fn node_divergences<'a>(
     nodes: &'a [String],
     divergences: Vec<Option<Divergence>>,
     alone: &'a [Vec<u32>; 2],
+    read: [Vec<Line>; 2],
 ) -> Vec<NodeDivergence> {
     let numbered = divergences.iter().enumerate();
     let numbered = numbered.filter_map(|(index, divergence)| Some((index, divergence.clone()?)));
     let mut numbered: Vec<(usize, Divergence)> = numbered.collect();
     by_key(&mut numbered, |(_, divergence)| divergence.at.0);
     let chains = vec![None; nodes.len()];
-    let mut pair = Pair { sims, nodes, divergences, alone, chains };
+    let mut pair = Pair { sims, nodes, divergences, alone, read, chains };
     numbered
         .into_iter()
         .map(|(index, divergence)| {
@@ -111,9 +114,15 @@ impl Pair<'_> {
     /// Nodes with different states still do some things in the same way, such as waiting for a
     /// heartbeat.
     fn is_alone(&mut self, (side, id): Location) -> bool {
-        let record = *self.record((side, id));
+        // Both runs have all records before their first difference, and only such ones can have been discarded.
+        let Some(&record) = self.sims[side.index()].records().get(id.index()) else { return false };
         if let EventKind::Acted(action) = record.what {
             return self.alone[side.index()].contains(&action);
+        }
+        if self.sims[side.index()].has_window()
+            && self.read[side.index()].first().is_some_and(|it| id < it.record)
+        {
+            return false;
         }
         let other = side.other();
         let name = self.sims[side.index()].names().of(record.node);
@@ -141,7 +150,10 @@ impl Pair<'_> {
         let (side, other) = (location.0, location.0.other());
         let wanted = self.on_other_side(side, record.message()?)?;
         // It was sent at the same time in both runs, so it cannot have ended before.
-        let sent = self.record((side, record.cause)).at;
+        let sent = self.sims[side.index()]
+            .records()
+            .get(record.cause.index())
+            .map_or(Time::ZERO, |it| it.at);
         let records = self.sims[other.index()].records();
         let from = records.partition_point(|record| record.at < sent);
         let ended = records.range(from..records.len()).position(|record| {
@@ -168,7 +180,7 @@ impl Pair<'_> {
                 EventKind::Acted(action) => self.alone[side.index()].contains(&action),
                 // Only actions are searched.
                 _ => false,
-            })?;
+            })? + records.start();
             Some((records[index].at, (side, RecordId(index as u32))))
         };
         let [a, b] = Side::BOTH.map(last);
@@ -191,6 +203,10 @@ impl Pair<'_> {
     }
 
     fn line(&mut self, (side, id): Location) -> Line {
-        self.sims[side.index()].lines(id.0..id.0 + 1).swap_remove(0)
+        let read = &self.read[side.index()];
+        match read.binary_search_by_key(&id, |it| it.record) {
+            Ok(index) => read[index].clone(),
+            Err(_) => self.sims[side.index()].lines(id.0..id.0 + 1).swap_remove(0),
+        }
     }
 }

@@ -32,6 +32,9 @@ use reader::Reader;
 use run::Sim;
 use run::syntax;
 
+/// The number of records after the first difference whose texts are kept for finding causes.
+const AFTERWARDS: u32 = 40_000;
+
 /// One of two runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Side {
@@ -100,13 +103,19 @@ impl Side {
 }
 
 /// Compares two runs up to a time, to which their cursors move. The error says why one of them was
-/// stopped earlier.
+/// stopped earlier. Runs that keep only a window of records are compared until soon after their first difference.
 pub fn compare(a: &mut dyn Sim, b: &mut dyn Sim, until: Time) -> Result<Comparison, String> {
     let nodes = union(a.names(), b.names());
     let alone = alone([a, b]);
     let actions = own_actions(&alone, [a, b]);
     let acted = actions.first().map(|(_, at, _)| *at).filter(|at| *at <= until);
     let first_difference_time = first_difference_time(a, b, acted, until)?;
+    let mut until = until;
+    if let Some(first) = first_difference_time.filter(|_| a.has_window() && b.has_window()) {
+        a.seek(first - Duration(1))?;
+        b.seek(first - Duration(1))?;
+        until = until.min(a.look_ahead(until, AFTERWARDS)).min(b.look_ahead(until, AFTERWARDS));
+    }
     a.seek(until)?;
     b.seek(until)?;
     let Some(first_difference_time) = first_difference_time else {
@@ -116,10 +125,15 @@ pub fn compare(a: &mut dyn Sim, b: &mut dyn Sim, until: Time) -> Result<Comparis
         Reader::new(a, first_difference_time, until),
         Reader::new(b, first_difference_time, until),
     ];
-    let mut first = None;
+    let (mut first, mut read) = (None, [Vec::new(), Vec::new()]);
     let mut divergences: Vec<Option<Divergence>> = vec![None; nodes.len()];
     while let Some(at) = readers.iter().filter_map(Reader::next_at).min() {
         let lines = readers.each_mut().map(|reader| reader.instant(at));
+        for (read, lines) in read.iter_mut().zip(&lines) {
+            read.extend(
+                lines.iter().take((AFTERWARDS as usize).saturating_sub(read.len())).cloned(),
+            );
+        }
         if lines[0].iter().map(content).eq(lines[1].iter().map(content)) {
             continue;
         }
@@ -139,7 +153,7 @@ pub fn compare(a: &mut dyn Sim, b: &mut dyn Sim, until: Time) -> Result<Comparis
     Ok(Comparison {
         first,
         actions,
-        nodes: chain::node_divergences([a, b], &nodes, divergences, &alone),
+        nodes: chain::node_divergences([a, b], &nodes, divergences, &alone, read),
     })
 }
 

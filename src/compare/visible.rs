@@ -53,7 +53,8 @@ pub fn visible_difference(a: &dyn Sim, b: &dyn Sim) -> Option<VisibleDifference>
 /// The first violation in a run.
 fn broken(sim: &dyn Sim, side: Side) -> Option<VisibleDifference> {
     let frame = sim.frame();
-    sim.records().range(0..sim.position() as usize).find_map(|record| match record.what {
+    let past = sim.records().entries(0).take_while(|it| it.0 < sim.position() as usize);
+    past.map(|it| it.1).find_map(|record| match record.what {
         EventKind::Violated(index) => {
             let it = frame.properties.get(usize::from(index))?;
             Some(VisibleDifference::Violated {

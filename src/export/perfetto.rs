@@ -64,7 +64,8 @@ fn states(excerpt: &mut Excerpt) -> Vec<State> {
     let range = excerpt.range();
     let sim = &*excerpt.sim;
     // The state after a boot is unknown until the first transition, so earlier records count.
-    let records = sim.records().range(0..range.end as usize);
+    let records =
+        sim.records().entries(0).take_while(|it| it.0 < range.end as usize).map(|it| it.1);
     let frame = sim.frame();
     let mut states = Vec::new();
     for node in &frame.nodes {

@@ -141,7 +141,7 @@ impl Sequence {
 
     /// Ends a message, which may have been sent before the excerpt.
     fn end(&mut self, sim: &dyn Sim, record: &Record, line: &Line, from: NodeId, end: End) {
-        let sent = sim.records()[record.cause.index()].at;
+        let sent = sim.records().get(record.cause.index()).map_or(Time::ZERO, |it| it.at);
         let known = self.flying.remove(&record.cause).is_some();
         // If it was sent within the excerpt and is unknown, it was left out.
         if known || sent < self.from && self.has_room() {

@@ -141,6 +141,8 @@ pub struct EventRows {
     ids: Vec<u32>,
     /// The number of records that have been checked.
     checked: usize,
+    /// The first record that the run had kept then.
+    start: usize,
 }
 
 impl EventRows {
@@ -151,6 +153,10 @@ impl EventRows {
 
     /// Checks up to `most` further records; true when all have been checked.
     pub fn extend(&mut self, records: &Records, info: &Info, most: usize) -> bool {
+        if follow_window(&mut self.start, records, &mut self.ids) {
+            self.checked = 0;
+        }
+        self.checked = self.checked.max(records.start());
         let end = records.len().min(self.checked.saturating_add(most));
         let new = records.range(self.checked..end).zip(self.checked as u32..);
         self.ids.extend(new.filter(|(it, _)| self.filter.passes(it, info)).map(|(_, id)| id));
@@ -169,6 +175,14 @@ impl EventRows {
     }
 }
 
+/// Removes the ids of records that a run has discarded since its first one was `start`. True if it has gone back and
+/// lost them all.
+fn follow_window(start: &mut usize, records: &Records, ids: &mut Vec<u32>) -> bool {
+    let went_back = records.start() < std::mem::replace(start, records.start());
+    ids.drain(..ids.partition_point(|id| went_back || (*id as usize) < *start));
+    went_back
+}
+
 /// The number of records that are read before the time is checked.
 const STRIDE: u32 = 256;
 /// If the next record is further away than this, reading restarts there.
@@ -182,6 +196,8 @@ pub struct EventText {
     /// In the order of their records.
     lines: Vec<Line>,
     reading: Option<LineReader>,
+    /// The record for which the reader was started, at a checkpoint that can be far before it.
+    aim: u32,
 }
 
 impl EventText {
@@ -200,10 +216,15 @@ impl EventText {
                 if late() {
                     return false;
                 }
-                let near = |it: &LineReader| it.at() <= record && record - it.at() < REACH;
+                let near = |it: &LineReader| {
+                    it.at() <= record && record.abs_diff(it.at().max(self.aim)) < REACH
+                };
                 let reading = match self.reading.take().filter(near) {
                     Some(reading) => self.reading.insert(reading),
-                    None => self.reading.insert(sim.line_reader(record)),
+                    None => {
+                        self.aim = record;
+                        self.reading.insert(sim.line_reader(record))
+                    }
                 };
                 let before = reading.at();
                 reading.omit_until(record);
@@ -239,13 +260,15 @@ pub struct TextSearch {
     reading: Option<LineReader>,
     found: Vec<u32>,
     checked: u32,
+    /// The first record that the run had kept when it was last searched.
+    start: usize,
 }
 
 impl TextSearch {
     /// Starts a case-insensitive search in the records that match a filter.
     pub fn of(wanted: &str, filter: Filter) -> TextSearch {
         let wanted = wanted.to_lowercase();
-        TextSearch { wanted, filter, reading: None, found: Vec::new(), checked: 0 }
+        TextSearch { wanted, filter, reading: None, found: Vec::new(), checked: 0, start: 0 }
     }
 
     /// Continues until all records have been searched or `late` returns true. Returns whether the
@@ -253,11 +276,16 @@ impl TextSearch {
     pub fn resume(&mut self, sim: &dyn Sim, late: &dyn Fn() -> bool) -> bool {
         let (records, info) = (sim.records(), sim.info());
         let count = records.len() as u32;
+        let went_back = follow_window(&mut self.start, records, &mut self.found);
+        if went_back || (self.checked as usize) < self.start {
+            (self.checked, self.reading) = (self.start as u32, None);
+        }
         while self.checked < count {
             if late() {
                 return false;
             }
             let reading = self.reading.get_or_insert_with(|| sim.line_reader(self.checked));
+            let before = reading.at();
             for line in reading.read(count, STRIDE) {
                 let passes =
                     records.get(line.record.index()).is_some_and(|it| self.filter.passes(it, info));
@@ -265,10 +293,10 @@ impl TextSearch {
                     self.found.push(line.record.0);
                 }
             }
-            if reading.at() <= self.checked {
+            if reading.at() == before {
                 break;
             }
-            self.checked = reading.at();
+            self.checked = self.checked.max(reading.at());
         }
         true
     }

@@ -28,6 +28,9 @@ static INTERACTIVE: InteractiveChunk = InteractiveChunk {
     digest: |text| {
         let scenario = read(text)?;
         let mut sim = scenario.start()?;
+        if sim.language().is_some() {
+            sim.keep_window();
+        }
         scenario.end().reach(sim.as_mut())?;
         Ok(format!("{:016x}", sim.digest()))
     },

@@ -44,8 +44,11 @@ pub fn settle(model: &mut Model, changed: bool, is_frame: bool) -> Vec<Effect> {
     model.drop_outdated_before();
     if !is_frame {
         model.panes.active_mut().show_selected();
+        model.panes.active_mut().draw_chart();
         model.after_command();
     }
+    let changed = changed | model.reviewer.is_some_and(|it| (it.follow)(model));
+    let changed = changed | model.match_chart_scales();
     let seeking = model.is_seeking();
     let pane = model.panes.active();
     let moving = model.playback.playing
@@ -61,6 +64,7 @@ pub fn settle(model: &mut Model, changed: bool, is_frame: bool) -> Vec<Effect> {
         || model.panels.table.is_busy()
         || model.draws_slides()
         || model.is_comparing_with_before()
+        || model.lacks_future()
         || model.thumbnails.is_busy();
     model.request_releases();
     if moving || busy {

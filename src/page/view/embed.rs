@@ -99,7 +99,11 @@ impl Page<'_> {
                     max={(until.0 / 1_000).to_string()} value={(now.0 / 1_000).to_string()}
                     aria-valuetext={text::clock(now)} oninput={seek} />
                 <output class="readout" id="readout" aria-label="Time" />
-            </div></footer>
+            </div>
+            if self.pane().session.architecture().is_some() {
+                <div class="embedded-charts" inert=true>{ self.charts() }</div>
+            }
+            </footer>
         }
     }
 }

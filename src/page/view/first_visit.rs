@@ -31,8 +31,8 @@ impl Page<'_> {
         let embedded = self.model.browser.embedded;
         let notices = html! { <div class="banners" /> };
         let pane = self.pane();
-        let height =
-            expected_height(&pane.session, &pane.picture.grouped_roles(), pane.width) as u32;
+        let size = (pane.width, pane.timeline_state.page_height);
+        let height = expected_height(&pane.session, &pane.picture.grouped_roles(), size) as u32;
         // An embedded page whose link cannot be opened shows no other run.
         let verdicts = pane.session.verdicts();
         let stage = (!embedded || self.model.linked).then(|| {

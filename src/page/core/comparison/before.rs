@@ -73,6 +73,12 @@ impl Before {
         // A run that has reached its maximum number of records goes no further.
         self.until = if known > self.until { known } else { to };
         let [ours, theirs] = [session.sim().records(), sim.records()];
+        // Long runs are compared from where both keep their records, if there is such a place.
+        self.same = self.same.max(ours.start()).max(theirs.start());
+        if self.same > ours.len().min(theirs.len()) {
+            self.until = Time::NEVER;
+            return Ok(false);
+        }
         let next = |all: &Records, index| all.get(index).copied().filter(|it| it.at < known);
         let mut different = [next(ours, self.same), next(theirs, self.same)];
         while different[0].is_some() && different[0] == different[1] {
@@ -127,8 +133,8 @@ until 20s
     #[test]
     fn the_first_difference_after_an_edit_is_found() {
         let text = |old: &str, new: &str| {
-            let lines = SHOP.lines().filter(|line| !line.starts_with("at ")).skip(2).take(4);
-            Edit::Statements(lines.collect::<Vec<_>>().join("\n").replace(old, new))
+            let typed = Scenario::parse(&SHOP.replace(old, new), catalogue::loaded());
+            Edit::Typed(Rc::new(typed.expect("a scenario")))
         };
         // With more workers, the run is the same until five requests come at once.
         let (at, _) = difference(text("workers=4", "workers=6"));

@@ -5,6 +5,7 @@ use std::rc::Rc;
 use crate::comparison::before::Before;
 use crate::comparison::divergence::{Divergence, DivergenceKind};
 use crate::model::Model;
+use crate::pane::Pane;
 use compare::{compare, visible_difference};
 use kernel::time::{Duration, Time};
 
@@ -13,6 +14,10 @@ use kernel::time::{Duration, Time};
 const FIRST: Time = Time(30_000_000);
 /// How much further they are compared then.
 const AHEAD: Duration = Duration::secs(30);
+/// Runs of designs are compared only so many records ahead, and dense ones not at all.
+const RECORDS_AHEAD: u32 = 150_000;
+/// These are compared again when the cursor is so far beyond.
+const BEHIND: Duration = Duration::secs(1);
 
 impl Model {
     /// The active pane was edited. If it is alone, its run will be compared with the one to which undo returns.
@@ -73,7 +78,9 @@ impl Model {
         let editions = both.map(|pane| pane.session.edition());
         let now = self.panes.active().session.now();
         let known = pair.divergence.as_ref().filter(|it| it.editions == editions);
-        known.is_none_or(|it| it.at().is_none() && it.until < now)
+        let behind =
+            if both.iter().any(|it| it.session.is_dense()) { BEHIND } else { Duration::ZERO };
+        known.is_none_or(|it| it.at().is_none() && it.until + behind < now)
     }
 
     /// Compares the runs if necessary; true if it did.
@@ -84,7 +91,15 @@ impl Model {
         let now = self.panes.active().session.now();
         let Some(mut both) = self.panes.both_mut() else { return false };
         let ends = both.each_ref().map(|pane| pane.session.scenario().until);
-        let until = FIRST.max(now + AHEAD).min(ends[0]).min(ends[1]);
+        let mut until = FIRST.max(now + AHEAD).min(ends[0]).min(ends[1]);
+        for Pane { session, .. } in both.iter().map(|it| &**it) {
+            let Some(ahead) = session.time_for(RECORDS_AHEAD) else { continue };
+            if session.goal().is_some() {
+                // The comparison would compute the whole way at once.
+                return false;
+            }
+            until = until.min(if session.is_dense() { now } else { now + ahead });
+        }
         let [mut left, mut right] = both.each_mut().map(|pane| pane.session.sim().fork());
         let one_pattern = std::ptr::eq(left.info(), right.info());
         let found = if one_pattern {

@@ -118,6 +118,8 @@ pub struct Listing {
     pub found: Option<(usize, Option<usize>, u32)>,
     /// Whether the table does not scroll along with the cursor.
     pub scrolled_away: bool,
+    /// The times of the first and the last event in memory, if the run has discarded others.
+    pub kept: Option<(Time, Time)>,
     /// The last event before the cursor.
     pub last: Option<Line>,
 }
@@ -160,6 +162,9 @@ impl EventTable {
         if self.of_selected && self.rows.filter().node != pane.selection.node() {
             self.begin(Filter { node: pane.selection.node(), ..self.rows.filter() });
         }
+        let kept = pane.session.kept_events();
+        // Texts cost a replay, for which there is no time while a dense run plays.
+        let tells_last = visible || !(self.playing && pane.session.is_dense());
         let (selection, sim) = (pane.selection, pane.session.sim());
         let position = sim.position();
         let mut done = true;
@@ -192,7 +197,7 @@ impl EventTable {
         let first = self.top.saturating_sub(spare);
         let last = (self.top + fit + spare).min(ids.len());
         let shown = if visible { &ids[first.min(last)..last] } else { &[] };
-        let last = last_listed(sim, position);
+        let last = last_listed(sim, position).filter(|_| tells_last);
         // In their order, so that the run is read once.
         let before = shown.partition_point(|id| Some(*id) < last);
         let wanted = [&shown[..before], last.as_slice(), &shown[before..]].concat();
@@ -222,8 +227,10 @@ impl EventTable {
         let reached = passed.checked_sub(1).map(|at| ids[at]);
         let active = self.active.filter(|it| ids.binary_search(it).is_ok()).or(reached);
         let active = active.or(ids.first().copied());
-        let share =
-            |visible: u32| (u64::from(visible) * 100 / (records.len() as u64).max(1)) as u32;
+        let share = |checked: u32| {
+            let checked = u64::from(checked).saturating_sub(records.start() as u64);
+            (checked * 100 / (records.iter().len() as u64).max(1)) as u32
+        };
         Listing {
             count: ids.len(),
             first,
@@ -239,6 +246,7 @@ impl EventTable {
                 (found.len(), index, share(search.checked()))
             }),
             scrolled_away: self.scrolled_away,
+            kept,
             last: last.and_then(|it| self.words.of(it)).map(|it| events::labelled(it, labels)),
         }
     }

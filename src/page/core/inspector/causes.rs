@@ -8,6 +8,9 @@ use run::Sim;
 /// The maximum length of a chain of causes.
 const CHAIN_MAX: usize = 6;
 
+/// The maximum number of records that are replayed for a text of a run that has discarded some.
+const REPLAYED_MAX: u32 = 100_000;
+
 impl Pane {
     /// A record and its causes, each the cause of the one before.
     pub fn chain(&mut self, from: RecordId) -> Vec<Line> {
@@ -20,7 +23,7 @@ impl Pane {
         chain
     }
 
-    /// The text of a record. Each is computed once.
+    /// The text of a record. Each is computed once. In a long run of a design, only those near the cursor are.
     pub fn line(&mut self, record: RecordId) -> Option<Line> {
         let edition = self.session.edition();
         if self.blamed.0 != edition || self.blamed.1.len() > 400 {
@@ -28,7 +31,11 @@ impl Pane {
         }
         let known = self.blamed.1.iter().find(|line| line.record == record).cloned();
         known.or_else(|| {
-            let mut walk = self.session.sim().line_reader(record.0);
+            let most = if self.session.has_discarded() { REPLAYED_MAX } else { u32::MAX };
+            let sim = self.session.sim();
+            (sim.position().abs_diff(record.0) <= most).then_some(())?;
+            let mut walk = Some(sim.line_reader(record.0))
+                .filter(|it| record.0.saturating_sub(it.at()) <= most)?;
             let lines = walk.read(record.0 + 1, u32::MAX).into_iter();
             let line = lines.into_iter().find(|line| line.record == record)?;
             self.blamed.1.push(line.clone());

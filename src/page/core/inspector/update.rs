@@ -66,7 +66,8 @@ fn last_event(sim: &dyn Sim, node: NodeId) -> Option<RecordId> {
                     | EventKind::Wiped
             )
     };
-    let last = (position.saturating_sub(WINDOW)..position).rev().find(begins)?;
+    let first = position.saturating_sub(WINDOW).max(records.start() as u32);
+    let last = (first..position.min(records.len() as u32)).rev().find(begins)?;
     // The effect of an action on a node belongs to the action's event.
     let record = &records[last as usize];
     let of_action = records.get(record.cause.index()).is_some_and(|cause| {

@@ -3,17 +3,18 @@
 use crate::command::Measure;
 use crate::notes;
 use crate::notes::NoteShown;
-use crate::pane::{Pane, Rendered, log, looks};
+use crate::pane::{Charted, Pane, Rendered, log, looks};
 use crate::shared::ByAddress;
-use crate::timeline::chart::TimelineView;
+use crate::timeline::chart::{self, TimelineView};
 use kernel::ids::NodeId;
+use kernel::limits::WINDOW;
 use kernel::narrate::Line;
 use std::rc::Rc;
 use view::charts::bands::Bands;
 use view::charts::history::HistoryChart;
 use view::charts::plot::Plots;
 use view::charts::waterfall::Waterfall;
-use view::timeline::Timeline;
+use view::timeline::{Timeline, metrics};
 
 impl Pane {
     /// Whether rendering the stage and the timeline again would change nothing.
@@ -61,30 +62,61 @@ impl Pane {
 
     /// Computes the timeline again if it would look different.
     pub fn draw_chart(&mut self) {
+        self.read_timeline();
         // Taken from the last measurement, because asking the browser can cause it to lay out the
         // page.
-        let width = self.width;
-        let edition = self.session.edition();
-        let until = self.session.scenario().until;
-        let count = self.session.sim().records().len();
-        let visible = self.timeline_state.visible();
-        let stuck = self.session.frame().stuck().map(|(_, since)| since).min();
-        let shown = Some((edition, count, until, width, visible, stuck));
+        let size = (self.width, self.timeline_state.page_height);
+        let (visible, subject) = (self.timeline_state.visible(), self.metrics_subject());
+        let known = match self.session.architecture() {
+            Some(_) => {
+                let scale = chart::scale(&self.session, self.width, visible);
+                let sim = self.session.sim();
+                (
+                    metrics::progress(sim.samples(), &scale),
+                    self.timeline.violations() + sim.misses().len(),
+                )
+            }
+            None => (self.session.sim().records().len(), 0),
+        };
+        let shown = Some(Charted {
+            edition: self.session.edition(),
+            until: self.session.scenario().until,
+            stuck: self.session.frame().stuck().map(|(_, since)| since).min(),
+            chain: self.chain.as_ref().map(|it| Rc::as_ptr(it).addr()),
+            known,
+            size,
+            visible,
+            subject,
+        });
         if self.charted == shown {
             return;
         }
-        let grouped_roles = self.picture.grouped_roles();
-        let same = grouped_roles.iter().eq(self.timeline.state_counts().iter().map(|it| &it.role));
-        if !same || self.charted.is_none_or(|(drawn, ..)| drawn != edition) {
-            let sim = self.session.sim();
-            self.timeline = Timeline::of(sim.info(), sim.roles(), &grouped_roles);
-            self.timeline.begin(sim.first_states());
-        }
-        self.timeline.extend(self.session.sim().records());
-        let mut chart = TimelineView::of(&mut self.session, &self.timeline, width, visible);
+        let mut chart = TimelineView::of(&mut self.session, &self.timeline, size, visible, subject);
         chart.divergence = self.divergence;
+        self.annotate(&mut chart);
         self.chart = ByAddress::new(chart);
         self.charted = shown;
+    }
+
+    /// Reads the new records into the history of the nodes' states. It begins again when the run's window of records has
+    /// moved back, or so far on that the history would grow with the run.
+    fn read_timeline(&mut self) {
+        let (edition, start) = (self.session.edition(), self.session.sim().records().start());
+        let grouped_roles = self.picture.grouped_roles();
+        let same = grouped_roles.iter().eq(self.timeline.state_counts().iter().map(|it| &it.role));
+        let is_valid = |(begun, first): (u32, usize)| {
+            begun == edition && (first..first + WINDOW as usize).contains(&start)
+        };
+        if !same || !self.timeline_begun.is_some_and(is_valid) {
+            // A node without a transition in the window is in the state that it has at the cursor.
+            let now = self.session.frame().nodes.iter().map(|it| it.state).collect();
+            let sim = self.session.sim();
+            self.timeline = Timeline::of(sim.info(), sim.roles(), &grouped_roles);
+            self.timeline.begin(if start == 0 { sim.first_states() } else { now });
+            self.timeline_begun = Some((edition, start));
+            self.charted = self.charted.filter(|_| same);
+        }
+        self.timeline.extend(self.session.sim().records());
     }
 
     /// The pattern's charts. They are only brought up to date if `visible`, because they are copied
@@ -101,7 +133,13 @@ impl Pane {
             }
             let plots = Rc::make_mut(&mut self.plots);
             plots.bands = bands;
-            plots.extend(info, self.session.sim().records(), known, until);
+            match self.session.architecture().cloned().filter(|_| self.session.has_discarded()) {
+                Some(design) => {
+                    plots.gathered.extend_sampled((info, &design), self.session.sim().samples());
+                    plots.draw(info, known, until);
+                }
+                None => plots.extend(info, self.session.sim().records(), known, until),
+            }
             self.plotted = plotted;
         }
         Rc::clone(&self.plots)

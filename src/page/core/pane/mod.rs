@@ -33,6 +33,7 @@ use std::rc::Rc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use view::charts::plot::Plots;
 use view::timeline::Timeline;
+use view::timeline::metrics::Subject;
 
 /// The number of panes that have been created.
 static PANES: AtomicU32 = AtomicU32::new(0);
@@ -77,6 +78,8 @@ pub struct Pane {
     pub lost_messages: LostMessages,
     /// The states of all nodes over time, up to the cursor.
     pub timeline: Timeline,
+    /// The edition for which that was begun, and the first record that the run had kept then.
+    timeline_begun: Option<(u32, usize)>,
     /// The timeline as it is drawn.
     pub chart: ByAddress<TimelineView>,
     /// The time at which the run diverges from the one in the other pane.
@@ -109,9 +112,22 @@ pub struct Rendered {
     pub charted: Option<Charted>,
 }
 
-/// The inputs of a timeline: the run's edition, its number of records, its end, the width, the
-/// visible part, and since when something is stuck.
-pub type Charted = (u32, usize, Time, f64, VisiblePart, Option<Time>);
+/// The inputs of a timeline.
+#[derive(Clone, Copy, PartialEq)]
+pub struct Charted {
+    edition: u32,
+    /// How far the run is known: the number of records, or for a design that of its charts' columns and violations.
+    known: (usize, usize),
+    until: Time,
+    /// The width of the timeline, and the height of the window.
+    size: (f64, f64),
+    visible: VisiblePart,
+    /// Since when something is stuck.
+    stuck: Option<Time>,
+    subject: Subject,
+    /// The address of the chain of causes.
+    chain: Option<usize>,
+}
 
 impl Pane {
     /// A pane for a session. `instant` disables animations, and `size` is that of the stage. `stamp` is the
@@ -151,6 +167,7 @@ impl Pane {
             named: session.edition(),
             lost_messages,
             timeline: Timeline::new(0),
+            timeline_begun: None,
             chart: ByAddress::new(TimelineView::new(session.info())),
             divergence: None,
             charted: None,

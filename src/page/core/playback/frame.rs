@@ -46,7 +46,7 @@ impl Model {
         let due = self.make_due_frame(stamp_ms);
         let arrived = self.continue_seek(stamp_ms);
         let found = self.continue_until() | self.draw_slides() | self.draw_thumbnails();
-        let found = found | self.compare_with_before();
+        let found = found | self.compare_with_before() | self.compute_future();
         let glided = self.panes.active_mut().picture.tick(stamp_ms) | self.tick_gestures(stamp_ms);
         if !Rc::ptr_eq(&before, self.panes.active().session.frame()) {
             self.panes.active_mut().follow();

@@ -14,6 +14,7 @@
 
 pub mod apply;
 pub mod compared;
+pub mod future;
 pub mod journal;
 pub mod runs;
 #[cfg(test)]
@@ -23,6 +24,7 @@ use crate::command::Edit;
 use crate::session::runs::{Run, Runs};
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
+use pattern::architecture::Architecture;
 use pattern::declare::Info;
 use run::Sim;
 use run::assessment::Assessment;
@@ -58,7 +60,11 @@ pub struct Session {
     version: Version,
     /// The scenario of the shown branch.
     shown: Rc<Scenario>,
+    /// Its blocks and edges, if it is a design.
+    architecture: Option<Rc<Architecture>>,
     sim: Box<dyn Sim>,
+    /// Whether that run has discarded any records.
+    has_discarded: bool,
     /// Runs of other branches.
     runs: Runs,
     frame: Rc<Frame>,
@@ -73,6 +79,9 @@ pub struct Session {
     /// When the cursor reaches this time, the run is computed further ahead. So this does not
     /// happen in every frame.
     halfway: Time,
+    /// The time that the last portion of the future has reached, and whether it stopped there at a limit.
+    ahead_until: Option<Time>,
+    is_stopped_ahead: bool,
     /// The time that the cursor is moving to.
     goal: Option<Time>,
 }
@@ -130,8 +139,10 @@ impl Session {
         let document = Rc::new(scenario);
         let mut session = Session {
             version: Version::new(document, branch),
+            architecture: shown.architecture().map(Rc::new),
             shown,
             sim,
+            has_discarded: false,
             runs: Runs::default(),
             frame,
             assessments,
@@ -140,6 +151,8 @@ impl Session {
             known_until: Time::ZERO,
             // Nothing is computed ahead on the way.
             halfway: LONGEST,
+            ahead_until: None,
+            is_stopped_ahead: false,
             goal: None,
         };
         session.seek(at)?;
@@ -150,6 +163,16 @@ impl Session {
     /// The scenario of the shown branch.
     pub fn scenario(&self) -> &Rc<Scenario> {
         &self.shown
+    }
+
+    /// Its blocks and edges, if it is a design.
+    pub fn architecture(&self) -> Option<&Rc<Architecture>> {
+        self.architecture.as_ref()
+    }
+
+    /// Whether some records of the computed part of the run are gone.
+    pub fn has_discarded(&self) -> bool {
+        self.has_discarded || self.sim.records().start() > 0
     }
 
     /// The scenario with all its branches, which is saved and shared.
@@ -290,6 +313,7 @@ impl Session {
 
     fn pass(&mut self) -> Result<(), String> {
         let Some(to) = self.goal else { return Ok(()) };
+        self.has_discarded = self.has_discarded();
         let arrived = self.sim.seek_bounded(to, PORTION);
         if arrived != Ok(false) {
             self.goal = None;
@@ -450,7 +474,11 @@ impl Session {
         }
         self.sim.set_labels(&shown.given_names);
         self.edition += 1;
+        if !runs::same_start(&self.shown, &shown) {
+            self.architecture = shown.architecture().map(Rc::new);
+        }
         self.shown = shown;
+        (self.has_discarded, self.ahead_until, self.is_stopped_ahead) = Default::default();
         self.version = next;
         (self.known_until, self.halfway) = Default::default();
         if self.seek(now).is_err() {

@@ -15,6 +15,9 @@ const KEPT: usize = 4;
 /// The maximum number of records in all runs. Each takes 28 bytes, and a few more for checkpoints.
 const RECORDS: usize = 1_000_000;
 
+/// The maximum number of a design's records that are computed again at once when its actions change.
+const REDIRECTED: u32 = 32_768;
+
 /// A run with the scenario of its branch.
 pub struct Run {
     /// The scenario that determines it.
@@ -64,13 +67,15 @@ impl Runs {
     }
 }
 
-/// A new run to be shown. That of a design is monitored, because its diagram and its charts show time series.
+/// A new run to be shown. That of a design is monitored, because its diagram and its charts show time series, and keeps
+/// only a window of its records.
 pub fn start(scenario: &Scenario) -> Result<Box<dyn Sim>, String> {
     let mut sim = scenario.start()?;
     if sim.language().is_some() {
+        sim.keep_window();
         sim.monitor()?;
     }
-    Ok(sim)
+    sim.refusal(scenario.until).filter(|_| scenario.goal.is_none()).map_or(Ok(sim), Err)
 }
 
 /// Replaces the actions of a run. If the cursor is beyond the first difference, it moves back to
@@ -80,7 +85,10 @@ pub fn redirect(sim: &mut dyn Sim, actions: &[Timed]) -> Result<(), String> {
     let same = old.iter().zip(actions).take_while(|(old, new)| old == new).count();
     let times = [old.get(same), actions.get(same)];
     let divergence = times.into_iter().flatten().map(|timed| timed.at).min().unwrap_or(now);
-    if divergence < now {
+    if divergence < now && sim.has_window() {
+        // The checkpoints of a long run are far apart. The session moves on from there in portions.
+        sim.seek_bounded(divergence, REDIRECTED)?;
+    } else if divergence < now {
         sim.seek(divergence)?;
     }
     let changed = sim.set_actions(actions.to_vec());

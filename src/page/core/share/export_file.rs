@@ -3,7 +3,8 @@
 use crate::session::Session;
 use crate::shared::AttrValue;
 use export::{BYTES_MAX, Counted, Excerpt, Format, Subject};
-use kernel::time::Time;
+use kernel::time::{Duration, Time};
+use run::Sim;
 use std::borrow::Cow;
 use std::io;
 use std::rc::Rc;
@@ -25,6 +26,8 @@ pub struct ExportFile {
 
 /// The maximum number of records in a file, because creating it blocks the page.
 const RECORDS_MAX: usize = 200_000;
+
+const TOO_MANY: &str = "This time range has too many events for the page: choose a shorter one, or use the command line";
 
 /// The maximum number of characters in a file name without its extension.
 const NAME_MAX: usize = 48;
@@ -52,12 +55,11 @@ pub fn create(
     let scenario = Rc::clone(session.scenario());
     let sim = session.sim();
     let mut bytes = Vec::new();
-    let written = sim.seek(to).and_then(|()| {
+    let written = recall(sim, format, [from, to]).and_then(|()| {
         let palette = if dark { DARK } else { LIGHT };
         let mut excerpt = Excerpt::new(sim, &scenario, from).edited(edited).in_colours(palette);
         if excerpt.range().len() > RECORDS_MAX && format.subject != Subject::Moment {
-            return Err("This time range has too many events for the page: choose a shorter one, or use the command line"
-                .into());
+            return Err(TOO_MANY.into());
         }
         if let Some(sentence) = excerpt.refusal(format) {
             return Err(sentence);
@@ -78,6 +80,25 @@ pub fn create(
     let title = file_name(&scenario.title, scenario.pattern.info.id);
     let name = format!("{title}{}", ending(format));
     Ok(ExportFile { bytes: Rc::new(bytes), mime, url: AttrValue::default(), name, pixels: None })
+}
+
+/// Moves a run to the end of a time range, in a way that leaves the records of that range in memory.
+fn recall(sim: &mut dyn Sim, format: &Format, [from, to]: [Time; 2]) -> Result<(), String> {
+    if !sim.has_window() || format.subject == Subject::Moment {
+        return sim.seek(to);
+    }
+    let records = sim.records();
+    if records.partition_point(|it| it.at <= to) - records.partition_point(|it| it.at < from)
+        > RECORDS_MAX
+    {
+        return Err(TOO_MANY.into());
+    }
+    sim.seek(from - Duration(1))?;
+    let first = sim.position();
+    match sim.seek_bounded(to, RECORDS_MAX as u32)? && sim.records().start() <= first as usize {
+        true => Ok(()),
+        false => Err(TOO_MANY.into()),
+    }
 }
 
 /// The pictures of two sessions side by side, the left one first.

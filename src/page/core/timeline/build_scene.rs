@@ -9,6 +9,7 @@ use crate::timeline::highlighted;
 use crate::timeline::scene::{Highlight, Scene, SceneKey};
 use kernel::ids::{Names, NodeId};
 use kernel::record::EventKind;
+use kernel::time::Time;
 use pattern::declare::Tone;
 use std::rc::Rc;
 use view::geometry::clamp;
@@ -43,8 +44,17 @@ impl Pane {
             Some(scene) if scene.time_range.covers(&close) => scene.time_range,
             _ => close.widened(BESIDE),
         };
-        let known = self.session.known_until();
-        let records = if known > time_range.to { 0 } else { self.session.sim().records().len() };
+        let is_known = self.session.known_until() > time_range.to;
+        let has_discarded = self.session.has_discarded();
+        let records = self.session.sim().records();
+        let records = match has_discarded {
+            true => {
+                records.partition_point(|it| it.at <= time_range.to)
+                    - records.partition_point(|it| it.at < time_range.from)
+            }
+            false if is_known => 0,
+            false => records.len(),
+        };
         let scene_key = SceneKey {
             edition: self.session.edition(),
             visible: close.span().0,
@@ -81,7 +91,8 @@ impl Pane {
         let records = sim.records();
         let first = records.partition_point(|record| record.at < time_range.from) as u32;
         let last = records.partition_point(|record| record.at <= time_range.to) as u32;
-        ((record as usize) < records.len())
+        (records.start()..records.len())
+            .contains(&(record as usize))
             .then(|| Cone::of(records, event_of(records, record), first..last, sim.roles().len()))
     }
 
@@ -132,6 +143,7 @@ fn scene(
     let known = pane.session.known_until();
     let actions = timeline::link_faults(&pane.session.scenario().setup.actions);
     let frame = Rc::clone(pane.session.frame());
+    let lacking = lacking_events(&pane.session, time_range);
     let sim = pane.session.sim();
     let (info, roles) = (sim.info(), sim.roles());
     let source = Source { records: sim.records(), info, roles, wanted: scene_key.wanted };
@@ -173,6 +185,7 @@ fn scene(
             )
         }
     };
+    let text = lacking.unwrap_or(text);
     Scene {
         states: states.collect(),
         names: names.collect(),
@@ -184,6 +197,18 @@ fn scene(
         left,
         text,
     }
+}
+
+/// Says so if a run has computed events of a time range and no longer keeps them.
+fn lacking_events(session: &Session, time_range: Window) -> Option<String> {
+    let (first, last) = session.kept_events()?;
+    let lacks_later = last < time_range.from && time_range.from < session.known_until();
+    (time_range.from < first && first > Time::ZERO || lacks_later).then(|| {
+        let (first, last) = (text::clock(first), text::clock(last));
+        format!(
+            "Only the events from {first} to {last} are in memory: move the cursor to see others."
+        )
+    })
 }
 
 /// Describes an event: its place, its time, what triggered it, and its most important effect.

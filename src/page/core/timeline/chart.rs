@@ -1,9 +1,10 @@
-//! The timeline of a run: lanes of nodes, faults, other branches, and markers.
+//! The timeline of a run: lanes of nodes or the charts of a design, faults, other branches, and markers.
 
 use crate::session::Session;
 use crate::shared::AttrValue;
 use crate::timeline::branches;
 use crate::timeline::marks::{SIZE, words};
+use crate::timeline::metrics::Step;
 use kernel::action::Timed;
 use kernel::host::Status;
 use kernel::ids::{Names, NodeId};
@@ -11,12 +12,13 @@ use kernel::time::Time;
 use pattern::declare::{Info, Tone};
 use run::frame::Frame;
 use run::syntax::write;
-use view::geometry::{Point, clamp};
+use view::geometry::{Point, Rect, clamp};
 use view::stage::impairments::ImpairmentKind;
 use view::stage::verdict::Severity;
 use view::timeline::branches::BranchLane;
 use view::timeline::impaired::{ImpairedPeriod, ImpairedPeriods};
 use view::timeline::markers::{MarkedEvent, MarkedKind, Marker};
+use view::timeline::metrics::{self, Metrics, Subject};
 use view::timeline::scale::{Scale, Tick};
 use view::timeline::state_counts::Layer;
 use view::timeline::window::Window;
@@ -43,6 +45,10 @@ pub struct TimelineView {
     pub divergence: Option<Time>,
     /// The lanes, from the top.
     pub lanes: Vec<Lane>,
+    /// The charts that a design has instead.
+    pub metrics: Option<Metrics>,
+    /// The steps of its chain of causes.
+    pub steps: Vec<Step>,
     /// The time ranges with network faults.
     pub link_faults: Vec<LinkFault>,
     /// The impairments of nodes: the lane, the kind, and the x coordinates of start and end.
@@ -72,6 +78,8 @@ pub struct TimelineView {
 pub struct Lane {
     /// The node's name.
     pub name: AttrValue,
+    /// Whether there is room to write that beside it.
+    pub is_named: bool,
     /// The role of its node or node group.
     pub role: u8,
     /// Its y coordinate.
@@ -106,6 +114,16 @@ const LETTER: f64 = 6.0;
 /// The height of the axis below the lanes.
 pub const BOTTOM: f64 = 18.0;
 
+/// The height of what the page has above and below the timeline besides the picture on the stage: the bar, the buttons
+/// for time, and the lines around the picture.
+const AROUND: f64 = 190.0;
+
+/// The height that the lanes or the charts get in any case.
+const LEAST: f64 = 112.0;
+
+/// The minimum distance between the names of lanes.
+const NAMED: f64 = 11.0;
+
 impl TimelineView {
     /// An empty timeline.
     pub fn new(info: &'static Info) -> TimelineView {
@@ -113,6 +131,8 @@ impl TimelineView {
             scale: Scale { from: Time::ZERO, to: Time::ZERO, left: 0.0, right: 1.0 },
             divergence: None,
             lanes: Vec::new(),
+            metrics: None,
+            steps: Vec::new(),
             link_faults: Vec::new(),
             impairments: Vec::new(),
             branches: Vec::new(),
@@ -127,35 +147,42 @@ impl TimelineView {
         }
     }
 
-    /// The timeline of the computed part of a session's run.
+    /// The timeline of the computed part of a session's run, in a window of this width and height. The charts of a design
+    /// are about `subject`.
     pub fn of(
         session: &mut Session,
         timeline: &Timeline,
-        width: f64,
+        (width, page_height): (f64, f64),
         visible: VisiblePart,
+        subject: Subject,
     ) -> TimelineView {
         let narrow = is_narrow(width);
-        let left = names_width(session.frame(), width);
-        let right = width - if narrow { 16.0 } else { 26.0 };
-        let until = session.scenario().until;
-        let whole = Scale { from: Time::ZERO, to: until, left, right: right.max(left + 1.0) };
-        let scale = match visible {
-            VisiblePart::Range(part) => Scale { from: part.from, to: part.to, ..whole },
-            VisiblePart::Whole | VisiblePart::Slim => whole,
-        };
+        let scale = scale(session, width, visible);
+        let (left, until) = (scale.left, session.scenario().until);
+        let whole = Scale { from: Time::ZERO, to: until, ..scale };
         let slim = visible == VisiblePart::Slim;
         let overview = matches!(visible, VisiblePart::Range(_)).then_some(whole);
         let top = TOP + if overview.is_some() { OVERVIEW } else { 0.0 };
+        let room = room(session, page_height);
+        let design = session.architecture().cloned().filter(|_| !slim);
+        let has_lanes = !slim && design.is_none();
+        let metrics = design.map(|design| {
+            let area =
+                Rect { left: 0.0, top, right: width, bottom: top + room.min(metrics::HEIGHT) };
+            Metrics::of(&design, session.sim().samples(), subject, scale, area)
+        });
         let info = session.info();
         let frame = session.frame();
         let end = session.known_until();
-        let alone = || frame.nodes.iter().filter(|node| !slim && timeline.has_lane(node.id));
-        let pitch = pitch(alone().count(), narrow);
-        let mut floor = top;
+        let alone = || frame.nodes.iter().filter(|node| has_lanes && timeline.has_lane(node.id));
+        let pitch = pitch((alone().count(), timeline.state_counts().len()), narrow, room);
+        let (mut floor, mut named) = (top, f64::MIN);
         let mut lane = |name: &str, role: u8, height: f64, shown: LaneContent| {
             let top = floor;
             floor += height;
-            Lane { name: AttrValue::from(name.to_string()), role, top, height, shown }
+            let is_named = top + height / 2.0 >= named + NAMED;
+            named = if is_named { top + height / 2.0 } else { named };
+            Lane { name: AttrValue::from(name.to_string()), is_named, role, top, height, shown }
         };
         let mut lanes: Vec<Lane> = alone()
             .map(|node| {
@@ -165,7 +192,7 @@ impl TimelineView {
                 lane(&name, node.role, pitch, LaneContent::Node(node.id, toned))
             })
             .collect();
-        for tally in timeline.state_counts().iter().filter(|_| !slim) {
+        for tally in timeline.state_counts().iter().filter(|_| has_lanes) {
             let height = group_height(pitch);
             let role = info.roles.get(usize::from(tally.role));
             let name = role.map_or(String::new(), |role| format!("{}…", role.prefix));
@@ -178,7 +205,8 @@ impl TimelineView {
             lane.shown = LaneContent::NodeGroup(toned.collect());
             lanes.push(lane);
         }
-        let floor = if slim { top + SLIM } else { floor };
+        let floor =
+            if slim { top + SLIM } else { metrics.as_ref().map_or(floor, |it| it.area.bottom) };
         let clocks = ImpairedPeriods::of_clocks(actions(session));
         let impairment = |it: &ImpairedPeriod| {
             let to = it.to.map_or(scale.x(end.min(until)), |to| scale.x(to));
@@ -196,6 +224,8 @@ impl TimelineView {
             ticks: scale.ticks(if narrow { 70.0 } else { 110.0 }),
             impairments,
             lanes,
+            metrics,
+            steps: Vec::new(),
             pitch,
             scale,
             info,
@@ -219,16 +249,24 @@ impl TimelineView {
 
     /// The y coordinate for a line of text about the lane at `y`.
     pub fn above(&self, y: f64) -> f64 {
+        if let Some(chart) = self.metrics.as_ref().and_then(|it| it.chart_at(y)) {
+            return chart.area.top - 21.0;
+        }
         let top = self.lanes.iter().find(|it| y < it.top + it.height).map_or(self.top, |it| it.top);
         if top < self.top + 20.0 { top + self.pitch + 3.0 } else { top - 21.0 }
     }
 
-    /// Describes the time at a point, and the state of the node whose lane is there.
+    /// Describes the time at a point, and the state of the node or the value of the chart that is there.
     pub fn describe_at(&self, at: Point) -> Option<String> {
         if at.x < self.scale.left - 2.0 || at.x > self.scale.right + 2.0 || at.y < self.top - 2.0 {
             return None;
         }
         let clock = text::clock(self.scale.at(at.x));
+        if let Some(chart) = self.metrics.as_ref().and_then(|it| it.chart_at(at.y))
+            && let Some(value) = chart.text_at(self.scale.at(at.x))
+        {
+            return Some(format!("{clock}  {} {value}", chart.name));
+        }
         let lane = self.lanes.iter().find(|it| it.top <= at.y && at.y < it.top + it.height);
         let Some(Lane { name, role, shown: LaneContent::Node(_, stretches), .. }) = lane else {
             return Some(clock);
@@ -252,12 +290,42 @@ impl TimelineView {
 }
 
 /// The total height that the timeline of a session will have, with these roles as node groups.
-pub fn expected_height(session: &Session, grouped_roles: &[u8], width: f64) -> f64 {
+pub fn expected_height(
+    session: &Session,
+    grouped_roles: &[u8],
+    (width, page_height): (f64, f64),
+) -> f64 {
     let nodes = session.frame().nodes.iter();
     let alone = nodes.filter(|node| !grouped_roles.contains(&node.role)).count();
-    let pitch = pitch(alone, is_narrow(width));
-    let lanes = alone as f64 * pitch + grouped_roles.len() as f64 * group_height(pitch);
+    let room = room(session, page_height);
+    let pitch = pitch((alone, grouped_roles.len()), is_narrow(width), room);
+    let lanes = match session.architecture() {
+        Some(_) => room.min(metrics::HEIGHT),
+        None => alone as f64 * pitch + grouped_roles.len() as f64 * group_height(pitch),
+    };
     TOP + lanes + branches::height(session.document().branches.len()) + BOTTOM
+}
+
+/// The maximum height of the lanes or the charts, so that the picture on the stage keeps half of the window.
+fn room(session: &Session, page_height: f64) -> f64 {
+    let branches = branches::height(session.document().branches.len());
+    (page_height / 2.0 - AROUND - TOP - branches - BOTTOM).floor().max(LEAST)
+}
+
+/// The time axis of a timeline.
+pub fn scale(session: &Session, width: f64, visible: VisiblePart) -> Scale {
+    let left = match session.architecture().filter(|_| visible != VisiblePart::Slim) {
+        Some(_) if width < 3.0 * metrics::LABELS => 8.0,
+        Some(_) => metrics::LABELS,
+        None => names_width(session.frame(), width),
+    };
+    let right = (width - if is_narrow(width) { 16.0 } else { 26.0 }).max(left + 1.0);
+    match visible {
+        VisiblePart::Range(part) => Scale { from: part.from, to: part.to, left, right },
+        VisiblePart::Whole | VisiblePart::Slim => {
+            Scale { from: Time::ZERO, to: session.scenario().until, left, right }
+        }
+    }
 }
 
 /// The width of the column with the names of the lanes.
@@ -288,13 +356,14 @@ fn is_narrow(width: f64) -> bool {
     width < 700.0
 }
 
-/// The height of one of `lanes` lanes.
-fn pitch(lanes: usize, narrow: bool) -> f64 {
-    match lanes {
+/// The height of a node's lane, if there are so many of them and of node groups within `room`.
+fn pitch((lanes, groups): (usize, usize), narrow: bool, room: f64) -> f64 {
+    let usual: f64 = match lanes {
         0..=7 if !narrow => 18.0,
         0..=7 => 13.0,
-        _ => 11.0,
-    }
+        _ => NAMED,
+    };
+    usual.min((room - group_height(0.0) * groups as f64) / (lanes + 2 * groups).max(1) as f64)
 }
 
 /// The height of the lane of a node group.
@@ -378,7 +447,13 @@ mod tests {
         let mut session = Session::open(scenario, Time(2_000_000)).expect("a run");
         let mut timeline = Timeline::new(5);
         timeline.extend(session.sim().records());
-        let view = TimelineView::of(&mut session, &timeline, 1_000.0, VisiblePart::Whole);
+        let view = TimelineView::of(
+            &mut session,
+            &timeline,
+            (1_000.0, 800.0),
+            VisiblePart::Whole,
+            Subject::System,
+        );
         let told: Vec<&str> = view.marks.iter().map(|(_, words)| words.as_str()).collect();
         let idle = "1.000 s: crash n1 (no effect: n1 is down already)";
         assert_eq!(told, ["0.500 s: crash n1", idle]);

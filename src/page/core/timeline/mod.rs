@@ -9,6 +9,7 @@ pub mod chart;
 pub mod command;
 pub mod drag_marks;
 pub mod marks;
+pub mod metrics;
 pub mod pinch;
 pub mod scene;
 pub mod update;
@@ -19,6 +20,7 @@ use crate::timeline::marks::Dragged;
 use crate::timeline::scene::{Highlight, Scene, SceneKey};
 use kernel::time::{Duration, Time};
 use view::geometry::{Point, clamp};
+use view::timeline::metrics::Quantity;
 use view::timeline::window::Window;
 
 /// The id of the diagram.
@@ -68,6 +70,8 @@ pub struct TimelineState {
     pub played: bool,
     /// The height of the browser's window in pixels.
     pub page_height: f64,
+    /// The scales that the charts in the other pane need.
+    pub scales_beside: Vec<(Quantity, f64)>,
     /// Whether the state has to be stored.
     pub unsaved: bool,
 }
@@ -95,6 +99,7 @@ impl TimelineState {
             loose: false,
             played: false,
             page_height: 800.0,
+            scales_beside: Vec::new(),
             unsaved: false,
         }
     }

@@ -13,7 +13,8 @@ use view::timeline::window::Window;
 pub struct SceneKey {
     /// The run's edition.
     pub edition: u32,
-    /// The number of computed records, as long as the run has not been computed beyond the range.
+    /// The number of computed records, as long as the run has not been computed beyond the range. If it has
+    /// discarded some, the number in the range.
     pub records: usize,
     /// The length of the visible range in microseconds.
     pub visible: u64,

@@ -8,6 +8,7 @@ use crate::view::notices;
 use crate::view::props::Page;
 use crate::view::timeline::chart::Lanes;
 use crate::view::timeline::marks::MarksView;
+use crate::view::timeline::metrics::Readings;
 use compare::Side;
 use page_core::comparison::names;
 use page_core::shared::ByAddress;
@@ -58,6 +59,9 @@ impl Page<'_> {
                 <div class="lanes" ref={self.refs.timelines[side.index()].clone()} key={page_core::comparison::divergence::word(side)}>
                     { memo(MarksView { chart: pane.chart.clone(), dragged: pane.timeline_state.dragged, run: run.clone() }) }
                     { memo(Lanes { chart: ByAddress::clone(&pane.chart), second: side == Side::B, run }) }
+                    if pane.chart.metrics.is_some() {
+                        { memo(Readings { chart: pane.chart.clone(), now: pane.session.now() }) }
+                    }
                 </div>
             })
         };

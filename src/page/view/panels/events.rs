@@ -313,7 +313,12 @@ fn foot(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     };
     html! {
         <p class="event-foot">
-            <span>{ rows }</span>
+            <span>
+                { rows }
+                if let Some((first, last)) = listing.kept {
+                    { format!(" from {} to {}. This run is too long to keep all events: move the cursor to see others.", text::clock(first), text::clock(last)) }
+                }
+            </span>
             if listing.scrolled_away {
                 <button type="button" class="go" onclick={back}>
                     { format!("Back to {}", text::clock(snapshot.now)) }

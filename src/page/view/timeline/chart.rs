@@ -1,9 +1,11 @@
-//! The timeline: a lane for each node or node group, network faults, other branches, and the
+//! The timeline: a lane for each node or node group or the charts of a design, network faults, other branches, and the
 //! cursor. It is rendered twice: faintly as a whole, and in full colour up to the cursor, where
 //! [`crate::dom::motion`] moves the edge.
 
 use crate::view::controls::side_id;
 use crate::view::memo::MemoView;
+use crate::view::shapes::shapes;
+use crate::view::timeline::metrics::step;
 use kernel::host::Status;
 use kernel::time::{Duration, Time};
 use page_core::command::Command;
@@ -15,9 +17,11 @@ use pattern::declare::Tone;
 use scenario::BranchId;
 use std::cell::Cell;
 use std::rc::Rc;
-use view::geometry::{Point, point};
+use view::geometry::{Point, clamp, point};
+use view::shape::Shape;
 use view::stage::impairments::ImpairmentKind;
 use view::text::decimal::decimal;
+use view::timeline::metrics::Metrics;
 use view::timeline::state_counts::Layer;
 use view::timeline::{LinkFault, Segment};
 use wasm_bindgen::JsCast;
@@ -38,7 +42,14 @@ impl MemoView for Lanes {
         let (width, height) = (chart.scale.right + 26.0, chart.height());
         let (onpointerdown, onpointermove) = scrubbing(self);
         let id = |name: &'static str| side_id(name, self.second);
-        let lanes = || html! { <>{ for chart.lanes.iter().enumerate().map(|(at, it)| lane(chart, at, it)) }</> };
+        let drawn = |parts: &[Shape]| html! { <g class="drawn metrics">{ shapes(parts) }</g> };
+        let curves = chart.metrics.as_ref().map(Metrics::curves);
+        let lanes = || match &curves {
+            Some(curves) => drawn(curves),
+            None => {
+                html! { <>{ for chart.lanes.iter().enumerate().map(|(at, it)| lane(chart, at, it)) }</> }
+            }
+        };
         let floor = chart.floor + 3.0;
         let axis = floor + branches::height(chart.branches.len());
         html! {
@@ -50,7 +61,8 @@ impl MemoView for Lanes {
                 onpointerleave={self.run.reform(|_: PointerEvent| Command::Timeline(TimelineCommand::Hint(None)))}>
                 <defs><clipPath id={id("passed-clip")}><rect id={id("passed")} x={px(-width)} y="0" height={px(height)} width={px(width)} /></clipPath></defs>
                 { brush(chart, floor, self.second) }
-                <g>{ for chart.lanes.iter().map(|it| html! {
+                <g>{ for chart.metrics.as_ref().map(|it| drawn(&it.ground())) }</g>
+                <g>{ for chart.lanes.iter().filter(|it| it.is_named).map(|it| html! {
                     <text key={it.name.to_string()} class="lane-name" x="4" y={px(it.top + it.height / 2.0 + 3.5)}>{ &it.name }</text>
                 }) }</g>
                 <g>{ for chart.link_faults.iter().enumerate().map(|(at, it)| shade(chart, at, *it, floor)) }</g>
@@ -62,6 +74,7 @@ impl MemoView for Lanes {
                     <text key={tick.label.clone()} class="tick" x={px(tick.x)} y={px(axis + 13.0)}>{ &tick.label }</text>
                 }) }</g>
                 <g>{ for chart.visible_divergence().map(|at| divergence(chart.scale.x(at), chart.top, floor)) }</g>
+                <g>{ for chart.steps.iter().map(step) }</g>
                 <g class="hint" display="none"><path /><rect height="18" rx="4" /><text /></g>
                 <g class="playhead" id={id("playhead")}>
                     <line x1="0" x2="0" y1={px(8.0)} y2={px(floor)} />
@@ -116,9 +129,9 @@ fn lane(chart: &TimelineView, at: usize, lane: &Lane) -> Html {
     let middle = lane.top + lane.height / 2.0;
     let piece = |(index, (it, tone)): (usize, &(Segment, Tone))| {
         let thick = match (it.status, tone) {
-            (Status::Up, Tone::Quiet) | (Status::Paused, _) => 3.0,
-            (Status::Up, _) => (chart.pitch - 7.0).min(11.0),
-            (Status::Down, _) => 5.0,
+            (Status::Up, Tone::Quiet) | (Status::Paused, _) => (chart.pitch / 3.0).min(3.0),
+            (Status::Up, _) => clamp(chart.pitch - 7.0, (chart.pitch - 1.0).min(4.0), 11.0),
+            (Status::Down, _) => (chart.pitch - 1.0).min(5.0),
         };
         let class = match it.status {
             Status::Up => classes!("segment", tone_class(*tone)),

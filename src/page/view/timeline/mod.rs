@@ -3,6 +3,7 @@
 pub mod branches;
 pub mod chart;
 pub mod marks;
+pub mod metrics;
 pub mod pointer;
 pub mod spacetime;
 pub mod tools;

@@ -14,9 +14,9 @@ use yew::prelude::*;
 /// The factor by which a button zooms.
 pub const STEP: f64 = 1.6;
 
-/// The buttons. `diagram` says whether the space-time diagram is shown; `here` is the active pane,
-/// if there are two.
-pub fn tools(diagram: bool, here: Option<Side>, run: &Callback<Command>) -> Html {
+/// The buttons. `diagram` says whether the space-time diagram is shown, and `is_design` whether there are charts
+/// otherwise; `here` is the active pane, if there are two.
+pub fn tools(diagram: bool, is_design: bool, here: Option<Side>, run: &Callback<Command>) -> Html {
     let act = |act: TimelineCommand| run.reform(move |_: MouseEvent| Command::Timeline(act));
     let choice = |of_diagram: bool, name: &'static str, title: &'static str| {
         let on = diagram == of_diagram;
@@ -38,7 +38,11 @@ pub fn tools(diagram: bool, here: Option<Side>, run: &Callback<Command>) -> Html
     html! {
         <div class="strip-tools" role="group" aria-label="View of the timeline">
             <span class="choices">
-                { choice(false, "Lanes", "The state of each node (D)") }
+                if is_design {
+                    { choice(false, "Metrics", "Charts of the design, or of the selected block or edge (D)") }
+                } else {
+                    { choice(false, "Lanes", "The state of each node (D)") }
+                }
                 { choice(true, "Space-time", "Every message as an arrow, with causes and effects (D)") }
             </span>
             if here.is_some() && diagram {

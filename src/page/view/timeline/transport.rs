@@ -149,7 +149,7 @@ impl MemoView for Choices {
                         { format!("until {}", props.scenario.end_in_words(&props.scenario.end())) }
                     </span>
                 }
-                { tools(props.diagram, props.here, &props.run) }
+                { tools(props.diagram, props.scenario.pattern.editor.is_some(), props.here, &props.run) }
             </>
         }
     }

@@ -1,6 +1,7 @@
 //! A design under construction: enforces the limits of designs, derives timeouts and worker counts,
 //! and prints the scenario.
 
+use design::limits;
 use design::quantity::Delay;
 use kernel::action::Ppm;
 use kernel::dist::Latency;
@@ -10,7 +11,7 @@ use kernel::time::Duration;
 
 use crate::Imported;
 use crate::model::{
-    Act, Block, BlockKind, Design, Edge, MAX_PARTS, NETWORK, Operation, Step, TIMEOUT, Target,
+    Act, Block, BlockKind, Design, Edge, NETWORK, Operation, Step, TIMEOUT, Target,
 };
 
 /// The maximum number of calls that one request causes.
@@ -19,13 +20,8 @@ const MAX_CALLS: u64 = 300;
 const MAX_DEPTH: usize = 300;
 /// The maximum number of pairs of blocks that call each other.
 const MAX_EDGES: usize = 1_000;
-/// The maximum number of nodes of a design.
-const MAX_NODES: u16 = 1_000;
-/// The maximum number of nodes of a block, and of a store.
+/// The maximum number of nodes of a block.
 const MAX_REPLICAS: u16 = 30;
-const MAX_STORE_REPLICAS: u16 = 9;
-/// The maximum number of workers of a node.
-const MAX_WORKERS: u16 = 10_000;
 /// The maximum size of a scenario in bytes.
 const MAX_TEXT: usize = 256 * 1024;
 /// The longest title of a scenario in characters.
@@ -95,7 +91,7 @@ impl Draft {
         let operations = &mut self.design.blocks[usize::from(block)].operations;
         let known = operations.iter().position(|it| it.name == name);
         let operation = known.unwrap_or_else(|| {
-            if operations.len() >= MAX_PARTS {
+            if operations.len() >= limits::PARTS {
                 return 0;
             }
             operations.push(Operation { name: name.into(), steps: Vec::new() });
@@ -264,9 +260,9 @@ impl Draft {
             Act::Post(targets) => is_broker || !targets.is_empty(),
             _ => true,
         });
-        if steps.len() > MAX_PARTS {
+        if steps.len() > limits::PARTS {
             let from = self.design.qualified_name(at);
-            for step in steps.split_off(MAX_PARTS) {
+            for step in steps.split_off(limits::PARTS) {
                 let Act::Call(targets) = step.act else { continue };
                 let to =
                     targets.iter().map(|it| self.design.qualified_name((it.block, it.operation)));
@@ -310,16 +306,19 @@ impl Draft {
     fn limit_replicas(&mut self) {
         let replicas = |block: &Block, most: u16| match block.kind {
             BlockKind::Service | BlockKind::External(..) => block.replicas.clamp(1, most),
-            BlockKind::Store(..) => block.replicas.clamp(1, most.min(MAX_STORE_REPLICAS)),
+            BlockKind::Store(..) => block.replicas.clamp(1, most.min(limits::REPLICAS)),
             BlockKind::Load(_) | BlockKind::Cache | BlockKind::Broker(_) => 1,
         };
         let blocks = &mut self.design.blocks;
-        let nodes = |most: u16| blocks.iter().map(|block| replicas(block, most)).sum::<u16>();
-        let most = (1..=MAX_REPLICAS).rfind(|most| nodes(*most) <= MAX_NODES).unwrap_or(1);
+        let nodes = |most: u16| {
+            blocks.iter().map(|block| usize::from(replicas(block, most))).sum::<usize>()
+        };
+        let most = (1..=MAX_REPLICAS).rfind(|most| nodes(*most) <= limits::NODES).unwrap_or(1);
         blocks.iter_mut().for_each(|block| block.replicas = replicas(block, most));
         if most < MAX_REPLICAS {
             self.remark(format!(
-                "No block has more than {most} replicas, because a design has at most {MAX_NODES} nodes"
+                "No block has more than {most} replicas, because a design has at most {} nodes",
+                limits::NODES
             ));
         }
     }
@@ -335,9 +334,9 @@ impl Draft {
         for (block, busy) in self.design.blocks.iter_mut().zip(busy) {
             // The primary of a store takes all requests.
             let serving = if block.kind == BlockKind::Service { block.replicas } else { 1 };
-            let needed = (busy / 500_000_000 / u64::from(serving)).min(MAX_WORKERS.into()) as u16;
+            let needed = (busy / 500_000_000 / u64::from(serving)).min(limits::COUNT.into()) as u16;
             if block.workers > 0 && needed > block.workers {
-                block.workers = needed.next_power_of_two().min(MAX_WORKERS);
+                block.workers = needed.next_power_of_two().min(limits::COUNT);
             }
         }
     }

@@ -3,13 +3,14 @@
 //! Arrows mean different things in different diagrams. Here, each becomes a call: of the component at its end, or, if
 //! it comes from a database, of the database by the component that it leads to.
 
+use design::limits;
 use design::quantity::{Delay, Rate};
 use kernel::action::Ppm;
 use kernel::dist::Latency;
 use kernel::time::Duration;
 
 use crate::draft::{Draft, unconditional};
-use crate::model::{Act, BlockKind, MAX_BLOCKS, READ, Target, WRITE};
+use crate::model::{Act, BlockKind, READ, Target, WRITE};
 use crate::names::{Names, Role, has_word_prefix, name, role, split};
 
 /// The work of a service: `work 2..5ms`.
@@ -261,7 +262,7 @@ impl Graph {
                 continue;
             }
             // One load is needed besides.
-            if idle || count + 1 >= MAX_BLOCKS {
+            if idle || count + 1 >= limits::BLOCKS {
                 self.components[component].omitted = true;
                 left.push((idle, self.name(component)));
             } else {
@@ -270,7 +271,7 @@ impl Graph {
         }
         for (alone, reason) in [
             (true, "it is connected with nothing".into()),
-            (false, format!("a design has at most {MAX_BLOCKS} blocks")),
+            (false, format!("a design has at most {} blocks", limits::BLOCKS)),
         ] {
             for (_, name) in left.iter().filter(|(it, _)| *it == alone) {
                 self.remark(format!("{name} is left out, because {reason}"));
@@ -312,7 +313,7 @@ impl Graph {
             let loads =
                 self.components.iter().rposition(|it| !it.omitted && it.role == Some(Role::Client));
             let from = match loads {
-                Some(last) if alive(self) >= MAX_BLOCKS => last,
+                Some(last) if alive(self) >= limits::BLOCKS => last,
                 _ => {
                     let label = if loads.is_none() {
                         "users".into()

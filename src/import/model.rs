@@ -7,11 +7,6 @@ use kernel::action::Ppm;
 use kernel::dist::Latency;
 use kernel::time::Duration;
 
-/// The maximum number of blocks. Their indexes are bytes.
-pub const MAX_BLOCKS: usize = 200;
-/// The maximum number of operations of a block, of steps of an operation, and of calls of a step.
-pub const MAX_PARTS: usize = 16;
-
 /// The default latency of a read, and of a broker.
 pub const READ: Delay = Delay::Latency(Latency::Fixed(Duration::millis(1)));
 /// The default latency of a write.

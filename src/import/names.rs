@@ -1,7 +1,6 @@
 //! Guesses the role of a component from its name, and derives valid names for blocks.
 
-/// The maximum length of a derived name, which has to fit into pictures.
-const MAX_NAME: usize = 16;
+use design::limits;
 
 /// The role of a component.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -99,45 +98,13 @@ pub fn split(text: &str) -> Vec<String> {
 
 /// A valid name for a block or an operation: as many words of the text as fit.
 pub fn name(text: &str) -> Option<String> {
-    let mut name = String::new();
-    let mut words = split(text);
-    // A long name of a client is shortened to its last word: "personal banking customer" to
-    // "customer".
-    if text.len() > MAX_NAME && words.last().is_some_and(|word| role(word) == Some(Role::Client)) {
-        words.drain(..words.len() - 1);
-    }
-    for word in words {
-        let longer = if name.is_empty() { word } else { format!("{name}-{word}") };
-        if longer.len() <= MAX_NAME {
-            name = longer;
-            continue;
-        }
-        if name.is_empty() {
-            name = longer.strip_suffix("service").unwrap_or(&longer).into();
-            name.truncate(MAX_NAME);
-        }
-        break;
-    }
-    let name = name.trim_start_matches(|c: char| !c.is_ascii_lowercase());
-    if name == "s3" {
-        return Some("s3-bucket".into());
-    }
-    // Nodes are named by appending a number, so a name must end with a letter: kafka-2 becomes
-    // kafka-b.
-    let digit = name.bytes().last().filter(u8::is_ascii_digit);
-    let name = match digit {
-        Some(digit) => {
-            let letter = char::from(b'a' + (digit - b'0' + 9) % 10);
-            format!("{}{letter}", &name[..name.len() - 1])
-        }
-        None => name.into(),
+    let words = split(text).join("-");
+    let name = words.trim_start_matches(|c: char| !c.is_ascii_lowercase());
+    let end = match name.get(..=limits::NAME) {
+        Some(too_long) => too_long.rfind('-').unwrap_or(limits::NAME),
+        None => name.len(),
     };
-    // Diagrams often have parts that are called A and B.
-    match name.len() {
-        0 => None,
-        1 => Some(format!("part-{name}")),
-        _ => Some(name),
-    }
+    (end > 0).then(|| name[..end].into())
 }
 
 /// The names that are taken.
@@ -148,14 +115,12 @@ impl Names {
     /// A unique name, derived from the first text that gives a valid one.
     pub fn choose(&mut self, texts: &[&str]) -> String {
         let name = texts.iter().find_map(|text| name(text)).unwrap_or_else(|| "part".into());
-        let base = name[..name.len().min(MAX_NAME - 3)].trim_end_matches('-');
-        // There are more suffixes than a design has blocks.
-        let mut others = (b'a'..=b'z').flat_map(|a| (b'a'..=b'z').map(move |b| (a, b)));
-        let mut chosen = name.clone();
+        // A design has fewer blocks and operations than three digits can count.
+        let base = name[..name.len().min(limits::NAME - 4)].trim_end_matches('-');
+        let (mut chosen, mut number) = (name.clone(), 1);
         while self.0.contains(&chosen) {
-            let (a, b) = others.next().unwrap_or((b'z', b'z'));
-            let first = if a == b'a' { String::new() } else { char::from(a).into() };
-            chosen = format!("{base}-{first}{}", char::from(b));
+            number += 1;
+            chosen = format!("{base}-{number}");
         }
         self.0.push(chosen.clone());
         chosen

@@ -240,7 +240,7 @@ test("the times of a trace stay beside those of the run, and say where the desig
   await times.getByRole("button", { name: "payment" }).focus();
   await page.keyboard.press("Enter");
   await expect(page.getByText(/^Answers take 15\d ms here, and 150 ms in production\.$/)).toBeVisible();
-  await page.getByLabel("What it does").fill("on charge: work 400ms; api-cards.call");
+  await page.getByLabel("What it does").fill("on charge: work 400ms; api-cards-example.call");
   await page.keyboard.press("Control+Enter");
   await expect(times).toContainText("payment takes longer in this run: the design lacks something that saves time");
   await expect(here("payment")).toHaveClass("differs");

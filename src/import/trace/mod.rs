@@ -8,13 +8,14 @@ mod fit;
 mod operations;
 mod spans;
 
+use design::limits;
 use design::quantity::{Delay, Rate};
 use kernel::action::Ppm;
 use kernel::order::{by_key, quantile};
 use kernel::time::Duration;
 
 use crate::draft::{Draft, unconditional};
-use crate::model::{Act, BlockKind, MAX_BLOCKS, MAX_PARTS, READ, Step, Target, WRITE};
+use crate::model::{Act, BlockKind, READ, Step, Target, WRITE};
 use crate::names::Names;
 
 use fit::{fit, round_to_two_digits, rounded};
@@ -29,7 +30,7 @@ const MAX_RATE: u64 = 500_000;
 /// The number of requests needed to estimate an error rate or a p95.
 const MIN_SAMPLES: u32 = 20;
 /// The maximum number of blocks, not counting loads.
-const MAX_CALLED: usize = MAX_BLOCKS - 8;
+const MAX_CALLED: usize = limits::BLOCKS - 8;
 
 /// Reads a trace in the JSON of OpenTelemetry or Jaeger.
 pub fn read(text: &str) -> Result<Draft, String> {
@@ -143,7 +144,7 @@ impl Builder {
             let Operation { component, name, event, .. } = &self.system.operations[at];
             let Some(block) = self.blocks[*component] else { continue };
             let known = &self.draft.design.blocks[usize::from(block)];
-            if known.operations.len() >= MAX_PARTS {
+            if known.operations.len() >= limits::PARTS {
                 let name = format!("{}: {name}", known.name);
                 self.remark(format!("{name} is left out, because there are too many operations"));
                 continue;
@@ -197,7 +198,7 @@ impl Builder {
             if let Some(Step { act: Act::Call(targets), share, .. }) = steps.last_mut()
                 && start < until
                 && often == *share
-                && targets.len() < MAX_PARTS
+                && targets.len() < limits::PARTS
             {
                 targets.push(target);
             } else {
@@ -246,7 +247,7 @@ impl Builder {
             let (name, roots) = (name.clone(), *roots);
             let is_client = self.system.components[*component].is_client;
             let target = event.map_or(self.targets[at], |event| self.targets[event]);
-            if self.draft.design.blocks.len() >= MAX_BLOCKS {
+            if self.draft.design.blocks.len() >= limits::BLOCKS {
                 self.remark(format!(
                     "Requests for {name} are left out, because there are too many kinds"
                 ));

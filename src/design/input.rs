@@ -2,7 +2,7 @@
 
 use kernel::action::Ppm;
 use pattern::declare::InputSpec;
-use run::syntax::unknown_name_error;
+use run::syntax::{quoted, unknown_name_error};
 
 use crate::model::{Arrivals, Block, Fails, Kind};
 use crate::quantity::{Delay, Rate};
@@ -113,6 +113,10 @@ impl Input {
             ["deploy"] => Ok(Input::Deploy),
             ["promote"] => Ok(Input::Promote),
             ["rebuild"] => Ok(Input::Rebuild),
+            [command, more, ..] if COMMANDS.contains(&command) => Err(format!(
+                "“{command}” takes one block or node, and no {}: write a line for each",
+                quoted(more)
+            )),
             _ => Err(pattern::macros::unknown_input(text, INPUTS)),
         }
     }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use kernel::action::LinkSettings;
 use kernel::dist::Latency;
-use kernel::time::Duration;
+use kernel::time::{Duration, Time};
 use pattern::architecture::Architecture;
 use pattern::declare::StatementError;
 use pattern::language::{Group, Language};
@@ -77,6 +77,11 @@ impl Language for Designs {
 
     fn subjects(&self, statements: &[&str]) -> Vec<pattern::tracing::Subject> {
         read(statements, &[]).map(|it| subjects(&it.model)).unwrap_or_default()
+    }
+
+    fn last_start(&self, statements: &[&str]) -> Time {
+        let model = read(statements, &[]).ok().map(|it| it.model);
+        model.and_then(|it| it.single_requests().max()).unwrap_or_default()
     }
 
     fn commands(&self) -> &'static [&'static str] {

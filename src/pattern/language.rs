@@ -2,6 +2,7 @@
 
 use kernel::action::LinkSettings;
 use kernel::ids::NodeId;
+use kernel::time::Time;
 
 use crate::architecture::Architecture;
 use crate::declare::StatementError;
@@ -17,6 +18,10 @@ pub trait Language: Sync {
     fn errors(&self, statements: &[&str], keywords: &[&str]) -> Vec<StatementError>;
     /// The groups of nodes that actions can name, the largest kind first.
     fn groups(&self, statements: &[&str]) -> Vec<Group>;
+    /// When the last thing begins that the statements schedule. A run that states no end goes on beyond it.
+    fn last_start(&self, _statements: &[&str]) -> Time {
+        Time::ZERO
+    }
     /// The blocks and edges, if the statements declare a system.
     fn architecture(&self, _statements: &[&str]) -> Option<Architecture> {
         None

@@ -86,7 +86,8 @@ impl Autoscaler {
                 "scales from {current} to {} replicas",
                 usize::from(needed).min(reports.len())
             ));
-            let unit = if matches!(declared.bounds.target, Target::Share(_)) { 10_000 } else { 1_000_000 };
+            let unit =
+                if matches!(declared.bounds.target, Target::Share(_)) { 10_000 } else { 1_000_000 };
             let load = (load / u64::from(current.max(1)) / unit) as u32;
             cx.trace_change(Change::Scaled {
                 from: current,

@@ -130,6 +130,7 @@ fn edge_takes(settings: &Settings, from: Kind, to: &Block, key: &str) -> bool {
         _ if matches!(from, Kind::Broker | Kind::Store) => DELIVERY.contains(&key),
         "balance" | "hedge" | "slow-start" | "route" => has_choice,
         "no-failback" => settings.choice("route", Route::ALL) == Route::ActivePassive,
+        "late" => has("retries"),
         "pool-timeout" => has("pool"),
         "probe" => has("check") && matches!(to.kind, Kind::Service | Kind::External),
         "eject-for" => has("eject"),

@@ -27,8 +27,9 @@ pub fn edges(tree: &Tree) -> Vec<(String, String)> {
             operation.broker.iter().for_each(|broker| add(broker, name));
             for step in operation.all_steps() {
                 step.act.requests().iter().for_each(|it| add(name, it.block()));
-                if let Act::Call { via: Some(block), .. } | Act::Lease(Row { block, .. }, ..) =
-                    &step.act
+                if let Act::Call { via: Some(block), .. }
+                | Act::Lease(Row { block, .. }, ..)
+                | Act::Unlock(block) = &step.act
                 {
                     add(name, block);
                 }

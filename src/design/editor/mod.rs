@@ -2,10 +2,11 @@
 //! checked. So a change can do no more than a person who writes the design.
 
 mod connect;
-mod forms;
-mod graph;
-mod offers;
+pub mod forms;
+pub mod graph;
+pub mod offers;
 mod operations;
+mod regions;
 mod remove;
 
 #[cfg(test)]
@@ -80,8 +81,14 @@ fn change(lines: &[&str], change: &Change) -> Done<Vec<String>> {
         Change::Disconnect(from, to) => {
             remove::disconnect(tree, find(tree, from)?, find(tree, to)?)?
         }
-        Change::Remove(name) => remove::remove(tree, find(tree, name)?)?,
-        Change::Rename(name, new) => rename(tree, name, new)?,
+        Change::Remove(name) => match regions::named(tree, name) {
+            Some(region) => regions::remove(tree, region),
+            None => remove::remove(tree, find(tree, name)?)?,
+        },
+        Change::Rename(name, new) => match regions::named(tree, name) {
+            Some(region) => regions::rename(tree, region, valid_name(new)?)?,
+            None => rename(tree, name, &valid_name(new)?)?,
+        },
         Change::Load(percent) => tree.blocks.iter_mut().for_each(|block| multiply(block, *percent)),
         Change::Set { part, key, value, everywhere } => {
             forms::set(tree, part, key, value.trim(), *everywhere)?
@@ -104,14 +111,17 @@ fn change(lines: &[&str], change: &Change) -> Done<Vec<String>> {
     check(&lines).map(|()| lines).map_err(first_message)
 }
 
-/// Gives a block the valid name that is most similar to the new one.
-fn rename(tree: &mut Tree, old: &str, new: &str) -> Done {
-    let block = find(tree, old)?;
+/// The valid name that is most similar to a text.
+fn valid_name(new: &str) -> Done<String> {
     let words = new.split(|c: char| !c.is_ascii_alphanumeric() && c != '_' && c != '-');
     let mut valid = words.filter(|it| !it.is_empty()).collect::<Vec<_>>().join("-");
     valid.truncate(limits::NAME);
     let new = Some(valid.trim_end_matches('-')).filter(|it| !it.is_empty()).unwrap_or(new);
-    text::check_name(new)?;
+    text::check_name(new).map(|()| new.into())
+}
+
+fn rename(tree: &mut Tree, old: &str, new: &str) -> Done {
+    let block = find(tree, old)?;
     if find(tree, new).is_ok_and(|other| other != block) {
         return Err(format!("There is a block “{new}” already"));
     }

@@ -102,6 +102,7 @@ impl Pruner<'_> {
                 stays = !requests.is_empty();
             }
             Act::Send(request) => stays = self.request(request),
+            Act::Unlock(store) => stays = !self.cuts(store),
             Act::Assign(_, value) => stays = !self.is_lost(value),
             Act::Fact(fact) => self.clear(&mut fact.amount),
             Act::Return(value) => self.clear(value),

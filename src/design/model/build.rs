@@ -40,7 +40,7 @@ pub fn build(tree: &Tree, errors: &mut Vec<StatementError>) -> Option<Model> {
     }
     add_rings(&mut scope);
     remarks::add(&mut scope);
-    let (promises, recovery) = claims::resolve(&mut scope);
+    let (promises, recovery, unstated) = claims::resolve(&mut scope);
     let placement = placement::place(&mut scope);
     let blocks = || (0..).zip(&scope.blocks);
     let loads: Vec<BlockId> =
@@ -50,7 +50,18 @@ pub fn build(tree: &Tree, errors: &mut Vec<StatementError>) -> Option<Model> {
     let no_load = || "A design needs a load, like load users open 80/s".into();
     scope.require(has_load, Position::default(), no_load);
     let Scope { blocks, edges, facts, remarks, .. } = scope;
-    Some(Model { blocks, edges, loads, node_blocks, placement, facts, promises, recovery, remarks })
+    Some(Model {
+        blocks,
+        edges,
+        loads,
+        node_blocks,
+        placement,
+        facts,
+        unstated,
+        promises,
+        recovery,
+        remarks,
+    })
 }
 
 /// Adds a block with the names of its operations.
@@ -92,6 +103,13 @@ fn declare(scope: &mut Scope, block: &tree::Block) -> Option<()> {
             operation.broker.as_ref().map_or(text.clone(), |it| format!("{}.{text}", it.text));
         let is_new = operations.iter().all(|known| known.name != full);
         scope.require(is_new, *position, || format!("{name} has “on {full}” already"));
+        if let Some(setting) = operation.settings.find("startup") {
+            let is_first = operations.iter().all(|it| !it.is_startup);
+            let fits = block.kind == tree::Kind::Service && operation.broker.is_none() && is_first;
+            let misplaced =
+                || "“startup” is for one operation of a service, which consumes no event".into();
+            scope.require(fits, setting.position, misplaced);
+        }
         operations.push(Operation::new(full, &operation.settings));
     }
     if matches!(kind, Kind::Load(_)) && operations.is_empty() && scope.errors.is_empty() {

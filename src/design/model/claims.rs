@@ -77,9 +77,9 @@ pub struct Objective {
     pub over: Option<Duration>,
 }
 
-/// The promises, and the time for recovery.
-pub fn resolve(scope: &mut Scope) -> (Vec<Promise>, Duration) {
-    let (mut promises, mut recovery) = (Vec::new(), RECOVERY);
+/// The promises, the time for recovery, and the facts that nothing states.
+pub fn resolve(scope: &mut Scope) -> (Vec<Promise>, Duration, Vec<FactId>) {
+    let (mut promises, mut recovery, mut unstated) = (Vec::new(), RECOVERY, Vec::new());
     let stated = scope.facts.len();
     for promise in &scope.tree.promises {
         if let Written::Recovers(within) = promise.claim {
@@ -102,9 +102,10 @@ pub fn resolve(scope: &mut Scope) -> (Vec<Promise>, Duration) {
             let unknown =
                 unknown_name_error("fact", name, scope.facts[..stated].iter().map(String::as_str));
             scope.remarks.push(format!("A promise cannot be exercised. {unknown}"));
+            unstated.push(fact);
         }
     }
-    (promises, recovery)
+    (promises, recovery, unstated)
 }
 
 fn claim(scope: &mut Scope, claim: &Written) -> Option<Claim> {
@@ -209,6 +210,7 @@ fn sentence(claim: &Written) -> String {
         Written::Equal(a, b, within) => {
             format!("For each request, {} and {} are equal within {within}", a.text, b.text)
         }
+        Written::Never(a, b) if a.text == b.text => format!("No request is {}", a.text),
         Written::Never(a, b) => format!("No request is both {} and {}", a.text, b.text),
         Written::InOrder(fact) => format!("The requests of each key are {} in order", fact.text),
         Written::Answered { load, within, share, over } => {

@@ -25,8 +25,9 @@ pub fn operation(
     let latency = it.settings.optional("latency").filter(|it| *it != Delay::NONE);
     program.extend(latency.map(Instruction::Wait));
     let salt = u32::from(block) << 24 | u32::from(index) << 16;
-    let (variables, entered, returns) = Default::default();
-    let mut compiler = Compiler { scope, block, salt, program, variables, entered, returns };
+    let (variables, entered, returns, unlocks) = Default::default();
+    let mut compiler =
+        Compiler { scope, block, salt, program, variables, entered, returns, unlocks };
     compiler.steps(&it.steps);
     std::mem::take(&mut compiler.returns).into_iter().for_each(|jump| compiler.land(jump));
     compiler.program
@@ -63,6 +64,8 @@ struct Compiler<'a, 'b> {
     entered: Vec<Inside>,
     /// The jumps to the end.
     returns: Vec<usize>,
+    /// The steps `unlock` that release a lock.
+    unlocks: Vec<Position>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -96,7 +99,7 @@ impl Compiler<'_, '_> {
             let locked = locked_store(step).and_then(|store| self.scope.block(store));
             let length = match locked.filter(|store| !self.is_in_transaction(*store)) {
                 Some(store) => {
-                    let length = implied_transaction(steps);
+                    let length = implied_transaction(steps, &mut self.unlocks);
                     self.transaction(None, Some(store), &steps[..length]);
                     length
                 }
@@ -223,6 +226,16 @@ impl Compiler<'_, '_> {
                 self.program.extend(self.entered.iter().map(|_| Instruction::Leave));
                 self.returns.push(self.program.len());
                 Instruction::Jump(0)
+            }
+            Act::Unlock(store) => {
+                self.edge_to(&["store"], store)?;
+                if !self.unlocks.contains(&step.position) {
+                    self.scope.remarks.push(format!(
+                        "“unlock {0}” has no effect: it needs no condition, and a “lock {0}” before it that is outside a transaction",
+                        store.text
+                    ));
+                }
+                return Some(());
             }
             Act::Fail => Instruction::Fail,
             Act::Reject => Instruction::Reject,
@@ -432,15 +445,25 @@ fn locked_store(step: &Step) -> Option<&Name> {
     })
 }
 
-/// A lock outside a transaction begins one, which lasts until each lock has its write, or else until the last of
-/// these steps. Returns the number of steps in it.
-fn implied_transaction(steps: &[Step]) -> usize {
-    let mut locked: Vec<&str> = Vec::new();
+/// A lock outside a transaction begins one, which lasts until each locked row has its write or its `unlock`, or else
+/// until the last of these steps. Returns the number of steps in it, and adds to the unlocks that count.
+fn implied_transaction(steps: &[Step], unlocks: &mut Vec<Position>) -> usize {
+    // Each store, and whether the lock is on the row of the request's key.
+    let mut locked: Vec<(&str, bool)> = Vec::new();
+    let is_own =
+        |it: &tree::Request| matches!(it, tree::Request::Lock { row, .. } if row.key.is_none());
     for (index, step) in steps.iter().enumerate() {
-        locked.extend(locked_store(step).map(|store| &*store.text));
+        let lock = locked_store(step).map(|it| (&*it.text, awaited(step).iter().any(is_own)));
+        locked.extend(lock.filter(|it| !(it.1 && locked.contains(it))));
+        if let (Act::Unlock(store), None) = (&step.act, &step.guard)
+            && locked.iter().any(|it| it.0 == store.text)
+        {
+            locked.retain(|it| it.0 != store.text);
+            unlocks.push(step.position);
+        }
         for request in awaited(step).iter().filter(|_| step.guard.is_none()) {
             if let tree::Request::Write(write) = request
-                && let Some(lock) = locked.iter().position(|it| *it == write.row.block.text)
+                && let Some(lock) = locked.iter().position(|it| it.0 == write.row.block.text)
             {
                 locked.remove(lock);
             }

@@ -97,6 +97,7 @@ pub struct Lifecycle {
     pub batch: u16,
     /// The first and the longest back-off after a crash.
     pub restart: (Duration, Duration),
+    pub has_jitter: bool,
 }
 
 /// The policy of an autoscaler.
@@ -173,6 +174,8 @@ pub struct Operation {
     pub name: String,
     pub program: Vec<Instruction>,
     pub is_saga: bool,
+    /// Whether a new process runs it.
+    pub is_startup: bool,
     pub reliability: Reliability,
     pub concurrency: Option<u16>,
     pub consumer: Option<Consumer>,
@@ -195,6 +198,8 @@ pub struct Policy {
     pub timeout: Duration,
     pub retries: u16,
     pub backoff: Backoff,
+    /// Whether a response after the timeout of its attempt is ignored.
+    pub drops_late: bool,
     pub budget: Option<Ppm>,
     pub deadline: Option<Duration>,
     pub breaker: Option<breaker::Config>,
@@ -325,6 +330,7 @@ impl Service {
                 has_readiness: !process.flag("no-readiness"),
                 batch: process.count("batch").unwrap_or(1),
                 restart: process.get("restart"),
+                has_jitter: process.flag("restart-jitter"),
             },
             autoscaler: None,
             key_store: None,
@@ -414,6 +420,7 @@ impl Operation {
             name,
             program: Vec::new(),
             is_saga: settings.flag("saga"),
+            is_startup: settings.flag("startup"),
             reliability: match settings.optional::<Ppm>("errors") {
                 Some(_) => Reliability::of(settings),
                 None => Reliability::PERFECT,
@@ -461,6 +468,7 @@ impl Policy {
             balance: settings.choice("balance", Balance::ALL),
             ring: Vec::new(),
             route,
+            drops_late: settings.choice("late", tables::Late::ALL) == tables::Late::Drop,
             fails_back: !settings.flag("no-failback"),
             check: settings.optional("check").or(has_checks.then_some(Duration::secs(1))),
             probe: None,

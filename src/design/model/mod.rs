@@ -14,13 +14,13 @@ mod scope;
 
 pub use claims::{Claim, Facts, Objective, Projection, Promise};
 pub use kinds::*;
-pub use placement::Placement;
+pub use placement::{Placement, zone_names};
 pub use program::*;
 
 use std::ops::Range;
 
 use kernel::ids::NodeId;
-use kernel::time::Duration;
+use kernel::time::{Duration, Time};
 use pattern::declare::StatementError;
 
 use crate::text::tree::Tree;
@@ -46,6 +46,8 @@ pub struct Model {
     pub node_blocks: Vec<BlockId>,
     pub placement: Placement,
     pub facts: Vec<String>,
+    /// Those that only promises name.
+    pub unstated: Vec<FactId>,
     pub promises: Vec<Promise>,
     /// How long after the last action the success rate has to be back.
     pub recovery: Duration,
@@ -111,6 +113,14 @@ impl Model {
     /// The edge between two blocks.
     pub fn edge_between(&self, from: BlockId, to: BlockId) -> Option<EdgeId> {
         self.block(from).edges.iter().copied().find(|edge| self.edge(*edge).to == to)
+    }
+
+    /// The times of the loads that send one request.
+    pub fn single_requests(&self) -> impl Iterator<Item = Time> {
+        self.loads.iter().filter_map(|load| match self.block(*load).kind {
+            Kind::Load(Load { arrivals: Arrivals::Once(at), .. }) => Some(Time::ZERO + at),
+            _ => None,
+        })
     }
 
     /// Whether a request comes from a load of low priority.

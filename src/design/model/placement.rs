@@ -9,7 +9,7 @@ use run::syntax::unknown_name_error;
 use super::scope::Scope;
 use super::{BlockId, Kind};
 use crate::limits;
-use crate::text::tree::Name;
+use crate::text::tree::{Name, Region};
 
 /// How much longer a message travels between two zones than within one.
 const BETWEEN_ZONES: Duration = Duration::micros(500);
@@ -157,13 +157,19 @@ fn places(scope: &mut Scope) -> Vec<Place> {
         let is_new = regions.iter().all(|it| it.name != *name);
         scope.require(is_new, *position, || format!("There is a region “{name}” already"));
         regions.push(Place { name: name.clone(), region, is_zone: false });
-        let hyphen = if name.ends_with(|c: char| c.is_ascii_digit()) { "" } else { "-" };
-        let letters = ('a'..).take(declared.settings.count("zones").unwrap_or(1).into());
-        zones.extend(letters.map(|it| Place {
-            name: format!("{name}{hyphen}{it}"),
+        zones.extend(zone_names(declared).into_iter().map(|name| Place {
+            name,
             region,
             is_zone: true,
         }));
     }
     regions.into_iter().chain(zones).collect()
+}
+
+/// The names of a region's zones: `eu-west-1a`, or `east-a`.
+pub fn zone_names(region: &Region) -> Vec<String> {
+    let name = &region.name.text;
+    let hyphen = if name.ends_with(|c: char| c.is_ascii_digit()) { "" } else { "-" };
+    let letters = ('a'..).take(region.settings.count("zones").unwrap_or(1).into());
+    letters.map(|it| format!("{name}{hyphen}{it}")).collect()
 }

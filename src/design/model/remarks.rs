@@ -9,19 +9,32 @@ use super::{BlockId, EdgeId, Kind, Query};
 /// The settings of an edge from a broker that have an effect.
 const OF_DELIVERIES: [&str; 5] = ["timeout", "retries", "backoff", "idempotent", "key-ttl"];
 
-/// Adds a remark for each event that nothing publishes, and for each setting of an edge that cannot apply.
+/// Adds a remark for each event that nothing publishes, each operation that nothing calls, and each setting of an edge that cannot apply.
 pub fn add(scope: &mut Scope) {
     let to = |edge: EdgeId| scope.edges[usize::from(edge)].to;
     let mut published: Vec<(BlockId, u8)> = Vec::new();
+    let probes = scope.edges.iter().filter_map(|it| Some((it.to, it.policy.probe?)));
+    let mut called: Vec<(BlockId, u8)> = probes.collect();
     let operations = scope.blocks.iter().flat_map(|block| &block.operations);
     for request in operations.flat_map(|operation| requests(&operation.program)) {
         match &request.query {
             Query::Publish(event, _) => published.push((to(request.edge), *event)),
+            Query::Operation(it, _) | Query::Broadcast(it, _) => {
+                called.push((to(request.edge), *it))
+            }
             Query::Write(write) => published.extend(write.events.iter().map(|it| (to(it.0), it.1))),
             _ => {}
         }
     }
     for (id, block) in (0..).zip(&scope.blocks) {
+        for (index, it) in (0..).zip(&block.operations).filter(|_| block.keyword == "service") {
+            if it.consumer.is_none() && !it.is_startup && !called.contains(&(id, index)) {
+                let (block, name) = (&block.name, &it.name);
+                scope
+                    .remarks
+                    .push(format!("“on {name}” never runs, because nothing calls {block}.{name}"));
+            }
+        }
         let Kind::Broker(_) = block.kind else { continue };
         let events = || (0..).zip(&block.operations);
         // Dead letters are published by the broker itself.

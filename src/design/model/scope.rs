@@ -2,7 +2,7 @@
 //! errors.
 
 use pattern::declare::StatementError;
-use run::syntax::unknown_name_error;
+use run::syntax::{nearest, unknown_name_error};
 
 use super::compile::requests;
 use super::{Block, BlockId, Edge, EdgeId, FactId, Kind, Operation, Policy, Query, Request};
@@ -60,9 +60,10 @@ impl Scope<'_> {
         if keywords.contains(&keyword) {
             return Some(block);
         }
-        let article = if keyword == "external" { "an" } else { "a" };
-        let wanted = keywords.join(" or a ");
-        self.error(name.position, format!("{} is {article} {keyword}, not a {wanted}", name.text))
+        let article =
+            |word: &&str| format!("{} {word}", if *word == "external" { "an" } else { "a" });
+        let wanted = keywords.iter().map(article).collect::<Vec<_>>().join(" or ");
+        self.error(name.position, format!("{} is {}, not {wanted}", name.text, article(&keyword)))
     }
 
     /// The operation of a block. Brokers and external dependencies have any that is asked for.
@@ -81,10 +82,10 @@ impl Scope<'_> {
         }
         // Any operation of an external dependency can be called, but one that is nearly declared is a typo.
         let declared = self.tree.blocks.iter().filter(|it| it.name.text == called.name);
-        let known = declared.flat_map(|it| &it.operations).map(|it| &*it.name.text);
-        let message = unknown_operation(&called.name, name, known);
-        if message.ends_with('?') {
-            self.remarks.push(message);
+        let known: Vec<&str> =
+            declared.flat_map(|it| &it.operations).map(|it| &*it.name.text).collect();
+        if nearest(&name.text, &known).is_some() {
+            self.remarks.push(unknown_operation(&called.name, name, known.into_iter()));
         }
         if called.operations.len() >= limits::PARTS {
             let message = format!("A block has at most {} operations or events", limits::PARTS);

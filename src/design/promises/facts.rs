@@ -90,6 +90,9 @@ impl Amounts {
                 }
                 return Ok(());
             }
+            Facts::Never(a, b) if a == b => {
+                return self.clash(request, self.names(at)[0].into(), at);
+            }
             Facts::Never(..) if !after.contains(&0) => {
                 let [a, b] = self.names(at);
                 return self.clash(request, format!("both {a} and {b}"), at);
@@ -121,6 +124,11 @@ impl Checks for Amounts {
                 return Ok(());
             }
             Observation::Ended { request, error: None } if first.is_none() => (request, [1, 0]),
+            // Any request could have had a fact that is forbidden by itself, if the design can state that.
+            Observation::Ended { .. } if matches!(self.promise.0, Facts::Never(a, b) if a == b) => {
+                *at.is_exercised = !at.model.unstated.contains(&second);
+                return Ok(());
+            }
             _ => return Ok(()),
         };
         if added == [0; 2] {

@@ -23,7 +23,7 @@ use crate::runtime::observation::Observation;
 const CHANCE: (u128, u128) = (4, 2);
 /// A window moves in so many steps.
 const STEPS: u64 = 20;
-/// Without a time limit: after how long a request that has not ended may well fail.
+/// Without a timeout: after how long a request that has not ended may well fail.
 const OVERDUE: Duration = Duration::secs(1);
 
 #[derive(Clone, Debug, Hash)]

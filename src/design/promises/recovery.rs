@@ -176,7 +176,9 @@ fn trouble(design: &Design, audit: &Audit, cluster: &Cluster<Design>) -> Option<
     if !audit.deploying.is_empty() {
         return None;
     }
-    let (first, last) = cluster.first_and_last_action().unwrap_or_default();
+    // Without actions, the first single request stands for the first fault.
+    let trigger = || design.model.single_requests().min().unwrap_or_default();
+    let (first, last) = cluster.first_and_last_action().unwrap_or_else(|| (trigger(), Time::ZERO));
     design.model.loads.iter().map(|load| design.model.block(*load).node(0)).find_map(|id| {
         let (outcomes, now) = (outcomes(design, cluster, id)?, cluster.monotonic(id));
         let calm = Time(now.0.saturating_sub(cluster.now.since(last).0));

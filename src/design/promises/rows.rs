@@ -220,8 +220,9 @@ pub struct Sum {
     /// The requests whose changes do not add up yet.
     unbalanced: BTreeMap<u32, i64>,
     deadlines: Deadlines,
-    /// The transactions that some participants have committed: how many, and their changes. They count as a whole.
-    partial: BTreeMap<TransactionId, (u16, i64)>,
+    /// The transactions that some participants have committed: their logs, the number of all, and their changes.
+    /// They count as a whole.
+    partial: BTreeMap<TransactionId, (Vec<NodeId>, u16, i64)>,
     /// The history of each log, and the sum of its changes.
     logs: BTreeMap<NodeId, (History, i64)>,
 }
@@ -272,10 +273,13 @@ impl Checks for Sum {
                 *at.is_exercised |= writes().any(|it| it.after != it.before);
                 *known = known.wrapping_add(change);
                 if let Some((id, participants)) = commit.part_of {
-                    let (count, earlier) = self.partial.remove(&id).unwrap_or_default();
+                    let (mut logs, all, earlier) = self.partial.remove(&id).unwrap_or_default();
+                    let all = all.max(participants);
+                    logs.retain(|it| *it != log);
+                    logs.push(log);
                     change = change.wrapping_add(earlier);
-                    if count + 1 < participants {
-                        self.partial.insert(id, (count + 1, change));
+                    if logs.len() != usize::from(all) {
+                        self.partial.insert(id, (logs, all, change));
                         return Ok(());
                     }
                 }

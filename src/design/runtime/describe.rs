@@ -4,22 +4,33 @@ use std::fmt::Display;
 
 use pattern::view::MessageView;
 
+use super::failure::Reason;
 use super::keys::KeyQuery;
 use super::message::{Body, Message, Reply, Request, Status};
-use super::statement::Verb;
+use super::statement::{Change, Statement, Verb};
 use crate::blocks::{cache, store};
 use crate::model::{EdgeId, Model};
 
 pub fn describe(model: &Model, message: &Message) -> MessageView {
     let label = match message {
-        Message::Request(request) if !request.origin.is_probe() => {
+        Message::Request(request) if !request.origin.is_health_check() => {
             return of_request(model, request);
+        }
+        // The kind of this message is “error” already.
+        Message::Response { result: Err(failure), .. } if failure.reason == Reason::Error => {
+            "injected".into()
         }
         Message::Response { result: Err(failure), .. } => failure.reason.word().into(),
         Message::Response {
             result: Ok(Reply { status: Status::Miss | Status::Stale, .. }),
             ..
         } => "miss".into(),
+        Message::Response {
+            result: Ok(Reply { value, seen: Some(row), is_row: true, .. }),
+            ..
+        } => {
+            format!("{}[{}]={value}", model.block(row.store).name, row.key)
+        }
         Message::Response { result: Ok(reply), .. } if reply.value != 0 => reply.value.to_string(),
         Message::Endpoint { is_ready, .. } => if *is_ready { "ready" } else { "not ready" }.into(),
         Message::Promoted(term) => format!("leads term {term}"),
@@ -75,8 +86,42 @@ fn of_request(model: &Model, Request { edge, origin, attempt, body, .. }: &Reque
     if matches!(body, Body::Key(KeyQuery::Restarted(_)) | Body::Rewind(_)) {
         return MessageView::labelled(call);
     }
+    if origin.is_probe() {
+        return MessageView::labelled(format_args!("{call}{} at start-up", operands(body)));
+    }
     let fields: [(_, &dyn Display); 3] =
         [("request", &origin.request), ("key", &origin.key), ("attempt", attempt)];
     let token = origin.fence.map(|it| format!(" with token {}", it.token)).unwrap_or_default();
-    MessageView::new(format_args!("{call} {}{token}", origin.request), &fields)
+    MessageView::new(format_args!("{call}{} {}{token}", operands(body), origin.request), &fields)
+}
+
+/// The row and the value of a call: `[7]=5` for a write, `(5)` for an argument other than 0.
+fn operands(body: &Body) -> String {
+    let row = |key, change| match change {
+        Change::Set(Some(value)) | Change::Insert(Some(value)) => format!("[{key}]={value}"),
+        Change::Add(amount @ ..0) => format!("[{key}]-={}", amount.unsigned_abs()),
+        Change::Add(amount) => format!("[{key}]+={amount}"),
+        Change::Delete => format!("[{key}]=null"),
+        Change::Set(None) | Change::Insert(None) => format!("[{key}]"),
+    };
+    let argument = |value: i64| if value == 0 { String::new() } else { format!("({value})") };
+    match body {
+        Body::Operation(_, value) => argument(*value),
+        Body::Publish(events) if events.len() == 1 => argument(events[0].value),
+        Body::Statement(Statement { verb, key, .. }) => match verb {
+            Verb::Write(write) => row(key, write.change),
+            Verb::Read { .. } | Verb::Lock { .. } | Verb::Acquire(_) | Verb::Release(_) => {
+                format!("[{key}]")
+            }
+            _ => String::new(),
+        },
+        Body::Cache(cache::Query { key, verb, .. }) => match *verb {
+            cache::Verb::Put(Reply { value, .. }) | cache::Verb::Insert(value) => {
+                row(key, Change::Set(Some(value)))
+            }
+            cache::Verb::Add(amount) => row(key, Change::Add(amount)),
+            cache::Verb::LookUp | cache::Verb::Get | cache::Verb::Invalidate => format!("[{key}]"),
+        },
+        _ => String::new(),
+    }
 }

@@ -57,7 +57,7 @@ kinds! {
     /// The kinds of message.
     pub enum Kind of Message {
         /// A caller checks whether a replica is healthy.
-        Message::Request(it) if it.origin.is_probe() => HealthCheck = "health check", Dot, Quiet;
+        Message::Request(it) if it.origin.is_health_check() => HealthCheck = "health check", Dot, Quiet;
         /// A block calls an operation of another one.
         Message::Request(_) => Request = "request", Wedge, Trying;
         /// The operation was successful.
@@ -159,6 +159,8 @@ pub struct Reply {
     pub value: i64,
     /// The row that the value comes from.
     pub seen: Option<Seen>,
+    /// Whether the value is that of this row, and not one that a service has computed.
+    pub is_row: bool,
     pub status: Status,
 }
 
@@ -203,7 +205,7 @@ impl Request {
 }
 
 impl Origin {
-    /// The number of health checks, which no load sends.
+    /// The number of health checks and of the steps at start-up, which no load sends.
     const PROBE: u32 = u32::MAX;
 
     /// The origin of a health check.
@@ -211,8 +213,18 @@ impl Origin {
         Origin { request: Origin::PROBE, ..Origin::default() }
     }
 
+    /// The origin of what a new process does before it is ready.
+    pub fn startup() -> Origin {
+        Origin { order: 1, ..Origin::probe() }
+    }
+
+    /// Whether it is of no load's request, so that promises are not about it.
     pub fn is_probe(&self) -> bool {
         self.request == Origin::PROBE
+    }
+
+    pub fn is_health_check(&self) -> bool {
+        self.is_probe() && self.order == 0
     }
 
     /// The origin of what a step does. `step` tells it apart from all else that the operation does.

@@ -118,7 +118,8 @@ pub struct Commit {
     /// Its idempotency keys, each with its expiry.
     pub keys: Vec<(IdempotencyKey, Time)>,
     pub fence: Option<Fence>,
-    /// With two-phase commit: its transaction, and the number of the participants.
+    /// With two-phase commit: its transaction, and the number of the participants; 0 if the shard has
+    /// acknowledged a decision of which it had nothing to commit.
     pub part_of: Option<(TransactionId, u16)>,
     /// Without a primary: the version of its rows.
     pub timestamp: Option<Version>,

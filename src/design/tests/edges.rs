@@ -14,6 +14,9 @@ fn back_off_spaces_the_retries() {
         ("exponential(100ms..200ms)", 600.0, 600.0),
         ("equal(100ms..10s)", 1_033.0, 1_067.0),
         ("full(100ms..10s)", 666.0, 734.0),
+        // Each wait is between the base and three times the last one, up to the cap: 200, 350 and 575 ms on average.
+        ("decorrelated(100ms..10s)", 1_047.0, 1_203.0),
+        ("decorrelated(100ms..100ms)", 300.0, 300.0),
         ("none", 0.0, 0.0),
     ] {
         let mut outcome = start(&format!(
@@ -238,5 +241,23 @@ fn the_reads_and_the_writes_of_a_store_have_their_own_faults() {
              until 2s"
         ));
         assert_eq!(outcome.latency("users"), latency, "{operation}");
+    }
+}
+
+/// Each attempt takes 1.5 s, and may take 1 s. With an idempotency key, the second waits for the first.
+#[test]
+fn a_late_response_ends_a_call_unless_it_is_dropped() {
+    for (policy, successes, latency) in
+        [("", 1, 1_500.0), ("late=drop", 0, 2_000.0), ("late=drop idempotent", 1, 1_500.0)]
+    {
+        let outcome = run(&format!(
+            "load users once at 1s
+               do api.get
+             service api
+               on get: work 1500ms
+             edge users -> api timeout=1s retries=1 backoff=none {policy}
+             until 5s"
+        ));
+        assert_eq!((outcome.successes("users"), outcome.latency("users")), (successes, latency));
     }
 }

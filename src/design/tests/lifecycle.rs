@@ -128,6 +128,31 @@ fn an_autoscaler_can_follow_the_lag() {
     }
 }
 
+/// Forty users keep as many requests in the service. With n replicas of one worker, 40 - n wait: 4 at each of 8, and 1
+/// at each of 20. The CPU is always busy, and with enough workers nobody waits.
+#[test]
+fn an_autoscaler_can_follow_the_queue() {
+    for (settings, least, most) in [
+        ("workers=1 autoscale=1..30 at 4 signal=queue", 8, 9),
+        ("workers=1 autoscale=1..30 at 1 signal=queue", 20, 23),
+        ("workers=1 autoscale=1..30 at 70%", 30, 30),
+        ("workers=40 autoscale=1..30 at 4 signal=queue", 1, 1),
+    ] {
+        let mut outcome = start(&format!(
+            "load users closed 40
+               do api.get
+             service api replicas=6 period=5s cooldown=5s start=1s drain=1s {settings}
+               on get: work 100ms
+             edge users -> api balance=least
+             until 100s"
+        ));
+        let each = if settings.contains("workers=40") { 40 } else { 1 };
+        for at in [80_000, 90_000] {
+            within(settings, workers(&mut outcome, at) / each, least..=most);
+        }
+    }
+}
+
 /// One of three servers restarts, and needs five times as long for its work at first. With its full share of the
 /// requests it falls behind. A share that grows with its speed is no problem.
 #[test]
@@ -148,5 +173,62 @@ fn slow_start_protects_a_server_that_is_not_warm() {
              until 20s"
         ));
         within(policy, outcome.between(5_000, 20_000, |it| it.failures("users")), failures);
+    }
+}
+
+/// The machine is back at 2 s. Its start-up takes 500 ms. If that fails, it begins again after a back-off of 1 s, then
+/// of 2 s, and 100 ms of start. Callers learn of that after 100 ms.
+#[test]
+fn a_process_is_ready_after_its_startup_operation() {
+    for (flag, errors, failures, calls) in
+        [("", 0, 0, 0), ("startup", 0, 50, 1), ("startup", 100, 480, 3)]
+    {
+        let mut outcome = api(
+            "start=100ms discovery=100ms",
+            &format!(
+                "skip\n           on load {flag}: config.get\n         external config latency=500ms"
+            ),
+            &format!(
+                "at 0s input config errors {errors}%\nat 1999ms crash api\nat 1999ms restart api\nat 5s input config reset"
+            ),
+        );
+        within(flag, outcome.until(10_000).failures("users"), failures.max(1) - 1..=failures + 1);
+        assert_eq!(outcome.requests("config"), calls, "{flag} {errors}");
+    }
+}
+
+/// Thirty replicas crash together, and each needs 200 ms of a store with two connections within 1 s to start. In step
+/// and at a fixed pace, they keep its queue full of reads that nobody waits for any more.
+#[test]
+fn a_herd_of_restarts_needs_back_off() {
+    for (restart, is_up) in [("restart=200ms", false), ("restart=1..30s restart-jitter", true)] {
+        let mut outcome = start(&format!(
+            "cron poison once at 1s
+               do broadcast api.get
+             service api replicas=30 workers=1 start=100ms {restart}
+               on get: crash
+               on load startup: read policies
+             store policies workers=2 read=200ms
+             edge api -> policies timeout=1s
+             until 120s"
+        ));
+        let running = workers(&mut outcome, 100_000);
+        assert_eq!(running == 30, is_up, "{restart}: {running}");
+    }
+}
+
+/// Twenty replicas crash at 1 s. With jitter, about half of them are back after half of the back-off.
+#[test]
+fn jitter_spreads_the_restarts() {
+    for (jitter, running) in [("", 0..=0), ("restart-jitter", 3..=17)] {
+        let mut outcome = start(&format!(
+            "cron poison once at 1s
+               do broadcast api.get
+             service api replicas=20 workers=1 start=0ms restart=10s {jitter}
+               on get: crash
+             until 20s"
+        ));
+        within(jitter, workers(&mut outcome, 6_000), running);
+        assert_eq!(workers(&mut outcome, 11_100), 20);
     }
 }

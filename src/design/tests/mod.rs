@@ -4,6 +4,7 @@
 //! scenario says so. By default a read takes 1 ms, a write 5 ms, and a request to a cache or a broker 1 ms.
 #![allow(clippy::float_arithmetic, reason = "formulas of queueing theory have fractions")]
 
+mod atomicity;
 mod brokers;
 #[cfg(feature = "planted-bugs")]
 mod bugs;
@@ -13,6 +14,7 @@ mod edges;
 mod histories;
 mod lifecycle;
 mod model;
+mod networks;
 mod outcome;
 mod overload;
 mod promises;
@@ -22,4 +24,6 @@ mod replicas;
 mod routing;
 mod sagas;
 mod steps;
+mod texts;
 mod transactions;
+mod version_1;

@@ -35,6 +35,12 @@ fn each_mistake_has_one_error_on_its_line() {
         ("service web\n  on show: api.gte", 5, "get"),
         ("load idle open 1/s", 4, "idle does nothing"),
         ("load slow open 1/s think=1s\n  do skip", 4, "“think” needs a closed load"),
+        ("load slow closed 10001 think=1s\n  do skip", 4, "from 1 to 10000"),
+        ("promise p99 < 300ms", 4, "as in p99 of users < 300ms"),
+        ("promise p99.9 < 300ms", 4, "Expected “of” as in p99 of users < 300ms"),
+        ("promise availability >= 99.9%", 4, "as in 99.9% of users succeed"),
+        ("  on put: rows.drop\nstore rows", 4, "not a service or a broker or an external"),
+        ("  on one startup: skip\n  on two startup: skip", 5, "for one operation of a service"),
         ("service web period=5s", 4, "“period” needs autoscale"),
         ("service web replicas=3 max-replicas=2", 4, "at least as many"),
         ("store rows replicas=3 mode=quorum fencing", 4, "“fencing” needs a primary"),
@@ -207,5 +213,15 @@ fn a_mistyped_operation_of_an_external_dependency_is_a_warning() {
             "load users every 1s\n  do bank.{called}\nexternal bank\n  on charge: wait 5ms\nuntil 1s"
         );
         assert_eq!(scenario(&design).start().unwrap().remarks().len(), count, "{called}");
+    }
+}
+
+#[test]
+fn an_operation_that_nothing_calls_is_a_warning() {
+    for (rest, count) in
+        [(": skip", 1), (" startup: skip", 0), (": skip\nedge users -> api probe=start", 0)]
+    {
+        let sim = scenario(&format!("{USERS}\n  on start{rest}")).start().unwrap();
+        assert_eq!(sim.remarks().len(), count, "{rest}");
     }
 }

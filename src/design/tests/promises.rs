@@ -276,3 +276,17 @@ fn the_requests_of_a_restarted_load_are_new_ones() {
         until 4s");
     assert_eq!(outcome.promise(), Holds);
 }
+
+#[test]
+fn a_fact_can_be_forbidden() {
+    use run::assessment::PropertyResult::{Holds, NotExercised, Violated};
+    for (step, result) in [
+        ("fact leaked if request = 7", Violated),
+        ("fact leaked if key < 0", Holds),
+        ("fact laeked", NotExercised),
+    ] {
+        let outcome =
+            run(&format!("load users every 100ms\n  do {step}\npromise never leaked\nuntil 2s"));
+        assert_eq!(outcome.promise(), result, "{step}");
+    }
+}

@@ -101,3 +101,19 @@ fn recovery_is_judged_from_the_end_of_a_deploy() {
         assert_eq!(outcome.recovery(), result, "{step}");
     }
 }
+
+/// From 20 s on, 40 % of the requests fail.
+#[test]
+fn a_single_request_can_be_the_fault() {
+    for (flag, result) in [(1, Stuck), (0, Holds)] {
+        let outcome = run(&format!(
+            "load users open 200/s
+               do x = read flags[0]; fail if x = 1 and 40%
+             cron push once at 20s
+               do write flags[0] {flag}
+             store flags
+             until 60s"
+        ));
+        assert_eq!(outcome.recovery(), result);
+    }
+}

@@ -184,7 +184,7 @@ fn all_replicas_have_the_same_log_after_a_failover() {
 }
 
 /// Four faults of random nodes with a prefix, one every 5 s, each for up to 3.5 s.
-fn faults(prefix: &str, rng: &mut Rng, kinds: [(&str, &str); 2]) -> String {
+pub fn faults(prefix: &str, rng: &mut Rng, kinds: [(&str, &str); 2]) -> String {
     let fault = |round: u64| {
         let (node, begin) = (rng.below(3), 1_000 + round * 5_000 + rng.below(1_000));
         let ((fault, repair), end) = (kinds[rng.below(2) as usize], begin + 500 + rng.below(3_000));

@@ -327,3 +327,25 @@ fn a_lease_needs_fencing() {
     let released = "lease locks for 5s: add rows 1";
     assert_eq!(rows(&race(released, released, "fencing\nstore locks"))[0], 2);
 }
+
+/// The second request needs the row 10 ms after the first, which has 100 ms of other work.
+#[test]
+fn an_unlock_or_a_write_ends_the_transaction_of_a_lock() {
+    for (steps, is_released, has_warning) in [
+        ("lock rows", false, false),
+        ("lock rows; unlock rows", true, false),
+        ("lock rows; lock rows[5]; unlock rows", true, false),
+        ("lock rows shared; lock rows; write rows", true, false),
+        ("lock rows; lock rows[5]; write rows", false, false),
+        ("lock rows; unlock rows if 100%", false, true),
+        ("unlock rows", true, true),
+    ] {
+        let design = format!(
+            "load first once at 1s keys=1\n  do {steps}; wait 100ms\n\
+             load second once at 1010ms keys=1\n  do write rows\nstore rows\nuntil 2s"
+        );
+        assert_eq!(run(&design).latency("second") < 10.0, is_released, "{steps}");
+        let warnings = super::outcome::scenario(&design).start().unwrap().remarks().len();
+        assert_eq!(warnings, usize::from(has_warning), "{steps}");
+    }
+}

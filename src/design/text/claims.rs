@@ -46,6 +46,7 @@ const FORMS: &[Form] = &[
     form("N = N within T", "held = sold within 2s", |it| Claim::Equal(it.name(0), it.name(1), it.time())),
     form("never N and N", "never paid and cancelled", |it| Claim::Never(it.name(0), it.name(1))),
     form("never both N and N", "never paid and cancelled", |it| Claim::Never(it.name(0), it.name(1))),
+    form("never N", "never leaked", |it| Claim::Never(it.name(0), it.name(0))),
     form("N in order [for each key][per|by key]", "mailed in order for each key", |it| Claim::InOrder(it.name(0))),
     form("N [are|is] answered within|in T for S [over T]", ANSWERED, Slots::answered),
     form("S of N [requests][are] answered within|in T [over T]", "99% of users answered within 2s", Slots::answered),
@@ -146,7 +147,18 @@ impl Slots {
             "S" => self.share = units::share(cursor)?,
             "P" => {
                 self.share =
-                    percentile(cursor).ok_or_else(|| start.expected("a percentile like p99"))?
+                    percentile(cursor).ok_or_else(|| start.expected("a percentile like p99"))?;
+                self.is_likely = true;
+            }
+            "I" if units::is_share(start) => {
+                return Err(
+                    start.error(format!("Say which load a share is about, as in {SUCCEEDS}"))
+                );
+            }
+            "I" if start.peek(units::span).is_ok() => {
+                return Err(start.error(format!(
+                    "Say which load or broker a time is about, as in {PERCENTILE} or lag of events < 5s"
+                )));
             }
             "I" => self.number = units::integer(cursor, -limits::NUMBER, limits::NUMBER)?,
             "U" if self.comparison == Comparison::AtMost => {

@@ -11,6 +11,7 @@ mod options;
 pub mod print;
 mod reader;
 mod requests;
+mod respell;
 mod scan;
 pub mod settings;
 mod statements;
@@ -25,6 +26,7 @@ pub mod walk;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use lines::comment_start;
 pub(crate) use normalise::normalise;
 pub use print::print;
 pub(crate) use scan::check_name;

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::settings::{Setting, Settings, Value};
-use super::tree::{Call, Edge, Kind, Name, Request, Row, Tree, Verb, Write};
+use super::tree::{Act, Call, Edge, Kind, Name, Request, Row, Tree, Verb, Write};
 use super::values;
 
 /// Merges the edges of each pair, drops default settings, orders the others, and gives each request the form
@@ -61,7 +61,24 @@ pub fn requests(tree: &mut Tree) {
             block.operations.iter().map(|it| (block.name.text.clone(), it.name.text.clone())),
         );
     }
+    let unlocked = |request: &Request| match request {
+        Request::Operation(Call { block, operation, with: None })
+            if operation.text == "unlock" && kinds.get(&block.text) == Some(&Kind::Store) =>
+        {
+            Some(block.clone())
+        }
+        _ => None,
+    };
     tree.each_step(&mut |step| {
+        if let Act::Call { into, requests, via, undo } = &mut step.act {
+            // A failure releases the locks anyway.
+            undo.take_if(|it| unlocked(it).is_some());
+            if let (None, [only], None, None) = (into, &requests[..], via, undo)
+                && let Some(store) = unlocked(only)
+            {
+                step.act = Act::Unlock(store);
+            }
+        }
         for request in step.act.requests_mut() {
             let Some(kind) = kinds.get(&request.block().text).copied() else { continue };
             let block = request.block().clone();

@@ -18,6 +18,7 @@ const WIDTH: usize = 120;
 /// The lines of a design.
 pub fn print(tree: &Tree) -> Vec<String> {
     let mut printer = Printer::new(tree);
+    printer.lines.extend(tree.preamble.iter().map(|it| comment(it)));
     for it in &tree.regions {
         printer.line(0, format!("region {}{}", it.name.text, settings(&it.settings)), &it.comments);
     }
@@ -191,6 +192,7 @@ impl Printer<'_> {
             }
             Act::Lease(it, time, _) => format!("lease {} for {}", row(it), Span(*time)),
             Act::Return(value) => format!("return{}", part(value.as_ref().map(expression), "")),
+            Act::Unlock(store) => format!("unlock {}", store.text),
             Act::Fail => "fail".into(),
             Act::Reject => "reject".into(),
             Act::Crash => "crash".into(),
@@ -323,6 +325,7 @@ pub fn claim(claim: &Claim) -> String {
             format!("{} => {} within {}", a.text, b.text, Span(*within))
         }
         Claim::Equal(a, b, within) => format!("{} = {} within {}", a.text, b.text, Span(*within)),
+        Claim::Never(a, b) if a.text == b.text => format!("never {}", a.text),
         Claim::Never(a, b) => format!("never {} and {}", a.text, b.text),
         Claim::InOrder(fact) => format!("{} in order for each key", fact.text),
         Claim::Answered { load, within, share, over } => {

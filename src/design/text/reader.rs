@@ -66,9 +66,13 @@ pub struct Reader<'a> {
 
 /// Reads all statements.
 pub fn read<'a>(text: &[&'a str], keywords: &[&str]) -> Reader<'a> {
-    let (lines, comments) = lines::split(text);
+    let (mut lines, comments) = lines::split(text);
+    let preamble = lines.first_mut().map_or(Vec::new(), |first| {
+        let above = &mut first.comments.above;
+        above.drain(..above.iter().rposition(String::is_empty).map_or(0, |it| it + 1)).collect()
+    });
     let mut reader = Reader {
-        tree: Tree { comments, ..Tree::default() },
+        tree: Tree { preamble, comments, ..Tree::default() },
         errors: Vec::new(),
         repeated: Vec::new(),
         lines: lines.into_iter().peekable(),
@@ -225,15 +229,21 @@ impl<'a> Reader<'a> {
         let (name, table) = (name?, tables::of(kind));
         let arrivals = kind.is_load().then(|| {
             let start = *cursor;
-            self.report(arrivals(cursor)).unwrap_or_else(|| {
+            self.report(arrivals(cursor)).or_else(|| {
                 *cursor = start;
                 while !cursor.is_empty() && !is_key(*cursor, table) {
                     cursor.take(|c| !c.is_whitespace());
                 }
-                Arrivals::Open(Rate(1_000))
+                None
             })
         });
         let settings = self.settings(cursor, table);
+        // Wrong arrivals are replaced by some that suit the settings, so that these are no further errors.
+        let stand_in = match settings.find("think") {
+            Some(_) => Arrivals::Closed(1),
+            None => Arrivals::Open(Rate(1_000)),
+        };
+        let arrivals = arrivals.map(|it| it.unwrap_or(stand_in));
         self.tree.blocks.push(Block {
             kind,
             name,

@@ -26,7 +26,7 @@ pub const STATEMENTS: &[StatementSpec] = &[
         example: "on checkout: work 2..5ms; pay.charge; fact placed",
         help: "Declares an operation of the service or external above; on events.placed: consumes events. Steps \
                are work, wait, calls, send, publish, broadcast, read, scan, write, add, insert, delete, lock, \
-               invalidate, x = read accounts, fact, return, fail, reject, crash and skip. if, else, try, repeat, \
+               unlock, invalidate, x = read accounts, fact, return, fail, reject, crash and skip. if, else, try, repeat, \
                transaction and lease have steps after a colon, or indented below.",
     },
     StatementSpec {

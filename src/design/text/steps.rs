@@ -1,7 +1,7 @@
 //! Reads the steps of an operation, with their nesting.
 
 use kernel::action::Ppm;
-use run::syntax::unknown_name_error;
+use run::syntax::{nearest, unknown_name_error};
 
 use super::lines::Line;
 use super::reader::Reader;
@@ -14,8 +14,9 @@ use crate::limits;
 /// The first words of steps with a body.
 const COMPOUND: [&str; 6] = ["if", "for", "try", "repeat", "transaction", "lease"];
 /// The first words of other steps that are no requests.
-const PLAIN: [&str; 10] =
-    ["work", "wait", "sleep", "send", "fact", "return", "fail", "reject", "crash", "skip"];
+const PLAIN: [&str; 11] = [
+    "work", "wait", "sleep", "send", "fact", "return", "fail", "reject", "crash", "skip", "unlock",
+];
 
 /// Words of other languages, and what is written instead.
 const FOREIGN: [(&str, &str); 6] = [
@@ -317,10 +318,10 @@ fn plain(cursor: &mut Cursor) -> Read<Act> {
         if let Some((_, meant)) = FOREIGN.iter().find(|(foreign, _)| *foreign == word) {
             return Err(cursor.error(format!("There is no step “{word}”: write {meant}")));
         }
-        let message = unknown_name_error("step", word, first_words());
-        return Err(match message.ends_with('?') && !word.is_empty() {
-            true => cursor.error(message),
-            false => cursor.expected("a step like work 5ms, pay.charge or read orders"),
+        let known: Vec<&str> = first_words().collect();
+        return Err(match nearest(word, &known) {
+            Some(_) if !word.is_empty() => cursor.error(unknown_name_error("step", word, known)),
+            _ => cursor.expected("a step like work 5ms, pay.charge or read orders"),
         });
     }
     Ok(match cursor.keyword_of(&PLAIN) {
@@ -330,6 +331,7 @@ fn plain(cursor: &mut Cursor) -> Read<Act> {
         Some("send") => Act::Send(request(cursor)?),
         Some("fact") => Act::Fact(requests::fact(cursor)?),
         Some("return") => Act::Return(optional_expression(cursor)?),
+        Some("unlock") => Act::Unlock(cursor.name("a store")?),
         Some("fail") => Act::Fail,
         Some("reject") => Act::Reject,
         Some("crash") => Act::Crash,

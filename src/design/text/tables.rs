@@ -146,6 +146,16 @@ choices! {
     }
 }
 
+choices! {
+    /// What becomes of a successful response after the timeout of its attempt, while the call is being retried.
+    pub enum Late {
+        /// It ends the call.
+        Accept = "accept";
+        /// It is lost with its connection.
+        Drop = "drop";
+    }
+}
+
 /// The settings of a kind of block.
 pub fn of(kind: Kind) -> &'static [Spec] {
     match kind {
@@ -299,6 +309,7 @@ const SERVICE: &[Spec] = &[
         Syntax::Spans,
         "The back-off after a crash step, which doubles each time.",
     ),
+    flag("restart-jitter", "Each wait after a crash is random, up to that back-off."),
     spec(
         "measured",
         "",
@@ -406,6 +417,7 @@ pub const OPERATION: &[Spec] = &[
         "It survives a crash, and repeats steps and compensations until their outcome is known.",
     )
     .or(&["durable"]),
+    flag("startup", "A new process runs it before it is ready, and crashes if it fails."),
     delay("latency", "0ms", "How long it waits before its first step."),
     ERRORS,
     FAILS,
@@ -446,6 +458,11 @@ pub const EDGE: &[Spec] = &[
     .or(&["retry"]),
     spec("backoff", "full(50ms..1s)", Syntax::Backoff, "How long the caller waits before a retry.")
         .or(&["back-off"]),
+    choice(
+        "late",
+        Late::WORDS,
+        "Whether a response after its timeout still ends a call that is being retried.",
+    ),
     spec("budget", "", Syntax::Share, "The retry budget, as a share of the calls.")
         .slider("1%", "100%"),
     span(

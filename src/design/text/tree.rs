@@ -34,6 +34,8 @@ pub struct Comments {
 /// A whole design.
 #[derive(Clone, Debug, Default)]
 pub struct Tree {
+    /// The comments about the whole design: those above the first statement, up to the last empty one.
+    pub preamble: Vec<String>,
     pub regions: Vec<Region>,
     pub distances: Vec<Distance>,
     pub blocks: Vec<Block>,
@@ -155,6 +157,8 @@ pub enum Act {
     Transaction(Option<Isolation>, Vec<Step>),
     /// `lease locks for 5s: …`
     Lease(Row, Duration, Vec<Step>),
+    /// `unlock orders`: ends the transaction that a `lock` has begun, without a write.
+    Unlock(Name),
     /// `return`, `return price`
     Return(Option<Expression>),
     /// `fail`: an error, which callers retry.
@@ -324,7 +328,7 @@ pub enum Claim {
     LeadsTo(Name, Name, Duration),
     /// `held = sold within 2s`
     Equal(Name, Name, Duration),
-    /// `never paid and cancelled`
+    /// `never paid and cancelled`; `never leaked` has the same fact twice.
     Never(Name, Name),
     /// `mailed in order for each key`
     InOrder(Name),

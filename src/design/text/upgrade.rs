@@ -3,18 +3,23 @@
 use std::collections::BTreeSet;
 
 use super::lines::comment_start;
+use super::respell::respell;
 use super::tables::Mode;
 use super::tree::{Claim, Kind, Request};
 use super::{normalise, reader};
 
-/// Returns one line for each line. The defaults of version 1 are appended, and of what was said twice the last
-/// one stays. A line with an error gets no settings.
+/// Returns one line for each line. The spellings of version 1 are replaced, its defaults are appended, and of what was
+/// said twice the last one stays. A line with an error gets no settings.
 pub fn upgrade(lines: &[&str]) -> Vec<String> {
-    let reader::Reader { mut tree, errors, mut repeated, .. } = reader::read(lines, &[]);
+    let old: Vec<&str> = lines.iter().map(|it| it[..comment_start(it)].trim_end()).collect();
+    let names = old.iter().map(|it| it.split_whitespace());
+    let caches: Vec<&str> =
+        names.filter_map(|mut it| it.next().filter(|it| *it == "cache").and(it.next())).collect();
+    let mut code: Vec<String> = old.iter().map(|it| respell(it, &caches)).collect();
+    let respelled = code.clone();
+    let reader::Reader { mut tree, errors, mut repeated, .. } =
+        reader::read(&respelled.iter().map(String::as_str).collect::<Vec<_>>(), &[]);
     normalise::requests(&mut tree);
-    let mut code: Vec<String> =
-        lines.iter().map(|it| it[..comment_start(it)].trim_end().into()).collect();
-    let ends: Vec<usize> = code.iter().map(String::len).collect();
 
     repeated.sort_by_key(|it| (it.later.line, it.earlier.start));
     for all in repeated.chunk_by(|a, b| a.later.line == b.later.line) {
@@ -36,7 +41,10 @@ pub fn upgrade(lines: &[&str]) -> Vec<String> {
     for block in tree.blocks.iter().filter(|it| !wrong.contains(&it.name.position.line)) {
         let (settings, is_store) = (&block.settings, block.kind == Kind::Store);
         let has_primary = settings.choice("mode", Mode::ALL) != Mode::Quorum;
+        // A full cache evicted the entry that would expire first.
+        let can_fill = block.kind == Kind::Cache && settings.find("size").is_some();
         for (applies, key, value) in [
+            (can_fill && !settings.flag("sliding"), "evict", "fifo"),
             (block.kind == Kind::Load, "keys", "1"),
             (is_store && has_primary && settings.count("replicas") > Some(1), "reads", "any"),
             (is_store && locked.contains(block.name.text.as_str()), "transaction-timeout", "5s"),
@@ -46,5 +54,9 @@ pub fn upgrade(lines: &[&str]) -> Vec<String> {
             }
         }
     }
-    code.into_iter().zip(lines).zip(ends).map(|((code, line), end)| code + &line[end..]).collect()
+    code.into_iter()
+        .zip(lines)
+        .zip(old)
+        .map(|((code, line), old)| code + &line[old.len()..])
+        .collect()
 }

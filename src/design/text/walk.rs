@@ -235,8 +235,9 @@ impl Tree {
     pub fn references(&mut self, visit: &mut Visit) {
         self.each_step(&mut |step| {
             step.act.requests_mut().into_iter().for_each(|it| it.references(visit));
-            if let Act::Call { via: Some(block), .. } | Act::Lease(Row { block, .. }, ..) =
-                &mut step.act
+            if let Act::Call { via: Some(block), .. }
+            | Act::Lease(Row { block, .. }, ..)
+            | Act::Unlock(block) = &mut step.act
             {
                 visit(block, None);
             }

@@ -12,7 +12,7 @@ mod tokens;
 #[doc(hidden)]
 pub use groups::Groups;
 pub use links::{NO_SETTING, parse_change, write_change};
-pub use spelling::{plain, quoted, refused, shown, unknown, unknown_name_error, visible};
+pub use spelling::{nearest, plain, quoted, refused, shown, unknown, unknown_name_error, visible};
 pub use tokens::{SyntaxError, Token, Tokens};
 
 use kernel::action::{Action, Link};

@@ -207,14 +207,14 @@ impl Handler<'_, '_, '_> {
     fn receive(&mut self, from: NodeId, request: Request) {
         let caller = request.caller(from);
         if !self.it.process.is_serving() {
-            if !request.origin.is_probe() {
+            if !request.origin.is_health_check() {
                 self.cx.meters.own.requests += 1;
                 self.cx.meters.own.end(Duration::ZERO, Some(Reason::Refused));
             }
             return self.cx.respond(caller, Err(Reason::Refused.into()));
         }
         let Body::Operation(operation, value) = request.body else { return self.on_ping(caller) };
-        if let Some(leader) = self.other_leader().filter(|_| !request.origin.is_probe()) {
+        if let Some(leader) = self.other_leader().filter(|_| !request.origin.is_health_check()) {
             return self.cx.redirect(caller, leader);
         }
         let mut task = Task::new(operation, request.origin, Client::Caller(caller), self.cx);
@@ -255,7 +255,7 @@ impl Handler<'_, '_, '_> {
         let (origin, is_keyed) =
             (task.origin, cx.policy(edge).key_ttl.is_some() && !task.origin.is_probe());
         task.keyed_by = (is_keyed && admission.is_ok()).then_some(edge);
-        cx.meters.own.requests += u64::from(!origin.is_probe());
+        cx.meters.own.requests += u64::from(!origin.is_health_check());
         let source = match task.client {
             Client::Caller(caller) => caller.into(),
             _ => Source::Broker(cx.model.edge(edge).from),
@@ -402,6 +402,8 @@ impl Handler<'_, '_, '_> {
         }
         if let Client::Consumer(delivery) = task.client {
             self.on_consumed(task.operation, delivery, result);
+        } else if !self.it.process.is_serving() {
+            self.on_started(result.is_ok());
         }
     }
 }
@@ -410,7 +412,9 @@ impl Handler<'_, '_, '_> {
 fn respond(handle: Handle, task: &Task, result: Outcome, cx: &mut Context) {
     cx.trace_end(handle, &result);
     task.origin.trace.close(cx.kernel, if result.is_ok() { Tone::Good } else { Tone::Bad });
-    if !task.origin.is_probe() {
+    // The node's own start-up is no request.
+    if !task.origin.is_health_check() && !(task.origin.is_probe() && task.client == Client::Nobody)
+    {
         cx.meters.own.end(cx.now.since(task.since), result.err().map(|it| it.reason));
     }
     if let Client::Caller(caller) = task.client {

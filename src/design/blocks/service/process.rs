@@ -7,6 +7,7 @@ use kernel::dist::Latency;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::statistics::Phase;
+use pattern::tracing::Source;
 use pattern::view::NodeView;
 
 use super::{Handler, Service, respond};
@@ -18,13 +19,13 @@ use crate::runtime::failure::Reason;
 use crate::runtime::keys::KeyQuery;
 use crate::runtime::message::{Message, Origin};
 use crate::runtime::observation::Observation;
-use crate::runtime::runner::core_usage;
+use crate::runtime::runner::{Client, Task, core_usage};
 use crate::runtime::timers::Timer;
 
 #[derive(Clone, Copy, Debug, Default, Hash)]
 pub struct Process {
     phase: Phase,
-    /// When it became ready.
+    /// When it began its start-up operation, or became ready.
     since: Time,
     /// The wait after its last crash.
     backoff: Duration,
@@ -90,8 +91,12 @@ impl Handler<'_, '_, '_> {
         if self.announced().0 != self.is_wanted() {
             self.announce_later(self.is_wanted());
         }
+        let is_warm = is_first && self.cx.now == Time::ZERO;
         match self.is_wanted() {
-            true => self.become_ready(is_first && self.cx.now == Time::ZERO),
+            true if !is_warm && self.startup().is_some() => {
+                self.enter(Phase::Starting, Duration::ZERO)
+            }
+            true => self.become_ready(is_warm),
             false => self.stop(),
         }
     }
@@ -114,6 +119,34 @@ impl Handler<'_, '_, '_> {
         let length = self.declared.lifecycle.start.draw(self.cx.rng());
         self.enter(Phase::Starting, length);
         if !self.declared.lifecycle.has_readiness {
+            self.announce_later(true);
+        }
+    }
+
+    /// The operation that a new process runs.
+    fn startup(&self) -> Option<u8> {
+        (0..).zip(&self.cx.block.operations).find(|it| it.1.is_startup).map(|it| it.0)
+    }
+
+    /// Runs that operation, which needs no worker.
+    fn start_up(&mut self) {
+        let Some(operation) = self.startup() else { return self.on_started(true) };
+        let cx = &mut *self.cx;
+        let origin = Origin::startup().then(cx.next_serial().into()).then(cx.me().0.into());
+        let task = Task::new(operation, origin, Client::Nobody, cx);
+        let handle = self.it.runner.tasks.insert(cx.next_serial(), task);
+        let name = &cx.block.operations[usize::from(operation)].name;
+        cx.trace_received(handle, (&origin, origin.key), name, Source::Load);
+        self.it.process.since = cx.now;
+        self.it.runner.start(handle, cx);
+    }
+
+    pub(super) fn on_started(&mut self, has_succeeded: bool) {
+        if !has_succeeded {
+            return self.crash();
+        }
+        self.become_ready(false);
+        if self.declared.lifecycle.has_readiness {
             self.announce_later(true);
         }
     }
@@ -191,6 +224,10 @@ impl Handler<'_, '_, '_> {
         };
         self.stop();
         self.it.process.backoff = backoff;
+        let backoff = match self.declared.lifecycle.has_jitter {
+            true => Duration(1 + self.cx.rng().below(backoff.0)),
+            false => backoff,
+        };
         self.cx.kernel.note(format_args!("its process crashes, and restarts in {backoff}"));
         self.enter(Phase::Crashed, backoff);
         self.announce_later(false);
@@ -228,10 +265,7 @@ impl Handler<'_, '_, '_> {
                     (self.it.process, std::mem::take(&mut self.it.runner.faults));
                 *self.it = Service { process, ..Service::new(self.declared, self.cx) };
                 self.it.runner.faults = faults;
-                self.become_ready(false);
-                if self.declared.lifecycle.has_readiness {
-                    self.announce_later(true);
-                }
+                self.start_up();
             }
             (Timer::Lifecycle, phase @ (Phase::Draining | Phase::Crashed)) => {
                 self.stop();

@@ -11,7 +11,7 @@ use super::data::{Entry, Row};
 use super::execute::new_commit;
 use super::locks::{Holder, Lock};
 use super::{Handler, Session, Stage};
-use crate::model::{Isolation, Key, Mode};
+use crate::model::{Isolation, Key};
 use crate::runtime::failure::Reason;
 use crate::runtime::message::{Caller, Message, Reply};
 use crate::runtime::slots::Handle;
@@ -164,11 +164,12 @@ impl Handler<'_, '_, '_> {
             Verb::Commit(statements) => (statements, None),
             Verb::Prepare(statements, participants) => (statements, Some(participants)),
             _ => {
-                // A primary that was replaced without knowing it lacks the transaction too. Its response has to rest
-                // on a new entry, which the others refuse, or the coordinator would forget its decision too early.
-                let is_known = self.data.prepared.contains_key(&id) || self.it.ended.outcomes.get(&id) == Some(&true);
-                if !is_known && self.declared.mode != Mode::Async {
-                    self.append(Entry::Finish(id, true));
+                // The transaction has ended at an earlier primary, or its vote was lost, or this primary was replaced
+                // without knowing it. For that case the response rests on a new entry, which the others refuse.
+                let has_committed = self.it.ended.outcomes.get(&id) == Some(&true);
+                if !has_committed && !self.data.prepared.contains_key(&id) {
+                    let nothing = Commit { part_of: Some((id, 0)), ..new_commit(&session.origin) };
+                    self.append(Entry::Commit(Arc::new(nothing)));
                 }
                 self.finish(id, true);
                 return Ok(());

@@ -143,7 +143,7 @@ impl Calls {
         None
     }
 
-    /// A success counts also if the caller has given up that attempt.
+    /// A success counts also if the caller has given up that attempt, unless the edge drops late responses.
     fn on_response(
         &mut self,
         handle: Handle,
@@ -155,7 +155,7 @@ impl Calls {
         let Some(call) = self.open.get_mut(handle) else { return };
         let is_current = attempt == call.attempt && call.phase == Phase::Sent;
         let asked = call.asked.iter_mut().find(|it| is_current && **it == Some(from));
-        if result.is_err() && asked.is_none() {
+        if asked.is_none() && (result.is_err() || cx.policy(call.out.edge).drops_late) {
             return;
         }
         if call.out.owner != Owner::HealthCheck {

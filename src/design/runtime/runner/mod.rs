@@ -432,7 +432,8 @@ impl Runner {
         match (task.undos.last(), handler) {
             (Some(undo), _) if task.undos.len() > handler.map_or(0, |(_, kept)| kept) => {
                 task.step = task::Step { outstanding: 1, ..Default::default() };
-                let undo = super::calls::Outgoing { owner: Owner::Aside(handle), ..undo.call.clone() };
+                let undo =
+                    super::calls::Outgoing { owner: Owner::Aside(handle), ..undo.call.clone() };
                 self.calls.start(undo, cx);
             }
             (_, Some((to, _))) => {

@@ -214,7 +214,7 @@ service service
     queue.add with try
 promise exactly exactly once
 promise never at most once
-promise never and and and
+promise never and and never
 promise recovers => within within 1s
 promise lag answered within 1s for 99%";
     assert_eq!(canonical(text), text);

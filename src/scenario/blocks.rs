@@ -13,7 +13,7 @@ use super::line::Statement;
 use super::script::{Context, ScriptError};
 use super::timed;
 use super::timed::Totals;
-use super::{Scenario, end, limits, naming};
+use super::{Scenario, comments, end, limits, naming};
 use kernel::time::Time;
 use run::syntax::{SyntaxError, Tokens};
 
@@ -32,7 +32,7 @@ pub fn read(
     let (opening, rest) = block.split_first().expect("a block has its opening line");
     let header = Header::gather(rest, Some(trunk), context)?;
     let mut scenario = header.read(Some(trunk), context)?;
-    let (name, from) = opening.read(|words| read_opening(words, trunk, &scenario))?;
+    let (name, from) = opening.read(|words| read_opening(words, trunk, &mut scenario))?;
     let names = scenario.names();
     let names = names.map_err(|it| header.pattern.as_ref().unwrap_or(opening).error(0, it))?;
     if let Some(line) = header.names.first()
@@ -55,7 +55,7 @@ pub fn read(
 fn read_opening(
     words: &mut Tokens,
     trunk: &Scenario,
-    branch: &Scenario,
+    branch: &mut Scenario,
 ) -> Result<(String, Time), SyntaxError> {
     let mut all = vec![words.word("the branch's name")?];
     while !words.is_empty() {
@@ -72,6 +72,12 @@ fn read_opening(
         return Err(first.mistake(format!("A scenario has at most {limit} branches")));
     }
     let time = read_time(*from)?;
+    // Other comments are no reason to begin at 0s.
+    if time > Time::ZERO
+        && comments::is_same_code(&trunk.setup.statements, &branch.setup.statements)
+    {
+        branch.setup.statements.clone_from(&trunk.setup.statements);
+    }
     if let Some(what) = branch::initial_difference(trunk, branch).filter(|_| time > Time::ZERO) {
         return Err(from.mistake(format!("A branch with {what} has to begin at 0s")));
     }

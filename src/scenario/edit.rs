@@ -132,7 +132,24 @@ impl Scenario {
             *self = changed;
             return Ok(());
         }
+        if matches!(change, Change::Remove(_)) && changed.names()?.0 == before.0 {
+            return self.regroup(changed);
+        }
         self.replace(changed).map(|_| ())
+    }
+
+    /// Replaces the scenario by one with the same nodes in other groups. Actions keep the names of their groups,
+    /// and are removed with them.
+    fn regroup(&mut self, mut changed: Scenario) -> Result<(), String> {
+        changed.setup.actions.clear();
+        for (at, text) in self.write_actions(&self.setup.actions) {
+            for action in changed.read_actions(&text).unwrap_or_default() {
+                changed.act(at, action)?;
+            }
+        }
+        changed.until = self.until;
+        *self = changed;
+        Ok(())
     }
 
     /// Replaces the scenario by one that may have other nodes. Returns how many actions and notes

@@ -124,9 +124,11 @@ pub(super) fn read(
     Ok(End { until, goal })
 }
 
-/// The default end of a trunk: some time after its last action or note.
+/// The default end of a trunk: some time after its last action or note, and after all that its statements schedule.
 pub(super) fn implied(trunk: &Scenario) -> End {
-    let until = trunk.until.max(trunk.last() + AFTERMATH).min(limits::UNTIL);
+    let lines: Vec<&str> = trunk.setup.statements.iter().map(String::as_str).collect();
+    let scheduled = trunk.pattern.language().map_or(Time::ZERO, |it| it.last_start(&lines));
+    let until = trunk.until.max(trunk.last().max(scheduled) + AFTERMATH).min(limits::UNTIL);
     End { until, goal: None }
 }
 

@@ -45,7 +45,12 @@ impl<'a> Header<'a> {
         let entry = named_pattern(statements, context)?.or(trunk.map(|trunk| trunk.pattern));
         let mut header = Header::default();
         match entry.and_then(Entry::language) {
-            Some(language) => header.add_all(statements, language)?,
+            Some(language) => {
+                header.add_all(statements, language)?;
+                if let Some(until) = header.until.as_mut().filter(|_| context.version == 1) {
+                    until.text = language.upgrade(&[&until.text]).concat().into();
+                }
+            }
             None => {
                 for statement in statements.iter().filter(|line| !line.is_comment()) {
                     header.add(statement.clone(), syntax::VERBS.contains(&statement.word(0)))?;

@@ -42,6 +42,7 @@ mod blocks;
 mod branch;
 #[doc(hidden)]
 pub mod checkpoints;
+mod comments;
 mod differences;
 mod edit;
 mod end;

@@ -89,6 +89,11 @@ impl<'a> Statement<'a> {
         self.word(0).starts_with('#')
     }
 
+    /// Whether it is a `#` alone.
+    pub fn is_empty_comment(&self) -> bool {
+        self.text.trim() == "#"
+    }
+
     /// Whether it is a step such as `name = read db`, whose first word is a variable and no keyword.
     pub fn is_assignment(&self) -> bool {
         self.indentation() > 0 && self.word(1).starts_with('=')

@@ -85,7 +85,7 @@ fn write_branch(f: &mut fmt::Formatter<'_>, trunk: &Scenario, branch: &Branch) -
     let (actions, notes) = trunk.own(branch);
     write_timed(f, scenario, actions, notes)?;
     let end = scenario.end();
-    // Comments at the end of a text are dropped, so a line has to follow them.
+    // Comments at the end of a text belong to the trunk, so a line has to follow these.
     let last = theirs.statements.last().filter(|_| has_statements);
     let ends_with_comment = last.is_some_and(|line| line.trim_start().starts_with('#'));
     if ends_with_comment || end != implied_by(trunk, scenario) {

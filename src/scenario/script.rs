@@ -10,7 +10,7 @@ use super::header::{Header, missing_pattern};
 use super::line::{self, Statement};
 use super::timed;
 use super::timed::Totals;
-use super::{Scenario, blocks, end, naming, versions};
+use super::{Scenario, blocks, comments, end, naming, versions};
 use kernel::time::Time;
 use run::entry::Entry;
 use run::syntax::{SyntaxError, Tokens};
@@ -71,10 +71,24 @@ pub struct Context {
 pub fn parse(text: &str, catalog: &'static [&'static Entry]) -> Result<Scenario, ScriptError> {
     // Some editors write a byte order mark.
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-    let (version, mut trunk) = statements(text)?;
+    let mut above = line::split(text)?;
+    let is_statement = |line: &Statement| !line.is_comment();
+    let ends = above.iter().position(is_statement).zip(above.iter().rposition(is_statement));
+    let Some((first, last)) = ends else {
+        return Err(ScriptError::at_start("There is no scenario here: it begins with faultline 1"));
+    };
+    let (below, mut trunk) = (above.split_off(last + 1), above.split_off(first + 1));
+    let opening = above.remove(first);
+    let version = read_version(&opening).map_err(|mistake| opening.mistaken(mistake))?;
+    // Version 1 had no variables, so `  title = x` was a title.
+    for line in trunk.iter_mut().filter(|it| version == 1 && it.is_assignment()) {
+        if matches!(line.word(0), "title" | "branch") {
+            line.text = line.text.trim_start().to_string().into();
+        }
+    }
     let context = Context { version, catalog };
-    let first = trunk.iter().position(blocks::opens).unwrap_or(trunk.len());
-    let blocks = trunk.split_off(first);
+    let blocks = trunk.split_off(trunk.iter().position(blocks::opens).unwrap_or(trunk.len()));
+    let trunk = comments::around(above, trunk, below);
     let mut room = Totals::default();
     let mut scenario = read_trunk(&trunk, &mut room, context)?;
     for block in blocks.chunk_by(|_, next| !blocks::opens(next)) {
@@ -99,19 +113,6 @@ fn read_trunk(
     timed::read(&header.timed, &names, Time::ZERO, room, &mut scenario)?;
     header.read_end(end::implied(&scenario), &mut scenario)?;
     Ok(scenario)
-}
-
-/// The version, and the lines after it up to the last statement.
-fn statements(text: &str) -> Result<(u32, Vec<Statement<'_>>), ScriptError> {
-    let mut lines = line::split(text)?;
-    let is_statement = |line: &Statement| !line.is_comment();
-    let ends = lines.iter().position(is_statement).zip(lines.iter().rposition(is_statement));
-    let Some((first, last)) = ends else {
-        return Err(ScriptError::at_start("There is no scenario here: it begins with faultline 1"));
-    };
-    let version = read_version(&lines[first]).map_err(|mistake| lines[first].mistaken(mistake))?;
-    lines.truncate(last + 1);
-    Ok((version, lines.split_off(first + 1)))
 }
 
 fn read_version(statement: &Statement) -> Result<u32, SyntaxError> {

@@ -46,7 +46,7 @@ pub fn check_keywords(
     Ok(())
 }
 
-/// The statements in the current version. If there are only comments, these follow the default statements.
+/// The statements in the current version. If there are only comments, the default statements are added.
 fn complete<'a>(
     entry: &Entry,
     language: &dyn Language,
@@ -57,7 +57,9 @@ fn complete<'a>(
     if statements.iter().all(Statement::is_comment) {
         let defaults = (entry.read)(&[]).unwrap_or_default().into_iter();
         let defaults = defaults.map(|text| Statement { line: 1, text: text.into() });
-        return defaults.chain(all).collect();
+        let above = all.iter().position(Statement::is_empty_comment).map_or(0, |it| it + 1);
+        all.splice(above..above, defaults);
+        return all;
     }
     if version == 1 {
         for (statement, text) in all.iter_mut().zip(language.upgrade(&texts(statements))) {

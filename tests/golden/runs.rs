@@ -92,7 +92,7 @@ impl<'a> Golden<'a> {
         let statements: Vec<&str> =
             head.lines().filter(|line| !line.is_empty() && !line.starts_with('#')).collect();
         let canonical = scenario.to_text();
-        if !canonical.lines().eq(statements) {
+        if !canonical.lines().filter(|line| !line.starts_with('#')).eq(statements) {
             return Err(format!("The scenario is written in its canonical form:\n{canonical}"));
         }
         let (show, parts, nodes) = (None, Vec::new(), None);

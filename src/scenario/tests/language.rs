@@ -86,10 +86,41 @@ fn comments_are_kept_with_the_statements() {
     let text = "# before\nfaultline 2\n# first\ntitle No # comment\npattern shop # a\nservice api # b\n  # c\n\
                 name api-v2-0 new # 1\nseed 1 # d\nat 1s drop api0>db0#17 # e\nat 2s note - No # comment\n\
                 until 3s # f\n# after";
-    let expected = "faultline 2\ntitle No # comment\npattern shop\n# first\nservice api # b\n  # c\n# a\n# d\n# e\n\
+    let expected = "faultline 2\ntitle No # comment\npattern shop\n# before\n#\n# first\nservice api # b\n  # c\n# after\n# a\n# d\n# e\n\
                     # f\nseed 1\nname api-v2-0 new # 1\nat 1s drop api0>db0#17\nat 2s note - No # comment\nuntil 3s\n";
     assert_eq!(read(text).to_text(), expected);
     assert!(parse("faultline 2\npattern echo\nseed 1 # d").is_err());
+}
+
+#[test]
+fn what_faultline_writes_around_a_scenario_is_no_comment_of_it() {
+    let text = "faultline 2\npattern shop\nservice api\nbranch B from 1s\nat 2s heal\n";
+    for (above, below, statements) in [
+        (
+            "# promise-1 is violated.\n# Shrunk from 9 actions to 1 in 5 attempts.\n# Removed: block db\n",
+            "#1eNp_z&c=0f",
+            "service api",
+        ),
+        ("# Opens at 0.5s\n# Ours\n", "# https://example.org/#1eNp_z&c=0f", "# Ours|#|service api"),
+        (
+            "",
+            "# at 1.5s in trunk\n# engine 4 digest 0f\n# kept 17\n# kept as it was",
+            "service api|# kept as it was",
+        ),
+        (
+            "# At 20s: the zone fails\n#\n",
+            "# at last",
+            "# At 20s: the zone fails|#|service api|# at last",
+        ),
+    ] {
+        let scenario = read(&format!("{above}{text}{below}"));
+        assert_eq!(scenario.setup.statements.join("|"), statements);
+        assert_eq!(scenario.branches[0].scenario.setup.statements, scenario.setup.statements);
+    }
+    assert_eq!(
+        read("# a\nfaultline 2\npattern shop\n# b").setup.statements,
+        ["# a", "#", "service usual", "# b"]
+    );
 }
 
 #[test]

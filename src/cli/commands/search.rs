@@ -184,7 +184,7 @@ fn report(
         let (trials, planned) = (HumanCount(totals.trials), HumanCount(totals.planned));
         writeln!(
             cx.out,
-            "# {property} is violated under seed {seed}, in scenarios written {written}."
+            "# {property} is violated under seed {seed}, which a scenario writes as `seed {written}`."
         )?;
         writeln!(cx.out, "# It is schedule {trials} of {planned}.")?;
         writeln!(cx.out, "# At {at}: {why}")?;

@@ -88,7 +88,11 @@ impl Shrunk {
     ) -> Result<(), Failure> {
         let (before, after) = (original.setup.actions.len(), self.scenario.setup.actions.len());
         let attempts = self.attempts;
-        writeln!(cx.out, "# Shrunk from {before} actions to {after} in {attempts} attempts.")?;
+        let inputs = if after > before { ", with the requests as inputs" } else { "" };
+        writeln!(
+            cx.out,
+            "# Shrunk from {before} actions to {after} in {attempts} attempts{inputs}."
+        )?;
         if self.is_out_of_records {
             let records = HumanCount(RECORDS);
             writeln!(

@@ -11,7 +11,7 @@ const GROUPS: &[(&str, &[&str])] = &[
     ("Runs", &["run", "check", "compare", "map", "digest"]),
     ("Searching for violations", &["search", "explore", "shrink", "when"]),
     ("Sharing", &["link", "unlink", "export"]),
-    ("Your own system", &["import", "review", "fix"]),
+    ("Your own system", &["import", "review", "why", "fix"]),
     ("Histories of other systems", &["linearizable", "check-history"]),
     ("Setup", &["completions", "man"]),
 ];

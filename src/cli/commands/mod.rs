@@ -22,6 +22,7 @@ mod setup;
 mod show;
 pub mod shrink;
 mod when;
+mod why;
 
 use crate::{Context, Exit, Failure};
 
@@ -43,6 +44,7 @@ pub enum Command {
     Shrink(shrink::Args),
     When(when::Args),
     Review(review::Args),
+    Why(why::Args),
     Fix(fix::Args),
     Link(link::LinkArgs),
     Unlink(link::UnlinkArgs),
@@ -90,6 +92,7 @@ impl Command {
             Command::Shrink(args) => shrink::shrink(args, cx),
             Command::When(args) => when::when(args, cx),
             Command::Review(args) => review::review(args, cx),
+            Command::Why(args) => why::why(args, cx),
             Command::Fix(args) => fix::fix(args, cx),
             Command::Link(args) => link::link(args, cx),
             Command::Unlink(args) => link::unlink(args, cx),

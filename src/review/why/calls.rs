@@ -1,0 +1,394 @@
+//! Follows a failure or a delay down the calls of a request, to where it began.
+
+use kernel::time::{Duration, Time};
+use pattern::architecture::Kind as Block;
+use pattern::tracing::{Activity, Change, Pool};
+
+use super::Mechanism;
+use super::findings::Inquiry;
+use super::traces::{Attempt, CRASHED, Kind, REDIRECTED, RESET, Span, SpanRef};
+use super::waits::{self, Piece, Wait};
+use super::words::{count, duration, percent};
+
+/// From so many calls of one block in a row on, their number is a cause of a delay.
+const MANY: usize = 5;
+
+/// Whether an error means that a caller has stopped waiting.
+pub fn is_timeout(error: Option<&str>) -> bool {
+    matches!(error, Some("timeout" | "deadline exceeded"))
+}
+
+impl<'a> Inquiry<'a> {
+    /// Explains a span that has failed by a time, or is still open then, or else was slow.
+    pub fn trouble(&mut self, span: SpanRef<'a>, at: Time) {
+        match (span.error.filter(|_| span.end <= at), span.callee()) {
+            (None, _) => self.delay(span, span.start, at),
+            (Some(_), Some(_)) => self.failed_call(span),
+            (Some(error), None) => self.failure(span, error),
+        }
+    }
+
+    /// Explains where the time of a span has gone.
+    pub fn delay(&mut self, span: SpanRef<'a>, from: Time, to: Time) {
+        let Some(most) = waits::dominant(waits::pieces(span, from, to)) else { return };
+        if let (Wait::Call(callee), MANY..) = (most.pieces[0].wait, most.pieces.len()) {
+            self.many_calls(span, callee, most.pieces.len());
+        }
+        self.wait(most.pieces[0]);
+    }
+
+    pub fn wait(&mut self, Piece { wait, span, from, to }: Piece<'a>) {
+        if self.is_exhausted() {
+            return;
+        }
+        let block = self.system.block_of(span.node);
+        match wait {
+            Wait::Queue(pool) => self.full_pool(span, pool, from, to),
+            Wait::Lock => self.lock(span, from, to),
+            Wait::Work => self.slow_work(span),
+            Wait::Call(_) => self.slow_call(span, from, to),
+            Wait::Backoff => {
+                let failed = span.children().rfind(|it| it.error.is_some() && it.end <= from);
+                failed.into_iter().for_each(|it| self.failed_call(it));
+            }
+            Wait::Replication => {
+                let (name, waited) = (self.system.node(span.node), duration(span.length(to)));
+                let text = format!("{name} waits {waited} for its replicas to confirm a statement");
+                let (system, mode) = (self.system, self.system.setting(block, "mode"));
+                self.find(Mechanism::Replication, span.start, block, text)
+                    .detail(mode.map(|it| format!("{} has mode={it}", system.block(block))))
+                    .cause(format!("{name} waits for its replicas"));
+            }
+        }
+    }
+
+    fn many_calls(&mut self, span: SpanRef<'a>, callee: u8, calls: usize) {
+        let (from, to) = (self.system.block_of(span.node), self.system.block_of_role(callee));
+        let names = (self.system.block(from), self.system.role(callee));
+        let text = format!("{} calls {} {calls} times in a row for one request", names.0, names.1);
+        self.find(Mechanism::FanOut, span.start, from, text).edge(from, to).lasting();
+    }
+
+    /// Explains the error of the work of a node.
+    fn failure(&mut self, span: SpanRef<'a>, error: &'static str) {
+        let is_awaited = |it: &SpanRef| matches!(it.kind, Kind::Call { is_awaited: true, .. });
+        let failed = |it: &SpanRef| is_awaited(it) && it.error.is_some();
+        let is_own =
+            |it: &SpanRef| error == CRASHED || error == RESET && self.has_stopped(it.node, it.end);
+        if !is_own(&span)
+            && let Some(call) = span.children().rfind(|it| failed(it) && it.error == Some(error))
+        {
+            return self.failed_call(call);
+        }
+        let (system, at) = (self.system, span.end);
+        let (block, operation) = (system.block_of(span.node), &span.operation);
+        let name = system.block(block);
+        match error {
+            CRASHED => {}
+            RESET => self.stopped(span.node, at, None),
+            "queue full" => {
+                let queued = span.phases().filter_map(|it| match it.0 {
+                    Activity::Queued(pool) => Some(pool),
+                    _ => None,
+                });
+                let pool = queued.last().unwrap_or_else(|| self.main_pool(span.node));
+                self.full_pool(span, pool, at, at);
+            }
+            "deadline exceeded" | "lock timeout" => self.delay(span, span.start, at),
+            "write conflict" => self.conflicts(span),
+            "error" if self.is_injected("errors", block) => {}
+            "error" => {
+                let seen = self.window(block, Time::ZERO, at);
+                let errors = seen.errors.iter().find(|it| it.0 == error).map_or(1, |it| it.1);
+                let text = format!("{name} fails {errors} of {}", count(seen.ended(), "request"));
+                self.find(Mechanism::Errors, self.first_like(span), block, text)
+                    .detail(
+                        system
+                            .setting(block, "errors")
+                            .filter(|it| !it.is_default)
+                            .map(|it| format!("it declares errors={it}")),
+                    )
+                    .cause(format!("{name} returns errors"));
+            }
+            "read-only" if self.is_injected(error, block) => {}
+            _ => {
+                let text = match error {
+                    "failed" => format!("a step of {operation} fails at {name}"),
+                    "rejected" => format!("a step of {operation} rejects the request at {name}"),
+                    "rate limited" => format!("{name} rejects calls of {operation} at its limit"),
+                    "deadlock" => format!("transactions deadlock at {name}, and one is aborted"),
+                    _ => format!("{name} fails the {operation} with “{error}”"),
+                };
+                let mechanism =
+                    if error == "deadlock" { Mechanism::Deadlock } else { Mechanism::Rejection };
+                self.find(mechanism, self.first_like(span), block, text).lasting();
+                match span.children().rfind(failed) {
+                    _ if error == "rate limited" => {
+                        self.demand(block, at - Duration::secs(1), at, 5)
+                    }
+                    Some(call) if error == "failed" => self.failed_call(call),
+                    _ => {}
+                }
+            }
+        }
+    }
+
+    /// When the first span of a block has failed as this one has, since the first cause.
+    fn first_like(&self, span: SpanRef<'a>) -> Time {
+        let (block, calm) = (self.system.block_of(span.node), self.calm(Time::ZERO));
+        let is_like = |it: &Span| {
+            (it.error, it.callee()) == (span.error, span.callee())
+                && it.end >= calm
+                && self.system.block_of(it.node) == block
+        };
+        self.traces.spans(&is_like).iter().map(|it| it.end).min().unwrap_or(span.end)
+    }
+
+    /// Explains a call that has failed.
+    pub fn failed_call(&mut self, call: SpanRef<'a>) {
+        let Some(role) = call.callee().filter(|_| !self.is_exhausted()) else { return };
+        let (system, at) = (self.system, call.end);
+        let (from, to) = (system.block_of(call.node), system.block_of_role(role));
+        let (caller, callee) = (system.block(from), system.role(role));
+        let last = call.attempts.len().checked_sub(1);
+        let no_retries = || {
+            let retries = system.policy(from, to, "retries").filter(|it| it.is_default);
+            retries.map(|_| format!("{} has no retries", system.edge(from, to)))
+        };
+        self.deepest = Some(to);
+        match (call.error.unwrap_or_default(), last.filter(|it| call.attempts[*it].to.is_some())) {
+            (CRASHED, _) => {}
+            (RESET, _) if self.has_stopped(call.node, at) => self.stopped(call.node, at, None),
+            (_, Some(attempt)) => self.failed_attempt(call, attempt),
+            ("pool timeout" | "deadline exceeded", _) => self.delay(call, call.start, at),
+            ("bulkhead full", _) => {
+                let is_open =
+                    |it: &Span| it.node == call.node && it.callee() == Some(role) && it.is_open(at);
+                let open = self.traces.spans(&is_open);
+                let text = format!(
+                    "{} to {callee} fill the bulkhead of {caller}",
+                    count(open.len(), "open call")
+                );
+                self.find(Mechanism::FullPool, self.first_like(call), from, text)
+                    .edge(from, to)
+                    .detail("further calls fail immediately".to_string())
+                    .lasting();
+                let oldest = open.into_iter().min_by_key(|it| it.start);
+                oldest.into_iter().for_each(|it| self.delay(it, it.start, at));
+            }
+            ("no healthy replica", _) => self.no_replica(call, role),
+            (error, _) => {
+                let text = match error {
+                    "circuit open" => {
+                        format!("the circuit breaker of {caller} for {callee} is open")
+                    }
+                    "throttled" => format!("{caller} throttles its calls to {callee}"),
+                    _ => format!("{caller} holds back calls to {callee} at its rate limit"),
+                };
+                self.find(Mechanism::Rejection, self.first_like(call), from, text)
+                    .edge(from, to)
+                    .detail(no_retries())
+                    .weight(4)
+                    .lasting();
+                match error {
+                    "rate limited" => self.demand(from, at - Duration::secs(1), at, 5),
+                    _ => self.last_failure(call, role),
+                }
+            }
+        }
+    }
+
+    /// Explains the last attempt, of a request or a health check, that has failed on the edge of a call before it.
+    pub fn last_failure(&mut self, call: SpanRef<'a>, role: u8) {
+        let calls = self.traces.spans(&|it| it.node == call.node && it.callee() == Some(role));
+        let attempts =
+            calls.into_iter().flat_map(|it| (0..it.attempts.len()).map(move |nth| (it, nth)));
+        let has_failed = |it: &Attempt| it.to.is_some() && it.error.is_some() && it.end <= call.end;
+        let last = attempts.filter(|(it, nth)| has_failed(&it.attempts[*nth]));
+        let last = last.max_by_key(|(it, nth)| it.attempts[*nth].end);
+        last.into_iter().for_each(|(call, nth)| self.failed_attempt(call, nth));
+    }
+
+    /// Explains an attempt that was sent, and has failed.
+    pub fn failed_attempt(&mut self, call: SpanRef<'a>, index: usize) {
+        let attempt @ Attempt { to: Some(node), error, end, .. } = call.attempts[index] else {
+            return;
+        };
+        let (from, to) = (self.system.block_of(call.node), self.system.block_of(node));
+        self.deepest = Some(to);
+        match (error, call.served(index)) {
+            _ if self.is_exhausted() => {}
+            (Some("connection refused"), _) => self.stopped(node, end, Some(call)),
+            (Some("unavailable" | REDIRECTED), None) => {
+                let text = format!(
+                    "{} finds no primary of {}",
+                    self.system.block(from),
+                    self.system.block(to)
+                );
+                let takeover = self.takeover(to);
+                self.find(Mechanism::Failover, self.first_like(call), to, text)
+                    .edge(from, to)
+                    .detail(takeover)
+                    .lasting();
+            }
+            (_, Some(served))
+                if !is_timeout(error) || served.error == error && served.end <= end =>
+            {
+                self.trouble(served, end);
+            }
+            (_, served) => {
+                let is_lost = served.is_none_or(|it| it.error == Some(CRASHED) && it.end <= end);
+                if !is_lost && self.system.kind(from) != Block::Load && call.trace.request.is_some()
+                {
+                    let (caller, callee) = (self.system.block(from), self.system.block(to));
+                    let waited = duration(end.since(attempt.start));
+                    let text = format!("calls from {caller} to {callee} time out after {waited}");
+                    self.find(Mechanism::Timeout, self.first_like(call).min(end), from, text)
+                        .edge(from, to)
+                        .lasting();
+                }
+                self.slow_attempt(call, index, end);
+            }
+        }
+    }
+
+    /// Explains why a call takes long between two times.
+    fn slow_call(&mut self, call: SpanRef<'a>, from: Time, to: Time) {
+        let is_sent = |it: &Attempt| it.to.is_some() && it.start < to;
+        let Some(last) = call.attempts.iter().rposition(|it| it.start < to) else { return };
+        let current = call.attempts[last];
+        let is_most = current.end.min(to).since(current.start.max(from)).0 * 2 >= to.since(from).0;
+        let failed = |it: &Attempt| it.end <= to && it.error.is_some_and(|it| it != REDIRECTED);
+        let failures = call.attempts.iter().filter(|it| failed(it)).count();
+        match call.attempts.iter().rposition(|it| failed(it) && is_sent(it)) {
+            Some(index) if failed(&current) || !is_most => {
+                if failures > 1 && call.end > call.attempts[index].end {
+                    self.retried(call, failures);
+                }
+                self.failed_attempt(call, index);
+            }
+            _ if is_sent(&current) => self.slow_attempt(call, last, to),
+            _ => call.callee().into_iter().for_each(|role| self.last_failure(call, role)),
+        }
+    }
+
+    fn retried(&mut self, call: SpanRef<'a>, failures: usize) {
+        let Some(role) = call.callee() else { return };
+        let (from, to) = (self.system.block_of(call.node), self.system.block_of_role(role));
+        let (caller, callee) = (self.system.block(from), self.system.role(role));
+        let text = format!("{failures} attempts of a call from {caller} to {callee} fail in a row");
+        self.find(Mechanism::Timeout, call.start, from, text).edge(from, to).lasting();
+    }
+
+    /// Explains why an attempt has no response until a time.
+    fn slow_attempt(&mut self, call: SpanRef<'a>, index: usize, until: Time) {
+        let Attempt { to: Some(node), start, end, .. } = call.attempts[index] else { return };
+        let (system, until) = (self.system, until.min(end));
+        let (from, to) = (system.block_of(call.node), system.block_of(node));
+        self.deepest = Some(to);
+        let served = call.served(index).filter(|it| it.start < until);
+        let Some(served) = served.filter(|it| it.error != Some(CRASHED) || it.end > until) else {
+            return self.unreachable(call, index, until);
+        };
+        let (inside, all) = (served.length(until), until.since(start));
+        if inside.0 * 2 >= all.0 {
+            return self.delay(served, served.start, until);
+        }
+        // An injected fault of the network or of a machine is a step already.
+        if !self.run.causes.iter().any(|it| it.delays(call.node) || it.delays(node)) {
+            let (caller, callee) = (system.block(from), system.block(to));
+            let text = match is_timeout(call.attempts[index].error) {
+                true => format!("the response of {callee} does not reach {caller} in time"),
+                false => format!(
+                    "a call from {caller} to {callee} spends {} in the network",
+                    duration(Duration(all.0 - inside.0))
+                ),
+            };
+            self.find(Mechanism::Network, start, from, text).edge(from, to);
+        }
+    }
+
+    /// Explains an attempt that its node has not taken until a time.
+    fn unreachable(&mut self, call: SpanRef<'a>, index: usize, until: Time) {
+        let Attempt { to: Some(node), start, error, end, .. } = call.attempts[index] else {
+            return;
+        };
+        let system = self.system;
+        let (from, to) = (system.block_of(call.node), system.block_of(node));
+        let power =
+            self.changes(node, until).filter(|it| matches!(it.1, Change::Down | Change::Up));
+        let mut power = power.skip_while(|it| it.1 == Change::Up && it.0 > start);
+        let down = power.next().filter(|it| it.1 == Change::Down).map(|it| it.0);
+        let is_lost = call.served(index).is_none() && (is_timeout(error) || end == Time::NEVER);
+        if down.is_none()
+            && !is_lost
+            && self.run.causes.iter().any(|it| it.delays(node) || it.delays(call.node))
+        {
+            return;
+        }
+        let since = down.unwrap_or_else(|| self.calm(start).min(start));
+        let calls = self
+            .traces
+            .spans(&|it| it.callee() == call.callee() && system.block_of(it.node) == from);
+        let recent =
+            calls.iter().filter(|it| it.trace.request.is_some()).flat_map(|it| &it.attempts);
+        let recent: Vec<&Attempt> =
+            recent.filter(|it| it.to.is_some() && (since..=until).contains(&it.start)).collect();
+        let there = recent.iter().filter(|it| it.to == Some(node)).count();
+        let (caller, name, edge) = (system.block(from), system.node(node), system.edge(from, to));
+        let has_others = there < recent.len();
+        let text = match down {
+            Some(_) if has_others && there > 0 => {
+                let share = percent(there as u64, recent.len() as u64);
+                format!("{caller} still sends {share}% of its calls to {name}, which is down")
+            }
+            Some(_) => format!("calls from {caller} to {name} get no response, because it is down"),
+            None => format!("calls from {caller} do not reach {name} in time"),
+        };
+        let has_choice =
+            system.kind(to) == Block::Service && system.architecture.blocks[to].nodes.len() > 1;
+        let detail = match (system.policy(from, to, "check"), system.policy(from, to, "eject")) {
+            _ if system.kind(to) == Block::Store => self.takeover(to),
+            (None, None) if has_choice => {
+                Some(format!("{edge} has no health check, and ejects no replica"))
+            }
+            (Some(every), _) if has_choice => Some(format!("its health check runs every {every}")),
+            _ => None,
+        };
+        let cause = match down {
+            Some(_) if has_others => format!("{caller} keeps calling {name}, which is down"),
+            Some(_) => format!("{name} is down"),
+            None => format!("calls from {caller} do not reach {name}"),
+        };
+        let first = recent
+            .iter()
+            .filter(|it| it.to == Some(node) && it.error == error)
+            .map(|it| it.start)
+            .min();
+        let detail = detail.unwrap_or_else(|| self.timeout(from, to));
+        self.find(Mechanism::Unreachable, first.unwrap_or(start), from, text)
+            .edge(from, to)
+            .detail(detail)
+            .cause(cause)
+            .lasting();
+    }
+
+    /// How long a caller waits for a block, as a clause.
+    pub fn timeout(&self, from: usize, to: usize) -> String {
+        let edge = self.system.edge(from, to);
+        match self.system.policy(from, to, "timeout") {
+            Some(it) if it.is_default => format!("{edge} sets no timeout, so it waits up to {it}"),
+            Some(it) => format!("{edge} waits up to {it} for each attempt"),
+            None => String::new(),
+        }
+    }
+
+    /// The pool in front of which the requests of a node wait.
+    pub fn main_pool(&self, node: kernel::ids::NodeId) -> Pool {
+        let is_async = self
+            .system
+            .setting(self.system.block_of(node), "async")
+            .is_some_and(|it| !it.is_default);
+        if is_async { Pool::Cores } else { Pool::Workers }
+    }
+}

@@ -1,0 +1,189 @@
+//! Finds the faults that a violation needs, by running again without them.
+
+use std::mem::discriminant;
+
+use kernel::action::{Action, Timed};
+use kernel::ids::{NodeId, Seed};
+use kernel::time::{Duration, Time};
+use run::Sim;
+use scenario::Scenario;
+
+use super::system::System;
+use crate::trial::{self, Verdict};
+
+/// Alike actions on one block that follow each other so closely are one fault.
+const TOGETHER: Duration = Duration::millis(500);
+/// How often a run looks whether the promise is broken.
+const POLL: Duration = Duration::millis(500);
+/// The most runs for finding the faults that are needed.
+const RUNS: usize = 24;
+
+/// Actions that a reader takes for one: a line of the scenario, or one for each replica.
+#[derive(Clone, Debug)]
+pub struct Fault {
+    pub at: Time,
+    pub actions: Vec<Timed>,
+}
+
+/// The nodes that an action names.
+pub fn nodes_of(action: &Action) -> Vec<NodeId> {
+    match action {
+        Action::Partition(groups) => {
+            groups.iter().rev().min_by_key(|it| it.len()).cloned().unwrap_or_default()
+        }
+        Action::Cut(links) | Action::Heal(links) => {
+            links.iter().flat_map(|it| [it.to, it.from]).collect()
+        }
+        Action::Shape(link, _) => vec![link.to, link.from],
+        Action::Drop(it) | Action::Delay(it, _) | Action::Duplicate(it) | Action::Deliver(it) => {
+            vec![it.to, it.from]
+        }
+        Action::Input(node, _) | Action::Clock(node, _) | Action::Fire(node, _) => vec![*node],
+        _ => action.clone().nodes_mut().cloned().unwrap_or_default(),
+    }
+}
+
+/// Whether an action ends a fault.
+pub fn is_repair(action: &Action) -> bool {
+    match action {
+        Action::Restart(_) | Action::Resume(_) | Action::Heal(_) | Action::Unclog(_) => true,
+        Action::Slow(_, by) => *by == Duration::ZERO,
+        Action::Input(_, text) => text == "reset",
+        _ => false,
+    }
+}
+
+impl Fault {
+    /// The faults of a scenario. Single requests are its workload.
+    pub fn all(scenario: &Scenario, system: &System) -> Vec<Fault> {
+        let mut faults: Vec<Fault> = Vec::new();
+        let is_request = |it: &Action| matches!(it, Action::Input(_, text) if text == "request");
+        for timed in scenario
+            .setup
+            .actions
+            .iter()
+            .filter(|it| !is_repair(&it.action) && !is_request(&it.action))
+        {
+            match faults.last_mut().filter(|it| it.takes(timed, system)) {
+                Some(fault) => fault.actions.push(timed.clone()),
+                None => faults.push(Fault { at: timed.at, actions: vec![timed.clone()] }),
+            }
+        }
+        faults
+    }
+
+    fn takes(&self, next: &Timed, system: &System) -> bool {
+        let last = &self.actions[self.actions.len() - 1];
+        let block = |it: &Timed| nodes_of(&it.action).first().map(|it| system.block_of(*it));
+        let is_alike = match (&last.action, &next.action) {
+            (Action::Input(_, a), Action::Input(_, b)) => a == b,
+            (Action::Shape(_, a), Action::Shape(_, b)) => return a == b && last.at == next.at,
+            (Action::Crash(_) | Action::Pause(_) | Action::Wipe(_), other) => {
+                discriminant(&last.action) == discriminant(other)
+            }
+            _ => false,
+        };
+        let is_new = !self.actions.iter().any(|it| it.action == next.action);
+        is_alike && is_new && block(last) == block(next) && next.at <= last.at + TOGETHER
+    }
+
+    /// Whether it is an input to a block that begins with a word.
+    pub fn is_input(&self, word: &str, block: usize, system: &System) -> bool {
+        matches!(&self.actions[0].action, Action::Input(node, text) if text.starts_with(word) && system.block_of(*node) == block)
+    }
+
+    /// Whether it delays the messages of a node.
+    pub fn delays(&self, node: NodeId) -> bool {
+        let delays = |it: &Action| {
+            matches!(
+                it,
+                Action::Shape(..)
+                    | Action::Slow(..)
+                    | Action::Pause(_)
+                    | Action::Clog(_)
+                    | Action::Swizzle(..)
+                    | Action::Delay(..)
+            )
+        };
+        self.actions.iter().any(|it| delays(&it.action) && nodes_of(&it.action).contains(&node))
+    }
+}
+
+/// Runs a scenario again with fewer faults, and looks at one promise.
+pub struct Reruns<'a> {
+    pub scenario: &'a Scenario,
+    pub property: usize,
+}
+
+impl Reruns<'_> {
+    fn without<'f>(&self, faults: impl Iterator<Item = &'f Fault>) -> Scenario {
+        let removed: Vec<&Timed> = faults.flat_map(|it| &it.actions).collect();
+        let mut scenario = self.scenario.clone();
+        scenario.setup.actions.retain(|it| !removed.contains(&it));
+        scenario
+    }
+
+    /// When the promise breaks under a seed, unless that is not by a time.
+    fn broken(&self, scenario: &Scenario, seed: Seed) -> Result<Option<Time>, String> {
+        let verdict = match self.property {
+            0 => trial::run(scenario, seed, &|_| false)?.verdicts[0],
+            // Other promises need not wait until recovery is decided.
+            index => {
+                let mut sim = trial::start(scenario, seed)?;
+                let verdict = |sim: &dyn Sim| trial::verdicts(sim)[index];
+                while sim.now() < scenario.until
+                    && !verdict(sim.as_ref()).is_broken()
+                    && sim.seek((sim.now() + POLL).min(scenario.until)).is_ok()
+                {}
+                verdict(sim.as_ref())
+            }
+        };
+        Ok(if let Verdict::Broken(at) = verdict { Some(at) } else { None })
+    }
+
+    /// Some of these faults that break the promise until a time, and of which none can be left out, as far as a
+    /// limited number of runs shows. The `others` are left out in all runs.
+    pub fn needed(
+        &self,
+        faults: &[Fault],
+        others: &[Fault],
+        until: Time,
+    ) -> Result<Vec<Fault>, String> {
+        let mut kept: Vec<usize> = (0..faults.len()).collect();
+        let (mut size, mut runs) = (faults.len(), 0);
+        while size > 0 {
+            let mut start = 0;
+            while start < kept.len() && runs < RUNS {
+                let mut fewer = kept.clone();
+                fewer.drain(start..kept.len().min(start + size));
+                let removed =
+                    (0..faults.len()).filter(|it| !fewer.contains(it)).map(|it| &faults[it]);
+                let scenario = Scenario { until, ..self.without(removed.chain(others)) };
+                runs += 1;
+                match self.broken(&scenario, scenario.setup.seed)? {
+                    Some(at) if at <= until => kept = fewer,
+                    _ => start += size,
+                }
+            }
+            size = if size == 1 { 0 } else { size.div_ceil(2) };
+        }
+        Ok(kept.into_iter().map(|it| faults[it].clone()).collect())
+    }
+
+    /// When the promise breaks without some faults, and without the requests of a load from a time on: under the
+    /// scenario's seed, and under the next ones.
+    pub fn test(
+        &self,
+        faults: &[&Fault],
+        load: Option<(NodeId, Time)>,
+        runs: u64,
+    ) -> Result<Vec<Option<Time>>, String> {
+        let mut scenario = self.without(faults.iter().copied());
+        if let Some((node, at)) = load {
+            scenario.act(at, Action::Crash(vec![node]))?;
+        }
+        (0..runs)
+            .map(|nth| self.broken(&scenario, Seed(scenario.setup.seed.0.wrapping_add(nth))))
+            .collect()
+    }
+}

@@ -1,0 +1,300 @@
+//! Explains what has become of an event: why it is late, lost, or delivered again.
+
+use kernel::time::{Duration, Time};
+use pattern::tracing::{Change, Effect};
+
+use super::Mechanism;
+use super::findings::Inquiry;
+use super::traces::{CRASHED, Kind, Mark, RESET, Span, SpanRef, Trace};
+use super::waits::{self, Wait};
+use super::words::{self, count, duration, rate};
+
+/// An event on its way from a broker to the consumers of a block.
+#[derive(Clone, Copy)]
+pub struct Subscription<'a> {
+    pub trace: &'a Trace,
+    pub published: &'a Mark,
+    pub broker: usize,
+    pub consumer: usize,
+}
+
+impl<'a> Inquiry<'a> {
+    /// The events of a request that are published by a time, for each block that is known to consume them.
+    pub fn subscriptions(&self, trace: &'a Trace, at: Time) -> Vec<Subscription<'a>> {
+        let (system, mut all) = (self.system, Vec::new());
+        for published in trace.marks.iter().filter(|it| it.at <= at) {
+            let Effect::Published { topic, .. } = &published.effect else { continue };
+            let broker = system.block_of(published.node);
+            let consumers = system.architecture.edges.iter().filter(|it| it.from == broker);
+            let consumers = consumers.filter(|it| system.consumes(it.to, broker, topic));
+            all.extend(consumers.map(|it| Subscription {
+                trace,
+                published,
+                broker,
+                consumer: it.to,
+            }));
+        }
+        all
+    }
+
+    /// The spans in which the consumers have processed an event.
+    pub fn consumptions(&self, it: Subscription<'a>) -> Vec<SpanRef<'a>> {
+        let Effect::Published { topic, .. } = &it.published.effect else { return Vec::new() };
+        let is_its = |span: &SpanRef| {
+            self.is_consumption(span, it) && span.operation.rsplit('.').next() == Some(topic)
+        };
+        it.trace.refs().filter(is_its).collect()
+    }
+
+    fn is_consumption(&self, span: &Span, it: Subscription) -> bool {
+        span.kind == Kind::Consumption(it.broker as u8)
+            && self.system.block_of(span.node) == it.consumer
+    }
+
+    /// When the broker was done with an event, and the error for which it has given it up.
+    pub fn commit(&self, it: Subscription<'a>) -> Option<(Time, Option<&'static str>)> {
+        it.trace.marks.iter().find_map(|mark| match mark.effect {
+            Effect::Committed { consumer, error }
+                if usize::from(consumer) == it.consumer
+                    && mark.node == it.published.node
+                    && mark.at >= it.published.at =>
+            {
+                Some((mark.at, error))
+            }
+            _ => None,
+        })
+    }
+
+    /// Explains why an event is not processed and committed by a time.
+    pub fn late_event(&mut self, it: Subscription<'a>, at: Time) {
+        let (system, Subscription { broker, consumer, .. }) = (self.system, it);
+        let (name, queue) = (system.block(consumer), system.block(broker));
+        let spans: Vec<SpanRef> =
+            self.consumptions(it).into_iter().filter(|it| it.start <= at).collect();
+        let last = spans.last().copied();
+        match self.commit(it).filter(|it| it.0 <= at) {
+            Some((since, Some(_))) => {
+                let text = format!("{queue} gives the event up as a dead letter");
+                let deliveries = it.trace.marks.iter().filter(|mark| matches!(mark.effect, Effect::Delivered(to) if system.block_of(to) == consumer));
+                self.find(Mechanism::Abandonment, since, broker, text)
+                    .edge(broker, consumer)
+                    .detail(format!(
+                        "it was delivered to {name} {}",
+                        words::times(deliveries.count())
+                    ));
+            }
+            Some((since, None)) if last.is_none_or(|it| it.error.is_some() && it.start > since) => {
+                let text = format!("{queue} commits the event before {name} has processed it");
+                self.find(Mechanism::Abandonment, since, broker, text)
+                    .edge(broker, consumer)
+                    .detail(
+                        "with commit=before, an event that fails is not delivered again"
+                            .to_string(),
+                    );
+            }
+            _ if self.poll_timeout(broker, consumer, it.published.at, at) => return,
+            None if last.is_some_and(|it| it.error.is_some() && it.end <= at) => {
+                return last.into_iter().for_each(|it| self.redelivery(it, at));
+            }
+            _ if last.is_none_or(|last| last.start.since(it.published.at) > last.length(at)) => {
+                return self.backlog(it, last.map_or(at, |it| it.start));
+            }
+            _ => {}
+        }
+        last.into_iter().for_each(|it| self.trouble(it, at));
+    }
+
+    /// Explains why the consumers have not begun with an event until a time.
+    fn backlog(&mut self, it: Subscription<'a>, at: Time) {
+        let (system, Subscription { broker, consumer, .. }) = (self.system, it);
+        let (name, queue, since) = (system.block(consumer), system.block(broker), it.published.at);
+        let others = self
+            .traces
+            .spans(&|span| self.is_consumption(span, it) && span.end > since && span.start < at);
+        let lag = self.window(broker, at - Duration(1), at).gauges.lag;
+        let failed: Vec<&SpanRef> =
+            others.iter().filter(|it| it.error.is_some() && it.end <= at).collect();
+        // An event that fails again and again holds up those behind it.
+        let failures = |span: &&&SpanRef| {
+            failed.iter().rev().take(200).filter(|it| std::ptr::eq(it.trace, span.trace)).count()
+        };
+        let worst = failed
+            .iter()
+            .rev()
+            .take(200)
+            .max_by_key(failures)
+            .filter(|it| failures(it) > 1 || failed.len() * 2 > others.len());
+        let seen = self.window(broker, since, at);
+        let done =
+            self.part(broker, consumer).map_or(0, |part| self.window(part, since, at).ended());
+        let text = format!(
+            "an event waits {} in {queue} for {name}, and the lag grows to {}",
+            duration(at.since(since)),
+            count(lag, "event")
+        );
+        let detail = match others.len() {
+            0 => format!("{name} processes none in that time"),
+            _ => format!(
+                "events are published at {}, and {name} completes {}",
+                rate(seen.successes, seen.span),
+                rate(done, seen.span)
+            ),
+        };
+        let cause = if others.is_empty() {
+            format!("{name} takes no events from {queue}")
+        } else {
+            format!("{name} falls behind the events in {queue}")
+        };
+        self.find(Mechanism::Backlog, since, broker, text)
+            .edge(broker, consumer)
+            .detail(detail)
+            .cause(cause)
+            .lasting();
+        if let Some(worst) = worst {
+            return self.redelivery(**worst, at);
+        }
+        let pieces = others.iter().flat_map(|it| waits::pieces(*it, since, at)).collect();
+        let busy: u64 = others.iter().map(|it| it.end.min(at).since(it.start.max(since)).0).sum();
+        let most = waits::dominant(pieces).filter(|_| busy * 2 >= at.since(since).0);
+        match most.map(|it| it.pieces[0]) {
+            Some(piece) => {
+                if let Wait::Call(role) = piece.wait {
+                    let (callee, length) =
+                        (system.role(role), duration(piece.span.length(self.run.horizon)));
+                    let text =
+                        format!("{name} waits {length} for {callee} while it processes an event");
+                    let partitions = system.setting(broker, "partitions");
+                    self.find(Mechanism::SlowWork, piece.from, consumer, text)
+                        .edge(consumer, system.block_of_role(role))
+                        .detail(partitions.map(|it| format!("it takes one event at a time from each partition, of which {queue} has {it}")))
+                        .cause(format!("calls to {callee} slow down the consumers of {name}"))
+                        .lasting();
+                }
+                self.wait(piece);
+                self.demand(broker, since.min(at - Duration::millis(500)), at, 5);
+            }
+            None => self.lost_replicas(consumer, at),
+        }
+    }
+
+    /// Returns whether a broker has removed consumers of a block for their slowness between two times.
+    fn poll_timeout(&mut self, broker: usize, consumer: usize, from: Time, to: Time) -> bool {
+        let system = self.system;
+        let evictions = self.traces.changes.iter().filter_map(|it| match it.2 {
+            Change::Evicted { member, is_slow: true }
+                if system.block_of(it.1) == broker && system.block_of(member) == consumer =>
+            {
+                Some((it.0, member))
+            }
+            _ => None,
+        });
+        let evictions: Vec<_> = evictions.collect();
+        let Some(&(at, member)) = evictions.iter().find(|it| (from..=to).contains(&it.0)) else {
+            return false;
+        };
+        let Some(timeout) = system.policy(broker, consumer, "timeout").and_then(|it| it.duration())
+        else {
+            return false;
+        };
+        let is_batch = |it: &&Mark| it.effect == Effect::Delivered(member) && it.at + timeout == at;
+        let batch: Vec<&Trace> =
+            self.traces.all().filter(|trace| trace.marks.iter().any(|it| is_batch(&it))).collect();
+        let (name, queue, member_name) =
+            (system.block(consumer), system.block(broker), system.node(member));
+        let text =
+            format!("{queue} rebalances, refuses the commit, and delivers the same events again");
+        let again = format!(
+            "that happens {} until {}",
+            words::times(evictions.len()),
+            words::time(evictions[evictions.len() - 1].0)
+        );
+        self.find(Mechanism::Redelivery, at, broker, text)
+            .edge(broker, consumer)
+            .detail((evictions.len() > 1).then_some(again));
+        let first = |trace: &&'a Trace| {
+            trace.refs().find(|it| {
+                it.node == member
+                    && matches!(it.kind, Kind::Consumption(_))
+                    && it.start + timeout >= at
+            })
+        };
+        let spans: Vec<SpanRef> = batch.iter().filter_map(first).collect();
+        let end = spans.iter().map(|it| it.end.min(self.run.horizon)).max().unwrap_or(at).max(at);
+        let text = format!(
+            "{member_name} exceeds the poll timeout of {} with a batch of {}",
+            duration(timeout),
+            count(batch.len().max(1), "event")
+        );
+        self.find(Mechanism::PollTimeout, at - timeout, consumer, text)
+            .edge(broker, consumer)
+            .detail(
+                (end > at)
+                    .then(|| format!("processing takes {}", duration(end.since(at - timeout)))),
+            )
+            .cause(format!(
+                "batches of {name} outlast the poll timeout, so {queue} refuses their commits"
+            ));
+        if let [only] = spans[..] {
+            self.delay(only, only.start, at);
+        }
+        true
+    }
+
+    /// Explains why an event is delivered again after this span, as far as that has happened by a time.
+    pub fn redelivery(&mut self, span: SpanRef<'a>, at: Time) {
+        let (system, Kind::Consumption(role)) = (self.system, span.kind) else { return };
+        let (broker, consumer) = (system.block_of_role(role), system.block_of(span.node));
+        let (name, queue) = (system.node(span.node), system.block(broker));
+        let is_delivery =
+            |it: &&Mark| it.effect == Effect::Delivered(span.node) && it.at <= span.start;
+        let delivered = span.trace.marks.iter().rfind(is_delivery).map_or(span.start, |it| it.at);
+        let is_later = |it: &SpanRef| {
+            it.index > span.index
+                && it.operation == span.operation
+                && system.block_of(it.node) == consumer
+        };
+        let later: Vec<SpanRef> =
+            span.trace.refs().filter(|it| is_later(it) && it.start <= at).collect();
+        let next = later.first().map_or(at, |it| it.start);
+        if self.poll_timeout(broker, consumer, delivered, next) {
+            return;
+        }
+        let timeout = system.policy(broker, consumer, "timeout").and_then(|it| it.duration());
+        let is_gone = |it: &(Time, Change)| it.0 >= span.start && it.1 == Change::Down;
+        let crashed = self.changes(span.node, next).find(is_gone).map(|it| it.0);
+        let reason = match span.error.filter(|_| span.end <= next) {
+            _ if crashed.is_some() => {
+                format!("{name} has crashed before it has committed the event")
+            }
+            Some(CRASHED | RESET) if self.has_stopped(span.node, span.end) => {
+                format!("{name} has stopped before it has committed the event")
+            }
+            Some(error) => format!("processing it at {name} has ended with “{error}”"),
+            None => match timeout.filter(|it| span.end > delivered + *it) {
+                Some(it) => format!(
+                    "{name} is still processing it when the visibility timeout of {} expires",
+                    duration(it)
+                ),
+                None => format!("{queue} has not got the commit from {name}"),
+            },
+        };
+        if !later.is_empty() {
+            let (request, block) = (span.trace.request.unwrap_or(0), system.block(consumer));
+            let again = if later.len() > 1 {
+                format!("{} more times", later.len())
+            } else {
+                "again".into()
+            };
+            let text =
+                format!("{queue} delivers the event of request {request} to {block} {again}");
+            self.find(Mechanism::Redelivery, next, broker, text)
+                .edge(broker, consumer)
+                .detail(reason)
+                .cause(format!("{queue} delivers an event to {block} again"))
+                .weight(6);
+        }
+        if crashed.is_none() && (span.error.is_some() || span.end > next) {
+            self.trouble(span, next);
+        }
+    }
+}

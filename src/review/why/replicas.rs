@@ -1,0 +1,284 @@
+//! Explains why replicas are missing: they crash, stop, are ejected, or are scaled in.
+
+use kernel::ids::NodeId;
+use kernel::time::Time;
+use pattern::statistics::Phase;
+use pattern::tracing::{Change, Effect};
+
+use super::Mechanism;
+use super::findings::Inquiry;
+use super::traces::{Kind, SpanRef};
+use super::words::{self, count, duration};
+
+impl<'a> Inquiry<'a> {
+    /// Whether the process of a node has stopped at a time.
+    pub fn has_stopped(&self, node: NodeId, at: Time) -> bool {
+        let mut changes = self.changes(node, at).take_while(|it| it.0 == at);
+        changes.any(|it| {
+            matches!(it.1, Change::Process(Phase::Stopped | Phase::Starting | Phase::Crashed))
+        })
+    }
+
+    /// Explains why the process of a node does not serve at a time, although it has a request or gets this call.
+    pub fn stopped(&mut self, node: NodeId, at: Time, call: Option<SpanRef<'a>>) {
+        let (system, block) = (self.system, self.system.block_of(node));
+        let phases = self.changes(node, at).filter_map(|it| match it.1 {
+            Change::Process(phase) => Some((it.0, phase)),
+            _ => None,
+        });
+        // The process may have become ready while the refusal was on its way.
+        let phases: Vec<(Time, Phase)> = phases.skip_while(|it| it.1 == Phase::Ready).collect();
+        let down = phases.iter().take_while(|it| !matches!(it.1, Phase::Ready | Phase::Draining));
+        let (name, setting) = (system.node(node), |key| system.setting(block, key));
+        let Some(&(since, phase)) = down.last() else {
+            if self.changes(node, at).next().is_none() && call.is_none() {
+                let text = format!("{name} steps down as the primary, and resets its connections");
+                self.find(Mechanism::Failover, at, block, text);
+            }
+            return;
+        };
+        let is_late = phases.iter().any(|it| it.1 == Phase::Draining);
+        let told = self
+            .changes(node, at)
+            .take_while(|it| it.0 >= since)
+            .find(|it| matches!(it.1, Change::Announced(_)));
+        let caller = call.map(|it| system.block_of(it.node));
+        match caller {
+            _ if phase == Phase::Crashed => return self.crash(node, since),
+            Some(from) => {
+                let caller = system.block(from);
+                let is_early = matches!(told, Some((_, Change::Announced(true)))) || !is_late;
+                let (state, detail) = match is_early {
+                    true => ("is not ready yet", setting("no-readiness").map(|_| "it has no readiness check".into())),
+                    false => ("has stopped", setting("drain").zip(setting("discovery")).map(|(drain, discovery)| {
+                        format!("it drains for {drain}, but callers learn of that only after {discovery}")
+                    })),
+                };
+                let text = format!("{caller} still sends calls to {name}, which {state}");
+                let since = if is_early { told.map_or(since, |it| it.0) } else { since };
+                let finding = self
+                    .find(Mechanism::StaleEndpoint, since, block, text)
+                    .edge(from, block)
+                    .detail(detail);
+                if !is_early {
+                    finding.cause(format!("{name} stops before {caller} learns of it"));
+                }
+            }
+            None => {
+                let text = format!("{name} stops, and resets the requests that it still has");
+                self.find(Mechanism::StaleEndpoint, since, block, text)
+                    .detail(setting("drain").map(|it| format!("it drains for only {it}")))
+                    .cause(format!("{name} stops before its requests have ended"));
+            }
+        }
+        self.scaled_in(block, at);
+    }
+
+    /// Explains the crash of a process by a step.
+    fn crash(&mut self, node: NodeId, at: Time) {
+        let (system, block) = (self.system, self.system.block_of(node));
+        let is_it = |it: &&super::traces::Mark| {
+            it.effect == Effect::Crashed && (it.node, it.at) == (node, at)
+        };
+        let culprit = self
+            .traces
+            .all()
+            .find_map(|trace| Some(trace.at(trace.marks.iter().find(is_it)?.span?)));
+        let Some(span) = culprit else { return };
+        let crashes: Vec<Time> = span
+            .trace
+            .marks
+            .iter()
+            .filter(|it| it.effect == Effect::Crashed)
+            .map(|it| it.at)
+            .collect();
+        let (name, times, until) =
+            (system.block(block), words::times(crashes.len()), crashes[crashes.len() - 1]);
+        let load = span.trace.root().map(|it| system.block_of(it.node));
+        let (what, again) = match span.kind {
+            Kind::Consumption(broker) => {
+                ("an event", format!("at each redelivery from {}", system.role(broker)))
+            }
+            _ => ("a request", "at each retry".into()),
+        };
+        let (text, detail) = match crashes.len() {
+            1 => (format!("{what} crashes the process of {}", system.node(node)), None),
+            _ => (
+                format!("{what} crashes the process of {name} {again}"),
+                Some(format!("that happens {times} until {}", words::time(until))),
+            ),
+        };
+        let finding = self.find(Mechanism::CrashLoop, crashes[0], block, text).detail(detail);
+        if let Kind::Consumption(broker) = span.kind {
+            finding.edge(system.block_of_role(broker), block);
+        }
+        if let Some((root, load)) = span.trace.root().zip(load) {
+            let (request, from) = (span.trace.request.unwrap_or(0), system.block(load));
+            let text = format!(
+                "{from} sends request {request}, which reaches a step that crashes in {}",
+                span.operation
+            );
+            self.find(Mechanism::CrashLoop, root.start, load, text).weight(3).trigger = Some(load);
+        }
+    }
+
+    /// Explains why a caller knows of no replica for a call.
+    pub fn no_replica(&mut self, call: SpanRef<'a>, role: u8) {
+        let to = self.system.block_of_role(role);
+        if self.ejection(call.node, role, call.end) {
+            return self.last_failure(call, role);
+        }
+        let (system, from) = (self.system, self.system.block_of(call.node));
+        let nodes = || system.architecture.blocks[to].ids();
+        let gone = |node| {
+            self.changes(node, call.end)
+                .find(|it| it.1 == Change::Announced(false))
+                .map(|it| (it.0, node))
+        };
+        let Some((since, node)) = nodes().filter_map(gone).max() else { return };
+        let text = format!(
+            "{} knows of no replica of {} that is ready",
+            system.block(from),
+            system.block(to)
+        );
+        self.find(Mechanism::Unreachable, since, to, text).edge(from, to).weight(5);
+        self.stopped(node, since, None);
+    }
+
+    /// Returns whether a caller takes replicas of a block for unhealthy at a time.
+    fn ejection(&mut self, caller: NodeId, role: u8, at: Time) -> bool {
+        let system = self.system;
+        let (from, to) = (system.block_of(caller), system.block_of_role(role));
+        let health = self.changes(caller, at).find_map(|it| match it.1 {
+            Change::Health { callee, unhealthy, ready } if callee == role => {
+                Some((it.0, unhealthy, ready))
+            }
+            _ => None,
+        });
+        let Some((since, unhealthy @ 1.., ready)) = health else { return false };
+        let (name, callee, policy) =
+            (system.block(from), system.block(to), |key| system.policy(from, to, key));
+        let which = match unhealthy {
+            1 if ready == 1 => "the only replica".into(),
+            _ if unhealthy >= ready => format!("all {ready} replicas"),
+            _ => format!("{unhealthy} of {ready} replicas"),
+        };
+        let (reason, detail) = match (policy("probe"), policy("check"), policy("eject")) {
+            (Some(probe), ..) => (
+                "failed health checks",
+                Some(format!("the health check runs the operation {probe}")),
+            ),
+            (_, Some(_), None) => ("failed health checks", None),
+            (_, None, Some(errors)) => (
+                "errors",
+                Some(format!(
+                    "it ejects a replica after {} in a row",
+                    count(errors.value.parse().unwrap_or(0_u64), "error")
+                )),
+            ),
+            _ => ("errors or failed health checks", None),
+        };
+        let fails = policy("all-unhealthy").filter(|it| it.value == "fail" && unhealthy >= ready);
+        let detail = match (detail, fails) {
+            (Some(detail), Some(_)) => {
+                Some(format!("{detail}, and with all-unhealthy=fail no call is made"))
+            }
+            (None, Some(_)) => Some("with all-unhealthy=fail, no call is made".into()),
+            (detail, None) => detail,
+        };
+        let text = format!("{name} takes out {which} of {callee} after {reason}");
+        self.find(Mechanism::Ejection, since, to, text)
+            .edge(from, to)
+            .detail(detail)
+            .cause(format!("{reason} take out {which} of {callee}"))
+            .weight(if unhealthy >= ready { 7 } else { 5 });
+        true
+    }
+
+    /// Finds out whether a block that is short of workers has lost replicas by a time.
+    pub fn lost_replicas(&mut self, block: usize, at: Time) {
+        let system = self.system;
+        let is_about_it = |it: &&(Time, NodeId, Change)| {
+            it.0 <= at
+                && matches!(it.2, Change::Health { callee, .. } if usize::from(callee) == block)
+        };
+        let caller = self.traces.changes.iter().rfind(is_about_it).map(|it| it.1);
+        if !self.has_found(Mechanism::Ejection, block) {
+            caller.into_iter().for_each(|it| _ = self.ejection(it, block as u8, at));
+        }
+        self.scaled_in(block, at);
+        let crashed = |node| {
+            let last = self
+                .changes(node, at)
+                .find(|it| matches!(it.1, Change::Process(Phase::Crashed | Phase::Ready)));
+            last.filter(|it| it.1 == Change::Process(Phase::Crashed)).map(|it| (node, it.0))
+        };
+        let crashed = system.architecture.blocks[block].ids().find_map(crashed);
+        crashed.into_iter().for_each(|(node, since)| self.crash(node, since));
+    }
+
+    /// Finds out whether the last decisions of a block's autoscaler have removed replicas.
+    fn scaled_in(&mut self, block: usize, at: Time) {
+        let system = self.system;
+        let decisions = self.traces.changes.iter().rev().filter_map(|it| match it.2 {
+            Change::Scaled { from, to, load } if it.0 <= at && system.block_of(it.1) == block => {
+                Some((it.0, from, to, load))
+            }
+            _ => None,
+        });
+        let calm = self.calm(Time::ZERO);
+        let removals: Vec<_> = decisions.take_while(|it| it.2 < it.1 && it.0 >= calm).collect();
+        let (Some(&(_, _, to, _)), Some(&(since, from, _, load))) =
+            (removals.first(), removals.last())
+        else {
+            return;
+        };
+        if self.has_found(Mechanism::ScaleIn, block) {
+            return;
+        }
+        let name = system.block(block);
+        let signal = system.setting(block, "signal").map(|it| it.value).unwrap_or_default();
+        let waits = self.findings.iter().any(|it| {
+            it.block == block && it.mechanism == Mechanism::FullPool && it.edge.is_some()
+        });
+        let detail = match signal.as_str() {
+            "cpu" if waits => {
+                format!("it sees only {load}% CPU utilisation, because waiting workers use none")
+            }
+            "cpu" => format!("it sees {load}% CPU utilisation"),
+            "workers" => format!("it sees {load}% of the workers busy"),
+            _ => format!("it sees a {signal} of {load} for each replica"),
+        };
+        let text =
+            format!("the autoscaler scales {name} in from {from} to {}", count(to, "replica"));
+        let finding = self.find(Mechanism::ScaleIn, since, block, text).detail(detail);
+        if waits {
+            finding.cause(format!(
+                "the autoscaler removes replicas of {name} while their workers wait"
+            ));
+        }
+    }
+
+    /// When a replica of a store takes over, as a clause.
+    pub fn takeover(&self, store: usize) -> Option<String> {
+        let setting = |key| self.system.setting(store, key);
+        let name = self.system.block(store);
+        match setting("promote").map(|it| it.value).as_deref() {
+            None if setting("replicas").is_none_or(|it| it.is_default) => {
+                Some(format!("{name} has no replica that could take over"))
+            }
+            None => None,
+            Some("manual") => {
+                Some(format!("{name} has promote=manual, so no replica takes over by itself"))
+            }
+            Some(_) => {
+                let silence = setting("failover").and_then(|it| it.duration());
+                let silence = silence.or_else(|| Some(setting("lag")?.duration()? * 5))?;
+                Some(format!(
+                    "a replica of {name} takes over after {} of silence at the earliest",
+                    duration(silence)
+                ))
+            }
+        }
+    }
+}

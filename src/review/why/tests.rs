@@ -1,0 +1,1 @@
+//! Tests of chains and of following a request.

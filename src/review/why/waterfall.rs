@@ -1,0 +1,254 @@
+//! The calls of one request as the rows of a waterfall, and its path through the design.
+
+use kernel::ids::NodeId;
+use kernel::time::{Duration, Time};
+use pattern::tracing::{Activity, Effect, Pool};
+
+use super::follow::Request;
+use super::system::System;
+use super::traces::{Kind, SpanRef, Trace};
+use super::words::duration;
+
+/// The most rows. A request can make thousands of calls.
+const ROWS: usize = 200;
+
+/// One request.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Waterfall {
+    /// The request.
+    pub request: Request,
+    /// Its spans in the order of their tree: its own, then one for each attempt and for each event that is processed.
+    pub rows: Vec<Row>,
+    /// The number of further rows.
+    pub hidden: usize,
+    /// When its last span ended, or up to when it was followed if one is open.
+    pub end: Time,
+    /// Where it has been.
+    pub path: Path,
+}
+
+/// The parts of a design that a request passes, by their indexes in ascending order.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Path {
+    /// The number of the request.
+    pub request: u32,
+    /// The blocks.
+    pub blocks: Vec<usize>,
+    /// The edges.
+    pub edges: Vec<usize>,
+    /// Those on which an attempt has failed.
+    pub failed_edges: Vec<usize>,
+}
+
+/// A span of a request.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Row {
+    /// The number of rows above it in the tree.
+    pub depth: usize,
+    /// The block that does the work.
+    pub block: usize,
+    /// Its node, unless the caller has held the attempt back.
+    pub node: Option<NodeId>,
+    /// The edge that leads there.
+    pub edge: Option<usize>,
+    /// What is asked for: `pay.charge`.
+    pub operation: String,
+    /// The number of the attempt or of the delivery, from 1.
+    pub attempt: u16,
+    /// When it began.
+    pub start: Time,
+    /// When it ended for the caller, unless it is open.
+    pub end: Option<Time>,
+    /// The reason for which it failed.
+    pub error: Option<&'static str>,
+    /// What it has waited for, from when to when: `a worker`.
+    pub waits: Vec<(&'static str, Time, Time)>,
+    /// Until when the node has worked on it, if that is after the caller has given up.
+    pub overrun: Option<Time>,
+    /// What else is known: its facts, a miss of a cache.
+    pub notes: Vec<String>,
+}
+
+impl Row {
+    /// Its operation, with the number of a repeated attempt: `pay.charge #2`.
+    pub fn title(&self) -> String {
+        match self.attempt {
+            0 | 1 => self.operation.clone(),
+            attempt => format!("{} #{attempt}", self.operation),
+        }
+    }
+
+    /// How long it has waited in queues and for locks.
+    pub fn queued(&self) -> Duration {
+        Duration(self.waits.iter().map(|it| it.2.since(it.1).0).sum())
+    }
+
+    /// How it has ended, what it has waited for, and its notes: `timeout, waited 790 ms for a worker`.
+    pub fn remarks(&self) -> Vec<String> {
+        let longest = self.waits.iter().max_by_key(|it| it.2.since(it.1));
+        let waited = longest.map(|it| format!("waited {} for {}", duration(self.queued()), it.0));
+        let overrun = self
+            .overrun
+            .zip(self.end)
+            .map(|(it, end)| format!("went on for {}", duration(it.since(end))));
+        let outcome = self.error.or(self.end.is_none().then_some("no response")).map(String::from);
+        outcome.into_iter().chain(waited).chain(overrun).chain(self.notes.iter().cloned()).collect()
+    }
+}
+
+struct Builder<'a> {
+    system: &'a System,
+    /// Up to when the request was followed.
+    until: Time,
+    rows: Vec<Row>,
+}
+
+impl Waterfall {
+    pub(super) fn of(system: &System, request: Request, trace: &Trace, until: Time) -> Waterfall {
+        let mut builder = Builder { system, until, rows: Vec::new() };
+        trace.refs().filter(|it| it.parent.is_none()).for_each(|it| builder.span(it, 0));
+        let mut rows = builder.rows;
+        let sorted = |mut indexes: Vec<usize>| {
+            kernel::order::by_key(&mut indexes, |it| *it as u64);
+            indexes.dedup();
+            indexes
+        };
+        let edges: Vec<usize> = sorted(rows.iter().filter_map(|it| it.edge).collect());
+        let callers = edges.iter().map(|it| system.architecture.edges[*it].from);
+        let path = Path {
+            request: request.number,
+            blocks: sorted(
+                rows.iter()
+                    .filter(|it| it.node.is_some())
+                    .map(|it| it.block)
+                    .chain(callers)
+                    .collect(),
+            ),
+            failed_edges: sorted(
+                rows.iter().filter(|it| it.error.is_some()).filter_map(|it| it.edge).collect(),
+            ),
+            edges,
+        };
+        let end =
+            rows.iter().map(|it| it.overrun.or(it.end).unwrap_or(until)).max().unwrap_or(until);
+        let hidden = rows.drain(ROWS.min(rows.len())..).count();
+        let request =
+            trace.root().map_or(request, |it| Request { end: it.end, error: it.error, ..request });
+        Waterfall { request, rows, hidden, end, path }
+    }
+}
+
+impl Builder<'_> {
+    /// Adds the rows of a span and of all below it.
+    fn span(&mut self, span: SpanRef, depth: usize) {
+        let (system, block) = (self.system, self.system.block_of(span.node));
+        let is_like = |it: &SpanRef| {
+            it.index <= span.index && it.kind == span.kind && it.operation == span.operation
+        };
+        let mut row = Row {
+            depth,
+            block,
+            node: Some(span.node),
+            edge: None,
+            operation: span.operation.clone(),
+            attempt: 1,
+            start: span.start,
+            end: Some(span.end).filter(|it| *it != Time::NEVER),
+            error: span.error,
+            waits: Vec::new(),
+            overrun: None,
+            notes: Vec::new(),
+        };
+        match span.kind {
+            Kind::Call { callee, .. } => {
+                row.block = system.block_of_role(callee);
+                row.edge = system.architecture.edge_between(block, row.block);
+                return self.call(span, &row);
+            }
+            Kind::Consumption(broker) => {
+                row.edge = system.architecture.edge_between(system.block_of_role(broker), block);
+                row.attempt = span
+                    .trace
+                    .refs()
+                    .filter(|it| is_like(it) && system.block_of(it.node) == block)
+                    .count() as u16;
+            }
+            Kind::Request | Kind::Service { .. } => {}
+        }
+        self.work(row, &[span]);
+    }
+
+    /// Adds a row for each attempt of a call. Each begins when it asks for a connection.
+    fn call(&mut self, call: SpanRef, whole: &Row) {
+        let mut since = call.start;
+        for (index, it) in call.attempts.iter().enumerate() {
+            let waits = self
+                .waits(call)
+                .filter(|wait| since <= wait.1 && wait.2 <= it.start)
+                .collect::<Vec<_>>();
+            let served: Vec<SpanRef> =
+                call.children().filter(|it| it.attempt() == Some(index)).collect();
+            let row = Row {
+                node: it.to,
+                attempt: it.number,
+                start: waits.first().map_or(it.start, |it| it.1),
+                end: Some(it.end).filter(|it| *it != Time::NEVER),
+                error: it.error,
+                overrun: served
+                    .iter()
+                    .map(|it| it.end.min(self.until))
+                    .max()
+                    .filter(|end| *end > it.end),
+                notes: it.is_hedged.then(|| "hedged".to_string()).into_iter().collect(),
+                waits,
+                ..whole.clone()
+            };
+            since = it.start;
+            self.work(row, &served);
+        }
+        if call.attempts.is_empty() {
+            self.rows.push(Row { node: None, waits: self.waits(call).collect(), ..whole.clone() });
+        }
+    }
+
+    /// Adds a row with what some spans have done for it, and the rows below.
+    fn work(&mut self, mut row: Row, spans: &[SpanRef]) {
+        for span in spans {
+            row.waits.extend(self.waits(*span));
+            row.notes.extend(span.is_miss.then(|| "miss".into()));
+            let marks = span.trace.marks.iter().filter(|it| it.span == Some(span.index));
+            row.notes.extend(marks.filter_map(|it| match &it.effect {
+                Effect::Fact { name, amount: 1 } => Some(format!("fact {name}")),
+                Effect::Fact { name, amount } => Some(format!("fact {name} {amount}")),
+                Effect::Crashed => Some("crashes the process".into()),
+                _ => None,
+            }));
+        }
+        let depth = row.depth + 1;
+        self.rows.push(row);
+        // Events can lead to further events without an end.
+        if depth < ROWS {
+            spans.iter().flat_map(|it| it.children()).for_each(|it| self.span(it, depth));
+        }
+    }
+
+    fn waits<'s>(
+        &self,
+        span: SpanRef<'s>,
+    ) -> impl Iterator<Item = (&'static str, Time, Time)> + use<'s> {
+        let (until, is_store) = (
+            self.until,
+            self.system.kind(self.system.block_of(span.node)) == pattern::architecture::Kind::Store,
+        );
+        span.trace.spans[span.index].phases().filter_map(move |(activity, from, to)| {
+            let what = match activity {
+                Activity::Queued(Pool::Workers) if !is_store => "a worker",
+                Activity::Queued(Pool::Cores) => "a core",
+                Activity::Queued(_) => "a connection",
+                Activity::Locked { .. } => "a lock",
+                _ => return None,
+            };
+            (from < to).then_some((what, from, to.min(until)))
+        })
+    }
+}

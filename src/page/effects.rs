@@ -18,6 +18,7 @@ use page_core::command::Command;
 use page_core::effect::Effect;
 use page_core::present::command::PresentCommand;
 use page_core::reruns::command::RerunsCommand;
+use page_core::review::command::ReviewCommand;
 use page_core::search::command::SearchCommand;
 use page_core::session::journal;
 use page_core::share::command::{Copied, CopyTarget, ShareCommand};
@@ -107,7 +108,7 @@ impl App {
     }
 
     /// Carries out all effects; true if the page has to be rendered.
-    fn carry_out_all(&mut self) -> bool {
+    pub fn carry_out_all(&mut self) -> bool {
         let mut render = false;
         while !self.model.effects.is_empty() {
             for effect in std::mem::take(&mut self.model.effects) {
@@ -191,6 +192,9 @@ impl App {
                     Job::Tables => Command::Tables(TablesCommand::Workers(event)),
                     Job::Reruns => Command::Reruns(RerunsCommand::Workers(event)),
                     Job::Charts => Command::Charts(ChartsCommand::Workers(event)),
+                    Job::Why | Job::Fixes | Job::Faults => {
+                        Command::Review(ReviewCommand::Workers(job, event))
+                    }
                 };
                 let web_workers = WebWorkers::start(most, self.send.run.reform(command));
                 let started = WorkerEvent::Started(web_workers.ids());

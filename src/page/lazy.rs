@@ -10,6 +10,7 @@ use ::import::Imported;
 use page_core::command::Command;
 use page_core::loading::{self, Chunk};
 use page_core::storage::command::StorageCommand;
+use page_core::update::settle;
 
 impl App {
     /// Loads all of them in the background.
@@ -75,6 +76,9 @@ impl App {
         let ready = match loaded {
             Loaded::Chunk(chunks) => {
                 let chunk = self.install(chunks);
+                // The review of a design can begin now.
+                self.model.effects = settle(&mut self.model, false, true);
+                self.carry_out_all();
                 self.stop_waiting(&|it| loading::chunk(it) == Some(chunk))
             }
             Loaded::For(both) => self.stop_waiting(&|it| *it == both.0).map(|_| both.1),
@@ -88,11 +92,17 @@ impl App {
     }
 
     /// Installs a loaded chunk, and returns which one it is.
-    fn install(&mut self, LazyChunks { tools, share }: LazyChunks) -> Chunk {
-        self.chunks =
-            LazyChunks { tools: tools.or(self.chunks.tools), share: share.or(self.chunks.share) };
+    fn install(&mut self, LazyChunks { tools, share, editor }: LazyChunks) -> Chunk {
+        let known = self.chunks;
+        self.chunks = LazyChunks {
+            tools: tools.or(known.tools),
+            share: share.or(known.share),
+            editor: editor.or(known.editor),
+        };
+        self.model.reviewer = self.chunks.tools.map(|tools| tools.reviewer);
         self.model.sharing.formats = self.chunks.share.map_or(&[], |share| share.formats);
-        let chunk = if tools.is_some() { Chunk::Tools } else { Chunk::Share };
+        let chunk =
+            tools.map(|_| Chunk::Tools).or(share.map(|_| Chunk::Share)).unwrap_or(Chunk::Editor);
         self.model.notices.retain(|notice| !notice.text.starts_with(&chunk.not_loaded()));
         chunk
     }

@@ -9,7 +9,7 @@ use crate::sh::{self, Result};
 
 /// The style sheets that are loaded after the first picture. The page must not measure the elements that they
 /// style, and no other style sheet may override their rules, because they come last.
-const LATER: [&str; 13] = [
+const LATER: [&str; 14] = [
     "branches",
     "design",
     "dialogs",
@@ -19,6 +19,7 @@ const LATER: [&str; 13] = [
     "keep",
     "plots",
     "present",
+    "review",
     "search",
     "share",
     "spacetime",

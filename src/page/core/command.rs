@@ -12,6 +12,7 @@ use crate::panels::command::PanelCommand;
 use crate::panels::tab::Tab;
 use crate::present::command::PresentCommand;
 use crate::reruns::command::RerunsCommand;
+use crate::review::command::ReviewCommand;
 use crate::search::command::SearchCommand;
 use crate::share::command::ShareCommand;
 use crate::stage::command::StageCommand;
@@ -146,6 +147,8 @@ pub enum Command {
     Search(SearchCommand),
     /// Reruns the scenario with other seeds.
     Reruns(RerunsCommand),
+    /// A command for the review of a design.
+    Review(ReviewCommand),
     /// Runs the scenario under many seeds for its charts.
     Charts(ChartsCommand),
     /// A command for a table that compares patterns.
@@ -217,6 +220,8 @@ pub enum Edit {
     Promote(usize),
     /// Adds a scenario as a branch with this name, and shows it.
     Adopt(String, Rc<Scenario>),
+    /// Replaces the scenario by one with the same branches, in which the design is repaired.
+    Repair(Rc<Scenario>),
 }
 
 impl Edit {

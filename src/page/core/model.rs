@@ -18,6 +18,9 @@ use crate::panels::{HELP, Panels};
 use crate::panes::Panes;
 use crate::playback::Playback;
 use crate::present::Present;
+use crate::request::Following;
+use crate::review::Review;
+use crate::review::command::ReviewCommand;
 use crate::search::panel::SearchPanel;
 use crate::session::compared::Compared;
 use crate::share::{SHARE_DIALOG, Sharing};
@@ -74,6 +77,12 @@ pub struct Model {
     pub thumbnails: Thumbnails,
     /// The search for violations.
     pub search: ByAddress<SearchPanel>,
+    /// The request of a design that is followed.
+    pub request: Following,
+    /// The review of a design.
+    pub review: Review,
+    /// Its handlers, once they are loaded.
+    pub reviewer: Option<&'static Reviewer>,
     /// What is known of saved scenarios.
     pub saved: SavedWork,
     /// Whether the list of keyboard shortcuts is open.
@@ -96,6 +105,14 @@ pub struct Model {
     pub opening: PendingStartup,
     /// Effects that the browser has to carry out.
     pub effects: Vec<Effect>,
+}
+
+/// The handlers of the review, which are in a lazy chunk. Both return whether the page has to be rendered.
+pub struct Reviewer {
+    /// Carries out a command.
+    pub execute: fn(&mut Model, ReviewCommand) -> bool,
+    /// Keeps the review up to date with the panes.
+    pub follow: fn(&mut Model) -> bool,
 }
 
 /// The context menu of the stage.
@@ -190,6 +207,9 @@ impl Model {
             tables: Tables::default(),
             thumbnails: Thumbnails::default(),
             search: ByAddress::new(SearchPanel::default()),
+            request: Following::default(),
+            review: Review::default(),
+            reviewer: None,
             saved: SavedWork::default(),
             help: false,
             docs: Docs::default(),

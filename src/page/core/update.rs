@@ -182,6 +182,9 @@ impl Model {
             Command::OpenPattern(id, index) => self.open_pattern(id, index),
             Command::Search(command) => return self.execute_search(command),
             Command::Reruns(command) => return self.execute_reruns(command),
+            Command::Review(command) => {
+                return self.reviewer.is_some_and(|it| (it.execute)(self, command));
+            }
             Command::Charts(command) => return self.execute_charts(command),
             Command::Tables(command) => return self.execute_tables(command),
             Command::Select(selection) => {

@@ -24,6 +24,8 @@ pub struct Services {
     pub table: Option<VisibilityObserver>,
     /// Whether a dialog was open when the page was rendered last.
     pub dialog: bool,
+    /// Whether the text editor was visible then.
+    pub editor: bool,
     /// The workers of each [`Job`](page_core::workers::pool::Job).
-    pub web_workers: [Option<WebWorkers>; 4],
+    pub web_workers: [Option<WebWorkers>; 7],
 }

@@ -18,6 +18,7 @@ pub mod present;
 pub mod props;
 pub mod recent;
 pub mod reruns;
+pub mod review;
 pub mod search;
 pub mod shapes;
 pub mod share;

@@ -47,7 +47,9 @@ impl Page<'_> {
             tab: self.model.open_tab(),
             layout: self.model.panels.layout.clone(),
             search: self.model.search.clone(),
+            review: self.model.review.panel.clone(),
             details: self.chunks.tools.map(|it| Declared(it.panels)),
+            editor: self.chunks.editor.map(Declared),
             docs: self.model.docs.clone(),
             run: self.send.run.clone(),
         };

@@ -7,7 +7,7 @@ use crate::view::panels::Details;
 use compare::Side;
 use export::Format;
 use page_core::command::Command;
-use page_core::model::Model;
+use page_core::model::{Model, Reviewer};
 use page_core::pane::Pane;
 use page_core::stage::pointer::PointerInput;
 
@@ -38,6 +38,7 @@ pub struct Tools {
     pub tour: View,
     pub spacetime: View,
     pub panels: &'static Details,
+    pub reviewer: &'static Reviewer,
 }
 
 /// The dialog for sharing, and the formats that it exports.

@@ -5,9 +5,11 @@
 use crate::view::controls::{icon, value_of};
 use crate::view::reruns::questions;
 use page_core::command::Command;
+use page_core::review::shown::ReviewPanel;
 use page_core::search::command::SearchCommand;
 use page_core::search::panel::{Example, SearchPanel, Searching};
 use page_core::search::state::{SearchPhase, SearchState};
+use page_core::shared::ByAddress;
 use page_core::snapshot::Snapshot;
 use page_core::workers::messages::CounterExample;
 use run::syntax;
@@ -17,9 +19,10 @@ use yew::prelude::*;
 
 pub const ID: &str = "tab-search";
 
-/// The panel. `open` says whether its tab is open.
+/// The panel, below the review if there is a design. `open` says whether its tab is open.
 pub fn panel(
     panel: &SearchPanel,
+    review: Option<&ByAddress<ReviewPanel>>,
     snapshot: &Snapshot,
     open: bool,
     run: &Callback<Command>,
@@ -29,6 +32,7 @@ pub fn panel(
     html! {
         <div class="tab-body search" id={ID} role="tabpanel" tabindex="0" aria-labelledby="tab-Break"
             key="search" hidden={!open}>
+            { review.filter(|_| open).map(|it| crate::view::review::panel(it, run)).unwrap_or_default() }
             if open { { form(panel, &snapshot.scenario, &act) } }
             <div>{ for search.map(|it| searching(it, &act)) }</div>
             if open { { questions(panel.reruns.as_ref(), snapshot, run) } }

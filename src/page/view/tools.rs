@@ -13,6 +13,7 @@ pub static TOOLS: Tools = Tools {
     tour: |page| guide::guide(&page.model.guide, &page.send.run),
     spacetime: |page| spacetime::spacetime(&page.pane().timeline_state, &page.send.run),
     panels: &panels::DETAILS,
+    reviewer: &page_core::review::update::REVIEWER,
 };
 
 fn dialogs(page: &Page) -> Html {

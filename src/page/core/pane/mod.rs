@@ -98,6 +98,10 @@ pub struct Pane {
     /// The playback speed in virtual seconds per second. At higher speeds, texts stay visible for
     /// longer.
     pub rate: f64,
+    /// Why the run of a design breaks a promise, once a worker has found out. It is dropped when the run changes.
+    pub chain: Option<Rc<review::why::Chain>>,
+    /// The path of the request that the panel Request shows, while that is visible.
+    pub followed: Option<Rc<review::why::Path>>,
     /// What was rendered last.
     pub shown: Rendered,
 }
@@ -176,6 +180,8 @@ impl Pane {
             timeline_state,
             width: 0.0,
             rate: 0.0,
+            chain: None,
+            followed: None,
             shown: Rendered { frame, notes: Vec::new(), charted: None },
             session,
         }

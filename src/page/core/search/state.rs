@@ -110,6 +110,7 @@ impl SearchState {
         match response {
             // All but the first are answers to other requests.
             Response::Ready
+            | Response::Reviewed(_)
             | Response::Measuring
             | Response::Measured { .. }
             | Response::Reran { .. }

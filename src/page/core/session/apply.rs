@@ -21,6 +21,10 @@ impl Version {
                 }
             }
             Edit::Replace(document) => next = Version::new(document, BranchId::Trunk),
+            Edit::Repair(document) => {
+                next.document = document;
+                next.forget_after(now);
+            }
             Edit::Note(edit) => {
                 let branch = next.branch;
                 next.change(|it| edit.make(it, branch))?;
@@ -63,7 +67,11 @@ impl Version {
             Edit::Param(key, value) => {
                 next.set(now, |it| it.set_param(key, value.trim()).map(|_| ()))?;
             }
-            Edit::Statements(text) => next.set(now, |it| it.set_statements(&text).map(|_| ()))?,
+            Edit::Typed(typed) => next.set(now, |it| {
+                let Scenario { setup, notes, given_names, goal, .. } = Scenario::clone(&typed);
+                (it.setup, it.notes, it.given_names, it.goal) = (setup, notes, given_names, goal);
+                Ok(())
+            })?,
             Edit::Design(change) => next.set(now, |it| it.change_design(&change))?,
             Edit::Safeguard(id, on) => next.set(now, |it| it.set_safeguard(id, on))?,
         }

@@ -56,6 +56,13 @@ pub enum Request {
         /// The scenario.
         text: String,
     },
+    /// Do a part of the review of a design.
+    Review {
+        /// What to do, in one line.
+        order: String,
+        /// The scenario.
+        text: String,
+    },
 }
 
 /// A response of a worker. A request gets several responses; the last one says that it is done.
@@ -107,6 +114,8 @@ pub enum Response {
         /// The finished runs.
         runs: Vec<ChartedSeed>,
     },
+    /// It has done a part of a review, with this result.
+    Reviewed(String),
     /// The request is invalid, with the reason.
     Refused(String),
 }
@@ -153,6 +162,7 @@ impl Request {
             Request::Charts { seeds, text } => {
                 format!("charts {} {}\n{text}", seeds.start, seeds.end)
             }
+            Request::Review { order, text } => format!("review {order}\n{text}"),
         }
     }
 
@@ -168,6 +178,10 @@ impl Request {
                 Some(Request::Try { seeds, property, text: text.into() })
             }
             "shrink" => CounterExample::read(rest).map(Request::Shrink),
+            "review" => {
+                let (order, text) = rest.split_once('\n')?;
+                Some(Request::Review { order: order.into(), text: text.into() })
+            }
             "measure" => {
                 let mut words = rest.split(' ');
                 let (table, column) = (number(&mut words)?, number(&mut words)?);
@@ -230,6 +244,7 @@ impl Response {
                 let runs: Vec<String> = runs.iter().map(write_charted).collect();
                 format!("charted {}", runs.join("\n"))
             }
+            Response::Reviewed(result) => format!("reviewed {result}"),
             Response::Refused(sentence) => Response::refuse(sentence),
         }
     }
@@ -276,6 +291,7 @@ impl Response {
                 let runs: Option<_> = rest.lines().map(read_charted).collect();
                 Some(Response::Charted { runs: runs? })
             }
+            "reviewed" => Some(Response::Reviewed(rest.into())),
             "refused" => Some(Response::Refused(rest.into())),
             // A message from another program.
             _ => None,

@@ -22,6 +22,12 @@ pub enum Job {
     Reruns,
     /// Runs of which only the charts are kept.
     Charts,
+    /// The chain of causes in a design.
+    Why,
+    /// The search for changes that repair it.
+    Fixes,
+    /// The table of the faults that break it.
+    Faults,
 }
 
 /// Work that can be divided among workers.

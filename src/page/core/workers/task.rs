@@ -1,6 +1,7 @@
 //! Carries out the requests to a worker in portions, and reports progress in between. If there are
 //! no web workers, the page does the same on its own thread and stays responsive.
 
+use crate::review::work::perform;
 use crate::workers::messages::{CounterExample, Request, Response};
 
 use compare::measured::{CellMeasurement, Measurement, TABLES};
@@ -31,6 +32,8 @@ enum Kind {
     Rerunning(Rerunning),
     /// A scenario is run under several seeds for its charts.
     Charting(Box<Charting>),
+    /// An order of a review is carried out, without a pause.
+    Reviewing(String, Box<Scenario>),
 }
 
 /// The seeds that are left, and the run in progress.
@@ -87,6 +90,7 @@ impl Task {
             Request::Charts { seeds, text } => {
                 Kind::Charting(Box::new(Charting { scenario: read(&text)?, seeds, run: None }))
             }
+            Request::Review { order, text } => Kind::Reviewing(order, Box::new(read(&text)?)),
         };
         Ok(Task { kind, done: false })
     }
@@ -104,6 +108,9 @@ impl Task {
             Kind::Measuring(cell) => measure_on(cell, time_is_up),
             Kind::Rerunning(rerunning) => rerunning.resume(time_is_up),
             Kind::Charting(charting) => charting.resume(time_is_up),
+            Kind::Reviewing(order, scenario) => {
+                (perform(order, scenario).map_or_else(Response::Refused, Response::Reviewed), true)
+            }
         };
         self.done = done;
         response

@@ -39,6 +39,7 @@ use page_core::panels::SIDE;
 use page_core::panels::command::PanelCommand;
 use page_core::panels::layout::{Panel, PanelLayout};
 use page_core::panels::tab::Tab;
+use page_core::review::shown::ReviewPanel;
 use page_core::search::panel::SearchPanel;
 use page_core::shared::{ByAddress, Declared};
 use page_core::snapshot::Snapshot;
@@ -62,6 +63,7 @@ pub struct Side {
     pub tab: Tab,
     pub layout: PanelLayout,
     pub search: ByAddress<SearchPanel>,
+    pub review: Option<ByAddress<ReviewPanel>>,
     pub docs: Docs,
     /// `None` until they are loaded.
     pub details: Option<Declared<Details>>,
@@ -78,7 +80,7 @@ pub struct Details {
 pub static DETAILS: Details = Details {
     tab: Side::other_tab,
     panel: Side::other_panel,
-    search: |side, open| search::panel(&side.search, &side.snapshot, open, &side.run),
+    search: |side, open| search::panel(&side.search, side.review.as_ref(), &side.snapshot, open, &side.run),
 };
 
 impl MemoView for Side {

@@ -1,0 +1,32 @@
+//! Commands for the review of a design.
+
+use crate::request::command::RequestCommand;
+use crate::workers::pool::{Job, WorkerEvent};
+use review::faults::Cell;
+
+/// What a user does with a review, and what its workers report.
+#[derive(Clone, Debug, PartialEq)]
+pub enum ReviewCommand {
+    /// Moves to a step of the chain, by its index, and selects its block.
+    ShowStep(usize),
+    /// Starts the work of a job, or continues it after it was stopped or has failed.
+    Start(Job),
+    /// Stops the work of a job. Its results so far stay.
+    Stop(Job),
+    /// Opens the run with a fix beside the one without it, by the fix's index.
+    Compare(usize),
+    /// Changes the design as a fix says. This can be undone.
+    Apply(usize),
+    /// Tries the pairs of faults that are harmless alone.
+    Pairs,
+    /// Shows the table for one property, by its index, or for any.
+    Promise(Option<usize>),
+    /// Shows all rows of the table, or only the first.
+    Expand(bool),
+    /// Opens the run of a cell as a branch.
+    Open(Cell),
+    /// A command for following a request.
+    Request(RequestCommand),
+    /// An event of the workers of a job.
+    Workers(Job, WorkerEvent),
+}

@@ -1,0 +1,187 @@
+//! What the panel of a review shows, as plain data.
+
+use std::rc::Rc;
+
+use crate::review::crew::Status;
+use crate::review::faults::Faults;
+use crate::review::fixes::Fixes;
+use review::faults::{Cell, Row, Table};
+use review::why::Chain;
+use run::entry::Setup;
+
+/// The number of rows, and of pairs, that are shown at first.
+const FIRST_ROWS: usize = 10;
+
+/// The panel.
+pub struct ReviewPanel {
+    /// The search for the chain, and its result; `None` unless the run is known to break a promise.
+    pub why: Option<(Status, Option<Rc<Chain>>)>,
+    /// The fixes for that promise.
+    pub fixes: Option<FixList>,
+    /// The table of faults; `None` until it is begun.
+    pub faults: Option<FaultTable>,
+}
+
+/// The state of the search for fixes.
+pub struct FixList {
+    /// Where it stands.
+    pub status: Status,
+    /// Its progress in thousandths.
+    pub permille: u32,
+    /// What it does, or what it has found.
+    pub summary: String,
+    /// The fixes, the best first.
+    pub fixes: Vec<FixCard>,
+    /// What was tried in vain.
+    pub unhelpful: Option<String>,
+}
+
+/// A fix.
+pub struct FixCard {
+    /// The changed statements.
+    pub lines: Vec<String>,
+    /// What the design achieves with it.
+    pub price: String,
+    /// What it makes worse.
+    pub warning: Option<String>,
+    /// The runs that support it, unless the summary says so for all fixes.
+    pub support: Option<String>,
+}
+
+/// The table of faults.
+#[derive(Default)]
+pub struct FaultTable {
+    /// Where it stands.
+    pub status: Status,
+    /// The experiments that have run, and all that are planned; `None` while the design runs without faults.
+    pub progress: Option<(usize, usize)>,
+    /// How many faults break a promise.
+    pub summary: String,
+    /// The promises that break without any fault.
+    pub baseline: Vec<(String, CellButton)>,
+    /// The other promises, by index.
+    pub promises: Vec<(usize, &'static str)>,
+    /// The one that the cells are about; `None` for any.
+    pub property: Option<usize>,
+    /// The name and the detail of each target, with its cells.
+    pub rows: Vec<(String, String, [Option<CellButton>; 5])>,
+    /// The number of rows and pairs that are not shown.
+    pub hidden: usize,
+    /// Whether the user has asked for all.
+    pub is_expanded: bool,
+    /// How many pairs break a promise; `None` until they are asked for.
+    pub summary_of_pairs: Option<String>,
+    /// Those pairs.
+    pub pairs: Vec<(String, CellButton)>,
+    /// What the runs are, and what they leave out.
+    pub remarks: String,
+}
+
+/// A cell that opens its run.
+pub struct CellButton {
+    /// The cell.
+    pub cell: Cell,
+    /// What it means, in words.
+    pub title: String,
+    /// Whether its run is open.
+    pub is_open: bool,
+}
+
+impl FixList {
+    /// The list for the state of a search, which remembers the order of the fixes.
+    pub fn of(fixes: &mut Fixes) -> FixList {
+        let status = fixes.crew.status.clone();
+        let Some(search) = &fixes.search else {
+            let (summary, fixes, unhelpful) = Default::default();
+            return FixList { status, permille: 0, summary, fixes, unhelpful };
+        };
+        let (progress, report) = (search.progress(), search.report());
+        let supports: Vec<String> = report.repairs.iter().map(|it| it.support()).collect();
+        let common = supports.first().filter(|first| supports.iter().all(|it| it == *first));
+        let common = common.filter(|_| status == Status::Done);
+        let summary = match (&status, common) {
+            (Status::Running, _) => {
+                format!("{}: {} runs so far.", view::text::capital(progress.stage), progress.runs)
+            }
+            (_, Some(support)) if supports.len() > 1 => support.replacen("Held", "Each held", 1),
+            (_, Some(support)) => support.clone(),
+            (Status::Done, None) => report.summary(),
+            _ => format!("Stopped after {} runs.", progress.runs),
+        };
+        let cards = report.repairs.iter().map(|it| FixCard {
+            lines: it.lines(),
+            price: it.price(),
+            warning: it.warning(),
+            support: common.is_none().then(|| it.support()),
+        });
+        let (cards, unhelpful) = (cards.collect(), report.did_not_help());
+        fixes.shown = report.repairs;
+        FixList { status, permille: progress.permille, summary, fixes: cards, unhelpful }
+    }
+}
+
+impl FaultTable {
+    /// The table as the user has chosen to see it, beside the run of a setup.
+    pub fn of(faults: &Faults, open: &Setup) -> FaultTable {
+        let Faults { property, is_expanded, .. } = *faults;
+        let status = faults.crew.status.clone();
+        let Some(table) = &faults.work.table else {
+            return FaultTable { status, ..FaultTable::default() };
+        };
+        let plan = &table.plan;
+        let opened = faults.opened.as_ref().filter(|it| it.1 == *open).map(|it| it.0.experiment);
+        let button = |cell: Cell| CellButton {
+            title: title(table, &cell),
+            is_open: opened == Some(cell.experiment),
+            cell,
+        };
+        let (rows, pairs) = (table.rows(property), table.breaking_pairs(property));
+        let all = rows.len() + pairs.len();
+        let most = if is_expanded { usize::MAX } else { FIRST_ROWS };
+        let row = |it: &Row| {
+            let target = &plan.targets[it.target];
+            (target.name.clone(), target.detail.clone(), it.cells.map(|it| it.map(button)))
+        };
+        let rows: Vec<_> = rows.iter().take(most).map(row).collect();
+        let pair = |it: Cell| (plan.describe(table.faults(it.experiment)), button(it));
+        let pairs: Vec<_> = pairs.into_iter().take(most).map(pair).collect();
+        let broken = |it: Cell| Some((plan.properties[it.property?].1.into(), button(it)));
+        let promises = plan.properties.iter().map(|it| it.1).enumerate();
+        let first = if table.possible_pairs.is_some() { table.singles() } else { 0 };
+        let done = (first..table.size()).filter(|it| table.cell(Some(*it), None).is_some());
+        FaultTable {
+            status,
+            progress: Some((done.count(), table.size() - first)),
+            summary: table.summary(),
+            baseline: table.broken_by(None).into_iter().filter_map(broken).collect(),
+            promises: promises.filter(|it| plan.counts(it.0)).collect(),
+            property,
+            hidden: all - rows.len() - pairs.len(),
+            rows,
+            is_expanded,
+            summary_of_pairs: table.summary_of_pairs(),
+            pairs,
+            remarks: plan.remarks().join(" "),
+        }
+    }
+}
+
+/// A cell in words, with the promises that broke.
+fn title(table: &Table, cell: &Cell) -> String {
+    let faults = match table.faults(cell.experiment) {
+        [] => "No fault".into(),
+        faults => table.plan.describe(faults),
+    };
+    let (result, count) = match cell {
+        _ if cell.holds() => ("held", cell.runs),
+        Cell { broken: 0, undecided, .. } => ("undecided", *undecided),
+        Cell { broken, .. } => ("broken", *broken),
+    };
+    let mut title = format!("{faults}: {result} in {count} of {} seeds", cell.runs);
+    for property in table.broken_by(cell.experiment).iter().filter_map(|it| it.property) {
+        if cell.property.is_none_or(|it| it == property) {
+            title += &format!("\n{}", table.plan.properties[property].1);
+        }
+    }
+    title
+}

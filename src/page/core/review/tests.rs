@@ -1,0 +1,194 @@
+//! A review in the page, with workers that answer in turn.
+
+use std::collections::VecDeque;
+
+use crate::command::{Command, Edit, Selection};
+use crate::effect::Effect;
+use crate::model::{Browser, Model};
+use crate::panels::tab::Tab;
+use crate::review::command::ReviewCommand;
+use crate::review::crew::Status;
+use crate::review::shown::{FaultTable, ReviewPanel};
+use crate::review::update::REVIEWER;
+use crate::stage::picture::USUAL_SIZE;
+use crate::startup::update::StartupSources;
+use crate::update::update;
+use crate::workers::messages::{Request, Response};
+use crate::workers::pool::{Job, PAGE, WorkerEvent};
+use crate::workers::task::Task;
+use scenario::Scenario;
+use scenario::link::Link;
+
+/// While pay is slow, the retry charges again.
+const DESIGN: &str = "faultline 2
+pattern design
+load users every 200ms
+  do api.order
+service api
+  on order: pay.charge
+service pay
+  on charge: fact charged; work 10ms
+edge users -> api timeout=2s
+edge api -> pay timeout=100ms retries=1
+promise charged at most once
+at 1s input pay latency 150ms
+until 3s
+";
+
+/// A page, and the events that its workers have yet to report.
+struct Page {
+    model: Model,
+    events: VecDeque<(Job, WorkerEvent)>,
+    /// The ids of the workers that the browser starts.
+    workers: Vec<u32>,
+}
+
+impl Page {
+    fn open(workers: Vec<u32>) -> Page {
+        let browser = Browser {
+            embedded: false,
+            reduced_motion: true,
+            dark: false,
+            single_keys: true,
+            full_screen: false,
+            stage: USUAL_SIZE,
+            address: "https://here/".into(),
+            clock: || 0.0,
+            random: || 1,
+        };
+        let fragment = Link { text: DESIGN.into(), moment: None }.encode().ok();
+        let mut model =
+            Model::open(&StartupSources { fragment, stored: Vec::new(), tab: None }, browser);
+        model.finish_opening();
+        model.reviewer = Some(&REVIEWER);
+        let mut page = Page { model, events: VecDeque::new(), workers };
+        page.press(Command::Frame(0.0));
+        page
+    }
+
+    fn press(&mut self, command: Command) {
+        for effect in update(&mut self.model, command) {
+            match effect {
+                Effect::StartWorkers(job, most) => {
+                    self.events.retain(|it| it.0 != job);
+                    let ids: Vec<u32> = self.workers.iter().copied().take(most).collect();
+                    self.events.push_back((job, WorkerEvent::Started(ids.clone())));
+                    let ready = |id| (job, WorkerEvent::Responded(id, Response::Ready));
+                    self.events.extend(ids.into_iter().map(ready));
+                }
+                Effect::AskWorker(job, id, request) => {
+                    let request = Request::read(&request.write()).expect("a request");
+                    let response = Task::begin(request).expect("it is valid").work(&|| false);
+                    let response = Response::read(&response.write()).expect("a response");
+                    self.events.push_back((job, WorkerEvent::Responded(id, response)));
+                }
+                Effect::DismissWorkers(job) => self.events.retain(|it| it.0 != job),
+                _ => {}
+            }
+        }
+    }
+
+    fn review(&mut self, command: ReviewCommand) {
+        self.press(Command::Review(command));
+    }
+
+    /// Delivers at most so many events.
+    fn work(&mut self, most: usize) {
+        for _ in 0..most {
+            let Some((job, event)) = self.events.pop_front() else { return };
+            self.review(ReviewCommand::Workers(job, event));
+        }
+    }
+
+    fn panel(&self) -> &ReviewPanel {
+        self.model.review.panel.as_ref().expect("a design is open")
+    }
+
+    fn table(&self) -> &FaultTable {
+        self.panel().faults.as_ref().expect("a table")
+    }
+
+    fn document(&self) -> &Scenario {
+        self.model.panes.active().session.document()
+    }
+}
+
+#[test]
+fn the_chain_comes_in_any_tab_and_goes_with_its_run() {
+    let mut page = Page::open(vec![0, 1]);
+    page.work(usize::MAX);
+    let chain = page.model.panes.active().chain.clone().expect("a chain");
+    assert!(page.panel().fixes.is_none() && page.panel().faults.is_none());
+    page.review(ReviewCommand::ShowStep(0));
+    let pane = page.model.panes.active();
+    assert_eq!(pane.session.now(), chain.steps[0].at);
+    assert_eq!(pane.selection, Selection::Node(pane.names.find("pay").expect("a node")));
+    page.press(Command::Edit(Edit::Remove(0)));
+    assert!(page.model.panes.active().chain.is_none());
+    page.work(usize::MAX);
+    assert!(page.panel().why.is_none());
+}
+
+#[test]
+fn a_chain_that_arrives_after_an_edit_is_not_shown() {
+    let mut page = Page::open(vec![0]);
+    page.work(2);
+    page.press(Command::Edit(Edit::Remove(0)));
+    while !page.events.is_empty() {
+        page.work(1);
+        assert!(page.model.panes.active().chain.is_none());
+    }
+}
+
+#[test]
+fn a_fix_is_compared_applied_to_all_branches_and_undone() {
+    let mut page = Page::open(vec![0, 1]);
+    let broken = page.document().setup.statements.clone();
+    page.press(Command::Edit(Edit::Adopt("Copy".into(), page.document().clone().into())));
+    page.press(Command::Tab(Tab::Break));
+    page.work(usize::MAX);
+    page.review(ReviewCommand::Compare(0));
+    page.work(usize::MAX);
+    assert!(page.model.panes.other().is_some_and(|it| it.chain.is_none()));
+    assert!(page.model.tab == Tab::Break && page.panel().fixes.is_some());
+    page.review(ReviewCommand::Apply(0));
+    let fixed = &page.document().setup.statements;
+    assert!(*fixed != broken && page.document().branches[0].scenario.setup.statements == *fixed);
+    assert!(!page.model.panes.are_two() && page.panel().fixes.is_none());
+    assert!(page.panel().faults.as_ref().is_none_or(|it| it.rows.is_empty()));
+    page.work(usize::MAX);
+    assert!(page.panel().why.is_none());
+    page.press(Command::Undo);
+    assert_eq!(page.document().setup.statements, broken);
+}
+
+#[test]
+fn a_stopped_table_continues_and_stays_while_its_cells_are_opened() {
+    let mut page = Page::open(vec![0, 1]);
+    page.press(Command::Edit(Edit::Remove(0)));
+    page.press(Command::Tab(Tab::Break));
+    page.work(12);
+    page.review(ReviewCommand::Stop(Job::Faults));
+    assert!(page.events.is_empty() && page.table().progress.is_some_and(|it| it.0 < it.1));
+    page.review(ReviewCommand::Start(Job::Faults));
+    page.work(usize::MAX);
+    assert_eq!((&page.table().status, page.table().progress), (&Status::Done, Some((16, 16))));
+    let cells = page.table().rows.iter().flat_map(|it| &it.2).flatten().map(|it| it.cell);
+    let cells: Vec<_> = cells.filter(|it| it.broken > 0).collect();
+    for cell in &cells[..2] {
+        page.review(ReviewCommand::Open(*cell));
+        assert!(page.model.panes.active().session.assessments()[1].result.is_broken());
+        assert_eq!((page.document().branches.len(), &page.table().status), (1, &Status::Done));
+    }
+    let read =
+        Scenario::parse(&page.document().to_text(), catalogue::loaded()).expect("a scenario");
+    assert_eq!(&read, page.document());
+}
+
+#[test]
+fn the_page_itself_never_does_the_work() {
+    let mut page = Page::open(vec![PAGE]);
+    page.press(Command::Tab(Tab::Break));
+    page.work(usize::MAX);
+    assert!(matches!(&page.table().status, Status::Failed(it) if it.contains("web workers")));
+}

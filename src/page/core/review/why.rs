@@ -1,0 +1,138 @@
+//! Keeps the chain of each pane up to date with its run.
+//!
+//! A worker looks further ahead than the page has computed, so the chain is there when the cursor reaches the violation.
+
+use std::rc::Rc;
+
+use crate::pane::Pane;
+use crate::panes::Panes;
+use crate::review::crew::{Crew, Work};
+use crate::review::work::{Order, bare, read_chain};
+use crate::workers::messages::Request;
+use kernel::time::Time;
+use review::why::Chain;
+use scenario::Scenario;
+
+/// How far a run is looked at, at least. Beyond that it is twice as far as the page knows it.
+const HORIZON: Time = Time(30_000_000);
+
+/// The questions about the runs of the panes, and their worker.
+#[derive(Default)]
+pub struct Explanations {
+    /// The worker.
+    pub crew: Crew,
+    /// The questions.
+    pub questions: Questions,
+}
+
+/// A question for each pane with a design.
+#[derive(Default)]
+pub struct Questions {
+    list: Vec<Question>,
+    /// The number of questions so far.
+    count: u64,
+    /// The ticket of the one that the worker has.
+    asked: Option<u64>,
+}
+
+/// Why a run breaks a promise.
+pub struct Question {
+    /// Identifies the run.
+    pub ticket: u64,
+    pane: u32,
+    /// The pane's scenario when this was asked.
+    scenario: Rc<Scenario>,
+    until: Time,
+    /// The chain, or that nothing breaks; `None` until it is known.
+    pub answer: Option<Option<Rc<Chain>>>,
+}
+
+impl Question {
+    /// The run that it is about.
+    pub fn run(&self) -> Scenario {
+        bare(&self.scenario, self.until)
+    }
+
+    /// Whether the pane's run is known beyond the time up to which nothing broke.
+    fn is_overtaken(&self, pane: &Pane) -> bool {
+        matches!(self.answer, Some(None)) && pane.session.known_until() > self.until
+    }
+
+    fn fits(&self, pane: &Pane) -> bool {
+        let now = pane.session.scenario();
+        self.scenario.setup == now.setup
+            && self.scenario.given_names == now.given_names
+            && std::ptr::eq(self.scenario.pattern, now.pattern)
+            && !self.is_overtaken(pane)
+    }
+}
+
+impl Questions {
+    /// The question about a pane.
+    pub fn of(&self, pane: &Pane) -> Option<&Question> {
+        self.list.iter().find(|it| it.pane == pane.id)
+    }
+
+    /// Whether a run is still that of a pane.
+    pub fn has(&self, ticket: u64) -> bool {
+        self.list.iter().any(|it| it.ticket == ticket)
+    }
+
+    /// Whether a pane has to be looked at further.
+    pub fn is_overtaken(&self, panes: &Panes) -> bool {
+        panes.iter().any(|pane| self.of(pane).is_some_and(|it| it.is_overtaken(pane)))
+    }
+
+    /// Whether the worker is busy with a run that no pane has any more.
+    pub fn is_working_in_vain(&self) -> bool {
+        self.asked.is_some_and(|it| !self.has(it))
+    }
+
+    /// The worker has been stopped.
+    pub fn forget_worker(&mut self) {
+        self.asked = None;
+    }
+
+    /// Replaces the questions about runs that have changed, and gives each pane its chain. True if there is a new
+    /// question.
+    pub fn follow(&mut self, panes: &mut Panes) -> bool {
+        self.list.retain(|it| panes.iter().any(|pane| pane.id == it.pane && it.fits(pane)));
+        let before = self.count;
+        for pane in panes.iter_mut() {
+            let (scenario, known) = (pane.session.scenario(), pane.session.known_until());
+            if scenario.pattern.language().is_some() && self.of(pane).is_none() {
+                self.count += 1;
+                self.list.push(Question {
+                    ticket: self.count,
+                    pane: pane.id,
+                    scenario: Rc::clone(scenario),
+                    until: HORIZON.max(Time(2 * known.0)).min(scenario.until).max(known),
+                    answer: None,
+                });
+            }
+            let chain = self.of(pane).and_then(|it| it.answer.clone()?);
+            if pane.chain != chain {
+                pane.chain = chain;
+                pane.charted = None;
+                pane.follow();
+            }
+        }
+        self.count > before
+    }
+}
+
+impl Work for Questions {
+    fn next_request(&mut self) -> Option<(u64, Request)> {
+        let question = self.list.iter().find(|it| it.answer.is_none())?;
+        self.asked = Some(question.ticket);
+        Some((question.ticket, Order::Why.on(&question.run().to_text())))
+    }
+
+    fn accept(&mut self, ticket: u64, result: &str) -> Result<(), String> {
+        self.asked = None;
+        if let Some(question) = self.list.iter_mut().find(|it| it.ticket == ticket) {
+            question.answer = Some(read_chain(result)?.map(Rc::new));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,78 @@
+//! What a worker does for a review, and the form of its orders and results.
+
+use kernel::time::Time;
+use review::faults::{Fault, Options, Plan, Survey};
+use review::why::{Chain, Step};
+use scenario::Scenario;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+
+use crate::workers::messages::Request;
+
+/// What a worker is asked to do with a scenario.
+#[derive(Serialize, Deserialize)]
+pub enum Order {
+    /// Explain the promise that breaks first.
+    Why,
+    /// Carry out a trial of the search for fixes.
+    Fix(String),
+    /// Run the design without faults.
+    Survey,
+    /// Run it with these faults.
+    Faults(Survey, Vec<Fault>),
+}
+
+/// A chain as plain values: its property, its cause, and its steps.
+type FlatChain = (usize, String, Vec<(u64, usize, Option<usize>, String, String)>);
+
+impl Order {
+    /// The request that gives this order for the text of a scenario.
+    pub fn on(&self, text: &str) -> Request {
+        Request::Review { order: write(self), text: text.into() }
+    }
+}
+
+/// Carries out an order, and returns its result.
+pub fn perform(order: &str, scenario: &Scenario) -> Result<String, String> {
+    Ok(match read(order)? {
+        Order::Why => write(&review::why::explain(scenario, None)?.map(flatten)),
+        Order::Fix(order) => review::fix::perform(&order, scenario),
+        Order::Survey => write(&Plan::new(scenario, &Options::default())?.survey),
+        Order::Faults(survey, faults) => write(&Plan::from_survey(scenario, survey)?.run(&faults)?),
+    })
+}
+
+fn flatten(chain: Chain) -> FlatChain {
+    let steps = chain.steps.into_iter().map(|it| (it.at.0, it.block, it.edge, it.text, it.detail));
+    (chain.property, chain.cause, steps.collect())
+}
+
+/// Reads the result of [`Order::Why`].
+pub fn read_chain(result: &str) -> Result<Option<Chain>, String> {
+    let step = |(at, block, edge, text, detail)| Step { at: Time(at), block, edge, text, detail };
+    Ok(read::<Option<FlatChain>>(result)?.map(|(property, cause, steps)| Chain {
+        property,
+        cause,
+        steps: steps.into_iter().map(step).collect(),
+    }))
+}
+
+fn write(value: &impl Serialize) -> String {
+    // This cannot fail: there are no maps.
+    serde_json::to_string(value).unwrap_or_default()
+}
+
+/// Reads an order or a result.
+pub fn read<T: DeserializeOwned>(text: &str) -> Result<T, String> {
+    serde_json::from_str(text)
+        .map_err(|_| "A worker and the page do not understand each other.".into())
+}
+
+/// The run of a scenario up to a time, without what does not affect it.
+pub fn bare(scenario: &Scenario, until: Time) -> Scenario {
+    let mut bare = Scenario { until, goal: None, ..scenario.clone() };
+    bare.branches.clear();
+    bare.notes.clear();
+    bare.setup.actions.retain(|it| it.at <= until);
+    bare
+}

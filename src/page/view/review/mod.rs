@@ -1,0 +1,98 @@
+//! The review of a design in the tab Break: why its run breaks a promise, the changes that keep the promise, and the
+//! table of faults.
+
+mod faults;
+mod job;
+
+use crate::view::memo::memo_of;
+use crate::view::review::job::job;
+use page_core::command::Command;
+use page_core::review::command::ReviewCommand;
+use page_core::review::crew::Status;
+use page_core::review::shown::{FixCard, FixList, ReviewPanel};
+use page_core::shared::ByAddress;
+use page_core::workers::pool::Job;
+use review::why::{Chain, Step};
+use view::text;
+use yew::prelude::*;
+
+/// The panel. It is not rendered again while only the run moves.
+pub fn panel(panel: &ByAddress<ReviewPanel>, run: &Callback<Command>) -> Html {
+    let (panel, run) = (panel.clone(), run.clone());
+    memo_of(panel.clone(), move || sections(&panel, &run))
+}
+
+fn sections(panel: &ReviewPanel, run: &Callback<Command>) -> Html {
+    let act = &run.reform(Command::Review);
+    html! {
+        <div class="review">
+            <div>{ for panel.why.as_ref().map(|(status, chain)| why(status, chain.as_deref(), act)) }</div>
+            <div>{ for panel.fixes.as_ref().map(|it| fixes(it, act)) }</div>
+            <div>{ faults::section(panel.faults.as_ref(), act) }</div>
+        </div>
+    }
+}
+
+fn why(status: &Status, chain: Option<&Chain>, act: &Callback<ReviewCommand>) -> Html {
+    let step = |(index, step): (usize, &Step)| {
+        html! {
+            <li>
+                <button type="button" onclick={act.reform(move |_| ReviewCommand::ShowStep(index))}>
+                    <span class="number">{ index + 1 }</span>
+                    <span class="text">{ &step.text }</span>
+                    <span class="detail">{ &step.detail }</span>
+                    <span class="at">{ text::clock(step.at) }</span>
+                </button>
+            </li>
+        }
+    };
+    html! {
+        <section class="panel" aria-label="Why" data-status={job::word(status)}>
+            <h2>{ "Why" }</h2>
+            if let Some(chain) = chain {
+                <ol class="causes">{ for chain.steps.iter().enumerate().map(step) }</ol>
+            } else {
+                <p class="help">{ "Following the violation back to its cause." }</p>
+                { job(Job::Why, status, None, act) }
+            }
+        </section>
+    }
+}
+
+fn fixes(list: &FixList, act: &Callback<ReviewCommand>) -> Html {
+    let title = "Changes that keep the promise";
+    html! {
+        <section class="panel" aria-label={title} data-status={job::word(&list.status)}>
+            <h2>{ title }</h2>
+            <p class="help" aria-live={(list.status != Status::Running).then_some("polite")}>{ &list.summary }</p>
+            { job(Job::Fixes, &list.status, Some((list.permille as usize, 1_000)), act) }
+            <ul class="fixes">
+                { for list.fixes.iter().enumerate().map(|(index, it)| fix(index, it, act)) }
+            </ul>
+            <p class="help">{ list.unhelpful.clone().unwrap_or_default() }</p>
+        </section>
+    }
+}
+
+fn fix(index: usize, card: &FixCard, act: &Callback<ReviewCommand>) -> Html {
+    let change = card.lines.join(", ");
+    let button = |name: &'static str, command: fn(usize) -> ReviewCommand| {
+        html! {
+            <button type="button" class="action" aria-label={format!("{name} {change}")}
+                onclick={act.reform(move |_| command(index))}>{ name }</button>
+        }
+    };
+    html! {
+        <li key={change.clone()}>
+            <div class="code">{ for card.lines.iter().map(|it| html! { <code>{ it }</code> }) }</div>
+            <div class="price">
+                <p>{ &card.price }</p>
+                if let Some(warning) = &card.warning { <p class="warning">{ warning }</p> }
+                if let Some(support) = &card.support { <p>{ support }</p> }
+            </div>
+            <div class="actions">
+                { button("Compare", ReviewCommand::Compare) }{ button("Apply", ReviewCommand::Apply) }
+            </div>
+        </li>
+    }
+}

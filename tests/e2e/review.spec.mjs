@@ -1,0 +1,103 @@
+// The review of a design in the tab Break: why a promise breaks, what fixes it, and the table of faults.
+
+import { spawnSync } from "node:child_process";
+import AxeBuilder from "@axe-core/playwright";
+import { test, expect, open } from "./fixtures.mjs";
+import { moment, show, written } from "./page.mjs";
+
+const PROGRAM = process.env.FAULTLINE ?? "../../target/debug/faultline";
+
+const SOUND = `faultline 2
+title Payments
+pattern design
+load users every 200ms
+  do api.order
+service api
+  on order: pay.charge
+service pay
+  on charge: fact charged; work 10ms
+edge users -> api timeout=2s
+edge api -> pay timeout=100ms retries=1
+promise charged at most once
+until 3s
+`;
+
+/** While pay is slow, the retry charges again. */
+const BROKEN = SOUND.replace("until", "at 1s input pay latency 150ms\nuntil");
+
+const section = (page, name) => page.getByRole("region", { name, exact: true });
+const why = (page) => section(page, "Why");
+const fixes = (page) => section(page, "Changes that keep the promise");
+const table = (page) => section(page, "What breaks it?");
+const done = (it) => expect(it).toHaveAttribute("data-status", "done", { timeout: 60_000 });
+const branches = (page) => page.getByLabel("Branch", { exact: true });
+
+async function review(page, text) {
+  await open(page, written(text));
+  await show(page, "Break");
+}
+
+test.slow();
+
+test("two presses apply a fix to a broken design, and one undoes it", { tag: "@main" }, async ({ page }) => {
+  await review(page, BROKEN);
+  await done(fixes(page));
+  await expect(fixes(page)).toContainText(/eld in [\d,]+ of [\d,]+ runs/);
+  const first = fixes(page).getByRole("button", { name: /^Apply/ });
+  await first.first().click();
+  await expect(why(page)).toHaveCount(0);
+  await done(table(page));
+  await expect(why(page)).toHaveCount(0);
+  await page.getByRole("button", { name: "Undo", exact: true }).click();
+  await done(why(page));
+});
+
+test("a step of the chain moves to its time, and a fix opens beside the run", async ({ page }) => {
+  await review(page, BROKEN);
+  await done(why(page));
+  await why(page).getByRole("button").first().press("Enter");
+  await expect.poll(async () => (await moment(page)).now).toBe(1_000_000);
+  await done(fixes(page));
+  const compare = fixes(page).getByRole("button", { name: /^Compare/ });
+  await compare.first().click();
+  await expect(page.locator(".stage")).toHaveCount(2);
+  const apply = fixes(page).getByRole("button", { name: /^Apply/ });
+  await apply.first().click();
+  await expect(page.locator(".stage")).toHaveCount(1);
+});
+
+test("the table is that of the command line, and stays while its cells open their runs", async ({ page }) => {
+  const native = spawnSync(PROGRAM, ["review", "-"], { input: SOUND, encoding: "utf8" });
+  await review(page, SOUND);
+  await done(table(page));
+  await expect(why(page)).toHaveCount(0);
+  await expect(table(page)).toContainText(native.stdout.split("\n")[0]);
+  for (const fault of ["pay slow", "api -> pay slow"]) {
+    const cell = table(page).getByRole("button", { name: `5/5 ${fault}: broken` });
+    await cell.click();
+    await expect(cell).toHaveAttribute("aria-current", "true");
+    await expect(branches(page).locator("option:checked")).toHaveText(fault);
+    await expect(branches(page).locator("option")).toHaveCount(2);
+    await done(why(page));
+  }
+  await table(page).getByRole("button", { name: "Try pairs" }).click();
+  await expect(table(page)).toContainText("harmless alone");
+  await done(table(page));
+});
+
+test("a long review can be stopped, and the search is still there", async ({ page }) => {
+  await review(page, SOUND.replace("every 200ms", "open 1000/s").replace("until 3s", "until 1s"));
+  await table(page).getByRole("button", { name: "Stop" }).click();
+  await expect(table(page)).toHaveAttribute("data-status", "stopped");
+  await expect.poll(() => page.workers().length).toBe(0);
+  await expect(table(page).getByRole("button", { name: "Continue" })).toBeFocused();
+  await expect(page.getByRole("button", { name: "Search" })).toBeVisible();
+});
+
+test("axe finds nothing in a review", async ({ page }) => {
+  await review(page, BROKEN);
+  await done(fixes(page));
+  await done(table(page));
+  const { violations } = await new AxeBuilder({ page }).include(".review").analyze();
+  expect(violations).toEqual([]);
+});

@@ -144,6 +144,9 @@ impl FromStr for Duration {
             "s" => 1_000_000,
             "ms" => 1_000,
             "us" => 1,
+            "m" | "mins" | "minute" | "minutes" if !number.is_empty() => {
+                return Err(format!("“{text}” is not a time: write minutes like {number}min"));
+            }
             _ => return Err(bad()),
         };
         let (whole, fraction) = number.split_once('.').unwrap_or((number, "0"));

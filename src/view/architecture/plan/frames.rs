@@ -88,17 +88,25 @@ fn header(region: usize, names: &Region, area: Rect, routes: &[Route]) -> Frame 
         right: left + width,
         bottom: area.top + 22.0,
     };
-    let clear = |rect: Rect, spare: f64| {
-        let moved =
-            (0..=16).map(|it| rect.moved(point((spare * f64::from(it) / 16.0).trunc(), 0.0)));
-        moved
-            .min_by_key(|it| routes.iter().filter(|route| meets(route, it.grown(3.0))).count())
-            .unwrap_or(rect)
+    let near: Vec<&Route> =
+        routes.iter().filter(|it| meets(it, strip(area.left, area.width()).grown(3.0))).collect();
+    // The first of some rectangles, and of their positions, that the fewest routes cross.
+    let clear = |rects: &[(Rect, f64)]| {
+        let moved = |&(rect, spare): &(Rect, f64)| {
+            (0..=16).map(move |it| rect.moved(point((spare * f64::from(it) / 16.0).trunc(), 0.0)))
+        };
+        let crossings = |it: &Rect| near.iter().filter(|route| meets(route, it.grown(3.0))).count();
+        rects.iter().flat_map(moved).min_by_key(crossings).unwrap_or_default()
     };
-    let width = title_width(names).min(room - count * pitch);
-    let title = clear(strip(area.left + INSET, width), room - count * pitch - width);
+    let rest = room - count * pitch;
+    let title = |width: f64| (strip(area.left + INSET, width.min(rest)), (rest - width).max(0.0));
+    let mut title = clear(&[title_width(names), title_width(names) - 6.0 * CHARACTER].map(title));
     let all = strip(area.right - INSET - count * pitch, count * pitch);
-    let all = clear(all, title.right - all.left);
+    let all = if count > 0.0 { clear(&[(all, title.right - all.left)]) } else { all };
+    // The title also names a fault of the region, if there is room.
+    title = clear(
+        &[110.0, 0.0].map(|it| (Rect { right: all.left.min(title.right + it), ..title }, 0.0)),
+    );
     let zone = |index: usize| strip(all.left + index as f64 * pitch + 3.0, pitch - 3.0);
     Frame { region, area, title, zones: (0..count as usize).map(zone).collect() }
 }

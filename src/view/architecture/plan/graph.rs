@@ -99,14 +99,11 @@ impl Graph {
 }
 
 /// A depth-first search from the sources, in the order of declaration.
-#[derive(Default)]
 pub struct Search {
     /// The position of each vertex in a topological order, which only the links that close cycles contradict.
     pub rank: Vec<usize>,
     /// When each was found.
     pub found: Vec<usize>,
-    /// How many others its parent had found before.
-    pub sibling: Vec<usize>,
 }
 
 impl Search {
@@ -116,27 +113,23 @@ impl Search {
             next[from].push(to);
             is_called[to] = true;
         }
-        let (mut found, mut finished, mut sibling) = (Vec::new(), Vec::new(), vec![0; count]);
+        let (mut found, mut finished) = (Vec::new(), Vec::new());
         let mut is_found = vec![false; count];
         for root in
             sorted(count, &|it| u64::from(is_called[it]) + 2 * u64::from(next[it].is_empty()))
         {
-            let mut path = vec![(root, 0)];
-            if std::mem::replace(&mut is_found[root], true) {
-                continue;
-            }
-            found.push(root);
-            while let Some((vertex, children)) = path.pop() {
-                let Some(&child) = next[vertex].iter().find(|it| !is_found[**it]) else {
-                    finished.push(vertex);
-                    continue;
-                };
-                (is_found[child], sibling[child]) = (true, children);
-                found.push(child);
-                path.extend([(vertex, children + 1), (child, 0)]);
+            let mut path = Vec::from_iter((!is_found[root]).then_some(root));
+            while let Some(&vertex) = path.last() {
+                if !std::mem::replace(&mut is_found[vertex], true) {
+                    found.push(vertex);
+                }
+                match next[vertex].iter().find(|it| !is_found[**it]) {
+                    Some(child) => path.push(*child),
+                    None => finished.extend(path.pop()),
+                }
             }
         }
         finished.reverse();
-        Search { rank: inverse(&finished), found: inverse(&found), sibling }
+        Search { rank: inverse(&finished), found: inverse(&found) }
     }
 }

@@ -12,8 +12,8 @@ use super::{Card, Folding, inverse, sorted};
 use crate::geometry::Rect;
 use crate::stage::bubble::width;
 
-/// Into how many parts a group unfolds at most.
-const PARTS: usize = 6;
+/// Into how many parts a group unfolds at most, besides the block that owns them.
+const PARTS: usize = 5;
 
 /// A forest whose leaves are the blocks, under their own indices.
 pub struct Groups<'a> {
@@ -22,6 +22,8 @@ pub struct Groups<'a> {
     regions: Vec<Option<usize>>,
     /// The frames that each block has cards in. Only blocks that agree in them are folded together.
     homes: Vec<Vec<Option<usize>>>,
+    /// The longest path to each block.
+    levels: Vec<u64>,
     all: Vec<Group<'a>>,
 }
 
@@ -37,8 +39,10 @@ struct Group<'a> {
 
 #[derive(Clone, Copy, PartialEq)]
 enum Naming<'a> {
-    /// `orders +4`
-    First,
+    /// `orders +4`, for a block with what only it uses.
+    Owner,
+    /// The same, for blocks that have nothing in common but their place.
+    Neighbours,
     /// `orders`
     Prefix(&'a str),
     /// `9 services`
@@ -51,7 +55,13 @@ impl<'a> Groups<'a> {
         let nodes = blocks.iter().map(|it| it.nodes.end).max().unwrap_or(0);
         let region = |node| architecture.region_of(NodeId(node)).filter(|_| has_frames);
         let regions = (0..nodes).map(region).collect();
-        let mut groups = Groups { architecture, regions, homes: Vec::new(), all: Vec::new() };
+        let mut groups = Groups {
+            architecture,
+            regions,
+            homes: Vec::new(),
+            levels: vec![0; blocks.len()],
+            all: Vec::new(),
+        };
         for (index, block) in blocks.iter().enumerate() {
             let mut home = Vec::new();
             for region in block.ids().map(|it| groups.regions[it.index()]) {
@@ -60,7 +70,7 @@ impl<'a> Groups<'a> {
                 }
             }
             groups.homes.push(home);
-            groups.push(vec![index], Naming::First);
+            groups.push(vec![index], Naming::Owner);
         }
         groups.nest();
         for group in 0..groups.all.len() {
@@ -95,6 +105,7 @@ impl<'a> Groups<'a> {
             if rank[from] >= rank[to] {
                 continue;
             }
+            self.levels[to] = self.levels[to].max(self.levels[from] + 1);
             let mut other = dominator[to].unwrap_or(from);
             while from != other && from.max(other) < root {
                 let later = if rank[from] > rank[other] { &mut from } else { &mut other };
@@ -110,7 +121,7 @@ impl<'a> Groups<'a> {
             while above < root && !self.are_alike(above, block) {
                 above = dominator[above].unwrap_or(root);
             }
-            parts[above].push(self.join(&own, Naming::First));
+            parts[above].push(self.join(&own, Naming::Owner));
         }
         for alike in self.classes(&parts[root], &|a, b| self.are_alike(a, b)) {
             let parts = self.bunch(alike);
@@ -144,8 +155,13 @@ impl<'a> Groups<'a> {
             parts.clear();
             for class in by_prefix {
                 let naming = Naming::Prefix(prefix(self.all[class[0]].blocks[0]));
+                let is_several = class.len() > 1;
                 let class = self.bunch(class);
-                parts.push(self.join(&class, naming));
+                let group = self.join(&class, naming);
+                if is_several {
+                    self.all[group].naming = naming;
+                }
+                parts.push(group);
             }
         }
         if parts.len() > PARTS {
@@ -163,10 +179,20 @@ impl<'a> Groups<'a> {
 
     /// Groups neighbours until only a few are left.
     fn chunk(&mut self, mut parts: Vec<usize>) -> Vec<usize> {
-        while parts.len() > PARTS {
+        by_key(&mut parts, |it| self.levels[self.all[*it].blocks[0]]);
+        // A broker that many use would make its group look like their common dependency.
+        let is_broker =
+            |it: &usize| self.architecture.blocks[self.all[*it].blocks[0]].kind == Kind::Broker;
+        let broker = parts
+            .iter()
+            .position(is_broker)
+            .filter(|_| !parts.iter().all(is_broker))
+            .map(|it| parts.remove(it));
+        while parts.len() + broker.iter().len() > PARTS {
             let size = parts.len().div_ceil(PARTS).min(PARTS).max(3);
-            parts = parts.chunks(size).map(|it| self.join(it, Naming::First)).collect();
+            parts = parts.chunks(size).map(|it| self.join(it, Naming::Neighbours)).collect();
         }
+        parts.extend(broker);
         parts
     }
 
@@ -239,9 +265,16 @@ impl<'a> Groups<'a> {
         }
     }
 
-    /// The groups of several blocks, the largest first. Each comes before its parts.
-    pub fn by_size(&self) -> Vec<usize> {
-        let mut groups = sorted(self.all.len(), &|it| !(self.all[it].blocks.len() as u64));
+    /// The groups of several blocks in the order in which they unfold: level by level, and the largest first. Groups of
+    /// mere neighbours are no level of their own.
+    pub fn unfolding(&self) -> Vec<usize> {
+        let mut depths = vec![0; self.all.len()];
+        for (index, group) in self.all.iter().enumerate().rev() {
+            let own = u64::from(group.naming != Naming::Neighbours);
+            depths[index] = group.parent.map_or(0, |it| depths[it] + own);
+        }
+        let key = |it: usize| depths[it] << 32 | u64::from(!(self.all[it].blocks.len() as u32));
+        let mut groups = sorted(self.all.len(), &key);
         groups.retain(|it| self.all[*it].blocks.len() > 1);
         groups
     }

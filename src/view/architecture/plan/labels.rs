@@ -1,26 +1,23 @@
 //! Finds room beside the routes for their figures.
 
 use super::{HEADLINE, Plan, Route, SHADOW};
-use crate::geometry::{Point, Rect, point};
+use crate::geometry::{Point, Rect, clamp, point};
+use crate::shape::Anchor;
 
 /// The sizes of labels. All routes get the first before any gets a larger one.
 const SIZES: [(f64, f64); 3] = [(44.0, 14.0), (72.0, 28.0), (96.0, 28.0)];
 /// Where a label is tried, in hundredths of its route, the best first.
 const SHARES: [u8; 13] = [50, 58, 42, 66, 34, 74, 26, 80, 20, 86, 14, 92, 8];
-/// A plan with more routes has no labels, because nobody could tell whose they are.
-const MOST_ROUTES: usize = 48;
+/// Among more routes than this, a label keeps more distance from the others.
+const FEW_ROUTES: usize = 12;
 
 /// Whether a route passes through a rectangle.
 pub fn meets(route: &Route, area: Rect) -> bool {
     route.points.windows(2).any(|it| area.meets(it[0], it[1]))
 }
 
+/// Gives each route the largest label that is clear of cards, headers, routes and other labels.
 pub fn place(plan: &mut Plan) {
-    if plan.routes.len() > MOST_ROUTES {
-        return;
-    }
-    let stage =
-        Rect { left: 2.0, top: HEADLINE, right: plan.size.0 - 2.0, bottom: plan.size.1 - 2.0 };
     let mut obstacles = Vec::new();
     for card in &plan.cards {
         let shadow = if card.nodes.len() > 1 { SHADOW } else { 0.0 };
@@ -31,66 +28,69 @@ pub fn place(plan: &mut Plan) {
         obstacles.extend_from_slice(&frame.zones);
     }
     let bounds = |route: &Route| {
-        let start = Rect::spanned(route.points[0], route.points[0]);
-        route.points.iter().fold(start, |all, it| all.union(Rect::spanned(*it, *it)))
+        route
+            .points
+            .iter()
+            .map(|it| Rect::spanned(*it, *it))
+            .reduce(Rect::union)
+            .unwrap_or_default()
     };
     let bounds: Vec<Rect> = plan.routes.iter().map(bounds).collect();
-    let spots: Vec<_> =
-        plan.routes.iter().map(|it| SHARES.map(|share| spot(&it.points, share))).collect();
-    for (round, (width, height)) in SIZES.into_iter().enumerate() {
-        for (index, spots) in spots.iter().enumerate() {
-            if round > 0 && plan.routes[index].label.is_none() {
+    for size in SIZES {
+        for index in 0..plan.routes.len() {
+            if size != SIZES[0] && plan.routes[index].label.is_none() {
                 continue;
             }
-            let routes = || plan.routes.iter().zip(&bounds).enumerate();
-            let crosses = |area: Rect, own: bool| {
-                routes().any(|(other, (route, bounds))| {
-                    (other == index) == own && bounds.touches(area) && meets(route, area)
-                })
-            };
-            let mut best: Option<(usize, Rect)> = None;
-            for (rank, &(at, direction)) in spots.iter().enumerate() {
+            let mut best = (usize::MAX, plan.routes[index].label, plan.routes[index].anchor);
+            for (rank, share) in SHARES.into_iter().enumerate() {
+                if rank >= best.0 {
+                    break;
+                }
+                let (at, direction) = spot(&plan.routes[index].points, share);
                 // Above the route or to its right, and then on the other side.
                 let normal = direction.turned();
                 let normal = if normal.y < 0.3 * normal.x { normal } else { normal * -1.0 };
                 for (side, normal) in [normal, normal * -1.0].into_iter().enumerate() {
-                    let mut cost = rank + side;
-                    if best.is_some_and(|it| it.0 <= cost) {
-                        continue;
-                    }
-                    // Its nearest corner or side is beside the spot.
-                    let lean = |it: f64| crate::geometry::clamp(it * 4.0, -1.0, 1.0) / 2.0;
-                    let centre =
-                        at + normal * 5.0 + point(lean(normal.x) * width, lean(normal.y) * height);
-                    let area =
-                        Rect::around(point(centre.x.round(), centre.y.round()), width, height);
-                    let is_taken = |(other, (route, _)): (usize, (&Route, _))| {
-                        other != index && route.label.is_some_and(|it| it.grown(2.0).overlaps(area))
-                    };
-                    if !stage.covers(area)
-                        || obstacles.iter().any(|it| it.overlaps(area))
-                        || routes().any(is_taken)
-                        || crosses(area, true)
-                        || crosses(area.grown(2.0), false)
-                    {
-                        continue;
-                    }
-                    let is_on_frame = plan
-                        .frames
-                        .iter()
-                        .any(|it| it.area.overlaps(area) && !it.area.covers(area));
-                    cost += 8 * usize::from(is_on_frame)
-                        + 12 * usize::from(crosses(area.grown(9.0), false));
-                    if best.is_none_or(|it| cost < it.0) {
-                        best = Some((cost, area));
+                    let (area, anchor) = beside(at, normal, size);
+                    let is_free = !obstacles.iter().any(|it| it.overlaps(area));
+                    let cost = is_free.then(|| cost(plan, &bounds, index, area)).flatten();
+                    if let Some(cost) = cost.map(|it| it + rank + side).filter(|it| *it < best.0) {
+                        best = (cost, Some(area), anchor);
                     }
                 }
             }
-            if let Some((_, area)) = best {
-                plan.routes[index].label = Some(area);
-            }
+            (_, plan.routes[index].label, plan.routes[index].anchor) = best;
         }
     }
+}
+
+/// A label whose nearest corner or side is next to a point, in this direction.
+fn beside(at: Point, normal: Point, (width, height): (f64, f64)) -> (Rect, Anchor) {
+    let lean = |it: f64| clamp(it * 4.0, -1.0, 1.0) / 2.0;
+    let centre = at + normal * 5.0 + point(lean(normal.x) * width, lean(normal.y) * height);
+    let anchor = match normal.x {
+        0.2.. => Anchor::Start,
+        ..-0.2 => Anchor::End,
+        _ => Anchor::Middle,
+    };
+    (Rect::around(point(centre.x.round(), centre.y.round()), width, height), anchor)
+}
+
+/// How bad a place is for the label of a route; `None` if it is taken. `bounds` are those of the routes.
+fn cost(plan: &Plan, bounds: &[Rect], index: usize, area: Rect) -> Option<usize> {
+    let stage =
+        Rect { left: 2.0, top: HEADLINE, right: plan.size.0 - 2.0, bottom: plan.size.1 - 2.0 };
+    let others =
+        || plan.routes.iter().zip(bounds).enumerate().filter(|it| it.0 != index).map(|it| it.1);
+    let is_crossed =
+        |area: Rect| others().any(|(route, bounds)| bounds.touches(area) && meets(route, area));
+    let is_taken = !stage.covers(area)
+        || others().any(|(route, _)| route.label.is_some_and(|it| it.grown(2.0).overlaps(area)))
+        || meets(&plan.routes[index], area)
+        || is_crossed(area.grown(if plan.routes.len() > FEW_ROUTES { 6.0 } else { 2.0 }));
+    let is_on_frame = plan.frames.iter().any(|it| it.area.overlaps(area) && !it.area.covers(area));
+    (!is_taken)
+        .then(|| 8 * usize::from(is_on_frame) + 12 * usize::from(is_crossed(area.grown(9.0))))
 }
 
 /// The point at a share of a line, and the direction there.

@@ -1,11 +1,9 @@
-//! Assigns the cards to layers, and chooses the density and the direction in which they fit best.
-//!
-//! A stage has room for only so many layers, and for only so many cards in each. Cards that do not fit into their layer
-//! move to the next (list scheduling). If there are too many layers, some links become *flat*: they stay within one.
+//! The layers of a plan: chooses the density and the direction in which a graph fits best, and computes the sizes of
+//! the cards and the gaps between the layers.
 
 use super::frames::{self, BETWEEN, HEADER, PADDING};
 use super::graph::{Graph, Section, Vertex};
-use super::{Density, HEADLINE, MARGIN, SHADOW, sorted};
+use super::{Density, HEADLINE, MARGIN, SHADOW};
 use crate::geometry::clamp;
 
 /// The least distance between two cards of a layer.
@@ -41,12 +39,27 @@ pub fn capacity((width, height): (f64, f64)) -> f64 {
 impl Layers {
     /// The best way to fit a graph on a stage, if there is any.
     pub fn of(graph: &Graph, size: (f64, f64)) -> Option<Layers> {
+        Layers::best(graph, size, &|_| 0.0)
+    }
+
+    /// The same with a further cost, which is only computed for promising ways.
+    pub fn best(
+        graph: &Graph,
+        size: (f64, f64),
+        penalty: &dyn Fn(&Layers) -> f64,
+    ) -> Option<Layers> {
         let mut best: Option<Layers> = None;
         let is_narrow = size.0 < 1.2 * size.1;
         for (density, is_turned) in
             [Density::Full, Density::Compact].map(|it| [(it, false), (it, true)]).concat()
         {
-            let cost = density.pick(0.0, 9.0) + if is_turned { 5.0 } else { 0.0 };
+            // So many full cards would leave no room for labels.
+            if density == Density::Full
+                && graph.vertices.len() as f64 > 2.0 + size.0 * (size.1 - HEADLINE) / 36_000.0
+            {
+                continue;
+            }
+            let cost = density.pick(0.0, 8.0) + if is_turned { 5.0 } else { 0.0 };
             let is_vertical = is_narrow != is_turned;
             let (of_vertex, sizes, spans, sections) = Default::default();
             let blank = Layers {
@@ -74,8 +87,12 @@ impl Layers {
                 }
                 let fits = next.measure(graph);
                 abreast = if is_vertical { abreast } else { next.spans.len() } - 1;
-                if fits && best.as_ref().is_none_or(|it| next.cost < it.cost) {
-                    best = Some(next);
+                let bound = best.as_ref().map_or(f64::MAX, |it| it.cost);
+                if fits && next.cost < bound {
+                    next.cost += penalty(&next);
+                    if next.cost < bound {
+                        best = Some(next);
+                    }
                 }
             }
         }
@@ -104,148 +121,17 @@ impl Layers {
         end - start - if section == Section::Inside { frames.max(0.0) } else { 0.0 }
     }
 
-    fn least_gap(&self) -> f64 {
+    /// The least distance between two layers.
+    pub fn least_gap(&self) -> f64 {
         if self.is_vertical { self.density.pick(32.0, 22.0) } else { self.density.pick(48.0, 32.0) }
-    }
-
-    /// Assigns the layers, with at most this many cards side by side on the screen.
-    fn assign(&mut self, graph: &Graph, abreast: usize) -> Option<()> {
-        let (count, density) = (graph.vertices.len(), self.density);
-        let ((start, end), _) = self.room();
-        let framing = if graph.regions.is_empty() { 0.0 } else { self.lead().0 - 4.0 };
-        let (gap, least) = (self.least_gap(), density.least_width());
-        let rows = ((end - start - framing + gap) / (density.pick(84.0, 42.0) + gap)) as usize;
-        let most = if self.is_vertical { rows } else { abreast };
-        let share = (self.breadth(graph, Section::Inside) + SPACING) / abreast as f64 - SPACING;
-        let width = if graph.regions.len() > 1 { least } else { (share - 2.0 * FLAT).max(least) };
-        self.sizes = graph.vertices.iter().map(|it| (width, density.height(it.kind))).collect();
-        let needed: f64 = self.sizes.iter().map(|it| self.turn(*it).1 + SPACING).sum();
-        if needed > most as f64 * (self.breadth(graph, Section::Before) + SPACING) {
-            return None;
-        }
-        let section = |it: usize| graph.vertices[it].section;
-        let outside =
-            [Section::Before, Section::After].map(|it| (0..count).any(|v| section(v) == it));
-        let inside = most.checked_sub(usize::from(outside[0]) + usize::from(outside[1]))?;
-        let (mut fan_out, mut fan_in, mut flats) = (vec![0; count], vec![0; count], vec![0; count]);
-        let mut lengths = Vec::new();
-        for link in &graph.links {
-            fan_out[link.first] += 1;
-            fan_in[link.second] += 1;
-            let is_inside = [link.first, link.second].map(section) == [Section::Inside; 2];
-            lengths.push(usize::from(
-                is_inside && !link.edges.is_empty() && link.first != link.second,
-            ));
-        }
-        loop {
-            // The longest paths to each vertex and from it.
-            let (mut level, mut height) = (vec![0; count], vec![0; count]);
-            for (link, length) in graph.links.iter().zip(&lengths) {
-                level[link.second] = level[link.second].max(level[link.first] + length);
-            }
-            for (link, length) in graph.links.iter().zip(&lengths).rev() {
-                height[link.first] = height[link.first].max(height[link.second] + length);
-            }
-            let depth = height.iter().copied().max().unwrap_or(0);
-            if depth < inside && self.schedule(graph, &lengths, &height, most, inside) {
-                return Some(());
-            }
-            // All longest paths get shorter at the level where flat links disturb least.
-            let mut costs = vec![0; depth];
-            let mut critical = Vec::new();
-            for (index, link) in graph.links.iter().enumerate() {
-                let (a, b) = (link.first, link.second);
-                if lengths[index] == 1 && level[a] + 1 + height[b] == depth {
-                    let is_entry = usize::from(fan_in[a] == 0);
-                    costs[level[a]] += fan_out[a] + fan_in[b] + flats[a] + flats[b] + 2 * is_entry;
-                    critical.push((index, a, b));
-                }
-            }
-            let cheapest = (0..depth).rev().min_by_key(|it| costs[*it])?;
-            for (index, a, b) in critical.into_iter().filter(|it| level[it.1] == cheapest) {
-                lengths[index] = 0;
-                flats[a] += 1;
-                flats[b] += 1;
-            }
-        }
-    }
-
-    /// Fills one layer after the other, first with the vertices that have the longest paths ahead. Returns whether
-    /// `most` layers are enough, of which `inside` are expected to be within the frames.
-    fn schedule(
-        &mut self,
-        graph: &Graph,
-        lengths: &[usize],
-        height: &[usize],
-        most: usize,
-        inside: usize,
-    ) -> bool {
-        let count = graph.vertices.len();
-        let (mut callers, mut flat_depth) = (vec![Vec::new(); count], vec![0; count]);
-        for (link, length) in graph.links.iter().zip(lengths).filter(|it| it.0.first != it.0.second)
-        {
-            callers[link.second].push((link.first, *length));
-            if *length == 0 {
-                flat_depth[link.second] = flat_depth[link.second].max(flat_depth[link.first] + 1);
-            }
-        }
-        let mut waiting = sorted(count, &|it| {
-            let section = graph.vertices[it].section as usize;
-            let keys = [
-                section,
-                count - height[it],
-                flat_depth[it],
-                graph.search.sibling[it],
-                graph.search.found[it],
-            ];
-            keys.iter().fold(0, |sum, key| sum << 12 | *key as u64)
-        });
-        // Each band starts with the room for its share, so that no other takes it.
-        let mut bands = vec![0.0_f64; graph.regions.len().max(1)];
-        let mut members = vec![0_usize; bands.len()];
-        for vertex in (0..count).filter(|it| graph.vertices[*it].region.is_some()) {
-            let band = graph.band(vertex);
-            members[band] += 1;
-            let each = self.turn(self.sizes[vertex]).1 + SPACING;
-            bands[band] = bands[band].max(members[band].div_ceil(inside) as f64 * each - SPACING);
-        }
-        (self.of_vertex, self.sections) = (vec![usize::MAX; count], Vec::new());
-        while !waiting.is_empty() && self.sections.len() < most {
-            let (layer, section) = (self.sections.len(), graph.vertices[waiting[0]].section);
-            let breadth = self.breadth(graph, section);
-            let mut whole = [0.0];
-            let bands = if section == Section::Inside { &mut bands[..] } else { &mut whole };
-            let mut used = vec![-SPACING; bands.len()];
-            waiting.retain(|&vertex| {
-                let layers = &self.of_vertex;
-                let is_ready = |it: &(usize, usize)| layers[it.0].saturating_add(it.1) <= layer;
-                if graph.vertices[vertex].section != section
-                    || !callers[vertex].iter().all(is_ready)
-                {
-                    return true;
-                }
-                let band = graph.band(vertex);
-                let is_flat =
-                    |it: &(usize, usize)| layers[it.0] == layer && graph.band(it.0) == band;
-                let flat = if callers[vertex].iter().any(is_flat) { FLAT } else { 0.0 };
-                let needed = used[band] + SPACING + flat + self.turn(self.sizes[vertex]).1;
-                if bands.iter().sum::<f64>() + (needed - bands[band]).max(0.0) > breadth {
-                    return true;
-                }
-                (used[band], bands[band]) = (needed, bands[band].max(needed));
-                self.of_vertex[vertex] = layer;
-                false
-            });
-            self.sections.push(section);
-        }
-        waiting.is_empty()
     }
 
     /// Computes the sizes of the cards, the spans of the layers and the cost. Returns whether the layers fit.
     fn measure(&mut self, graph: &Graph) -> bool {
         let (density, count) = (self.density, self.sections.len());
         let title = |it: &Vertex| {
-            let text = it.characters as f64 * density.character_width() + density.count_width();
+            let count = if it.is_stacked { density.count_width() } else { 0.0 };
+            let text = it.characters as f64 * density.character_width() + count;
             (text + 2.0 * density.padding()).min(density.pick(200.0, 150.0)).ceil()
         };
         let mut widths = vec![density.pick(152.0, 112.0); count];
@@ -274,7 +160,7 @@ impl Layers {
             self.narrow_rows(graph, &mut widths);
         } else {
             // Cards give up their spare width for the gaps, but not that of their titles.
-            let mut needed = vec![density.least_width(); count];
+            let mut needed = vec![density.pick(140.0, 96.0); count];
             for (vertex, layer) in graph.vertices.iter().zip(&self.of_vertex) {
                 needed[*layer] = needed[*layer].max(title(vertex));
             }
@@ -299,21 +185,9 @@ impl Layers {
             self.sizes[vertex].0 = widths[*layer];
             cut += (title(&graph.vertices[vertex]) - widths[*layer]).max(0.0);
         }
-        let mut flats = vec![0.0; graph.vertices.len()];
-        for link in graph.links.iter().filter(|it| !it.edges.is_empty() && it.first != it.second) {
-            match self.of_vertex[link.second] - self.of_vertex[link.first] {
-                0 => {
-                    self.clutter += 1.5 + flats[link.first] + flats[link.second];
-                    flats[link.first] += 1.0;
-                    flats[link.second] += 1.0;
-                }
-                length => self.clutter += 0.5 * (length - 1) as f64,
-            }
-        }
-        let cards = graph.vertices.len() as f64;
-        self.clutter /= cards.max(6.0);
+        self.clutter = clutter(graph, &self.of_vertex);
         let crowding = if count > 1 { (1.0 - gap / good_gap).max(0.0) } else { 0.0 };
-        self.cost += 7.0 * self.clutter + 8.0 * crowding + 0.2 * cut / cards;
+        self.cost += 7.0 * self.clutter + 8.0 * crowding + 0.2 * cut / graph.vertices.len() as f64;
         gap >= if count > 1 { self.least_gap() - 2.0 } else { 0.0 }
     }
 
@@ -338,6 +212,24 @@ impl Layers {
             *width = clamp((room / cards).floor(), self.density.least_width(), *width);
         }
     }
+}
+
+/// How hard the routes are to follow, for each card.
+fn clutter(graph: &Graph, layers: &[usize]) -> f64 {
+    // Each link beyond those of a tree is likely to cross others.
+    let mut sum = graph.links.len().saturating_sub(layers.len()) as f64;
+    let mut flats = vec![0.0; layers.len()];
+    for link in graph.links.iter().filter(|it| !it.edges.is_empty() && it.first != it.second) {
+        match layers[link.second] - layers[link.first] {
+            0 => {
+                sum += 1.5 + flats[link.first] + flats[link.second];
+                flats[link.first] += 1.0;
+                flats[link.second] += 1.0;
+            }
+            length => sum += 0.5 * (length - 1) as f64,
+        }
+    }
+    sum / layers.len().max(6) as f64
 }
 
 /// Takes the same share of each length's excess over its least, until their sum fits.

@@ -4,7 +4,7 @@
 //! It is a layered layout (Sugiyama, Tagawa and Toda, 1981) that has to fit a given size:
 //!
 //! 1. `groups` folds blocks until there are few enough, and `graph` has the resulting cards and links.
-//! 2. `layers` chooses the density and the direction, and assigns the cards to layers of limited capacity.
+//! 2. `layers` chooses the density and the direction. `schedule` and `shorten` assign the cards to layers.
 //! 3. `order` reduces the crossings, and `place` computes the coordinates.
 //! 4. `routes`, `frames` and `labels` add the rest.
 //!
@@ -18,6 +18,10 @@ mod layers;
 mod order;
 mod place;
 mod routes;
+mod schedule;
+mod shorten;
+#[cfg(test)]
+mod tests;
 
 use kernel::ids::NodeId;
 use kernel::order::by_key;
@@ -29,6 +33,7 @@ use self::layers::Layers;
 use self::order::Order;
 use self::place::Placement;
 use crate::geometry::{Point, Rect};
+use crate::shape::Anchor;
 
 /// The height of the line of text at the top of the stage.
 const HEADLINE: f64 = 24.0;
@@ -36,6 +41,9 @@ const HEADLINE: f64 = 24.0;
 const MARGIN: f64 = 14.0;
 /// How far the stack behind a card with several nodes reaches up and to the right.
 pub const SHADOW: f64 = 6.0;
+
+/// A plan with more routes gets no finishing touches, and no labels: nobody could tell whose they are.
+const MANY_ROUTES: usize = 64;
 /// The font size of labels, and of the names of regions and zones.
 pub const SMALL_FONT: f64 = 11.0;
 
@@ -143,6 +151,8 @@ pub struct Route {
     pub points: Vec<Point>,
     /// The room for its figures, in one line of 14 px or in two, if there is any.
     pub label: Option<Rect>,
+    /// How they are aligned in that room, so that they are next to the curve.
+    pub anchor: Anchor,
 }
 
 /// The frame of a region.
@@ -170,8 +180,20 @@ impl Plan {
             groups = Groups::of(architecture, false);
         }
         groups.apply(folding);
-        let (graph, layers) = fit(&groups, size);
-        let mut placement = Placement::of(&graph, &layers, Order::of(&graph, &layers));
+        let (graph, mut layers) = fit(&groups, size);
+        let is_sparse = graph.links.len() <= MANY_ROUTES;
+        // Counting the crossings of all alternatives takes long, so it is only done for the final graph.
+        if is_sparse {
+            let tangle = |it: &Layers| {
+                4.0 * f64::from(Order::of(&graph, it).cost()) / graph.vertices.len() as f64
+            };
+            layers = Layers::best(&graph, layers.size, &tangle).unwrap_or(layers);
+        }
+        let mut order = Order::of(&graph, &layers);
+        if is_sparse {
+            order.spread(graph.vertices.len());
+        }
+        let mut placement = Placement::of(&graph, &layers, order);
         let mut plan = Plan {
             size: layers.size,
             density: layers.density,
@@ -189,22 +211,26 @@ impl Plan {
         for route in &mut plan.routes {
             (route.from, route.to) = (reading[route.from], reading[route.to]);
         }
-        labels::place(&mut plan);
+        if is_sparse {
+            labels::place(&mut plan);
+        }
         plan
     }
 }
 
-/// Unfolds as many groups as fit, the largest first. If not even the least that the user wants to see fits, the plan
-/// grows beyond the stage.
-fn fit(groups: &Groups, mut size: (f64, f64)) -> (Graph, Layers) {
-    let closed = groups.by_size();
+/// Unfolds as many groups as fit. A plan fits if it has at most a share of the cards that the stage can hold, and has
+/// either few cards or little clutter.
+fn fit(groups: &Groups, size: (f64, f64)) -> (Graph, Layers) {
+    let (closed, capacity) = (groups.unfolding(), layers::capacity(size));
     let attempt = |open: &[usize]| {
         // What has to be folded anyway is folded until it is easy to read.
-        let (share, clutter) = if open.len() == closed.len() { (1.0, 3.0) } else { (0.6, 1.5) };
-        let most = (share * layers::capacity(size)).max(10.0);
+        let (most, few, clutter) = match open.len() == closed.len() {
+            true => ((0.75 * capacity).max(11.0), (0.3 * capacity).max(11.0), 1.6),
+            false => ((0.4 * capacity).max(11.0), 8.0, 1.0),
+        };
         let graph = groups.graph(open, most as usize)?;
-        let layers = Layers::of(&graph, size).filter(|it| it.clutter <= clutter)?;
-        Some((graph, layers))
+        let layers = Layers::of(&graph, size)?;
+        (layers.clutter <= clutter || graph.vertices.len() as f64 <= few).then_some((graph, layers))
     };
     if let Some(unfolded) = attempt(&closed) {
         return unfolded;
@@ -226,19 +252,24 @@ fn fit(groups: &Groups, mut size: (f64, f64)) -> (Graph, Layers) {
             found => best = found,
         }
     }
-    best.unwrap_or_else(|| {
-        let graph = groups.folded();
-        loop {
-            if let Some(layers) = Layers::of(&graph, size) {
-                return (graph, layers);
-            }
-            // Scrolling down is easier than sideways, so the height grows first.
-            size = match size.1 < 1.5 * size.0 {
-                true => (size.0, (size.1 * 1.15).max(120.0).ceil()),
-                false => ((size.0 * 1.25).max(120.0).ceil(), size.1),
-            };
+    best.unwrap_or_else(|| grow(groups.folded(), size))
+}
+
+/// Lays out a graph on the stage if it fits at all, and else on a larger one with room to spare.
+fn grow(graph: Graph, mut size: (f64, f64)) -> (Graph, Layers) {
+    let mut layers = Layers::of(&graph, size);
+    loop {
+        if let Some(layers) = layers {
+            return (graph, layers);
         }
-    })
+        // Scrolling down is easier than sideways, so the height grows first.
+        size = match size.1 < 1.5 * size.0 {
+            true => (size.0, (size.1 * 1.2).max(120.0).ceil()),
+            false => ((size.0 * 1.25).max(120.0).ceil(), size.1),
+        };
+        let is_roomy = 0.6 * layers::capacity(size) >= graph.vertices.len() as f64;
+        layers = is_roomy.then(|| Layers::of(&graph, size)).flatten();
+    }
 }
 
 /// The numbers below `count`, sorted by a key.

@@ -67,6 +67,21 @@ impl Order {
         order
     }
 
+    /// Moves the waypoints as near to where their routes end as they get without more crossings, so that they pass
+    /// between different cards and not in one bundle.
+    pub fn spread(&mut self, cards: usize) {
+        for layer in (0..self.layers.len()).rev() {
+            let mut waypoints = self.layers[layer].clone();
+            waypoints.retain(|it| *it >= cards);
+            for &item in waypoints.iter().chain(waypoints.iter().rev()) {
+                let next = &self.items[self.items[item].neighbours[AFTER][0]];
+                let goal = (2 * next.position + 1) * self.layers[layer].len()
+                    / (2 * self.layers[layer + 1].len());
+                self.sift(item, &[BEFORE, AFTER], goal);
+            }
+        }
+    }
+
     fn add(&mut self, layer: usize, band: usize) -> usize {
         self.layers[layer].push(self.items.len());
         self.items.push(Item { layer, band, position: 0, neighbours: Default::default() });
@@ -89,7 +104,11 @@ impl Order {
                 break;
             }
             for layer in 0..count {
-                self.sift(if *sides == up { count - 1 - layer } else { layer }, sides);
+                for item in
+                    self.layers[if *sides == up { count - 1 - layer } else { layer }].clone()
+                {
+                    self.sift(item, sides, self.items[item].position);
+                }
             }
             let cost = self.cost();
             if cost < best.0 {
@@ -101,7 +120,7 @@ impl Order {
     }
 
     /// Twice the crossings, and three times the items between the ends of flat links.
-    fn cost(&self) -> i32 {
+    pub fn cost(&self) -> i32 {
         let mut cost = 0;
         for layer in &self.layers {
             for (index, a) in layer.iter().enumerate() {
@@ -129,42 +148,39 @@ impl Order {
         crossings
     }
 
-    /// Moves each item of a layer to where it costs least, within its band.
-    fn sift(&mut self, layer: usize, sides: &[usize]) {
-        for item in self.layers[layer].clone() {
-            let (row, start) = (&self.layers[layer], self.items[item].position);
-            let mut best = (0, start);
-            for step in [1, -1] {
-                let (mut at, mut change) = (start.wrapping_add_signed(step), 0);
-                while let Some(&other) =
-                    row.get(at).filter(|it| self.items[**it].band == self.items[item].band)
-                {
-                    // The change if the item moves from before the other to after it.
-                    let mut swap = 0;
-                    for side in sides {
-                        let (before, after) = self.crossings(item, other, *side);
-                        swap += 2 * (after - before);
-                    }
-                    for (moved, passed, sign) in [(item, other, 3), (other, item, -3)] {
-                        for end in
-                            self.items[moved].neighbours[BESIDE].iter().filter(|it| **it != passed)
-                        {
-                            swap += if self.items[*end].position < at { sign } else { -sign };
-                        }
-                    }
-                    change += swap * step as i32;
-                    if change < best.0 {
-                        best = (change, at);
-                    }
-                    at = at.wrapping_add_signed(step);
+    /// Moves an item to where it costs least within its band, and of such positions to the nearest to `goal`.
+    fn sift(&mut self, item: usize, sides: &[usize], goal: usize) {
+        let layer = self.items[item].layer;
+        let (row, start) = (&self.layers[layer], self.items[item].position);
+        let mut best = (0, start.abs_diff(goal), start);
+        for step in [1, -1] {
+            let (mut at, mut change) = (start.wrapping_add_signed(step), 0);
+            while let Some(&other) =
+                row.get(at).filter(|it| self.items[**it].band == self.items[item].band)
+            {
+                // The change if the item moves from before the other to after it.
+                let mut swap = 0;
+                for side in sides {
+                    let (before, after) = self.crossings(item, other, *side);
+                    swap += 2 * (after - before);
                 }
+                for (moved, passed, sign) in [(item, other, 3), (other, item, -3)] {
+                    for end in
+                        self.items[moved].neighbours[BESIDE].iter().filter(|it| **it != passed)
+                    {
+                        swap += if self.items[*end].position < at { sign } else { -sign };
+                    }
+                }
+                change += swap * step as i32;
+                best = best.min((change, at.abs_diff(goal), at));
+                at = at.wrapping_add_signed(step);
             }
-            if best.1 != start {
-                let row = &mut self.layers[layer];
-                row.remove(start);
-                row.insert(best.1, item);
-                row.iter().enumerate().for_each(|(index, it)| self.items[*it].position = index);
-            }
+        }
+        if best.2 != start {
+            let row = &mut self.layers[layer];
+            row.remove(start);
+            row.insert(best.2, item);
+            row.iter().enumerate().for_each(|(index, it)| self.items[*it].position = index);
         }
     }
 }

@@ -13,6 +13,8 @@ pub struct Placement<'a> {
     pub across: Vec<f64>,
     /// The least distance of each item's centre from that of the previous one in its row.
     distances: Vec<f64>,
+    /// The gap between two cards where there is room.
+    generous: f64,
     /// Where the band of each item begins and ends.
     limits: Vec<(f64, f64)>,
     /// Where the bands of the frames begin and end.
@@ -32,31 +34,53 @@ impl<'a> Placement<'a> {
             order,
             across,
             distances,
+            generous: 0.0,
             limits: vec![room; count],
             bands: Vec::new(),
         };
-        this.divide(graph, &rows);
-        for row in &rows {
-            let (start, end) = this.limits[row[0]];
-            let [mut gaps, good, least] = [2, 1, 0].map(|it| this.gaps(row, it));
-            let room = end - start - row.iter().map(|it| this.breadth(*it)).sum::<f64>();
-            shrink(&mut gaps, &good, room);
-            shrink(&mut gaps, &least, room);
-            for (pair, gap) in row.windows(2).zip(gaps) {
-                this.distances[pair[1]] =
-                    gap + this.breadth(pair[0]).midpoint(this.breadth(pair[1]));
-            }
-            row.iter().for_each(|it| this.across[*it] = start.midpoint(end));
-            this.settle(row, &[]);
-        }
-        let (down, up, both) = (&[BEFORE][..], &[AFTER][..], &[BEFORE, AFTER][..]);
-        for sides in [down, both, both, both, up, down, up, down] {
-            for index in 0..rows.len() {
-                this.settle(&rows[if sides == up { rows.len() - 1 - index } else { index }], sides);
+        // A plan that would push against the sides of the stage gets narrower gaps, so that its lines stay straight.
+        for share in [1.0, 0.8, 0.65, 0.5, 1.0] {
+            this.generous =
+                share * if layers.is_vertical { 56.0 } else { layers.density.pick(80.0, 56.0) };
+            if this.arrange(graph, &rows) {
+                break;
             }
         }
         this.centre(graph);
         this
+    }
+
+    /// Positions all items. Returns whether they fit without being pushed.
+    fn arrange(&mut self, graph: &Graph, rows: &[Vec<usize>]) -> bool {
+        self.divide(graph, rows);
+        for row in rows {
+            let (start, end) = self.limits[row[0]];
+            let [mut gaps, good, least] = [2, 1, 0].map(|it| self.gaps(row, it));
+            let room = end - start - row.iter().map(|it| self.breadth(*it)).sum::<f64>();
+            shrink(&mut gaps, &good, room);
+            shrink(&mut gaps, &least, room);
+            self.fan_out(row, &mut gaps);
+            for (pair, gap) in row.windows(2).zip(gaps) {
+                self.distances[pair[1]] =
+                    gap + self.breadth(pair[0]).midpoint(self.breadth(pair[1]));
+            }
+            let mut at =
+                start.midpoint(end) - row.iter().map(|it| self.distances[*it]).sum::<f64>() / 2.0;
+            for item in row {
+                at += self.distances[*item];
+                self.across[*item] = at;
+            }
+        }
+        let (down, up, both) = (&[BEFORE][..], &[AFTER][..], &[BEFORE, AFTER][..]);
+        let mut pushed = 0.0_f64;
+        for sides in [down, both, both, both, up, down, up, down, up, down] {
+            pushed = 0.0;
+            for index in 0..rows.len() {
+                let row = &rows[if sides == up { rows.len() - 1 - index } else { index }];
+                pushed = pushed.max(self.settle(row, sides));
+            }
+        }
+        pushed < 6.0 || graph.regions.len() > 1
     }
 
     pub fn is_card(&self, item: usize) -> bool {
@@ -83,17 +107,37 @@ impl<'a> Placement<'a> {
 
     /// The gaps between the items of a row: the least, good ones, or generous ones.
     fn gaps(&self, row: &[usize], comfort: usize) -> Vec<f64> {
-        let generous =
-            if self.layers.is_vertical { 48.0 } else { self.layers.density.pick(68.0, 40.0) };
+        let generous = self.generous;
         let gap = |pair: &[usize]| match (self.is_card(pair[0]), self.is_card(pair[1])) {
             (true, true) if self.order.items[pair[0]].neighbours[BESIDE].contains(&pair[1]) => {
-                [SPACING, SPACING + 2.0 * FLAT, generous.max(56.0)]
+                [SPACING, SPACING + 2.0 * FLAT, generous.max(48.0)]
             }
             (true, true) => [SPACING, SPACING, generous],
             (false, false) => [0.0, 5.0, generous / 3.0],
-            _ => [SPACING / 2.0, SPACING / 2.0 + 2.0, generous * 0.7],
+            _ => [SPACING / 2.0, SPACING / 2.0, generous * 0.7],
         };
         row.windows(2).map(|it| gap(it)[comfort]).collect()
+    }
+
+    /// Lets routes that pass between the same two cards come nearer to these, if they would otherwise run together.
+    fn fan_out(&self, row: &[usize], gaps: &mut [f64]) {
+        let mut start = 0;
+        for run in row.chunk_by(|a, b| self.is_card(*a) == self.is_card(*b)) {
+            let end = start + run.len() - 1;
+            if !self.is_card(run[0]) && start < end && gaps[start] < 4.0 {
+                // Less on the side on which a card has its stack.
+                let (before, after) = self.layers.turn((5.0, 1.5));
+                let mut gained = 0.0;
+                for (index, loan) in [(start.wrapping_sub(1), before), (end, after)] {
+                    if let Some(gap) = gaps.get_mut(index) {
+                        *gap -= loan;
+                        gained += loan;
+                    }
+                }
+                gaps[start..end].iter_mut().for_each(|it| *it += gained / (end - start) as f64);
+            }
+            start = end + 1;
+        }
     }
 
     /// Divides the room across among the bands of the frames.
@@ -127,6 +171,7 @@ impl<'a> Placement<'a> {
         let spare = (room - bands.iter().sum::<f64>()).max(0.0);
         let apart = (spare / bands.len() as f64).min(16.0).floor();
         let mut at = layers.room().1.0 + (spare - apart * (bands.len() as f64 - 1.0)) / 2.0;
+        self.bands.clear();
         for band in bands {
             at += layers.lead().1;
             self.bands.push((at, at + band));
@@ -138,9 +183,9 @@ impl<'a> Placement<'a> {
         }
     }
 
-    /// Moves the items of a row as near to their neighbours on these sides as their distances allow. This is an isotonic
-    /// regression, which pools adjacent violators.
-    fn settle(&mut self, row: &[usize], sides: &[usize]) {
+    /// Moves the items of a row as near to their neighbours on these sides as their distances allow. This is an
+    /// isotonic regression, which pools adjacent violators. Returns how far the limits of the row have pushed it.
+    fn settle(&mut self, row: &[usize], sides: &[usize]) -> f64 {
         // The weighted sum of the wishes for the row's origin, their weight, and the index of the first item.
         let mut pools: Vec<(f64, f64, usize)> = Vec::new();
         let mut offset = 0.0;
@@ -173,12 +218,15 @@ impl<'a> Placement<'a> {
         // A row with waypoints at its ends can be a little too long.
         let excess = (lowest - highest).max(0.0);
         let first = if self.is_card(row[0]) { 0.0 } else { excess.min(SPACING / 2.0) };
+        let mut pushed = 0.0_f64;
         for (index, &item) in row.iter().enumerate().rev() {
             pools.pop_if(|it| it.2 > index);
             let origin = pools.last().map_or(0.0, |it| it.0 / it.1);
             self.across[item] = clamp(origin, lowest - first, highest) + offset;
+            pushed = pushed.max((self.across[item] - offset - origin).abs());
             offset -= self.distances[item];
         }
+        pushed
     }
 
     /// Moves everything to the middle of the stage.
@@ -196,8 +244,11 @@ impl<'a> Placement<'a> {
         let shift =
             if high - low < end - start { start.midpoint(end) - low.midpoint(high) } else { 0.0 };
         self.across.iter_mut().for_each(|it| *it = (*it + shift).round());
-        for limits in self.limits.iter_mut().chain(&mut self.bands) {
-            *limits = ((limits.0 + shift).max(start), (limits.1 + shift).min(end));
+        if self.bands.len() > 1 {
+            let (start, end) = (start + self.layers.lead().1, end - PADDING);
+            for limits in self.limits.iter_mut().chain(&mut self.bands) {
+                *limits = ((limits.0 + shift).max(start), (limits.1 + shift).min(end));
+            }
         }
     }
 

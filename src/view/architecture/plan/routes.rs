@@ -11,6 +11,7 @@ use super::order::{AFTER, BEFORE};
 use super::place::Placement;
 use super::{Route, SHADOW};
 use crate::geometry::{Point, clamp, rank};
+use crate::shape::Anchor;
 
 /// The sides of a card that face the previous and the next card of its layer.
 const PREVIOUS: usize = 2;
@@ -34,21 +35,40 @@ struct Port {
 /// The route of each link, between the indices of its vertices.
 pub fn of(graph: &Graph, placement: &mut Placement) -> Vec<Route> {
     let mut ports = ports(graph, placement);
-    let mut routes = Vec::new();
-    for (index, (link, ports)) in graph.links.iter().zip(ports.chunks_mut(2)).enumerate() {
+    // Where each link changes from one layer to the next.
+    let mut bends = vec![Vec::new(); placement.layers.spans.len()];
+    for (index, ports) in
+        ports.chunks_mut(2).enumerate().filter(|it| (it.1[0].side, it.1[1].side) == (AFTER, BEFORE))
+    {
         let chain = placement.order.chains[index].clone();
-        let waypoints = &chain[1..chain.len() - 1];
-        if (ports[0].side, ports[1].side) == (AFTER, BEFORE) {
-            straighten(placement, ports, waypoints);
+        straighten(placement, ports, &chain[1..chain.len() - 1]);
+        let offset = |item| ports.iter().find(|it| it.card == item).map_or(0.0, |it| it.offset);
+        for pair in chain.windows(2) {
+            let [from, to] = [0, 1].map(|it| placement.across[pair[it]] + offset(pair[it]));
+            bends[placement.order.items[pair[0]].layer].push((from, to));
         }
-        let mut curves = curves(graph, placement, ports, waypoints, link.is_reversed);
+    }
+    let mut routes = Vec::new();
+    for ((link, ports), chain) in
+        graph.links.iter().zip(ports.chunks(2)).zip(&placement.order.chains)
+    {
+        let waypoints = &chain[1..chain.len() - 1];
+        let mut curves = curves(graph, placement, ports, waypoints, &bends, link.is_reversed);
         let (mut from, mut to) = (link.first, link.second);
         if link.is_reversed {
             (from, to) = (to, from);
             curves.reverse();
         }
         let (path, points) = trace(&curves);
-        routes.push(Route { from, to, edges: link.edges.clone(), path, points, label: None });
+        routes.push(Route {
+            from,
+            to,
+            edges: link.edges.clone(),
+            path,
+            points,
+            label: None,
+            anchor: Anchor::Middle,
+        });
     }
     routes
 }
@@ -72,7 +92,11 @@ fn ports(graph: &Graph, placement: &Placement) -> Vec<Port> {
                 (if is_down { NEXT } else { PREVIOUS }, 0.0)
             } else {
                 // An arc around the cards between its ends. The shortest ones are innermost.
-                let is_last = own.layer > 0 && own.layer + 1 == order.layers.len();
+                let sections = &placement.layers.sections;
+                let is_last = own.layer > 0
+                    && sections.get(own.layer + 1).is_none_or(|it| {
+                        *it != sections[own.layer] && sections[own.layer - 1] == sections[own.layer]
+                    });
                 (
                     if is_last { BEFORE } else { AFTER },
                     if is_down { 1e6 } else { -1e6 } - across[other],
@@ -138,6 +162,7 @@ fn curves(
     placement: &Placement,
     ports: &[Port],
     waypoints: &[usize],
+    bends: &[Vec<(f64, f64)>],
     is_reversed: bool,
 ) -> Vec<Point> {
     let layers = placement.layers;
@@ -182,15 +207,35 @@ fn curves(
         curve((edge, start.1), None);
         curve((edge, end.1), Some(edge + sign * bulge));
     } else if ports[0].side == AFTER {
-        curve((first.1.max(start.0 + arrows.0), start.1), None);
-        for &waypoint in waypoints {
-            curve((span(waypoint).0, placement.across[waypoint]), None);
-            curve((span(waypoint).1, placement.across[waypoint]), None);
+        let mut at = (first.1.max(start.0 + arrows.0), start.1);
+        curve(at, None);
+        let stops = waypoints.iter().map(|it| (span(*it), placement.across[*it]));
+        let entry = last.0.min(end.0 - arrows.1);
+        let gaps = &bends[placement.order.items[ports[0].card].layer..];
+        for (((enter, leave), across), others) in stops.chain([((entry, entry), end.1)]).zip(gaps) {
+            curve((enter, across), Some(turn(at, (enter, across), others)));
+            at = (leave, across);
+            curve(at, None);
         }
-        curve((last.0.min(end.0 - arrows.1), end.1), None);
     }
     curve(end, None);
     points.iter().map(|it| placement.point(it.0, it.1)).collect()
+}
+
+/// Where a curve across a gap is steepest. Steep curves that run side by side turn one after the other, so that they
+/// can be told apart.
+fn turn(from: (f64, f64), to: (f64, f64), others: &[(f64, f64)]) -> f64 {
+    let (gap, way) = (to.0 - from.0, to.1 - from.1);
+    let (mut ahead, mut count) = (0.0, 1.0_f64);
+    for &(start, end) in others {
+        let shared = start.max(end).min(from.1.max(to.1)) - start.min(end).max(from.1.min(to.1));
+        let lead = (start + end - from.1 - to.1) * way;
+        if (end - start) * way > 0.0 && shared > gap / 2.0 && lead.abs() > 1.0 {
+            ahead += lead.signum();
+            count += 1.0;
+        }
+    }
+    from.0 + gap / 2.0 + ahead * (0.45 * gap / count).min(4.0)
 }
 
 /// The path data of Bézier curves, and points along them.

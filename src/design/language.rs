@@ -7,13 +7,18 @@ use kernel::action::LinkSettings;
 use kernel::dist::Latency;
 use kernel::time::{Duration, Time};
 use pattern::architecture::Architecture;
+use pattern::assist::{Completion, Diagnostic, Token};
 use pattern::declare::StatementError;
+use pattern::editor::Part;
 use pattern::language::{Group, Language};
+use pattern::tactics::Tactics;
 
 use crate::architecture;
+use crate::assist;
 use crate::input::COMMANDS;
 use crate::model::{self, Model};
 use crate::promises::subjects::subjects;
+use crate::tactics::DesignTactics;
 use crate::text;
 
 /// The latency within a zone.
@@ -82,6 +87,10 @@ impl Language for Designs {
     fn last_start(&self, statements: &[&str]) -> Time {
         let model = read(statements, &[]).ok().map(|it| it.model);
         model.and_then(|it| it.single_requests().max()).unwrap_or_default()
+    }
+
+    fn tactics(&self) -> Option<&'static dyn Tactics> {
+        Some(&DesignTactics)
     }
 
     fn commands(&self) -> &'static [&'static str] {

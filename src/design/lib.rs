@@ -27,6 +27,7 @@ mod promises;
 pub mod quantity;
 mod runtime;
 mod statistics;
+mod tactics;
 mod text;
 
 #[cfg(test)]

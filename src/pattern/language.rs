@@ -5,7 +5,10 @@ use kernel::ids::NodeId;
 use kernel::time::Time;
 
 use crate::architecture::Architecture;
+use crate::assist::{Completion, Diagnostic, Token};
 use crate::declare::StatementError;
+use crate::tactics::Tactics;
+use crate::editor::Part;
 
 /// The language of a pattern's statements. Its functions take all statements of a scenario, one a line, with
 /// their indentation and their comments.
@@ -24,6 +27,10 @@ pub trait Language: Sync {
     }
     /// The blocks and edges, if the statements declare a system.
     fn architecture(&self, _statements: &[&str]) -> Option<Architecture> {
+        None
+    }
+    /// The changes that may repair a system, if the statements declare one.
+    fn tactics(&self) -> Option<&'static dyn Tactics> {
         None
     }
     /// What each property is about, if the statements declare a system.

@@ -37,6 +37,8 @@ pub mod prelude;
 pub mod scope;
 pub mod statistics;
 #[doc(hidden)]
+pub mod tactics;
+#[doc(hidden)]
 pub mod tracing;
 pub mod value;
 mod variant;

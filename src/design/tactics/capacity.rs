@@ -1,0 +1,296 @@
+//! Tactics for blocks that cannot keep up or are not there: workers, queues, life cycle, locks, caches and consumers.
+
+use kernel::dist::Latency;
+use kernel::time::Duration;
+
+use super::steps::{ATTEMPTS, CALL_FIRST, CATCH};
+use super::survey::{Link, Part, Survey, round};
+use crate::quantity::{Autoscale, Delay, Rate, Target};
+use crate::runtime::failure::Reason;
+use crate::text::settings::{Syntax, Value};
+use crate::text::tree::{Act, Claim, Kind, Request};
+use crate::text::values;
+
+/// Proposes changes of each block. `relevance` says in percent how much availability has to do with the promise.
+pub fn propose(survey: &Survey, relevance: u64) {
+    let suspicions = survey.suspicions();
+    for part in survey.parts.iter().copied() {
+        let own = survey.links.iter().zip(&suspicions).filter(|it| it.0.to.name() == part.name());
+        let suspicion = own.map(|it| *it.1).max().unwrap_or(0);
+        let weight = |percent: u64| suspicion * relevance * percent / 10_000;
+        if part.metrics.is_saturated() {
+            grow(survey, part, &weight);
+            shed(survey, part, &weight);
+            relieve(survey, part, &weight);
+        }
+        match part.block.kind {
+            Kind::Service => life_cycle(survey, part, &weight),
+            Kind::Store => store(survey, part, &weight),
+            _ => {}
+        }
+        for handler in part.handlers() {
+            survey.offer("catch", relevance, [handler.rewrite(CATCH, "")]);
+            for (most, percent) in [("5", 90), ("2", 85)] {
+                survey.offer("fewer attempts", weight(percent), [handler.rewrite(ATTEMPTS, most)]);
+            }
+        }
+    }
+    for (link, suspicion) in survey.links.iter().zip(suspicions) {
+        if link.is_delivery() {
+            deliver(survey, link, &|percent| suspicion * relevance * percent / 10_000);
+        }
+    }
+}
+
+/// The weight of a proposal that is so many percent as promising as the best one for its block.
+pub type Weight<'a> = &'a dyn Fn(u64) -> u64;
+
+/// About the longest time that is drawn.
+fn longest(delay: Delay) -> Duration {
+    match delay {
+        Delay::Latency(Latency::Fixed(high) | Latency::Uniform(_, high)) | Delay::Percentiles(_, high) => high,
+        Delay::Latency(Latency::LongTail(usual)) | Delay::Exponential(usual) | Delay::Mixed(usual, _) => Duration(4 * usual.0),
+    }
+}
+
+/// More capacity.
+fn grow(survey: &Survey, part: Part, weight: Weight) {
+    survey.offer_obvious("workers", weight(65), part.multiply("workers", 2));
+    survey.offer("workers", weight(45), [part.multiply("workers", 4)]);
+    survey.offer("workers", weight(25), [part.multiply("workers", 16)]);
+    if part.metrics.errors(&[Reason::QueueFull]) > 0 {
+        survey.offer_obvious("longer queue", weight(55), part.multiply("queue", 4));
+    }
+    if part.is(Kind::Store) {
+        survey.offer("shards", weight(35), [part.multiply("shards", 2)]);
+        let replicas = part.set("replicas", part.count("replicas").max(3));
+        survey.offer("read replicas", weight(50), [part.set("reads", "any"), replicas]);
+        return;
+    }
+    if !part.has("autoscale") {
+        survey.offer("replicas", weight(55), [part.multiply("replicas", 2)]);
+        survey.offer("replicas", weight(30), [part.multiply("replicas", 4)]);
+    }
+    if part.has("cores") {
+        survey.offer("cores", weight(50), [part.multiply("cores", 2)]);
+    }
+    if !survey.callees(part.name()).is_empty() {
+        survey.offer("async", weight(40), [part.set("async", "on")]);
+    }
+}
+
+/// Serves fewer requests, but in time.
+fn shed(survey: &Survey, part: Part, weight: Weight) {
+    survey.offer("queue order", weight(80), [part.set("order", "adaptive")]);
+    survey.offer("queue order", weight(55), [part.set("order", "lifo")]);
+    for (factor, percent) in [(4, 70), (1, 60)] {
+        let length = factor * part.count("workers");
+        let edit = part.set("queue", length).filter(|_| length < part.count("queue"));
+        survey.offer("shorter queue", weight(percent), [edit]);
+    }
+    if let Some(Claim::QueueBelow(name, bound)) = survey.claim
+        && name.text == part.name()
+    {
+        survey.offer("shorter queue", weight(50), [part.set("queue", bound.saturating_sub(1))]);
+    }
+    let Some(
+        Claim::Answered { load, .. }
+        | Claim::Succeeds { load, .. }
+        | Claim::Percentile { load, .. },
+    ) = survey.claim
+    else {
+        return;
+    };
+    for other in survey.upstream(&[part.name()]).iter().map(|it| it.from) {
+        if other.block.kind.is_load() && other.name() != load.text {
+            let edits = [part.set("order", "priority"), other.set("priority", "low")];
+            survey.offer("priority", weight(if other.is_faulty { 90 } else { 50 }), edits);
+        }
+    }
+    // One operation must not take all workers.
+    for handler in part.handlers().filter(|_| part.block.operations.len() > 1) {
+        let waits = |it: &&Link| it.metrics.is_slow() && handler.uses(it.to.name());
+        let percent = if survey.callees(part.name()).iter().any(waits) { 60 } else { 30 };
+        let limit = handler.set("concurrency", part.count("workers").div_ceil(2));
+        survey.offer("concurrency limit", weight(percent), [limit]);
+    }
+}
+
+/// Lets the caches in front of a block take more of its load.
+fn relieve(survey: &Survey, source: Part, weight: Weight) {
+    for cache in caches(survey, source.name()) {
+        let ttl = longest(cache.block.settings.get("ttl"));
+        survey.offer("single flight", weight(100), [cache.set("single-flight", "on")]);
+        survey.offer("early refresh", weight(55), [cache.set("early", round(Duration(ttl.0 / 5)))]);
+        survey.offer_obvious("ttl", weight(45), cache.set("ttl", round(Duration(ttl.0 * 3))));
+        survey.offer("cache size", weight(45), [cache.multiply("size", 10)]);
+    }
+}
+
+/// The caches through which a block is asked.
+pub fn caches<'a>(survey: &Survey<'a>, source: &str) -> Vec<Part<'a>> {
+    let cache = |act: &Act| match act {
+        Act::Call { via: Some(cache), requests, .. } => {
+            survey.part(&cache.text).filter(|_| requests.iter().any(|it| it.block().text == source))
+        }
+        _ => None,
+    };
+    survey.tree.all_steps().filter_map(|it| cache(&it.act)).collect()
+}
+
+/// Deploys, autoscaling, rate limits and leaders.
+fn life_cycle(survey: &Survey, part: Part, weight: Weight) {
+    let settings = &part.block.settings;
+    let callers = survey.callers(part.name());
+    let is_gone = |it: &&Link| it.metrics.errors(&[Reason::Refused, Reason::Reset]) > 0;
+    if callers.iter().any(is_gone) {
+        let needed =
+            longest(settings.get("discovery")) + Duration(2 * part.metrics.usual(999).0);
+        let drain = part.set("drain", round(needed)).filter(|_| needed > longest(settings.get("drain")));
+        survey.offer("drain", weight(130), [drain]);
+        survey.offer("readiness", weight(130), [part.set("no-readiness", "")]);
+    }
+    if part.is_faulty {
+        survey.offer("smaller batches", weight(90), [part.set("batch", 1)]);
+        survey.offer("replicas", weight(45), [part.set("replicas", part.count("replicas") + 1)]);
+        if let Some(silence) = settings.optional::<Duration>("leader") {
+            survey.offer(
+                "faster failover",
+                weight(80),
+                [part.set("leader", round(Duration(silence.0 / 4)))],
+            );
+        }
+        for cache in caches(survey, part.name()) {
+            survey.offer("stale on error", weight(80), [cache.set("stale-on-error", "on")]);
+        }
+    }
+    if let Some(limit) = settings.optional::<Rate>("limit") {
+        let is_hit = part.metrics.errors(&[Reason::RateLimited]) > 0;
+        survey.offer(
+            "rate limit",
+            weight(80),
+            [part.set("limit", Rate(2 * limit.0)).filter(|_| is_hit)],
+        );
+    }
+    let Some(scale) = settings.optional::<Autoscale>("autoscale") else { return };
+    let set =
+        |scale| part.set("autoscale", values::print(Syntax::Autoscale, &Value::Autoscale(scale)));
+    if matches!(scale.target, Target::Share(_)) {
+        survey.offer("autoscaler signal", weight(100), [part.set("signal", "workers")]);
+    }
+    let least = (part.count("replicas") as u16).max(scale.least + 1).min(scale.most);
+    survey.offer("minimum of replicas", weight(85), [set(Autoscale { least, ..scale })]);
+    survey.offer(
+        "minimum of replicas",
+        weight(40),
+        [set(Autoscale { least: scale.most, ..scale })],
+    );
+    let most = scale.most.saturating_mul(2);
+    survey.offer_obvious("maximum of replicas", weight(60), set(Autoscale { most, ..scale }));
+    let period = round(Duration(settings.get::<Duration>("period").0 / 4));
+    survey.offer("autoscaler period", weight(60), [part.set("period", period)]);
+}
+
+/// Locks and failover.
+fn store(survey: &Survey, part: Part, weight: Weight) {
+    if part.is_faulty && part.is_replicated() {
+        survey.offer("faster failover", weight(70), [part.set("failover", "500ms")]);
+        survey.offer("automatic failover", weight(80), [part.set("promote", "any")]);
+        survey.offer(
+            "replication mode",
+            weight(70),
+            [part.set("mode", "majority").filter(|_| part.has("mode"))],
+        );
+    }
+    for cache in caches(survey, part.name()).into_iter().filter(|_| part.is_faulty) {
+        survey.offer("stale on error", weight(80), [cache.set("stale-on-error", "on")]);
+    }
+    let waits = part.metrics.failing.nodes.iter().any(|it| it.lock_waits > 0);
+    if !waits && !part.metrics.is_saturated() && !part.metrics.is_slow() {
+        return;
+    }
+    for handler in survey.handlers().filter(|it| it.uses(part.name())) {
+        let steps = handler.operation.all_steps();
+        for request in steps.iter().flat_map(|it| it.act.requests()) {
+            match request {
+                Request::Operation(call) => {
+                    let call = format!("{}.{}", call.block.text, call.operation.text);
+                    survey.offer(
+                        "shorter transaction",
+                        weight(95),
+                        [handler.rewrite(CALL_FIRST, &call)],
+                    );
+                }
+                // Who gives up waiting has to come again.
+                Request::Lock { .. } | Request::LockTable(_) if waits => {
+                    let Some(link) = survey.link(handler.part.name(), part.name()) else {
+                        continue;
+                    };
+                    let percent = if matches!(request, Request::LockTable(_)) { 95 } else { 70 };
+                    let again = [link.set("retries", 5), link.set("backoff", "fixed(2s)")];
+                    let edits = [part.set("lock-timeout", "100ms")].into_iter().chain(again);
+                    survey.offer("lock timeout", weight(percent), edits);
+                }
+                _ => {}
+            }
+        }
+    }
+    if waits {
+        survey.offer_obvious("lock timeout", weight(90), part.set("lock-timeout", "100ms"));
+        survey.offer("transaction timeout", weight(50), [part.set("transaction-timeout", "1s")]);
+    }
+}
+
+/// Consumers that fall behind, and events that come again too early, too late or for ever.
+pub fn deliver(survey: &Survey, link: &Link, weight: Weight) {
+    let (broker, consumer) = (link.from, link.to);
+    survey.offer(
+        "redelivery",
+        weight(70),
+        [link.time_out_after(link.generous_timeout().max(Duration::secs(1)))],
+    );
+    if !broker.is(Kind::Broker) {
+        return;
+    }
+    if link.has("timeout") {
+        survey.offer(
+            "longer timeout",
+            weight(75),
+            [link.set("timeout", round(Duration(link.timeout().0 * 4)))],
+        );
+    }
+    if link.metrics.failures() + link.metrics.retries() > 0 && !link.has("retries") {
+        survey.offer("dead letters", weight(90), [link.set("retries", 3)]);
+    }
+    for handler in consumer.handlers().filter(|it| it.operation.broker.is_some()) {
+        let batch = handler.operation.settings.count("prefetch").map(u64::from);
+        let smaller = batch.unwrap_or(consumer.count("workers")).div_ceil(5);
+        survey.offer(
+            "prefetch",
+            weight(if batch.is_some() { 90 } else { 35 }),
+            [handler.set("prefetch", smaller)],
+        );
+        survey.offer(
+            "larger prefetch",
+            weight(50),
+            [batch.and_then(|it| handler.set("prefetch", 4 * it))],
+        );
+    }
+    for (factor, percent) in [(2, 70), (4, 55), (16, 35)] {
+        if broker.has("partitions") {
+            let partitions = broker.count("partitions") * factor;
+            let replicas = consumer.set("replicas", consumer.count("replicas") * factor);
+            survey.offer("partitions", weight(percent), [broker.set("partitions", partitions)]);
+            survey.offer(
+                "partitions",
+                weight(percent - 15),
+                [broker.set("partitions", partitions), replicas],
+            );
+        }
+        survey.offer("workers", weight(percent), [consumer.multiply("workers", factor)]);
+    }
+    survey.offer_obvious("replicas", weight(60), consumer.multiply("replicas", 2));
+    if broker.has("partitions") && consumer.is_faulty {
+        survey.offer("session timeout", weight(85), [broker.set("session-timeout", "1s")]);
+    }
+}

@@ -1,0 +1,72 @@
+//! Tactics: the changes that engineers make against each kind of failure, as edits of the syntax tree.
+//!
+//! A tactic looks at the kind of promise, the structure of the design and the metrics of a failing run, never at names.
+//! It only proposes: whether a change helps is decided by running it.
+
+mod apply;
+mod calls;
+mod capacity;
+mod correctness;
+mod steps;
+mod survey;
+
+#[cfg(test)]
+mod tests;
+
+use pattern::statistics::Statistics;
+use pattern::tactics::{Concern, Edit, Evidence, Proposal, Tactics};
+
+use crate::text::tree::{Claim, Tree};
+use crate::{model, text};
+use survey::Survey;
+
+/// The tactics of designs.
+pub struct DesignTactics;
+
+/// The promises in the order of their properties, which follow that of recovery.
+fn claims(tree: &Tree) -> impl Iterator<Item = &Claim> {
+    tree.promises.iter().map(|it| &it.claim).filter(|it| !matches!(it, Claim::Recovers(_)))
+}
+
+fn concern(claim: &Claim) -> Concern {
+    match claim {
+        Claim::Answered { .. }
+        | Claim::Succeeds { .. }
+        | Claim::Percentile { .. }
+        | Claim::LagBelow(..)
+        | Claim::AgeBelow(..)
+        | Claim::QueueBelow(..) => Concern::ServiceLevel,
+        _ => Concern::Correctness,
+    }
+}
+
+impl Tactics for DesignTactics {
+    fn concerns(&self, statements: &[&str]) -> Vec<Concern> {
+        let (tree, _) = text::parse(statements, &[]);
+        let is_stated = claims(&tree).count() < tree.promises.len();
+        [Concern::Recovery { is_stated }].into_iter().chain(claims(&tree).map(concern)).collect()
+    }
+
+    fn propose(&self, statements: &[&str], evidence: &Evidence) -> Vec<Proposal> {
+        let Ok((tree, model)) = model::read(statements, &[]) else { return Vec::new() };
+        let claim = evidence.property.checked_sub(1).and_then(|index| claims(&tree).nth(index));
+        let idle = Statistics::default();
+        let survey = Survey::new(&tree, &model, claim, evidence, &idle);
+        // What comes too late, or happens again after a timeout, can be a matter of availability too.
+        let relevance = match claim {
+            Some(Claim::LeadsTo(..) | Claim::ExactlyOnce { .. } | Claim::Follows { .. }) => 65,
+            Some(Claim::Equal(..) | Claim::ConstantSum(_, Some(_))) => 50,
+            Some(Claim::AtMostOnce(_)) => 30,
+            Some(claim) if concern(claim) == Concern::Correctness => 0,
+            _ => 100,
+        };
+        claim.into_iter().for_each(|claim| correctness::propose(&survey, claim));
+        calls::propose(&survey, relevance);
+        capacity::propose(&survey, relevance);
+        survey.into_proposals()
+    }
+
+    fn apply(&self, statements: &[&str], edits: &[Edit]) -> Result<Vec<String>, String> {
+        apply::apply(statements, edits)
+    }
+}

@@ -1,0 +1,364 @@
+//! A design with the metrics of its failing run, and the proposals that tactics make about it.
+
+use std::cell::RefCell;
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+use std::fmt::Display;
+
+use kernel::ids::NodeId;
+use kernel::time::Duration;
+use pattern::statistics::Statistics;
+use pattern::tactics::{Edit, Evidence, Proposal};
+
+use super::apply::{operation_subject, setting};
+use super::steps::Rewrite;
+use crate::editor::graph;
+use crate::model::Model;
+use crate::quantity::Span;
+use crate::runtime::failure::Reason;
+use crate::text::settings::Settings;
+use crate::text::tables;
+use crate::text::tree::{Block, Claim, Kind, Operation, Tree};
+
+/// The most proposals for one failure.
+const PROPOSALS: usize = 80;
+
+/// What tactics know.
+pub struct Survey<'a> {
+    pub tree: &'a Tree,
+    pub parts: Vec<Part<'a>>,
+    pub links: Vec<Link<'a>>,
+    /// The broken promise; `None` for recovery.
+    pub claim: Option<&'a Claim>,
+    proposals: RefCell<Vec<Proposal>>,
+}
+
+/// The metrics of a block or an edge, with the faults and without them.
+#[derive(Clone, Copy)]
+pub struct Metrics<'a> {
+    pub failing: &'a Statistics,
+    pub healthy: &'a Statistics,
+}
+
+/// A block.
+#[derive(Clone, Copy)]
+pub struct Part<'a> {
+    pub block: &'a Block,
+    pub metrics: Metrics<'a>,
+    /// Whether an action has named one of its nodes.
+    pub is_faulty: bool,
+}
+
+/// An edge, with or without a statement.
+pub struct Link<'a> {
+    pub from: Part<'a>,
+    pub to: Part<'a>,
+    pub settings: Settings,
+    pub metrics: Metrics<'a>,
+}
+
+/// An operation with its block.
+#[derive(Clone, Copy)]
+pub struct Handler<'a> {
+    pub part: Part<'a>,
+    pub operation: &'a Operation,
+}
+
+impl<'a> Survey<'a> {
+    /// `idle` stands for the metrics of a part that has none.
+    pub fn new(
+        tree: &'a Tree,
+        model: &Model,
+        claim: Option<&'a Claim>,
+        evidence: &Evidence<'a>,
+        idle: &'a Statistics,
+    ) -> Survey<'a> {
+        let metrics = |name: &str| {
+            let [failing, healthy] = [evidence.failing, evidence.healthy]
+                .map(|all| all.iter().find(|it| it.name == name).unwrap_or(idle));
+            Metrics { failing, healthy }
+        };
+        let part = |block: &'a Block| {
+            let is_own = |node: &NodeId| model.block_of(*node).name == block.name.text;
+            let is_faulty = evidence.faulty.iter().any(is_own);
+            Part { block, metrics: metrics(&block.name.text), is_faulty }
+        };
+        let parts: Vec<Part> = tree.blocks.iter().map(part).collect();
+        let link = |(from, to): (String, String)| {
+            let stated = tree.edges.iter().find(|it| it.from.text == from && it.to.text == to);
+            let settings = stated.map_or(Settings::none(tables::EDGE), |it| it.settings.clone());
+            let metrics = metrics(&format!("{from} -> {to}"));
+            let [from, to] = [from, to].map(|name| parts.iter().find(|it| it.name() == name));
+            Some(Link { from: *from?, to: *to?, settings, metrics })
+        };
+        let links = graph::edges(tree).into_iter().filter_map(link).collect();
+        Survey { tree, parts, links, claim, proposals: RefCell::default() }
+    }
+
+    /// Proposes edits. An edit is `None` if it would change nothing; if the first is, nothing is proposed.
+    pub fn offer(&self, tactic: &str, weight: u64, edits: impl IntoIterator<Item = Option<Edit>>) {
+        self.add(tactic, weight, edits.into_iter().collect(), false);
+    }
+
+    /// The same for what people try first.
+    pub fn offer_obvious(&self, tactic: &str, weight: u64, edit: Option<Edit>) {
+        self.add(tactic, weight, vec![edit], weight >= 48);
+    }
+
+    fn add(&self, tactic: &str, weight: u64, edits: Vec<Option<Edit>>, is_obvious: bool) {
+        if weight > 0 && edits.first().is_some_and(Option::is_some) {
+            let edits = graph::distinct(edits.into_iter().flatten());
+            let (tactic, weight) = (tactic.into(), weight.min(100) as u32);
+            self.proposals.borrow_mut().push(Proposal { tactic, edits, weight, is_obvious });
+        }
+    }
+
+    /// The best proposals, each once.
+    pub fn into_proposals(self) -> Vec<Proposal> {
+        let mut all = self.proposals.into_inner();
+        all.sort_by_key(|it| Reverse(it.weight));
+        let mut seen = BTreeSet::new();
+        all.retain(|it| seen.insert(it.edits.clone()));
+        all.truncate(PROPOSALS);
+        all
+    }
+
+    pub fn part(&self, name: &str) -> Option<Part<'a>> {
+        self.parts.iter().find(|it| it.name() == name).copied()
+    }
+
+    pub fn link(&self, from: &str, to: &str) -> Option<&Link<'a>> {
+        self.links.iter().find(|it| it.from.name() == from && it.to.name() == to)
+    }
+
+    /// The edges to a block.
+    pub fn callers(&self, name: &str) -> Vec<&Link<'a>> {
+        self.links.iter().filter(|it| it.to.name() == name).collect()
+    }
+
+    /// The edges from a block.
+    pub fn callees(&self, name: &str) -> Vec<&Link<'a>> {
+        self.links.iter().filter(|it| it.from.name() == name).collect()
+    }
+
+    /// The edges on the paths to some blocks, the nearest first.
+    pub fn upstream(&self, names: &[&'a str]) -> Vec<&Link<'a>> {
+        self.walk(names, Survey::callers, |it| it.from)
+    }
+
+    /// The edges on the paths from some blocks, the nearest first.
+    pub fn downstream(&self, names: &[&'a str]) -> Vec<&Link<'a>> {
+        self.walk(names, Survey::callees, |it| it.to)
+    }
+
+    fn walk<'s>(
+        &'s self,
+        names: &[&'a str],
+        links: fn(&'s Self, &str) -> Vec<&'s Link<'a>>,
+        end: fn(&Link<'a>) -> Part<'a>,
+    ) -> Vec<&'s Link<'a>> {
+        let (mut names, mut found, mut next) = (graph::distinct(names.to_vec()), Vec::new(), 0);
+        while let Some(name) = names.get(next) {
+            for link in links(self, name) {
+                names.extend(Some(end(link).name()).filter(|it| !names.contains(it)));
+                found.push(link);
+            }
+            next += 1;
+        }
+        found
+    }
+
+    /// All operations.
+    pub fn handlers(&self) -> impl Iterator<Item = Handler<'a>> {
+        self.parts.iter().flat_map(|part| part.handlers())
+    }
+
+    /// For each edge, how much it has to do with the failure, in percent.
+    pub fn suspicions(&self) -> Vec<u64> {
+        let mut named = Vec::new();
+        let mut claim = self.claim.cloned();
+        claim.iter_mut().for_each(|it| it.references(&mut |name, _| named.push(name.text.clone())));
+        let named: Vec<&str> = named.iter().filter_map(|it| Some(self.part(it)?.name())).collect();
+        let reached = self.downstream(&named);
+        let is_reached = |part: Part| {
+            named.is_empty()
+                || named.contains(&part.name())
+                || reached.iter().any(|it| it.to.name() == part.name())
+        };
+        let limit = match self.claim {
+            Some(Claim::Answered { within, .. } | Claim::Percentile { below: within, .. }) => {
+                *within
+            }
+            _ => Duration(u64::MAX),
+        };
+        let suspicion = |link: &Link| {
+            let distress = link.distress(limit);
+            let is_passed_on =
+                self.callees(link.to.name()).iter().any(|it| it.distress(limit) >= 70);
+            let is_near = is_reached(link.from) || is_reached(link.to);
+            distress * if is_passed_on { 90 } else { 100 } * if is_near { 100 } else { 50 } / 10_000
+        };
+        self.links.iter().map(suspicion).collect()
+    }
+}
+
+impl Metrics<'_> {
+    /// How many requests have failed for one of these reasons.
+    pub fn errors(self, reasons: &[Reason]) -> u64 {
+        let counts = |word: &str| reasons.iter().any(|it| it.word() == word);
+        self.failing.errors.iter().filter(|it| counts(it.0)).map(|it| it.1).sum()
+    }
+
+    /// How many have failed, other than by a refusal.
+    pub fn failures(self) -> u64 {
+        self.errors(Reason::ALL) - self.errors(&[Reason::Rejected])
+    }
+
+    /// How many attempts have repeated a call.
+    pub fn retries(self) -> u64 {
+        self.failing.attempts.unwrap_or(0).saturating_sub(self.failing.requests)
+    }
+
+    /// How many requests are usually in progress (Little's law), rounded up.
+    pub fn concurrency(self) -> u64 {
+        self.healthy.latency.sum().0.div_ceil(self.healthy.time.0.max(1))
+    }
+
+    /// The usual latency that so many thousandths do not exceed.
+    pub fn usual(self, thousandths: u64) -> Duration {
+        self.healthy.latency.quantile(thousandths).unwrap_or(Duration::millis(100))
+    }
+
+    /// Whether requests pile up, or take much longer than usual.
+    pub fn is_slow(self) -> bool {
+        u64::from(self.failing.gauges().in_flight) > 2 * self.concurrency() + 2
+            || self.failing.latency.max().0 > 3 * self.healthy.latency.max().0
+            || self.errors(&[Reason::Timeout, Reason::Deadline]) > 0
+    }
+
+    /// Whether requests have had to wait for workers or connections, more than briefly.
+    pub fn is_saturated(self) -> bool {
+        let Statistics { queue, time, .. } = self.failing;
+        queue.is_some_and(|it| it.max >= 5 || it.integral > time.0 / 2)
+            || self.errors(&[Reason::QueueFull]) > 0
+    }
+}
+
+impl<'a> Part<'a> {
+    pub fn name(self) -> &'a str {
+        &self.block.name.text
+    }
+
+    pub fn is(self, kind: Kind) -> bool {
+        self.block.kind == kind
+    }
+
+    pub fn has(self, key: &str) -> bool {
+        self.block.settings.find(key).is_some()
+    }
+
+    /// The value of a count; 1 if it has none.
+    pub fn count(self, key: &str) -> u64 {
+        self.block.settings.count(key).map_or(1, u64::from)
+    }
+
+    /// Whether its callers can choose among several nodes.
+    pub fn is_replicated(self) -> bool {
+        self.count("replicas") > 1 || self.has("autoscale")
+    }
+
+    pub fn handlers(self) -> impl Iterator<Item = Handler<'a>> {
+        self.block.operations.iter().map(move |operation| Handler { part: self, operation })
+    }
+
+    /// The edit of a setting. An empty value restores the default.
+    pub fn set(self, key: &str, value: impl Display) -> Option<Edit> {
+        let subject = format!("{} {}", self.block.kind.keyword(), self.name());
+        setting(subject, &self.block.settings, key, &value.to_string())
+    }
+
+    /// The edit that multiplies a count.
+    pub fn multiply(self, key: &str, factor: u64) -> Option<Edit> {
+        self.set(key, self.count(key) * factor)
+    }
+}
+
+impl Link<'_> {
+    pub fn has(&self, key: &str) -> bool {
+        self.settings.find(key).is_some()
+    }
+
+    /// Whether it delivers events: from a broker, or from the outbox of a store.
+    pub fn is_delivery(&self) -> bool {
+        self.from.is(Kind::Broker) || self.from.is(Kind::Store)
+    }
+
+    pub fn timeout(&self) -> Duration {
+        self.settings.get("timeout")
+    }
+
+    pub fn retries(&self) -> u64 {
+        self.settings.count("retries").map_or(0, u64::from)
+    }
+
+    /// The edit of a setting. An empty value restores the default.
+    pub fn set(&self, key: &str, value: impl Display) -> Option<Edit> {
+        let subject = format!("edge {} -> {}", self.from.name(), self.to.name());
+        setting(subject, &self.settings, key, &value.to_string())
+    }
+
+    /// The edit that lowers the timeout to about this time.
+    pub fn time_out_after(&self, time: Duration) -> Option<Edit> {
+        self.set("timeout", round(time)).filter(|_| round(time).0 < self.timeout())
+    }
+
+    /// A timeout that healthy calls hardly ever reach.
+    pub fn generous_timeout(&self) -> Duration {
+        Duration(3 * self.metrics.usual(990).0).max(Duration::millis(100))
+    }
+
+    /// How much its calls suffer, in percent, if users wait no longer than `limit`.
+    fn distress(&self, limit: Duration) -> u64 {
+        let Metrics { failing, .. } = self.metrics;
+        let trouble = self.metrics.failures() + self.metrics.retries();
+        let signs = [
+            (trouble > 0, 65 + (500 * trouble / failing.requests.max(1)).min(30)),
+            (self.metrics.is_slow(), 90),
+            (self.to.metrics.is_saturated() || self.metrics.is_saturated(), 85),
+            (self.from.is(Kind::Broker) && self.from.metrics.failing.gauges().lag > 10, 90),
+            (failing.latency.max().0 >= limit.0 / 2, 80),
+            (self.to.is_faulty, 60),
+            (failing.requests > 0, 10),
+        ];
+        let worst = signs.iter().filter(|it| it.0).map(|it| it.1).max().unwrap_or(0);
+        (worst + if self.to.is_faulty { 10 } else { 0 }).min(100)
+    }
+}
+
+impl Handler<'_> {
+    /// The edit of a setting.
+    pub fn set(self, key: &str, value: impl Display) -> Option<Edit> {
+        let subject = operation_subject(self.part.block, self.operation);
+        setting(subject, &self.operation.settings, key, &value.to_string())
+    }
+
+    /// The edit of its steps, if the rewrite finds something to change.
+    pub fn rewrite(self, rewrite: &Rewrite, about: &str) -> Option<Edit> {
+        let text = (rewrite.run)(&mut self.operation.steps.clone(), about)?;
+        let subject = operation_subject(self.part.block, self.operation) + ":";
+        Some(Edit { subject, key: rewrite.key.into(), value: about.into(), text })
+    }
+
+    /// Whether one of its steps asks this block.
+    pub fn uses(self, name: &str) -> bool {
+        let steps = self.operation.all_steps();
+        steps.iter().flat_map(|it| it.act.requests()).any(|it| it.block().text == name)
+    }
+}
+
+/// The next time that a person would write: 10ms, 15ms, 20ms, 30ms, 50ms, 80ms, 100ms and so on.
+pub fn round(time: Duration) -> Span {
+    let decades = [1_000, 10_000, 100_000, 1_000_000, 10_000_000].into_iter();
+    let mut times = decades.flat_map(|unit| [10, 15, 20, 30, 50, 80].map(|it| Duration(it * unit)));
+    Span(times.find(|it| *it >= time).unwrap_or(time))
+}

@@ -8,6 +8,7 @@ mod check_history;
 mod compare;
 pub mod explore;
 mod export;
+mod fix;
 mod import;
 mod linearizable;
 mod link;

@@ -14,6 +14,9 @@ mod report;
 mod restate;
 mod search;
 
+#[cfg(test)]
+mod tests;
+
 pub use job::perform;
 pub use price::{Figures, Load};
 pub use report::{Attempt, Broken, Repair, Report};
@@ -35,7 +38,7 @@ pub struct Options {
 
 impl Default for Options {
     fn default() -> Options {
-        Options { runs: 200, budget: 150_000_000, shard: Shard::WHOLE }
+        Options { runs: 200, budget: 120_000_000, shard: Shard::WHOLE }
     }
 }
 

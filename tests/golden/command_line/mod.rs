@@ -7,6 +7,7 @@ mod commands;
 mod compare;
 mod designs;
 mod explore;
+mod fix;
 mod help;
 mod idle;
 mod import;

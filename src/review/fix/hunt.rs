@@ -1,0 +1,75 @@
+//! Where to look for a violation, and which promises a repair then has to keep.
+
+use kernel::action::Action;
+use pattern::tactics::Concern;
+use scenario::Scenario;
+use search::repair::ActiveFaults;
+
+use super::job::{Case, Goal};
+use super::restate::{lines, tactics};
+
+/// A kind of runs, and the properties that are checked in them.
+#[derive(Clone, Debug, Default)]
+pub struct Hunt {
+    pub goal: Goal,
+    /// Whether a violation after the end of the scenario is none.
+    pub ends_in_time: bool,
+}
+
+impl Hunt {
+    /// Whether its runs have random faults.
+    pub fn is_scheduled(&self) -> bool {
+        !self.goal.scheduled.is_empty()
+    }
+
+    /// Its run with a seed.
+    pub fn case(&self, seed: u64) -> Case {
+        if self.is_scheduled() { Case::Schedule(seed) } else { Case::Written(seed) }
+    }
+}
+
+/// The hunts for a scenario, in order: as it is written, then under random faults.
+///
+/// Nobody expects recovery from a fault that never ends, unless it is promised or nothing else is wrong. Enough random
+/// faults break any service level, so they are judged by the promises about correctness, and then by recovery.
+pub fn hunts(scenario: &Scenario) -> Result<Vec<Hunt>, String> {
+    let concerns = tactics(scenario)?.concerns(&lines(scenario));
+    let those = |counts: &dyn Fn(Concern) -> bool| -> Vec<usize> {
+        (0..concerns.len()).filter(|it| counts(concerns[*it])).collect()
+    };
+    let is_lasting = has_lasting_fault(scenario)?;
+    let written = those(&|it| !is_lasting || it != Concern::Recovery { is_stated: false });
+    let hunt = |written: &[usize], scheduled: Vec<usize>, ends_in_time| Hunt {
+        goal: Goal { written: written.into(), scheduled },
+        ends_in_time,
+    };
+    let (all, correctness) = (those(&|_| true), those(&|it| it == Concern::Correctness));
+    let hunts = [
+        (!written.is_empty()).then(|| hunt(&written, Vec::new(), false)),
+        (written != all).then(|| hunt(&all, Vec::new(), true)),
+        (!correctness.is_empty()).then(|| hunt(&written, correctness, false)),
+        Some(hunt(&written, those(&|it| it != Concern::ServiceLevel), false)),
+    ];
+    Ok(hunts.into_iter().flatten().collect())
+}
+
+/// Whether a fault is still in force at the end. Another rate of a load is no fault.
+fn has_lasting_fault(scenario: &Scenario) -> Result<bool, String> {
+    let (sim, actions) = (scenario.start()?, &scenario.setup.actions);
+    let (model, mut impaired) = (sim.fault_model(), Vec::new());
+    for timed in actions {
+        match &timed.action {
+            Action::Input(node, text)
+                if sim.info().roles[usize::from(sim.roles()[node.index()])].fails =>
+            {
+                impaired.retain(|(other, undo)| (other, undo) != (node, text));
+                impaired.extend(model.undo(*node, text).map(|undo| (*node, undo)));
+            }
+            Action::Restart(nodes) => impaired.retain(|it| !nodes.contains(&it.0)),
+            _ => {}
+        }
+    }
+    let mut active = ActiveFaults::after(actions, scenario.setup.network);
+    active.clocks.clear();
+    Ok(!impaired.is_empty() || !active.repairs().is_empty())
+}

@@ -1,0 +1,465 @@
+//! The state machine of a repair: find a violation, try changes, and confirm the best with fresh seeds.
+
+use std::collections::BTreeSet;
+
+use kernel::time::Time;
+use pattern::tactics::Proposal;
+use scenario::Scenario;
+
+use super::candidates::{Candidate, Candidates, State};
+use super::hunt::{Hunt, hunts};
+use super::job::{Case, Checked, Failure, Finding, Goal, Job, Outcome};
+use super::price::Measurement;
+use super::report::{self, Broken, Report};
+use super::restate::restate;
+use super::{Options, Progress, Trial};
+
+/// The trials of a round. It is fixed, because the next round depends on what this one finds.
+const ROUND: usize = 8;
+/// The most runs of a trial that looks for a violation.
+const CHUNK: u64 = 25;
+/// With how many seeds the scenario is run as it is written, before random faults are added.
+const WRITTEN: u64 = 20;
+/// The first of the seeds that have not been used to find a violation.
+const FRESH: u64 = 1_000_000;
+/// How many failed cases each change has to pass first.
+const KNOWN: usize = 8;
+/// The most changes that are tried.
+const CHANGES: u64 = 400;
+/// How many times as many runs the best repair gets.
+const FAVOURITE: u64 = 10;
+
+/// A search for repairs of one scenario.
+pub struct Search {
+    original: Scenario,
+    options: Options,
+    /// The hunts that have not ended. The first stays once it has found a violation.
+    hunts: Vec<Hunt>,
+    /// The seeds that it has tried.
+    hunted: u64,
+    /// The cases that have failed, the latest first.
+    known: Vec<Case>,
+    candidates: Candidates,
+    /// The figures of the design as it is.
+    baseline: Option<Measurement>,
+    /// All of the report but its repairs.
+    report: Report,
+    round: Vec<Slot>,
+    /// The number of the round's first trial, and how many of its trials are handed out.
+    first_id: u64,
+    handed: usize,
+    /// The records of a run, as far as known.
+    run_cost: u64,
+    /// The records that have gone into the further runs of the best repair.
+    favoured: u64,
+    progress: Progress,
+}
+
+/// A trial of the current round.
+struct Slot {
+    purpose: Purpose,
+    candidate: usize,
+    order: String,
+    text: String,
+    outcome: Option<Outcome>,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Purpose {
+    Hunt,
+    Shrink,
+    /// With the number of known cases.
+    Screen(u64),
+    Measure,
+    Diagnose,
+    Example,
+    Confirm,
+}
+
+impl Search {
+    /// Begins a search. The error says why the scenario cannot be repaired.
+    pub fn new(scenario: &Scenario, options: Options) -> Result<Search, String> {
+        let mut search = Search {
+            hunts: hunts(scenario)?,
+            original: scenario.clone(),
+            options,
+            hunted: 0,
+            known: Vec::new(),
+            candidates: Candidates(vec![Candidate::default()]),
+            baseline: None,
+            report: Report::default(),
+            round: Vec::new(),
+            first_id: 0,
+            handed: 0,
+            run_cost: 1,
+            favoured: 0,
+            progress: Progress { stage: "", runs: 0, permille: 0 },
+        };
+        search.plan();
+        Ok(search)
+    }
+
+    /// The next trial; `None` if the search is done, or waits for results.
+    pub fn next_trial(&mut self) -> Option<Trial> {
+        let slot = self.round.get_mut(self.handed)?;
+        let id = self.first_id + self.handed as u64;
+        self.handed += 1;
+        Some(Trial {
+            id,
+            order: std::mem::take(&mut slot.order),
+            text: std::mem::take(&mut slot.text),
+        })
+    }
+
+    /// Takes the result of a trial, in any order. What is not a result of [`super::perform`] counts as its error.
+    pub fn take(&mut self, id: u64, result: &str) {
+        let index = id.checked_sub(self.first_id).and_then(|it| usize::try_from(it).ok());
+        let Some(slot) = index.and_then(|it| self.round.get_mut(it)) else { return };
+        let error = |_| Outcome { finding: Err(result.into()), runs: 0, records: 0 };
+        let outcome =
+            slot.outcome.get_or_insert_with(|| serde_json::from_str(result).unwrap_or_else(error));
+        self.progress.runs += outcome.runs;
+        if self.round.iter().any(|it| it.outcome.is_none()) {
+            return;
+        }
+        (self.first_id, self.handed) = (self.first_id + self.round.len() as u64, 0);
+        for Slot { purpose, candidate, outcome, .. } in std::mem::take(&mut self.round) {
+            outcome.into_iter().for_each(|it| self.learn(purpose, candidate, it));
+        }
+        self.plan();
+    }
+
+    /// Whether there will be no more trials.
+    pub fn is_done(&self) -> bool {
+        self.round.is_empty()
+    }
+
+    /// How far it is.
+    pub fn progress(&self) -> Progress {
+        self.progress
+    }
+
+    /// What it has found so far.
+    pub fn report(&self) -> Report {
+        let mut report = Report { is_complete: self.is_done(), ..self.report.clone() };
+        if let (Some(broken), Some(baseline)) = (&report.broken, &self.baseline) {
+            let repair = |it: usize| {
+                report::repair(&self.candidates.0[it], &self.original, broken, baseline)
+            };
+            report.repairs = self.candidates.best().into_iter().filter_map(repair).collect();
+            report.unhelpful =
+                report::attempts(&self.candidates.0, broken, report.repairs.is_empty());
+        }
+        report
+    }
+
+    /// Whether less than this percentage of the budget is spent.
+    fn has_spent_less(&self, percent: u64) -> bool {
+        self.report.records < self.options.budget / 100 * percent
+    }
+
+    /// How many of the wanted runs one trial can afford.
+    fn affordable(&self, wanted: u64) -> u64 {
+        (self.options.budget / 100 / self.run_cost).min(wanted).max(1)
+    }
+
+    /// Plans the next round, which is empty at the end.
+    fn plan(&mut self) {
+        while self.round.is_empty() && self.report.error.is_none() && !self.hunts.is_empty() {
+            let goes_on = match self.report.broken {
+                None => self.plan_hunt(),
+                Some(_) => self.plan_changes() || self.plan_confirmations(),
+            };
+            if !goes_on {
+                break;
+            }
+        }
+        if self.is_done() {
+            self.advance("done", 1_000);
+        }
+    }
+
+    fn advance(&mut self, stage: &'static str, permille: u64) {
+        self.progress.stage = stage;
+        self.progress.permille = self.progress.permille.max(permille.min(1_000) as u32);
+    }
+
+    /// Adds a trial of a candidate to the round, or refuses a candidate whose edits do not fit.
+    fn order(&mut self, purpose: Purpose, candidate: usize, job: &Job) {
+        let base = match (&self.report.broken, purpose) {
+            (Some(broken), Purpose::Example) => &broken.scenario,
+            _ => &self.original,
+        };
+        match restate(base, &self.candidates.0[candidate].changes()) {
+            Ok(scenario) => {
+                let text =
+                    Scenario { notes: Vec::new(), branches: Vec::new(), goal: None, ..scenario }
+                        .to_text();
+                let order = serde_json::to_string(job).unwrap_or_default();
+                self.round.push(Slot { purpose, candidate, order, text, outcome: None });
+            }
+            Err(reason) => self.refuse(candidate, reason),
+        }
+    }
+
+    fn refuse(&mut self, candidate: usize, reason: String) {
+        match candidate {
+            0 => self.report.error = Some(reason),
+            _ => self.candidates.0[candidate].state = State::Refused(reason),
+        }
+    }
+
+    fn check(&self, cases: impl IntoIterator<Item = Case>, aim: Option<usize>) -> Job {
+        Job::Check { cases: cases.into_iter().collect(), goal: self.hunts[0].goal.clone(), aim }
+    }
+
+    /// The run that the scenario itself describes.
+    fn own_case(&self) -> Case {
+        Case::Written(self.original.setup.seed.0)
+    }
+
+    fn cases(&self, first: u64, count: u64) -> Vec<Case> {
+        (first..first + count).map(|seed| self.hunts[0].case(seed)).collect()
+    }
+
+    fn plan_hunt(&mut self) -> bool {
+        let is_scheduled = self.hunts[0].is_scheduled();
+        let most =
+            if is_scheduled { 2 * self.options.runs } else { WRITTEN.min(self.options.runs) };
+        self.advance(
+            if is_scheduled { "looking for faults that break it" } else { "running it as written" },
+            0,
+        );
+        if self.hunted == 0 && !is_scheduled {
+            self.hunted = 1;
+            self.order(Purpose::Hunt, 0, &self.check([self.own_case()], None));
+        } else if self.hunted >= most
+            || self.hunted > 0 && !self.has_spent_less(if is_scheduled { 40 } else { 10 })
+        {
+            self.hunts.remove(0);
+            self.hunted = 0;
+        } else {
+            // Many violations show in the first few runs.
+            let chunk = self.affordable((self.hunted / 2).clamp(2, CHUNK));
+            while self.round.len() < ROUND && self.hunted < most && self.report.error.is_none() {
+                let count = chunk.min(most - self.hunted);
+                self.order(Purpose::Hunt, 0, &self.check(self.cases(self.hunted, count), None));
+                self.hunted += count;
+            }
+        }
+        true
+    }
+
+    fn plan_changes(&mut self) -> bool {
+        let is_scheduled = self.hunts[0].is_scheduled();
+        let priced = self.cases(FRESH, self.affordable(if is_scheduled { 12 } else { 3 }));
+        if self.baseline.is_none() {
+            self.order(Purpose::Measure, 0, &Job::Measure(priced));
+            if let (State::Failed(it), true) = (&self.candidates.0[0].state, is_scheduled) {
+                self.order(
+                    Purpose::Shrink,
+                    0,
+                    &Job::Shrink(it.case, it.property, self.options.budget / 30),
+                );
+            }
+            return true;
+        }
+        let share = if self.candidates.best().is_empty() { 85 } else { 40 };
+        let explores =
+            self.report.changes == 0 || self.has_spent_less(share) && self.report.changes < CHANGES;
+        let due = self.candidates.due(ROUND, explores);
+        for index in due.iter().copied() {
+            let candidate = &self.candidates.0[index];
+            let (purpose, job) = match &candidate.state {
+                State::Failed(it) => (Purpose::Diagnose, Job::Diagnose(it.case, it.property)),
+                State::Screened => (Purpose::Measure, Job::Measure(priced.clone())),
+                _ => {
+                    let mut cases: Vec<Case> = candidate.aim.iter().map(|it| it.case).collect();
+                    for case in self.known.iter().copied().chain([self.own_case()]) {
+                        cases.extend(Some(case).filter(|it| !cases.contains(it)));
+                    }
+                    let fresh =
+                        self.affordable(if is_scheduled { 50 } else { 4 }).min(self.options.runs);
+                    let purpose = Purpose::Screen(cases.len() as u64);
+                    cases.extend(self.cases(FRESH, fresh));
+                    (purpose, self.check(cases, candidate.aim.as_ref().map(|it| it.property)))
+                }
+            };
+            self.order(purpose, index, &job);
+        }
+        if !due.is_empty() {
+            self.advance(
+                "trying changes",
+                100 + 300 * self.report.changes / (self.report.changes + 40),
+            );
+        }
+        !due.is_empty()
+    }
+
+    fn plan_confirmations(&mut self) -> bool {
+        let (best, runs) = (self.candidates.best(), self.options.runs);
+        let passed = |search: &Search, index: usize| search.candidates.0[index].passed;
+        let mut wanting: Vec<usize> =
+            best.iter().copied().filter(|it| passed(self, *it) < runs).collect();
+        let mut wanted = runs;
+        if wanting.is_empty() && self.favoured < self.options.budget / 3 {
+            wanted = runs.saturating_mul(FAVOURITE);
+            wanting.extend(best.first().filter(|it| passed(self, **it) < wanted));
+        }
+        wanting.retain(|_| self.has_spent_less(100));
+        let mut has_planned = false;
+        for index in
+            best.iter().copied().filter(|_| self.hunts[0].is_scheduled()).collect::<Vec<_>>()
+        {
+            if !std::mem::replace(&mut self.candidates.0[index].has_met_example, true) {
+                let seed = self.report.broken.as_ref().map_or(0, |it| it.scenario.setup.seed.0);
+                // The example ends at the violation, and has random faults.
+                let goal =
+                    Goal { written: self.hunts[0].goal.scheduled.clone(), scheduled: Vec::new() };
+                self.order(
+                    Purpose::Example,
+                    index,
+                    &Job::Check { cases: vec![Case::Written(seed)], goal, aim: None },
+                );
+                has_planned = true;
+            }
+        }
+        for index in wanting.iter().copied() {
+            let (mut next, chunk) = (passed(self, index), self.affordable(CHUNK));
+            for _ in 0..ROUND.div_ceil(wanting.len()) {
+                let count = chunk.min(wanted - next);
+                if count > 0 {
+                    self.order(
+                        Purpose::Confirm,
+                        index,
+                        &self.check(self.cases(FRESH + next, count), None),
+                    );
+                }
+                next += count;
+            }
+        }
+        let done: u64 = best.iter().map(|it| passed(self, *it)).sum();
+        let all = runs.saturating_mul(best.len() as u64 + FAVOURITE - 1).max(1);
+        let spent = self.report.records / (self.options.budget / 1_000).max(1);
+        self.advance("confirming with fresh seeds", (400 + 590 * done / all).max(spent).min(990));
+        has_planned || !wanting.is_empty()
+    }
+
+    fn learn(
+        &mut self,
+        purpose: Purpose,
+        index: usize,
+        Outcome { finding, runs, records }: Outcome,
+    ) {
+        self.report.runs += runs;
+        self.report.records += records;
+        if index == 0 && matches!(purpose, Purpose::Hunt | Purpose::Measure) {
+            self.run_cost = self.run_cost.max(records / runs.max(1));
+        }
+        match (purpose, finding) {
+            (Purpose::Hunt, _) if self.report.broken.is_some() => {}
+            (Purpose::Hunt, Ok(Finding::Checked(checked))) => self.learn_of_hunt(checked),
+            (_, Ok(Finding::Shrunk(text, at, reason))) => {
+                // A catalogue has to be static, and this one is made once for a search.
+                let smallest = Scenario::parse(&text, Vec::leak(vec![self.original.pattern]));
+                if let (Some(broken), Ok(scenario)) = (&mut self.report.broken, smallest) {
+                    (broken.scenario, broken.at, broken.reason) = (scenario, Time(at), reason);
+                }
+            }
+            // The counter-example stays as it was found.
+            (Purpose::Shrink, Err(_)) => {}
+            (_, Ok(Finding::Measured(it))) => self.learn_price(index, it),
+            (_, Ok(Finding::Proposed(suggestions))) => {
+                let mut proposals: Vec<Proposal> =
+                    suggestions.into_iter().map(Proposal::from).collect();
+                if index == 0 {
+                    self.keep_own_shard(&mut proposals);
+                }
+                self.candidates.extend(index, proposals);
+            }
+            (_, Ok(Finding::Checked(checked))) => {
+                self.learn_of_change(purpose, index, checked, records)
+            }
+            (_, Err(reason)) => self.refuse(index, reason),
+        }
+    }
+
+    fn learn_of_hunt(&mut self, Checked { passed, failure, .. }: Checked) {
+        let hunt = &self.hunts[0];
+        let count =
+            if hunt.is_scheduled() { &mut self.report.schedules } else { &mut self.report.seeds };
+        *count += passed;
+        let Some(failure) =
+            failure.filter(|it| !hunt.ends_in_time || it.at <= self.original.until.0)
+        else {
+            return;
+        };
+        let (Failure { case, name, reason, .. }, at) = (failure.clone(), Time(failure.at));
+        let scenario = match case.of(&self.original) {
+            Ok(scenario) => Scenario { until: scenario.until.max(at), ..scenario },
+            Err(reason) => return self.refuse(0, reason),
+        };
+        let all = (self.original.pattern.properties)(&self.original.setup).into_iter().enumerate();
+        let judged = if hunt.is_scheduled() { &hunt.goal.scheduled } else { &hunt.goal.written };
+        self.report.unjudged =
+            all.filter(|it| !judged.contains(&it.0)).map(|it| it.1.1.into()).collect();
+        self.report.broken =
+            Some(Broken { name, reason, at, scenario, is_as_written: !hunt.is_scheduled() });
+        self.known.push(case);
+        self.candidates.0[0] =
+            Candidate { state: State::Failed(failure), priority: 100, ..Candidate::default() };
+    }
+
+    fn learn_of_change(&mut self, purpose: Purpose, index: usize, checked: Checked, records: u64) {
+        let candidate = &mut self.candidates.0[index];
+        if matches!(candidate.state, State::Failed(_) | State::Refused(_)) {
+            return;
+        }
+        if purpose == Purpose::Example {
+            let reason =
+                checked.failure.map(|it| format!("“{}” breaks in the counter-example", it.name));
+            return reason.into_iter().for_each(|it| self.refuse(index, it));
+        }
+        if let Some(failure) = &checked.failure {
+            self.known.retain(|it| *it != failure.case);
+            self.known.insert(0, failure.case);
+            self.known.truncate(KNOWN);
+        }
+        if let Purpose::Screen(known) = purpose {
+            self.report.changes += 1;
+            if candidate.count(checked, known) {
+                candidate.state = State::Screened;
+            }
+        } else {
+            self.favoured += if candidate.passed >= self.options.runs { records } else { 0 };
+            candidate.count(checked, 0);
+        }
+    }
+
+    fn learn_price(&mut self, index: usize, measurement: Measurement) {
+        let Some(baseline) = &self.baseline else {
+            self.report.calm = measurement.calm.clone();
+            self.report.faulty = measurement.faulty.clone();
+            self.baseline = Some(measurement);
+            return;
+        };
+        match measurement.objection(baseline) {
+            Some(reason) => self.refuse(index, reason),
+            None => {
+                let cost = measurement.cost(baseline);
+                self.candidates.0[index].state = State::Holds(Box::new(measurement), cost);
+                self.candidates.reduce(index);
+            }
+        }
+    }
+
+    /// Deals the tactics to the shards in turn, so that each gets some of the best.
+    fn keep_own_shard(&self, proposals: &mut Vec<Proposal>) {
+        let (shard, mut seen) = (self.options.shard, BTreeSet::new());
+        let tactics =
+            proposals.iter().map(|it| it.tactic.clone()).filter(|it| seen.insert(it.clone()));
+        let own = (0..).zip(tactics).filter(|it: &(u64, _)| it.0 % shard.count == shard.number - 1);
+        let own: Vec<String> = own.map(|it| it.1).collect();
+        proposals.retain(|it| own.contains(&it.tactic));
+    }
+}

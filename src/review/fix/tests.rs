@@ -1,0 +1,178 @@
+//! Broken designs get repairs, which hold with seeds that the search has not used.
+
+use kernel::ids::Seed;
+use scenario::{Scenario, stories};
+use search::random::{self, RandomSearch};
+use search::shard::Shard;
+
+use super::{Options, Report, Search, Trial, perform};
+use crate::trial;
+
+macro_rules! broken {
+    ($($name:literal),+) => { [$(($name, include_str!(concat!("broken/", $name, ".faultline")))),+] };
+}
+
+/// Broken designs that are not in the gallery.
+const BROKEN: [(&str, &str); 8] = broken!(
+    "checkout",
+    "slow-bank",
+    "seats",
+    "stale-prices",
+    "lost-invoices",
+    "parcels",
+    "zone",
+    "transfer"
+);
+
+/// Few runs are enough to see what is found.
+const BRIEF: Options = Options { runs: 8, budget: 10_000_000, shard: Shard::WHOLE };
+
+fn parse(text: &str) -> Scenario {
+    Scenario::parse(text, catalogue::ALL).unwrap_or_else(|error| panic!("{error}\n{text}"))
+}
+
+fn design(lines: &str) -> Scenario {
+    parse(&format!("faultline 2\npattern design\n{lines}\n"))
+}
+
+fn broken(name: &str) -> Scenario {
+    parse(BROKEN.iter().find(|it| it.0 == name).expect("a broken design").1)
+}
+
+/// Searches, with the results of each round in their order or in the opposite one.
+fn search(scenario: &Scenario, options: Options, backwards: bool) -> Report {
+    let mut search = Search::new(scenario, options).expect("a design");
+    while !search.is_done() {
+        let mut trials: Vec<Trial> = std::iter::from_fn(|| search.next_trial()).collect();
+        if backwards {
+            trials.reverse();
+        }
+        let before = search.progress().permille;
+        trials.iter().for_each(|it| search.take(it.id, &perform(&it.order, &parse(&it.text))));
+        assert!(search.progress().permille >= before);
+    }
+    let report = search.report();
+    assert_eq!((&report.error, report.is_complete), (&None, true));
+    report
+}
+
+fn changes(report: &Report) -> Vec<String> {
+    report.repairs.iter().map(|it| it.lines().join(", ")).collect()
+}
+
+/// The first of some unused seeds with which the best repair breaks a promise that was checked.
+fn first_failure(report: &Report, runs: u64) -> Option<u64> {
+    let scenario = &report.repairs[0].scenario;
+    let names = (scenario.pattern.properties)(&scenario.setup);
+    let is_checked = |index: usize| !report.unjudged.iter().any(|it| it == names[index].1);
+    let random =
+        RandomSearch::new(scenario.clone(), 0..0, random::Options::default()).expect("it starts");
+    (500_000..500_000 + runs).find(|seed| {
+        let is_as_written = report.broken.as_ref().is_some_and(|it| it.is_as_written);
+        let scenario = if is_as_written { scenario.clone() } else { random.scenario(*seed) };
+        let verdicts = trial::run(&scenario, Seed(*seed), &|_| false).expect("it starts").verdicts;
+        (0..verdicts.len()).any(|it| is_checked(it) && verdicts[it].is_broken())
+    })
+}
+
+#[test]
+fn a_race_is_repaired_with_a_lock_and_the_comments_stay() {
+    let report = search(&broken("seats"), BRIEF, false);
+    assert_eq!(
+        changes(&report)[0],
+        "service tickets on buy: lock and write seats in one transaction"
+    );
+    let text = report.repairs[0].scenario.to_text();
+    assert!(
+        text.contains("      left = lock seats  # what the plan of the hall shows\n"),
+        "{text}"
+    );
+    assert_eq!(first_failure(&report, 20), None);
+}
+
+#[test]
+fn the_report_does_not_depend_on_the_order_of_the_results() {
+    let [forwards, backwards] = [false, true].map(|it| search(&broken("lost-invoices"), BRIEF, it));
+    assert!(!forwards.repairs.is_empty());
+    assert_eq!(format!("{forwards:?}"), format!("{backwards:?}"));
+}
+
+#[test]
+fn a_design_that_holds_as_written_is_repaired_for_random_faults() {
+    let report = search(&broken("transfer"), Options { runs: 30, ..BRIEF }, false);
+    assert!(report.broken.as_ref().is_some_and(|it| !it.is_as_written));
+    assert_eq!(
+        changes(&report)[0],
+        "service bank on save: write checking and savings in one transaction"
+    );
+    assert!(report.repairs[0].support().ends_with("with random faults."));
+}
+
+#[test]
+fn shards_find_the_repairs_of_the_whole_search() {
+    let found = |number, count| {
+        let options = Options { shard: Shard { number, count }, ..BRIEF };
+        changes(&search(&broken("stale-prices"), options, false))
+    };
+    let (whole, parts) = (found(1, 1), [found(1, 2), found(2, 2)]);
+    assert!(
+        whole.len() > 1 && parts.iter().all(|it| it.len() < whole.len()),
+        "{whole:?} {parts:?}"
+    );
+    assert!(whole.iter().all(|it| parts.concat().contains(it)), "{whole:?} {parts:?}");
+}
+
+/// A short queue would keep the promise, by turning four of five requests away.
+#[test]
+fn a_change_that_stops_useful_work_is_no_repair() {
+    let lines = "load users open 20/s\n  do api.get\nservice api workers=1\n  on get: work 40ms\n\
+                 promise queue of api < 1\nuntil 5s";
+    let report = search(&design(lines), BRIEF, false);
+    assert!(!report.repairs.is_empty());
+    for repair in &report.repairs {
+        assert!(repair.calm.loads[0].success() >= 700, "{:?}", repair.lines());
+    }
+}
+
+#[test]
+fn a_new_replica_is_spared_by_a_crash_but_not_by_a_fault_of_its_block() {
+    let lines = "load users open 20/s\n  do api.get\nservice api\n  on get: work 5ms\n\
+                 at 1s input api latency 20ms\nat 2s crash api\nat 2s note api It is gone\nuntil 5s";
+    let [subject, key, value, text] = ["service api", "replicas", "2", ""].map(String::from);
+    let edit = pattern::tactics::Edit { subject, key, value, text };
+    let text = super::restate::restate(&design(lines), &[edit]).expect("it fits").to_text();
+    let end =
+        "at 1s input api latency 20ms\nat 2s crash api0\nat 2s note api0 It is gone\nuntil 5s\n";
+    assert!(text.ends_with(end), "{text}");
+}
+
+#[test]
+fn what_cannot_be_repaired_gets_no_repair() {
+    let lines = "load users open 20/s\n  do bank.pay\nexternal bank latency=300ms\n\
+                 promise p99 of users < 100ms\nuntil 3s";
+    let report = search(&design(lines), BRIEF, false);
+    assert!(report.broken.is_some() && report.changes > 0);
+    assert_eq!(changes(&report), [""; 0]);
+}
+
+/// In the soak: the incidents and the designs above, each confirmed with 2,000 further runs.
+#[test]
+fn most_of_twenty_broken_designs_are_repaired() {
+    let percent =
+        std::env::var("FAULTLINE_SEEDS").map_or(25, |it| it.parse().expect("a percentage"));
+    if percent <= 100 {
+        return;
+    }
+    let incidents = catalogue::ALL.iter().filter(|it| it.info.family == "Incidents");
+    let incidents =
+        incidents.filter_map(|it| stories::stories(it.info.doc, catalogue::ALL).next()?.ok());
+    let all: Vec<Scenario> = incidents.chain(BROKEN.map(|it| parse(it.1))).collect();
+    let is_repaired = |scenario: &&Scenario| {
+        let report = search(scenario, Options::default(), false);
+        let failure = report.repairs.first().and_then(|_| first_failure(&report, 5 * percent));
+        println!("{}: {:?}; fails with seed {failure:?}", scenario.title, changes(&report));
+        !report.repairs.is_empty() && failure.is_none()
+    };
+    let repaired = all.iter().filter(is_repaired).count();
+    assert!(all.len() >= 20 && 5 * repaired >= 4 * all.len(), "{repaired} of {}", all.len());
+}

@@ -1,0 +1,65 @@
+//! The command `fix`.
+
+use crate::common::program::{out, printed, refusal};
+
+/// Two requests read the same balance.
+const RACE: &str = "\
+faultline 2
+pattern design
+load users open 30/s keys=3
+  do api.pay
+service api
+  on pay:
+    balance = read accounts  # <b>all</b> of it
+    work 10ms
+    write accounts balance - 10
+store accounts
+promise no lost update in accounts
+until 2s
+";
+
+fn fix(flags: &[&str]) -> String {
+    out(&[&["fix", "-", "--seeds", "5"], flags].concat(), RACE)
+}
+
+#[test]
+fn the_report_ranks_repairs_and_does_not_depend_on_threads() {
+    let report = fix(&["--threads", "1"]);
+    assert!(report.contains("\n1. service api on pay: add to accounts atomically"), "{report}");
+    assert!(report.contains("Held in 50 of 50 runs with fresh seeds."), "{report}");
+    assert_eq!(report, fix(&["--threads", "3"]));
+}
+
+#[test]
+fn the_printed_scenario_keeps_its_promises_and_its_comments() {
+    assert_eq!(printed(&["check", "-"], RACE).0, Some(1));
+    let (status, repaired, report) =
+        printed(&["fix", "-", "--seeds", "5", "--print", "--repair", "2"], RACE);
+    assert!(status == Some(0) && report.contains("\n2. "), "{report}");
+    assert!(repaired.contains("lock accounts  # <b>all</b> of it"), "{repaired}");
+    assert_eq!(printed(&["check", "-", "--strict"], &repaired).0, Some(0));
+}
+
+#[test]
+fn json_and_markdown_have_the_same_repairs() {
+    let rows: Vec<serde_json::Value> =
+        fix(&["--json"]).lines().map(|it| serde_json::from_str(it).expect("JSON")).collect();
+    let repairs = rows.iter().filter(|it| it["type"] == "repair").count();
+    assert!(repairs > 1 && rows[0]["type"] == "violation" && rows[1]["runs"] == 50);
+    assert_eq!(fix(&["--markdown"]).matches("```diff\n").count(), repairs);
+}
+
+#[test]
+fn without_a_repair_nothing_is_printed_and_the_status_is_1() {
+    let hopeless = "faultline 2\npattern design\nload users open 20/s\n  do bank.pay\n\
+                    external bank latency=300ms\npromise p99 of users < 100ms\nuntil 2s\n";
+    let (status, scenario, report) = printed(&["fix", "-", "--print"], hopeless);
+    assert_eq!((status, scenario.as_str()), (Some(1), ""));
+    assert!(report.contains("No repair found"), "{report}");
+}
+
+#[test]
+fn mistakes_get_one_sentence() {
+    assert!(refusal(&["fix", "-"], "faultline 1\npattern raft\n").contains("Only designs"));
+    assert!(refusal(&["fix", "-", "--repair", "2"], RACE).contains("--print or --output"));
+}

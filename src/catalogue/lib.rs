@@ -29,7 +29,26 @@ mod own {
     include!(concat!(env!("OUT_DIR"), "/own.rs"));
 }
 
-loading::patterns! {
+/// Lists the patterns: the module and the type of each, and its variants in brackets if it has any.
+macro_rules! patterns {
+    ($($(#[$only:meta])* $part:ident: $pattern:ty $([$($variant:ty),* $(,)?])?,)*) => {
+        /// The cards of all patterns, in the order of the gallery.
+        pub static CARDS: &[Card] = &[$(
+            $(#[$only])* Card::of(<$pattern as Pattern>::INFO),
+            $($(Card::of(<$variant as pattern::Variant>::INFO),)*)?
+        )*];
+
+        /// What the gallery shows of them, in the same order.
+        static TEXTS: &[GalleryText] = &[$(
+            $(#[$only])* GalleryText::of(<$pattern as Pattern>::INFO),
+            $($(GalleryText::of(<$variant as pattern::Variant>::INFO),)*)?
+        )*];
+
+        loading::entries! { $($(#[$only])* $part: $pattern $([$($variant),*])?,)* }
+    };
+}
+
+patterns! {
     bully: patterns::bully::Bully,
     heartbeat: patterns::heartbeat::Heartbeat,
     phi_accrual: patterns::phi_accrual::PhiAccrual,

@@ -16,21 +16,9 @@ use run::entry::Entry;
 pub type Loaded = Result<&'static [Entry], wasm_split_helpers::SplitLoaderError>;
 pub type Loader = fn() -> Pin<Box<dyn Future<Output = Loaded>>>;
 
-/// Lists the patterns: the module and the type of each, and its variants in brackets if it has any.
-macro_rules! patterns {
+/// Declares the code of the patterns that `patterns!` lists.
+macro_rules! entries {
     ($($(#[$only:meta])* $part:ident: $pattern:ty $([$($variant:ty),* $(,)?])?,)*) => {
-        /// The cards of all patterns, in the order of the gallery.
-        pub static CARDS: &[Card] = &[$(
-            $(#[$only])* Card::of(<$pattern as Pattern>::INFO),
-            $($(Card::of(<$variant as pattern::Variant>::INFO),)*)?
-        )*];
-
-        /// What the gallery shows of them, in the same order.
-        static TEXTS: &[GalleryText] = &[$(
-            $(#[$only])* GalleryText::of(<$pattern as Pattern>::INFO),
-            $($(GalleryText::of(<$variant as pattern::Variant>::INFO),)*)?
-        )*];
-
         /// The ids in each file, and the function that fetches it.
         static LOADERS: &[(&[&str], loading::Loader)] = &[$(
             $(#[$only])* (
@@ -53,7 +41,7 @@ macro_rules! patterns {
         }
     };
 }
-pub(crate) use patterns;
+pub(crate) use entries;
 
 thread_local! {
     static LOADED: Cell<&'static [&'static Entry]> = const { Cell::new(&[]) };

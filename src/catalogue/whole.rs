@@ -3,21 +3,9 @@
 use crate::{ALL, Card};
 use run::entry::Entry;
 
-/// Lists the patterns: the module and the type of each, and its variants in brackets if it has any.
-macro_rules! patterns {
+/// Declares the code of the patterns that `patterns!` lists.
+macro_rules! entries {
     ($($(#[$only:meta])* $part:ident: $pattern:ty $([$($variant:ty),* $(,)?])?,)*) => {
-        /// The cards of all patterns, in the order of the gallery.
-        pub static CARDS: &[Card] = &[$(
-            $(#[$only])* Card::of(<$pattern as Pattern>::INFO),
-            $($(Card::of(<$variant as pattern::Variant>::INFO),)*)?
-        )*];
-
-        /// What the gallery shows of them, in the same order.
-        static TEXTS: &[GalleryText] = &[$(
-            $(#[$only])* GalleryText::of(<$pattern as Pattern>::INFO),
-            $($(GalleryText::of(<$variant as pattern::Variant>::INFO),)*)?
-        )*];
-
         /// Every pattern, in the order of the gallery.
         pub static ALL: &[&Entry] = &[$(
             $(#[$only])* &of::<$pattern>(),
@@ -34,7 +22,7 @@ macro_rules! patterns {
         }
     };
 }
-pub(crate) use patterns;
+pub(crate) use entries;
 
 /// The patterns that are loaded, in the order of the gallery.
 pub fn loaded() -> &'static [&'static Entry] {

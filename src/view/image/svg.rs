@@ -5,12 +5,11 @@
 
 use std::fmt::{self, Write};
 
-use super::thumbnail;
-use crate::geometry::{Point, Rect, clamp, point};
+use super::shapes::Pen;
+use crate::geometry::{Point, point};
 use crate::glyphs::{CROSS, glyph, outline, ring};
 use crate::layout::formation::{NodeShape, inner_name};
 use crate::layout::{Layout, node_group};
-use crate::shape::{self, Anchor, Ink, Shape, Text};
 use crate::stage::flight::{MessagePath, is_visible, progress};
 use crate::stage::links::{LinkState, bands, links};
 use crate::stage::sampling;
@@ -104,16 +103,6 @@ pub fn picture(
     // Writing to a string cannot fail.
     let _ = picture.draw(frame, verdicts, lost);
     picture.out
-}
-
-/// The font size of a node's name. In a thumbnail, a long name gets smaller, so that it keeps clear of its neighbours.
-fn name_size(layout: &Layout, name: &str, radius: f64) -> f64 {
-    const SMALLEST: f64 = 8.0;
-    let usual = layout.measures.name();
-    if layout.size != thumbnail::SIZE {
-        return usual;
-    }
-    clamp(2.0 * radius / shape::width(name, 1.0, Ink::Label), SMALLEST, usual)
 }
 
 /// Escapes a text for SVG.
@@ -216,7 +205,7 @@ impl Picture<'_> {
         for node_group in &self.layout.node_groups {
             let Some(role) = self.info.roles.get(usize::from(node_group.role)) else { continue };
             for piece in node_group::pieces(node_group, role, &node_group.counts(role, frame)) {
-                self.shapes(&piece.shapes)?;
+                self.pen().shapes(&piece.shapes)?;
             }
         }
         Ok(())
@@ -310,7 +299,7 @@ impl Picture<'_> {
         // With a label, the name is only for those who write scenarios.
         let quiet = build.label > 0 && !leads;
         let shade = if quiet { palette.tone(Tone::Quiet) } else { text };
-        self.text(point(0.0, middle), name_size(layout, name, radius), shade, name)?;
+        self.text(point(0.0, middle), layout.measures.name(), shade, name)?;
         if let Some(room) = layout.measures.label(Point::default(), build) {
             let size = layout.measures.label_letters();
             let foot = room.centre() + point(0.0, 0.36 * size);
@@ -351,86 +340,21 @@ impl Picture<'_> {
         let measures = self.layout.measures;
         if let Some(badge) = node.view.badges.first().filter(|_| measures.badges) {
             let area = measures.badge_of(at, build, &badge.text);
-            self.area(area, area.height() / 2.0, self.palette.paper, colour, "")?;
+            let paper = self.palette.paper;
+            self.pen().area(area, area.height() / 2.0, paper, colour, "")?;
             let centre = area.centre();
             let size = measures.letters();
             self.text(point(centre.x, centre.y + 0.35 * size), size, colour, &badge.text)?;
         }
         let Some(room) = measures.room(at, build) else { return Ok(()) };
         for piece in widgets::pieces(&node.view.widgets, room, measures) {
-            self.shapes(&piece.shapes)?;
+            self.pen().shapes(&piece.shapes)?;
         }
         Ok(())
     }
 
-    /// Draws shapes in the colours of their meaning.
-    fn shapes(&mut self, shapes: &[Shape]) -> fmt::Result {
-        for shape in shapes {
-            match shape {
-                Shape::Box(area, corner, ink) => {
-                    let (fill, line, more) = self.paint(*ink);
-                    if fill != "none" {
-                        self.area(*area, *corner, self.palette.paper, "none", "")?;
-                    }
-                    self.area(*area, *corner, fill, line, more)?;
-                }
-                Shape::Text(words) => self.words(words)?,
-                Shape::Path(path, ink) => {
-                    let (_, line, more) = self.paint(*ink);
-                    writeln!(self.out, r#"<path d="{path}" fill="none" stroke="{line}"{more}/>"#)?;
-                }
-                Shape::Dot(at, radius, ink) => {
-                    let (_, line, _) = self.paint(*ink);
-                    let (x, y, r, paper) =
-                        (tenths(at.x), tenths(at.y), tenths(*radius), self.palette.paper);
-                    writeln!(
-                        self.out,
-                        r#"<circle cx="{x}" cy="{y}" r="{r}" fill="{line}" stroke="{paper}"/>"#
-                    )?;
-                }
-            }
-        }
-        Ok(())
-    }
-
-    /// The fill, the stroke and other attributes of a shape.
-    fn paint(&self, ink: Ink) -> (&'static str, &'static str, &'static str) {
-        let tone = self.palette.tone(ink.tone().unwrap_or(Tone::Quiet));
-        match ink {
-            Ink::Settled(_) => (tone, tone, r#" fill-opacity=".16""#),
-            Ink::Open(_) => (tone, tone, r#" fill-opacity="0" stroke-dasharray="3 2""#),
-            Ink::Level(_) => (tone, "none", r#" fill-opacity=".4""#),
-            Ink::Frame => (self.palette.paper, self.palette.line, ""),
-            Ink::Rule => ("none", self.palette.line, ""),
-            Ink::Band(_) => ("none", tone, r#" stroke-width="4""#),
-            Ink::Line(_, 0) => ("none", tone, r#" stroke-width="1.4""#),
-            Ink::Line(_, 1) => ("none", tone, r#" stroke-width="1.4" stroke-dasharray="5 3""#),
-            Ink::Line(..) => ("none", tone, r#" stroke-width="1.4" stroke-dasharray="1.5 3""#),
-            // These are used for text only.
-            Ink::Value | Ink::Toned(_) | Ink::Label | Ink::Wrong => (self.palette.ink, "none", ""),
-        }
-    }
-
-    fn words(&mut self, words: &Text) -> fmt::Result {
-        let Palette { ink, fault, .. } = self.palette;
-        let (x, y, size) = (tenths(words.at.x), tenths(words.at.y), tenths(words.size));
-        let anchor = match words.anchor {
-            Anchor::Start => r#" text-anchor="start""#,
-            Anchor::Middle => "",
-            Anchor::End => r#" text-anchor="end""#,
-        };
-        let (fill, more) = match words.ink {
-            Ink::Label => (ink, r#" fill-opacity=".65""#),
-            Ink::Wrong => (fault, r#" font-family="monospace""#),
-            Ink::Toned(tone) => (&self.palette.tone(tone), r#" font-family="monospace""#),
-            // All other text shows values.
-            _ => (ink, r#" font-family="monospace""#),
-        };
-        let text = escape(&words.text);
-        writeln!(
-            self.out,
-            r#"<text x="{x}" y="{y}" font-size="{size}" fill="{fill}"{anchor}{more}>{text}</text>"#
-        )
+    fn pen(&mut self) -> Pen<'_> {
+        Pen { out: &mut self.out, palette: self.palette }
     }
 
     fn messages(&mut self, frame: &Frame) -> fmt::Result {
@@ -512,15 +436,6 @@ impl Picture<'_> {
         writeln!(
             self.out,
             r#"<path d="{CROSS}" transform="translate({at})" stroke="{colour}" stroke-width="2" stroke-linecap="round"/>"#
-        )
-    }
-
-    fn area(&mut self, area: Rect, corner: f64, fill: &str, line: &str, more: &str) -> fmt::Result {
-        let (left, top, corner) = (tenths(area.left), tenths(area.top), tenths(corner));
-        let (width, height) = (tenths(area.width()), tenths(area.height()));
-        writeln!(
-            self.out,
-            r#"<rect x="{left}" y="{top}" width="{width}" height="{height}" rx="{corner}" fill="{fill}" stroke="{line}"{more}/>"#
         )
     }
 

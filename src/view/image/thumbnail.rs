@@ -4,9 +4,14 @@
 //! The run is computed in portions, so that creating many thumbnails does not block the page.
 
 use super::svg::{self, Palette};
+use crate::architecture::plan::{Folding, Plan};
+use crate::architecture::readings::Readings;
+use crate::architecture::scene::{Overlay, scene};
+use crate::architecture::svg::document;
 use crate::layout::Layout;
 use crate::stage::verdict::verdicts_of;
 use kernel::time::Time;
+use pattern::architecture::Architecture;
 use run::Sim;
 use scenario::Scenario;
 
@@ -17,12 +22,18 @@ pub const SIZE: (f64, f64) = (336.0, 210.0);
 pub struct Thumbnail {
     sim: Box<dyn Sim>,
     at: Time,
+    /// The blocks and edges, if it is a design.
+    architecture: Option<Architecture>,
 }
 
 impl Thumbnail {
     /// Begins the thumbnail of a scenario; the error says why it cannot be run.
     pub fn of(scenario: &Scenario) -> Result<Thumbnail, String> {
-        Ok(Thumbnail { sim: scenario.start()?, at: representative_moment(scenario) })
+        let (mut sim, architecture) = (scenario.start()?, scenario.architecture());
+        if architecture.is_some() {
+            sim.monitor()?;
+        }
+        Ok(Thumbnail { sim, at: representative_moment(scenario), architecture })
     }
 
     /// Continues to a later moment, for another picture.
@@ -38,8 +49,15 @@ impl Thumbnail {
     /// Draws the moment that has been reached.
     pub fn draw(&self, palette: &Palette) -> String {
         let (info, frame) = (self.sim.info(), self.sim.frame());
-        let layout = Layout::of(info, self.sim.roles(), &frame.partition, SIZE);
         let verdicts = verdicts_of(&self.sim.assess(), &frame.labels);
+        if let Some(architecture) = &self.architecture {
+            let plan = Plan::of(architecture, &Folding::default(), (2.0 * SIZE.0, 2.0 * SIZE.1));
+            let readings = Readings::of(architecture, &*self.sim, &frame);
+            let items =
+                scene(&plan, &readings, &Overlay { verdicts: &verdicts, ..Overlay::default() });
+            return document(&items, plan.size, SIZE, palette);
+        }
+        let layout = Layout::of(info, self.sim.roles(), &frame.partition, SIZE);
         svg::picture(&layout, (&frame, &verdicts), &[], info, palette)
     }
 }

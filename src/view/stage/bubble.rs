@@ -305,7 +305,7 @@ fn leads_through((a, b): (Point, Point), rect: Rect) -> bool {
 }
 
 /// The common area of two rectangles.
-fn shared(a: Rect, b: Rect) -> f64 {
+pub(crate) fn shared(a: Rect, b: Rect) -> f64 {
     let width = a.right.min(b.right) - a.left.max(b.left);
     let height = a.bottom.min(b.bottom) - a.top.max(b.top);
     width.max(0.0) * height.max(0.0)

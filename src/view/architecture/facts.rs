@@ -1,0 +1,301 @@
+//! What a card says: the figures that matter for its kind of block, and the faults that it has.
+
+use kernel::host::Status;
+use kernel::ids::NodeId;
+use kernel::time::Duration;
+use pattern::architecture::{Block, Kind};
+use pattern::statistics::{Gauges, NodeStatus, Phase};
+
+use super::drawing::Colour;
+use super::plan::Card;
+use super::readings::{Readings, Recent, percent};
+use crate::text::count;
+
+/// The most bars that a log has. With more partitions, each bar stands for several.
+const BARS: usize = 4;
+/// A lag that fills the bar of a partition, unless another one has more.
+const FULL_LAG: u32 = 20;
+/// From this utilisation on, a block is close to its limit.
+const HIGH: f64 = 0.8;
+
+/// What a card says.
+#[derive(Debug, Default)]
+pub(super) struct Facts {
+    /// What it is, or how many: the same in fewer and fewer characters.
+    pub(super) tag: Vec<String>,
+    /// Its figures in two lines, each with the most important one first.
+    pub(super) lines: [Vec<Figure>; 2],
+    /// The shares and colours of its bars.
+    pub(super) bars: Vec<(f64, Colour)>,
+    /// The faults that were injected, and the phases of its processes that are not ready.
+    pub(super) faults: Vec<String>,
+    /// Whether it fails, or is saturated.
+    pub(super) is_unwell: bool,
+    /// Whether none of its nodes runs.
+    pub(super) is_down: bool,
+    /// The number of its replicas.
+    pub(super) replicas: usize,
+}
+
+/// A number with its name.
+#[derive(Clone, Debug)]
+pub(super) struct Figure {
+    /// The same in fewer and fewer characters.
+    pub(super) texts: Vec<String>,
+    pub(super) colour: Colour,
+}
+
+impl Figure {
+    pub(super) fn new(text: String, is_bad: bool) -> Figure {
+        Figure { texts: vec![text], colour: if is_bad { Colour::Fault } else { Colour::Ink } }
+    }
+
+    pub(super) fn or(mut self, shorter: String) -> Figure {
+        self.texts.push(shorter);
+        self
+    }
+
+    pub(super) fn quiet(text: String) -> Figure {
+        Figure { texts: vec![text], colour: Colour::Quiet }
+    }
+
+    /// The share of errors, if there are any.
+    pub(super) fn errors(recent: &Recent) -> Option<Figure> {
+        let (share, reason) = recent.errors()?;
+        let (share, reason) = (percent(share), if reason == "error" { "errors" } else { reason });
+        let figure = Figure::new(format!("{share} {reason}"), recent.is_failing());
+        Some(figure.or(format!("{share} errors")).or(format!("{share} fail")))
+    }
+
+    /// A level, unless it is zero.
+    fn level(name: &str, level: u32, is_bad: bool) -> Option<Figure> {
+        (level > 0).then(|| Figure::new(format!("{name} {}", count(level.into())), is_bad))
+    }
+}
+
+impl Facts {
+    pub(super) fn of(card: &Card, readings: &Readings) -> Facts {
+        let nodes: Vec<&NodeStatus> =
+            card.nodes.iter().filter_map(|it| readings.status(*it)).collect();
+        let down = readings.count(&card.nodes, Status::Down);
+        let is_wanted = |it: &&&NodeStatus| it.phase != Phase::Stopped;
+        let mut facts = Facts {
+            replicas: nodes.iter().filter(is_wanted).count() + down,
+            is_down: down == card.nodes.len(),
+            ..Facts::default()
+        };
+        facts.find_faults(&card.nodes, readings);
+        match card.blocks[..] {
+            [block] => {
+                let recent = readings.recent(std::iter::once(block));
+                facts.describe(&readings.architecture.blocks[block], &nodes, &recent);
+            }
+            _ => facts.summarise(card, readings),
+        }
+        facts
+    }
+
+    /// All figures, with those that show trouble first.
+    pub(super) fn by_urgency(&self) -> Vec<Figure> {
+        let (mut urgent, others): (Vec<Figure>, _) =
+            self.lines.iter().flatten().cloned().partition(|it| it.colour == Colour::Fault);
+        urgent.extend(others);
+        urgent
+    }
+
+    fn find_faults(&mut self, nodes: &[NodeId], readings: &Readings) {
+        let all: Vec<String> = nodes.iter().flat_map(|it| faults(*it, readings)).collect();
+        for (index, fault) in all.iter().enumerate() {
+            let affected = all.iter().filter(|it| *it == fault).count();
+            match affected >= self.replicas {
+                _ if all[..index].contains(fault) => {}
+                true => self.faults.push(fault.clone()),
+                false => self.faults.push(format!("{affected} of {} {fault}", self.replicas)),
+            }
+        }
+    }
+
+    fn describe(&mut self, block: &Block, nodes: &[&NodeStatus], recent: &Recent) {
+        let gauges = nodes.iter().fold(Gauges::default(), |sum, it| sum.merge(it.gauges));
+        let sum = |of: fn(&NodeStatus) -> u32| nodes.iter().map(|it| of(it)).sum::<u32>();
+        let (errors, p99) = (Figure::errors(recent), recent.p99().map(|it| Figure::new(it, false)));
+        let rate = Figure::new(recent.rate(), false);
+        let times = (self.replicas != 1).then(|| format!("×{}", self.replicas));
+        self.is_unwell = recent.is_failing();
+        self.tag.extend(times);
+        let lines = match block.kind {
+            Kind::Load => {
+                let ended = f64::from(recent.0.ended());
+                let share = percent(1.0 - recent.errors().map_or(0.0, |it| it.0));
+                let figure = Figure::new(format!("{share} succeed"), self.is_unwell)
+                    .or(format!("{share} ok"));
+                let waiting = Figure::level("waiting", gauges.in_flight, recent.is_stalled());
+                [vec![Some(rate), p99], vec![if ended > 0.0 { Some(figure) } else { waiting }]]
+            }
+            Kind::Service => {
+                let (workers, queue) = self.workers("workers", gauges, recent);
+                [vec![workers.or(Some(rate))], vec![queue, errors, p99]]
+            }
+            Kind::Store => {
+                self.tag_store(block, nodes);
+                let (connections, queue) = self.workers("connections", gauges, recent);
+                let locks = Figure::level("lock waits", sum(|it| it.lock_waits), self.is_unwell);
+                let lag = Figure::level("replica lag", gauges.lag, false);
+                let lag = lag.map(|it| Figure { colour: Colour::Quiet, ..it });
+                [vec![connections], vec![locks, queue, errors, p99, lag]]
+            }
+            Kind::External => {
+                self.tag.insert(0, "external".into());
+                let is_slowed = self.faults.iter().any(|it| it.contains("latency"));
+                let was = block.latency.as_ref().filter(|_| is_slowed);
+                let was = was.map(|it| Figure::quiet(format!("was {it}")));
+                let in_flight =
+                    Figure::new(format!("{} in flight", gauges.in_flight), recent.is_stalled());
+                match was {
+                    Some(_) => [vec![errors, p99, Some(in_flight)], vec![was]],
+                    None => [vec![errors, p99], vec![Some(in_flight)]],
+                }
+            }
+            Kind::Cache => {
+                self.tag
+                    .insert(0, self.tag.first().map_or("cache".into(), |it| format!("cache {it}")));
+                let (hits, lookups) = recent.0.hits;
+                let share = percent(f64::from(hits) / f64::from(lookups));
+                let hits =
+                    Figure::new(format!("hit rate {share}"), false).or(format!("{share} hits"));
+                [vec![(lookups > 0).then_some(hits)], vec![errors, Some(rate)]]
+            }
+            Kind::Broker => {
+                // A backlog of more than a second of events.
+                let is_behind =
+                    f64::from(gauges.lag) > recent.per_second(recent.0.requests).max(10.0);
+                self.is_unwell |= is_behind;
+                self.lag_bars(block, nodes, gauges.lag);
+                let lag = Figure::new(format!("lag {}", count(gauges.lag.into())), is_behind);
+                let dead = Figure::level("dead letters", sum(|it| it.dead_letters), true);
+                let dead = dead.map(|it| it.or(format!("{} dead", sum(|it| it.dead_letters))));
+                [vec![Some(lag), errors, dead], Vec::new()]
+            }
+        };
+        self.lines = lines.map(|line| line.into_iter().flatten().collect());
+    }
+
+    /// The figures of a pool and of its queue. Adds its bar.
+    fn workers(
+        &mut self,
+        name: &str,
+        gauges: Gauges,
+        recent: &Recent,
+    ) -> (Option<Figure>, Option<Figure>) {
+        let Gauges { busy, capacity, queue, .. } = gauges;
+        if capacity == 0 {
+            return (None, None);
+        }
+        // A request that happens to wait is no saturation.
+        let is_saturated = queue > 0 && (queue >= capacity.max(4) || recent.utilisation() > 0.97);
+        let share =
+            if is_saturated { f64::from(busy) / f64::from(capacity) } else { recent.utilisation() };
+        self.is_unwell |= is_saturated;
+        self.bars.push((share, bar_colour(share, is_saturated)));
+        let workers = Figure::new(format!("{name} {busy}/{capacity}"), is_saturated);
+        let workers =
+            workers.or(format!("{busy}/{capacity} busy")).or(format!("{busy}/{capacity}"));
+        (Some(workers), Figure::level("queue", queue, is_saturated))
+    }
+
+    fn tag_store(&mut self, block: &Block, nodes: &[&NodeStatus]) {
+        let primaries = nodes.iter().filter(|it| it.leads).count();
+        let longer = match (block.shards, nodes.len() - primaries) {
+            (2.., _) if nodes.len() == block.nodes.len() => format!("{} shards", block.shards),
+            // The card has the part of the store in one region.
+            _ if nodes.len() < block.nodes.len() => {
+                if primaries > 0 { "primary" } else { "replica" }.into()
+            }
+            (_, 1) if primaries == 1 => "1 + 1 replica".into(),
+            (_, backups) if primaries == 1 => format!("1 + {backups} replicas"),
+            _ => return,
+        };
+        self.tag.insert(0, longer);
+    }
+
+    fn lag_bars(&mut self, block: &Block, nodes: &[&NodeStatus], lag: u32) {
+        let whole = [lag];
+        let lags = nodes.first().map(|it| &it.partition_lags[..]).filter(|it| !it.is_empty());
+        self.tag = match (lags, block.shards) {
+            (_, shards @ 2..) => vec![format!("{shards} partitions"), "log".into()],
+            (Some(_), _) => vec!["log".into()],
+            (None, _) => vec!["queue".into()],
+        };
+        let lags = lags.unwrap_or(&whole);
+        let most = lags.iter().copied().fold(FULL_LAG, u32::max);
+        let bars =
+            lags.chunks(lags.len().div_ceil(BARS)).map(|it| it.iter().copied().fold(0, u32::max));
+        let colour = if self.is_unwell { Colour::Fault } else { Colour::Busy };
+        self.bars = bars.map(|lag| (f64::from(lag) / f64::from(most), colour)).collect();
+    }
+
+    /// A group shows how many of its blocks are in trouble, and the busiest one's utilisation.
+    fn summarise(&mut self, card: &Card, readings: &Readings) {
+        let (mut unwell, mut busiest) = (0, 0.0_f64);
+        for block in &card.blocks {
+            let declared = &readings.architecture.blocks[*block];
+            let nodes: Vec<&NodeStatus> =
+                declared.ids().filter_map(|it| readings.status(it)).collect();
+            let mut facts = Facts::default();
+            facts.describe(declared, &nodes, &readings.recent(std::iter::once(*block)));
+            unwell += usize::from(facts.is_unwell);
+            busiest = facts.bars.iter().fold(busiest, |most, it| most.max(it.0));
+        }
+        let blocks = card.blocks.len();
+        self.is_unwell = unwell > 0;
+        self.tag = vec!["group".into()];
+        self.bars = vec![(busiest, bar_colour(busiest, self.is_unwell))];
+        self.lines[0].push(Figure::quiet(format!("{blocks} blocks")));
+        let failing = Figure::new(format!("{unwell} of {blocks} failing"), true)
+            .or(format!("{unwell} failing"));
+        self.lines[1].extend(self.is_unwell.then_some(failing));
+    }
+}
+
+fn bar_colour(share: f64, is_saturated: bool) -> Colour {
+    match share {
+        _ if is_saturated => Colour::Fault,
+        HIGH.. => Colour::Warning,
+        _ => Colour::Busy,
+    }
+}
+
+/// What is wrong with a node, in a word or two each.
+pub(super) fn faults(node: NodeId, readings: &Readings) -> Vec<String> {
+    let Some(frame) = readings.frame.nodes.get(node.index()) else { return Vec::new() };
+    let status = readings.status(node);
+    let words = [
+        (frame.status == Status::Down, "down"),
+        (frame.status == Status::Paused, "paused"),
+        (readings.is_cut_off(node), "cut off"),
+        (readings.frame.clogged.contains(&node), "clogged"),
+        (frame.slow > Duration::ZERO, "slow"),
+        (frame.clock.is_some(), "clock skew"),
+        (status.is_some_and(|it| it.phase == Phase::Crashed), "crashed"),
+        (status.is_some_and(|it| it.phase == Phase::Starting), "starting"),
+        (status.is_some_and(|it| it.phase == Phase::Draining), "draining"),
+    ];
+    let words = words.into_iter().filter(|it| it.0).map(|it| it.1.to_string());
+    words.chain(status.into_iter().flat_map(|it| it.faults.clone())).collect()
+}
+
+/// How a replica stands, in a few words, and whether that is a fault.
+pub(super) fn replica_state(node: NodeId, readings: &Readings) -> (String, bool) {
+    if let Some(fault) = faults(node, readings).into_iter().next() {
+        return (fault, true);
+    }
+    let state = match readings.status(node) {
+        Some(it) if it.phase == Phase::Stopped => "scaled in".into(),
+        Some(it) if it.leads => "primary".into(),
+        Some(NodeStatus { gauges: Gauges { busy, capacity: capacity @ 1.., .. }, .. }) => {
+            format!("{busy}/{capacity} busy")
+        }
+        _ => "up".into(),
+    };
+    (state, false)
+}

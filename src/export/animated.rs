@@ -46,7 +46,7 @@ pub fn refusal(excerpt: &Excerpt) -> Option<String> {
     let sent = records.filter(|it| matches!(it.what, EventKind::Sent { .. })).count();
     if from == to {
         Some(format!("No message is sent from {from} to {to}: choose a longer part"))
-    } else if sent > MESSAGES_MAX {
+    } else if sent > MESSAGES_MAX && excerpt.scenario.architecture().is_none() {
         let [sent, most] = [sent, MESSAGES_MAX].map(|it| count(it as u64));
         Some(format!(
             "From {from} to {to}, {sent} messages are sent, but an animated picture can show {most}: choose a shorter part"
@@ -58,6 +58,9 @@ pub fn refusal(excerpt: &Excerpt) -> Option<String> {
 
 /// Writes the animation.
 pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
+    if let Some(architecture) = excerpt.scenario.architecture() {
+        return super::design::write(excerpt, architecture, true, out);
+    }
     let (from, to, palette) = (excerpt.from, excerpt.to(), excerpt.palette);
     let lines = event_lines(excerpt)?;
     let source = link(excerpt);
@@ -76,10 +79,6 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     if let Some(source) = source {
         writeln!(out, "<metadata>{}</metadata>", escape(&source))?;
     }
-    writeln!(
-        out,
-        "<style>@media (prefers-reduced-motion:reduce){{.faultline-film{{display:none}}.faultline-still{{display:inline}}}}</style>"
-    )?;
     writeln!(out, r#"<rect width="{width}" height="{whole}" fill="{paper}"/>"#)?;
     writeln!(out, r#"<text x="24" y="32" font-size="18" font-weight="600">{title}</text>"#)?;
     let mut moving = String::new();
@@ -91,13 +90,15 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     );
     draw_events(&mut moving, &lines, &animation.clock, &palette);
     bar(&mut moving, &animation.clock, &palette);
-    writeln!(out, "<g class=\"faultline-film\">\n{moving}</g>")?;
-    writeln!(
-        out,
-        "<g class=\"faultline-still\" display=\"none\">\n{}</g>",
-        last_moment(excerpt, &lines)
-    )?;
-    writeln!(out, "</svg>")
+    writeln!(out, "{}</svg>", film_or_still(&moving, &last_moment(excerpt, &lines)))
+}
+
+/// An animation, and the picture that replaces it for users who prefer reduced motion.
+pub(crate) fn film_or_still(film: &str, still: &str) -> String {
+    format!(
+        "<style>@media (prefers-reduced-motion:reduce){{.faultline-film{{display:none}}.faultline-still{{display:inline}}}}</style>\n\
+         <g class=\"faultline-film\">\n{film}</g>\n<g class=\"faultline-still\" display=\"none\">\n{still}</g>\n"
+    )
 }
 
 /// Passes all frames of a time range to the animation. The cursor ends at its previous position.

@@ -7,6 +7,8 @@
 
 pub mod animated;
 pub mod clocks;
+#[doc(hidden)]
+pub mod design;
 pub mod jepsen;
 pub mod json;
 pub mod jsonl;

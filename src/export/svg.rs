@@ -31,6 +31,9 @@ const LATELY: Duration = Duration::millis(40);
 
 /// Writes a picture of the excerpt's last moment.
 pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
+    if let Some(architecture) = excerpt.scenario.architecture() {
+        return super::design::write(excerpt, architecture, false, out);
+    }
     let (sim, scenario) = (&*excerpt.sim, excerpt.scenario);
     let mut frame = sim.frame();
     let (width, height) = STAGE;

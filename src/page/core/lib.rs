@@ -8,6 +8,7 @@
 //! [`model::Model`], which only handlers change.
 
 pub mod announcements;
+pub mod architecture;
 pub mod charts;
 pub mod command;
 pub mod comparison;

@@ -72,6 +72,8 @@ pub fn settle(model: &mut Model, changed: bool, is_frame: bool) -> Vec<Effect> {
     }
     if changed {
         model.panes.iter_mut().for_each(Pane::remember);
+        let is_paused = !model.playback.playing;
+        model.panes.iter_mut().for_each(|pane| pane.draw_architecture(is_paused));
         model.emit(Effect::Render);
     }
     std::mem::take(&mut model.effects)
@@ -85,6 +87,9 @@ impl Model {
         }
         self.track_onboarding(&command);
         if let Some(done) = self.intercept_while_presenting(&command) {
+            return done;
+        }
+        if let Some(done) = self.intercept_on_diagram(&command) {
             return done;
         }
         match command {
@@ -427,7 +432,7 @@ impl Model {
         }
     }
 
-    fn open_menu(&mut self, selection: Selection, at: view::geometry::Point) {
+    pub(crate) fn open_menu(&mut self, selection: Selection, at: view::geometry::Point) {
         self.panes.active_mut().selection = selection;
         self.menu.open = Some((selection, at));
         self.menu.query.clear();
@@ -501,6 +506,7 @@ impl Model {
         } else if self.panes.active_mut().picture.cut_tool {
             self.panes.active_mut().picture.cut_tool = false;
         } else if self.panes.active_mut().drop_choice()
+            || self.escape_diagram()
             || self.escape_presenting()
             || self.leave_tour()
         {

@@ -148,7 +148,7 @@ pub fn is_within(id: &str) -> bool {
 /// Focuses a node on the stage.
 pub fn node(id: NodeId) {
     let document = browser::window().and_then(|it| it.document());
-    let node = format!("[data-node][data-id='{}']", id.0);
+    let node = format!("[data-node][data-id='{0}'], [data-block='{0}']", id.0);
     if let Some(node) = document.and_then(|it| it.query_selector(&node).ok()?) {
         give_focus(&node);
     }

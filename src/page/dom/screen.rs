@@ -28,6 +28,8 @@ struct Held {
     nodes: Vec<NodeId>,
     size: (f64, f64),
     diagram: bool,
+    /// Whether the clock and the cursor are there. After a slow rendering they come later than the stage.
+    timing: [bool; 2],
 }
 
 impl Screen {
@@ -41,6 +43,8 @@ impl Screen {
             nodes: pane.picture.shown().drawn.clone(),
             size: pane.picture.size(),
             diagram: pane.timeline_state.diagram,
+            timing: ["#readout", "#playhead"]
+                .map(|it| matches!(root.query_selector(it), Ok(Some(_)))),
         };
         let before = self.held.as_ref();
         if before == Some(&held) {
@@ -74,6 +78,7 @@ impl Screen {
             now,
             frame: pane.session.frame(),
             layout: pane.picture.shown(),
+            has_nodes: !pane.is_design(),
             zoom: pane.gestures.zoom(),
             info: pane.session.info(),
             names: &pane.names,

@@ -4,6 +4,7 @@
 use crate::view::props::Page;
 use crate::view::stage::{self, Stage};
 use compare::Side;
+use kernel::ids::NodeId;
 use page_core::shared::{ByAddress, Declared};
 use page_core::timeline::chart::expected_height;
 use std::rc::Rc;
@@ -21,6 +22,8 @@ pub struct StageSlots {
     pub foot: Html,
     /// The settings that differ from the defaults.
     pub settings: String,
+    /// The diagram of a design.
+    pub diagram: Html,
     /// The menu or form over the stage.
     pub over: Html,
 }
@@ -56,13 +59,19 @@ impl Page<'_> {
         }
     }
 
+    /// The nodes that a slide is about, or that the row under the pointer mentions.
+    pub fn marked(&self, side: Side) -> &[NodeId] {
+        match &self.model.present {
+            Some(presentation) => presentation.about(side),
+            None if side == self.model.panes.side() => &self.model.marked,
+            None => &[],
+        }
+    }
+
     /// The stage of a pane.
     pub fn stage_view(&self, side: Side, around: StageSlots) -> Html {
         let Some(pane) = self.model.panes.on(side) else { return html! {} };
-        let here = side == self.model.panes.side();
         let (run, point) = self.send.on(side, self.model.comparison.pair.is_some());
-        let marked =
-            self.model.present.as_ref().map_or(&self.model.marked[..], |it| it.about(side));
         stage::stage(&Stage {
             info: Declared(pane.session.info()),
             second: side == Side::B,
@@ -70,7 +79,7 @@ impl Page<'_> {
             gestures: &pane.gestures,
             layout: &ByAddress(Rc::clone(pane.picture.shown())),
             selection: pane.selection,
-            marked: if here || self.model.present.is_some() { marked } else { &[] },
+            marked: self.marked(side),
             dragged: pane.picture.dragged(),
             stroke: pane.picture.stroke(),
             cutting: pane.picture.cut_tool,
@@ -83,6 +92,7 @@ impl Page<'_> {
             canvas: &self.refs.stages[side.index()],
             point,
             run,
+            diagram: pane.is_design().then_some(around.diagram),
             notices: around.notices,
             menu: around.over,
         })

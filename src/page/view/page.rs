@@ -9,7 +9,7 @@ use crate::view::panels::Side as SidePanel;
 use crate::view::props::{Page, View};
 use crate::view::stage::menu;
 use crate::view::stage::menu::Menu;
-use crate::view::stage::{naming, surroundings};
+use crate::view::stage::{architecture, naming, surroundings};
 use crate::view::timeline::tools;
 use crate::view::timeline::transport::{self, Timing, Transport};
 use crate::view::until::{self, UntilProps};
@@ -99,6 +99,8 @@ impl Page<'_> {
         let Some(pane) = self.model.panes.on(side) else { return html! {} };
         let hint = if self.model.designs() {
             html! { "Press a block to change it. Drop a block on another one, and it calls that." }
+        } else if pane.is_design() {
+            html! { "Press a block or an edge to break it. Drag a block away to partition it." }
         } else {
             guide::hint(
                 &self.model.guide,
@@ -111,12 +113,16 @@ impl Page<'_> {
         let form = || self.note_form().or_else(|| self.name_field());
         let over = here.then(form).flatten().or_else(|| self.menu(side));
         let run = self.send.on(side, self.model.comparison.pair.is_some()).0;
-        let verdicts = pane.session.verdicts();
+        let verdicts = pane.verdicts();
         let strip = surroundings::strip(pane, &verdicts, hint, run);
-        let foot = surroundings::foot(pane, pane.lesson(&self.model.docs), run);
+        let foot = surroundings::foot(pane, pane.lesson(&self.model.docs), here, run);
         let settings = surroundings::settings(pane);
         let over = over.unwrap_or_default();
-        self.stage_view(side, StageSlots { notices, verdicts, strip, foot, settings, over })
+        let diagram = architecture::diagram(pane, self.marked(side), self.model.designs(), run);
+        self.stage_view(
+            side,
+            StageSlots { notices, verdicts, strip, foot, settings, diagram, over },
+        )
     }
 
     /// The menu over the stage of a pane, if it is open there.
@@ -127,7 +133,7 @@ impl Page<'_> {
         Some(menu::menu(&Menu {
             entry: scenario.pattern,
             info: scenario.info(),
-            block: of.node().and_then(|node| self.model.block_of(node)),
+            block: pane.selection.node().and_then(|node| self.model.block_of(node)),
             network: scenario.setup.network,
             frame: &ByAddress(Rc::clone(pane.session.frame())),
             now: pane.session.now(),
@@ -135,6 +141,7 @@ impl Page<'_> {
             message: self.model.snapshot.message.as_ref(),
             adjacency: &pane.picture.shown().adjacency,
             node_groups: &pane.picture.shown().node_groups,
+            diagram: pane.diagram.as_ref(),
             query: &self.model.menu.query,
             run: self.send.on(side, self.model.comparison.pair.is_some()).0,
             of,

@@ -5,18 +5,11 @@ use crate::command::{Command, Edit, Selection};
 use crate::design::{DESIGN, stated_block};
 use crate::effect::Effect;
 use crate::model::Model;
-use crate::notices::Notice;
 use crate::panels::tab::Tab;
-use crate::stage::picture::Pointer;
 use kernel::ids::NodeId;
 use pattern::editor::Change;
 use scenario::{Scenario, VERSION};
 use std::rc::Rc;
-use view::layout::DragTarget;
-
-/// The notice for a block that is dropped on empty space.
-const PLACED: &str = "Blocks are placed by their calls. Drop one on another, and it calls that. \
-                      While another tab is open, dragging a block away partitions the network";
 
 impl Model {
     /// Whether the stage edits a design.
@@ -64,34 +57,6 @@ impl Model {
         // A test checks that this text parses.
         if let Ok(scenario) = Scenario::parse(&text, catalogue::loaded()) {
             self.open_story(Rc::new(scenario));
-        }
-    }
-
-    /// Connects two blocks if one is dropped on the other. Until then, the other one is marked.
-    pub fn connects(&mut self, pointer: &Pointer) -> bool {
-        let picture = &self.panes.active().picture;
-        let (Some(DragTarget::Node(from)), true) = (picture.dragged(), self.designs()) else {
-            return false;
-        };
-        match pointer {
-            Pointer::Move(at) => {
-                self.marked = picture.node_at(*at, from).into_iter().collect();
-                false
-            }
-            Pointer::Up(at) => {
-                self.marked.clear();
-                let ends =
-                    picture.node_at(*at, from).map(|to| [from, to].map(|it| self.block_of(it)));
-                self.panes.active_mut().picture.point(Pointer::Cancel);
-                if let Some([Some(from), Some(to)]) = ends {
-                    self.change_design(Change::Connect(from, to));
-                } else {
-                    // While a design is edited, a drag must not partition the network.
-                    self.notify(Notice::info(PLACED, None));
-                }
-                true
-            }
-            Pointer::Down(..) | Pointer::Tap(..) | Pointer::Menu(..) | Pointer::Cancel => false,
         }
     }
 

@@ -21,7 +21,8 @@ impl Pane {
     pub fn is_shown(&mut self) -> bool {
         let frame = self.session.frame();
         let same = Rc::ptr_eq(&self.shown.frame, frame)
-            || looks::looks_same(&self.shown.frame, frame, self.picture.shown());
+            || !self.is_design()
+                && looks::looks_same(&self.shown.frame, frame, self.picture.shown());
         if same {
             // It need not be compared again.
             self.shown.frame = Rc::clone(frame);

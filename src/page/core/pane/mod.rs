@@ -3,12 +3,14 @@
 //! The page has one pane, or two in a comparison. A pane knows nothing of the other one, of the
 //! playback clock, or of panels and dialogs, which both panes share.
 
+mod architecture;
 pub mod drawing;
 pub mod lesson;
 pub mod log;
 pub mod looks;
 pub mod lost;
 
+use crate::architecture::Diagram;
 use crate::command::Selection;
 use crate::long_seek::LongSeek;
 use crate::notes::NoteShown;
@@ -48,6 +50,8 @@ pub struct Pane {
     pub session: Session,
     /// The layout of the stage, and what the pointer drags.
     pub picture: Picture,
+    /// For a design, the diagram that the stage shows instead.
+    pub diagram: Option<Diagram>,
     /// The zoom of the stage, and the gesture in progress.
     pub gestures: Gestures,
     /// The state of a long move to a distant time.
@@ -156,6 +160,7 @@ impl Pane {
             id: PANES.fetch_add(1, Ordering::Relaxed),
             generation: 0,
             picture,
+            diagram: None,
             gestures,
             long_seek: LongSeek::to(session.goal(), session.edition(), stamp),
             selection,

@@ -25,6 +25,14 @@ pub enum StageCommand {
     /// Cuts the selected link, in one direction if `true`. Opens the node's menu if no link is
     /// selected.
     Cut(NodeId, bool),
+    /// Shows the replicas of the card that has this node, or hides them again.
+    Unfold(NodeId),
+    /// Puts the blocks in focus whose names contain a text, as it is typed.
+    FindBlock(String),
+    /// Puts a block and its neighbours in focus, by its name.
+    Focus(String),
+    /// Ends the focus, and folds the groups that were opened.
+    Fold,
     /// Opens the field for the name of a node, or closes it.
     EditName(Option<NodeId>),
     /// Names the node whose field is open, and closes the field.

@@ -2,6 +2,7 @@
 
 pub mod command;
 pub mod gestures;
+pub mod hold;
 pub mod picture;
 pub mod pointer;
 pub mod target;

@@ -45,7 +45,7 @@ impl Model {
             }
             StageCommand::Aim(node, way) => self.panes.active_mut().picture.aim_at(node, way),
             StageCommand::Cut(node, one_way) => {
-                let at = self.panes.active().picture.shown().at(node);
+                let at = self.panes.active().position(node);
                 let menu = Command::Open(Selection::Node(node), at);
                 let cut = self.panes.active_mut().picture.cut_aimed(node, one_way);
                 return self.execute(cut.unwrap_or(menu));
@@ -79,6 +79,13 @@ impl Model {
                     None => Command::Edit(Edit::NameNode(node, name)),
                 });
             }
+            // Only the diagram of a design has these.
+            StageCommand::Unfold(_)
+            | StageCommand::FindBlock(_)
+            | StageCommand::Focus(_)
+            | StageCommand::Fold => {
+                return false;
+            }
             StageCommand::Join(grip, island) => {
                 self.close_menu();
                 if let Some(command) = self.panes.active_mut().picture.join(grip, island) {
@@ -95,23 +102,18 @@ impl Model {
             return false;
         }
         let before = (
-            self.panes.active().picture.is_busy(),
+            self.panes.active().is_held(),
             self.panes.active().gestures.is_pushing(),
             self.panes.active().gestures.zoom(),
         );
         let swiped = self.swiped(&raw);
         let drawing = self.panes.active().picture.cut_tool;
         if let Some(pointer) = self.panes.active_mut().gestures.handle(raw, drawing) {
-            if self.connects(&pointer) {
-                return true;
-            }
-            let menu = matches!(pointer, Pointer::Menu(..));
-            if let Some(command) = self.panes.active_mut().picture.point(pointer) {
-                self.execute(if menu { command } else { self.pressed(command) });
+            if self.act_on_stage(pointer) {
                 return true;
             }
         }
-        let busy = swiped || before.0 || self.panes.active().picture.is_busy();
+        let busy = swiped || before.0 || self.panes.active().is_held();
         busy || before.1 != self.panes.active().gestures.is_pushing()
             || self.zoom_needs_render(before.2)
     }
@@ -119,16 +121,17 @@ impl Model {
     /// An animation frame of the gesture recogniser; true if the page has to be rendered.
     pub fn tick_gestures(&mut self, stamp_ms: f64) -> bool {
         let before = self.panes.active().gestures.zoom();
-        match self
-            .panes
-            .active_mut()
-            .gestures
-            .tick(stamp_ms)
-            .and_then(|pointer| self.panes.active_mut().picture.point(pointer))
-        {
-            Some(command) => self.execute(command),
-            None => self.zoom_needs_render(before),
+        let pointer = self.panes.active_mut().gestures.tick(stamp_ms);
+        pointer.is_some_and(|it| self.act_on_stage(it)) || self.zoom_needs_render(before)
+    }
+
+    /// Passes a pointer event to what the stage shows; true if it has completed a gesture.
+    fn act_on_stage(&mut self, pointer: Pointer) -> bool {
+        if self.panes.active().is_design() {
+            return self.point_at_diagram(pointer);
         }
+        let command = self.panes.active_mut().picture.point(pointer);
+        command.map(|it| self.execute(it)).is_some()
     }
 
     /// Whether the changed zoom affects anything besides the motion layer.

@@ -22,6 +22,8 @@ pub struct Moment<'a> {
     pub frame: &'a Frame,
     /// The positions of the nodes.
     pub layout: &'a Rc<Layout>,
+    /// Whether the nodes are drawn there, and messages between them. A diagram draws its own.
+    pub has_nodes: bool,
     pub zoom: Zoom,
     pub info: &'a Info,
     pub names: &'a Names,

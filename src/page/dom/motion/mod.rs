@@ -245,7 +245,7 @@ impl Motion {
         let flights = &moment.frame.flights;
         let seen = |flight_index: &usize| {
             let id = flights[*flight_index].id;
-            flight::is_visible(moment.layout, id.from, id.to)
+            moment.has_nodes && flight::is_visible(moment.layout, id.from, id.to)
         };
         let mut shown: Vec<usize> = (0..flights.len()).filter(seen).collect();
         let share = sampling::share(shown.len(), self.share.max(1));
@@ -324,7 +324,8 @@ impl Motion {
     }
 
     fn draw_crosses(&mut self, moment: &Moment) {
-        let lost_messages = moment.lost_messages.iter().filter(|death| death.at <= moment.now);
+        let lost_messages =
+            moment.lost_messages.iter().filter(|death| moment.has_nodes && death.at <= moment.now);
         let fresh = lost_messages.filter(|it| (moment.now.since(it.at).0 as f64) < moment.cross_us);
         let mut count = 0;
         for death in fresh.take(CROSSES) {

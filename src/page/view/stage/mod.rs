@@ -2,6 +2,7 @@
 //!
 //! It renders a layout; [`picture`] decides what gestures mean.
 
+pub mod architecture;
 pub mod ground;
 pub mod keys;
 pub mod marks;
@@ -65,6 +66,8 @@ pub struct Stage<'a> {
     pub canvas: &'a NodeRef,
     pub point: &'a Callback<PointerInput>,
     pub run: &'a Callback<Command>,
+    /// For a design, its diagram, which is drawn instead of the nodes.
+    pub diagram: Option<Html>,
     pub notices: Html,
     pub menu: Html,
 }
@@ -73,12 +76,10 @@ pub fn stage(props: &Stage) -> Html {
     let info = props.info;
     let size = point(props.layout.size.0, props.layout.size.1);
     let listen = Listeners::new(props.canvas, props.point);
-    let node_groups: Html =
-        (0..props.layout.node_groups.len()).map(|index| node_group_box(props, index)).collect();
-    let drawn = props.layout.drawn.iter().map(|id| id.index());
-    let drawn = drawn.filter(|index| *index < props.frame.nodes.len());
-    let nodes: Html = drawn.map(|index| placed_node(props, index)).collect();
-    let marks = marks(props.verdicts, props.layout);
+    let [below, above] = match &props.diagram {
+        Some(diagram) => [diagram.clone(), html! {}],
+        None => cluster(props),
+    };
     let id = |name: &'static str| side_id(name, props.second);
     let (zoom, gestures) = (props.gestures.zoom(), props.gestures);
     let class = classes!(
@@ -96,7 +97,7 @@ pub fn stage(props: &Stage) -> Html {
             { props.notices.clone() }
             <div class="canvas" ref={props.canvas.clone()}>
                 <svg id={id("stage")} viewBox={format!("0 0 {size}")} role="group" tabindex="0"
-                    aria-label={format!("{} cluster", info.0.name)}
+                    aria-label={format!("{} {}", info.0.name, if props.diagram.is_some() { "diagram" } else { "cluster" })}
                     onpointerdown={listen.down} onpointermove={listen.moved}
                     onpointerup={listen.up} onpointercancel={listen.cancel}
                     onwheel={listen.wheel} oncontextmenu={listen.menu} onauxclick={listen.aux_click}
@@ -106,31 +107,11 @@ pub fn stage(props: &Stage) -> Html {
                     // Below everything else, which may cover it.
                     <text class="settings" x="24" y="14">{ props.settings.clone() }</text>
                     <g id={id("world")}>
-                    { memo(Ground {
-                        frame: props.frame.clone(),
-                        layout: props.layout.clone(),
-                        selection: props.selection,
-                        heals: !props.watched,
-                        run: props.run.clone(),
-                    }) }
-                    <g>{ node_groups }</g>
-                    <g id={id("crosses")} />
-                    { verdict::rings(&marks) }
-                    <g>{ nodes }</g>
-                    <g id={id("flights")} />
-                    <g id={id("captions")} class="captions" pointer-events="none" aria-hidden="true" />
-                    <g>{ memo(Bubbles {
-                        layout: props.layout.clone(),
-                        notes: props.notes.to_vec(),
-                        frame: props.frame.clone(),
-                        run: props.run.clone(),
-                    }) }</g>
-                    { verdict::signs(&marks) }
-                    <g>
-                        if let Some(d) = &props.stroke {
-                            <path class="stroke" d={d.clone()} />
-                        }
-                    </g>
+                        <g>{ below }</g>
+                        <g id={id("crosses")} />
+                        <g id={id("flights")} />
+                        <g id={id("captions")} class="captions" pointer-events="none" aria-hidden="true" />
+                        <g>{ above }</g>
                     </g>
                     <text id={id("sampled")} class="sampled" x="24" y="32" />
                     <g id={id("label")} class="flight-label" pointer-events="none"><rect /><text /></g>
@@ -140,6 +121,43 @@ pub fn stage(props: &Stage) -> Html {
             <div class="foot">{ props.foot.clone() }</div>
         </section>
     }
+}
+
+/// The nodes with their links, and what lies above the messages.
+fn cluster(props: &Stage) -> [Html; 2] {
+    let node_groups: Html =
+        (0..props.layout.node_groups.len()).map(|index| node_group_box(props, index)).collect();
+    let drawn = props.layout.drawn.iter().map(|id| id.index());
+    let drawn = drawn.filter(|index| *index < props.frame.nodes.len());
+    let nodes: Html = drawn.map(|index| placed_node(props, index)).collect();
+    let marks = marks(props.verdicts, props.layout);
+    let (frame, layout, run) = (props.frame.clone(), props.layout.clone(), props.run.clone());
+    let bubbles = Bubbles {
+        layout: layout.clone(),
+        notes: props.notes.to_vec(),
+        frame: frame.clone(),
+        run: run.clone(),
+    };
+    let below = html! {
+        <>
+            { memo(Ground { frame, layout, selection: props.selection, heals: !props.watched, run }) }
+            <g>{ node_groups }</g>
+            { verdict::rings(&marks) }
+            <g>{ nodes }</g>
+        </>
+    };
+    let above = html! {
+        <>
+            <g>{ memo(bubbles) }</g>
+            { verdict::signs(&marks) }
+            <g>
+                if let Some(d) = &props.stroke {
+                    <path class="stroke" d={d.clone()} />
+                }
+            </g>
+        </>
+    };
+    [below, above]
 }
 
 fn placed_node(props: &Stage, index: usize) -> Html {

@@ -5,6 +5,7 @@ use crate::dom::browser::window;
 use crate::dom::pointer::under;
 use crate::view::controls::value_of;
 use crate::view::props::Page;
+use kernel::ids::NodeId;
 use page_core::command::Command;
 use page_core::shared::px;
 use page_core::stage::command::StageCommand;
@@ -26,7 +27,8 @@ pub fn pressed_twice(run: &Callback<Command>) -> Callback<MouseEvent> {
         // The stage captures the pointer, so it is the target of the event.
         let (x, y) = (event.client_x() as f32, event.client_y() as f32);
         let hit = window().and_then(|it| it.document()?.element_from_point(x, y));
-        let text = hit.filter(|it| it.matches(".node .called, .node .name").unwrap_or(false));
+        let text = hit
+            .filter(|it| it.matches(".node .called, .node .name, .block .body").unwrap_or(false));
         text.iter().for_each(|it| open(it, &run));
     })
 }
@@ -43,7 +45,9 @@ pub fn key_pressed(run: &Callback<Command>) -> Callback<KeyboardEvent> {
 }
 
 fn open(element: &Element, run: &Callback<Command>) {
-    if let Target::Node(id) = under(element) {
+    let card = element.closest("[data-block]").ok().flatten();
+    let first = card.and_then(|it| it.get_attribute("data-block")?.parse().ok());
+    if let Target::Node(id) = first.map_or_else(|| under(element), |id| Target::Node(NodeId(id))) {
         run.emit(Command::Stage(StageCommand::EditName(Some(id))));
     }
 }
@@ -55,8 +59,9 @@ impl Page<'_> {
         let pane = self.pane();
         let (layout, frame) = (pane.picture.shown(), pane.session.frame());
         let node = frame.nodes.get(id.index())?;
-        let below = point(0.0, layout.measures.ring(layout.build(id)) + 10.0);
-        let middle = pane.gestures.zoom().onto(layout.at(id) + below);
+        let below =
+            if pane.is_design() { 0.0 } else { layout.measures.ring(layout.build(id)) + 10.0 };
+        let middle = pane.gestures.zoom().onto(pane.position(id) + point(0.0, below));
         let area = Rect::around(middle, SIZE.0, SIZE.1);
         let area = area.moved(point(
             (4.0 - area.left).max(0.0) - (area.right + 4.0 - layout.size.0).max(0.0),

@@ -45,7 +45,8 @@ impl MemoView for Bubbles {
     }
 }
 
-fn drawn(note: &NoteShown, bubble: &Bubble, labels: &Labels, run: &Callback<Command>) -> Html {
+/// The bubble of a note.
+pub fn drawn(note: &NoteShown, bubble: &Bubble, labels: &Labels, run: &Callback<Command>) -> Html {
     let text = labels.substitute(&note.text);
     let label = match note.node {
         Some(id) => format!("Note on {}: {text}", labels.of(id)),

@@ -3,6 +3,7 @@
 
 use crate::view::controls::icon;
 use crate::view::memo::{MemoView, memo};
+use crate::view::stage::architecture::tools::{self, Finder};
 use crate::view::stage::verdict;
 use page_core::command::Command;
 use page_core::pane::Pane;
@@ -41,20 +42,25 @@ const CHARACTER: f64 = 6.2;
 pub fn settings(pane: &Pane) -> String {
     let right = pane.picture.size().0 - 24.0;
     let labels = pane.picture.shown().fault_labels();
-    let labels = labels.iter().map(|it| it.x - LABEL.0 / 2.0 - 8.0);
+    let labels = labels.iter().filter(|_| !pane.is_design()).map(|it| it.x - LABEL.0 / 2.0 - 8.0);
     let width = labels.fold(right, f64::min) - 24.0;
     text::fitting(&pane.session.scenario().settings(), (width / CHARACTER) as usize)
 }
 
 /// What is below the stage. `lesson` ends a story.
-pub fn foot(pane: &Pane, lesson: Option<Lesson>, run: &Callback<Command>) -> Html {
+pub fn foot(pane: &Pane, lesson: Option<Lesson>, is_active: bool, run: &Callback<Command>) -> Html {
     let (info, frame) = (Declared(pane.session.info()), pane.session.frame());
     html! {
         <>
             <div class="legend-place">
-                { memo(Legend { info, roles: roles(info.0, frame), kinds: pane.timeline.kinds() }) }
+                if pane.is_design() {
+                    { tools::legend() }
+                } else {
+                    { memo(Legend { info, roles: roles(info.0, frame), kinds: pane.timeline.kinds() }) }
+                }
                 { for lesson.map(|it| memo(Ending(it, run.clone()))) }
             </div>
+            { for pane.diagram.as_ref().map(|it| memo(Finder::of(it, is_active, run))) }
             { memo(ZoomButtons { fits: pane.gestures.zoom() == Zoom::FIT, run: run.clone() }) }
         </>
     }

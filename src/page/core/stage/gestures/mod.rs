@@ -128,6 +128,13 @@ impl Gestures {
         self.go(self.goal().nearer(factor, middle, self.size), instant);
     }
 
+    /// Zooms to a scale at once, with a point of the stage as near to the centre as its edges allow.
+    pub fn look_at(&mut self, at: Point, scale: f64) {
+        let side = |at: f64, size: f64| clamp(size / 2.0 - at * scale, size - size * scale, 0.0);
+        let shift = point(side(at.x, self.size.0), side(at.y, self.size.1));
+        self.go(Zoom { scale, shift }, true);
+    }
+
     /// Shows the whole stage.
     pub fn fit(&mut self, instant: bool) {
         self.go(Zoom::FIT, instant);

@@ -7,6 +7,7 @@ pub mod aim;
 #[cfg(test)]
 mod tests;
 use crate::command::{Command, Edit, Selection};
+use crate::stage::hold::{Drag, Gesture, Hold};
 use crate::stage::pointer::Target;
 use kernel::action::{Action, Link};
 use kernel::ids::NodeId;
@@ -26,9 +27,6 @@ const GLIDE_MS: f64 = 250.0;
 /// A usual size of the stage, until the page has measured it.
 pub const USUAL_SIZE: (f64, f64) = (1_096.0, 671.0);
 
-/// A pointer that moves less than this between press and release, in pixels, has clicked.
-const SLACK: f64 = 5.0;
-
 /// A pointer event in coordinates of the stage.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Pointer {
@@ -47,26 +45,18 @@ pub enum Pointer {
     Cancel,
 }
 
-/// The gesture in progress.
-#[derive(Clone, Debug, PartialEq)]
-enum Gesture {
-    Nothing,
-    Pressed {
-        target: Target,
-        from: Point,
-        shift: bool,
-    },
-    /// Drags something: what, the position of the pointer, and the distance from there to the
-    /// centre of the dragged thing.
-    Grip {
-        grip: DragTarget,
-        at: Point,
-        off: Point,
-    },
-    Stroke {
-        points: Vec<Point>,
-        one_way: bool,
-    },
+impl Pointer {
+    /// The same event in coordinates that are so many times as large.
+    pub fn scaled(self, by: f64) -> Pointer {
+        match self {
+            Pointer::Down(target, at, shift) => Pointer::Down(target, at * by, shift),
+            Pointer::Move(at) => Pointer::Move(at * by),
+            Pointer::Up(at) => Pointer::Up(at * by),
+            Pointer::Tap(target, at) => Pointer::Tap(target, at * by),
+            Pointer::Menu(target, at) => Pointer::Menu(target, at * by),
+            Pointer::Cancel => Pointer::Cancel,
+        }
+    }
 }
 
 /// The state of the stage.
@@ -85,7 +75,7 @@ pub struct Picture {
     selected: Option<NodeId>,
     /// The nodes in node groups that were drawn individually in `rest`.
     preferred: Vec<NodeId>,
-    hold: Gesture,
+    hold: Hold,
     /// Whether a press always begins to draw a cut.
     pub cut_tool: bool,
     /// The link that was selected by keyboard, beginning with the focused node.
@@ -113,7 +103,7 @@ impl Picture {
             shown: Rc::clone(&rest),
             rest,
             glide: None,
-            hold: Gesture::Nothing,
+            hold: Hold::Nothing,
             cut_tool: false,
             aim: None,
             instant: false,
@@ -213,104 +203,49 @@ impl Picture {
 
     /// What the pointer drags.
     pub fn dragged(&self) -> Option<DragTarget> {
-        match self.hold {
-            Gesture::Grip { grip, .. } => Some(grip),
-            Gesture::Nothing | Gesture::Pressed { .. } | Gesture::Stroke { .. } => None,
-        }
-    }
-
-    /// The node at a point of the stage, apart from one that is dragged there.
-    pub fn node_at(&self, at: Point, dragged: NodeId) -> Option<NodeId> {
-        let (rest, others) = (&self.rest, self.rest.drawn.iter().filter(|id| **id != dragged));
-        let reach = |id: NodeId| rest.measures.ring(rest.build(id));
-        others.copied().find(|id| rest.at(*id).distance(at) < reach(*id))
+        self.hold.drag().map(|it| it.grip)
     }
 
     /// Whether a drag or a stroke is in progress.
     pub fn is_busy(&self) -> bool {
-        matches!(self.hold, Gesture::Grip { .. } | Gesture::Stroke { .. })
+        self.hold.is_busy()
     }
 
     /// The stroke that is being drawn, or that a key would draw, as SVG path data.
     pub fn stroke(&self) -> Option<String> {
-        match &self.hold {
-            Gesture::Stroke { points, .. } => Some(polyline(points)),
-            Gesture::Nothing | Gesture::Pressed { .. } | Gesture::Grip { .. } => {
-                self.aimed_stroke()
-            }
-        }
+        self.hold.stroke().map(polyline).or_else(|| self.aimed_stroke())
     }
 
     /// Handles a pointer event, and returns the command of a completed gesture.
     pub fn point(&mut self, pointer: Pointer) -> Option<Command> {
-        match (pointer, std::mem::replace(&mut self.hold, Gesture::Nothing)) {
-            (Pointer::Down(target, from, shift), _) => {
-                self.hold = Gesture::Pressed { target, from, shift };
-                None
+        let was_dragging = self.dragged().is_some();
+        let gesture = self.hold.point(pointer, self.cut_tool);
+        if let Some(drag) = self.hold.drag() {
+            // Shows what a drop at the pointer would do. That stays until the pointer moves again.
+            let at = self.centre(drag);
+            let groups = gesture::preview(&self.rest, drag.grip, at);
+            (self.shown, self.glide) = (Rc::new(self.rest.held(&groups, drag.grip, at)), None);
+        } else if was_dragging {
+            // Animate the dragged thing from here to its new position.
+            if matches!(gesture, Some(Gesture::Drop(_))) && !self.instant {
+                self.glide = Some(Glide { from: Rc::clone(&self.shown), since_ms: None });
             }
-            (Pointer::Move(at), Gesture::Pressed { target, from, shift }) => {
-                self.hold = self.begin(target, from, at, shift);
-                if self.dragged().is_some() {
-                    self.glide = None;
-                }
-                self.show_drag();
-                None
-            }
-            (Pointer::Move(at), Gesture::Grip { grip, off, .. }) => {
-                self.hold = Gesture::Grip { grip, at: at + off, off };
-                self.show_drag();
-                None
-            }
-            (Pointer::Move(at), Gesture::Stroke { mut points, one_way }) => {
-                if points.last().is_none_or(|last| last.distance(at) > 3.0) {
-                    points.push(at);
-                }
-                self.hold = Gesture::Stroke { points, one_way };
-                None
-            }
-            (Pointer::Up(at), Gesture::Pressed { target, .. }) => Some(self.click(target, at)),
-            (Pointer::Up(at), Gesture::Grip { grip, off, .. }) => {
-                // Animate the dragged thing from here to its new position.
-                if !self.instant {
-                    self.glide = Some(Glide { from: Rc::clone(&self.shown), since_ms: None });
-                }
-                self.show();
-                self.drop(grip, at + off)
-            }
-            (Pointer::Up(at), Gesture::Stroke { mut points, one_way }) => {
-                points.push(at);
-                self.cut(&points, one_way)
-            }
-            (Pointer::Tap(target, at), _) => Some(self.click(target, at)),
-            (Pointer::Menu(Target::Ground | Target::Fault, _), _) => None,
-            (Pointer::Menu(target, at), _) => {
-                self.show();
-                Some(self.click(target, at))
-            }
-            (Pointer::Cancel, held) => {
-                if let Gesture::Grip { .. } = held {
-                    self.show();
-                }
-                None
-            }
-            // The pointer only hovers, or was pressed elsewhere.
-            (Pointer::Move(_) | Pointer::Up(_), Gesture::Nothing) => None,
+            self.show();
+        }
+        match gesture? {
+            Gesture::Click(target, at) => Some(self.click(target, at)),
+            Gesture::Drop(drag) => self.drop(drag.grip, self.centre(drag)),
+            Gesture::Stroke(points, one_way) => self.cut(&points, one_way),
         }
     }
 
-    /// The gesture that a press becomes when the pointer moves.
-    fn begin(&self, target: Target, from: Point, at: Point, shift: bool) -> Gesture {
-        match target {
-            _ if from.distance(at) <= SLACK => Gesture::Pressed { target, from, shift },
-            Target::Node(node) if !self.cut_tool => {
-                Gesture::Grip { grip: DragTarget::Node(node), at, off: Point::default() }
+    /// The centre of what is dragged. A node is centred under the pointer, and a node group keeps its distance.
+    fn centre(&self, Drag { grip, from, at }: Drag) -> Point {
+        match grip {
+            DragTarget::Node(_) => at,
+            DragTarget::NodeGroup(index) => {
+                self.rest.node_groups.get(index).map_or(at, |it| at + (it.area.centre() - from))
             }
-            Target::NodeGroup(index) if !self.cut_tool && index < self.rest.node_groups.len() => {
-                let off = self.rest.node_groups[index].area.centre() - from;
-                Gesture::Grip { grip: DragTarget::NodeGroup(index), at: at + off, off }
-            }
-            // With the cut tool, and on links, the pointer draws a stroke.
-            _ => Gesture::Stroke { points: vec![from, at], one_way: shift },
         }
     }
 
@@ -384,14 +319,6 @@ impl Picture {
             && glide.from.nodes.len() == self.shown.nodes.len()
         {
             self.shown = Rc::new(self.shown.on_the_way(&glide.from, 0.0));
-        }
-    }
-
-    /// Shows what a drop at the pointer would do. That stays until the pointer moves again.
-    fn show_drag(&mut self) {
-        if let Gesture::Grip { grip, at, .. } = self.hold {
-            let groups = gesture::preview(&self.rest, grip, at);
-            self.shown = Rc::new(self.rest.held(&groups, grip, at));
         }
     }
 }

@@ -3,6 +3,7 @@
 //! Frequent commands are buttons in a named row. Commands with values are in groups that can be
 //! expanded; a collapsed group shows the current value.
 
+mod architecture;
 pub mod link;
 pub mod message;
 pub mod node;
@@ -11,6 +12,7 @@ use crate::view::controls::Floating;
 use kernel::action::{Action, LinkSettings};
 use kernel::ids::Names;
 use kernel::time::Time;
+use page_core::architecture::Diagram;
 use page_core::command::{Command, Edit, Selection};
 use pattern::adjacency::Adjacency;
 use pattern::declare::Info;
@@ -40,6 +42,8 @@ pub struct Menu<'a> {
     /// The nodes that exchange messages.
     pub adjacency: &'a Adjacency,
     pub node_groups: &'a [NodeGroup],
+    /// The diagram, if the stage shows one.
+    pub diagram: Option<&'a Diagram>,
     /// The search text for members of a node group.
     pub query: &'a str,
     /// The position on the stage where it was opened.
@@ -51,15 +55,24 @@ pub struct Menu<'a> {
 
 /// The menu of the selected element.
 pub fn menu(menu: &Menu) -> Html {
-    let (label, body) = match menu.of {
-        Selection::Node(id) => match menu.frame.nodes.get(id.index()) {
-            Some(node) => {
-                let label = menu.frame.labels.other_than_name(id);
-                let label = label.map_or(String::new(), |it| format!(", {it}"));
-                (format!("Node {}{label}", node.name), node::body(menu, node))
-            }
-            None => return html! { <div /> },
-        },
+    let on_diagram = menu.diagram.and_then(|it| architecture::menu(menu, it));
+    let Some((label, body)) = on_diagram.or_else(|| content(menu)) else {
+        return html! { <div /> };
+    };
+    let onclose = menu.run.reform(|()| Command::CloseMenu);
+    let key = label.clone();
+    html! { <Floating {key} at={menu.beside} {label} {onclose}>{ body }</Floating> }
+}
+
+/// The name and the body of a menu, if what it belongs to is still there.
+fn content(menu: &Menu) -> Option<(String, Html)> {
+    Some(match menu.of {
+        Selection::Node(id) => {
+            let node = menu.frame.nodes.get(id.index())?;
+            let label = menu.frame.labels.other_than_name(id);
+            let label = label.map_or(String::new(), |it| format!(", {it}"));
+            (format!("Node {}{label}", node.name), node::body(menu, node))
+        }
         Selection::Message(id) => ("Message".into(), message::body(menu, id)),
         Selection::Link(a, b) => {
             let ends = {
@@ -68,16 +81,11 @@ pub fn menu(menu: &Menu) -> Html {
             };
             (ends, link::body(menu, a, b))
         }
-        Selection::NodeGroup(index) => match menu.node_groups.get(index) {
-            Some(node_group) => ("Node group".into(), node_group::body(menu, node_group, index)),
-            None => return html! { <div /> },
-        },
-        // Nothing is selected.
-        Selection::Nothing => return html! { <div /> },
-    };
-    let onclose = menu.run.reform(|()| Command::CloseMenu);
-    let key = label.clone();
-    html! { <Floating {key} at={menu.beside} {label} {onclose}>{ body }</Floating> }
+        Selection::NodeGroup(index) => {
+            ("Node group".into(), node_group::body(menu, menu.node_groups.get(index)?, index))
+        }
+        Selection::Nothing => return None,
+    })
 }
 
 /// A named row of buttons.

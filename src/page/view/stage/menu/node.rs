@@ -65,13 +65,13 @@ pub fn body(menu: &Menu, node: &NodeFrame) -> Html {
             { clock(node, run) }
             { timers(menu, node) }
             { links(menu, node) }
-            { input_form(menu.entry, node, run) }
+            { input_form(menu.entry, &node.name, node.role, true, run) }
         </div>
     }
 }
 
 /// If the node is a block of a design: buttons that add a block which it calls.
-fn calls(menu: &Menu) -> Html {
+pub fn calls(menu: &Menu) -> Html {
     let Some((editor, name)) = menu.entry.editor.zip(menu.block.as_deref()) else {
         return html! { <div /> };
     };
@@ -243,13 +243,19 @@ fn timers(menu: &Menu, node: &NodeFrame) -> Html {
     group("Timers", format!("{} {}", name(first), left(first)), false, rows.collect())
 }
 
-/// The pattern's inputs for this node, as text that can be edited.
-fn input_form(entry: &'static Entry, node: &NodeFrame, run: &Callback<Command>) -> Html {
+/// The pattern's inputs for a node or a block with this name and role, as text that can be edited.
+pub fn input_form(
+    entry: &'static Entry,
+    name: &str,
+    role: u8,
+    is_open: bool,
+    run: &Callback<Command>,
+) -> Html {
     let known = entry.inputs.iter();
-    let takes = |it: &&InputSpec| it.roles.is_empty() || it.roles.contains(&node.role);
+    let takes = |it: &&InputSpec| it.roles.is_empty() || it.roles.contains(&role);
     let known: Vec<_> = known.filter(takes).collect();
     let Some(first) = known.first().copied() else { return html! {} };
-    let (name, run) = (node.name.clone(), run.clone());
+    let (name, run) = (name.to_string(), run.clone());
     let onsubmit = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
         if let Some(value) = field_of(&event, "input") {
@@ -271,5 +277,5 @@ fn input_form(entry: &'static Entry, node: &NodeFrame, run: &Callback<Command>) 
             { for helps }
         </form>
     };
-    group("Input", String::new(), true, form)
+    group("Input", String::new(), is_open, form)
 }

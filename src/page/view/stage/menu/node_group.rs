@@ -17,12 +17,6 @@ const LISTED: usize = 24;
 pub fn body(menu: &Menu, node_group: &NodeGroup, index: usize) -> Html {
     let run = menu.run;
     let role = &menu.info.roles[usize::from(node_group.role)];
-    let members = || node_group.members.iter().filter_map(|id| menu.frame.nodes.get(id.index()));
-    let of = |status: &[Status]| {
-        members().filter(|it| status.contains(&it.status)).map(|it| it.id).collect::<Vec<_>>()
-    };
-    let (standing, down, paused) =
-        (of(&[Status::Up, Status::Paused]), of(&[Status::Down]), of(&[Status::Paused]));
     let found = found(menu, node_group);
     let rest = found.len().saturating_sub(LISTED);
     let oninput = run
@@ -40,15 +34,7 @@ pub fn body(menu: &Menu, node_group: &NodeGroup, index: usize) -> Html {
             <h2>{ title(role, node_group.members.len()) }</h2>
             { row("All", html! {
                 <>
-                    if !standing.is_empty() {
-                        { act("Crash all", Action::Crash(standing), run) }
-                    }
-                    if !down.is_empty() {
-                        { act("Restart all", Action::Restart(down), run) }
-                    }
-                    if !paused.is_empty() {
-                        { act("Resume all", Action::Resume(paused), run) }
-                    }
+                    { failures(menu, &node_group.members, " all") }
                     { button("Isolate", Command::Isolate(DragTarget::NodeGroup(index)), run) }
                 </>
             }) }
@@ -69,6 +55,24 @@ pub fn body(menu: &Menu, node_group: &NodeGroup, index: usize) -> Html {
             </p>
         </div>
     }
+}
+
+/// The buttons that crash, restart and resume some nodes, as far as they apply. `suffix` ends their labels.
+pub fn failures(menu: &Menu, nodes: &[NodeId], suffix: &str) -> Html {
+    type Failure = (&'static str, &'static [Status], fn(Vec<NodeId>) -> Action);
+    const FAILURES: [Failure; 4] = [
+        ("Crash", &[Status::Up, Status::Paused], Action::Crash),
+        ("Restart", &[Status::Down], Action::Restart),
+        ("Pause", &[Status::Up], Action::Pause),
+        ("Resume", &[Status::Paused], Action::Resume),
+    ];
+    let button = |(verb, statuses, action): Failure| {
+        let frames = nodes.iter().filter_map(|id| menu.frame.nodes.get(id.index()));
+        let ids: Vec<NodeId> =
+            frames.filter(|it| statuses.contains(&it.status)).map(|it| it.id).collect();
+        (!ids.is_empty()).then(|| act(&format!("{verb}{suffix}"), action(ids), menu.run))
+    };
+    FAILURES.into_iter().filter_map(button).collect()
 }
 
 /// The first few nodes by name, and the number of the others.

@@ -1,0 +1,176 @@
+//! The stage of a design: its architecture diagram, and what the user has opened, put in focus or picked up.
+//!
+//! Pointers and menus know its cards, regions and zones as node groups, by their indexes in [`Diagram::grips`].
+
+#[cfg(test)]
+mod tests;
+pub mod update;
+
+use crate::command::Selection;
+use crate::notes::NoteShown;
+use crate::stage::hold::Hold;
+use kernel::ids::NodeId;
+use pattern::architecture::Architecture;
+use scenario::Scenario;
+use std::rc::Rc;
+use view::architecture::gesture::Grip;
+use view::architecture::plan::{Folding, Plan};
+use view::architecture::scene::Item;
+use view::geometry::{Point, Rect};
+use view::layout::DragTarget;
+use view::stage::bubble::Bubble;
+
+/// The id of the field that finds blocks.
+pub const FIND_BLOCK: &str = "find-block";
+
+/// The diagram of a design.
+pub struct Diagram {
+    /// The scenario that it shows.
+    scenario: Rc<Scenario>,
+    /// Its blocks and edges.
+    pub architecture: Architecture,
+    /// What the user has opened, and put in focus.
+    pub folding: Folding,
+    /// The size of the stage, and the folding, for which the plan was made.
+    planned: ((f64, f64), Folding),
+    /// Its layout.
+    pub plan: Plan,
+    /// What can be dragged, each with its area.
+    pub grips: Vec<(Grip, Rect)>,
+    /// What the user looks for.
+    pub query: String,
+    /// A node of the card whose replicas are unfolded.
+    pub unfolded: Option<NodeId>,
+    /// The gesture in progress, in the coordinates of the plan.
+    pub hold: Hold,
+    /// What is drawn.
+    pub items: Vec<Rc<Item>>,
+    /// The visible notes.
+    pub notes: Vec<(NoteShown, Bubble)>,
+}
+
+impl Diagram {
+    /// The diagram of a scenario, if it is a design. It keeps what the user has chosen in the one before.
+    pub fn of(scenario: &Rc<Scenario>, before: Option<Diagram>) -> Option<Diagram> {
+        if before.as_ref().is_some_and(|it| Rc::ptr_eq(&it.scenario, scenario)) {
+            return before;
+        }
+        let (scenario, architecture) = (Rc::clone(scenario), scenario.architecture()?);
+        let (opened, query) = match before {
+            Some(it) if it.architecture == architecture => return Some(Diagram { scenario, ..it }),
+            Some(it) if it.scenario.title == scenario.title => (it.folding.opened, it.query),
+            _ => Default::default(),
+        };
+        Some(Diagram {
+            scenario,
+            architecture,
+            folding: Folding { opened, ..Folding::default() },
+            planned: Default::default(),
+            plan: Plan::default(),
+            grips: Vec::new(),
+            query,
+            unfolded: None,
+            hold: Hold::Nothing,
+            items: Vec::new(),
+            notes: Vec::new(),
+        })
+    }
+
+    /// Lays it out for a stage, so that none of some blocks is hidden in a group; true if the plan is new.
+    pub fn lay_out(&mut self, size: (f64, f64), wanted: &[usize]) -> bool {
+        let is_shown = |block: &usize| self.plan.cards.iter().any(|it| it.blocks == [*block]);
+        if !self.plan.cards.is_empty() && !wanted.iter().all(is_shown) {
+            self.folding.focus = wanted.to_vec();
+        }
+        if (size, &self.folding) == (self.planned.0, &self.planned.1) {
+            return false;
+        }
+        self.plan = Plan::of(&self.architecture, &self.folding, size);
+        self.planned = (size, self.folding.clone());
+        self.grips = Grip::all(&self.plan).collect();
+        self.notes.clear();
+        true
+    }
+
+    /// How much smaller than its plan it is drawn before the stage is zoomed: 1, unless that is larger than the stage.
+    pub fn scale(&self) -> f64 {
+        let (stage, plan) = (self.planned.0, self.plan.size);
+        (stage.0 / plan.0).min(stage.1 / plan.1).min(1.0)
+    }
+
+    /// The index of the card that has a node, or the block that implies it.
+    pub fn card_of(&self, node: NodeId) -> Option<usize> {
+        let (cards, block) = (&self.plan.cards, self.architecture.block_of(node)?);
+        let own = cards.iter().position(|it| it.nodes.contains(&node));
+        own.or_else(|| cards.iter().position(|it| it.blocks.contains(&block)))
+    }
+
+    /// The index of the route between the first nodes of two cards, in either direction.
+    pub fn route_of(&self, a: NodeId, b: NodeId) -> Option<usize> {
+        let find = |ends| (0..self.plan.routes.len()).find(|it| self.ends(*it) == ends);
+        find((a, b)).or_else(|| find((b, a)))
+    }
+
+    /// The nodes by which a route is selected: on each card, the first one of the block of its first edge.
+    pub fn ends(&self, route: usize) -> (NodeId, NodeId) {
+        let route = &self.plan.routes[route];
+        let edge = route.edges.first().map(|it| self.architecture.edges[*it]);
+        let first = |card: usize, block: Option<usize>| {
+            let nodes = &self.plan.cards[card].nodes;
+            let is_of = |it: &&NodeId| {
+                block.is_some_and(|block| self.architecture.blocks[block].nodes.contains(&it.0))
+            };
+            *nodes.iter().find(is_of).unwrap_or(&nodes[0])
+        };
+        (first(route.from, edge.map(|it| it.from)), first(route.to, edge.map(|it| it.to)))
+    }
+
+    /// The point of the stage at the middle of a node's card.
+    pub fn position(&self, node: NodeId) -> Point {
+        self.card_of(node)
+            .map_or(Point::default(), |it| self.plan.cards[it].area.centre() * self.scale())
+    }
+
+    /// The nodes of something that can be dragged.
+    pub fn nodes(&self, target: DragTarget) -> Vec<NodeId> {
+        match target {
+            DragTarget::Node(node) => vec![node],
+            DragTarget::NodeGroup(index) => self
+                .grips
+                .get(index)
+                .map_or(Vec::new(), |it| it.0.nodes(&self.plan, &self.architecture)),
+        }
+    }
+
+    /// The index of the card at a point of the plan, apart from one that is dragged there.
+    pub fn card_at(&self, at: Point, dragged: DragTarget) -> Option<usize> {
+        let moved = self.nodes(dragged);
+        self.plan
+            .cards
+            .iter()
+            .position(|it| it.area.contains(at) && !it.nodes.iter().all(|it| moved.contains(it)))
+    }
+
+    /// What the panels show when something is selected: a card stands for its first node.
+    fn selection(&self, selected: Selection) -> Selection {
+        let Selection::NodeGroup(index) = selected else { return selected };
+        self.plan.cards.get(index).map_or(Selection::Nothing, |it| Selection::Node(it.nodes[0]))
+    }
+
+    /// The blocks that the query finds. One whose name is the query comes with those that it talks to.
+    pub fn found(&self) -> Vec<usize> {
+        let query = self.query.to_lowercase();
+        let blocks = || self.architecture.blocks.iter().enumerate().filter(|_| !query.is_empty());
+        let names = |block: &pattern::architecture::Block| {
+            [block.name.to_lowercase(), block.label.to_lowercase()]
+        };
+        let Some((exact, _)) = blocks().find(|it| names(it.1).contains(&query)) else {
+            return blocks()
+                .filter(|it| names(it.1).iter().any(|it| it.contains(&query)))
+                .map(|it| it.0)
+                .collect();
+        };
+        let edges = self.architecture.edges.iter().filter(|it| it.from == exact || it.to == exact);
+        [exact].into_iter().chain(edges.map(|it| it.from + it.to - exact)).collect()
+    }
+}

@@ -1,0 +1,251 @@
+//! Tests what the diagram of a design shows, and what gestures on it do.
+
+use crate::architecture::Diagram;
+use crate::command::{Command, Selection};
+use crate::model::{Browser, Model};
+use crate::stage::command::StageCommand;
+use crate::stage::picture::USUAL_SIZE;
+use crate::stage::pointer::{PointerInput, Press, Target};
+use crate::startup::opening;
+use crate::startup::update::StartupSources;
+use crate::update::update;
+use kernel::time::Time;
+use scenario::Scenario;
+use std::rc::Rc;
+use view::architecture::drawing::Element;
+use view::architecture::gesture::Grip;
+use view::architecture::scene::Subject;
+use view::geometry::{Point, point};
+use view::layout::DragTarget;
+
+const SHOP: &str = "faultline 2
+pattern design
+region east zones=2
+region west
+load users every 10ms
+  do api.buy
+service api replicas=2 workers=4 queue=10
+  on buy: bank.pay; write orders
+external bank latency=20ms
+store orders replicas=2 region=east,west
+edge api -> bank retries=1 backoff=none
+seed 1
+";
+
+fn page(scenario: Rc<Scenario>, at: Time) -> Model {
+    let browser = Browser {
+        embedded: false,
+        reduced_motion: true,
+        dark: false,
+        single_keys: true,
+        full_screen: false,
+        stage: USUAL_SIZE,
+        address: "https://here/".into(),
+        clock: || 0.0,
+        random: || 1,
+    };
+    let mut model =
+        Model::open(&StartupSources { fragment: None, stored: Vec::new(), tab: None }, browser);
+    update(&mut model, Command::OpenStory(scenario));
+    update(&mut model, Command::Seek(at));
+    while model.panes.active().session.goal().is_some() {
+        update(&mut model, Command::Frame(0.0));
+    }
+    model
+}
+
+/// The shop with some actions, at 3 s.
+fn shop(actions: &str) -> Model {
+    let scenario = Scenario::parse(&format!("{SHOP}{actions}until 5s\n"), catalogue::ALL).unwrap();
+    page(Rc::new(scenario), Time(3_000_000))
+}
+
+fn diagram(model: &Model) -> &Diagram {
+    model.panes.active().diagram.as_ref().unwrap()
+}
+
+/// The descriptions that begin with a name.
+fn said(model: &Model, name: &str) -> String {
+    let all = diagram(model).items.iter().map(|it| it.description.as_str());
+    all.filter(|it| it.split(':').next() == Some(name)).collect::<Vec<_>>().join("; ")
+}
+
+/// The index of a grip, and its middle.
+fn grip(model: &Model, name: &str) -> (usize, Point) {
+    let diagram = diagram(model);
+    let item =
+        diagram.items.iter().find(|it| it.description.split(':').next() == Some(name)).unwrap();
+    (
+        diagram.grips.iter().position(|it| Subject::Grip(it.0) == item.subject).unwrap(),
+        item.area.centre(),
+    )
+}
+
+fn drag(model: &mut Model, target: Target, from: Point, to: Point) {
+    let press =
+        Press { id: 1, touch: false, mouse: true, button: 0, target, at: from, shift: false };
+    for input in [PointerInput::Down(press), PointerInput::Move(1, to), PointerInput::Up(1, to)] {
+        update(model, Command::Pointer(input));
+    }
+}
+
+fn actions(model: &Model) -> Vec<String> {
+    let text = model.panes.active().session.scenario().to_text();
+    text.lines().filter_map(|it| it.strip_prefix("at 3s ")).map(str::to_string).collect()
+}
+
+#[test]
+fn cards_and_edges_have_the_figures_of_the_last_second() {
+    let calm = shop("");
+    assert!(said(&calm, "users").starts_with("users: 100/s, p99 "), "{}", said(&calm, "users"));
+    assert!(said(&calm, "users").ends_with("100% succeed"));
+    assert!(said(&calm, "api").contains("×2, workers "));
+    assert!(
+        !said(&calm, "api").contains("queue") && !said(&calm, "api to bank").contains("retries")
+    );
+
+    let slow = shop("at 1s input bank latency 9s\n");
+    assert!(
+        said(&slow, "api").contains("workers 8/8, queue 20, 100% queue full"),
+        "{}",
+        said(&slow, "api")
+    );
+    assert!(said(&slow, "bank").contains("latency 9s") && said(&slow, "bank").contains("was 20ms"));
+    assert_eq!(said(&slow, "api to bank"), "api to bank: 0/s, 8 in flight");
+    assert!(said(&slow, "users").ends_with(" 0% succeed"));
+
+    let failing = shop("at 1s input bank errors 100%\n");
+    assert!(
+        said(&failing, "api to bank").contains("100/s, +100/s retries, 100% errors"),
+        "{}",
+        said(&failing, "api to bank")
+    );
+    let repaired = shop("at 1s input bank errors 100%\nat 1.5s input bank reset\n");
+    assert!(
+        !said(&repaired, "api to bank").contains("errors")
+            && !said(&repaired, "bank").contains("errors")
+    );
+}
+
+#[test]
+fn a_fault_shows_on_its_block_and_on_its_zone() {
+    let model = shop("at 1s crash zone east-b\n");
+    assert!(said(&model, "api").contains("1 of 2 down"));
+    assert_eq!(
+        [said(&model, "zone east-a"), said(&model, "zone east-b")],
+        ["zone east-a", "zone east-b: down"]
+    );
+    assert!(said(&model, "orders").contains("primary") && !said(&model, "orders").contains("down"));
+}
+
+#[test]
+fn what_is_dragged_away_is_partitioned_until_it_is_dropped_on_the_other_side() {
+    for (name, action) in
+        [("bank", "bank"), ("api", "api"), ("region west", "orders1"), ("zone east-b", "api1")]
+    {
+        let mut model = shop("");
+        let (index, at) = grip(&model, name);
+        drag(&mut model, Target::NodeGroup(index), at, at + point(0.0, 20.0));
+        assert!(actions(&model).is_empty(), "{name} was hardly moved");
+        drag(&mut model, Target::NodeGroup(index), at, at + point(0.0, 900.0));
+        let (frame, names) = (model.panes.active().session.frame(), &model.panes.active().names);
+        assert!(
+            frame.partition[1].iter().all(|it| names.of(*it).starts_with(action)),
+            "{:?}",
+            actions(&model)
+        );
+        assert!(said(&model, name).contains("cut off"), "{}", said(&model, name));
+        let users = grip(&model, "users").1;
+        drag(&mut model, Target::NodeGroup(index), at, users);
+        assert!(model.panes.active().session.frame().partition.is_empty(), "{name}");
+    }
+}
+
+#[test]
+fn keys_partition_a_card_and_bring_it_back() {
+    let mut model = shop("");
+    let bank = DragTarget::NodeGroup(grip(&model, "bank").0);
+    update(&mut model, Command::Stage(StageCommand::MoveSideways(bank, true)));
+    assert!(said(&model, "api to bank").contains("cut"));
+    update(&mut model, Command::Stage(StageCommand::MoveSideways(bank, false)));
+    assert!(!said(&model, "api to bank").contains("cut"));
+}
+
+#[test]
+fn a_stroke_cuts_the_edges_that_it_crosses() {
+    let mut model = shop("");
+    let plan = &diagram(&model).plan;
+    let route = plan.routes.iter().find(|it| plan.cards[it.to].title == "bank").unwrap();
+    let [.., a, b] = route.points[..] else { panic!("a route has two ends") };
+    let (middle, across) = (a.towards(b, 0.5), (b - a).unit().turned() * 8.0);
+    drag(&mut model, Target::Ground, middle - across, middle + across);
+    assert_eq!(actions(&model), ["cut api <-> bank"]);
+}
+
+#[test]
+fn a_card_selects_its_block_and_unfolds_its_replicas() {
+    let mut model = shop("at 1s pause api1\n");
+    let (index, at) = grip(&model, "api");
+    drag(&mut model, Target::NodeGroup(index), at, at);
+    let Selection::Node(first) = model.panes.active().selection else {
+        panic!("a node is selected")
+    };
+    assert_eq!(
+        (model.panes.active().names.of(first), said(&model, "api1")),
+        ("api0", String::new())
+    );
+    update(&mut model, Command::Stage(StageCommand::Unfold(first)));
+    assert_eq!(said(&model, "api1"), "api1: paused");
+    update(&mut model, Command::Escape);
+    assert_eq!(said(&model, "api1"), "");
+}
+
+#[test]
+fn a_block_that_is_looked_for_comes_out_of_its_group() {
+    let calls: Vec<String> = (0..60).map(|it| format!("team{it}.ask")).collect();
+    let teams = (0..60).map(|it| {
+        format!(
+            "service team{it}\n  on ask: read db{it} via cache{it}\nstore db{it}\ncache cache{it}\n"
+        )
+    });
+    let text = format!(
+        "faultline 2\npattern design\nload users every 1s\n  do {}\n{}",
+        calls.join("; "),
+        teams.collect::<String>()
+    );
+    let mut model = page(Rc::new(Scenario::parse(&text, catalogue::ALL).unwrap()), Time::ZERO);
+    let before = diagram(&model).plan.clone();
+    assert!(before.cards.len() < 100 && said(&model, "db37").is_empty());
+    update(&mut model, Command::Stage(StageCommand::FindBlock("DB37".into())));
+    let cards = diagram(&model)
+        .items
+        .iter()
+        .filter(|it| matches!(it.subject, Subject::Grip(Grip::Card(_))));
+    let bright: Vec<&str> =
+        cards.filter(|it| !it.is_faint).filter_map(|it| it.description.split(':').next()).collect();
+    assert_eq!(
+        (bright.len(), bright.contains(&"db37"), bright.contains(&"team37")),
+        (2, true, true)
+    );
+    update(&mut model, Command::Stage(StageCommand::Fold));
+    assert_eq!(diagram(&model).plan, before);
+}
+
+#[test]
+fn no_story_has_a_small_text_or_a_note_over_a_card() {
+    let designs = catalogue::ALL.iter().filter(|it| it.editor.is_some());
+    for story in designs.filter_map(|it| opening::stories(it).into_iter().next()) {
+        let model = page(Rc::clone(&story), story.notes[0].at);
+        let diagram = diagram(&model);
+        for element in diagram.items.iter().flat_map(|it| &it.elements) {
+            let Element::Text(text) = element else { continue };
+            assert!(
+                text.font.size * diagram.scale() >= 11.0 && !text.text.contains("NaN"),
+                "{}: {text:?}",
+                story.title
+            );
+        }
+        let room = diagram.notes[0].1.room;
+        assert!(!diagram.plan.cards.iter().any(|it| it.area.overlaps(room)), "{}", story.title);
+    }
+}

@@ -1,0 +1,174 @@
+//! Handles pointers and commands on the diagram of a design.
+
+use crate::architecture::{Diagram, FIND_BLOCK};
+use crate::command::{Command, Edit, Selection};
+use crate::effect::Effect;
+use crate::model::Model;
+use crate::notices::Notice;
+use crate::stage::command::StageCommand;
+use crate::stage::hold::{Drag, Gesture};
+use crate::stage::picture::Pointer;
+use crate::stage::pointer::Target;
+use crate::stage::target::selection;
+use kernel::ids::NodeId;
+use pattern::editor::Change;
+use view::architecture::gesture::{self, AWAY};
+use view::layout::DragTarget;
+
+/// The notice for a block that is dropped on empty space while the design is edited.
+const PLACED: &str = "Blocks are placed by their calls. Drop one on another, and it calls that. \
+                      While another tab is open, dragging a block away partitions the network";
+
+impl Model {
+    /// Carries out a command that means something else on a diagram than on single nodes; `None` for all others.
+    pub(crate) fn intercept_on_diagram(&mut self, command: &Command) -> Option<bool> {
+        let pane = self.panes.active_mut();
+        let (diagram, partition) = (pane.diagram.as_mut()?, &pane.session.frame().partition);
+        let largest = partition.iter().rev().max_by_key(|it| it.len());
+        match *command {
+            Command::Open(Selection::NodeGroup(index), _)
+            | Command::Select(Selection::NodeGroup(index))
+                if diagram.plan.cards.get(index).is_some_and(|it| it.blocks.len() > 1) =>
+            {
+                let card = &diagram.plan.cards[index];
+                diagram.folding.opened.push(card.title.clone());
+                pane.selection = Selection::Node(card.nodes[0]);
+                let first = card.nodes[0];
+                self.close_menu();
+                self.emit(Effect::FocusNode(first));
+            }
+            Command::Open(group @ Selection::NodeGroup(_), at) => {
+                let selected = diagram.selection(group);
+                self.open_menu(group, at);
+                self.panes.active_mut().selection = selected;
+            }
+            Command::Select(group @ Selection::NodeGroup(_)) => {
+                let selected = diagram.selection(group);
+                self.execute(Command::Select(selected));
+            }
+            Command::Isolate(grip) => self.regroup(grip, None),
+            Command::Stage(StageCommand::Join(grip, side)) => {
+                let beside = side.and_then(|it| partition.get(it)).or(largest).map(|it| it[0]);
+                self.regroup(grip, Some(beside?));
+            }
+            // Sides are not drawn next to each other, so either key partitions it, or brings it back.
+            Command::Stage(StageCommand::MoveSideways(grip, _)) => {
+                let moved = diagram.nodes(grip);
+                let beside =
+                    largest.filter(|it| !it.iter().any(|it| moved.contains(it))).map(|it| it[0]);
+                self.regroup(grip, beside);
+            }
+            Command::Stage(StageCommand::Unfold(node)) => {
+                diagram.unfolded = (diagram.unfolded != Some(node)).then_some(node);
+                self.close_menu();
+            }
+            Command::Stage(StageCommand::Fold) => {
+                diagram.folding = Default::default();
+                pane.selection = Selection::Nothing;
+                self.put_in_focus(String::new());
+            }
+            Command::Stage(StageCommand::FindBlock(ref query)) => {
+                diagram.query = query.trim().into()
+            }
+            Command::Stage(StageCommand::Focus(ref name)) => self.put_in_focus(name.clone()),
+            Command::Unselect => {
+                diagram.unfolded = None;
+                return None;
+            }
+            Command::Escape if diagram.hold.is_busy() => {
+                drop(diagram.hold.point(Pointer::Cancel, false))
+            }
+            _ => return None,
+        }
+        Some(true)
+    }
+
+    /// Handles Escape: folds the replicas, or else ends the focus. False if there is neither.
+    pub(crate) fn escape_diagram(&mut self) -> bool {
+        let Some(diagram) = &mut self.panes.active_mut().diagram else { return false };
+        let has_focus = !diagram.query.is_empty();
+        diagram.unfolded.take().is_some()
+            || has_focus && {
+                self.put_in_focus(String::new());
+                true
+            }
+    }
+
+    fn put_in_focus(&mut self, name: String) {
+        self.close_menu();
+        self.emit(Effect::SetField(FIND_BLOCK, name.clone()));
+        self.execute(Command::Stage(StageCommand::FindBlock(name)));
+    }
+
+    /// Moves something to the side of a node, or to one of its own.
+    fn regroup(&mut self, grip: DragTarget, beside: Option<NodeId>) {
+        self.close_menu();
+        let pane = self.panes.active();
+        let moved = pane.diagram.as_ref().map_or(Vec::new(), |it| it.nodes(grip));
+        if let Some(action) = gesture::regroup(pane.session.frame(), &moved, beside) {
+            self.edit(Edit::Act(action));
+        }
+    }
+
+    /// Handles a pointer event on a diagram; true if a gesture is complete.
+    pub(crate) fn point_at_diagram(&mut self, pointer: Pointer) -> bool {
+        let pane = self.panes.active_mut();
+        let Some(diagram) = &mut pane.diagram else { return false };
+        let scale = diagram.scale();
+        let command = match diagram.hold.point(pointer.scaled(1.0 / scale), pane.picture.cut_tool) {
+            None => return false,
+            Some(Gesture::Click(Target::Fault, _)) => Some(Command::Heal),
+            Some(Gesture::Click(target, at)) => {
+                let command = selection(target).map_or(Command::Unselect, |it| {
+                    Command::Open(it, diagram.beside(target, at) * scale)
+                });
+                Some(if matches!(pointer, Pointer::Menu(..)) {
+                    command
+                } else {
+                    self.pressed(command)
+                })
+            }
+            Some(Gesture::Stroke(points, one_way)) => {
+                gesture::cut(&diagram.plan, &points, !one_way)
+                    .map(|it| Command::Edit(Edit::Act(it)))
+            }
+            Some(Gesture::Drop(drag)) => {
+                self.drop_on_diagram(drag);
+                None
+            }
+        };
+        command.into_iter().for_each(|it| _ = self.execute(it));
+        true
+    }
+
+    /// While a design is edited, a block that is dropped on another one calls that. Otherwise what is dragged away is
+    /// partitioned, and what is dropped on the other side of a partition joins that.
+    fn drop_on_diagram(&mut self, Drag { grip, from, at }: Drag) {
+        let pane = self.panes.active();
+        let Some(diagram) = &pane.diagram else { return };
+        let onto = diagram.card_at(at, grip).map(|it| diagram.plan.cards[it].nodes[0]);
+        let Some(moved) = diagram.nodes(grip).first().copied() else { return };
+        if self.designs() {
+            match [Some(moved), onto].map(|node| self.block_of(node?)) {
+                [Some(from), Some(to)] => self.change_design(Change::Connect(from, to)),
+                _ => self.notify(Notice::info(PLACED, None)),
+            }
+        } else if let Some(other) = onto.filter(|it| pane.session.frame().blocks(moved, *it)) {
+            self.regroup(grip, Some(other));
+        } else if from.distance(at) > AWAY {
+            self.regroup(grip, None);
+        }
+    }
+}
+
+impl Diagram {
+    /// Where the menu of something that was pressed at a point opens.
+    fn beside(&self, target: Target, at: view::geometry::Point) -> view::geometry::Point {
+        match target {
+            Target::NodeGroup(index) => {
+                self.plan.cards.get(index).map_or(at, |it| it.area.centre())
+            }
+            _ => at,
+        }
+    }
+}

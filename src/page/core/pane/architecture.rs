@@ -1,0 +1,83 @@
+//! Keeps the architecture diagram of a pane up to date with its run.
+
+use crate::architecture::Diagram;
+use crate::notes::NoteShown;
+use crate::pane::Pane;
+use kernel::ids::NodeId;
+use std::rc::Rc;
+use view::architecture::notes;
+use view::architecture::readings::Readings;
+use view::architecture::scene::{Overlay, scene};
+use view::geometry::Point;
+use view::stage::verdict::Verdict;
+
+impl Pane {
+    /// Whether the stage shows an architecture diagram, and not single nodes.
+    pub fn is_design(&self) -> bool {
+        self.session.scenario().pattern.editor.is_some()
+    }
+
+    /// The properties that do not hold, with the cause if it is known.
+    pub fn verdicts(&self) -> Vec<Verdict> {
+        let mut verdicts = self.session.verdicts();
+        if let Some(chain) = &self.chain {
+            export::design::add_cause(&mut verdicts, chain, self.session.frame());
+        }
+        verdicts
+    }
+
+    /// The point of the stage at which a node is drawn.
+    pub fn position(&self, node: NodeId) -> Point {
+        self.diagram.as_ref().map_or_else(|| self.picture.shown().at(node), |it| it.position(node))
+    }
+
+    /// Whether a drag or a stroke is in progress.
+    pub fn is_held(&self) -> bool {
+        self.picture.is_busy() || self.diagram.as_ref().is_some_and(|it| it.hold.is_busy())
+    }
+
+    /// Draws the diagram of a design. Messages are too fast to be seen while the run plays.
+    pub fn draw_architecture(&mut self, has_messages: bool) {
+        self.diagram = Diagram::of(self.session.scenario(), self.diagram.take());
+        let verdicts = self.session.verdicts();
+        let Some(diagram) = &mut self.diagram else { return };
+        let (found, followed) = (diagram.found(), self.followed.as_deref());
+        let focus = if found.is_empty() {
+            followed.map_or(Vec::new(), |it| it.blocks.clone())
+        } else {
+            found
+        };
+        // What is in focus or selected does not stay hidden in a group.
+        let selected = self.selection.node().and_then(|it| diagram.architecture.block_of(it));
+        let wanted: Vec<usize> = focus.iter().copied().chain(selected).collect();
+        if diagram.lay_out(self.picture.size(), &wanted) {
+            let first =
+                wanted.first().map(|it| NodeId(diagram.architecture.blocks[*it].nodes.start));
+            let middle = first.map_or(Point::default(), |it| diagram.position(it));
+            self.gestures.look_at(middle, 1.0 / diagram.scale());
+        }
+        let steps = self.chain.as_deref().map_or(Vec::new(), export::design::steps);
+        let overlay = Overlay {
+            verdicts: &verdicts,
+            steps: &steps,
+            focus: &focus,
+            followed: followed.map_or(&[], |it| &it.edges),
+            unfolded: diagram.unfolded.and_then(|it| diagram.card_of(it)),
+            has_messages,
+        };
+        let frame = Rc::clone(self.session.frame());
+        let readings = Readings::of(&diagram.architecture, self.session.sim(), &frame);
+        diagram.items =
+            scene(&diagram.plan, &readings, &overlay).into_iter().map(Rc::new).collect();
+        if !diagram.notes.iter().map(|it| &it.0).eq(&self.shown.notes) {
+            let shown: &[NoteShown] = &self.shown.notes;
+            let texts: Vec<String> =
+                shown.iter().map(|it| frame.labels.substitute(&it.text)).collect();
+            let bubbles = notes::place(
+                &diagram.plan,
+                shown.iter().zip(&texts).map(|(it, text)| (it.node, &**text)),
+            );
+            diagram.notes = shown.iter().cloned().zip(bubbles).collect();
+        }
+    }
+}

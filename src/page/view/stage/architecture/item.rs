@@ -1,0 +1,232 @@
+//! An item of a diagram: its elements, and what pointers and keys can do with it.
+
+use crate::view::memo::MemoView;
+use kernel::ids::{MessageId, NodeId};
+use page_core::architecture::Diagram;
+use page_core::command::{Command, Selection};
+use page_core::pane::Pane;
+use page_core::shared::{AttrValue, px};
+use page_core::stage::command::StageCommand;
+use std::rc::Rc;
+use view::architecture::drawing::{Colour, Element};
+use view::architecture::gesture::Grip;
+use view::architecture::scene::{Item, Subject};
+use view::geometry::{Point, Rect};
+use view::shape::Anchor;
+use yew::prelude::*;
+
+/// The size of the corner of a card that unfolds its replicas.
+const CORNER: (f64, f64) = (34.0, 26.0);
+
+/// What an item is for pointers and keys.
+#[derive(PartialEq)]
+pub enum Role {
+    /// A card: its index, the name of its block or group, its first node, and whether it has several.
+    Card {
+        index: usize,
+        name: AttrValue,
+        first: NodeId,
+        unfolds: bool,
+    },
+    /// A region or a zone, with its index among the grips. A region is held by its header.
+    Place {
+        index: usize,
+        handle: Rect,
+    },
+    /// A route, with the nodes by which it is selected, and the names of its ends.
+    Route {
+        ends: (NodeId, NodeId),
+        name: AttrValue,
+    },
+    Replica {
+        node: NodeId,
+        name: AttrValue,
+    },
+    Message(MessageId),
+    Partition,
+    Annotation,
+}
+
+impl Role {
+    pub fn of(subject: Subject, diagram: &Diagram, pane: &Pane) -> Role {
+        let plan = &diagram.plan;
+        let name = |card: usize| match plan.cards[card].blocks[..] {
+            [block] => &diagram.architecture.blocks[block].name,
+            _ => &plan.cards[card].title,
+        };
+        match subject {
+            Subject::Grip(Grip::Card(index)) => {
+                let card = &plan.cards[index];
+                let unfolds = card.blocks.len() == 1 && card.nodes.len() > 1;
+                Role::Card {
+                    index,
+                    name: name(index).clone().into(),
+                    first: card.nodes[0],
+                    unfolds,
+                }
+            }
+            Subject::Grip(grip) => {
+                let index = diagram.grips.iter().position(|it| it.0 == grip).unwrap_or_default();
+                let area = diagram.grips[index].1;
+                Role::Place {
+                    index,
+                    handle: Rect { bottom: area.bottom.min(area.top + 32.0), ..area },
+                }
+            }
+            Subject::Route(index) => {
+                let route = &plan.routes[index];
+                Role::Route {
+                    ends: diagram.ends(index),
+                    name: format!("{}-{}", name(route.from), name(route.to)).into(),
+                }
+            }
+            Subject::Replica(node) => {
+                Role::Replica { node, name: pane.names.of(node).to_string().into() }
+            }
+            Subject::Message(id) => Role::Message(id),
+            Subject::Partition => Role::Partition,
+            Subject::Annotation => Role::Annotation,
+        }
+    }
+}
+
+#[derive(PartialEq)]
+pub struct ItemView {
+    pub item: Rc<Item>,
+    pub role: Role,
+    /// Where its menu opens.
+    pub at: Point,
+    pub is_selected: bool,
+    /// Whether Tab stops at it.
+    pub is_stop: bool,
+    pub is_marked: bool,
+    /// Whether a copy of it is being dragged.
+    pub is_lifted: bool,
+    pub run: Callback<Command>,
+}
+
+impl MemoView for ItemView {
+    fn view(&self) -> Html {
+        let item = &*self.item;
+        let elements: Html = item.elements.iter().map(element).collect();
+        let faint = (item.is_faint || self.is_lifted).then_some("faint");
+        let (class, command) = match self.role {
+            Role::Card { index, .. } => {
+                ("block", Command::Open(Selection::NodeGroup(index), self.at))
+            }
+            Role::Place { index, .. } => {
+                ("place", Command::Open(Selection::NodeGroup(index), self.at))
+            }
+            Role::Route { ends, .. } => {
+                ("route", Command::Open(Selection::Link(ends.0, ends.1), self.at))
+            }
+            Role::Replica { node, .. } => {
+                ("replica", Command::Open(Selection::Node(node), self.at))
+            }
+            Role::Message(id) => ("message", Command::Open(Selection::Message(id), self.at)),
+            Role::Partition => ("crack", Command::Heal),
+            Role::Annotation => {
+                return html! { <g class={classes!("annotation", faint)} aria-hidden="true">{ elements }</g> };
+            }
+        };
+        let class = classes!(
+            class,
+            faint,
+            self.is_selected.then_some("selected"),
+            self.is_marked.then_some("marked")
+        );
+        let (node, block, id, group, ends, link) = match &self.role {
+            Role::Card { index, name, first, .. } => {
+                (Some(name), Some(first.0), None, Some(*index), None, None)
+            }
+            Role::Place { index, .. } => (None, None, None, Some(*index), None, None),
+            Role::Route { ends, name } => {
+                (None, None, None, None, Some(format!("{} {}", ends.0.0, ends.1.0)), Some(name))
+            }
+            Role::Replica { node, name } => (Some(name), None, Some(node.0), None, None, None),
+            Role::Message(_) | Role::Partition | Role::Annotation => Default::default(),
+        };
+        // The stage finds what was pressed by these attributes, which a message does not have.
+        let onpointerdown =
+            matches!(self.role, Role::Message(_)).then(|| pressed(&self.run, command.clone()));
+        let (run, is_stop) =
+            (self.run.clone(), self.is_stop || matches!(self.role, Role::Replica { .. }));
+        let onkeydown = Callback::from(move |event: KeyboardEvent| {
+            if matches!(event.key().as_str(), "Enter" | " ") {
+                event.prevent_default();
+                run.emit(command.clone());
+            }
+        });
+        html! {
+            <g {class} role="button" tabindex={if is_stop { "0" } else { "-1" }} aria-label={item.description.clone()}
+                data-node={node.cloned()} data-block={block.map(|it| it.to_string())} data-id={id.map(|it| it.to_string())}
+                data-crowd={group.map(|it| it.to_string())} data-ends={ends} data-link={link.cloned()}
+                data-fault={(self.role == Role::Partition).then_some("line")} {onkeydown} {onpointerdown}>
+                <title>{ item.description.clone() }</title>
+                <g class="elements">{ elements }</g>
+                { self.targets() }
+            </g>
+        }
+    }
+}
+
+impl ItemView {
+    /// The invisible shapes that take the pointer, and show the focus.
+    fn targets(&self) -> Html {
+        let area = self.item.area;
+        match (&self.role, self.item.elements.first()) {
+            (Role::Route { .. } | Role::Partition, Some(Element::Path(path))) => {
+                html! { <path class="track" d={path.data.clone()} /> }
+            }
+            (Role::Place { handle, .. }, _) => rect("body", *handle, None),
+            (Role::Card { first, unfolds: true, .. }, _) => {
+                let corner =
+                    Rect { left: area.right - CORNER.0, bottom: area.top + CORNER.1, ..area };
+                let unfold = pressed(&self.run, Command::Stage(StageCommand::Unfold(*first)));
+                html! { <>{ rect("body", area.grown(4.0), None) }{ rect("unfold", corner, Some(unfold)) }</> }
+            }
+            _ => rect("body", area.grown(4.0), None),
+        }
+    }
+}
+
+/// Handles a press, which the stage then does not see.
+fn pressed(run: &Callback<Command>, command: Command) -> Callback<PointerEvent> {
+    run.reform(move |event: PointerEvent| {
+        event.stop_propagation();
+        command.clone()
+    })
+}
+
+fn rect(class: &'static str, area: Rect, onpointerdown: Option<Callback<PointerEvent>>) -> Html {
+    html! {
+        <rect {class} x={px(area.left)} y={px(area.top)} width={px(area.width())} height={px(area.height())} rx="10" {onpointerdown} />
+    }
+}
+
+/// A path or a text. Its classes name its colours.
+pub fn element(element: &Element) -> Html {
+    let class =
+        |role: &str, colour: Option<Colour>| colour.map(|it| format!("{role}-{}", it.name()));
+    match element {
+        Element::Path(path) => html! {
+            <path class={classes!(class("fill", path.fill), class("stroke", path.stroke.map(|it| it.0)))} d={path.data.clone()}
+                stroke-width={path.stroke.map(|it| px(it.1))} stroke-dasharray={path.dashes} />
+        },
+        Element::Text(text) => {
+            let anchor = match text.anchor {
+                Anchor::Start => None,
+                Anchor::Middle => Some("middle"),
+                Anchor::End => Some("end"),
+            };
+            let class = classes!(
+                class("fill", Some(text.colour)),
+                text.font.is_bold.then_some("bold"),
+                text.has_halo.then_some("halo")
+            );
+            html! {
+                <text {class} x={px(text.at.x)} y={px(text.at.y)} font-size={px(text.font.size)} text-anchor={anchor}>{ &text.text }</text>
+            }
+        }
+    }
+}

@@ -1,0 +1,109 @@
+//! The architecture diagram of a design, on the stage. [`view::architecture`] decides what is drawn.
+
+mod item;
+pub mod tools;
+
+use crate::view::memo::keyed;
+use crate::view::stage::note;
+use item::{ItemView, Role};
+use kernel::ids::NodeId;
+use page_core::architecture::Diagram;
+use page_core::command::{Command, Selection};
+use page_core::pane::Pane;
+use page_core::shared::px;
+use std::rc::Rc;
+use view::architecture::gesture::{AWAY, Grip};
+use view::architecture::scene::{Item, Subject, crack};
+use view::geometry::{Point, Rect, polyline};
+use view::layout::DragTarget;
+use view::text::decimal::decimal;
+use yew::prelude::*;
+
+/// Something that is being dragged.
+struct Lifted {
+    subject: Subject,
+    home: Rect,
+    by: Point,
+    /// The card under the pointer.
+    over: Option<usize>,
+}
+
+/// The diagram of a pane. `marked` are the nodes of the row under the pointer, and `edits` says whether a drag connects blocks.
+pub fn diagram(pane: &Pane, marked: &[NodeId], edits: bool, run: &Callback<Command>) -> Html {
+    let Some(diagram) = &pane.diagram else { return html! {} };
+    let lifted = lifted(diagram);
+    let selected = match pane.selection {
+        Selection::Node(node) => diagram.card_of(node).map(|it| Subject::Grip(Grip::Card(it))),
+        Selection::Link(a, b) => diagram.route_of(a, b).map(Subject::Route),
+        Selection::Message(id) => Some(Subject::Message(id)),
+        Selection::NodeGroup(_) | Selection::Nothing => None,
+    };
+    // Tab stops at one card, and arrow keys lead to the others.
+    let stop = selected
+        .filter(|it| matches!(it, Subject::Grip(_)))
+        .unwrap_or(Subject::Grip(Grip::Card(0)));
+    let marked: Vec<usize> = marked.iter().filter_map(|it| diagram.card_of(*it)).collect();
+    let over = lifted
+        .as_ref()
+        .and_then(|it| it.over)
+        .filter(|_| edits || !pane.session.frame().partition.is_empty());
+    let view = |(index, item): (usize, &Rc<Item>)| {
+        let view = ItemView {
+            item: Rc::clone(item),
+            role: Role::of(item.subject, diagram, pane),
+            at: item.area.centre() * diagram.scale(),
+            is_selected: selected == Some(item.subject),
+            is_stop: stop == item.subject,
+            is_marked: matches!(item.subject, Subject::Grip(Grip::Card(it)) if marked.contains(&it) || over == Some(it)),
+            is_lifted: lifted.as_ref().is_some_and(|it| it.carries(item)),
+            run: run.clone(),
+        };
+        keyed(index, view)
+    };
+    let labels = &pane.session.frame().labels;
+    html! {
+        <g class="architecture" transform={format!("scale({})", decimal(diagram.scale(), 4))}>
+            <g>{ for diagram.items.iter().enumerate().map(view) }</g>
+            <g>{ for diagram.notes.iter().map(|(shown, bubble)| note::drawn(shown, bubble, labels, run)) }</g>
+            <g pointer-events="none">
+                { for lifted.map(|it| it.view(diagram, !edits && over.is_none())) }
+                { for diagram.hold.stroke().map(|it| html! { <path class="stroke" d={polyline(it)} /> }) }
+            </g>
+        </g>
+    }
+}
+
+fn lifted(diagram: &Diagram) -> Option<Lifted> {
+    let drag = diagram.hold.drag()?;
+    let subject = match drag.grip {
+        DragTarget::Node(node) => Subject::Replica(node),
+        DragTarget::NodeGroup(index) => Subject::Grip(diagram.grips.get(index)?.0),
+    };
+    let home = diagram.items.iter().find(|it| it.subject == subject)?.area;
+    Some(Lifted {
+        subject,
+        home,
+        by: drag.at - drag.from,
+        over: diagram.card_at(drag.at, drag.grip),
+    })
+}
+
+impl Lifted {
+    /// Whether an item moves with it: a region takes along what it holds.
+    fn carries(&self, item: &Item) -> bool {
+        item.subject == self.subject
+            || matches!(self.subject, Subject::Grip(Grip::Region(_))) && self.home.covers(item.area)
+    }
+
+    /// A copy under the pointer, within the line of a partition if dropping it there would make one.
+    fn view(&self, diagram: &Diagram, partitions: bool) -> Html {
+        let carried =
+            diagram.items.iter().filter(|it| self.carries(it)).flat_map(|it| &it.elements);
+        let crack = (partitions && self.by.length() > AWAY).then(|| crack(self.home));
+        html! {
+            <g class="lifted" aria-hidden="true" transform={format!("translate({} {})", px(self.by.x), px(self.by.y))}>
+                { for carried.chain(&crack).map(item::element) }
+            </g>
+        }
+    }
+}

@@ -78,10 +78,7 @@ fn header(region: usize, names: &Region, area: Rect, routes: &[Route]) -> Frame 
     let (count, room) = (zone_count(names), area.width() - 2.0 * INSET);
     let longest = names.zones.iter().map(|it| it.name.len()).max().unwrap_or(0);
     let named = (longest as f64 * CHARACTER).ceil() + 14.0;
-    let pitch = match title_width(names) + INSET + count * named <= room {
-        true => named,
-        false => LETTER.min(room * 0.75 / count.max(1.0)),
-    };
+    let letter = LETTER.min(room * 0.75 / count.max(1.0));
     let strip = |left: f64, width: f64| Rect {
         left,
         top: area.top + 6.0,
@@ -98,11 +95,19 @@ fn header(region: usize, names: &Region, area: Rect, routes: &[Route]) -> Frame 
         let crossings = |it: &Rect| near.iter().filter(|route| meets(route, it.grown(3.0))).count();
         rects.iter().flat_map(moved).min_by_key(crossings).unwrap_or_default()
     };
-    let rest = room - count * pitch;
+    let rest = room - count * letter;
     let title = |width: f64| (strip(area.left + INSET, width.min(rest)), (rest - width).max(0.0));
     let mut title = clear(&[title_width(names), title_width(names) - 6.0 * CHARACTER].map(title));
-    let all = strip(area.right - INSET - count * pitch, count * pitch);
-    let all = if count > 0.0 { clear(&[(all, title.right - all.left)]) } else { all };
+    let right = area.right - INSET;
+    let zones = |pitch: f64| {
+        (strip(right - count * pitch, count * pitch), title.right + count * pitch - right)
+    };
+    let all = match title.right + INSET + count * named <= right {
+        _ if count == 0.0 => strip(right, 0.0),
+        true => clear(&[zones(named), zones(letter)]),
+        false => clear(&[zones(letter)]),
+    };
+    let pitch = all.width() / count.max(1.0);
     // The title also names a fault of the region, if there is room.
     title = clear(
         &[110.0, 0.0].map(|it| (Rect { right: all.left.min(title.right + it), ..title }, 0.0)),

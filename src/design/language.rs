@@ -96,4 +96,28 @@ impl Language for Designs {
     fn commands(&self) -> &'static [&'static str] {
         COMMANDS
     }
+
+    fn tokens(&self, line: &str) -> Vec<Token> {
+        assist::tokens(line)
+    }
+
+    fn diagnostics(&self, text: &str) -> Vec<Diagnostic> {
+        assist::diagnostics(text)
+    }
+
+    fn completions(&self, text: &str, at: usize) -> Vec<Completion> {
+        assist::completions(text, at)
+    }
+
+    fn indentation(&self, text: &str, at: usize) -> String {
+        assist::indentation(text, at)
+    }
+
+    fn part_at(&self, text: &str, at: usize) -> Option<Part> {
+        assist::part_at(text, at)
+    }
+
+    fn position_of(&self, text: &str, part: &Part) -> Option<usize> {
+        assist::position_of(text, part)
+    }
 }

@@ -13,6 +13,7 @@
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
 mod architecture;
+mod assist;
 mod blocks;
 #[cfg(feature = "planted-bugs")]
 mod bugs;

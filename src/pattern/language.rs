@@ -39,6 +39,30 @@ pub trait Language: Sync {
     }
     /// The inputs that are also written as actions: `deploy api` is `input api deploy`.
     fn commands(&self) -> &'static [&'static str];
+    /// What is highlighted in a line, in order.
+    fn tokens(&self, _line: &str) -> Vec<Token> {
+        Vec::new()
+    }
+    /// The errors and warnings of a text, in order.
+    fn diagnostics(&self, _text: &str) -> Vec<Diagnostic> {
+        Vec::new()
+    }
+    /// What can be written at a position of a text, the most likely first.
+    fn completions(&self, _text: &str, _at: usize) -> Vec<Completion> {
+        Vec::new()
+    }
+    /// The indentation of a line that is begun at a position of a text.
+    fn indentation(&self, _text: &str, _at: usize) -> String {
+        String::new()
+    }
+    /// The block or edge that a position of a text belongs to.
+    fn part_at(&self, _text: &str, _at: usize) -> Option<Part> {
+        None
+    }
+    /// Where a text declares a block or an edge, or else first uses that edge.
+    fn position_of(&self, _text: &str, _part: &Part) -> Option<usize> {
+        None
+    }
 }
 
 /// Nodes that an action can name together.

@@ -12,6 +12,8 @@
 pub mod adjacency;
 #[doc(hidden)]
 pub mod architecture;
+#[doc(hidden)]
+pub mod assist;
 pub mod bugs;
 mod checker;
 mod cluster;

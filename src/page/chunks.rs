@@ -7,6 +7,8 @@
 #![allow(unsafe_code)]
 
 use crate::app::{App, InteractiveChunk, Open};
+use crate::view::editor::EDITOR;
+use crate::view::panels::EditorView;
 use crate::view::props::{Share, Tools};
 use crate::view::share::dialog::dialog;
 use crate::view::tools::TOOLS;
@@ -59,6 +61,12 @@ pub fn rest() -> Result<&'static InteractiveChunk, SplitLoaderError> {
 #[wasm_split(tools, fallible)]
 pub fn tools() -> Result<&'static Tools, SplitLoaderError> {
     Ok(&TOOLS)
+}
+
+/// Loads the chunk with the text editor for designs.
+#[wasm_split(editor, fallible)]
+pub fn editor() -> Result<&'static EditorView, SplitLoaderError> {
+    Ok(&EDITOR)
 }
 
 /// Loads the chunk for sharing.

@@ -79,6 +79,7 @@ impl App {
             }
         }
         self.services.keeper.iter().for_each(FocusKeeper::mend);
+        self.load_editor();
         let sight = &mut self.services.table;
         if self.model.panels.table.visible
             && sight.as_ref().is_none_or(table::VisibilityObserver::is_outdated)

@@ -23,6 +23,22 @@ impl App {
         });
     }
 
+    /// Loads the text editor when it is opened.
+    pub fn load_editor(&mut self) {
+        let is_open = self.model.snapshot.editor.is_some();
+        if !std::mem::replace(&mut self.services.editor, is_open)
+            && is_open
+            && self.lacks(Chunk::Editor)
+        {
+            self.load_chunk(Chunk::Editor);
+        }
+    }
+
+    fn load_chunk(&self, chunk: Chunk) {
+        let inbox = self.inbox.clone();
+        spawn_local(async move { inbox.emit(load(chunk).await.unwrap_or_else(|| failure(chunk))) });
+    }
+
     /// The command, if it can be carried out now. Otherwise it waits for its code.
     pub fn unless_awaited(&mut self, command: Command) -> Option<Command> {
         if self.awaited.extract_if(.., |it| loading::replaces(&command, it)).count() > 0 {
@@ -58,8 +74,7 @@ impl App {
     fn unless_chunk_awaited(&mut self, command: Command) -> Option<Command> {
         let chunk = loading::chunk(&command).filter(|chunk| self.lacks(*chunk));
         let Some(chunk) = chunk else { return Some(command) };
-        let inbox = self.inbox.clone();
-        spawn_local(async move { inbox.emit(load(chunk).await.unwrap_or_else(|| failure(chunk))) });
+        self.load_chunk(chunk);
         match command {
             // A tab opens at once, and is filled later.
             Command::Tab(_) => return Some(command),
@@ -113,14 +128,17 @@ impl App {
             _ if self.model.browser.embedded => false,
             Chunk::Tools => self.chunks.tools.is_none(),
             Chunk::Share => self.chunks.share.is_none(),
+            Chunk::Editor => self.chunks.editor.is_none(),
         }
     }
 }
 
 async fn load(chunk: Chunk) -> Option<Msg> {
+    let none = LazyChunks::default();
     Some(Msg::Loaded(Loaded::Chunk(match chunk {
-        Chunk::Tools => LazyChunks { tools: Some(chunks::tools().await.ok()?), share: None },
-        Chunk::Share => LazyChunks { tools: None, share: Some(chunks::share().await.ok()?) },
+        Chunk::Tools => LazyChunks { tools: Some(chunks::tools().await.ok()?), ..none },
+        Chunk::Share => LazyChunks { share: Some(chunks::share().await.ok()?), ..none },
+        Chunk::Editor => LazyChunks { editor: Some(chunks::editor().await.ok()?), ..none },
     })))
 }
 

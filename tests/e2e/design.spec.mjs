@@ -17,7 +17,7 @@ async function openDesign(page, text = SHOP) {
   await show(page, "Design");
 }
 
-const text = (page) => page.getByLabel("Design", { exact: true }).last();
+const text = (page) => page.getByRole("textbox", { name: "Design", exact: true });
 
 test("a design is drawn: blocks are added, connected, changed and removed @main", async ({ page }) => {
   await open(page);
@@ -92,7 +92,7 @@ test("a design is edited as text: a mistake is told with its line, and changes n
   await openDesign(page);
   const wrong = SHOP.replace("read catalogue", "read catalog");
   await text(page).fill(wrong);
-  await expect(page.getByText("Line 4, column 28: There is no block “catalog”; did you mean “catalogue”?")).toBeVisible();
+  await expect(page.getByText("Line 4: There is no block “catalog”; did you mean “catalogue”?")).toBeVisible();
   await page.keyboard.press("Control+Enter");
   await expect(text(page)).toHaveValue(wrong);
   await expect(page.locator("[data-node]")).toHaveCount(3);
@@ -126,13 +126,6 @@ test("a comment survives the editor and a link", async ({ page }) => {
   await expect(page.getByLabel("Title")).toHaveValue("Linked");
   await show(page, "Design");
   await expect(text(page)).toHaveValue(design);
-});
-
-test("all errors of a text have their own line, and warnings are shown", async ({ page }) => {
-  await openDesign(page, `${SHOP}broker events\nservice mail\n  on events.placed: work 1ms\n`);
-  await expect(page.locator(".blocks").getByRole("note")).toContainText("“on events.placed” never runs");
-  await text(page).fill(SHOP.replace("60/s", "often").replace("30ms", "long"));
-  await expect(page.locator("#design-mistake")).toHaveText(/^Line 1.*\nLine 4/, { useInnerText: true });
 });
 
 test("an incident opens from the gallery as its first story, and can be edited", async ({ page }) => {

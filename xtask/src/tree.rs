@@ -14,6 +14,7 @@ pub fn path(chunk: &str) -> Vec<&str> {
         "share" | "search" => path("rest"),
         // The tools start workers, and pass them the compiled `search` chunk.
         "tools" => path("search"),
+        "editor" => path("tools"),
         "import" => path("design"),
         _ => path(SHARED),
     };

@@ -6,6 +6,7 @@
 use crate::charts::command::ChartsCommand;
 use crate::comparison::command::ComparisonCommand;
 use crate::docs::Docs;
+use crate::editor::command::EditorCommand;
 use crate::notes::command::{NoteCommand, NoteEdit};
 use crate::onboarding::command::TourCommand;
 use crate::panels::command::PanelCommand;
@@ -73,6 +74,8 @@ pub enum Command {
     Edit(Edit),
     /// Changes the design that the scenario declares.
     Design(Change),
+    /// Does something in its text editor.
+    Editor(EditorCommand),
     /// Opens a new design.
     NewDesign,
     /// Adds an action, typed into the list of faults.
@@ -202,8 +205,8 @@ pub enum Edit {
     Seed(String),
     /// Sets a parameter of the pattern, as typed.
     Param(&'static str, String),
-    /// Sets the statements that only the pattern has, as typed.
-    Statements(String),
+    /// Takes the statements of a scenario, with the actions and notes that refer to their nodes.
+    Typed(Rc<Scenario>),
     /// Changes them as an editor does.
     Design(Change),
     /// Switches a safeguard of the pattern on or off.
@@ -241,7 +244,7 @@ impl Edit {
                 | Edit::Retime(..)
                 | Edit::Network(_)
                 | Edit::Param(..)
-                | Edit::Statements(_)
+                | Edit::Typed(_)
                 | Edit::Design(_)
                 | Edit::Safeguard(..)
         )

@@ -14,6 +14,7 @@ pub mod command;
 pub mod comparison;
 pub mod design;
 pub mod docs;
+pub mod editor;
 pub mod effect;
 pub mod embed;
 pub mod events;

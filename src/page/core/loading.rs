@@ -19,6 +19,8 @@ pub enum Chunk {
     Tools,
     /// The dialog for sharing, and the exports.
     Share,
+    /// The text editor for designs.
+    Editor,
 }
 
 impl Chunk {
@@ -27,6 +29,7 @@ impl Chunk {
         catalogue::not_loaded(match self {
             Chunk::Tools => "Some panels and dialogs",
             Chunk::Share => "The dialog for sharing",
+            Chunk::Editor => "The text editor",
         })
     }
 }

@@ -5,6 +5,7 @@ use std::rc::Rc;
 use crate::command::Selection;
 use crate::comparison::{CHOOSER, Comparison};
 use crate::docs::Docs;
+use crate::editor::TextEditor;
 use crate::effect::Effect;
 use crate::gallery::GALLERY;
 use crate::gallery::thumbnails::Thumbnails;
@@ -55,6 +56,8 @@ pub struct Model {
     pub tab: Tab,
     /// The side panel.
     pub panels: Panels,
+    /// The text editor for designs.
+    pub editor: TextEditor,
     /// Notices to the user.
     pub notices: Vec<Notice>,
     /// The dialog for sharing.
@@ -185,6 +188,7 @@ impl Model {
         let auto = setting(settings::PACE) != Some("even");
         Model {
             snapshot: ByAddress::new(crate::snapshot::snapshot(&mut pane)),
+            editor: TextEditor::new(setting(settings::DRAFT), pane.session.document_id()),
             panes: Panes::new(pane),
             history: History::default(),
             comparison: Comparison::default(),

@@ -141,6 +141,7 @@ impl Model {
                 self.edit(edit);
             }
             Command::Design(change) => self.change_design(change),
+            Command::Editor(command) => return self.execute_editor(command),
             Command::NewDesign => self.new_design(),
             Command::ActFromText(text) => self.act_from_text(text),
             Command::FindMember(name) => self.menu.query = name.trim().into(),

@@ -17,6 +17,7 @@ pub mod services;
 pub mod slide;
 pub mod storage;
 pub mod table;
+pub mod textarea;
 pub mod theme;
 pub mod transfer;
 pub mod transform;

@@ -110,7 +110,7 @@ fn paste(event: &web_sys::Event, run: &Callback<Command>) {
     let text = data.get_data("text/plain").unwrap_or_default();
     if within("input, textarea, select, [contenteditable], dialog") {
         // The text field of a design does not understand what other tools write, but the page does.
-        if !within(".lines") || !import::is_of_another_tool(&text) {
+        if !within(".lines, .editor") || !import::is_of_another_tool(&text) {
             return;
         }
         event.prevent_default();

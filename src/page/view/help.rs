@@ -8,7 +8,7 @@ use page_core::panels::HELP;
 use yew::prelude::*;
 
 /// Gestures and keys that are not in the table of shortcuts, grouped by device.
-const GESTURES: [(&str, &[(&str, &str)]); 4] = [
+const GESTURES: [(&str, &[(&str, &str)]); 5] = [
     (
         "Mouse",
         &[
@@ -45,6 +45,16 @@ const GESTURES: [(&str, &[(&str, &str)]); 4] = [
             ("→ ← on the lanes", "Event by event; the Page keys move further"),
             ("Ctrl Z", "Undo; with Shift: redo"),
             ("Esc", "Close what is open, one thing at a time"),
+        ],
+    ),
+    (
+        "In the text of a design",
+        &[
+            ("Ctrl Space", "List what can be written here"),
+            ("Tab", "Take a completion, or indent; with Shift, indent less"),
+            ("Ctrl /", "Make comments of the lines, or code again"),
+            ("Ctrl Enter", "Run the text now"),
+            ("Esc, then Tab", "Leave the text"),
         ],
     ),
     (

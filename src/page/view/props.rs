@@ -3,7 +3,7 @@
 
 use yew::prelude::*;
 
-use crate::view::panels::Details;
+use crate::view::panels::{Details, EditorView};
 use compare::Side;
 use export::Format;
 use page_core::command::Command;
@@ -29,6 +29,7 @@ pub type View = for<'a> fn(&Page<'a>) -> Html;
 pub struct LazyChunks {
     pub tools: Option<&'static Tools>,
     pub share: Option<&'static Share>,
+    pub editor: Option<&'static EditorView>,
 }
 
 /// The views that open when the user asks for them.

@@ -41,11 +41,6 @@ pub fn selected(scenario: &Scenario, frame: &Frame, selection: Selection) -> Opt
     parts.into_iter().flatten().find_map(|part| Some((part.clone(), (editor.form)(&lines, &part)?)))
 }
 
-/// What is wrong with statements, as typed.
-pub fn mistake(scenario: &Scenario, text: &str) -> Option<String> {
-    scenario.clone().set_statements(text).err()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -3,6 +3,7 @@
 pub mod press;
 
 use crate::command::Command;
+use crate::editor::command::EditorCommand;
 use crate::events::command::EventsCommand;
 use crate::keys::press::KeyPress;
 use crate::notes::command::NoteCommand;
@@ -114,6 +115,12 @@ pub const KEYS: &[Key] = &[
         name: "/",
         help: "Search the events",
         command: || Command::Panels(PanelCommand::Events(EventsCommand::Find)),
+    },
+    Key {
+        keys: &["e"],
+        name: "E",
+        help: "Edit the design's text, or the faults",
+        command: || Command::Editor(EditorCommand::Open),
     },
     Key { keys: &["g"], name: "G", help: "All patterns", command: || Command::Gallery(true) },
     Key { keys: &["?"], name: "?", help: "This list", command: || Command::Help(true) },

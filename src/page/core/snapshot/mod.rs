@@ -9,8 +9,10 @@ use pattern::declare::Info;
 
 use crate::command::Selection;
 use crate::comparison::table::ComparisonTable;
+use crate::editor::Shown;
 use crate::events::Listing;
 use crate::inspector::Past;
+use crate::request::RequestPanel;
 use crate::session::compared::Compared;
 use crate::shared::ByAddress;
 use compare::services::Service;
@@ -84,6 +86,8 @@ pub struct Snapshot {
     pub idle: Vec<IdleAction>,
     /// Why the last typed action was invalid.
     pub fault_error: Option<String>,
+    /// The text of the design, while its editor is visible.
+    pub editor: Option<Shown>,
 }
 
 impl Snapshot {
@@ -136,6 +140,7 @@ pub fn snapshot(pane: &mut Pane) -> Snapshot {
         document: ByAddress(Rc::clone(session.document())),
         branch: session.branch(),
         fault_error: None,
+        editor: None,
         compared: None,
         blamed: Vec::new(),
         plots: ByAddress::new(Plots::new(session.info())),

@@ -15,6 +15,7 @@ impl Model {
     /// Computes the data for the panels.
     pub fn take_snapshot(&mut self) {
         let fault_error = self.panels.fault_error.clone();
+        let editor = self.editor_shown();
         let edition = self.panes.active().session.edition();
         let compared = self.compared.clone().filter(|it| it.edition == edition);
         let blamed = self.panes.active_mut().blamed();
@@ -45,6 +46,7 @@ impl Model {
         let snapshot = snapshot(pane);
         self.snapshot = ByAddress::new(Snapshot {
             fault_error,
+            editor,
             compared,
             blamed,
             plots,

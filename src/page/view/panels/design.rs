@@ -1,14 +1,13 @@
-//! A design that the scenario declares: its blocks and their settings, its promises, and its text.
+//! A design that the scenario declares: its blocks and their settings, and its promises.
 //!
 //! What there is to add and to set comes from the pattern's [`Editor`](pattern::editor::Editor).
 
 use crate::view::controls::{checked_of, icon_button, open_list, set_text, typed, value_of};
 use crate::view::panels::lines::Lines;
-use crate::view::panels::properties::remarks_of;
 use crate::view::panels::services::in_words;
-use page_core::command::{Command, Edit};
+use page_core::command::Command;
+use page_core::design::selected;
 use page_core::design::slider::{Slider, is_off};
-use page_core::design::{mistake, selected};
 use page_core::shared::ByAddress;
 use page_core::snapshot::Snapshot;
 use page_core::stage::command::StageCommand;
@@ -53,7 +52,6 @@ pub fn blocks(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     let times = service.map(in_words);
     html! {
         <div class="blocks">
-            { remarks_of(snapshot) }
             <div class="palette" role="group" aria-label={label.clone()}>
                 <span aria-hidden="true">{ label }</span>{ for editor.kinds.iter().map(add) }
             </div>
@@ -283,20 +281,6 @@ pub fn promises(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
             { for promises.made.iter().enumerate().map(row) }
             { more("Add a promise", "Add a promise".into(), promises.offered, add) }
             <p class="help">{ "To promise something about payments, add the step “fact done” where they happen, and give it a name." }</p>
-        </>
-    }
-}
-
-/// The design as text. What cannot be read changes nothing.
-pub fn text(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
-    let scenario = snapshot.scenario.clone();
-    let check = Callback::from(move |text: String| mistake(&scenario, &text));
-    let done = run.reform(|text| Command::Edit(Edit::Statements(text)));
-    let text = snapshot.scenario.setup.statements.join("\n");
-    html! {
-        <>
-            <Lines id="design" label="Design" {text} {check} {done} />
-            <p class="help">{ "One statement a line. Ctrl+Enter runs it." }</p>
         </>
     }
 }

@@ -34,6 +34,7 @@ use crate::view::panels::setup::Setup;
 use crate::view::search;
 use page_core::command::Command;
 use page_core::docs::Docs;
+use page_core::editor::Shown;
 use page_core::panels;
 use page_core::panels::SIDE;
 use page_core::panels::command::PanelCommand;
@@ -44,6 +45,7 @@ use page_core::search::panel::SearchPanel;
 use page_core::shared::{ByAddress, Declared};
 use page_core::snapshot::Snapshot;
 use pattern::declare::Info;
+use pattern::language::Language;
 use view::text;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
@@ -67,6 +69,8 @@ pub struct Side {
     pub docs: Docs,
     /// `None` until they are loaded.
     pub details: Option<Declared<Details>>,
+    /// `None` until it is loaded.
+    pub editor: Option<Declared<EditorView>>,
     pub run: Callback<Command>,
 }
 
@@ -76,6 +80,9 @@ pub struct Details {
     panel: fn(&Side, Panel) -> Html,
     search: fn(&Side, bool) -> Html,
 }
+
+/// Renders the text editor for designs, which is loaded when it is opened.
+pub struct EditorView(pub fn(&Shown, &'static dyn Language, &Callback<Command>) -> Html);
 
 pub static DETAILS: Details = Details {
     tab: Side::other_tab,
@@ -198,8 +205,12 @@ impl Side {
             | Panel::Divergence => html! {},
             Panel::Situation => situation::situation(snapshot, self.layout.silent, run),
             Panel::Blocks => design::blocks(snapshot, run),
+            Panel::Request => request::request(snapshot, run),
             Panel::Promises => design::promises(snapshot, run),
-            Panel::Statements => design::text(snapshot, run),
+            Panel::Statements => match (self.editor, &snapshot.editor, snapshot.scenario.pattern.language()) {
+                (Some(view), Some(shown), Some(language)) => (view.0.0)(shown, language, run),
+                _ => html! { <p class="help loading">{ "Not loaded yet" }</p> },
+            },
             Panel::Message => inspector::message(info.0, snapshot, run),
             Panel::Flights => inspector::flights(info.0, snapshot, run),
             Panel::Variables => inspector::variables(info.0, snapshot, run),

@@ -43,7 +43,7 @@ pub fn properties(snapshot: &ByAddress<Snapshot>, run: &Callback<Command>) -> Ht
 }
 
 /// What does not run as it is written: parameters, or parts of a design.
-pub fn remarks_of(snapshot: &Snapshot) -> Html {
+fn remarks_of(snapshot: &Snapshot) -> Html {
     let remark = |it: &String| html! { <p class="remark" role="note">{ format!("{it}.") }</p> };
     snapshot.remarks.iter().map(remark).collect()
 }

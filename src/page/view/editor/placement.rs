@@ -1,0 +1,42 @@
+//! Scrolls to the editor's cursor, and puts the list of completions beside it.
+
+use crate::dom::browser;
+use crate::view::editor::layer::ANCHOR;
+use view::geometry::clamp;
+use view::text::decimal::decimal;
+use wasm_bindgen::JsCast;
+use web_sys::{DomRect, Element, HtmlElement};
+
+/// The space around the cursor that is scrolled into view with it, in pixels.
+const MARGIN: f64 = 40.0;
+
+/// Places what belongs to the cursor, after the editor was rendered. `reveals` scrolls to it first.
+pub fn place(root: &Element, reveals: bool) -> Option<()> {
+    let find = |selector: &str| root.query_selector(selector).ok()?;
+    let (anchor, code) = (find(&format!(".{ANCHOR}"))?, find(".code")?);
+    if reveals {
+        reveal(&code, &anchor.get_bounding_client_rect(), MARGIN);
+    }
+    let popup: HtmlElement = find(".completions")?.dyn_into().ok()?;
+    reveal(&find("[role=listbox]")?, &find(".next")?.get_bounding_client_rect(), 0.0);
+    let [word, size, frame] = [&anchor, &*popup, root].map(Element::get_bounding_client_rect);
+    let panel = root.closest(".tab-body").ok()??.get_bounding_client_rect();
+    let below = panel.bottom().min(browser::page_height()) - word.bottom();
+    let is_above = below < size.height() && word.top() - panel.top().max(0.0) > below;
+    let top = if is_above { word.top() - size.height() - 3.0 } else { word.bottom() + 3.0 };
+    let left = clamp(word.left() - frame.left() - 9.0, 0.0, frame.width() - size.width());
+    for (name, pixels) in [("left", left), ("top", top - frame.top())] {
+        popup.style().set_property(name, &format!("{}px", decimal(pixels, 0))).ok()?;
+    }
+    Some(())
+}
+
+/// Scrolls an element as little as possible, so that a box in it is visible. The page stays where it is.
+fn reveal(scroller: &Element, wanted: &DomRect, margin: f64) {
+    let visible = scroller.get_bounding_client_rect();
+    let down = (wanted.bottom() + margin - visible.bottom()).max(0.0);
+    let up = (visible.top() + margin - wanted.top()).max(0.0);
+    if down != up {
+        scroller.set_scroll_top(scroller.scroll_top() + (down - up) as i32);
+    }
+}

@@ -70,7 +70,7 @@ impl Inquiry<'_> {
             Action::Partition(_) => format!("a partition cuts off {who}"),
             Action::Cut(_) => format!("the network loses all messages {who}"),
             Action::Shape(_, LinkChange { latency: Some(it), loss: None, .. }) => {
-                format!("messages {who} take {}", quantity(&it.to_string()))
+                format!("each message {who} takes {}", quantity(&it.to_string()))
             }
             Action::Shape(_, LinkChange { loss: Some(share), latency: None, .. }) => {
                 format!("the network loses {share} of the messages {who}")
@@ -81,11 +81,10 @@ impl Inquiry<'_> {
             Action::Clog(_) | Action::Swizzle(..) => {
                 format!("the network holds the messages of {who}")
             }
-            Action::Input(_, input) => {
-                self.input(input, block, &verb, fault.at).unwrap_or_else(written)
-            }
+            Action::Input(_, input) => self.input(input, block, &verb).unwrap_or_else(written),
             _ => written(),
         };
+        let cause = text.clone();
         let length = repair(fault, scenario).map(|end| duration(end.since(fault.at)));
         let text = match (length, action) {
             (Some(length), Action::Crash(_)) => format!(
@@ -99,7 +98,7 @@ impl Inquiry<'_> {
             (Some(length), _) => format!("for {length}, {text}"),
             (None, _) => text,
         };
-        self.find(Mechanism::Fault, fault.at, block, text).edge = edge;
+        self.find(Mechanism::Fault, fault.at, block, text).cause(cause).edge = edge;
     }
 
     fn input(
@@ -107,7 +106,6 @@ impl Inquiry<'_> {
         input: &str,
         block: usize,
         verb: &dyn Fn(&str, &str) -> String,
-        at: Time,
     ) -> Option<String> {
         let (system, name) = (self.system, self.system.block(block));
         let (input, operation) =
@@ -116,30 +114,23 @@ impl Inquiry<'_> {
         let of = operation.map(|it| format!(" for {it}")).unwrap_or_default();
         Some(match word {
             "latency" => {
-                let is_external = system.kind(block) == Block::External && operation.is_none();
-                let usual =
-                    self.usual(block, at).and_then(|it| it.quantile(500)).filter(|_| is_external);
-                let declared =
-                    system.architecture.blocks[block].latency.as_ref().filter(|_| is_external);
-                let usual =
-                    declared.map(|it| quantity(it.trim_end_matches('~'))).or(usual.map(duration));
-                match (usual, operation) {
-                    (Some(usual), _) => format!(
-                        "{} in {} instead of {usual}",
-                        verb("responds", "respond"),
-                        quantity(value)
-                    ),
-                    (None, Some(_)) => format!(
-                        "{} slow, and {} {}{of}",
-                        verb("turns", "turn"),
-                        "work takes",
-                        quantity(value)
-                    ),
-                    (None, None) => format!(
-                        "{} slow, and work takes {}",
-                        verb("turns", "turn"),
-                        quantity(value)
-                    ),
+                let declared = system.architecture.blocks[block].latency.as_ref();
+                let (time, who) = (quantity(value), verb("", ""));
+                match (declared, operation, system.kind(block)) {
+                    (Some(usual), None, _) => {
+                        let usual = quantity(usual.trim_end_matches('~'));
+                        format!("{} in {time} instead of {usual}", verb("responds", "respond"))
+                    }
+                    (_, _, Block::Store) => {
+                        format!("each {} at {who}takes {time}", operation.unwrap_or("statement"))
+                    }
+                    (_, None, Block::Cache | Block::Broker | Block::External) => {
+                        format!("{} in {time}", verb("responds", "respond"))
+                    }
+                    (_, Some(operation), _) => {
+                        format!("each step of work in {operation} at {who}takes {time}")
+                    }
+                    (_, None, _) => format!("each step of work at {who}takes {time}"),
                 }
             }
             "errors" => format!(

@@ -11,11 +11,26 @@ use super::waits::{self, Piece, Wait};
 use super::words::{count, duration, percent};
 
 /// From so many calls of one block in a row on, their number is a cause of a delay.
-const MANY: usize = 5;
+pub const MANY: usize = 5;
 
 /// Whether an error means that a caller has stopped waiting.
 pub fn is_timeout(error: Option<&str>) -> bool {
     matches!(error, Some("timeout" | "deadline exceeded"))
+}
+
+/// The last attempt of a call that has failed by a time with the error that has cost most time. A rate limit counts
+/// least: it is mostly the retries of other failures that reach it.
+fn costliest(call: SpanRef, until: Time) -> Option<usize> {
+    let has_failed = |it: &Attempt| {
+        it.to.is_some() && it.end <= until && it.error.is_some_and(|it| it != REDIRECTED)
+    };
+    let recent = || call.attempts.iter().enumerate().rev().take(64).filter(|it| has_failed(it.1));
+    let cost = |error: Option<&str>| {
+        let times =
+            recent().filter(|it| it.1.error == error).map(|it| it.1.end.since(it.1.start).0);
+        (error != Some("rate limited"), times.sum::<u64>())
+    };
+    recent().max_by_key(|it| (cost(it.1.error), it.0)).map(|it| it.0)
 }
 
 impl<'a> Inquiry<'a> {
@@ -32,7 +47,7 @@ impl<'a> Inquiry<'a> {
     pub fn delay(&mut self, span: SpanRef<'a>, from: Time, to: Time) {
         let Some(most) = waits::dominant(waits::pieces(span, from, to)) else { return };
         if let (Wait::Call(callee), MANY..) = (most.pieces[0].wait, most.pieces.len()) {
-            self.many_calls(span, callee, most.pieces.len());
+            self.many_calls(span, callee);
         }
         self.wait(most.pieces[0]);
     }
@@ -62,10 +77,11 @@ impl<'a> Inquiry<'a> {
         }
     }
 
-    fn many_calls(&mut self, span: SpanRef<'a>, callee: u8, calls: usize) {
+    fn many_calls(&mut self, span: SpanRef<'a>, callee: u8) {
+        let calls = span.children().filter(|it| it.callee() == Some(callee)).count();
         let (from, to) = (self.system.block_of(span.node), self.system.block_of_role(callee));
         let names = (self.system.block(from), self.system.role(callee));
-        let text = format!("{} calls {} {calls} times in a row for one request", names.0, names.1);
+        let text = format!("{} calls {} {calls} times for one request", names.0, names.1);
         self.find(Mechanism::FanOut, span.start, from, text).edge(from, to).lasting();
     }
 
@@ -159,7 +175,7 @@ impl<'a> Inquiry<'a> {
         match (call.error.unwrap_or_default(), last.filter(|it| call.attempts[*it].to.is_some())) {
             (CRASHED, _) => {}
             (RESET, _) if self.has_stopped(call.node, at) => self.stopped(call.node, at, None),
-            (_, Some(attempt)) => self.failed_attempt(call, attempt),
+            (_, Some(last)) => self.failed_attempt(call, costliest(call, at).unwrap_or(last)),
             ("pool timeout" | "deadline exceeded", _) => self.delay(call, call.start, at),
             ("bulkhead full", _) => {
                 let is_open =
@@ -218,7 +234,7 @@ impl<'a> Inquiry<'a> {
         self.deepest = Some(to);
         match (error, call.served(index)) {
             _ if self.is_exhausted() => {}
-            (Some("connection refused"), _) => self.stopped(node, end, Some(call)),
+            (Some("connection refused"), None) => self.stopped(node, end, Some(call)),
             (Some("unavailable" | REDIRECTED), None) => {
                 let text = format!(
                     "{} finds no primary of {}",
@@ -238,8 +254,7 @@ impl<'a> Inquiry<'a> {
             }
             (_, served) => {
                 let is_lost = served.is_none_or(|it| it.error == Some(CRASHED) && it.end <= end);
-                if !is_lost && self.system.kind(from) != Block::Load && call.trace.request.is_some()
-                {
+                if !is_lost && call.trace.request.is_some() {
                     let (caller, callee) = (self.system.block(from), self.system.block(to));
                     let waited = duration(end.since(attempt.start));
                     let text = format!("calls from {caller} to {callee} time out after {waited}");
@@ -260,7 +275,7 @@ impl<'a> Inquiry<'a> {
         let is_most = current.end.min(to).since(current.start.max(from)).0 * 2 >= to.since(from).0;
         let failed = |it: &Attempt| it.end <= to && it.error.is_some_and(|it| it != REDIRECTED);
         let failures = call.attempts.iter().filter(|it| failed(it)).count();
-        match call.attempts.iter().rposition(|it| failed(it) && is_sent(it)) {
+        match costliest(call, to) {
             Some(index) if failed(&current) || !is_most => {
                 if failures > 1 && call.end > call.attempts[index].end {
                     self.retried(call, failures);
@@ -342,13 +357,13 @@ impl<'a> Inquiry<'a> {
                 let share = percent(there as u64, recent.len() as u64);
                 format!("{caller} still sends {share}% of its calls to {name}, which is down")
             }
-            Some(_) => format!("calls from {caller} to {name} get no response, because it is down"),
+            Some(_) => format!("calls from {caller} to {name} get no response"),
             None => format!("calls from {caller} do not reach {name} in time"),
         };
         let has_choice =
             system.kind(to) == Block::Service && system.architecture.blocks[to].nodes.len() > 1;
         let detail = match (system.policy(from, to, "check"), system.policy(from, to, "eject")) {
-            _ if system.kind(to) == Block::Store => self.takeover(to),
+            _ if system.kind(to) == Block::Store => self.takeover(to).filter(|_| down.is_some()),
             (None, None) if has_choice => {
                 Some(format!("{edge} has no health check, and ejects no replica"))
             }
@@ -356,7 +371,9 @@ impl<'a> Inquiry<'a> {
             _ => None,
         };
         let cause = match down {
-            Some(_) if has_others => format!("{caller} keeps calling {name}, which is down"),
+            Some(_) if has_others && has_choice => {
+                format!("{caller} keeps calling {name}, which is down")
+            }
             Some(_) => format!("{name} is down"),
             None => format!("calls from {caller} do not reach {name}"),
         };

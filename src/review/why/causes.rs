@@ -170,17 +170,17 @@ impl Reruns<'_> {
         Ok(kept.into_iter().map(|it| faults[it].clone()).collect())
     }
 
-    /// When the promise breaks without some faults, and without the requests of a load from a time on: under the
+    /// When the promise breaks without some faults, and without the requests of a load: under the
     /// scenario's seed, and under the next ones.
     pub fn test(
         &self,
         faults: &[&Fault],
-        load: Option<(NodeId, Time)>,
+        load: Option<NodeId>,
         runs: u64,
     ) -> Result<Vec<Option<Time>>, String> {
         let mut scenario = self.without(faults.iter().copied());
-        if let Some((node, at)) = load {
-            scenario.act(at, Action::Crash(vec![node]))?;
+        if let Some(node) = load {
+            scenario.act(Time::ZERO, Action::Crash(vec![node]))?;
         }
         (0..runs)
             .map(|nth| self.broken(&scenario, Seed(scenario.setup.seed.0.wrapping_add(nth))))

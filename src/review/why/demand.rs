@@ -5,6 +5,7 @@ use pattern::architecture::Kind as Block;
 use run::monitor::Window;
 
 use super::Mechanism;
+use super::calls::MANY;
 use super::findings::Inquiry;
 use super::traces::SpanRef;
 use super::words::{self, per_second, percent, rate};
@@ -29,21 +30,23 @@ impl<'a> Inquiry<'a> {
     /// Explains the requests that a block has got between two times. Its findings get this weight at most.
     pub fn demand(&mut self, block: usize, start: Time, at: Time, weight: u8) {
         let first = self.findings.len();
-        let mut block = Some(block);
+        let (mut next, mut hops) = (Some(block), 0);
         // Events can lead in a circle.
-        for _ in 0..self.system.architecture.blocks.len() {
-            block = block.and_then(|it| self.amplification(it, start, at));
+        while let Some(it) = next.filter(|_| hops < self.system.architecture.blocks.len()) {
+            (next, hops) = (self.amplification(it, block, start, at), hops + 1);
         }
         for finding in &mut self.findings[first..] {
-            let is_specific =
-                matches!(finding.mechanism, Mechanism::ColdCache | Mechanism::Conflicts);
+            let is_specific = matches!(
+                finding.mechanism,
+                Mechanism::ColdCache | Mechanism::Conflicts | Mechanism::FanOut
+            );
             finding.weight = if is_specific { finding.weight } else { finding.weight.min(weight) };
         }
     }
 
     /// Finds what multiplies the calls on the edge to a block that has grown most. Returns its caller if that gets
-    /// more requests itself.
-    fn amplification(&mut self, to: usize, start: Time, at: Time) -> Option<usize> {
+    /// more requests itself. In the end they all go to the block `loaded`.
+    fn amplification(&mut self, to: usize, loaded: usize, start: Time, at: Time) -> Option<usize> {
         let architecture = &self.system.architecture;
         let edges = architecture.edges.iter().enumerate().filter(|it| it.1.to == to);
         let edges = edges.map(|(index, edge)| {
@@ -60,23 +63,19 @@ impl<'a> Inquiry<'a> {
         };
         let it = edges.max_by_key(growth)?;
         let (caller, before) = (self.window(it.from, start, at), self.usual(it.from, start));
-        self.retries(&it, at);
-        let is_explained = self.cold_cache(&it, start, at) || self.many_conflicts(&it, &caller, at);
-        let (name, callee) = (self.system.block(it.from), self.system.block(to));
-        let each = u64::from(it.now.requests) * 10 / u64::from(caller.requests.max(1));
-        let is_broker = self.system.kind(it.from) == Block::Broker;
-        if !is_explained
-            && each >= 50
-            && caller.requests > 0
-            && !is_broker
-            && !self.has_found(Mechanism::FanOut, it.from)
-        {
-            let text =
-                format!("{name} calls {callee} {} times for each request", words::tenths(each));
-            self.find(Mechanism::FanOut, self.calm(start), it.from, text)
-                .edge(it.from, to)
-                .weight(5);
+        let has_grown = it
+            .usual
+            .as_ref()
+            .is_none_or(|usual| percent(attempts(&it.now), attempts(usual)) >= HIGHER);
+        if !has_grown && !self.run.causes.is_empty() {
+            return None;
         }
+        self.retries(&it, loaded, at);
+        if !self.cold_cache(&it, start, at) && !self.many_conflicts(&it, &caller, at) {
+            self.fan_out(&it, start, at);
+        }
+        let (name, is_load) =
+            (self.system.block(it.from), self.system.kind(it.from) == Block::Load);
         let requests = |it: &Window| per_second(it.requests, it.span);
         // A few more can be chance.
         let is_more = |usual: &Window| {
@@ -85,16 +84,48 @@ impl<'a> Inquiry<'a> {
                 && u64::from(caller.requests) > expected + 3 * expected.isqrt()
         };
         let before = before.filter(is_more)?;
-        if self.system.kind(it.from) != Block::Load {
+        if !is_load {
             return Some(it.from);
         }
-        if !self.is_injected("rate", it.from) && !self.has_found(Mechanism::Surge, it.from) {
+        let varies = ["ramp", "burst", "daily"]
+            .iter()
+            .any(|key| self.system.setting(it.from, key).is_some());
+        if varies
+            && !self.is_injected("rate", it.from)
+            && !self.has_found(Mechanism::Surge, it.from)
+        {
             let (now, usual) =
                 (rate(caller.requests, caller.span), rate(before.requests, before.span));
             let text = format!("the load from {name} rises from {usual} to {now}");
             self.find(Mechanism::Surge, start, it.from, text).edge(it.from, to).weight(4);
         }
         None
+    }
+
+    /// Finds out whether the requests of a caller make many calls along an edge.
+    fn fan_out(&mut self, it: &Traffic, start: Time, at: Time) {
+        let system = self.system;
+        let requests = self.traces.spans(&|span| {
+            span.callee().is_none()
+                && system.block_of(span.node) == it.from
+                && (start..=at).contains(&span.start)
+        });
+        let is_along =
+            |call: &SpanRef| call.callee().is_some_and(|role| usize::from(role) == it.to);
+        let counts = requests
+            .iter()
+            .filter(|it| it.end != Time::NEVER)
+            .map(|it| it.children().filter(is_along).count() as u64);
+        let mut counts: Vec<u64> = counts.filter(|it| *it > 0).collect();
+        kernel::order::by_key(&mut counts, |it| *it);
+        let each = counts.get(counts.len() / 2).filter(|it| **it >= MANY as u64);
+        if let Some(each) = each.filter(|_| !self.has_found(Mechanism::FanOut, it.from)) {
+            let (name, callee) = (system.block(it.from), system.block(it.to));
+            let text = format!("{name} calls {callee} {each} times for one request");
+            self.find(Mechanism::FanOut, self.calm(Time::ZERO), it.from, text)
+                .edge(it.from, it.to)
+                .weight(5);
+        }
     }
 
     /// When something became true of the samples of a part, and has mostly stayed so until a time.
@@ -112,7 +143,7 @@ impl<'a> Inquiry<'a> {
         since
     }
 
-    fn retries(&mut self, it: &Traffic, at: Time) {
+    fn retries(&mut self, it: &Traffic, loaded: usize, at: Time) {
         let (system, Traffic { from, to, now, .. }) = (self.system, it);
         let factor = |it: &Window| percent(it.attempts, it.requests);
         let usual = it.usual.as_ref().map_or(100, factor).max(100);
@@ -146,14 +177,15 @@ impl<'a> Inquiry<'a> {
                 (false, None) => ", without a retry budget",
                 (false, Some(_)) => "",
             };
-            let times = retries.value.parse().map_or_else(|_| String::new(), words::times);
-            format!("{} retries up to {times}{lacks}", system.edge(*from, *to))
+            let times =
+                if retries.value == "1" { "1 retry".into() } else { format!("{retries} retries") };
+            format!("{} allows {times}{lacks}", system.edge(*from, *to))
         });
         let since = self.onset(it.part, at, &|it| it.retries() > 0);
         self.find(Mechanism::Retries, since, *from, text)
             .edge(*from, *to)
             .detail(detail)
-            .cause(format!("{noun} from {caller} keep {callee} overloaded"))
+            .cause(format!("{noun} from {caller} keep {} overloaded", system.block(loaded)))
             .weight(7);
     }
 

@@ -31,6 +31,9 @@ fn done(inquiry: &Inquiry, trace: &Trace, mark: &Mark) -> String {
             format!("{name} takes {fact} back for request {request}")
         }
         Effect::Fact { name: fact, .. } => format!("request {request} is {fact} at {name}"),
+        Effect::Wrote { key, before, after, .. } if before == after => {
+            format!("request {request} writes key {key} at {name}")
+        }
         Effect::Wrote { key, before, after, .. } => {
             format!("request {request} changes key {key} at {name} from {before} to {after}")
         }
@@ -167,7 +170,7 @@ impl<'a> Inquiry<'a> {
             false => format!("ends with “{error}”"),
         };
         let order = if effect.at <= attempt.end {
-            "after it has taken effect"
+            "although it has taken effect"
         } else {
             "but takes effect later"
         };
@@ -244,7 +247,9 @@ impl<'a> Inquiry<'a> {
                 }
             }
         }
-        first.into_iter().for_each(|it| self.effect(trace, it));
+        // The violation itself names a fact.
+        let write = first.filter(|it| matches!(it.effect, Effect::Wrote { .. }));
+        write.into_iter().for_each(|it| self.effect(trace, it));
     }
 
     /// Returns whether the store of an effect cannot publish its outbox at a time, or has gone down since.
@@ -310,14 +315,14 @@ impl<'a> Inquiry<'a> {
         let (text, detail) = match failed {
             _ if has_stopped => (
                 format!(
-                    "{} goes down in the middle of {operation}, before {missing}",
+                    "{} goes down in the middle of the operation {operation}, before {missing}",
                     system.node(span.node)
                 ),
-                "nothing resumes the operation in time, or undoes its earlier steps".to_string(),
+                "nothing resumes the operation in time or undoes its earlier steps".to_string(),
             ),
             Some(call) => (
                 format!(
-                    "{what} fails at the step “{}” with “{}”",
+                    "{what} fails, because its call “{}” ends with “{}”",
                     call.operation,
                     call.error.unwrap_or_default()
                 ),
@@ -333,7 +338,9 @@ impl<'a> Inquiry<'a> {
             ),
         };
         let cause = match failed {
-            _ if has_stopped => format!("a crash of {name} interrupts {operation} halfway"),
+            _ if has_stopped => {
+                format!("{name} goes down halfway through the operation {operation}")
+            }
             Some(call) => format!(
                 "{name} stops halfway when “{}” fails, and nothing repairs that",
                 call.operation

@@ -1,5 +1,6 @@
 //! Explains what has become of an event: why it is late, lost, or delivered again.
 
+use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::tracing::{Change, Effect};
 
@@ -84,7 +85,7 @@ impl<'a> Inquiry<'a> {
                     ));
             }
             Some((since, None)) if last.is_none_or(|it| it.error.is_some() && it.start > since) => {
-                let text = format!("{queue} commits the event before {name} has processed it");
+                let text = format!("{queue} has committed the event before {name} processes it");
                 self.find(Mechanism::Abandonment, since, broker, text)
                     .edge(broker, consumer)
                     .detail(
@@ -92,10 +93,12 @@ impl<'a> Inquiry<'a> {
                             .to_string(),
                     );
             }
-            _ if self.poll_timeout(broker, consumer, it.published.at, at) => return,
+            _ if self.poll_timeout((broker, consumer), None, it.published.at, at) => return,
             None if last.is_some_and(|it| it.error.is_some() && it.end <= at) => {
-                return last.into_iter().for_each(|it| self.redelivery(it, at));
+                return self.redelivery(spans[0], at);
             }
+            // The rest of its batch keeps it from being committed.
+            None if last.is_some_and(|it| it.end <= at) => return self.backlog(it, at),
             _ if last.is_none_or(|last| last.start.since(it.published.at) > last.length(at)) => {
                 return self.backlog(it, last.map_or(at, |it| it.start));
             }
@@ -135,7 +138,7 @@ impl<'a> Inquiry<'a> {
         let detail = match others.len() {
             0 => format!("{name} processes none in that time"),
             _ => format!(
-                "events are published at {}, and {name} completes {}",
+                "new events arrive at {}, and {name} completes {}",
                 rate(seen.successes, seen.span),
                 rate(done, seen.span)
             ),
@@ -151,7 +154,11 @@ impl<'a> Inquiry<'a> {
             .cause(cause)
             .lasting();
         if let Some(worst) = worst {
-            return self.redelivery(**worst, at);
+            let first = worst
+                .trace
+                .refs()
+                .find(|span| self.is_consumption(span, it) && span.error.is_some());
+            return self.redelivery(first.unwrap_or(**worst), at);
         }
         let pieces = others.iter().flat_map(|it| waits::pieces(*it, since, at)).collect();
         let busy: u64 = others.iter().map(|it| it.end.min(at).since(it.start.max(since)).0).sum();
@@ -178,7 +185,13 @@ impl<'a> Inquiry<'a> {
     }
 
     /// Returns whether a broker has removed consumers of a block for their slowness between two times.
-    fn poll_timeout(&mut self, broker: usize, consumer: usize, from: Time, to: Time) -> bool {
+    fn poll_timeout(
+        &mut self,
+        (broker, consumer): (usize, usize),
+        only: Option<NodeId>,
+        from: Time,
+        to: Time,
+    ) -> bool {
         let system = self.system;
         let evictions = self.traces.changes.iter().filter_map(|it| match it.2 {
             Change::Evicted { member, is_slow: true }
@@ -189,7 +202,10 @@ impl<'a> Inquiry<'a> {
             _ => None,
         });
         let evictions: Vec<_> = evictions.collect();
-        let Some(&(at, member)) = evictions.iter().find(|it| (from..=to).contains(&it.0)) else {
+        let Some(&(at, member)) = evictions
+            .iter()
+            .find(|it| (from..=to).contains(&it.0) && only.is_none_or(|only| only == it.1))
+        else {
             return false;
         };
         let Some(timeout) = system.policy(broker, consumer, "timeout").and_then(|it| it.duration())
@@ -256,7 +272,7 @@ impl<'a> Inquiry<'a> {
         let later: Vec<SpanRef> =
             span.trace.refs().filter(|it| is_later(it) && it.start <= at).collect();
         let next = later.first().map_or(at, |it| it.start);
-        if self.poll_timeout(broker, consumer, delivered, next) {
+        if self.poll_timeout((broker, consumer), Some(span.node), delivered, next) {
             return;
         }
         let timeout = system.policy(broker, consumer, "timeout").and_then(|it| it.duration());
@@ -268,6 +284,9 @@ impl<'a> Inquiry<'a> {
             }
             Some(CRASHED | RESET) if self.has_stopped(span.node, span.end) => {
                 format!("{name} has stopped before it has committed the event")
+            }
+            Some(error) if system.setting(broker, "partitions").is_some() => {
+                format!("it ends with “{error}” at {name}, and holds up the rest of its partition")
             }
             Some(error) => format!("processing it at {name} has ended with “{error}”"),
             None => match timeout.filter(|it| span.end > delivered + *it) {
@@ -290,11 +309,20 @@ impl<'a> Inquiry<'a> {
             self.find(Mechanism::Redelivery, next, broker, text)
                 .edge(broker, consumer)
                 .detail(reason)
-                .cause(format!("{queue} delivers an event to {block} again"))
+                .cause(match later.len() {
+                    1 => format!("{queue} delivers an event to {block} again"),
+                    _ => format!("{queue} keeps delivering an event on which {block} fails"),
+                })
                 .weight(6);
         }
         if crashed.is_none() && (span.error.is_some() || span.end > next) {
             self.trouble(span, next);
+        }
+        let is_one_off = |it: &SpanRef| system.setting(system.block_of(it.node), "once").is_some();
+        if let Some(root) = span.trace.root().filter(is_one_off) {
+            let (load, request) = (system.block_of(root.node), span.trace.request.unwrap_or(0));
+            let text = format!("{} sends request {request}", system.block(load));
+            self.find(Mechanism::Effect, root.start, load, text).weight(3).trigger = Some(load);
         }
     }
 }

@@ -50,7 +50,7 @@ pub struct Finding {
     pub mechanism: Mechanism,
     pub at: Time,
     pub block: usize,
-    /// The other end of its edge, which begins at `block` if this is a callee.
+    /// The caller and the callee of its edge.
     pub edge: Option<(usize, usize)>,
     pub text: String,
     pub detail: String,
@@ -205,9 +205,10 @@ pub fn select(
         }
     });
     // A timeout is only worth a step if little else is known.
-    if findings.len() > 2 {
-        findings.retain(|it| it.weight > 1);
-    }
+    let is_known = findings.iter().any(|it| it.weight > 2);
+    findings.retain(|it| it.weight > 1 || !is_known);
+    // The chain begins with the fault.
+    findings.retain(|it| it.mechanism != Mechanism::Effect || it.at >= first);
     while findings.len() > room {
         // Of equal ones, those in the middle go first: the ends of a long path say most.
         let middle = findings.len() / 2;
@@ -216,12 +217,17 @@ pub fn select(
         findings.remove(lightest.map_or(0, |it| it.0));
     }
     findings.reverse();
-    let mut latest = first;
-    for finding in findings.iter_mut().filter(|it| it.lasts) {
+    let (mut latest, mut earliest) = (first, last);
+    for finding in findings.iter_mut().filter(|it| it.lasts && it.weight > 2) {
         latest = latest.max(finding.at);
         finding.at = latest;
     }
-    findings.iter_mut().for_each(|it| it.at = it.at.min(last));
+    // What one request shows of a usual state is also so when the effects of that state begin.
+    for finding in findings.iter_mut().rev().filter(|it| it.lasts) {
+        earliest = earliest.min(finding.at);
+        finding.at = earliest;
+    }
+    findings.iter_mut().for_each(|it| it.at = it.at.min(last).max(first));
     by_key(&mut findings, |it| it.at.0);
     findings
 }

@@ -21,6 +21,9 @@ const REACH: (Duration, Duration) = (Duration::secs(1), Duration::secs(64));
 /// How long a request is followed at most, and how long after its last span, for events that are still to come.
 const FOLLOWED: (Duration, Duration) = (Duration::secs(60), Duration::millis(500));
 
+/// For how many records it is followed beyond the moment at which it was chosen.
+const BUDGET: u32 = 1_000_000;
+
 /// Which request to follow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Choice {
@@ -75,7 +78,7 @@ pub struct Follower {
 
 enum Stage {
     Looking { reach: Duration, survey: Survey },
-    Following { request: Request, traces: Box<Traces> },
+    Following { request: Request, traces: Box<Traces>, budget: u32 },
 }
 
 /// The requests of a stretch of a run.
@@ -153,7 +156,7 @@ impl Follower {
                 let (reach, survey) = (*reach, std::mem::take(survey));
                 self.look_further(sim, reach, &survey).err().map(Err)
             }
-            Stage::Following { request, traces } => {
+            Stage::Following { request, traces, budget } => {
                 let (number, last) = (request.number, request.start + FOLLOWED.0);
                 let least = self.symptom.as_ref().map_or(request.start, |it| it.at);
                 let until = |traces: &Traces| {
@@ -166,9 +169,12 @@ impl Follower {
                         }
                     });
                 // It may have got further spans on the way.
-                let next = until(traces);
-                let is_done = has_arrived && self.replay.advance(next, 0, &mut |_, _, _| {})
-                    || self.replay.now() > next;
+                let (next, now) = (until(traces), self.replay.now());
+                if now > self.at.max(request.start) {
+                    *budget = budget.saturating_sub(records);
+                }
+                let is_over = has_arrived && self.replay.advance(next, 0, &mut |_, _, _| {});
+                let (is_done, next) = (is_over || *budget == 0, if is_over { next } else { now });
                 let trace = traces.of(number).filter(|_| is_done);
                 let waterfall = trace.map(|it| Waterfall::of(&self.system, *request, it, next));
                 is_done.then(|| waterfall.ok_or_else(|| "That request was not found again.".into()))
@@ -183,12 +189,15 @@ impl Follower {
         reach: Duration,
         survey: &Survey,
     ) -> Result<(), String> {
-        let is_whole =
-            self.at - reach == Time::ZERO && !matches!(self.choice, Choice::Beside { .. });
+        let is_whole = self.at - reach == Time::ZERO
+            && !matches!(
+                self.choice,
+                Choice::Beside { is_later: true, .. } | Choice::Beside { has_failed: true, .. }
+            );
         let is_last = is_whole || reach >= REACH.1 && !matches!(self.choice, Choice::Number(_));
         if let Some(request) = self.pick(survey, is_last) {
             self.replay = replay(sim, request.start)?;
-            self.stage = Stage::Following { request, traces: Box::default() };
+            self.stage = Stage::Following { request, traces: Box::default(), budget: BUDGET };
         } else if !is_last {
             self.replay = replay(sim, self.at - reach * 4)?;
             self.stage = Stage::Looking { reach: reach * 4, survey: Survey::default() };
@@ -208,7 +217,10 @@ impl Follower {
                         if is_later { "later" } else { "earlier" },
                         if has_failed { "failed " } else { "" },
                     );
-                    format!("This load has no {side} {kind}request {time}.")
+                    match is_later || self.at - reach > Time::ZERO {
+                        true => format!("This load has no {side} {kind}request {time}."),
+                        false => format!("This load has no {side} {kind}request."),
+                    }
                 }
             });
         }

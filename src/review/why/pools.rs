@@ -50,7 +50,7 @@ impl<'a> Inquiry<'a> {
     /// Explains why a span has waited for a pool between two times, or was turned away at that time.
     pub fn full_pool(&mut self, waiter: SpanRef<'a>, pool: Pool, from: Time, to: Time) {
         let Some(it) = self.saturation(waiter.node, pool, from, to) else { return };
-        let (block, holder) = (it.block, it.most.pieces[0]);
+        let (block, holder) = (it.block, waits::typical(&it.most.pieces));
         let is_known = |finding: &super::findings::Finding| {
             finding.block == block && finding.text.starts_with(&self.members(&it))
         };
@@ -72,6 +72,7 @@ impl<'a> Inquiry<'a> {
             Wait::Work => false,
             _ => true,
         };
+        let mut is_slow = false;
         if is_blocked {
             let index = self.findings.len();
             self.blocked(&it, start);
@@ -79,13 +80,18 @@ impl<'a> Inquiry<'a> {
             self.wait(holder);
             self.name_the_hold(&it, index, waiter);
         } else {
+            let (index, name) = (self.findings.len(), self.system.block(block));
             self.overloaded(&it, start);
-            if holder.wait == Wait::Work {
-                self.slower_work(holder.span);
+            is_slow = holder.wait == Wait::Work && self.slower_work(holder.span);
+            if is_slow {
+                let cause = format!("slow work keeps {} busy", self.members(&it));
+                self.findings[index].cause(cause).weight(4);
+            } else {
+                self.findings[index].cause(format!("{name} gets more requests than it can serve"));
             }
         }
         if !matches!(pool, Pool::Connections(_)) {
-            self.demand(block, start, it.at, if is_blocked { 3 } else { 7 });
+            self.demand(block, start, it.at, if is_blocked || is_slow { 3 } else { 7 });
             self.lost_replicas(block, it.at);
         }
     }
@@ -263,7 +269,13 @@ impl<'a> Inquiry<'a> {
         let alike = self.traces.spans(&is_alike);
         let calls = |it: &SpanRef| it.children().any(|it| it.callee() == Some(role));
         let is_served = |it: &SpanRef| it.end != Time::NEVER && it.error.is_none();
-        if index == 0 && !is_pool && alike.iter().any(is_served) && !alike.iter().any(calls) {
+        let is_first_hop = waiter.ancestors().count() <= 3;
+        if index == 0
+            && is_first_hop
+            && !is_pool
+            && alike.iter().any(is_served)
+            && !alike.iter().any(calls)
+        {
             let (operation, callee) = (&waiter.operation, system.role(role));
             self.remark = Some(format!(
                 "their operation {operation} never calls {callee}, but shares the workers of {name}"
@@ -274,16 +286,12 @@ impl<'a> Inquiry<'a> {
     /// A pool has more work than it can do.
     fn overloaded(&mut self, it: &Saturation<'a>, start: Time) {
         let text = format!("{} busy, and {}", self.members_that(it, ["are", "is"]), self.queue(it));
-        let name = self.system.block(it.block);
         let detail = self.wasted(it, start).or_else(|| self.rates(it, start));
-        self.find(Mechanism::Overload, it.since, it.block, text)
-            .detail(detail)
-            .cause(format!("{name} gets more requests than it can serve"))
-            .lasting();
+        self.find(Mechanism::Overload, it.since, it.block, text).detail(detail).lasting();
     }
 
     fn queue(&self, it: &Saturation) -> String {
-        let is_one = self.system.architecture.blocks[it.block].nodes.len() == 1;
+        let is_one = self.members(it).ends_with(self.system.node(it.node));
         let place =
             if is_one { String::new() } else { format!(" at {}", self.system.node(it.node)) };
         match it.waiting {
@@ -302,24 +310,28 @@ impl<'a> Inquiry<'a> {
             .then(|| format!("requests arrive at {arrive}, and it completes {done_rate}"))
     }
 
-    /// The share of its work that a node finishes after the caller's timeout, if that is most.
+    /// The share of its work that a node finishes only after the caller's timeout, if that is most.
     fn wasted(&self, it: &Saturation, start: Time) -> Option<String> {
         let done = self.traces.spans(&|span| {
-            span.node == it.node && !span.slots.is_empty() && (start..=it.at).contains(&span.end)
+            span.node == it.node
+                && span.end >= start
+                && span.slots.first().is_some_and(|slot| slot.0 <= it.at)
         });
         let is_late = |span: &&SpanRef| {
             let attempt = span.attempt().zip(span.parent()).map(|(nth, call)| call.attempts[nth]);
             attempt.is_some_and(|it| is_timeout(it.error) && it.end < span.end)
         };
         let share = percent(done.iter().filter(is_late).count() as u64, done.len() as u64);
-        (share > 50)
-            .then(|| format!("{share}% of its responses come after the caller has timed out"))
+        (share > 50).then(|| {
+            format!("{share}% of its work is for callers that time out before it responds")
+        })
     }
 
     /// Explains a span whose own work is the reason of a delay.
     pub fn slow_work(&mut self, span: SpanRef<'a>) {
         let block = self.system.block_of(span.node);
-        if !self.slower_work(span) {
+        let is_held_up = self.run.causes.iter().any(|it| it.delays(span.node));
+        if !self.slower_work(span) && !is_held_up {
             let (name, length) = (self.system.block(block), duration(self.work(&span)));
             let text = format!("{name} itself needs {length} for {}", span.operation);
             let is_load = span.kind == Kind::Request;
@@ -440,12 +452,18 @@ impl<'a> Inquiry<'a> {
             });
         }
         let text = format!("{waiter_name} waits {waited} for {mode} {scope} lock on {store}");
+        let index = self.findings.len();
         self.find(Mechanism::LockQueue, since, block, text)
             .edge(waiter, block)
             .detail(timeout)
-            .cause(format!(
-                "{holder_name} holds a {scope} lock on {store} that {waiter_name} needs"
-            ));
+            .cause(match waiter == holder {
+                true => {
+                    format!("the requests of {waiter_name} queue for one {scope} lock on {store}")
+                }
+                false => format!(
+                    "{holder_name} holds a {scope} lock on {store} that {waiter_name} needs"
+                ),
+            });
         if self.findings.iter().filter(|it| it.mechanism == Mechanism::LockQueue).count() > 3 {
             return;
         }
@@ -463,10 +481,13 @@ impl<'a> Inquiry<'a> {
                 ),
                 None,
             ),
-            None if owner.end <= since => ("although its request has ended".into(), None),
+            None if owner.end <= since => ("although its request is gone".into(), None),
             piece => ("meanwhile".into(), piece),
         };
         let text = format!("a transaction of {holder_name} holds a lock on {store} {doing}");
+        if doing.starts_with("while") {
+            self.findings[index].cause(text.clone());
+        }
         self.find(Mechanism::LockQueue, granted, holder, text)
             .edge(holder, block)
             .weight(5)

@@ -31,7 +31,7 @@ impl<'a> Inquiry<'a> {
         let down = phases.iter().take_while(|it| !matches!(it.1, Phase::Ready | Phase::Draining));
         let (name, setting) = (system.node(node), |key| system.setting(block, key));
         let Some(&(since, phase)) = down.last() else {
-            if self.changes(node, at).next().is_none() && call.is_none() {
+            if system.kind(block) == pattern::architecture::Kind::Store {
                 let text = format!("{name} steps down as the primary, and resets its connections");
                 self.find(Mechanism::Failover, at, block, text);
             }
@@ -84,7 +84,7 @@ impl<'a> Inquiry<'a> {
             .traces
             .all()
             .find_map(|trace| Some(trace.at(trace.marks.iter().find(is_it)?.span?)));
-        let Some(span) = culprit else { return };
+        let Some(span) = culprit else { return self.startup(node, at) };
         let crashes: Vec<Time> = span
             .trace
             .marks
@@ -114,10 +114,8 @@ impl<'a> Inquiry<'a> {
         }
         if let Some((root, load)) = span.trace.root().zip(load) {
             let (request, from) = (span.trace.request.unwrap_or(0), system.block(load));
-            let text = format!(
-                "{from} sends request {request}, which reaches a step that crashes in {}",
-                span.operation
-            );
+            let text =
+                format!("{from} sends request {request}, on which {} crashes", span.operation);
             self.find(Mechanism::CrashLoop, root.start, load, text).weight(3).trigger = Some(load);
         }
     }
@@ -137,12 +135,33 @@ impl<'a> Inquiry<'a> {
         };
         let Some((since, node)) = nodes().filter_map(gone).max() else { return };
         let text = format!(
-            "{} knows of no replica of {} that is ready",
-            system.block(from),
-            system.block(to)
+            "no replica of {} is ready for calls from {}",
+            system.block(to),
+            system.block(from)
         );
         self.find(Mechanism::Unreachable, since, to, text).edge(from, to).weight(5);
-        self.stopped(node, since, None);
+        let is_crash = |it: &(Time, Change)| it.1 == Change::Process(Phase::Crashed);
+        let mut changes =
+            self.changes(node, call.end).take_while(|it| it.1 != Change::Process(Phase::Ready));
+        match changes.find(is_crash) {
+            Some((at, _)) => self.crash(node, at),
+            None => self.startup(node, call.end),
+        }
+    }
+
+    /// Finds out whether the operation that a new process runs fails at a time, or is still running.
+    fn startup(&mut self, node: NodeId, at: Time) {
+        let spans = self.traces.spans(&|it| {
+            it.node == node && it.kind == Kind::Request && it.start <= at && at <= it.end
+        });
+        let Some(&span) = spans.first() else { return };
+        let (block, name) = (self.system.block_of(node), self.system.node(node));
+        let how = if span.end == at && span.error.is_some() { "fails" } else { "takes long" };
+        let text =
+            format!("{name} does not become ready, because its operation {} {how}", span.operation);
+        let cause = format!("the start of {name} {how}");
+        self.find(Mechanism::CrashLoop, span.start, block, text).cause(cause);
+        self.trouble(span, at);
     }
 
     /// Returns whether a caller takes replicas of a block for unhealthy at a time.
@@ -186,11 +205,11 @@ impl<'a> Inquiry<'a> {
             (None, Some(_)) => Some("with all-unhealthy=fail, no call is made".into()),
             (detail, None) => detail,
         };
-        let text = format!("{name} takes out {which} of {callee} after {reason}");
+        let text = format!("{name} ejects {which} of {callee} after {reason}");
         self.find(Mechanism::Ejection, since, to, text)
             .edge(from, to)
             .detail(detail)
-            .cause(format!("{reason} take out {which} of {callee}"))
+            .cause(format!("{reason} eject {which} of {callee}"))
             .weight(if unhealthy >= ready { 7 } else { 5 });
         true
     }

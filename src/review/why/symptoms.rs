@@ -147,7 +147,7 @@ pub fn diagnose(run: &Evidence, symptom: &Symptom) -> Diagnosis {
 }
 
 /// Follows some of the last bad requests of a load, and keeps the most common explanation.
-fn bad_requests(run: &Evidence, symptom: &Symptom) -> Diagnosis {
+fn bad_requests<'a>(run: &'a Evidence, symptom: &Symptom) -> Diagnosis {
     let system = &run.system;
     let roots = run.traces.all().filter_map(Trace::root);
     let mut bad: Vec<(Time, SpanRef)> =
@@ -157,12 +157,9 @@ fn bad_requests(run: &Evidence, symptom: &Symptom) -> Diagnosis {
     by_key(&mut bad, |it| u64::MAX - it.0.0);
     let calm = run.causes.first().map_or(Time::ZERO, |it| it.at);
     bad.truncate(bad.iter().take(RECENT).filter(|it| it.0 >= calm).count().max(1));
-    let follow = |&(at, root): &(Time, SpanRef)| {
+    let follow = |&(at, root): &(Time, SpanRef<'a>)| {
         let mut inquiry = Inquiry::new(run);
-        inquiry.trouble(
-            run.traces.of(root.trace.request.unwrap_or(0)).map_or(root, |it| it.at(0)),
-            at,
-        );
+        inquiry.trouble(root, at);
         Diagnosis {
             findings: inquiry.findings,
             block,
@@ -298,12 +295,24 @@ impl<'a> Inquiry<'a> {
             (system.block_of(last.mark.node), super::effects::span_of(trace, last.mark));
         let caller =
             statement.and_then(SpanRef::parent).map_or(store, |it| system.block_of(it.node));
-        if statement.is_some_and(|it| it.operation == "write") {
-            let (caller_name, name) = (system.block(caller), system.block(store));
-            let text = format!("{caller_name} writes to {name} outside a transaction");
+        let all = stores.iter().flat_map(|it| self.writes(*it, self.run.horizon));
+        let later = all
+            .filter(|it| std::ptr::eq(it.trace, trace) && it.mark.at > at)
+            .min_by_key(|it| it.mark.at);
+        if later.is_some() || writes.len() == 1 {
+            let text = format!(
+                "{} commits its write to {} on its own",
+                system.block(caller),
+                system.block(store)
+            );
+            let detail = later.map_or("no other write of the request balances it".into(), |it| {
+                let (other, gap) =
+                    (system.block(system.block_of(it.mark.node)), duration(it.mark.at.since(at)));
+                format!("its write to {other} follows {gap} later, in another commit")
+            });
             self.find(Mechanism::Race, statement.map_or(at, |it| it.start), caller, text)
                 .edge(caller, store)
-                .detail("that write commits alone, before the one that balances it".to_string());
+                .detail(detail);
         } else {
             writes.iter().for_each(|it| {
                 self.race(system.block_of(it.mark.node), trace.request.unwrap_or(0), it.key, at)

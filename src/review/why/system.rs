@@ -141,13 +141,18 @@ impl System {
     /// Makes a sentence of a clause. A name at its beginning stays as it is written.
     pub fn sentence(&self, clause: &str) -> String {
         let labels = self.architecture.blocks.iter().map(|it| it.label.as_str());
+        let nodes = self.names.0.iter().map(|it| &**it);
+        let facts = self.subjects.iter().filter_map(|it| match it {
+            Subject::Facts { first, .. } => first.as_deref(),
+            _ => None,
+        });
         let is_first = |name: &str| {
             clause.strip_prefix(name).is_some_and(|it| !it.starts_with(char::is_alphanumeric))
         };
         let mut letters = clause.chars();
         match letters.next() {
             None => String::new(),
-            _ if labels.chain(self.names.0.iter().map(|it| &**it)).any(is_first) => {
+            _ if labels.chain(nodes).chain(facts).any(is_first) => {
                 format!("{clause}.")
             }
             Some(first) => format!("{}{}.", first.to_ascii_uppercase(), letters.as_str()),

@@ -3,7 +3,7 @@
 use kernel::time::Time;
 use pattern::tracing::{Activity, Pool};
 
-use super::traces::{Kind, SpanRef};
+use super::traces::{Attempt, Kind, SpanRef};
 
 /// What time is spent on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -94,4 +94,21 @@ pub fn dominant(mut pieces: Vec<Piece<'_>>) -> Option<Dominant<'_>> {
     pieces.retain(|it| it.wait == wait);
     kernel::order::by_key(&mut pieces, |it| u64::MAX - it.micros());
     Some(Dominant { pieces, share: most * 100 / sums.iter().map(|it| it.1).sum::<u64>().max(1) })
+}
+
+/// One of some pieces of the same wait. Of calls, it is one that waits in a queue at its callee, if many do: the others
+/// only show what the holders there do, and following that queue shows it as well.
+pub fn typical<'a>(pieces: &[Piece<'a>]) -> Piece<'a> {
+    let is_queued = |it: &&Piece| {
+        let attempts = it.span.attempts.iter().enumerate();
+        let overlap = |at: &Attempt| at.end.min(it.to).since(at.start.max(it.from));
+        let served =
+            attempts.max_by_key(|it| overlap(it.1)).and_then(|(nth, _)| it.span.served(nth));
+        let most = served.and_then(|span| dominant(self::pieces(span, it.from, it.to)));
+        most.is_some_and(|it| matches!(it.pieces[0].wait, Wait::Queue(_) | Wait::Lock))
+    };
+    let sample: Vec<&Piece> = pieces.iter().step_by(pieces.len().div_ceil(64)).collect();
+    let queued: Vec<&Piece> = sample.iter().copied().filter(is_queued).collect();
+    let time = |pieces: &[&Piece]| pieces.iter().map(|it| it.micros()).sum::<u64>();
+    if time(&queued) * 10 >= time(&sample) { *queued[0] } else { pieces[0] }
 }

@@ -2,11 +2,12 @@
 
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
+use pattern::architecture::Kind as Block;
 use pattern::tracing::{Activity, Effect, Pool};
 
 use super::follow::Request;
 use super::system::System;
-use super::traces::{Kind, SpanRef, Trace};
+use super::traces::{CRASHED, Kind, SpanRef, Trace};
 use super::words::duration;
 
 /// The most rows. A request can make thousands of calls.
@@ -21,7 +22,7 @@ pub struct Waterfall {
     pub rows: Vec<Row>,
     /// The number of further rows.
     pub hidden: usize,
-    /// When its last span ended, or up to when it was followed if one is open.
+    /// The end of its time axis.
     pub end: Time,
     /// Where it has been.
     pub path: Path,
@@ -65,6 +66,8 @@ pub struct Row {
     pub waits: Vec<(&'static str, Time, Time)>,
     /// Until when the node has worked on it, if that is after the caller has given up.
     pub overrun: Option<Time>,
+    /// Whether the node still had it at the end of the time for which it was followed.
+    pub is_unfinished: bool,
     /// What else is known: its facts, a miss of a cache.
     pub notes: Vec<String>,
 }
@@ -86,11 +89,16 @@ impl Row {
     /// How it has ended, what it has waited for, and its notes: `timeout, waited 790 ms for a worker`.
     pub fn remarks(&self) -> Vec<String> {
         let longest = self.waits.iter().max_by_key(|it| it.2.since(it.1));
-        let waited = longest.map(|it| format!("waited {} for {}", duration(self.queued()), it.0));
-        let overrun = self
-            .overrun
-            .zip(self.end)
-            .map(|(it, end)| format!("went on for {}", duration(it.since(end))));
+        let is_queued = self.is_unfinished
+            && self.waits.last().map(|it| it.2) >= self.overrun.or(Some(Time::NEVER));
+        let over = |is_open| if is_open { "over " } else { "" };
+        let waited = longest.map(|it| {
+            format!("waited {}{} for {}", over(is_queued), duration(self.queued()), it.0)
+        });
+        let overrun = self.overrun.zip(self.end).filter(|_| !is_queued);
+        let overrun = overrun.map(|(it, end)| {
+            format!("ran on for {}{}", over(self.is_unfinished), duration(it.since(end)))
+        });
         let outcome = self.error.or(self.end.is_none().then_some("no response")).map(String::from);
         outcome.into_iter().chain(waited).chain(overrun).chain(self.notes.iter().cloned()).collect()
     }
@@ -129,8 +137,10 @@ impl Waterfall {
             ),
             edges,
         };
-        let end =
-            rows.iter().map(|it| it.overrun.or(it.end).unwrap_or(until)).max().unwrap_or(until);
+        let end = rows.iter().map(|it| it.end.unwrap_or(until)).max().unwrap_or(until);
+        // Work that nobody waits for must not squeeze the other bars.
+        let overrun = rows.iter().filter_map(|it| it.overrun).max().unwrap_or(end);
+        let end = overrun.max(end).min(end + Duration(end.since(request.start).0 / 2));
         let hidden = rows.drain(ROWS.min(rows.len())..).count();
         let request =
             trace.root().map_or(request, |it| Request { end: it.end, error: it.error, ..request });
@@ -157,12 +167,16 @@ impl Builder<'_> {
             error: span.error,
             waits: Vec::new(),
             overrun: None,
+            is_unfinished: false,
             notes: Vec::new(),
         };
         match span.kind {
             Kind::Call { callee, .. } => {
                 row.block = system.block_of_role(callee);
                 row.edge = system.architecture.edge_between(block, row.block);
+                if system.kind(row.block) == Block::Broker {
+                    row.operation.insert_str(0, "publish ");
+                }
                 return self.call(span, &row);
             }
             Kind::Consumption(broker) => {
@@ -193,7 +207,7 @@ impl Builder<'_> {
                 attempt: it.number,
                 start: waits.first().map_or(it.start, |it| it.1),
                 end: Some(it.end).filter(|it| *it != Time::NEVER),
-                error: it.error,
+                error: it.error.map(|it| if it == CRASHED { "caller crashed" } else { it }),
                 overrun: served
                     .iter()
                     .map(|it| it.end.min(self.until))
@@ -215,6 +229,7 @@ impl Builder<'_> {
     fn work(&mut self, mut row: Row, spans: &[SpanRef]) {
         for span in spans {
             row.waits.extend(self.waits(*span));
+            row.is_unfinished |= span.end == Time::NEVER;
             row.notes.extend(span.is_miss.then(|| "miss".into()));
             let marks = span.trace.marks.iter().filter(|it| it.span == Some(span.index));
             row.notes.extend(marks.filter_map(|it| match &it.effect {
@@ -236,10 +251,8 @@ impl Builder<'_> {
         &self,
         span: SpanRef<'s>,
     ) -> impl Iterator<Item = (&'static str, Time, Time)> + use<'s> {
-        let (until, is_store) = (
-            self.until,
-            self.system.kind(self.system.block_of(span.node)) == pattern::architecture::Kind::Store,
-        );
+        let (until, is_store) =
+            (self.until, self.system.kind(self.system.block_of(span.node)) == Block::Store);
         span.trace.spans[span.index].phases().filter_map(move |(activity, from, to)| {
             let what = match activity {
                 Activity::Queued(Pool::Workers) if !is_store => "a worker",

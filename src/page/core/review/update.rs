@@ -22,8 +22,10 @@ use review::fix::{Options, Repair, Search, restate};
 use scenario::{BranchId, Scenario};
 
 /// The handlers of the review.
-pub static REVIEWER: Reviewer =
-    Reviewer { execute: Model::execute_review, follow: |it| it.follow_review() | it.follow_request() };
+pub static REVIEWER: Reviewer = Reviewer {
+    execute: Model::execute_review,
+    follow: |it| it.follow_review() | it.follow_request(),
+};
 
 /// The minimum wall time between two renderings of progress.
 const DRAWN_MS: f64 = 200.0;

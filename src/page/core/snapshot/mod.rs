@@ -66,6 +66,8 @@ pub struct Snapshot {
     pub plots: ByAddress<Plots>,
     /// The selected trace; `None` if there are no spans.
     pub waterfall: Option<Waterfall>,
+    /// The request of a design that is followed.
+    pub request: RequestPanel,
     /// The content of the tab Compare, while there are two panes.
     pub beside: Option<Rc<ComparisonTable>>,
     /// How long the services of a design take, if that was measured in production.
@@ -102,7 +104,7 @@ impl Snapshot {
             Panel::Figures | Panel::Divergence => self.beside.is_some(),
             Panel::History => self.asked,
             Panel::Services => !self.services.is_empty(),
-            Panel::Blocks | Panel::Promises | Panel::Statements => {
+            Panel::Blocks | Panel::Promises | Panel::Statements | Panel::Request => {
                 self.scenario.pattern.editor.is_some()
             }
             _ => true,
@@ -145,6 +147,7 @@ pub fn snapshot(pane: &mut Pane) -> Snapshot {
         blamed: Vec::new(),
         plots: ByAddress::new(Plots::new(session.info())),
         waterfall: None,
+        request: RequestPanel::default(),
         beside: None,
         services: Vec::new(),
         asked: session.is_asked(),

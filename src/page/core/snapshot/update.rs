@@ -51,6 +51,7 @@ impl Model {
             blamed,
             plots,
             waterfall,
+            request: self.request.shown.clone(),
             beside,
             services,
             listing,

@@ -16,6 +16,7 @@ pub mod inspector;
 pub mod lines;
 pub mod many_runs;
 pub mod properties;
+pub mod request;
 pub mod section;
 pub mod services;
 pub mod setup;

@@ -1,1 +1,0 @@
-//! Tests of chains and of following a request.

@@ -1,0 +1,220 @@
+//! Chains of designs whose mechanisms are known, and the tests of their first steps.
+
+mod following;
+
+use kernel::time::Time;
+use scenario::Scenario;
+
+use super::{Explanation, Mechanism, broken, explain, explanation, words};
+
+fn parse(design: &str) -> Scenario {
+    let text = format!("faultline 2\npattern design\n{design}\nseed 1\nuntil 12s");
+    Scenario::parse(&text, catalogue::ALL).unwrap_or_else(|error| panic!("{error}"))
+}
+
+fn stories(id: &str) -> Vec<Scenario> {
+    let entry = catalogue::ALL.iter().find(|it| it.info.id == id).expect("it is in the catalogue");
+    scenario::stories::stories(entry.info.doc, catalogue::ALL).map(Result::unwrap).collect()
+}
+
+/// The explanation of a property, which has the form that every chain has.
+fn explained(scenario: &Scenario, property: usize) -> Explanation {
+    let it = explanation(scenario, property).unwrap().expect("it breaks");
+    let (steps, architecture) = (&it.chain.steps, scenario.architecture().unwrap());
+    assert!((2..=6).contains(&steps.len()) && steps.is_sorted_by_key(|it| it.at), "{it:#?}");
+    assert_eq!(it.mechanisms.last(), Some(&Mechanism::Violation));
+    assert_eq!(it.mechanisms[0] == Mechanism::Fault, !it.faults.is_empty(), "{it:#?}");
+    for step in steps {
+        assert!(step.text.ends_with('.') && !step.text.contains("  "), "{step:?}");
+        let edge = step.edge.map(|it| architecture.edges[it]);
+        assert!(step.block < architecture.blocks.len() && edge.is_none_or(|it| it.from != it.to));
+    }
+    it
+}
+
+fn first(scenario: &Scenario) -> Explanation {
+    explained(scenario, *broken(scenario).unwrap().first().expect("a promise breaks"))
+}
+
+/// What is wrong with a chain that has to have some mechanisms in order, and some words.
+fn mistake(name: &str, it: &Explanation, mechanisms: &str, words: &[&str]) -> Option<String> {
+    let steps = it.chain.steps.iter().map(|it| format!("\n  {} {}", it.text, it.detail));
+    let text = format!("because {}{}", it.chain.cause, steps.collect::<String>());
+    let mut found = it.mechanisms.iter().map(|it| it.name());
+    let has_mechanisms = mechanisms.split(' ').all(|wanted| found.any(|it| it == wanted));
+    let is_right = has_mechanisms && words.iter().all(|it| text.contains(it));
+    (!is_right).then(|| format!("{name}: {:?} {text}\n", it.mechanisms))
+}
+
+#[test]
+fn each_incident_has_its_published_mechanism() {
+    let incidents: [(&str, &str, &[&str]); 12] = [
+        (
+            "dynamodb-2015",
+            "fault retries overload",
+            &["because retries from storage-servers keep metadata", "time out"],
+        ),
+        (
+            "slack-2022",
+            "fault cold-cache overload",
+            &["because misses of the cold cache", "all 3 shards"],
+        ),
+        (
+            "slack-2021",
+            "fault scale-in full-pool",
+            &["because the autoscaler removes", "CPU utilisation"],
+        ),
+        ("twilio-2013", "fault interruption", &["balances turns read-only", "charged again"]),
+        (
+            "github-2018",
+            "fault lost-writes failover",
+            &["because the failover to mysql2 in the region us-west", "not replicated"],
+        ),
+        (
+            "incident-io-2022",
+            "crash",
+            &["because an event crashes the process of app at each redelivery"],
+        ),
+        (
+            "gocardless-migration",
+            "lock-queue",
+            &["exclusive table lock", "queue behind the table lock that migration waits for"],
+        ),
+        (
+            "stack-exchange-2016",
+            "fault ejection",
+            &["because failed health checks eject all 3", "runs the operation home"],
+        ),
+        (
+            "square-2017",
+            "fault conflicts",
+            &["because multipass retries conflicting writes", "without back-off"],
+        ),
+        ("pool-deadlock", "fault deadlock", &["holds a connection and waits for a second one"]),
+        (
+            "rebalance-loop",
+            "fault poll-timeout redelivery",
+            &["outlast the poll timeout", "refuses the commit"],
+        ),
+        ("deploy-502s", "fault stale-endpoint", &["because api0 stops before alb learns of it"]),
+    ];
+    let mut mistakes = String::new();
+    for (id, mechanisms, words) in incidents {
+        let stories = stories(id);
+        let it = first(&stories[0]);
+        mistakes.extend(mistake(id, &it, mechanisms, words));
+        assert_eq!(
+            it.test.map(|it| it.broken[0]),
+            Some(None),
+            "{id} breaks without its first step"
+        );
+        assert_eq!(explain(&stories[1], None), Ok(None), "{id} with its fix");
+    }
+    assert!(mistakes.is_empty(), "{mistakes}");
+}
+
+#[test]
+fn every_broken_story_has_a_mechanism_between_its_fault_and_its_violation() {
+    let designs = catalogue::ALL.iter().filter(|it| it.editor.is_some());
+    let mut count = 0;
+    for story in designs.flat_map(|it| stories(it.info.id)) {
+        for property in broken(&story).unwrap() {
+            let it = explained(&story, property);
+            let explains = |it: &Mechanism| !matches!(it, Mechanism::Fault | Mechanism::Violation);
+            assert!(it.mechanisms.iter().any(explains), "{}: {it:#?}", story.title);
+            count += 1;
+        }
+    }
+    assert!(count > 40, "{count}");
+}
+
+#[test]
+fn other_designs_have_their_mechanisms() {
+    let mut mistakes = String::new();
+    for section in include_str!("designs.txt").split("\n== ").skip(1) {
+        let (head, design) = section.split_once('\n').unwrap();
+        let [name, mechanisms, words] = head.split(" | ").collect::<Vec<_>>()[..] else {
+            panic!("{head}")
+        };
+        mistakes.extend(mistake(name, &first(&parse(design)), mechanisms, &[words]));
+    }
+    assert!(mistakes.is_empty(), "{mistakes}");
+}
+
+#[test]
+fn a_slow_bank_fills_two_pools() {
+    let it = first(&stories("design")[0]);
+    let texts: Vec<&str> = it.chain.steps.iter().map(|it| it.text.as_str()).collect();
+    let expected = [
+        "bank responds in 3 s instead of 80 ms.",
+        "All 16 workers of pay wait for bank.",
+        "All 32 workers of api wait for pay.",
+    ];
+    assert_eq!((&texts[..3], texts.len()), (&expected[..], 4));
+    assert_eq!(it.chain.cause, "calls to bank hold every worker of api");
+    assert!(it.chain.steps[1].detail.starts_with("pay → bank sets no timeout"));
+    assert!(it.chain.steps[3].detail.contains("never calls pay"));
+}
+
+const PAIR: &str = "load users open 50/s
+  do web.get
+service web replicas=2
+  on get: work 5ms; send audit.log
+external audit
+edge users -> web timeout=200ms retries=2
+promise 99% of users succeed";
+
+#[test]
+fn faults_that_are_needed_together_are_found_among_others() {
+    let faults = "at 1s crash audit\nat 2s crash web0\nat 3s slow web1 by 1ms\nat 4s crash web1\nat 9s pause audit";
+    let it = first(&parse(&format!("{PAIR}\n{faults}")));
+    assert_eq!(it.faults, ["at 2s crash web0", "at 4s crash web1"]);
+    assert_eq!(it.test.unwrap().broken, [None; 5]);
+    assert!(
+        it.chain.steps[0].detail.starts_with("This is one of 2 faults that are needed together.")
+    );
+}
+
+#[test]
+fn a_fault_is_not_blamed_for_what_the_load_does_alone() {
+    let design = PAIR.replace("work 5ms", "work 50ms").replace("replicas=2", "workers=1");
+    let it = first(&parse(&format!("{design}\nat 100ms crash audit")));
+    assert!(it.faults.is_empty() && it.mechanisms.contains(&Mechanism::Overload), "{it:#?}");
+    assert!(it.test.unwrap().broken.iter().all(Option::is_some));
+    let it = first(&parse(&design));
+    assert!(it.test.is_none() && it.chain.steps[0].detail.ends_with("under its load alone."));
+}
+
+#[test]
+fn a_run_with_more_spans_than_are_kept_has_its_chain() {
+    let design = "load users open 4000/s
+  do web.get
+service web workers=64
+  on get: read db; read db; read db
+store db workers=100
+edge users -> web timeout=200ms
+promise 99% of users succeed
+at 9s input db latency 50ms";
+    let it = first(&parse(design));
+    assert_eq!(it.chain.cause, "calls to db hold every worker of web");
+    assert!((Time(9_000_000)..Time(9_200_000)).contains(&it.chain.steps[1].at), "{it:#?}");
+}
+
+#[test]
+fn only_a_broken_promise_of_a_design_is_explained() {
+    assert_eq!(explain(&parse(PAIR), None), Ok(None));
+    assert_eq!(explain(&parse(PAIR), Some(1)), Ok(None));
+    assert_eq!(explain(&parse(PAIR), Some(99)), Ok(None));
+    let raft = Scenario::parse("faultline 1\npattern raft", catalogue::ALL).unwrap();
+    assert!(explain(&raft, None).unwrap_err().starts_with("Only designs"));
+}
+
+#[test]
+fn durations_have_two_or_three_digits() {
+    let texts = [0, 430, 2_140, 80_400, 133_400, 999_700, 1_254_000, 57_230_000, 3_600_000_000];
+    let texts = texts.map(|it| words::duration(kernel::time::Duration(it)));
+    assert_eq!(
+        texts,
+        ["0 ms", "0.43 ms", "2.1 ms", "80 ms", "133 ms", "1 s", "1.25 s", "57.2 s", "3600 s"]
+    );
+}

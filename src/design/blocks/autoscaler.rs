@@ -20,7 +20,7 @@ const TOLERANCE: u64 = 10;
 /// The load of a replica in the last period.
 #[derive(Clone, Copy, Debug, Hash)]
 pub struct Report {
-    /// In millionths: its utilisation, the length of its queue, or the lag of its consumer groups.
+    /// Its utilisation or the length of its queue, in millionths, or else the lag of its consumer groups.
     pub load: u64,
     /// The number of replicas as it knows it, which may have been set by hand.
     pub replicas: u16,
@@ -65,9 +65,15 @@ impl Autoscaler {
         let current = reports.range(..replicas).count() as u16;
         let loads = reports.values().map(|it| it.load);
         let load = if declared.signal == Signal::Lag { loads.max()? } else { loads.sum() };
+        // How much of a load is a percent, a waiting request, or an event.
+        let unit = match declared.signal {
+            Signal::Cpu | Signal::Workers => 10_000,
+            Signal::Queue => 1_000_000,
+            Signal::Lag => 1,
+        };
         let target = match declared.bounds.target {
             Target::Share(share) => u64::from(share.0),
-            Target::Count(count) => u64::from(count) * 1_000_000,
+            Target::Count(count) => u64::from(count) * unit,
         };
         let usual = target * u64::from(current);
         let needed = if load.abs_diff(usual) * TOLERANCE <= usual {
@@ -86,8 +92,6 @@ impl Autoscaler {
                 "scales from {current} to {} replicas",
                 usize::from(needed).min(reports.len())
             ));
-            let unit =
-                if matches!(declared.bounds.target, Target::Share(_)) { 10_000 } else { 1_000_000 };
             let load = (load / u64::from(current.max(1)) / unit) as u32;
             cx.trace_change(Change::Scaled {
                 from: current,

@@ -3,6 +3,7 @@
 use std::fmt::Display;
 
 use pattern::view::MessageView;
+use patterns::common::unhashed::Unhashed;
 
 use super::failure::Reason;
 use super::keys::KeyQuery;
@@ -26,7 +27,7 @@ pub fn describe(model: &Model, message: &Message) -> MessageView {
             ..
         } => "miss".into(),
         Message::Response {
-            result: Ok(Reply { value, seen: Some(row), is_row: true, .. }),
+            result: Ok(Reply { value, seen: Some(row), is_row: Unhashed(true), .. }),
             ..
         } => {
             format!("{}[{}]={value}", model.block(row.store).name, row.key)

@@ -6,6 +6,7 @@ use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::macros::kinds;
 use patterns::common::spans::SpanContext;
+use patterns::common::unhashed::Unhashed;
 
 use super::failure::Failure;
 use super::keys::{IdempotencyKey, KeyQuery};
@@ -159,8 +160,9 @@ pub struct Reply {
     pub value: i64,
     /// The row that the value comes from.
     pub seen: Option<Seen>,
-    /// Whether the value is that of this row, and not one that a service has computed.
-    pub is_row: bool,
+    /// Whether the value is that of this row, and not one that a service has computed. Only its label
+    /// depends on that.
+    pub is_row: Unhashed<bool>,
     pub status: Status,
 }
 

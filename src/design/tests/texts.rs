@@ -2,7 +2,6 @@
 
 use kernel::time::Time;
 use pattern::editor::Change;
-use run::Sim;
 use scenario::Scenario;
 
 use super::outcome::{parse, scenario};
@@ -159,4 +158,29 @@ fn a_mistake_in_an_action_says_what_to_write() {
         let error = parse(&format!("faultline 2\npattern design\n{API}\n{line}")).unwrap_err();
         assert!(error.contains(sentence), "{error}");
     }
+}
+
+/// Links have the digest, and every field of a message is part of it unless it is `Unhashed`.
+#[test]
+fn the_digest_of_a_run_changes_only_with_the_engine() {
+    let text = super::outcome::text(
+        "load users open 50/s keys=20
+           do api.buy
+         service api replicas=2
+           on buy:
+             read stock via hot
+             transaction: add stock -1; add orders 1 publish events.placed
+         store stock replicas=3 mode=majority
+         store orders
+         cache hot
+         broker events partitions=2
+         service mailer autoscale=1..3 at 5 signal=lag period=1s
+           on events.placed: work 30ms
+         edge users -> api timeout=1s retries=1 idempotent
+         until 5s",
+    );
+    let scenario = parse(&text).unwrap();
+    let mut sim = scenario.start().unwrap();
+    sim.seek(scenario.until).unwrap();
+    assert_eq!((kernel::REVISION, sim.digest()), (4, 0xbe91_eced_279e_4778));
 }

@@ -329,7 +329,7 @@ impl Handler<'_, '_, '_> {
             Signal::Cpu if cores > 0 => millionths / u64::from(cores),
             Signal::Cpu | Signal::Workers => millionths / u64::from(workers.max(1)),
             Signal::Queue => millionths,
-            Signal::Lag => self.it.consumers.iter().map(|it| u64::from(it.lag) * 1_000_000).sum(),
+            Signal::Lag => self.it.consumers.iter().map(|it| u64::from(it.lag)).sum(),
         };
         let report = Report { load, replicas: self.replicas() };
         self.cx.send(self.cx.callee(edge).node(0), Message::Report(report));

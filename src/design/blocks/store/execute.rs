@@ -5,6 +5,7 @@ use std::sync::Arc;
 use kernel::time::{Duration, Time};
 use pattern::tracing::Activity;
 use patterns::common::lease::Lease;
+use patterns::common::unhashed::Unhashed;
 
 use super::data::{Entry, Row};
 use super::{Handler, Session};
@@ -97,7 +98,7 @@ impl Handler<'_, '_, '_> {
     pub(super) fn reply(&self, key: Key, row: Row) -> Reply {
         Reply {
             seen: Some(Seen { store: self.cx.block_id(), key, version: row.version }),
-            is_row: true,
+            is_row: Unhashed(true),
             ..Reply::of(row.value)
         }
     }

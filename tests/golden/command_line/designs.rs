@@ -86,3 +86,16 @@ fn a_design_is_shrunk_only_on_request() {
     let found: Value = serde_json::from_str(&found).expect("one finding");
     assert!(found["removed"].as_array().is_some_and(|it| !it.is_empty()), "{found}");
 }
+
+#[test]
+fn a_finding_keeps_the_comments_of_its_design_and_not_those_of_the_search() {
+    let design = "# Ours\nfaultline 2\npattern design\nload users every 1s\n  do pay.charge\nservice pay\n  \
+                  on charge: fact paid\nedge users -> pay timeout=100ms retries=2\npromise paid at most once\n# Last\n";
+    let (status, found, errors) = printed(&["search", "-", "--property", "promise-1"], design);
+    assert_eq!(status, Some(1), "{found}{errors}");
+    let shrunk = out(&["shrink", "-"], &found);
+    let opened = out(&["unlink", out(&["link", "-"], &shrunk).trim()], "");
+    let (_, scenario) = opened.split_once("faultline 2\n").expect("a scenario");
+    let comments: Vec<&str> = scenario.lines().filter(|line| line.starts_with('#')).collect();
+    assert_eq!(comments, ["# Ours", "#", "# Last"]);
+}

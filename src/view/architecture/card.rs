@@ -4,7 +4,7 @@ use pattern::architecture::Kind;
 
 use super::drawing::{Colour, Element, Font, Path, Text};
 use super::facts::{Facts, Figure};
-use super::plan::{Card, Density};
+use super::plan::{Card, Density, SHADOW};
 use crate::geometry::{Rect, clamp, point};
 use crate::shape::Anchor;
 use crate::text::decimal::tenths;
@@ -56,7 +56,7 @@ pub(super) fn draw(
     let shape = |area| outline(area, kind, metrics.lid).filled(background);
     let mut elements: Vec<Element> = Vec::new();
     if facts.replicas > 1 {
-        let behind = card.area.moved(point(1.0, -1.0) * if is_full { 6.0 } else { 4.0 });
+        let behind = card.area.moved(point(1.0, -1.0) * if is_full { SHADOW } else { 4.0 });
         elements.push(shape(behind).stroked(colour, 1.0).into());
     }
     elements.push(shape(card.area).stroked(colour, width).dashed(dashes).into());
@@ -75,10 +75,16 @@ pub(super) fn draw(
         top: card.area.top + below,
         bottom: card.area.bottom - metrics.bar.1,
     };
-    elements.extend(heading(&card.title, facts, inner, &metrics).map(Element::from));
     let (font, baselines) = metrics.figures;
-    let lines = if is_full { facts.lines.to_vec() } else { vec![facts.by_urgency()] };
-    let mut top = inner.top + metrics.title.1;
+    let mut lines = if is_full { facts.lines.to_vec() } else { vec![facts.by_urgency()] };
+    let heading = Heading::of(&card.title, facts, inner.width(), &metrics);
+    if heading.lines.len() > 1 {
+        // The name matters more than a figure.
+        lines = vec![facts.by_urgency()];
+    }
+    let baselines = &baselines[heading.lines.len() - 1..];
+    elements.extend(heading.texts(inner, &metrics).map(Element::from));
+    let mut top = inner.top + metrics.figures.1[0];
     for (figures, baseline) in
         lines.iter().filter(|it| !it.is_empty() && !facts.is_down).zip(baselines)
     {
@@ -106,27 +112,46 @@ pub(super) fn line(figures: &[Figure], font: Font, room: f64) -> (String, Colour
     (text, figures.first().map_or(Colour::Ink, |it| it.colour))
 }
 
-/// The title, and the tag at its right. A long title gets smaller before it is shortened.
-fn heading(
-    title: &str,
-    facts: &Facts,
-    inner: Rect,
-    metrics: &Metrics,
-) -> impl Iterator<Item = Text> {
-    let (font, baseline) = (metrics.title.0, inner.top + metrics.title.1);
-    let beside = inner.width() - font.width(title) - 4.0;
-    let times = facts.tag.last().filter(|it| it.starts_with('×')).map(String::as_str);
-    let tag = Font::SMALL.first_fitting(&facts.tag, beside).or(times);
-    let room = inner.width() - tag.map_or(0.0, |it| Font::SMALL.width(it) + 3.0);
-    let size = clamp(
-        (font.size * room / font.width(title) * 2.0).floor() / 2.0,
-        Font::SMALL.size,
-        font.size,
-    );
-    let font = Font { size, ..font };
-    let title = font.write(&font.shorten(title, room), point(inner.left, baseline), Colour::Ink);
-    let tag = tag.map(|it| Font::SMALL.write(it, point(inner.right, baseline), Colour::Quiet));
-    [title].into_iter().chain(tag.map(|it| Text { anchor: Anchor::End, ..it }))
+/// The title in one line or two, and the tag at its right.
+struct Heading<'a> {
+    lines: Vec<String>,
+    font: Font,
+    tag: Option<&'a str>,
+}
+
+impl<'a> Heading<'a> {
+    /// A long title first gets smaller, then takes the room of the tag, then a second line, and only then an ellipsis.
+    fn of(title: &str, facts: &'a Facts, room: f64, metrics: &Metrics) -> Heading<'a> {
+        let (usual, smallest) = (metrics.title.0, Font::bold(Font::SMALL.size));
+        let times = facts.tag.last().filter(|it| it.starts_with('×')).map(String::as_str);
+        let times = times.filter(|it| smallest.width(title) + Font::SMALL.width(it) + 3.0 <= room);
+        let tag = Font::SMALL.first_fitting(&facts.tag, room - usual.width(title) - 4.0).or(times);
+        let room = room - tag.map_or(0.0, |it| Font::SMALL.width(it) + 3.0);
+        let size = (usual.size * room / usual.width(title) * 2.0).floor() / 2.0;
+        let font = Font::bold(clamp(size, smallest.size, usual.size));
+        let breaks = title
+            .char_indices()
+            .filter(|(at, c)| matches!(c, '-' | '_' | ' ') || c.is_uppercase() && *at > 0);
+        let breaks = breaks.map(|(at, c)| if c.is_uppercase() { at } else { at + 1 });
+        let lines = match breaks.rev().find(|at| font.width(&title[..*at]) <= room) {
+            Some(at) if font.width(title) > room => {
+                vec![title[..at].into(), font.shorten(&title[at..], room)]
+            }
+            _ => vec![font.shorten(title, room)],
+        };
+        Heading { lines, font, tag }
+    }
+
+    fn texts(&self, inner: Rect, metrics: &Metrics) -> impl Iterator<Item = Text> {
+        let baselines = [metrics.title.1, metrics.figures.1[0]].map(|it| inner.top + it);
+        let lines = self.lines.iter().zip(baselines);
+        let lines =
+            lines.map(move |(line, y)| self.font.write(line, point(inner.left, y), Colour::Ink));
+        let tag = self
+            .tag
+            .map(|it| Font::SMALL.write(it, point(inner.right, baselines[0]), Colour::Quiet));
+        lines.chain(tag.map(|it| Text { anchor: Anchor::End, ..it }))
+    }
 }
 
 /// The bars at the bottom of some room. If not all fit, only the longest is drawn.

@@ -8,7 +8,7 @@ use pattern::statistics::{Gauges, NodeStatus, Phase};
 
 use super::drawing::Colour;
 use super::plan::Card;
-use super::readings::{Readings, Recent, percent};
+use super::readings::{Readings, Recent, percent, rate};
 use crate::text::count;
 
 /// The most bars that a log has. With more partitions, each bar stands for several.
@@ -35,6 +35,8 @@ pub(super) struct Facts {
     pub(super) is_down: bool,
     /// The number of its replicas.
     pub(super) replicas: usize,
+    /// The rate of its requests.
+    per_second: f64,
 }
 
 /// A number with its name.
@@ -75,24 +77,53 @@ impl Figure {
 
 impl Facts {
     pub(super) fn of(card: &Card, readings: &Readings) -> Facts {
-        let nodes: Vec<&NodeStatus> =
-            card.nodes.iter().filter_map(|it| readings.status(*it)).collect();
-        let down = readings.count(&card.nodes, Status::Down);
-        let is_wanted = |it: &&&NodeStatus| it.phase != Phase::Stopped;
+        match card.blocks[..] {
+            [block] => Facts::of_block(block, &card.nodes, readings),
+            _ => Facts::of_group(card, readings),
+        }
+    }
+
+    /// Those of a block, or of some of its nodes.
+    fn of_block(block: usize, ids: &[NodeId], readings: &Readings) -> Facts {
+        let nodes: Vec<&NodeStatus> = ids.iter().filter_map(|it| readings.status(*it)).collect();
+        let down = readings.count(ids, Status::Down);
+        let recent = readings.recent(std::iter::once(block));
         let mut facts = Facts {
-            replicas: nodes.iter().filter(is_wanted).count() + down,
-            is_down: down == card.nodes.len(),
+            replicas: nodes.iter().filter(|it| it.phase != Phase::Stopped).count() + down,
+            is_down: down == ids.len(),
+            per_second: recent.per_second(recent.0.requests),
             ..Facts::default()
         };
-        facts.find_faults(&card.nodes, readings);
-        match card.blocks[..] {
-            [block] => {
-                let recent = readings.recent(std::iter::once(block));
-                facts.describe(&readings.architecture.blocks[block], &nodes, &recent);
-            }
-            _ => facts.summarise(card, readings),
-        }
+        facts.find_faults(ids, readings);
+        facts.describe(&readings.architecture.blocks[block], &nodes, &recent);
         facts
+    }
+
+    /// A group shows the rate and the utilisation of its busiest block, and names those that are in trouble.
+    fn of_group(card: &Card, readings: &Readings) -> Facts {
+        let mut group =
+            Facts { tag: vec!["group".into()], replicas: card.blocks.len(), ..Facts::default() };
+        let (mut unwell, mut busiest) = (Vec::new(), 0.0_f64);
+        for index in &card.blocks {
+            let block = &readings.architecture.blocks[*index];
+            let ids: Vec<NodeId> = block.ids().filter(|it| card.nodes.contains(it)).collect();
+            let facts = Facts::of_block(*index, &ids, readings);
+            unwell.extend(facts.is_unwell.then_some(&block.label));
+            busiest = facts.bars.iter().fold(busiest, |most, it| most.max(it.0));
+            group.per_second = group.per_second.max(facts.per_second);
+            group.faults.extend(facts.faults.iter().map(|it| format!("{}: {it}", block.label)));
+        }
+        group.is_unwell = !unwell.is_empty();
+        group.bars = vec![(busiest, bar_colour(busiest, group.is_unwell))];
+        let failing = format!("{} failing", unwell.len());
+        let failing = match unwell[..] {
+            [] => None,
+            [only] => Some(Figure::new(format!("{only} failing"), true).or(failing)),
+            _ => Some(Figure::new(failing, true)),
+        };
+        group.lines =
+            [vec![Figure::new(rate(group.per_second), false)], failing.into_iter().collect()];
+        group
     }
 
     /// All figures, with those that show trouble first.
@@ -232,28 +263,6 @@ impl Facts {
             lags.chunks(lags.len().div_ceil(BARS)).map(|it| it.iter().copied().fold(0, u32::max));
         let colour = if self.is_unwell { Colour::Fault } else { Colour::Busy };
         self.bars = bars.map(|lag| (f64::from(lag) / f64::from(most), colour)).collect();
-    }
-
-    /// A group shows how many of its blocks are in trouble, and the busiest one's utilisation.
-    fn summarise(&mut self, card: &Card, readings: &Readings) {
-        let (mut unwell, mut busiest) = (0, 0.0_f64);
-        for block in &card.blocks {
-            let declared = &readings.architecture.blocks[*block];
-            let nodes: Vec<&NodeStatus> =
-                declared.ids().filter_map(|it| readings.status(it)).collect();
-            let mut facts = Facts::default();
-            facts.describe(declared, &nodes, &readings.recent(std::iter::once(*block)));
-            unwell += usize::from(facts.is_unwell);
-            busiest = facts.bars.iter().fold(busiest, |most, it| most.max(it.0));
-        }
-        let blocks = card.blocks.len();
-        self.is_unwell = unwell > 0;
-        self.tag = vec!["group".into()];
-        self.bars = vec![(busiest, bar_colour(busiest, self.is_unwell))];
-        self.lines[0].push(Figure::quiet(format!("{blocks} blocks")));
-        let failing = Figure::new(format!("{unwell} of {blocks} failing"), true)
-            .or(format!("{unwell} failing"));
-        self.lines[1].extend(self.is_unwell.then_some(failing));
     }
 }
 

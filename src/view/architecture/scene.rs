@@ -215,7 +215,8 @@ impl Scene<'_> {
         let cut = traffic.is_cut.then(|| "cut".to_string());
         let description = describe(format!("{from} to {to}"), cut.iter(), &traffic.lines);
         let is_faint = self.is_faint(route.from) || self.is_faint(route.to);
-        let area = Rect::around(route::along(route, 0.5), 0.0, 0.0);
+        let spots = route.points.iter().map(|it| Rect::around(*it, 0.0, 0.0));
+        let area = spots.reduce(Rect::union).unwrap_or_default();
         let item = |subject, description, elements| Item {
             is_faint,
             ..Item::new(subject, description, area, elements)
@@ -261,7 +262,7 @@ impl Scene<'_> {
             elements.extend(step_number(number, number == self.overlay.steps.len(), at));
         }
         if verdict.is_some_and(|it| it.severity >= Severity::Stuck) {
-            let at = point(area.right - 4.0, area.top - 1.0);
+            let at = point(area.right - 2.0, area.top + 2.0);
             let diamond = Path::new(format!("M{}l10 10l-10 10l-10 -10Z", at - point(0.0, 10.0)));
             elements.push(diamond.filled(Colour::Violation).stroked(Colour::Card, 1.5).into());
             elements.push(
@@ -311,7 +312,7 @@ impl Scene<'_> {
                 Some(route) => (route::along(route, share), Colour::Busy),
                 None => (route::along(joins(to, from)?, 1.0 - share), Colour::Card),
             };
-            let area = Rect::around(at, 9.0, 9.0);
+            let area = Rect::around(at, 7.0, 7.0);
             let dot = Path::rounded(area, 4.5).filled(fill).stroked(Colour::Busy, 1.6);
             let description =
                 format!("Message from {} to {}", frame.labels.of(from), frame.labels.of(to));

@@ -1,6 +1,6 @@
 //! Handles pointers and commands on the diagram of a design.
 
-use crate::architecture::{Diagram, FIND_BLOCK};
+use crate::architecture::FIND_BLOCK;
 use crate::command::{Command, Edit, Selection};
 use crate::effect::Effect;
 use crate::model::Model;
@@ -37,8 +37,9 @@ impl Model {
                 self.close_menu();
                 self.emit(Effect::FocusNode(first));
             }
-            Command::Open(group @ Selection::NodeGroup(_), at) => {
-                let selected = diagram.selection(group);
+            Command::Open(group @ Selection::NodeGroup(index), at) => {
+                let (selected, at) =
+                    (diagram.selection(group), diagram.beside(index).unwrap_or(at));
                 self.open_menu(group, at);
                 self.panes.active_mut().selection = selected;
             }
@@ -119,9 +120,8 @@ impl Model {
             None => return false,
             Some(Gesture::Click(Target::Fault, _)) => Some(Command::Heal),
             Some(Gesture::Click(target, at)) => {
-                let command = selection(target).map_or(Command::Unselect, |it| {
-                    Command::Open(it, diagram.beside(target, at) * scale)
-                });
+                let command =
+                    selection(target).map_or(Command::Unselect, |it| Command::Open(it, at * scale));
                 Some(if matches!(pointer, Pointer::Menu(..)) {
                     command
                 } else {
@@ -157,18 +157,6 @@ impl Model {
             self.regroup(grip, Some(other));
         } else if from.distance(at) > AWAY {
             self.regroup(grip, None);
-        }
-    }
-}
-
-impl Diagram {
-    /// Where the menu of something that was pressed at a point opens.
-    fn beside(&self, target: Target, at: view::geometry::Point) -> view::geometry::Point {
-        match target {
-            Target::NodeGroup(index) => {
-                self.plan.cards.get(index).map_or(at, |it| it.area.centre())
-            }
-            _ => at,
         }
     }
 }

@@ -2,7 +2,6 @@
 
 use super::{HEADLINE, Plan, Route, SHADOW};
 use crate::geometry::{Point, Rect, clamp, point};
-use crate::shape::Anchor;
 
 /// The sizes of labels. All routes get the first before any gets a larger one.
 const SIZES: [(f64, f64); 3] = [(44.0, 14.0), (72.0, 28.0), (96.0, 28.0)];
@@ -41,7 +40,7 @@ pub fn place(plan: &mut Plan) {
             if size != SIZES[0] && plan.routes[index].label.is_none() {
                 continue;
             }
-            let mut best = (usize::MAX, plan.routes[index].label, plan.routes[index].anchor);
+            let mut best = (usize::MAX, plan.routes[index].label);
             for (rank, share) in SHARES.into_iter().enumerate() {
                 if rank >= best.0 {
                     break;
@@ -51,29 +50,24 @@ pub fn place(plan: &mut Plan) {
                 let normal = direction.turned();
                 let normal = if normal.y < 0.3 * normal.x { normal } else { normal * -1.0 };
                 for (side, normal) in [normal, normal * -1.0].into_iter().enumerate() {
-                    let (area, anchor) = beside(at, normal, size);
+                    let area = beside(at, normal, size);
                     let is_free = !obstacles.iter().any(|it| it.overlaps(area));
                     let cost = is_free.then(|| cost(plan, &bounds, index, area)).flatten();
                     if let Some(cost) = cost.map(|it| it + rank + side).filter(|it| *it < best.0) {
-                        best = (cost, Some(area), anchor);
+                        best = (cost, Some(area));
                     }
                 }
             }
-            (_, plan.routes[index].label, plan.routes[index].anchor) = best;
+            plan.routes[index].label = best.1;
         }
     }
 }
 
 /// A label whose nearest corner or side is next to a point, in this direction.
-fn beside(at: Point, normal: Point, (width, height): (f64, f64)) -> (Rect, Anchor) {
+fn beside(at: Point, normal: Point, (width, height): (f64, f64)) -> Rect {
     let lean = |it: f64| clamp(it * 4.0, -1.0, 1.0) / 2.0;
     let centre = at + normal * 5.0 + point(lean(normal.x) * width, lean(normal.y) * height);
-    let anchor = match normal.x {
-        0.2.. => Anchor::Start,
-        ..-0.2 => Anchor::End,
-        _ => Anchor::Middle,
-    };
-    (Rect::around(point(centre.x.round(), centre.y.round()), width, height), anchor)
+    Rect::around(point(centre.x.round(), centre.y.round()), width, height)
 }
 
 /// How bad a place is for the label of a route; `None` if it is taken. `bounds` are those of the routes.

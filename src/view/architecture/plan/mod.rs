@@ -33,19 +33,16 @@ use self::layers::Layers;
 use self::order::Order;
 use self::place::Placement;
 use crate::geometry::{Point, Rect};
-use crate::shape::Anchor;
 
 /// The height of the line of text at the top of the stage.
 const HEADLINE: f64 = 24.0;
 /// The room around a card for its badges.
 const MARGIN: f64 = 14.0;
 /// How far the stack behind a card with several nodes reaches up and to the right.
-pub const SHADOW: f64 = 6.0;
+pub(super) const SHADOW: f64 = 6.0;
 
 /// A plan with more routes gets no finishing touches, and no labels: nobody could tell whose they are.
 const MANY_ROUTES: usize = 64;
-/// The font size of labels, and of the names of regions and zones.
-pub const SMALL_FONT: f64 = 11.0;
 
 /// Where everything is. Nothing overlaps, and no route passes through a card.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -73,23 +70,18 @@ pub enum Density {
 }
 
 impl Density {
-    /// The font size of a title, which is bold.
-    pub const fn title_font(self) -> f64 {
-        self.pick(14.0, 12.0)
-    }
-
     /// The width of a character of a title. Wide characters, such as Chinese ones, count twice.
-    pub const fn character_width(self) -> f64 {
+    const fn character_width(self) -> f64 {
         self.pick(8.2, 7.0)
     }
 
     /// The room at the right of a title for the number of nodes.
-    pub const fn count_width(self) -> f64 {
+    const fn count_width(self) -> f64 {
         self.pick(28.0, 22.0)
     }
 
     /// The room between the text of a card and its left and right sides.
-    pub const fn padding(self) -> f64 {
+    const fn padding(self) -> f64 {
         self.pick(11.0, 8.0)
     }
 
@@ -151,8 +143,6 @@ pub struct Route {
     pub points: Vec<Point>,
     /// The room for its figures, in one line of 14 px or in two, if there is any.
     pub label: Option<Rect>,
-    /// How they are aligned in that room, so that they are next to the curve.
-    pub anchor: Anchor,
 }
 
 /// The frame of a region.

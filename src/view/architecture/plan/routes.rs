@@ -11,7 +11,6 @@ use super::order::{AFTER, BEFORE};
 use super::place::Placement;
 use super::{Route, SHADOW};
 use crate::geometry::{Point, clamp, rank};
-use crate::shape::Anchor;
 
 /// The sides of a card that face the previous and the next card of its layer.
 const PREVIOUS: usize = 2;
@@ -60,15 +59,7 @@ pub fn of(graph: &Graph, placement: &mut Placement) -> Vec<Route> {
             curves.reverse();
         }
         let (path, points) = trace(&curves);
-        routes.push(Route {
-            from,
-            to,
-            edges: link.edges.clone(),
-            path,
-            points,
-            label: None,
-            anchor: Anchor::Middle,
-        });
+        routes.push(Route { from, to, edges: link.edges.clone(), path, points, label: None });
     }
     routes
 }

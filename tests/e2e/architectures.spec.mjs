@@ -58,7 +58,7 @@ test("databases at GitHub: a replica takes over without the last writes @soak", 
   await person.add("service", "delivery");
   await person.select("web");
   await person.write("What it does", "on push: write metadata; publish webhooks.sent\non show: read metadata");
-  await person.select("web", "metadata0");
+  await person.select("web", "metadata");
   await person.write("timeout", "300ms");
   await person.write("retries", "5");
   await person.select("users");

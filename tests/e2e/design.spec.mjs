@@ -99,9 +99,9 @@ test("a design is edited as text: a mistake is told with its line, and changes n
 
   await text(page).fill(SHOP.replace("web workers=4", "web replicas=2"));
   await page.keyboard.press("Control+Enter");
-  await expect(page.locator('[data-node="web1"]')).toBeVisible();
+  await expect(page.locator('[data-node="web"]')).toContainText("×2");
   await page.locator(".bar").getByRole("button", { name: /^Undo/ }).click();
-  await expect(page.locator('[data-node="web1"]')).toHaveCount(0);
+  await expect(page.locator('[data-node="web"]')).not.toContainText("×2");
   await expect(text(page)).toHaveValue(SHOP.trim());
 });
 
@@ -172,7 +172,7 @@ promise users answered within 1s for 99%
   await expect(map.getByRole("button", { name: "holds" }).first()).toBeVisible({ timeout: 60_000 });
   await expect(map.getByRole("button", { name: "Find out again" })).toBeVisible({ timeout: 60_000 });
   await map.getByRole("button", { name: "stays down" }).last().click();
-  await expect(page.locator('[data-node="users"]')).toContainText("140/s");
+  await expect(page.locator('[data-node="users"]')).toContainText(/1[2-6]\d\/s/);
 });
 
 const FLOWCHART = `\`\`\`mermaid

@@ -1,7 +1,6 @@
 // Somebody who builds a design with mouse and keyboard, and whose gestures are counted.
 
 import { expect } from "./fixtures.mjs";
-import { middle } from "./page.mjs";
 
 export class Person {
   /** Presses, choices and typed texts. */
@@ -22,12 +21,9 @@ export class Person {
   /** Presses a block on the stage, or the link between two. */
   async select(from, to = from) {
     this.gestures += 1;
-    const [a, b] = [await middle(this.page, from), await middle(this.page, to)];
-    // The middle of a link may be below the name of another block.
-    await this.page.mouse.click(a.x + (b.x - a.x) * 0.35, a.y + (b.y - a.y) * 0.35);
-    // Replicas have a number behind the name of their block.
-    const [caller, called] = [from, to].map((name) => name.replace(/\d+$/, ""));
-    const title = from === to ? new RegExp(`(^| )${caller}$`) : `${caller} calls ${called}`;
+    if (from === to) await this.page.locator(`[data-node="${from}"] .body`).click();
+    else await this.page.locator(`[data-link="${from}-${to}"]`).press("Enter");
+    const title = from === to ? new RegExp(`(^| )${from}$`) : `${from} calls ${to}`;
     await expect(this.page.getByRole("button", { name: title, exact: true }).first()).toBeVisible();
   }
 

@@ -1,0 +1,114 @@
+// The architecture diagram of a design: what it shows, and how it is broken by mouse and keyboard.
+
+import { readFileSync } from "node:fs";
+import { expect, open, test } from "./fixtures.mjs";
+import { actions, drag, middle } from "./page.mjs";
+
+const SHOP = readFileSync(new URL("../../benches/shop.faultline", import.meta.url), "utf8");
+
+const card = (page, name) => page.locator(`.block[data-node="${name}"]`);
+const button = (page, name) => page.getByRole("dialog").getByRole("button", { name, exact: true });
+
+/** Opens a design, and moves to its end. */
+async function openAtEnd(page, text) {
+  await open(page, encodeURIComponent(text));
+  await page.locator("#stage").focus();
+  await page.keyboard.press("End");
+  await expect(page.locator(".app")).toHaveAttribute("data-now-us", "2000000");
+}
+
+const openShop = (page) => openAtEnd(page, SHOP.replace(/^until .*/m, "until 2s"));
+
+/** A gateway with so many teams, each with a service, a store and a cache. */
+function teams(count) {
+  const names = Array.from({ length: count }, (_, index) => `team${index}`);
+  const team = (name) =>
+    `service ${name}\n  on ask: read ${name}-db via ${name}-cache\nstore ${name}-db\ncache ${name}-cache\n`;
+  const calls = names.map((name) => `${name}.ask`).join(" & ");
+  const gateway = `load users every 1s\n  do gateway.ask\nservice gateway\n  on ask: ${calls}\n`;
+  return `faultline 2\npattern design\n${gateway}${names.map(team).join("")}until 2s\n`;
+}
+
+test("a card is dragged away, and its partition is healed @main", async ({ page }) => {
+  await openShop(page);
+  await expect(card(page, "gateway")).toHaveAttribute("aria-label", /×3, workers \d+\/192/);
+  const home = await middle(page, "bank");
+  await drag(page, "bank", { x: home.x, y: home.y + 110 });
+  await expect(card(page, "bank")).toContainText("cut off");
+  await expect(page.locator('[data-link="pay-bank"]')).toHaveAttribute("aria-label", /cut/);
+  expect(await middle(page, "bank")).toEqual(home);
+  await page.getByRole("button", { name: "Heal the partition" }).press("Enter");
+  await expect(card(page, "bank")).not.toContainText("cut off");
+});
+
+test("a zone is dragged away, and crashed from its menu", async ({ page }) => {
+  await openShop(page);
+  const zone = page.getByRole("button", { name: /^zone eu-b/ });
+  await zone.hover();
+  const box = await zone.boundingBox();
+  await page.mouse.down();
+  await page.mouse.move(box.x, box.y + 200, { steps: 4 });
+  await page.mouse.up();
+  await expect(card(page, "gateway")).toContainText("1 of 3 cut off");
+  await zone.click();
+  await button(page, "Crash").click();
+  await expect(card(page, "gateway")).toHaveAttribute("aria-label", /1 of 3 down/);
+  expect((await actions(page)).join("\n")).toMatch(/isolate zone eu-b\n.*crash zone eu-b/);
+});
+
+test("replicas unfold, and one of them crashes", async ({ page }) => {
+  await openShop(page);
+  await card(page, "gateway").locator(".unfold").click();
+  await page.locator('.replica[data-node="gateway1"]').click();
+  await button(page, "Crash").click();
+  await expect(card(page, "gateway")).toContainText("1 of 3 down");
+  await expect(page.locator('.replica[data-node="gateway1"]')).toContainText("down");
+});
+
+test("keys reach a block and an edge, and break both", async ({ page }) => {
+  await openShop(page);
+  await page.keyboard.press("Tab");
+  await expect(page.locator(".block:focus")).toBeVisible();
+  await card(page, "pay").press("Enter");
+  await button(page, "Latency 3 s").press("Enter");
+  await expect(card(page, "pay")).toContainText("latency 3s");
+  await card(page, "pay").press("Enter");
+  await button(page, "to bank").press("Enter");
+  await button(page, "Both ways").press("Enter");
+  await expect(page.locator('[data-link="pay-bank"]')).toHaveAttribute("aria-label", /cut/);
+  await card(page, "smtp").press("Shift+ArrowRight");
+  await expect(card(page, "smtp")).toContainText("cut off");
+});
+
+test("a large design folds, and a block is found in it", async ({ page }) => {
+  await openAtEnd(page, teams(60));
+  await expect(card(page, "team41-db")).toHaveCount(0);
+  await page.getByLabel("Find a block").fill("team41-db");
+  await expect(card(page, "team41-db")).toBeInViewport();
+  await expect(page.locator(".block:not(.faint)")).toHaveCount(2);
+  await page.getByRole("button", { name: "Overview" }).click();
+  await expect(card(page, "team41-db")).toHaveCount(0);
+});
+
+for (const [width, height] of [
+  [1440, 900],
+  [1024, 768],
+  [390, 844],
+]) {
+  test(`no text of a diagram is small or covers another at ${width}×${height}`, async ({ page }) => {
+    await page.setViewportSize({ width, height });
+    for (const text of [teams(1), SHOP.replace(/^until .*/m, "until 2s"), teams(13), teams(64)]) {
+      await openAtEnd(page, text);
+      const faults = await page.locator("#stage .architecture text").evaluateAll((texts) => {
+        const boxes = texts.map((it) => [it.textContent, it.getBoundingClientRect()]);
+        const overlap = (a, b) =>
+          Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1 &&
+          Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 3;
+        const small = texts.filter((it) => it.getAttribute("font-size") * it.getScreenCTM().a < 10.99);
+        const covered = boxes.filter(([, a], index) => boxes.slice(0, index).some(([, b]) => overlap(a, b)));
+        return [texts.length > 5, small.map((it) => it.textContent), covered.map(([words]) => words)];
+      });
+      expect(faults).toEqual([true, [], []]);
+    }
+  });
+}

@@ -79,6 +79,7 @@ test("the table is that of the command line, and stays while its cells open thei
     await expect(branches(page).locator("option:checked")).toHaveText(fault);
     await expect(branches(page).locator("option")).toHaveCount(2);
     await done(why(page));
+    await expect(cell).toBeInViewport();
   }
   await table(page).getByRole("button", { name: "Try pairs" }).click();
   await expect(table(page)).toContainText("harmless alone");

@@ -9,6 +9,9 @@ use review::faults::{Cell, Row, Table};
 use review::why::Chain;
 use run::entry::Setup;
 
+/// The id of the cell whose run is open.
+pub const OPEN_CELL: &str = "open-cell";
+
 /// The number of rows, and of pairs, that are shown at first.
 const FIRST_ROWS: usize = 10;
 
@@ -129,10 +132,13 @@ impl FaultTable {
             return FaultTable { status, ..FaultTable::default() };
         };
         let plan = &table.plan;
-        let opened = faults.opened.as_ref().filter(|it| it.1 == *open).map(|it| it.0.experiment);
+        let opened = faults.opened.as_ref().filter(|it| it.1 == *open).map(|it| it.0);
         let button = |cell: Cell| CellButton {
             title: title(table, &cell),
-            is_open: opened == Some(cell.experiment),
+            is_open: opened.is_some_and(|it| match it.experiment {
+                Some(_) => it.experiment == cell.experiment,
+                None => it == cell,
+            }),
             cell,
         };
         let (rows, pairs) = (table.rows(property), table.breaking_pairs(property));

@@ -13,7 +13,7 @@ use crate::review::command::ReviewCommand;
 use crate::review::crew::{Crew, Status};
 use crate::review::faults::Faults;
 use crate::review::fixes::Fixes;
-use crate::review::shown::{FaultTable, FixList, ReviewPanel};
+use crate::review::shown::{FaultTable, FixList, OPEN_CELL, ReviewPanel};
 use crate::session::Session;
 use crate::shared::ByAddress;
 use crate::workers::pool::{Job, WorkerEvent};
@@ -118,11 +118,11 @@ impl Model {
         review.panel_ms = (self.browser.clock)();
     }
 
-    /// The jobs begin in the order of the panel, so that the upper ones have all processors.
+    /// The jobs begin in the order of the panel, so that the first fix is found with all processors.
     fn start_due_job(&mut self, run: u64) {
         let fixes = self.review.fixes.as_ref();
-        let is_busy =
-            self.review.why.crew.is_running() || fixes.is_some_and(|it| it.crew.is_running());
+        let is_busy = self.review.why.crew.is_running()
+            || fixes.is_some_and(|it| it.crew.is_running() && it.shown.is_empty());
         if self.panes.active().chain.is_some() && fixes.is_none_or(|it| it.run != run) {
             self.start_job(Job::Fixes);
         } else if self.review.faults.is_none() && !is_busy {
@@ -269,6 +269,8 @@ impl Model {
         }
         if self.edit(Edit::Adopt(name, Rc::new(scenario))) {
             self.seek(at);
+            // This keeps it in view while the sections above it change.
+            self.emit(Effect::Focus(OPEN_CELL.into()));
         }
     }
 }

@@ -4,7 +4,7 @@ use crate::view::controls::value_of;
 use crate::view::review::job::{job, word};
 use page_core::review::command::ReviewCommand;
 use page_core::review::crew::Status;
-use page_core::review::shown::{CellButton, FaultTable};
+use page_core::review::shown::{CellButton, FaultTable, OPEN_CELL};
 use page_core::workers::pool::Job;
 use review::faults::Mode;
 use yew::prelude::*;
@@ -21,7 +21,7 @@ pub fn section(table: Option<&FaultTable>, act: &Callback<ReviewCommand>) -> Htm
                 { results(table, act) }
             } else {
                 <p class="help">{ "Each block, edge and zone fails in turn, against each promise." }</p>
-                <p class="more"><button type="button" class="action" onclick={begin}>{ "Try every fault" }</button></p>
+                <p class="further"><button type="button" class="action" onclick={begin}>{ "Try every fault" }</button></p>
             }
         </section>
     }
@@ -47,7 +47,7 @@ fn results(table: &FaultTable, act: &Callback<ReviewCommand>) -> Html {
             if let Some(summary) = &table.summary_of_pairs { <p class="help">{ summary }</p> }
             { for job(has_pairs) }
             { list("Pairs", &table.pairs, act) }
-            <p class="more">
+            <p class="further">
                 if *hidden > 0 || is_expanded {
                     <button type="button" class="action" aria-expanded={is_expanded.to_string()} onclick={expand}>
                         { if is_expanded { "Show fewer".into() } else { format!("Show {hidden} more") } }
@@ -90,7 +90,11 @@ fn grid(table: &FaultTable, act: &Callback<ReviewCommand>) -> Html {
     };
     let heading = |mode: Mode| {
         // The columns are narrow.
-        let name = if mode == Mode::Restarted { "restart" } else { mode.name() };
+        let name = match mode {
+            Mode::CutOff => "cut",
+            Mode::Restarted => "restart",
+            _ => mode.name(),
+        };
         html! { <th scope="col">{ name }</th> }
     };
     html! {
@@ -125,7 +129,7 @@ fn cell(button: &CellButton, act: &Callback<ReviewCommand>) -> Html {
     };
     html! {
         <button type="button" {class} title={button.title.clone()} aria-label={format!("{} {}", cell.label(), button.title)}
-            aria-current={button.is_open.then_some("true")} onclick={act.reform(move |_| ReviewCommand::Open(cell))}>
+            id={button.is_open.then_some(OPEN_CELL)} aria-current={button.is_open.then_some("true")} onclick={act.reform(move |_| ReviewCommand::Open(cell))}>
             { cell.label() }
         </button>
     }

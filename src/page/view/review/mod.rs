@@ -39,7 +39,7 @@ fn why(status: &Status, chain: Option<&Chain>, act: &Callback<ReviewCommand>) ->
             <li>
                 <button type="button" onclick={act.reform(move |_| ReviewCommand::ShowStep(index))}>
                     <span class="number">{ index + 1 }</span>
-                    <span class="text">{ &step.text }</span>
+                    { &step.text }{ " " }
                     <span class="detail">{ &step.detail }</span>
                     <span class="at">{ text::clock(step.at) }</span>
                 </button>
@@ -69,7 +69,7 @@ fn fixes(list: &FixList, act: &Callback<ReviewCommand>) -> Html {
             <ul class="fixes">
                 { for list.fixes.iter().enumerate().map(|(index, it)| fix(index, it, act)) }
             </ul>
-            <p class="help">{ list.unhelpful.clone().unwrap_or_default() }</p>
+            <p class="help">{ list.unhelpful.as_deref().unwrap_or_default().replace("->", "→") }</p>
         </section>
     }
 }
@@ -84,13 +84,13 @@ fn fix(index: usize, card: &FixCard, act: &Callback<ReviewCommand>) -> Html {
     };
     html! {
         <li key={change.clone()}>
-            <div class="code">{ for card.lines.iter().map(|it| html! { <code>{ it }</code> }) }</div>
+            { for card.lines.iter().map(|it| html! { <code>{ it }</code> }) }
             <div class="price">
                 <p>{ &card.price }</p>
                 if let Some(warning) = &card.warning { <p class="warning">{ warning }</p> }
-                if let Some(support) = &card.support { <p>{ support }</p> }
             </div>
-            <div class="actions">
+            <p class="support">{ card.support.clone().unwrap_or_default() }</p>
+            <div class="choices">
                 { button("Compare", ReviewCommand::Compare) }{ button("Apply", ReviewCommand::Apply) }
             </div>
         </li>

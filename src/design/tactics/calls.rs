@@ -40,12 +40,7 @@ struct Suspect<'a> {
 }
 
 impl Suspect<'_> {
-    fn offer(
-        &self,
-        tactic: &str,
-        percent: u64,
-        edits: impl IntoIterator<Item = Option<Edit>>,
-    ) {
+    fn offer(&self, tactic: &str, percent: u64, edits: impl IntoIterator<Item = Option<Edit>>) {
         // A system can seldom choose its clients.
         let control = if self.link.from.is(Kind::Load) { 80 } else { 100 };
         self.survey.offer(tactic, self.weight * percent * control / 10_000, edits);
@@ -70,12 +65,17 @@ impl Suspect<'_> {
         if metrics.is_slow() && link.from.is(Kind::Service) && link.from.metrics.is_saturated() {
             // By Little's law, calls that take this long leave some of the caller's workers free.
             let workers = link.from.count("workers") * link.from.count("replicas");
-            let time = Duration(workers * metrics.healthy.time.0 / metrics.healthy.requests.max(1) / 2);
+            let time =
+                Duration(workers * metrics.healthy.time.0 / metrics.healthy.requests.max(1) / 2);
             if time > metrics.usual(500) {
                 let edit = link.set("deadline", round(time)).filter(|_| link.retries() > 0);
                 self.offer("deadline", 90, [edit]);
                 self.offer("timeout", 90, [link.time_out_after(time), link.set("retries", 0)]);
-                self.offer("circuit breaker", 75, [link.set("breaker", "50%/10/2s"), link.time_out_after(Duration(2 * time.0))]);
+                self.offer(
+                    "circuit breaker",
+                    75,
+                    [link.set("breaker", "50%/10/2s"), link.time_out_after(Duration(2 * time.0))],
+                );
             }
         }
         if link.has("timeout") && metrics.errors(&[Reason::Timeout]) + metrics.retries() > 0 {
@@ -101,8 +101,8 @@ impl Suspect<'_> {
         let timeout = link.time_out_after(link.generous_timeout()).filter(|_| metrics.is_slow());
         let percent = if link.to.metrics.is_saturated() && !link.to.is_faulty { 45 } else { 80 };
         if metrics.failures() > 0 {
-survey.offer_obvious("retries", weight * (percent - 15) / 100, more(2));
-}
+            survey.offer_obvious("retries", weight * (percent - 15) / 100, more(2));
+        }
         self.offer("retries", percent, [more(2), timeout.clone()]);
         self.offer(
             "retries",
@@ -151,7 +151,7 @@ survey.offer_obvious("retries", weight * (percent - 15) / 100, more(2));
             }
         }
         if self.is_optional() {
-            self.offer("fallback", 70, [link.set("fallback", "on"), timeout]);
+            self.offer("fallback", 65, [link.set("fallback", "on"), timeout]);
         }
         if link.has("pool") && metrics.is_saturated() {
             let size = link.settings.count("pool").map_or(0, u64::from);

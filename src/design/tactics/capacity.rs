@@ -48,8 +48,11 @@ pub type Weight<'a> = &'a dyn Fn(u64) -> u64;
 /// About the longest time that is drawn.
 fn longest(delay: Delay) -> Duration {
     match delay {
-        Delay::Latency(Latency::Fixed(high) | Latency::Uniform(_, high)) | Delay::Percentiles(_, high) => high,
-        Delay::Latency(Latency::LongTail(usual)) | Delay::Exponential(usual) | Delay::Mixed(usual, _) => Duration(4 * usual.0),
+        Delay::Latency(Latency::Fixed(high) | Latency::Uniform(_, high))
+        | Delay::Percentiles(_, high) => high,
+        Delay::Latency(Latency::LongTail(usual))
+        | Delay::Exponential(usual)
+        | Delay::Mixed(usual, _) => Duration(4 * usual.0),
     }
 }
 
@@ -144,9 +147,9 @@ fn life_cycle(survey: &Survey, part: Part, weight: Weight) {
     let callers = survey.callers(part.name());
     let is_gone = |it: &&Link| it.metrics.errors(&[Reason::Refused, Reason::Reset]) > 0;
     if callers.iter().any(is_gone) {
-        let needed =
-            longest(settings.get("discovery")) + Duration(2 * part.metrics.usual(999).0);
-        let drain = part.set("drain", round(needed)).filter(|_| needed > longest(settings.get("drain")));
+        let needed = longest(settings.get("discovery")) + Duration(2 * part.metrics.usual(999).0);
+        let drain =
+            part.set("drain", round(needed)).filter(|_| needed > longest(settings.get("drain")));
         survey.offer("drain", weight(130), [drain]);
         survey.offer("readiness", weight(130), [part.set("no-readiness", "")]);
     }
@@ -204,6 +207,18 @@ fn store(survey: &Survey, part: Part, weight: Weight) {
     }
     for cache in caches(survey, part.name()).into_iter().filter(|_| part.is_faulty) {
         survey.offer("stale on error", weight(80), [cache.set("stale-on-error", "on")]);
+    }
+    for (reason, key) in
+        [(Reason::RolledBack, "transaction-timeout"), (Reason::LockTimeout, "lock-timeout")]
+    {
+        let is_hit = survey.callers(part.name()).iter().any(|it| it.metrics.errors(&[reason]) > 0);
+        if let Some(time) = part.block.settings.optional::<Duration>(key).filter(|_| is_hit) {
+            survey.offer(
+                "longer timeout",
+                weight(80),
+                [part.set(key, round(Duration(3 * time.0)))],
+            );
+        }
     }
     let waits = part.metrics.failing.nodes.iter().any(|it| it.lock_waits > 0);
     if !waits && !part.metrics.is_saturated() && !part.metrics.is_slow() {

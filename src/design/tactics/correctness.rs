@@ -2,12 +2,15 @@
 
 use kernel::time::Duration;
 
+use super::apply::setting;
 use super::capacity::{caches, deliver};
 use super::steps::{
     ATOMIC, CONDITIONAL, INVALIDATE, ISOLATION, OUTBOX, PRIMARY, THROUGH, TRANSACTION, UNDO,
     WRITE_FIRST,
 };
 use super::survey::{Handler, Link, Part, Survey, round};
+use crate::text::settings::Settings;
+use crate::text::tables;
 use crate::text::tree::{Act, Call, Claim, Fact, Kind, Name, Request};
 
 /// Proposes what is known to keep a promise of this kind.
@@ -152,7 +155,11 @@ fn lost(survey: &Survey, sources: &[Part]) {
             if callee.is(Kind::Broker) {
                 for store in used.iter().map(|it| it.to).filter(|it| it.is(Kind::Store)) {
                     let outbox = handler.rewrite(OUTBOX, &format!("{} {text}", store.name()));
-                    survey.offer("outbox", 100, [outbox]);
+                    survey.offer("outbox", 100, [outbox.clone()]);
+                    // With the default timeout, a lost message holds up the outbox for long.
+                    let relay = format!("edge {} -> {}", store.name(), callee.name());
+                    let timeout = setting(relay, &Settings::none(tables::EDGE), "timeout", "500ms");
+                    survey.offer("outbox", 95, [outbox, timeout]);
                 }
                 continue;
             }

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use pattern::tactics::{Edit, Proposal};
 
 use super::job::{Checked, Failure};
-use super::price::Measurement;
+use super::price::{FALLBACK, Measurement};
 
 /// The most edits of a change.
 const EDITS: usize = 3;
@@ -107,6 +107,8 @@ impl Candidate {
     fn rank(&self) -> Option<u64> {
         let State::Holds(_, cost) = self.state else { return None };
         let doubts = if self.undecided > 0 { 10 } else { 0 };
+        // Success rates do not show the calls that are skipped.
+        let doubts = doubts + if self.edits.iter().any(|it| it.0.key == FALLBACK) { 20 } else { 0 };
         Some(cost + 12 * self.edits.len() as u64 + u64::from(100 - self.weight) / 4 + doubts)
     }
 }
@@ -183,7 +185,7 @@ impl Candidates {
             _ if !explores => URGENT,
             0 => 1,
             1 | 2 => 35,
-_ => 50,
+            _ => 50,
         };
         let priority = |it: &Candidate| match it.state {
             State::Screened => URGENT,
@@ -208,7 +210,8 @@ _ => 50,
         let (mut tactics, mut places) = (BTreeSet::new(), BTreeSet::new());
         all.retain(|it| {
             let it = &self.0[*it];
-            let is_new = it.tactics().iter().any(|it| !tactics.contains(it)) && places.insert(it.places());
+            let is_new =
+                it.tactics().iter().any(|it| !tactics.contains(it)) && places.insert(it.places());
             tactics.extend(it.tactics().into_iter().filter(|_| is_new));
             is_new
         });

@@ -37,7 +37,7 @@ pub fn hunts(scenario: &Scenario) -> Result<Vec<Hunt>, String> {
     let those = |counts: &dyn Fn(Concern) -> bool| -> Vec<usize> {
         (0..concerns.len()).filter(|it| counts(concerns[*it])).collect()
     };
-    let is_lasting = has_lasting_fault(scenario)?;
+    let is_lasting = !repairs(scenario)?.is_empty();
     let written = those(&|it| !is_lasting || it != Concern::Recovery { is_stated: false });
     let hunt = |written: &[usize], scheduled: Vec<usize>, ends_in_time| Hunt {
         goal: Goal { written: written.into(), scheduled },
@@ -53,8 +53,8 @@ pub fn hunts(scenario: &Scenario) -> Result<Vec<Hunt>, String> {
     Ok(hunts.into_iter().flatten().collect())
 }
 
-/// Whether a fault is still in force at the end. Another rate of a load is no fault.
-fn has_lasting_fault(scenario: &Scenario) -> Result<bool, String> {
+/// The actions that would end the faults that are still in force at the end. Another rate of a load is no fault.
+pub fn repairs(scenario: &Scenario) -> Result<Vec<Action>, String> {
     let (sim, actions) = (scenario.start()?, &scenario.setup.actions);
     let (model, mut impaired) = (sim.fault_model(), Vec::new());
     for timed in actions {
@@ -71,5 +71,6 @@ fn has_lasting_fault(scenario: &Scenario) -> Result<bool, String> {
     }
     let mut active = ActiveFaults::after(actions, scenario.setup.network);
     active.clocks.clear();
-    Ok(!impaired.is_empty() || !active.repairs().is_empty())
+    let resets = impaired.into_iter().map(|(node, undo)| Action::Input(node, undo));
+    Ok(active.repairs().into_iter().chain(resets).collect())
 }

@@ -9,9 +9,10 @@ use run::Sim;
 use scenario::Scenario;
 use search::random::{Options, RandomSearch};
 use search::shrink::Shrink;
-use search::violation::{run_until_decided, up_to};
+use search::violation::{find_violations, run_until_decided, up_to};
 use serde::{Deserialize, Serialize};
 
+use super::hunt::repairs;
 use super::price::{Figures, Measurement};
 use super::restate::{lines, tactics};
 use crate::trial::{self, Verdict};
@@ -73,7 +74,7 @@ pub enum Finding {
 pub struct Checked {
     /// How many broke nothing.
     pub passed: u64,
-    /// How many of these ended over an error budget, by too little to tell.
+    /// How many of these ended over an error budget by too little to tell, or at a limit.
     pub undecided: u64,
     pub failure: Option<Failure>,
 }
@@ -134,25 +135,32 @@ impl Case {
 /// Carries out the order of a [trial](super::Trial) with its scenario, and returns the result for
 /// [`Search::take`](super::Search::take).
 pub fn perform(order: &str, scenario: &Scenario) -> String {
-    let mut worker = Worker { scenario, runs: 0, records: 0 };
+    let mut worker = Worker { scenario, limit: 0, runs: 0, records: 0, is_cut_short: false };
     let job =
         serde_json::from_str(order).map_err(|_| "This is not the order of a trial".to_string());
-    let finding = job.and_then(|job| match job {
-        Job::Check { cases, goal, aim } => worker.check(&cases, &goal, aim).map(Finding::Checked),
-        Job::Measure(cases) => worker.measure(&cases).map(Finding::Measured),
-        Job::Diagnose(case, property) => worker.diagnose(case, property).map(Finding::Proposed),
-        Job::Shrink(case, property, records) => worker.shrink(case, property, records),
+    let finding = job.and_then(|(job, limit)| {
+        worker.limit = limit;
+        match job {
+            Job::Check { cases, goal, aim } => {
+                worker.check(&cases, &goal, aim).map(Finding::Checked)
+            }
+            Job::Measure(cases) => worker.measure(&cases).map(Finding::Measured),
+            Job::Diagnose(case, property) => worker.diagnose(case, property).map(Finding::Proposed),
+            Job::Shrink(case, property, records) => worker.shrink(case, property, records),
+        }
     });
     let outcome = Outcome { finding, runs: worker.runs, records: worker.records };
     serde_json::to_string(&outcome).unwrap_or_default()
 }
 
-/// The scenario without its faults. Single requests are its workload.
-pub fn without_faults(scenario: &Scenario) -> Scenario {
+/// Whether an action is a single request, which is workload and no fault.
+fn is_request(action: &Action) -> bool {
+    matches!(action, Action::Input(_, text) if text == "request")
+}
+
+fn without_faults(scenario: &Scenario) -> Scenario {
     let mut calm = scenario.clone();
-    calm.setup
-        .actions
-        .retain(|it| matches!(&it.action, Action::Input(_, text) if text == "request"));
+    calm.setup.actions.retain(|it| is_request(&it.action));
     calm
 }
 
@@ -173,6 +181,10 @@ fn targets(action: &Action) -> Vec<NodeId> {
 /// Runs a scenario, and counts the work.
 struct Worker<'a> {
     scenario: &'a Scenario,
+    /// The most records of a run.
+    limit: u32,
+    /// Whether the last run has reached that, or the limit of memory.
+    is_cut_short: bool,
     runs: u64,
     records: u64,
 }
@@ -187,6 +199,7 @@ impl Worker<'_> {
         decides: bool,
     ) -> Result<Box<dyn Sim>, String> {
         let mut sim = trial::start(scenario, scenario.setup.seed)?;
+        sim.limit(self.limit);
         let is_broken = |sim: &dyn Sim| {
             let verdicts = trial::verdicts(sim);
             watched.iter().any(|it| verdicts.get(*it).is_some_and(|it| it.is_broken()))
@@ -203,10 +216,15 @@ impl Worker<'_> {
         let start = 100 * (scenario.setup.statements.len() + scenario.setup.actions.len()) as u64;
         (self.runs, self.records) =
             (self.runs + 1, self.records + start + u64::from(sim.position()));
-        let now = sim.now();
-        result.map(|()| sim).map_err(|_| {
-            format!("A run reaches its limit at {now}: let the scenario end before that")
-        })
+        self.is_cut_short = result.is_err();
+        // Random faults can cause a storm, which is then checked as far as it goes.
+        if self.is_cut_short && scenario.setup.actions.len() <= self.scenario.setup.actions.len() {
+            let now = sim.now();
+            return Err(format!(
+                "A run reaches a limit at {now}: let the scenario end before that, or raise the budget"
+            ));
+        }
+        Ok(sim)
     }
 
     fn check(
@@ -241,7 +259,7 @@ impl Worker<'_> {
             let is_undecided =
                 judged().any(|(index, it)| index > 0 && Verdict::of(it) == Verdict::Pending);
             checked.passed += 1;
-            checked.undecided += u64::from(is_undecided);
+            checked.undecided += u64::from(is_undecided || self.is_cut_short);
         }
         Ok(checked)
     }
@@ -300,7 +318,20 @@ impl Worker<'_> {
         let mut shrink = Shrink::new(&up_to(&scenario, end), id)?.limited_to_records(records);
         self.runs += shrink.by_ref().count() as u64;
         self.records += records;
-        let violation = shrink.violation();
-        Ok(Finding::Shrunk(shrink.best().to_text(), violation.at.0, violation.why.clone()))
+        // No design survives every fault for ever. Those of a schedule end half-way, so these have to as well.
+        let (mut smallest, calm) = (shrink.best(), Time(self.scenario.until.0 / 2));
+        if smallest.until > calm {
+            let at = smallest
+                .setup
+                .actions
+                .iter()
+                .filter(|it| !is_request(&it.action))
+                .map(|it| it.at)
+                .fold(calm, Time::max);
+            repairs(&smallest)?.into_iter().try_for_each(|it| smallest.act(at, it))?;
+        }
+        let violation =
+            find_violations(&smallest, Some(id)).pop().ok_or("It needs a lasting fault")?;
+        Ok(Finding::Shrunk(smallest.to_text(), violation.at.0, violation.why))
     }
 }

@@ -11,6 +11,9 @@ const CALM_WORK: u64 = 75;
 /// The same with faults, under which a repair may shed load.
 const FAULTY_WORK: u64 = 50;
 
+/// The key of the edit that lets requests succeed although calls fail.
+pub const FALLBACK: &str = "fallback";
+
 /// The metrics of some runs, added up.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Figures {
@@ -162,18 +165,24 @@ impl Measurement {
     }
 
     /// What the change costs, in points: 3 for each percent of requests that now fail without faults, 1 for every 3 % that
-    /// fail with them, 4 for each further replica, and 5 for each doubling of the usual p99.
+    /// fail with them, 4 for each further replica, and 5 for each doubling of the p99, or 3 if only faults double it.
     pub fn cost(&self, original: &Measurement) -> u64 {
         let pairs = || self.calm.loads.iter().zip(&original.calm.loads);
         let lost = pairs().map(|(now, before)| before.success().saturating_sub(now.success()));
-        let slower =
-            pairs().filter_map(|(now, before)| now.p99?.checked_div(before.p99?)?.checked_ilog2());
+        let doublings = |now: &Figures, before: &Figures| {
+            let pairs = now.loads.iter().zip(&before.loads);
+            let each = pairs
+                .filter_map(|(now, before)| now.p99?.checked_div(before.p99?)?.checked_ilog2());
+            u64::from(each.max().unwrap_or(0))
+        };
+        let with_faults = self.faulty.as_ref().zip(original.faulty.as_ref());
         let faulty = self.faulty.as_ref().unwrap_or(&self.calm);
         let succeeded =
             100 * faulty.total(|it| it.succeeded) / faulty.total(|it| it.requests).max(1);
         lost.max().unwrap_or(0) * 3 / 10
             + 100_u64.saturating_sub(succeeded) / 3
             + 4 * self.calm.replicas.saturating_sub(original.calm.replicas)
-            + 5 * u64::from(slower.max().unwrap_or(0))
+            + 5 * doublings(&self.calm, &original.calm)
+            + 3 * with_faults.map_or(0, |(now, before)| doublings(now, before))
     }
 }

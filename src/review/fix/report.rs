@@ -5,7 +5,7 @@ use pattern::tactics::Edit;
 use scenario::Scenario;
 
 use super::candidates::{Candidate, State};
-use super::price::{Figures, Load, Measurement, percent};
+use super::price::{FALLBACK, Figures, Load, Measurement, percent};
 use super::restate::restate;
 
 /// The most changes that are listed although they did not help.
@@ -177,7 +177,7 @@ impl Repair {
 }
 
 impl Report {
-    /// The result in one sentence.
+    /// The result in a sentence or two.
     pub fn summary(&self) -> String {
         let tried = format!("{} in {}", counted(self.changes, "change"), counted(self.runs, "run"));
         match (&self.error, &self.broken, self.repairs.len() as u64) {
@@ -186,6 +186,9 @@ impl Report {
                 "Nothing to repair: no promise broke in {} as written, or in {} with random faults, which judge correctness and recovery.",
                 counted(self.seeds, "run"),
                 grouped(self.schedules)
+            ),
+            (_, Some(broken), 0) if !broken.is_as_written => format!(
+                "No repair found among {tried}. Random faults last up to half of the run, which can make a shorter deadline impossible to keep."
             ),
             (.., 0) => format!("No repair found among {tried}."),
             (.., found) => format!("{} found among {tried}.", counted(found, "repair")),
@@ -250,7 +253,7 @@ fn warnings(now: &Measurement, before: &Measurement, edits: &[Edit]) -> Vec<Stri
         }
     }
     let [now, before] = [now, before].map(|it| it.faulty.as_ref().unwrap_or(&it.calm));
-    for edit in edits.iter().filter(|it| it.key == "fallback") {
+    for edit in edits.iter().filter(|it| it.key == FALLBACK) {
         let edge = now.edges.iter().find(|it| edit.subject.strip_prefix("edge ") == Some(&it.name));
         all.extend(edge.map(|it| {
             format!("{} of the calls {} are skipped", percent(1_000 - it.success()), it.name)

@@ -14,7 +14,7 @@ use super::report::{self, Broken, Report};
 use super::restate::restate;
 use super::{Options, Progress, Trial};
 
-/// The trials of a round. It is fixed, because the next round depends on what this one finds.
+/// The most trials of a round. It does not follow the number of threads, because the next round depends on what this one finds.
 const ROUND: usize = 8;
 /// The most runs of a trial that looks for a violation.
 const CHUNK: u64 = 25;
@@ -195,7 +195,8 @@ impl Search {
                 let text =
                     Scenario { notes: Vec::new(), branches: Vec::new(), goal: None, ..scenario }
                         .to_text();
-                let order = serde_json::to_string(job).unwrap_or_default();
+                let limit = u32::try_from(self.options.budget / 4).unwrap_or(u32::MAX);
+                let order = serde_json::to_string(&(job, limit)).unwrap_or_default();
                 self.round.push(Slot { purpose, candidate, order, text, outcome: None });
             }
             Err(reason) => self.refuse(candidate, reason),
@@ -241,7 +242,8 @@ impl Search {
         } else {
             // Many violations show in the first few runs.
             let chunk = self.affordable((self.hunted / 2).clamp(2, CHUNK));
-            while self.round.len() < ROUND && self.hunted < most && self.report.error.is_none() {
+            let trials = (self.options.budget / 10 / self.run_cost).clamp(1, ROUND as u64) as usize;
+            while self.round.len() < trials && self.hunted < most && self.report.error.is_none() {
                 let count = chunk.min(most - self.hunted);
                 self.order(Purpose::Hunt, 0, &self.check(self.cases(self.hunted, count), None));
                 self.hunted += count;
@@ -267,7 +269,8 @@ impl Search {
         let share = if self.candidates.best().is_empty() { 85 } else { 40 };
         let explores =
             self.report.changes == 0 || self.has_spent_less(share) && self.report.changes < CHANGES;
-        let due = self.candidates.due(ROUND, explores);
+        let most = (self.options.budget / 20 / self.run_cost).clamp(2, ROUND as u64);
+        let due = self.candidates.due(most as usize, explores);
         for index in due.iter().copied() {
             let candidate = &self.candidates.0[index];
             let (purpose, job) = match &candidate.state {

@@ -108,6 +108,16 @@ fn a_design_that_holds_as_written_is_repaired_for_random_faults() {
     assert!(report.repairs[0].support().ends_with("with random faults."));
 }
 
+/// The smallest counter-example would leave the broker down for ever, which no outbox survives.
+#[test]
+fn a_dual_write_gets_an_outbox() {
+    let lines = "load users open 10/s\n  do shop.order\nservice shop\n\
+                 \x20 on order: write orders fact placed; publish events.sent\nstore orders\nbroker events\n\
+                 promise placed => sent within 5s\nuntil 8s";
+    let report = search(&design(lines), Options { runs: 30, ..BRIEF }, false);
+    assert!(report.repairs.iter().any(|it| it.tactics == ["outbox"]), "{report:?}");
+}
+
 #[test]
 fn shards_find_the_repairs_of_the_whole_search() {
     let found = |number, count| {
@@ -122,7 +132,7 @@ fn shards_find_the_repairs_of_the_whole_search() {
     assert!(whole.iter().all(|it| parts.concat().contains(it)), "{whole:?} {parts:?}");
 }
 
-/// A short queue would keep the promise, by turning four of five requests away.
+/// Without a queue the promise holds, and nearly half of the requests are turned away.
 #[test]
 fn a_change_that_stops_useful_work_is_no_repair() {
     let lines = "load users open 20/s\n  do api.get\nservice api workers=1\n  on get: work 40ms\n\

@@ -125,6 +125,12 @@ impl ChartData {
         }
     }
 
+    /// Whether it has done so.
+    #[doc(hidden)]
+    pub fn is_sampled(&self) -> bool {
+        self.charts.iter().flatten().any(|it| matches!(it.values, Values::Sampled(_)))
+    }
+
     /// The series of a chart, by the chart's index.
     pub fn of(&self, chart: usize) -> &[SeriesData] {
         self.charts.get(chart).map_or(&[], Vec::as_slice)

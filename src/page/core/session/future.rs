@@ -4,6 +4,8 @@
 use crate::session::Session;
 use kernel::limits::WINDOW;
 use kernel::time::{Duration, Time};
+use run::monitor::Sample;
+use std::rc::Rc;
 
 /// The number of records that are computed in one portion: about two milliseconds of work.
 const PORTION: u32 = 2_048;
@@ -16,19 +18,25 @@ const AHEAD: u32 = WINDOW / 2;
 const DENSE: u32 = 20_000;
 
 impl Session {
-    /// Whether more of the future can be computed.
+    /// The time series of its metrics, as far as they are computed.
+    pub fn samples(&self) -> &[Rc<Sample>] {
+        self.sim.samples()
+    }
+
+    /// Whether more of the future can be computed. After a move back, its records can be gone although it is known.
     pub fn lacks_future(&self) -> bool {
         self.sim.has_window()
             && self.goal.is_none()
-            && !self.is_stopped_ahead
-            && self.known_until() < self.shown.until
+            && self.stopped_ahead != Some((self.sim.records().len(), self.shown.until))
             && self.sim.records().len() < self.sim.position() as usize + AHEAD as usize
     }
 
     /// Computes a portion of it.
     pub fn compute_future(&mut self) {
         let known = self.sim.look_ahead(self.shown.until, PORTION);
-        self.is_stopped_ahead = self.ahead_until.replace(known) == Some(known);
+        let has_stopped =
+            self.ahead_until.replace(known) == Some(known) || known >= self.shown.until;
+        self.stopped_ahead = has_stopped.then_some((self.sim.records().len(), self.shown.until));
         self.known_until = self.known_until.max(known);
     }
 

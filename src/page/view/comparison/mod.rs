@@ -59,8 +59,8 @@ impl Page<'_> {
                 <div class="lanes" ref={self.refs.timelines[side.index()].clone()} key={page_core::comparison::divergence::word(side)}>
                     { memo(MarksView { chart: pane.chart.clone(), dragged: pane.timeline_state.dragged, run: run.clone() }) }
                     { memo(Lanes { chart: ByAddress::clone(&pane.chart), second: side == Side::B, run }) }
-                    if pane.chart.metrics.is_some() {
-                        { memo(Readings { chart: pane.chart.clone(), now: pane.session.now() }) }
+                    if let Some(metrics) = &pane.chart.metrics {
+                        { memo(Readings { chart: pane.chart.clone(), values: metrics.values(pane.session.samples(), pane.session.now()) }) }
                     }
                 </div>
             })

@@ -3,7 +3,6 @@
 
 use crate::view::memo::MemoView;
 use crate::view::shapes::shapes;
-use kernel::time::Time;
 use page_core::shared::{ByAddress, px};
 use page_core::timeline::chart::TimelineView;
 use page_core::timeline::metrics::Step;
@@ -28,7 +27,8 @@ pub fn step(step: &Step) -> Html {
 #[derive(PartialEq)]
 pub struct Readings {
     pub chart: ByAddress<TimelineView>,
-    pub now: Time,
+    /// The value of each chart.
+    pub values: Vec<String>,
 }
 
 impl MemoView for Readings {
@@ -40,10 +40,10 @@ impl MemoView for Readings {
             <>
                 <svg class="readings drawn" aria-hidden="true" width="100%" height={px(size.y)}
                     viewBox={format!("0 0 {size}")} preserveAspectRatio="xMinYMin">
-                    { shapes(&metrics.readings(self.now)) }
+                    { shapes(&metrics.readings(&self.values)) }
                 </svg>
                 <ul class="visually-hidden" aria-label={format!("Charts of {subject}")}>
-                    { for metrics.charts.iter().map(|it| html! { <li>{ it.describe(self.now) }</li> }) }
+                    { for metrics.charts.iter().zip(&self.values).map(|(it, value)| html! { <li>{ it.describe(value) }</li> }) }
                     { for self.chart.steps.iter().map(|it| html! { <li>{ &it.words }</li> }) }
                 </ul>
             </>

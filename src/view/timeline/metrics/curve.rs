@@ -3,6 +3,7 @@
 //! A sample of a sparse load has few requests or none. So rates, shares and percentiles are taken over a trailing window
 //! that has enough of them, and a share or a percentile keeps its value while nothing ends.
 
+use std::ops::RangeInclusive;
 use std::rc::Rc;
 
 use super::quantity::{Quantity, Source, windows};
@@ -22,11 +23,31 @@ const REQUESTS_MIN: u64 = 5;
 const WINDOWS: u64 = 24;
 /// Requests hang if none has ended for a second, and for so many times the highest latency before.
 const HANGING: f64 = 3.0;
+/// Requests in flight account for a latency of up to so many times their least wait.
+const WAVES: f64 = 4.0;
 
-/// The points of a chart in order of time: those in a scale, and one beyond each end.
-pub(super) fn points(source: &Source, samples: &[Rc<Sample>], scale: &Scale) -> Vec<(Time, f64)> {
+/// The value at a time, from the last sample before it. The points of a long run are too far apart for that.
+pub(super) fn value_at(
+    source: &Source,
+    samples: &[Rc<Sample>],
+    span: Duration,
+    at: Time,
+) -> Option<f64> {
+    /// A latency depends on those before it, for about so long.
+    const HISTORY: Duration = Duration::secs(5);
+    let history = if source.quantity == Quantity::Latency { HISTORY } else { Duration(1) };
+    let scale = Scale { from: at - history, to: at, left: 0.0, right: 1_000.0 };
+    points(source, samples, span, &scale).iter().rev().find(|it| it.0 <= at).map(|it| it.1)
+}
+
+/// The points of a chart in order of time: those in a scale, and one beyond each end. `span` is the trailing window.
+pub(super) fn points(
+    source: &Source,
+    samples: &[Rc<Sample>],
+    span: Duration,
+    scale: &Scale,
+) -> Vec<(Time, f64)> {
     let Source { quantity, parts, .. } = source;
-    let span = trailing_span(source, samples, scale);
     let first = samples.partition_point(|it| it.to < scale.from).saturating_sub(1);
     let end = samples.len().min(samples.partition_point(|it| it.to < scale.to) + 1);
     let column = |it: &Rc<Sample>| (scale.x(it.to) / COLUMN).floor();
@@ -39,7 +60,7 @@ pub(super) fn points(source: &Source, samples: &[Rc<Sample>], scale: &Scale) -> 
     // What a share or a percentile was before the scale begins.
     let active = samples[..first].iter().rev().find(|it| total(source, it, Window::ended) > 0);
     let mut held = active.and_then(|it| quantity.of(&over(it.to - span, it.to)));
-    let mut points = Vec::new();
+    let mut points: Vec<(Time, f64)> = Vec::new();
     for group in samples[first..end].chunk_by(|a, b| column(a) == column(b)) {
         let (from, to) = (group[0].from, group[group.len() - 1].to);
         let value = if quantity.is_gauge() {
@@ -51,15 +72,38 @@ pub(super) fn points(source: &Source, samples: &[Rc<Sample>], scale: &Scale) -> 
             held = quantity.of(&over(from.min(to - span), to)).or(held);
             held
         };
-        let hanging = hangs.iter().find(|it| it.1 <= to && to <= it.2).map(|it| to.since(it.0));
-        let value = match (quantity, hanging) {
-            (Quantity::SuccessRate, Some(_)) => Some(0.0),
-            (Quantity::Latency, Some(waited)) => Some(waited.0 as f64),
+        let value = match quantity {
+            Quantity::SuccessRate if hangs.iter().any(|it| it.contains(&to)) => Some(0.0),
+            Quantity::Latency => {
+                let passed = &samples[..samples.partition_point(|it| it.to <= to)];
+                with_waiting(value, least_wait(source, passed), points.last().map(|it| it.1))
+            }
             _ => value,
         };
         points.extend(value.map(|value| (to, value)));
     }
     points
+}
+
+/// The latency to show. While the only requests that end are quick rejections, those in flight have waited longer. Then
+/// it is their wait, or the latency before if that is not much higher: timeouts come in waves.
+fn with_waiting(ended: Option<f64>, wait: Duration, before: Option<f64>) -> Option<f64> {
+    let wait = wait.0 as f64;
+    if wait <= ended.unwrap_or(0.0) {
+        return ended;
+    }
+    Some(before.filter(|it| *it <= WAVES * wait).map_or(wait, |it| it.max(wait)))
+}
+
+/// How long the oldest request in flight has waited at least after some samples: as long as if they ended in order.
+fn least_wait(source: &Source, samples: &[Rc<Sample>]) -> Duration {
+    let Some(last) = samples.last() else { return Duration::ZERO };
+    let mut left = total(source, last, |it| it.gauges.in_flight);
+    let began = samples.iter().rev().find(|sample| {
+        left = left.saturating_sub(total(source, sample, |it| it.requests));
+        left == 0
+    });
+    began.map_or(Duration::ZERO, |it| last.to.since(it.to))
 }
 
 /// The sum of a count over the parts of a source.
@@ -68,7 +112,7 @@ fn total(source: &Source, sample: &Sample, count: impl Fn(&Window) -> u32) -> u3
 }
 
 /// The length of the trailing window. It is one of few lengths, so that it stays the same while the run grows.
-fn trailing_span(source: &Source, samples: &[Rc<Sample>], scale: &Scale) -> Duration {
+pub(super) fn trailing_span(source: &Source, samples: &[Rc<Sample>], scale: &Scale) -> Duration {
     let (Some(first), Some(last)) = (samples.first(), samples.last()) else { return Duration(0) };
     let all = source.parts.iter().flat_map(|part| windows(samples, *part));
     let requests: u64 = all.map(|it| u64::from(it.requests)).sum();
@@ -83,10 +127,10 @@ fn trailing_span(source: &Source, samples: &[Rc<Sample>], scale: &Scale) -> Dura
     Duration(interval << (span * 3 / 2 / interval).max(1).ilog2())
 }
 
-/// The periods in which requests hang, so that neither successes nor failures are counted. Each has the time since
-/// which they wait, the time from which that is unusual, and its end. Only the samples before `end` are read.
-fn hangs(source: &Source, samples: &[Rc<Sample>], end: usize) -> Vec<(Time, Time, Time)> {
-    if !matches!(source.quantity, Quantity::SuccessRate | Quantity::Latency) {
+/// The periods in which requests hang, so that neither successes nor failures are counted. Only the samples before `end`
+/// are read.
+fn hangs(source: &Source, samples: &[Rc<Sample>], end: usize) -> Vec<RangeInclusive<Time>> {
+    if source.quantity != Quantity::SuccessRate {
         return Vec::new();
     }
     let is_waiting = |it: &Rc<Sample>| {
@@ -99,7 +143,7 @@ fn hangs(source: &Source, samples: &[Rc<Sample>], end: usize) -> Vec<(Time, Time
             let before = source.parts.iter().flat_map(|it| windows(&samples[read..passed], *it));
             (usual, read) = (usual.max(before.filter_map(|it| it.quantile(1_000)).max()), passed);
             let allowed = usual.map(|it| Duration((it.0 as f64 * HANGING) as u64));
-            periods.extend(allowed.map(|it| (since, since + it.max(Duration::secs(1)), until)));
+            periods.extend(allowed.map(|it| since + it.max(Duration::secs(1))..=until));
         }
         passed += group.len();
     }

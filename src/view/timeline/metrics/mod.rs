@@ -17,9 +17,10 @@ use crate::geometry::{Point, Rect, point};
 use crate::shape::{Anchor, Ink, LETTERS, Shape, cut, line, width};
 use crate::text::clock;
 use crate::text::decimal::tenths;
-use kernel::time::Time;
+use kernel::time::{Duration, Time};
 use pattern::architecture::Architecture;
 use pattern::declare::Tone;
+use quantity::Source;
 use run::monitor::Sample;
 
 /// The width that names and values need to the left of the charts. With less, they are above each chart.
@@ -63,6 +64,9 @@ pub struct MetricChart {
     pub area: Rect,
     /// Its values in order of time.
     points: Vec<(Time, f64)>,
+    source: Source,
+    /// The length of the trailing window.
+    span: Duration,
 }
 
 /// The mark of a step of a chain of causes.
@@ -88,7 +92,9 @@ pub fn picture(
     let scale = Scale { from: Time::ZERO, to: until, left, right };
     let metrics =
         Metrics::of(architecture, samples, Subject::System, scale, Rect { bottom, ..area });
-    let mut shapes = [metrics.ground(), metrics.curves(), metrics.readings(now)].concat();
+    let mut shapes =
+        [metrics.ground(), metrics.curves(), metrics.readings(&metrics.values(samples, now))]
+            .concat();
     let cursor = format!("M{}V{}", point(scale.x(now.min(until)), area.top + HEAD), tenths(bottom));
     shapes.push(Shape::Path(cursor, Ink::Line(Tone::Quiet, 0)));
     for tick in scale.ticks(110.0) {
@@ -127,21 +133,17 @@ impl Metrics {
         sources.truncate(((height / least) as usize).max(3));
         let pitch = height / sources.len() as f64;
         for (row, source) in sources.into_iter().enumerate() {
-            let (points, top) =
-                (curve::points(&source, samples, &scale), area.top + HEAD + row as f64 * pitch);
+            let span = curve::trailing_span(&source, samples, &scale);
+            let points = curve::points(&source, samples, span, &scale);
+            let top = area.top + HEAD + row as f64 * pitch;
             let area = Rect {
                 left: scale.left,
                 top: top + above,
                 right: scale.right,
                 bottom: top + pitch,
             };
-            let mut chart = MetricChart {
-                name: source.name,
-                quantity: source.quantity,
-                top: 0.0,
-                area,
-                points,
-            };
+            let (name, quantity) = (source.name.clone(), source.quantity);
+            let mut chart = MetricChart { name, quantity, top: 0.0, area, points, source, span };
             chart.top = chart.own_top();
             metrics.charts.push(chart);
         }
@@ -192,14 +194,21 @@ impl Metrics {
         self.charts.iter().flat_map(|it| it.curve(&self.scale)).collect()
     }
 
-    /// The value of each chart at a time.
-    pub fn readings(&self, now: Time) -> Vec<Shape> {
-        let reading = |chart: &MetricChart| {
-            let ([_, (edges, foot)], ink) =
-                (self.label_places(chart), Ink::Toned(chart.quantity.tone()));
-            line(&chart.text_at(now)?, edges, foot, Anchor::Start, LETTERS, ink)
+    /// The value of each chart at a time, with its unit; empty if it has none.
+    pub fn values(&self, samples: &[Rc<Sample>], at: Time) -> Vec<String> {
+        let text = |it: &MetricChart| {
+            curve::value_at(&it.source, samples, it.span, at).map(|value| it.quantity.text(value))
         };
-        self.charts.iter().filter_map(reading).collect()
+        self.charts.iter().map(|it| text(it).unwrap_or_default()).collect()
+    }
+
+    /// These values in their places.
+    pub fn readings(&self, values: &[String]) -> Vec<Shape> {
+        let reading = |(chart, value): (&MetricChart, &String)| {
+            let [_, (edges, foot)] = self.label_places(chart);
+            line(value, edges, foot, Anchor::Start, LETTERS, Ink::Toned(chart.quantity.tone()))
+        };
+        self.charts.iter().zip(values).filter_map(reading).collect()
     }
 
     /// The marks of the visible steps, from the times of all.
@@ -244,20 +253,21 @@ impl Metrics {
             let (edges, middle) = ((self.area.left + 4.0, left - 10.0), (top + bottom) / 2.0);
             return [(edges, middle - 3.0), (edges, middle + LINE - 3.0)];
         }
-        let values = right - LABELS + 10.0;
+        let name = width(&chart.name, LETTERS, Ink::Label);
+        let values = (right - LABELS + 10.0).min(left + name + 12.0);
         [((left, values - 4.0), top - 4.0), ((values, right), top - 4.0)]
     }
 }
 
 impl MetricChart {
-    /// Its value at a time, with its unit.
+    /// The value of its curve at a time, with its unit.
     pub fn text_at(&self, at: Time) -> Option<String> {
         let passed = self.points.partition_point(|it| it.0 <= at);
         Some(self.quantity.text(self.points.get(passed.checked_sub(1)?)?.1))
     }
 
-    /// The chart in words, for those who do not see it.
-    pub fn describe(&self, now: Time) -> String {
+    /// The chart in words, for those who do not see it. `value` is that at the cursor.
+    pub fn describe(&self, value: &str) -> String {
         let first_of = |better: fn(f64, f64) -> bool| {
             let best =
                 self.points.iter().reduce(|best, it| if better(it.1, best.1) { it } else { best });
@@ -270,13 +280,17 @@ impl MetricChart {
                 format!("lowest {} at {}, highest {} at {}", low.0, low.1, high.0, high.1)
             }
         };
-        let value = self.text_at(now).map_or(String::new(), |it| format!("{it} at the cursor; "));
+        let value =
+            if value.is_empty() { String::new() } else { format!("{value} at the cursor; ") };
         format!("{}: {value}{range}", self.name)
     }
 
     /// Its name in a width. The last word says what is measured, so the words before it are shortened.
     fn short_name(&self, room: f64) -> String {
         let Some((owner, last)) = self.name.rsplit_once(' ') else { return self.name.clone() };
+        if width(&self.name, LETTERS, Ink::Label) <= room {
+            return self.name.clone();
+        }
         let room = room - width(last, LETTERS, Ink::Label) - LETTERS;
         format!("{} {last}", cut(owner, room, LETTERS, Ink::Label))
     }

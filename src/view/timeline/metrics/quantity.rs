@@ -8,6 +8,9 @@ use pattern::architecture::{Architecture, Kind};
 use pattern::declare::Tone;
 use run::monitor::{Sample, Window};
 
+/// The reasons of failures that are responses of a system that works, like a status 4xx. Promises count them as served.
+const RESPONSES: [&str; 2] = ["rejected", "duplicate key"];
+
 /// Whose metrics are shown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Subject {
@@ -46,6 +49,7 @@ pub enum Quantity {
 }
 
 /// A quantity of one part, or of several together.
+#[derive(Clone, Debug, PartialEq)]
 pub(super) struct Source {
     pub name: String,
     pub quantity: Quantity,
@@ -177,11 +181,16 @@ impl Quantity {
     pub(super) fn of(self, window: &Window) -> Option<f64> {
         let percent = |part: f64, whole: f64| (whole > 0.0).then(|| 100.0 * part / whole);
         let rate = |count: u32| Some(f64::from(count) * 1e6 / window.span.0.max(1) as f64);
+        let errors = || {
+            window.errors.iter().filter(|it| !RESPONSES.contains(&it.0)).map(|it| it.1).sum::<u32>()
+        };
         match self {
-            Quantity::SuccessRate => percent(window.successes.into(), window.ended().into()),
+            Quantity::SuccessRate => {
+                percent((window.ended() - errors()).into(), window.ended().into())
+            }
             Quantity::Latency => window.quantile(990).map(|it| it.0 as f64),
             Quantity::Rate => rate(window.requests),
-            Quantity::Errors => rate(window.failures()),
+            Quantity::Errors => rate(errors()),
             Quantity::Retries => rate(window.retries()),
             Quantity::Utilisation => {
                 let (busy, available) = window.utilisation;
@@ -219,10 +228,10 @@ impl Quantity {
         match self {
             // A share with failures is not rounded to 100 %.
             Quantity::SuccessRate if value > 99.0 => {
-                format!("{} %", short((value * 10.0).floor() / 10.0, 1))
+                format!("{}%", short((value * 10.0).floor() / 10.0, 1))
             }
             Quantity::SuccessRate | Quantity::Utilisation | Quantity::HitRate => {
-                format!("{} %", short(value, u32::from(value < 1.0)))
+                format!("{}%", short(value, u32::from(value < 1.0)))
             }
             Quantity::Latency => span(Duration(value as u64)),
             Quantity::Rate | Quantity::Errors | Quantity::Retries => format!("{}/s", number(value)),

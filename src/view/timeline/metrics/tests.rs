@@ -51,8 +51,22 @@ fn an_outage_shows_in_the_success_rate_the_latency_and_the_fullest_queue() {
     assert_eq!((range(success, 0, 3), range(success, 5, 12)), ((100.0, 100.0), (0.0, 0.0)));
     assert!(range(latency, 0, 3).1 < 50_000.0 && latency.top >= 2_000_000.0);
     assert_eq!((queue.top, queue.text_at(Time(9_000_000))), (50.0, Some("50".into())));
-    let words = success.describe(Time(1_000_000));
-    assert!(words.starts_with("success rate: 100 % at the cursor; lowest 0 % at 3."), "{words}");
+    let words = success.describe("100%");
+    assert!(words.starts_with("success rate: 100% at the cursor; lowest 0% at 3."), "{words}");
+}
+
+#[test]
+fn the_values_at_the_cursor_do_not_depend_on_the_width_of_a_column() {
+    let (architecture, samples, _) = run(SHOP);
+    let scale =
+        Scale { from: Time::ZERO, to: Time(3_600_000_000), left: LABELS, right: AREA.right };
+    let metrics = Metrics::of(&architecture, &samples, Subject::System, scale, AREA);
+    let at = |millis: u64| metrics.values(&samples, Time(millis * 1_000));
+    assert_eq!(
+        [&at(2_950)[0], &at(2_950)[2], &at(5_000)[0], &at(5_000)[2]],
+        ["100%", "0", "0%", "50"]
+    );
+    assert_eq!(at(50), ["", "", ""]);
 }
 
 #[test]
@@ -85,12 +99,29 @@ fn a_sparse_load_shows_neither_outages_nor_noise() {
 }
 
 #[test]
+fn a_request_that_a_step_rejects_is_no_error() {
+    let text = "load users open 50/s\n  do api.get\nservice api\n  on get: reject if 30%\nuntil 5s";
+    assert_eq!(range(&charts(text, Subject::System).charts[0], 0, 5), (100.0, 100.0));
+    assert_eq!(range(&charts(text, Subject::Block(1)).charts[1], 0, 5), (0.0, 0.0));
+}
+
+#[test]
 fn requests_that_hang_do_not_count_as_successes() {
     let text = "load users open 20/s\n  do api.get\nservice api\n  on get: work 5ms\n\
                 edge users -> api timeout=60s\nat 5s pause api\nuntil 20s";
     let metrics = charts(text, Subject::System);
     assert_eq!(range(&metrics.charts[0], 7, 20), (0.0, 0.0));
     assert!(range(&metrics.charts[1], 19, 20).0 > 13_000_000.0);
+}
+
+#[test]
+fn quick_rejections_do_not_hide_the_latency_of_those_that_wait() {
+    let text = "load users open 100/s\n  do api.get\nservice api workers=32 queue=64\n  on get: bank.pay\n\
+                external bank latency=10ms\nedge users -> api timeout=2s\nat 3s input bank latency 3s\n\
+                at 12s input bank reset\nuntil 20s";
+    let latency = &charts(text, Subject::System).charts[1];
+    assert!(range(latency, 4, 6).0 > 500_000.0 && range(latency, 6, 12).0 > 1_900_000.0);
+    assert!(range(latency, 17, 20).1 < 50_000.0);
 }
 
 #[test]
@@ -105,7 +136,8 @@ fn texts_and_badges_never_overlap_and_curves_stay_in_their_area() {
                 let scale = Scale { from, to, left, right: width - 16.0 };
                 let metrics = Metrics::of(&architecture, &samples, subject, scale, area);
                 let steps = metrics.steps(&[from, from, to, to]);
-                let texts = [metrics.ground(), metrics.readings(to)].concat();
+                let texts =
+                    [metrics.ground(), metrics.readings(&metrics.values(&samples, to))].concat();
                 let badges =
                     steps.iter().map(|it| Rect::around(it.badge, 2.0 * BADGE, 2.0 * BADGE));
                 let boxes: Vec<Rect> = texts.iter().filter_map(extent).chain(badges).collect();

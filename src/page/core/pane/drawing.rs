@@ -134,7 +134,10 @@ impl Pane {
             }
             let plots = Rc::make_mut(&mut self.plots);
             plots.bands = bands;
-            match self.session.architecture().cloned().filter(|_| self.session.has_discarded()) {
+            let is_sampled = plots.gathered.is_sampled()
+                || self.session.has_discarded()
+                || self.session.is_dense();
+            match self.session.architecture().cloned().filter(|_| is_sampled) {
                 Some(design) => {
                     plots.gathered.extend_sampled((info, &design), self.session.sim().samples());
                     plots.draw(info, known, until);

@@ -30,6 +30,9 @@ pub const SPEEDS: [(f64, &str); 13] = [
 /// The index of the initial speed, at which messages are easy to follow.
 pub const OPENING_SPEED: usize = 3;
 
+/// The index of real time.
+pub const REAL_TIME: usize = 6;
+
 /// The longest interval between two frames that is counted, in milliseconds. After a longer one,
 /// the page was hidden.
 const LONGEST_FRAME_MS: f64 = 100.0;

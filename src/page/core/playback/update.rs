@@ -3,12 +3,15 @@
 
 use crate::effect::Effect;
 use crate::model::Model;
-use crate::playback::Pace;
+use crate::playback::{Pace, REAL_TIME};
 use crate::storage::settings;
 use kernel::time::{Duration, Time};
 
 /// How long before its first event a story begins, in wall time at the speed at which it opens.
 const LEAD_MS: f64 = 500.0;
+
+/// A design that lasts so long is about rates and queues, not about single messages, so it is not slowed down.
+const WATCHED_IN_REAL_TIME: Time = Time(3_000_000);
 
 impl Model {
     /// Adapts the playback speed to the interesting moments next to the cursor. Returns the
@@ -29,6 +32,10 @@ impl Model {
         let last = pane.session.scenario().notes.iter().map(|it| it.at).max();
         let way = (pane.session.now(), last.unwrap_or_default());
         self.playback.suit(way, |now| pane.interesting(now));
+        let length = last.unwrap_or(pane.session.scenario().until);
+        if pane.session.architecture().is_some() && length >= WATCHED_IN_REAL_TIME {
+            self.playback.speed = self.playback.speed.max(REAL_TIME);
+        }
     }
 
     /// Moves to just before the first event, so that something moves at once.

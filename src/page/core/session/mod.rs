@@ -79,9 +79,10 @@ pub struct Session {
     /// When the cursor reaches this time, the run is computed further ahead. So this does not
     /// happen in every frame.
     halfway: Time,
-    /// The time that the last portion of the future has reached, and whether it stopped there at a limit.
+    /// The time that the last portion of the future has reached.
     ahead_until: Option<Time>,
-    is_stopped_ahead: bool,
+    /// The number of records and the end of the scenario, if that was the end or a limit.
+    stopped_ahead: Option<(usize, Time)>,
     /// The time that the cursor is moving to.
     goal: Option<Time>,
 }
@@ -152,7 +153,7 @@ impl Session {
             // Nothing is computed ahead on the way.
             halfway: LONGEST,
             ahead_until: None,
-            is_stopped_ahead: false,
+            stopped_ahead: None,
             goal: None,
         };
         session.seek(at)?;
@@ -325,7 +326,7 @@ impl Session {
     /// Computes the run ahead of the cursor, unless enough of it is known.
     pub fn look_ahead(&mut self) {
         let now = self.now();
-        if now < self.halfway || self.known_until >= self.shown.until {
+        if now < self.halfway || self.known_until >= self.shown.until || self.is_dense() {
             return;
         }
         let ahead = (now + LOOK_AHEAD).min(self.shown.until);
@@ -478,7 +479,7 @@ impl Session {
             self.architecture = shown.architecture().map(Rc::new);
         }
         self.shown = shown;
-        (self.has_discarded, self.ahead_until, self.is_stopped_ahead) = Default::default();
+        (self.has_discarded, self.ahead_until, self.stopped_ahead) = Default::default();
         self.version = next;
         (self.known_until, self.halfway) = Default::default();
         if self.seek(now).is_err() {

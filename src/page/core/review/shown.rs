@@ -70,6 +70,8 @@ pub struct FaultTable {
     pub rows: Vec<(String, String, [Option<CellButton>; 5])>,
     /// The number of rows and pairs that are not shown.
     pub hidden: usize,
+    /// Whether the open run is that of a cell.
+    pub has_open_cell: bool,
     /// Whether the user has asked for all.
     pub is_expanded: bool,
     /// How many pairs break a promise; `None` until they are asked for.
@@ -164,6 +166,7 @@ impl FaultTable {
             property,
             hidden: all - rows.len() - pairs.len(),
             rows,
+            has_open_cell: opened.is_some(),
             is_expanded,
             summary_of_pairs: table.summary_of_pairs(),
             pairs,

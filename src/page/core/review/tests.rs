@@ -130,6 +130,19 @@ fn the_chain_comes_in_any_tab_and_goes_with_its_run() {
 }
 
 #[test]
+fn recovery_has_a_chain_only_once_the_run_is_long_enough_to_be_stuck() {
+    let mut page = Page::open(vec![0]);
+    let without_promise = DESIGN.replace("promise charged at most once\n", "");
+    let scenario = Scenario::parse(&without_promise, catalogue::loaded()).expect("a scenario");
+    page.press(Command::Edit(Edit::Replace(scenario.into())));
+    page.work(usize::MAX);
+    assert!(page.panel().why.is_none());
+    page.press(Command::Seek(kernel::time::Time(15_000_000)));
+    page.work(usize::MAX);
+    assert_eq!(page.model.panes.active().chain.as_ref().map(|it| it.property), Some(0));
+}
+
+#[test]
 fn a_chain_that_arrives_after_an_edit_is_not_shown() {
     let mut page = Page::open(vec![0]);
     page.work(2);

@@ -2,6 +2,7 @@
 
 use kernel::time::Time;
 use review::faults::{Fault, Options, Plan, Survey};
+use review::trial::{self, Verdict};
 use review::why::{Chain, Step};
 use scenario::Scenario;
 use serde::de::DeserializeOwned;
@@ -35,11 +36,25 @@ impl Order {
 /// Carries out an order, and returns its result.
 pub fn perform(order: &str, scenario: &Scenario) -> Result<String, String> {
     Ok(match read(order)? {
-        Order::Why => write(&review::why::explain(scenario, None)?.map(flatten)),
+        Order::Why => write(&explain(scenario)?.map(flatten)),
         Order::Fix(order) => review::fix::perform(&order, scenario),
         Order::Survey => write(&Plan::new(scenario, &Options::default())?.survey),
         Order::Faults(survey, faults) => write(&Plan::from_survey(scenario, survey)?.run(&faults)?),
     })
+}
+
+/// The chain of the promise that breaks first within the run. Recovery that is still pending at its end has none.
+fn explain(scenario: &Scenario) -> Result<Option<Chain>, String> {
+    let mut sim = trial::start(scenario, scenario.setup.seed)?;
+    // A run that reaches a limit is checked up to there.
+    let _ = sim.seek(scenario.until);
+    let broken = trial::verdicts(sim.as_ref()).into_iter().enumerate().filter_map(|it| match it {
+        // Recovery is stuck from before the time at which that is known.
+        (0, Verdict::Broken(_)) => Some((Time::NEVER, 0)),
+        (property, Verdict::Broken(at)) => Some((at, property)),
+        _ => None,
+    });
+    broken.min().map_or(Ok(None), |(_, property)| review::why::explain(scenario, Some(property)))
 }
 
 fn flatten(chain: Chain) -> FlatChain {

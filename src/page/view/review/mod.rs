@@ -24,11 +24,22 @@ pub fn panel(panel: &ByAddress<ReviewPanel>, run: &Callback<Command>) -> Html {
 
 fn sections(panel: &ReviewPanel, run: &Callback<Command>) -> Html {
     let act = &run.reform(Command::Review);
-    html! {
-        <div class="review">
+    let about_run = html! {
+        <>
             <div>{ for panel.why.as_ref().map(|(status, chain)| why(status, chain.as_deref(), act)) }</div>
             <div>{ for panel.fixes.as_ref().map(|it| fixes(it, act)) }</div>
+        </>
+    };
+    // Above the table, these would push it away from under the pointer with each cell that is opened.
+    let (above, below) = match panel.faults.as_ref().is_some_and(|it| it.has_open_cell) {
+        true => (html! {}, about_run),
+        false => (about_run, html! {}),
+    };
+    html! {
+        <div class="review">
+            <div>{ above }</div>
             <div>{ faults::section(panel.faults.as_ref(), act) }</div>
+            <div>{ below }</div>
         </div>
     }
 }

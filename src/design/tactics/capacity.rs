@@ -16,9 +16,12 @@ pub fn propose(survey: &Survey, relevance: u64) {
     let suspicions = survey.suspicions();
     for part in survey.parts.iter().copied() {
         let own = survey.links.iter().zip(&suspicions).filter(|it| it.0.to.name() == part.name());
-        let suspicion = own.map(|it| *it.1).max().unwrap_or(0);
+        // A promise can allow less than what counts as a full queue.
+        let is_too_full =
+            matches!(survey.claim, Some(Claim::QueueBelow(name, _)) if name.text == part.name());
+        let suspicion = if is_too_full { 100 } else { own.map(|it| *it.1).max().unwrap_or(0) };
         let weight = |percent: u64| suspicion * relevance * percent / 10_000;
-        if part.metrics.is_saturated() {
+        if is_too_full || part.metrics.is_saturated() {
             grow(survey, part, &weight);
             shed(survey, part, &weight);
             relieve(survey, part, &weight);

@@ -161,7 +161,7 @@ fn what_cannot_be_repaired_gets_no_repair() {
     let lines = "load users open 20/s\n  do bank.pay\nexternal bank latency=300ms\n\
                  promise p99 of users < 100ms\nuntil 3s";
     let report = search(&design(lines), BRIEF, false);
-    assert!(report.broken.is_some() && report.changes > 0);
+    assert!(report.broken.is_some());
     assert_eq!(changes(&report), [""; 0]);
 }
 

@@ -25,7 +25,7 @@ fn fix(flags: &[&str]) -> String {
 #[test]
 fn the_report_ranks_repairs_and_does_not_depend_on_threads() {
     let report = fix(&["--threads", "1"]);
-    assert!(report.contains("\n1. service api on pay: add to accounts atomically"), "{report}");
+    assert!(report.contains("\n1. service api on pay: lock and write accounts"), "{report}");
     assert!(report.contains("Held in 50 of 50 runs with fresh seeds."), "{report}");
     assert_eq!(report, fix(&["--threads", "3"]));
 }
@@ -36,7 +36,10 @@ fn the_printed_scenario_keeps_its_promises_and_its_comments() {
     let (status, repaired, report) =
         printed(&["fix", "-", "--seeds", "5", "--print", "--repair", "2"], RACE);
     assert!(status == Some(0) && report.contains("\n2. "), "{report}");
-    assert!(repaired.contains("lock accounts  # <b>all</b> of it"), "{repaired}");
+    assert!(
+        repaired.contains("read accounts  # <b>all</b> of it") && repaired.contains("if unchanged"),
+        "{repaired}"
+    );
     assert_eq!(printed(&["check", "-", "--strict"], &repaired).0, Some(0));
 }
 

@@ -20,3 +20,4 @@ mod pipes;
 mod review;
 mod stamps;
 mod tutorial;
+mod why;

@@ -4,6 +4,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test, expect, open } from "./fixtures.mjs";
+import { noteMemory } from "./large.mjs";
 import { longestTask, moment, written } from "./page.mjs";
 
 /** Four busy clients for so many seconds, with about 2,000 records per second. */
@@ -27,16 +28,7 @@ test("a late time in a busy run is reached in portions, without blocking the pag
 
 test("a run of millions of records fits into the memory of the page", { tag: "@soak" }, async ({ page }) => {
   test.slow();
-  await page.addInitScript(() => {
-    for (const name of ["instantiate", "instantiateStreaming"]) {
-      const load = WebAssembly[name];
-      WebAssembly[name] = async (...given) => {
-        const loaded = await load.apply(WebAssembly, given);
-        window.memory ??= (loaded.instance ?? loaded).exports.memory;
-        return loaded;
-      };
-    }
-  });
+  await page.addInitScript(noteMemory);
   await open(page, written(busy(600).replace("20ms", "1ms")));
   await toTheEnd(page);
   await expect.poll(async () => (await moment(page)).now, { timeout: 60_000 }).toBe(600e6);

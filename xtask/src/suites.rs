@@ -265,7 +265,7 @@ impl Report {
         let native = ["build", "--release", "--bin", "faultline"];
         let native = self.check("The native program", || sh::run(sh::cargo().args(native)));
         if native && self.page() {
-            for script in ["sight.mjs", "frames.mjs", "schedules.mjs"] {
+            for script in ["sight.mjs", "frames.mjs", "playback.mjs", "schedules.mjs"] {
                 self.measure(script, &mut measured, || {
                     let mut script = browser::script(script)?;
                     script.env("FAULTLINE", program("release"));

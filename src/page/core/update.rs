@@ -388,7 +388,9 @@ impl Model {
     /// Saves the scenario after a change, and removes the outdated link from the address bar.
     pub fn changed(&mut self) {
         self.panes.active_mut().follow();
-        self.notices.retain(|notice| !notice.alert);
+        // An offer to undo was about the change before this one.
+        let undoes = |it: &Notice| matches!(it.action, Some((_, Command::Undo)));
+        self.notices.retain(|notice| !notice.alert && !undoes(notice));
         self.sharing.reset();
         self.emit(Effect::WithdrawFile);
         self.save_work();

@@ -132,7 +132,8 @@ fn the_chain_comes_in_any_tab_and_goes_with_its_run() {
 #[test]
 fn recovery_has_a_chain_only_once_the_run_is_long_enough_to_be_stuck() {
     let mut page = Page::open(vec![0]);
-    let without_promise = DESIGN.replace("promise charged at most once\n", "");
+    let without_promise =
+        DESIGN.replace("promise charged at most once\n", "").replace("150ms", "5s");
     let scenario = Scenario::parse(&without_promise, catalogue::loaded()).expect("a scenario");
     page.press(Command::Edit(Edit::Replace(scenario.into())));
     page.work(usize::MAX);
@@ -173,6 +174,7 @@ fn a_fix_is_compared_applied_to_all_branches_and_undone() {
     assert!(page.panel().why.is_none());
     page.press(Command::Undo);
     assert_eq!(page.document().setup.statements, broken);
+    assert!(page.model.notices.iter().all(|it| it.action.is_none()));
 }
 
 #[test]

@@ -242,7 +242,6 @@ impl Model {
             self.history.forget(id);
         }
         if self.edit(Edit::Repair(Rc::new(document))) {
-            self.notices.retain(|it| it.action.as_ref().is_none_or(|it| it.1 != Command::Undo));
             self.notify(Notice::info(&format!("Applied {lines}"), Some(("Undo", Command::Undo))));
             // The button is gone with the violation.
             self.emit(Effect::Focus(Tab::Break.id().into()));

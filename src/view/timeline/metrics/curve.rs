@@ -6,7 +6,7 @@
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
-use super::quantity::{Quantity, Source, windows};
+use super::quantity::{Quantity, RESPONSES, Source, windows};
 use crate::timeline::scale::Scale;
 use kernel::time::{Duration, Time};
 use run::monitor::{Sample, Window};
@@ -23,8 +23,6 @@ const REQUESTS_MIN: u64 = 5;
 const WINDOWS: u64 = 24;
 /// Requests hang if none has ended for a second, and for so many times the highest latency before.
 const HANGING: f64 = 3.0;
-/// Requests in flight account for a latency of up to so many times their least wait.
-const WAVES: f64 = 4.0;
 
 /// The value at a time, from the last sample before it. The points of a long run are too far apart for that.
 pub(super) fn value_at(
@@ -33,10 +31,7 @@ pub(super) fn value_at(
     span: Duration,
     at: Time,
 ) -> Option<f64> {
-    /// A latency depends on those before it, for about so long.
-    const HISTORY: Duration = Duration::secs(5);
-    let history = if source.quantity == Quantity::Latency { HISTORY } else { Duration(1) };
-    let scale = Scale { from: at - history, to: at, left: 0.0, right: 1_000.0 };
+    let scale = Scale { from: at - Duration(1), to: at, left: 0.0, right: 1_000.0 };
     points(source, samples, span, &scale).iter().rev().find(|it| it.0 <= at).map(|it| it.1)
 }
 
@@ -60,7 +55,7 @@ pub(super) fn points(
     // What a share or a percentile was before the scale begins.
     let active = samples[..first].iter().rev().find(|it| total(source, it, Window::ended) > 0);
     let mut held = active.and_then(|it| quantity.of(&over(it.to - span, it.to)));
-    let mut points: Vec<(Time, f64)> = Vec::new();
+    let mut points = Vec::new();
     for group in samples[first..end].chunk_by(|a, b| column(a) == column(b)) {
         let (from, to) = (group[0].from, group[group.len() - 1].to);
         let value = if quantity.is_gauge() {
@@ -76,7 +71,14 @@ pub(super) fn points(
             Quantity::SuccessRate if hangs.iter().any(|it| it.contains(&to)) => Some(0.0),
             Quantity::Latency => {
                 let passed = &samples[..samples.partition_point(|it| it.to <= to)];
-                with_waiting(value, least_wait(source, passed), points.last().map(|it| it.1))
+                // Quick failures alone say nothing about the latency.
+                let last = passed.iter().rev().find(|it| total(source, it, served_or_late) > 0);
+                let earlier = last.filter(|it| it.to <= from);
+                let ended = earlier.map_or(value, |it| quantity.of(&over(it.to - span, it.to)));
+                let wait = least_wait(source, passed);
+                // The first requests are no measure yet, unless they take long.
+                let is_known = ended.is_some() || wait >= Duration::secs(1);
+                is_known.then(|| ended.unwrap_or(0.0).max(wait.0 as f64))
             }
             _ => value,
         };
@@ -85,14 +87,12 @@ pub(super) fn points(
     points
 }
 
-/// The latency to show. While the only requests that end are quick rejections, those in flight have waited longer. Then
-/// it is their wait, or the latency before if that is not much higher: timeouts come in waves.
-fn with_waiting(ended: Option<f64>, wait: Duration, before: Option<f64>) -> Option<f64> {
-    let wait = wait.0 as f64;
-    if wait <= ended.unwrap_or(0.0) {
-        return ended;
-    }
-    Some(before.filter(|it| *it <= WAVES * wait).map_or(wait, |it| it.max(wait)))
+/// The requests that got a response or timed out.
+fn served_or_late(window: &Window) -> u32 {
+    let counts = |reason: &str| {
+        RESPONSES.contains(&reason) || reason.contains("timeout") || reason.contains("deadline")
+    };
+    window.successes + window.errors.iter().filter(|it| counts(it.0)).map(|it| it.1).sum::<u32>()
 }
 
 /// How long the oldest request in flight has waited at least after some samples: as long as if they ended in order.

@@ -11,6 +11,7 @@ use kernel::order::{by_key, quantile};
 use kernel::record::EventKind;
 use kernel::time::{Duration, Time};
 use pattern::declare::{Info, Source};
+use pattern::statistics::Histogram;
 use run::Sim;
 use run::frame::{Frame, PropertyStatus};
 
@@ -176,6 +177,34 @@ impl Measure {
 /// The statistics of two runs at their cursors.
 pub fn statistics(sims: [(&dyn Sim, &Frame, &RunStatistics); 2]) -> Vec<Statistic> {
     let runs = sims.map(|(sim, frame, statistics)| run_metrics(sim, frame, statistics));
+    side_by_side(runs)
+}
+
+/// The same from what the nodes have counted, for runs that have discarded records.
+#[doc(hidden)]
+pub fn statistics_without_records(sims: [(&dyn Sim, &Frame); 2]) -> Vec<Statistic> {
+    side_by_side(sims.map(|(sim, frame)| {
+        let parts = sim.statistics();
+        let loads = || parts.iter().filter(|it| it.kind == "load");
+        let mut latency = Histogram::default();
+        loads().for_each(|it| latency.merge(&it.latency));
+        let retries = parts.iter().filter_map(|it| Some(it.attempts?.saturating_sub(it.requests)));
+        let figures = [
+            ("Answered", Unit::Count, Some(loads().map(|it| it.successes).sum())),
+            ("Failed", Unit::Count, Some(loads().flat_map(|it| &it.errors).map(|it| it.1).sum())),
+            ("Latency, median", Unit::Time, latency.quantile(500).map(|it| it.0)),
+            ("Latency, p99", Unit::Time, latency.quantile(990).map(|it| it.0)),
+            ("Retries", Unit::Count, Some(retries.sum())),
+        ];
+        let figures =
+            figures.map(|(what, unit, value)| RunMetric { what: what.into(), unit, value });
+        let [broken, events] = counts_without_records(frame);
+        let counted = figures.into_iter().filter(|_| !parts.is_empty());
+        [broken].into_iter().chain(counted).chain([events]).collect()
+    }))
+}
+
+fn side_by_side(runs: [Vec<RunMetric>; 2]) -> Vec<Statistic> {
     let rows = rows(runs.into()).into_iter();
     rows.map(|Row { what, unit, values }| Statistic { what, unit, sides: [values[0], values[1]] })
         .collect()

@@ -32,14 +32,20 @@ pub fn count((edition, statistics): &mut (u32, RunStatistics), pane: &mut Pane) 
     if *edition != pane.session.edition() || !statistics.is_behind(frame.records) {
         (*edition, *statistics) = (pane.session.edition(), RunStatistics::default());
     }
-    statistics.extend(pane.session.sim());
+    if !pane.session.has_discarded() {
+        statistics.extend(pane.session.sim());
+    }
 }
 
 /// The statistics of both runs, up to the cursor.
 pub fn counted(sides: [(&mut Pane, &RunStatistics); 2]) -> Vec<Statistic> {
     let [left, right] = sides;
     let frames = [Rc::clone(left.0.session.frame()), Rc::clone(right.0.session.frame())];
+    let has_discarded = left.0.session.has_discarded() || right.0.session.has_discarded();
     let one = (&*left.0.session.sim(), &*frames[0], left.1);
     let two = (&*right.0.session.sim(), &*frames[1], right.1);
-    compare::statistics::statistics([one, two])
+    match has_discarded {
+        true => compare::statistics::statistics_without_records([one, two].map(|it| (it.0, it.1))),
+        false => compare::statistics::statistics([one, two]),
+    }
 }

@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::command::{Edit, Selection};
+use crate::comparison::table::{count, counted};
 use crate::events::{EventTable, Listing};
 use crate::pane::Pane;
 use crate::share::export_file::create;
@@ -126,6 +127,20 @@ fn exports_and_comparisons_recall_the_records_that_they_need() {
     let found = pane.session.compare(BranchId::Trunk).expect("both run").found;
     assert_eq!(found.first.map(|it| it.at), Some(Time(30_000_000)));
     assert!(found.nodes.iter().all(|it| !it.chain.is_empty()) && found.nodes.len() == 3);
+}
+
+#[test]
+fn the_figures_of_a_comparison_count_the_whole_run() {
+    let mut panes = [(1, pane(), Default::default()), (25, pane(), Default::default())];
+    for (seconds, pane, statistics) in &mut panes {
+        go(pane, *seconds);
+        count(statistics, pane);
+    }
+    let figures = counted(panes.each_mut().map(|(_, pane, statistics)| (pane, &statistics.1)));
+    let sides =
+        |what| figures.iter().find(|it| it.what == what).expect(what).sides.map(Option::unwrap);
+    let ended = sides("Answered")[1] + sides("Failed")[1];
+    assert!(ended.abs_diff(25 * 3_000) < 1_000 && sides("Failed")[0] == 0, "{figures:?}");
 }
 
 #[test]

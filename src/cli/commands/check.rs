@@ -182,6 +182,7 @@ impl<'a> Check<'a> {
         let (name, scenario) = (&run.name, run.scenario);
         let end = run::end("--until", args.until.as_deref(), scenario)?;
         let mut sim = run::start(args.limit, scenario, name, end.goal.is_none())?;
+        run::refuse_if_too_long(&end, sim.as_ref(), name)?;
         let ending = run::reach(&end, sim.as_mut(), task);
         let properties = sim.assess();
         let has = |result| count(&properties, result) > 0;

@@ -124,9 +124,7 @@ pub fn run(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     }
     let mut sim = start(args.limit, scenario, &name, end.goal.is_none())?;
     check_metrics(args, sim.as_ref())?;
-    if let Some(reason) = sim.refusal(end.until).filter(|_| end.goal.is_none()) {
-        return Err(limit_error(&name, &reason).into());
-    }
+    refuse_if_too_long(&end, sim.as_ref(), &name)?;
     // A run that had to be stopped is printed up to that point.
     let task = cx.progress.spinner("running");
     let ending = reach(&end, sim.as_mut(), &task);
@@ -221,6 +219,14 @@ pub fn start(
         sim.limit(records);
     }
     Ok(sim)
+}
+
+/// Fails if a run is certain to exceed its maximum number of records before its end.
+pub fn refuse_if_too_long(end: &End, sim: &dyn Sim, name: &str) -> Result<(), Failure> {
+    match sim.refusal(end.until).filter(|_| end.goal.is_none()) {
+        Some(reason) => Err(limit_error(name, &reason).into()),
+        None => Ok(()),
+    }
 }
 
 /// Moves a run to its end like [`End::reach`], and reports the simulated time. A run that waits for a

@@ -1,9 +1,9 @@
 //! Finds the interesting moments next to the cursor, for the buttons that go there and for
 //! automatic slow motion.
 
+use crate::design::write_actions;
 use crate::pane::Pane;
 use kernel::time::Time;
-use run::syntax;
 use view::timeline::{Moment, MomentKind};
 use view::{summary, timeline};
 
@@ -81,7 +81,8 @@ impl Pane {
         match reason {
             Reason::Note(index) => scenario.notes[index].text.clone(),
             Reason::Action(index) => {
-                syntax::write(&scenario.setup.actions[index].action, &self.names)
+                write_actions(scenario, &self.names, &scenario.setup.actions[index..=index])
+                    .concat()
             }
             Reason::Stuck(index) => format!("stuck: {}", frame.properties[index].name),
             Reason::Happened(moment) => {

@@ -4,9 +4,9 @@ use crate::dom::browser;
 use crate::view::controls::{field_of, icon, ticked, value_of};
 use crate::view::panels::inspector::LISTED;
 use page_core::command::{Command, Edit};
+use page_core::design::write_actions;
 use page_core::notes::form::time;
 use page_core::snapshot::Snapshot;
-use run::syntax;
 use view::{icons, text};
 use yew::prelude::*;
 
@@ -48,11 +48,11 @@ pub fn new_action(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
 }
 
 pub fn actions(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
-    let count = snapshot.scenario.setup.actions.len();
-    if count == 0 {
+    let all = write_actions(&snapshot.scenario, &snapshot.names, &snapshot.scenario.setup.actions);
+    if all.is_empty() {
         return html! { <p class="help">{ "Nothing yet." }</p> };
     }
-    html! { <ol class="faults">{ for (0..count).map(|at| row(snapshot, at, run)) }</ol> }
+    html! { <ol class="faults">{ for all.into_iter().enumerate().map(|(at, words)| row(snapshot, at, words, run)) }</ol> }
 }
 
 /// Actions that can be applied to several nodes at once: the verb, and further arguments.
@@ -120,10 +120,9 @@ fn several(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     }
 }
 
-fn row(snapshot: &Snapshot, index: usize, run: &Callback<Command>) -> Html {
+fn row(snapshot: &Snapshot, index: usize, words: String, run: &Callback<Command>) -> Html {
     let timed = &snapshot.scenario.setup.actions[index];
     let at = timed.at;
-    let words = syntax::write(&timed.action, &snapshot.names);
     let label = format!("Remove {words}");
     let retime = run.reform(move |event: Event| {
         time(&value_of(&event))

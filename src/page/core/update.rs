@@ -13,7 +13,7 @@ use crate::panels::tab::Tab;
 use crate::playback::SPEEDS;
 use crate::session::{LONGEST, Session};
 use crate::share::command::ShareCommand;
-use crate::stage::picture::Pointer;
+use crate::stage::pointer::Pointer;
 use crate::startup::Startup;
 use crate::storage::settings;
 use crate::timeline::command::TimelineCommand;

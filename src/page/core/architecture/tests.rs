@@ -111,7 +111,7 @@ fn cards_and_edges_have_the_figures_of_the_last_second() {
         said(&slow, "api")
     );
     assert!(said(&slow, "bank").contains("latency 9s") && said(&slow, "bank").contains("was 20ms"));
-    assert_eq!(said(&slow, "api to bank"), "api to bank: 0/s, 8 in flight");
+    assert_eq!(said(&slow, "api to bank"), "api to bank: 8 in flight, 0/s");
     assert!(said(&slow, "users").ends_with(" 0% succeed"));
 
     let failing = shop("at 1s input bank errors 100%\n");
@@ -179,7 +179,7 @@ fn a_stroke_cuts_the_edges_that_it_crosses() {
     let [.., a, b] = route.points[..] else { panic!("a route has two ends") };
     let (middle, across) = (a.towards(b, 0.5), (b - a).unit().turned() * 8.0);
     drag(&mut model, Target::Ground, middle - across, middle + across);
-    assert_eq!(actions(&model), ["cut api <-> bank"]);
+    assert_eq!(actions(&model), ["cut api-bank"]);
 }
 
 #[test]

@@ -1,7 +1,6 @@
 //! What a pointer does between its press and its release: it clicks, drags something, or draws a stroke.
 
-use crate::stage::picture::Pointer;
-use crate::stage::pointer::Target;
+use crate::stage::pointer::{Pointer, Target};
 use view::geometry::Point;
 use view::layout::DragTarget;
 

@@ -1,4 +1,4 @@
-//! Pointer events on the stage, in window coordinates.
+//! Pointer events on the stage: as the browser reports them, and in the coordinates of the stage.
 
 use kernel::ids::{MessageId, NodeId};
 use view::geometry::Point;
@@ -61,4 +61,36 @@ pub enum Target {
     NodeGroup(usize),
     /// The line of a partition, or its label.
     Fault,
+}
+
+/// A pointer event in coordinates of the stage.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Pointer {
+    /// A press on something. The flag says whether Shift is pressed, with which cuts affect one
+    /// direction only.
+    Down(Target, Point, bool),
+    /// Moved.
+    Move(Point),
+    /// Released.
+    Up(Point),
+    /// A press and release without movement.
+    Tap(Target, Point),
+    /// A request for the menu of something.
+    Menu(Target, Point),
+    /// The browser or Escape has cancelled the gesture.
+    Cancel,
+}
+
+impl Pointer {
+    /// The same event in coordinates that are so many times as large.
+    pub fn scaled(self, by: f64) -> Pointer {
+        match self {
+            Pointer::Down(target, at, shift) => Pointer::Down(target, at * by, shift),
+            Pointer::Move(at) => Pointer::Move(at * by),
+            Pointer::Up(at) => Pointer::Up(at * by),
+            Pointer::Tap(target, at) => Pointer::Tap(target, at * by),
+            Pointer::Menu(target, at) => Pointer::Menu(target, at * by),
+            Pointer::Cancel => Pointer::Cancel,
+        }
+    }
 }

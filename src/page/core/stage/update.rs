@@ -6,8 +6,7 @@ use crate::command::{Command, Edit, Selection};
 use crate::effect::Effect;
 use crate::model::Model;
 use crate::stage::command::StageCommand;
-use crate::stage::picture::Pointer;
-use crate::stage::pointer::PointerInput;
+use crate::stage::pointer::{Pointer, PointerInput};
 use pattern::editor::Change;
 use view::geometry::point;
 use view::stage::zoom::Zoom;
@@ -108,10 +107,10 @@ impl Model {
         );
         let swiped = self.swiped(&raw);
         let drawing = self.panes.active().picture.cut_tool;
-        if let Some(pointer) = self.panes.active_mut().gestures.handle(raw, drawing) {
-            if self.act_on_stage(pointer) {
-                return true;
-            }
+        if let Some(pointer) = self.panes.active_mut().gestures.handle(raw, drawing)
+            && self.act_on_stage(pointer)
+        {
+            return true;
         }
         let busy = swiped || before.0 || self.panes.active().is_held();
         busy || before.1 != self.panes.active().gestures.is_pushing()

@@ -4,7 +4,6 @@ use crate::session::Session;
 use crate::shared::AttrValue;
 use crate::timeline::branches;
 use crate::timeline::marks::{SIZE, words};
-use crate::timeline::metrics::Step;
 use kernel::action::Timed;
 use kernel::host::Status;
 use kernel::ids::{Names, NodeId};
@@ -123,6 +122,17 @@ const LEAST: f64 = 112.0;
 
 /// The minimum distance between the names of lanes.
 const NAMED: f64 = 11.0;
+
+/// A numbered step of the chain of causes.
+#[derive(Debug)]
+pub struct Step {
+    /// Where it is drawn.
+    pub mark: view::timeline::metrics::StepMark,
+    /// Whether it is the violation.
+    pub is_last: bool,
+    /// Its number, time and text.
+    pub words: AttrValue,
+}
 
 impl TimelineView {
     /// An empty timeline.

@@ -4,24 +4,12 @@
 use crate::command::Selection;
 use crate::model::Model;
 use crate::pane::Pane;
-use crate::shared::AttrValue;
-use crate::timeline::chart::TimelineView;
+use crate::timeline::chart::{Step, TimelineView};
 use view::text;
 use view::timeline::metrics::{StepMark, Subject};
 
 /// The time for computing the future within one frame, in milliseconds.
 const FRAME_MS: f64 = 5.0;
-
-/// A numbered step of the chain of causes.
-#[derive(Debug)]
-pub struct Step {
-    /// Where it is drawn.
-    pub mark: StepMark,
-    /// Whether it is the violation.
-    pub is_last: bool,
-    /// Its number, time and text.
-    pub words: AttrValue,
-}
 
 impl Pane {
     /// The selected block or edge of a design, or else the whole system.

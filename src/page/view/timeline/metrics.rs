@@ -4,8 +4,8 @@
 use crate::view::memo::MemoView;
 use crate::view::shapes::shapes;
 use page_core::shared::{ByAddress, px};
+use page_core::timeline::chart::Step;
 use page_core::timeline::chart::TimelineView;
-use page_core::timeline::metrics::Step;
 use view::geometry::point;
 use view::timeline::metrics::BADGE;
 use yew::prelude::*;

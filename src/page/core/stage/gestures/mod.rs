@@ -5,8 +5,7 @@
 
 #[cfg(test)]
 mod tests;
-use crate::stage::picture::Pointer;
-use crate::stage::pointer::{PointerInput, Press, Target};
+use crate::stage::pointer::{Pointer, PointerInput, Press, Target};
 use view::geometry::{Point, Rect, clamp, point};
 use view::stage::zoom::Zoom;
 

@@ -1,8 +1,7 @@
 //! Tests which gestures fingers, buttons and wheels produce.
 
 use crate::stage::gestures::Gestures;
-use crate::stage::picture::Pointer;
-use crate::stage::pointer::{PointerInput, Press, Target};
+use crate::stage::pointer::{Pointer, PointerInput, Press, Target};
 use kernel::ids::NodeId;
 use view::geometry::{Point, point};
 use view::stage::zoom::Zoom;

@@ -8,7 +8,7 @@ pub mod aim;
 mod tests;
 use crate::command::{Command, Edit, Selection};
 use crate::stage::hold::{Drag, Gesture, Hold};
-use crate::stage::pointer::Target;
+use crate::stage::pointer::{Pointer, Target};
 use kernel::action::{Action, Link};
 use kernel::ids::NodeId;
 use pattern::declare::Info;
@@ -26,38 +26,6 @@ const GLIDE_MS: f64 = 250.0;
 
 /// A usual size of the stage, until the page has measured it.
 pub const USUAL_SIZE: (f64, f64) = (1_096.0, 671.0);
-
-/// A pointer event in coordinates of the stage.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Pointer {
-    /// A press on something. The flag says whether Shift is pressed, with which cuts affect one
-    /// direction only.
-    Down(Target, Point, bool),
-    /// Moved.
-    Move(Point),
-    /// Released.
-    Up(Point),
-    /// A press and release without movement.
-    Tap(Target, Point),
-    /// A request for the menu of something.
-    Menu(Target, Point),
-    /// The browser or Escape has cancelled the gesture.
-    Cancel,
-}
-
-impl Pointer {
-    /// The same event in coordinates that are so many times as large.
-    pub fn scaled(self, by: f64) -> Pointer {
-        match self {
-            Pointer::Down(target, at, shift) => Pointer::Down(target, at * by, shift),
-            Pointer::Move(at) => Pointer::Move(at * by),
-            Pointer::Up(at) => Pointer::Up(at * by),
-            Pointer::Tap(target, at) => Pointer::Tap(target, at * by),
-            Pointer::Menu(target, at) => Pointer::Menu(target, at * by),
-            Pointer::Cancel => Pointer::Cancel,
-        }
-    }
-}
 
 /// The state of the stage.
 pub struct Picture {

@@ -3,7 +3,8 @@
 
 use crate::command::{Command, Selection};
 use crate::session::Session;
-use crate::stage::picture::{Picture, Pointer, USUAL_SIZE};
+use crate::stage::picture::{Picture, USUAL_SIZE};
+use crate::stage::pointer::Pointer;
 use crate::stage::pointer::Target;
 
 use kernel::ids::NodeId;

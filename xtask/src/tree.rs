@@ -11,9 +11,11 @@ pub fn path(chunk: &str) -> Vec<&str> {
     let mut path = match chunk {
         // A first visit opens Raft, which should need nothing but the main module.
         "raft" | SHARED => Vec::new(),
-        "share" | "search" => path("rest"),
+        "search" => path("rest"),
         // The tools start workers, and pass them the compiled `search` chunk.
         "tools" => path("search"),
+        // Exported pictures explain a violation, as workers do.
+        "share" => path("search"),
         "editor" => path("tools"),
         "import" => path("design"),
         _ => path(SHARED),
@@ -36,7 +38,7 @@ mod tests {
     #[test]
     fn common_code_goes_to_the_lowest_common_ancestor() {
         assert_eq!(common_ancestor("outbox", "outbox"), Some("outbox"));
-        assert_eq!(common_ancestor("tools", "share"), Some("rest"));
+        assert_eq!(common_ancestor("tools", "share"), Some("search"));
         assert_eq!(common_ancestor("import", "design"), Some("design"));
         assert_eq!(common_ancestor("tools", "outbox"), Some(SHARED));
         assert_eq!(common_ancestor("outbox", "raft"), None);

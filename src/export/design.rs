@@ -237,7 +237,7 @@ impl Document {
                 number == chain.steps.len(),
                 point(left + 10.0, y + LEADING - 4.5),
             ));
-            let detail = format!("{}  {}", clock(step.at), step.detail);
+            let detail = format!("At {}. {}", clock(step.at), step.detail);
             for (text, font, colour) in [
                 (&step.text, Font::plain(13.0), Colour::Ink),
                 (&detail, Font::plain(11.5), Colour::Quiet),

@@ -40,8 +40,7 @@ test("a design is drawn: blocks are added, connected, changed and removed @main"
   await expect(page.locator('[data-link="catalogue-service"], [data-link="service-catalogue"]')).toBeAttached();
 
   // Dropped on nothing, it stays where it was, and the network is whole.
-  const place = await middle(page, "catalogue");
-  await drag(page, "catalogue", { x: place.x + 10, y: place.y + 150 });
+  await drag(page, "catalogue", { x: 40, y: 130 });
   await expect(page.getByText("Blocks are placed by their calls.")).toBeVisible();
   await expect(page.getByText(/^Partitioned since/)).toHaveCount(0);
 

@@ -67,8 +67,8 @@ test("a design that is typed from the top is indented, and runs as it was typed"
   await text(page).fill("");
   await page.keyboard.type("load jobs 5 rps\ndo api.run\nservice api\non run:\nif 5%:\nfail\n");
   await page.keyboard.press("Backspace");
-  await page.keyboard.type("read rows\ndatabase rows  # größer 😀");
-  const typed = "load jobs 5 rps\n  do api.run\nservice api\n  on run:\n    if 5%:\n      fail\n    read rows\ndatabase rows  # größer 😀";
+  await page.keyboard.type("read rows\ndatabase rows  # größer 𝛌");
+  const typed = "load jobs 5 rps\n  do api.run\nservice api\n  on run:\n    if 5%:\n      fail\n    read rows\ndatabase rows  # größer 𝛌";
   await expect(node(page, "rows")).toBeAttached();
   await expect(text(page)).toHaveValue(typed);
   await show(page, "Watch");

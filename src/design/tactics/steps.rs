@@ -1,4 +1,5 @@
 //! Changes to the steps of an operation. Steps that move keep their comments.
+#![allow(clippy::ptr_arg, reason = "all rewrites have one signature, and some add steps")]
 
 use crate::text::tree::{
     Act, Call, Condition, Expression, Isolation, Name, Request, Row, Source, Step, Verb, Write,

@@ -2,6 +2,7 @@
 
 use kernel::ids::{MessageId, NodeId};
 use kernel::time::Time;
+use pattern::architecture::Kind;
 
 use super::card;
 use super::drawing::{Colour, Element, Font, Path, pill};
@@ -262,7 +263,8 @@ impl Scene<'_> {
             elements.extend(step_number(number, number == self.overlay.steps.len(), at));
         }
         if verdict.is_some_and(|it| it.severity >= Severity::Stuck) {
-            let at = point(area.right - 2.0, area.top + 2.0);
+            let at = point(area.right, area.top)
+                + point(-1.0, 1.0) * if kind == Some(Kind::Load) { 8.0 } else { 1.0 };
             let diamond = Path::new(format!("M{}l10 10l-10 10l-10 -10Z", at - point(0.0, 10.0)));
             elements.push(diamond.filled(Colour::Violation).stroked(Colour::Card, 1.5).into());
             elements.push(

@@ -413,8 +413,8 @@ fn respond(handle: Handle, task: &Task, result: Outcome, cx: &mut Context) {
     cx.trace_end(handle, &result);
     task.origin.trace.close(cx.kernel, if result.is_ok() { Tone::Good } else { Tone::Bad });
     // The node's own start-up is no request.
-    if !task.origin.is_health_check() && !(task.origin.is_probe() && task.client == Client::Nobody)
-    {
+    let is_startup = task.origin.is_probe() && task.client == Client::Nobody;
+    if !task.origin.is_health_check() && !is_startup {
         cx.meters.own.end(cx.now.since(task.since), result.err().map(|it| it.reason));
     }
     if let Client::Caller(caller) = task.client {

@@ -154,7 +154,7 @@ mod tests {
 
     #[test]
     fn browsers_count_in_utf_16() {
-        assert_eq!([0, 1, 2, 3, 4, 9].map(|it| position("é😀a", it)), [0, 2, 2, 6, 7, 7]);
+        assert_eq!([0, 1, 2, 3, 4, 9].map(|it| position("é𝛌a", it)), [0, 2, 2, 6, 7, 7]);
     }
 
     #[test]

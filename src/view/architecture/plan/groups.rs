@@ -189,7 +189,7 @@ impl<'a> Groups<'a> {
             .filter(|_| !parts.iter().all(is_broker))
             .map(|it| parts.remove(it));
         while parts.len() + broker.iter().len() > PARTS {
-            let size = parts.len().div_ceil(PARTS).min(PARTS).max(3);
+            let size = Ord::clamp(parts.len().div_ceil(PARTS), 3, PARTS);
             parts = parts.chunks(size).map(|it| self.join(it, Naming::Neighbours)).collect();
         }
         parts.extend(broker);

@@ -26,7 +26,7 @@ pub fn legend() -> Html {
             { line("stroke-fault", None, "failing or saturated") }
             <li><svg class="architecture" viewBox="0 0 22 14" aria-hidden="true">
                 <circle class="fill-busy" cx="14" cy="7" r="4" />
-            </svg>{ "in flight" }</li>
+            </svg>{ "message" }</li>
             <li title="For a part with fewer than 10 requests a second, of up to 10 s">{ "Rates and p99 of the last second" }</li>
         </ul>
     }

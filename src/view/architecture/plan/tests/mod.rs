@@ -290,6 +290,5 @@ fn an_added_block_moves_the_others_little() {
     }
     moves.sort_by(f64::total_cmp);
     let (median, ninth_decile) = (moves[moves.len() / 2], moves[moves.len() * 9 / 10]);
-    println!("median {median:.0} px, ninth decile {ninth_decile:.0} px");
-    assert!(median < 60.0 && ninth_decile < 200.0);
+    assert!(median < 60.0 && ninth_decile < 200.0, "{median} px, {ninth_decile} px");
 }

@@ -55,6 +55,7 @@ impl Inquiry<'_> {
             false => self.group(&nodes),
         };
         let block = self.nearest(&nodes);
+        let is_one_block = nodes.iter().all(|it| system.block_of(*it) == block);
         let verb = |one: &str, many: &str| format!("{who} {}", if is_plural { many } else { one });
         let written = || {
             let lines = scenario.write_actions(&fault.actions);
@@ -81,7 +82,9 @@ impl Inquiry<'_> {
             Action::Clog(_) | Action::Swizzle(..) => {
                 format!("the network holds the messages of {who}")
             }
-            Action::Input(_, input) => self.input(input, block, &verb).unwrap_or_else(written),
+            Action::Input(_, input) => {
+                self.input(input, (block, is_one_block), &verb).unwrap_or_else(written)
+            }
             _ => written(),
         };
         let cause = text.clone();
@@ -104,7 +107,7 @@ impl Inquiry<'_> {
     fn input(
         &self,
         input: &str,
-        block: usize,
+        (block, is_one_block): (usize, bool),
         verb: &dyn Fn(&str, &str) -> String,
     ) -> Option<String> {
         let (system, name) = (self.system, self.system.block(block));
@@ -117,6 +120,7 @@ impl Inquiry<'_> {
                 let declared = system.architecture.blocks[block].latency.as_ref();
                 let (time, who) = (quantity(value), verb("", ""));
                 match (declared, operation, system.kind(block)) {
+                    _ if !is_one_block => format!("each step of work at {who}takes {time}"),
                     (Some(usual), None, _) => {
                         let usual = quantity(usual.trim_end_matches('~'));
                         format!("{} in {time} instead of {usual}", verb("responds", "respond"))
@@ -199,7 +203,9 @@ pub fn repair(fault: &Fault, scenario: &Scenario) -> Option<Time> {
             (Action::Crash(_), Action::Restart(_))
             | (Action::Pause(_), Action::Resume(_))
             | (Action::Clog(_), Action::Unclog(_)) => has_all(),
-            (Action::Slow(..), Action::Slow(..)) => is_repair(&it.action) && has_all(),
+            (Action::Slow(..), Action::Slow(..)) | (Action::Shape(..), Action::Shape(..)) => {
+                is_repair(&it.action, scenario) && has_all()
+            }
             (Action::Partition(_) | Action::Cut(_) | Action::Clog(_), Action::Heal(links)) => {
                 links.is_empty() || has_all()
             }

@@ -1,5 +1,6 @@
 //! Follows a failure or a delay down the calls of a request, to where it began.
 
+use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::architecture::Kind as Block;
 use pattern::tracing::{Activity, Change, Pool};
@@ -112,7 +113,7 @@ impl<'a> Inquiry<'a> {
             }
             "deadline exceeded" | "lock timeout" => self.delay(span, span.start, at),
             "write conflict" => self.conflicts(span),
-            "error" if self.is_injected("errors", block) => {}
+            "error" if self.is_injected("errors", block) => self.passed_on(span),
             "error" => {
                 let seen = self.window(block, Time::ZERO, at);
                 let errors = seen.errors.iter().find(|it| it.0 == error).map_or(1, |it| it.1);
@@ -147,6 +148,30 @@ impl<'a> Inquiry<'a> {
                 }
             }
         }
+    }
+
+    /// Says how many calls fail by the injected error of a span, if its own call has.
+    fn passed_on(&mut self, span: SpanRef<'a>) {
+        let Some(call) = span.parent().filter(|it| it.error == span.error) else { return };
+        let (system, since) = (self.system, self.calm(Time::ZERO));
+        let (from, to) = (system.block_of(call.node), system.block_of(span.node));
+        let Some(seen) = self.part(from, to).map(|it| self.window(it, since, call.end)) else {
+            return;
+        };
+        let (calls, edge) = (count(seen.ended(), "call"), system.edge(from, to));
+        let text = format!(
+            "{} of {calls} from {} to {} fail",
+            seen.failures(),
+            system.block(from),
+            system.block(to)
+        );
+        let detail = match call.attempts.len() {
+            1 => format!("{edge} does not retry them"),
+            attempts => format!("{edge} gives up after {attempts} attempts"),
+        };
+        self.find(Mechanism::Errors, self.first_like(call), from, text)
+            .edge(from, to)
+            .detail(detail);
     }
 
     /// When the first span of a block has failed as this one has, since the first cause.
@@ -302,9 +327,14 @@ impl<'a> Inquiry<'a> {
         let (from, to) = (system.block_of(call.node), system.block_of(node));
         self.deepest = Some(to);
         let served = call.served(index).filter(|it| it.start < until);
-        let Some(served) = served.filter(|it| it.error != Some(CRASHED) || it.end > until) else {
-            return self.unreachable(call, index, until);
-        };
+        let Some(served) = served else { return self.unreachable(call, index, until) };
+        if served.error == Some(CRASHED) && served.end <= until {
+            let (name, timeout) = (system.node(node), self.timeout(from, to));
+            let text =
+                format!("{name} goes down with a call from {} in progress", system.block(from));
+            self.find(Mechanism::Unreachable, served.end, to, text).edge(from, to).detail(timeout);
+            return;
+        }
         let (inside, all) = (served.length(until), until.since(start));
         if inside.0 * 2 >= all.0 {
             return self.delay(served, served.start, until);
@@ -351,7 +381,14 @@ impl<'a> Inquiry<'a> {
             recent.filter(|it| it.to.is_some() && (since..=until).contains(&it.start)).collect();
         let there = recent.iter().filter(|it| it.to == Some(node)).count();
         let (caller, name, edge) = (system.block(from), system.node(node), system.edge(from, to));
-        let has_others = there < recent.len();
+        let is_down = |it: NodeId| {
+            let last = self.changes(it, until).find(|it| matches!(it.1, Change::Down | Change::Up));
+            last.is_some_and(|it| it.1 == Change::Down)
+        };
+        let has_others = system.architecture.blocks[to].ids().any(|other| {
+            other != node && recent.iter().any(|it| it.to == Some(other)) && !is_down(other)
+        });
+        let name = if has_others || down.is_none() { name } else { system.block(to) };
         let text = match down {
             Some(_) if has_others && there > 0 => {
                 let share = percent(there as u64, recent.len() as u64);
@@ -364,10 +401,12 @@ impl<'a> Inquiry<'a> {
             system.kind(to) == Block::Service && system.architecture.blocks[to].nodes.len() > 1;
         let detail = match (system.policy(from, to, "check"), system.policy(from, to, "eject")) {
             _ if system.kind(to) == Block::Store => self.takeover(to).filter(|_| down.is_some()),
-            (None, None) if has_choice => {
+            (None, None) if has_choice && has_others => {
                 Some(format!("{edge} has no health check, and ejects no replica"))
             }
-            (Some(every), _) if has_choice => Some(format!("its health check runs every {every}")),
+            (Some(every), _) if has_choice && has_others => {
+                Some(format!("its health check runs every {every}"))
+            }
             _ => None,
         };
         let cause = match down {
@@ -401,7 +440,7 @@ impl<'a> Inquiry<'a> {
     }
 
     /// The pool in front of which the requests of a node wait.
-    pub fn main_pool(&self, node: kernel::ids::NodeId) -> Pool {
+    pub fn main_pool(&self, node: NodeId) -> Pool {
         let is_async = self
             .system
             .setting(self.system.block_of(node), "async")

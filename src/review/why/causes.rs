@@ -18,7 +18,7 @@ const POLL: Duration = Duration::millis(500);
 /// The most runs for finding the faults that are needed.
 const RUNS: usize = 24;
 
-/// Actions that a reader takes for one: a line of the scenario, or one for each replica.
+/// Actions that a reader takes for one: a line of the scenario, or the same for each replica.
 #[derive(Clone, Debug)]
 pub struct Fault {
     pub at: Time,
@@ -44,8 +44,10 @@ pub fn nodes_of(action: &Action) -> Vec<NodeId> {
 }
 
 /// Whether an action ends a fault.
-pub fn is_repair(action: &Action) -> bool {
+pub fn is_repair(action: &Action, scenario: &Scenario) -> bool {
+    let network = scenario.setup.network;
     match action {
+        Action::Shape(_, change) => network.with(*change) == network,
         Action::Restart(_) | Action::Resume(_) | Action::Heal(_) | Action::Unclog(_) => true,
         Action::Slow(_, by) => *by == Duration::ZERO,
         Action::Input(_, text) => text == "reset",
@@ -62,7 +64,7 @@ impl Fault {
             .setup
             .actions
             .iter()
-            .filter(|it| !is_repair(&it.action) && !is_request(&it.action))
+            .filter(|it| !is_repair(&it.action, scenario) && !is_request(&it.action))
         {
             match faults.last_mut().filter(|it| it.takes(timed, system)) {
                 Some(fault) => fault.actions.push(timed.clone()),
@@ -76,6 +78,7 @@ impl Fault {
         let last = &self.actions[self.actions.len() - 1];
         let block = |it: &Timed| nodes_of(&it.action).first().map(|it| system.block_of(*it));
         let is_alike = match (&last.action, &next.action) {
+            (Action::Input(_, a), Action::Input(_, b)) if last.at == next.at => return a == b,
             (Action::Input(_, a), Action::Input(_, b)) => a == b,
             (Action::Shape(_, a), Action::Shape(_, b)) => return a == b && last.at == next.at,
             (Action::Crash(_) | Action::Pause(_) | Action::Wipe(_), other) => {
@@ -89,7 +92,10 @@ impl Fault {
 
     /// Whether it is an input to a block that begins with a word.
     pub fn is_input(&self, word: &str, block: usize, system: &System) -> bool {
-        matches!(&self.actions[0].action, Action::Input(node, text) if text.starts_with(word) && system.block_of(*node) == block)
+        self.actions.iter().any(|it| match &it.action {
+            Action::Input(node, text) => text.starts_with(word) && system.block_of(*node) == block,
+            _ => false,
+        })
     }
 
     /// Whether it delays the messages of a node.

@@ -70,6 +70,9 @@ pub fn explanation(scenario: &Scenario, property: usize) -> Result<Option<Explan
     let origin = match (causes.len(), &test) {
         (0, None) => "No fault is needed: the design breaks under its load alone.".into(),
         (0, Some(_)) => "No fault is needed.".into(),
+        (1, _) if faults.len() > 1 => {
+            format!("Of {} injected faults, this one is enough.", faults.len())
+        }
         (1, _) => "This is the injected fault.".into(),
         (count, _) => format!("This is one of {count} faults that are needed together."),
     };

@@ -35,13 +35,7 @@ impl<'a> Inquiry<'a> {
         while let Some(it) = next.filter(|_| hops < self.system.architecture.blocks.len()) {
             (next, hops) = (self.amplification(it, block, start, at), hops + 1);
         }
-        for finding in &mut self.findings[first..] {
-            let is_specific = matches!(
-                finding.mechanism,
-                Mechanism::ColdCache | Mechanism::Conflicts | Mechanism::FanOut
-            );
-            finding.weight = if is_specific { finding.weight } else { finding.weight.min(weight) };
-        }
+        self.findings[first..].iter_mut().for_each(|it| it.weight = it.weight.min(weight));
     }
 
     /// Finds what multiplies the calls on the edge to a block that has grown most. Returns its caller if that gets
@@ -215,7 +209,9 @@ impl<'a> Inquiry<'a> {
         let usual = self.usual(cache, start).map(|it| percent(it.hits.0, it.hits.1));
         let (now, name, callee) =
             (percent(lookups.0, lookups.1), system.block(cache), system.block(it.to));
-        if self.has_found(Mechanism::ColdCache, cache) || usual.is_some_and(|it| it < now + 5) {
+        if self.has_found(Mechanism::ColdCache, cache)
+            || usual.is_some_and(|it| it < now + 5 || percent(100 - now, 100 - it) < HIGHER)
+        {
             return false;
         }
         let text = match usual {

@@ -128,8 +128,7 @@ impl<'a> Inquiry<'a> {
             .max_by_key(failures)
             .filter(|it| failures(it) > 1 || failed.len() * 2 > others.len());
         let seen = self.window(broker, since, at);
-        let done =
-            self.part(broker, consumer).map_or(0, |part| self.window(part, since, at).ended());
+        let done = others.iter().filter(|it| it.error.is_none() && it.end <= at).count() as u32;
         let text = format!(
             "an event waits {} in {queue} for {name}, and the lag grows to {}",
             duration(at.since(since)),
@@ -140,7 +139,7 @@ impl<'a> Inquiry<'a> {
             _ => format!(
                 "new events arrive at {}, and {name} completes {}",
                 rate(seen.successes, seen.span),
-                rate(done, seen.span)
+                rate(done, at.since(since))
             ),
         };
         let cause = if others.is_empty() {

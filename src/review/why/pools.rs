@@ -330,6 +330,9 @@ impl<'a> Inquiry<'a> {
     /// Explains a span whose own work is the reason of a delay.
     pub fn slow_work(&mut self, span: SpanRef<'a>) {
         let block = self.system.block_of(span.node);
+        if self.is_injected("latency", block) {
+            return self.critical_path(span);
+        }
         let is_held_up = self.run.causes.iter().any(|it| it.delays(span.node));
         if !self.slower_work(span) && !is_held_up {
             let (name, length) = (self.system.block(block), duration(self.work(&span)));
@@ -338,6 +341,18 @@ impl<'a> Inquiry<'a> {
             let text = if is_load { format!("{name} itself needs {length}") } else { text };
             self.find(Mechanism::SlowWork, span.start, block, text).weight(2).lasting();
         }
+    }
+
+    /// Says through which blocks a request waits for a span, unless its load calls that directly.
+    fn critical_path(&mut self, span: SpanRef<'a>) {
+        let system = self.system;
+        let servers = span.ancestors().filter(|it| it.callee().is_none());
+        let blocks: Vec<usize> = servers.map(|it| system.block_of(it.node)).collect();
+        let [to, from, _, ..] = blocks[..] else { return };
+        let path: Vec<&str> = blocks.iter().rev().map(|it| system.block(*it)).collect();
+        let text = format!("requests wait for {} along {}", system.block(to), path.join(" → "));
+        let (at, timeout) = (self.calm(span.start), self.timeout(from, to));
+        self.find(Mechanism::SlowWork, at, from, text).edge(from, to).detail(timeout).weight(1);
     }
 
     fn work(&self, span: &Span) -> Duration {

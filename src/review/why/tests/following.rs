@@ -19,7 +19,7 @@ service mail
   on events.placed: work 5ms
 edge api -> pay timeout=100ms retries=1 backoff=none
 promise charged at most once
-at 2.05s input pay latency 150ms";
+at 2.05s input pay latency 250ms";
 
 fn run(scenario: &Scenario, millis: u64) -> Box<dyn Sim> {
     let mut sim = scenario.start().unwrap();

@@ -7,8 +7,8 @@ use kernel::time::Time;
 use crate::architecture::Architecture;
 use crate::assist::{Completion, Diagnostic, Token};
 use crate::declare::StatementError;
-use crate::tactics::Tactics;
 use crate::editor::Part;
+use crate::tactics::Tactics;
 
 /// The language of a pattern's statements. Its functions take all statements of a scenario, one a line, with
 /// their indentation and their comments.

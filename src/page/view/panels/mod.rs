@@ -88,7 +88,9 @@ pub struct EditorView(pub fn(&Shown, &'static dyn Language, &Callback<Command>) 
 pub static DETAILS: Details = Details {
     tab: Side::other_tab,
     panel: Side::other_panel,
-    search: |side, open| search::panel(&side.search, side.review.as_ref(), &side.snapshot, open, &side.run),
+    search: |side, open| {
+        search::panel(&side.search, side.review.as_ref(), &side.snapshot, open, &side.run)
+    },
 };
 
 impl MemoView for Side {
@@ -208,10 +210,12 @@ impl Side {
             Panel::Blocks => design::blocks(snapshot, run),
             Panel::Request => request::request(snapshot, run),
             Panel::Promises => design::promises(snapshot, run),
-            Panel::Statements => match (self.editor, &snapshot.editor, snapshot.scenario.pattern.language()) {
-                (Some(view), Some(shown), Some(language)) => (view.0.0)(shown, language, run),
-                _ => html! { <p class="help loading">{ "Not loaded yet" }</p> },
-            },
+            Panel::Statements => {
+                match (self.editor, &snapshot.editor, snapshot.scenario.pattern.language()) {
+                    (Some(view), Some(shown), Some(language)) => (view.0.0)(shown, language, run),
+                    _ => html! { <p class="help loading">{ "Not loaded yet" }</p> },
+                }
+            }
             Panel::Message => inspector::message(info.0, snapshot, run),
             Panel::Flights => inspector::flights(info.0, snapshot, run),
             Panel::Variables => inspector::variables(info.0, snapshot, run),

@@ -20,6 +20,7 @@ use view::image::animation::keyframes::jumps;
 use view::image::shapes;
 use view::image::svg::escape;
 use view::shape::Anchor;
+use view::stage::bubble::Bubble;
 use view::stage::verdict::{Verdict, verdicts_of};
 use view::text::{clock, fitting};
 use view::timeline::metrics;
@@ -190,10 +191,13 @@ impl Document {
         layers.push(write(&marks.collect::<Vec<_>>()));
         layers.push(write(&verdicts.first().map_or(Vec::new(), |it| self.banner(it))));
         layers.push(write(&self.explanation(frame.now)));
-        let overlay = Overlay { verdicts: &verdicts, steps: &steps, ..Overlay::default() };
+        let notes = self.notes(scenario, &frame);
+        let bubbles: Vec<Rect> = notes.iter().map(|it| it.room).collect();
+        let overlay =
+            Overlay { verdicts: &verdicts, steps: &steps, bubbles: &bubbles, ..Overlay::default() };
         let items = scene(&self.plan, &Readings::of(&self.architecture, sim, &frame), &overlay);
         layers.extend(items.iter().map(|it| on_stage(&it.elements)));
-        layers.push(on_stage(&self.notes(scenario, &frame)));
+        layers.push(on_stage(&notes.iter().flat_map(bubble).collect::<Vec<_>>()));
         layers
     }
 
@@ -252,16 +256,14 @@ impl Document {
     }
 
     /// The bubbles of the latest note of each node.
-    fn notes(&self, scenario: &Scenario, frame: &Frame) -> Vec<Element> {
+    fn notes(&self, scenario: &Scenario, frame: &Frame) -> Vec<Bubble> {
         let mut latest = Vec::new();
         for note in scenario.notes.iter().rev().filter(|it| it.at <= frame.now) {
             if latest.len() < NOTES && latest.iter().all(|(node, _)| *node != note.node) {
                 latest.push((note.node, frame.labels.substitute(&note.text)));
             }
         }
-        let bubbles =
-            notes::place(&self.plan, latest.iter().map(|(node, text)| (*node, text.as_str())));
-        bubbles.iter().flat_map(bubble).collect()
+        notes::place(&self.plan, latest.iter().map(|(node, text)| (*node, text.as_str())))
     }
 }
 

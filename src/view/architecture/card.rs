@@ -52,7 +52,11 @@ pub(super) fn draw(
     let width = if colour == Colour::Quiet { 1.4 } else { 2.2 };
     let dashes =
         if facts.is_down { Some("2 4") } else { (kind == Some(Kind::External)).then_some("6 3") };
-    let background = if facts.is_down || kind.is_none() { Colour::Track } else { Colour::Card };
+    let background = match kind {
+        _ if facts.is_down => Colour::Track,
+        None => Colour::Region,
+        Some(_) => Colour::Card,
+    };
     let shape = |area| outline(area, kind, metrics.lid).filled(background);
     let mut elements: Vec<Element> = Vec::new();
     if facts.replicas > 1 {

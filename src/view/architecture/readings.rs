@@ -12,14 +12,13 @@ use run::frame::Frame;
 use run::monitor::{Sample, Window};
 
 use crate::text;
+use crate::timeline::metrics::RESPONSES;
 
 /// Rates and percentiles are those of the last second, or of as long as it takes to see so many requests.
 const ENOUGH: u64 = 10;
 const WINDOW: (Duration, Duration) = (Duration::secs(1), Duration::secs(10));
 /// From this share of errors on, a part is failing.
 const FAILING: f64 = 0.05;
-/// The reason of a request that was refused on its merits, which is no error of the system.
-const REJECTED: &str = "rejected";
 
 /// What a monitored run shows at its cursor.
 pub struct Readings<'a> {
@@ -94,7 +93,7 @@ impl Recent {
 
     /// The share of the requests that failed, if it is not negligible, and their main reason.
     pub(super) fn errors(&self) -> Option<(f64, &'static str)> {
-        let errors = || self.0.errors.iter().filter(|it| it.0 != REJECTED);
+        let errors = || self.0.errors.iter().filter(|it| !RESPONSES.contains(&it.0));
         let share = f64::from(errors().map(|it| it.1).sum::<u32>()) / f64::from(self.0.ended());
         errors().max_by_key(|it| it.1).filter(|_| share >= 0.005).map(|it| (share, it.0))
     }

@@ -77,6 +77,8 @@ pub struct Overlay<'a> {
     pub followed: &'a [usize],
     /// The card whose replicas are unfolded.
     pub unfolded: Option<usize>,
+    /// The bubbles of notes. The figures of an edge give way to them.
+    pub bubbles: &'a [Rect],
     /// Whether the messages in flight are drawn.
     pub has_messages: bool,
 }
@@ -223,7 +225,9 @@ impl Scene<'_> {
             ..Item::new(subject, description, area, elements)
         };
         let arrow = route::arrow(route, &traffic, colour, self.plan.density);
-        let label = route::label(route, &traffic);
+        let is_covered =
+            route.label.is_some_and(|room| self.overlay.bubbles.iter().any(|it| it.overlaps(room)));
+        let label = if is_covered { Vec::new() } else { route::label(route, &traffic) };
         (
             item(Subject::Route(index), description, arrow),
             item(Subject::Annotation, String::new(), label),

@@ -8,7 +8,7 @@ use std::rc::Rc;
 use view::architecture::notes;
 use view::architecture::readings::Readings;
 use view::architecture::scene::{Overlay, scene};
-use view::geometry::Point;
+use view::geometry::{Point, Rect};
 use view::stage::verdict::Verdict;
 
 impl Pane {
@@ -56,19 +56,7 @@ impl Pane {
             let middle = first.map_or(Point::default(), |it| diagram.position(it));
             self.gestures.look_at(middle, 1.0 / diagram.scale());
         }
-        let steps = self.chain.as_deref().map_or(Vec::new(), export::design::steps);
-        let overlay = Overlay {
-            verdicts: &verdicts,
-            steps: &steps,
-            focus: &focus,
-            followed: followed.map_or(&[], |it| &it.edges),
-            unfolded: diagram.unfolded.and_then(|it| diagram.card_of(it)),
-            has_messages,
-        };
         let frame = Rc::clone(self.session.frame());
-        let readings = Readings::of(&diagram.architecture, self.session.sim(), &frame);
-        diagram.items =
-            scene(&diagram.plan, &readings, &overlay).into_iter().map(Rc::new).collect();
         if !diagram.notes.iter().map(|it| &it.0).eq(&self.shown.notes) {
             let shown: &[NoteShown] = &self.shown.notes;
             let texts: Vec<String> =
@@ -79,5 +67,19 @@ impl Pane {
             );
             diagram.notes = shown.iter().cloned().zip(bubbles).collect();
         }
+        let bubbles: Vec<Rect> = diagram.notes.iter().map(|it| it.1.room).collect();
+        let steps = self.chain.as_deref().map_or(Vec::new(), export::design::steps);
+        let overlay = Overlay {
+            verdicts: &verdicts,
+            steps: &steps,
+            focus: &focus,
+            followed: followed.map_or(&[], |it| &it.edges),
+            unfolded: diagram.unfolded.and_then(|it| diagram.card_of(it)),
+            bubbles: &bubbles,
+            has_messages,
+        };
+        let readings = Readings::of(&diagram.architecture, self.session.sim(), &frame);
+        diagram.items =
+            scene(&diagram.plan, &readings, &overlay).into_iter().map(Rc::new).collect();
     }
 }

@@ -6,8 +6,8 @@ mod quantity;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use quantity::loads;
 pub use quantity::{Quantity, Subject};
+pub(crate) use quantity::{RESPONSES, loads};
 
 use std::fmt::Write;
 use std::rc::Rc;

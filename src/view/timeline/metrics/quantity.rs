@@ -9,7 +9,7 @@ use pattern::declare::Tone;
 use run::monitor::{Sample, Window};
 
 /// The reasons of failures that are responses of a system that works, like a status 4xx. Promises count them as served.
-pub(super) const RESPONSES: [&str; 2] = ["rejected", "duplicate key"];
+pub(crate) const RESPONSES: [&str; 2] = ["rejected", "duplicate key"];
 
 /// Whose metrics are shown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

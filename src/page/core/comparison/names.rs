@@ -2,7 +2,7 @@
 
 use crate::pane::Pane;
 use crate::session::Session;
-use scenario::{BranchId, Difference, differences};
+use scenario::{BranchId, Difference, Scenario, differences};
 
 /// The title or the pattern of a session, with the name of the shown branch.
 pub fn name(session: &Session) -> String {
@@ -22,5 +22,14 @@ pub fn settings(panes: [&Pane; 2]) -> Vec<Difference> {
     let [left, right] = panes.map(|pane| pane.session.scenario());
     let mut all = differences(left, right);
     all.retain(|it| it.what != "pattern");
+    // Of two designs, only the lines that the other one lacks.
+    let own = |a: &Scenario, b: &Scenario| {
+        let lines = a.setup.statements.iter().filter(|it| !b.setup.statements.contains(it));
+        let lines: Vec<&str> = lines.map(|it| it.trim()).collect();
+        if lines.is_empty() { "unchanged".to_string() } else { lines.join("; ") }
+    };
+    if let Some(design) = all.iter_mut().find(|it| it.what == "design") {
+        design.sides = [own(left, right), own(right, left)];
+    }
     all
 }

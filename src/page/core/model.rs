@@ -166,6 +166,22 @@ pub struct Browser {
 }
 
 impl Browser {
+    /// A browser with reduced motion, whose clock stands still.
+    #[cfg(test)]
+    pub(crate) fn still() -> Browser {
+        Browser {
+            embedded: false,
+            reduced_motion: true,
+            dark: false,
+            single_keys: true,
+            full_screen: false,
+            stage: crate::stage::picture::USUAL_SIZE,
+            address: "https://here/".into(),
+            clock: || 0.0,
+            random: || 1,
+        }
+    }
+
     /// The time in milliseconds since 1970.
     pub fn now_ms(&self) -> u64 {
         (self.clock)() as u64

@@ -4,7 +4,6 @@ use crate::architecture::Diagram;
 use crate::command::{Command, Selection};
 use crate::model::{Browser, Model};
 use crate::stage::command::StageCommand;
-use crate::stage::picture::USUAL_SIZE;
 use crate::stage::pointer::{PointerInput, Press, Target};
 use crate::startup::opening;
 use crate::startup::update::StartupSources;
@@ -33,17 +32,7 @@ seed 1
 ";
 
 fn page(scenario: Rc<Scenario>, at: Time) -> Model {
-    let browser = Browser {
-        embedded: false,
-        reduced_motion: true,
-        dark: false,
-        single_keys: true,
-        full_screen: false,
-        stage: USUAL_SIZE,
-        address: "https://here/".into(),
-        clock: || 0.0,
-        random: || 1,
-    };
+    let browser = Browser::still();
     let mut model =
         Model::open(&StartupSources { fragment: None, stored: Vec::new(), tab: None }, browser);
     update(&mut model, Command::OpenStory(scenario));

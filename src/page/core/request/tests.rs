@@ -7,7 +7,6 @@ use crate::panels::tab::Tab;
 use crate::request::command::{Kind, RequestCommand};
 use crate::review::command::ReviewCommand;
 use crate::review::update::REVIEWER;
-use crate::stage::picture::USUAL_SIZE;
 use crate::startup::update::StartupSources;
 use crate::update::update;
 use kernel::time::Time;
@@ -53,17 +52,7 @@ fn number(model: &Model) -> Option<u32> {
 
 #[test]
 fn the_panel_suggests_a_request_until_the_user_chooses_one() {
-    let browser = Browser {
-        embedded: false,
-        reduced_motion: true,
-        dark: false,
-        single_keys: true,
-        full_screen: false,
-        stage: USUAL_SIZE,
-        address: "https://here/".into(),
-        clock,
-        random: || 1,
-    };
+    let browser = Browser { clock, ..Browser::still() };
     let fragment = Link { text: DESIGN.into(), moment: None }.encode().ok();
     let model =
         &mut Model::open(&StartupSources { fragment, stored: Vec::new(), tab: None }, browser);

@@ -10,7 +10,6 @@ use crate::review::command::ReviewCommand;
 use crate::review::crew::Status;
 use crate::review::shown::{FaultTable, ReviewPanel};
 use crate::review::update::REVIEWER;
-use crate::stage::picture::USUAL_SIZE;
 use crate::startup::update::StartupSources;
 use crate::update::update;
 use crate::workers::messages::{Request, Response};
@@ -45,17 +44,7 @@ struct Page {
 
 impl Page {
     fn open(workers: Vec<u32>) -> Page {
-        let browser = Browser {
-            embedded: false,
-            reduced_motion: true,
-            dark: false,
-            single_keys: true,
-            full_screen: false,
-            stage: USUAL_SIZE,
-            address: "https://here/".into(),
-            clock: || 0.0,
-            random: || 1,
-        };
+        let browser = Browser::still();
         let fragment = Link { text: DESIGN.into(), moment: None }.encode().ok();
         let mut model =
             Model::open(&StartupSources { fragment, stored: Vec::new(), tab: None }, browser);

@@ -10,7 +10,6 @@ use crate::command::{Command, Edit};
 use crate::effect::Effect;
 use crate::model::{Browser, Model};
 use crate::session::journal;
-use crate::stage::picture::USUAL_SIZE;
 use crate::startup::update::StartupSources;
 use crate::storage::command::StorageCommand;
 use crate::storage::entry::{Entry, PREFIX};
@@ -82,15 +81,9 @@ impl Tab {
 
     fn load(storage: &Storage, remembered: Option<String>, link: Option<&str>) -> Tab {
         let browser = Browser {
-            embedded: false,
-            reduced_motion: true,
-            dark: false,
-            single_keys: true,
-            full_screen: false,
-            stage: USUAL_SIZE,
-            address: "https://here/".into(),
             clock: || CLOCK.fetch_add(1, Ordering::Relaxed) as f64,
             random: || CLOCK.fetch_add(1, Ordering::Relaxed) % 1_000,
+            ..Browser::still()
         };
         let fragment =
             link.map(|text| format!("#{}", text.replace(' ', "%20").replace('\n', "%0A")));

@@ -118,12 +118,16 @@ fn small_designs() {
 }
 
 /// All single faults of a design with 15 blocks on two threads, against the ten seconds that they may take.
+#[allow(
+    clippy::disallowed_types,
+    reason = "the stopwatch does not see the time of another process"
+)]
 fn review() {
     let shop = concat!(env!("CARGO_MANIFEST_DIR"), "/benches/shop.faultline");
     let mut command = Command::new(env!("CARGO_BIN_EXE_faultline"));
-    let start = Stopwatch::start();
+    let start = std::time::Instant::now();
     let ran = command.args(["review", shop, "--threads", "2"]).output().expect("the program runs");
-    let (took, report) = (start.seconds(), String::from_utf8_lossy(&ran.stdout));
+    let (took, report) = (start.elapsed().as_secs_f64(), String::from_utf8_lossy(&ran.stdout));
     let summary = report.lines().next().expect("there is a report");
     println!("{took:>12.1} s for the review of 15 blocks on two threads: {summary}");
     ratio("designs/review-of-15-blocks-to-ten-seconds", took / 10.0);

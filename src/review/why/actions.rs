@@ -68,7 +68,14 @@ impl Inquiry<'_> {
             Action::Slow(_, by) => {
                 format!("{} {} more for each event", verb("needs", "need"), duration(*by))
             }
-            Action::Partition(_) => format!("a partition cuts off {who}"),
+            Action::Partition(sides) => {
+                // The smaller side is named, but a reader may have cut off the larger one.
+                let place = sides.iter().find_map(|it| self.place(it));
+                match place.filter(|_| self.place(&nodes).is_none()) {
+                    Some(place) => format!("a partition separates {who} from {place}"),
+                    None => format!("a partition cuts off {who}"),
+                }
+            }
             Action::Cut(_) => format!("the network loses all messages {who}"),
             Action::Shape(_, LinkChange { latency: Some(it), loss: None, .. }) => {
                 format!("each message {who} takes {}", quantity(&it.to_string()))
@@ -165,10 +172,8 @@ impl Inquiry<'_> {
         let (system, mut nodes) = (self.system, nodes.to_vec());
         kernel::order::by_key(&mut nodes, |it| it.0.into());
         nodes.dedup();
-        let regions = system.architecture.regions.iter();
-        let mut places = regions.flat_map(|it| [&it.whole].into_iter().chain(&it.zones));
-        if let Some(place) = places.find(|it| it.nodes == nodes && nodes.len() > 1) {
-            return (format!("the {} {}", place.kind, place.name), false);
+        if let Some(place) = self.place(&nodes) {
+            return (place, false);
         }
         let is_whole =
             |block: usize| system.architecture.blocks[block].ids().all(|it| nodes.contains(&it));
@@ -179,6 +184,14 @@ impl Inquiry<'_> {
         let mut names: Vec<&str> = nodes.iter().map(name).collect();
         names.dedup();
         (list(&names), names.len() > 1)
+    }
+
+    /// The region or zone that consists of several nodes.
+    fn place(&self, nodes: &[NodeId]) -> Option<String> {
+        let regions = self.system.architecture.regions.iter();
+        let mut places = regions.flat_map(|it| [&it.whole].into_iter().chain(&it.zones));
+        let place = places.find(|it| it.nodes == nodes && nodes.len() > 1)?;
+        Some(format!("the {} {}", place.kind, place.name))
     }
 
     /// Of the blocks of some nodes, the one that the findings lead to, or else the first.

@@ -68,6 +68,8 @@ pub use branch::{Branch, BranchId, same_run_until, shared_until};
 pub use differences::{Difference, changes, differences};
 pub use end::{End, Ending};
 pub use script::ScriptError;
+#[doc(hidden)]
+pub use timed::Grammar;
 pub use transfer::{Counterparts, Transferred};
 pub use versions::CURRENT as VERSION;
 

@@ -9,8 +9,7 @@ use kernel::ids::{Names, NodeId};
 use pattern::declare::Info;
 use pattern::editor::{Form, Part};
 use run::frame::Frame;
-use run::syntax::{self, Groups};
-use scenario::Scenario;
+use scenario::{Grammar, Scenario};
 
 /// The id of the pattern for users' own designs. Combinations and incidents have their own ids.
 pub const DESIGN: &str = "design";
@@ -32,14 +31,8 @@ pub fn stated_block(scenario: &Scenario, frame: &Frame, node: NodeId) -> Option<
 
 /// Each of some actions as its scenario writes it: in a design, with the names of blocks, zones and regions.
 pub fn write_actions(scenario: &Scenario, names: &Names, actions: &[Timed]) -> Vec<String> {
-    let lines: Vec<&str> = scenario.setup.statements.iter().map(String::as_str).collect();
-    let language = scenario.pattern.language();
-    let groups = language.map(|it| Groups::new(names, it.groups(&lines), it.commands()));
-    let write = |one: &[Timed]| match &groups {
-        Some(groups) => groups.write(one).0,
-        None => syntax::write(&one[0].action, names),
-    };
-    actions.chunks(1).map(write).collect()
+    let grammar = Grammar::of(scenario, names);
+    actions.chunks(1).flat_map(|one| grammar.write(one)).map(|(_, text)| text).collect()
 }
 
 /// The selected part of a design, and what can be changed there.

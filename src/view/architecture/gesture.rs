@@ -52,6 +52,11 @@ impl Grip {
     }
 }
 
+/// The side of a partition from which the others count as cut off: the first of the largest.
+pub fn main_side(partition: &[Vec<NodeId>]) -> Option<&Vec<NodeId>> {
+    partition.iter().rev().max_by_key(|it| it.len())
+}
+
 /// The action that moves nodes to the side of another node, or without one to a side of their own. `None` if they are there.
 pub fn regroup(frame: &Frame, moved: &[NodeId], beside: Option<NodeId>) -> Option<Action> {
     let all = vec![frame.nodes.iter().map(|it| it.id).collect()];

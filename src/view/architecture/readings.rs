@@ -11,6 +11,7 @@ use run::Sim;
 use run::frame::Frame;
 use run::monitor::{Sample, Window};
 
+use super::gesture::main_side;
 use crate::text;
 use crate::timeline::metrics::RESPONSES;
 
@@ -67,7 +68,7 @@ impl<'a> Readings<'a> {
     /// Whether the partition separates a node from its largest side.
     pub(super) fn is_cut_off(&self, node: NodeId) -> bool {
         let groups = &self.frame.partition;
-        let largest = groups.iter().rev().max_by_key(|it| it.len());
+        let largest = main_side(groups);
         groups.iter().any(|it| Some(it) != largest && it.contains(&node))
     }
 }

@@ -8,10 +8,10 @@ pub mod update;
 
 use crate::command::Selection;
 use crate::notes::NoteShown;
+use crate::session::Session;
 use crate::stage::hold::Hold;
 use kernel::ids::NodeId;
 use pattern::architecture::Architecture;
-use scenario::Scenario;
 use std::rc::Rc;
 use view::architecture::gesture::Grip;
 use view::architecture::plan::{Folding, Plan};
@@ -28,10 +28,10 @@ const MENU: f64 = 336.0;
 
 /// The diagram of a design.
 pub struct Diagram {
-    /// The scenario that it shows.
-    scenario: Rc<Scenario>,
+    /// The title of the scenario that it shows.
+    title: String,
     /// Its blocks and edges.
-    pub architecture: Architecture,
+    pub architecture: Rc<Architecture>,
     /// What the user has opened, and put in focus.
     pub folding: Folding,
     /// The size of the stage, and the folding, for which the plan was made.
@@ -53,19 +53,19 @@ pub struct Diagram {
 }
 
 impl Diagram {
-    /// The diagram of a scenario, if it is a design. It keeps what the user has chosen in the one before.
-    pub fn of(scenario: &Rc<Scenario>, before: Option<Diagram>) -> Option<Diagram> {
-        if before.as_ref().is_some_and(|it| Rc::ptr_eq(&it.scenario, scenario)) {
-            return before;
-        }
-        let (scenario, architecture) = (Rc::clone(scenario), scenario.architecture()?);
+    /// The diagram of a session, if it shows a design. It keeps what the user has chosen in the one before.
+    pub fn of(session: &Session, before: Option<Diagram>) -> Option<Diagram> {
+        let (architecture, title) =
+            (Rc::clone(session.architecture()?), session.scenario().title.clone());
         let (opened, query) = match before {
-            Some(it) if it.architecture == architecture => return Some(Diagram { scenario, ..it }),
-            Some(it) if it.scenario.title == scenario.title => (it.folding.opened, it.query),
+            Some(it) if it.architecture == architecture => {
+                return Some(Diagram { title, architecture, ..it });
+            }
+            Some(it) if it.title == title => (it.folding.opened, it.query),
             _ => Default::default(),
         };
         Some(Diagram {
-            scenario,
+            title,
             architecture,
             folding: Folding { opened, ..Folding::default() },
             planned: Default::default(),

@@ -23,7 +23,7 @@ impl Model {
     pub(crate) fn intercept_on_diagram(&mut self, command: &Command) -> Option<bool> {
         let pane = self.panes.active_mut();
         let (diagram, partition) = (pane.diagram.as_mut()?, &pane.session.frame().partition);
-        let largest = partition.iter().rev().max_by_key(|it| it.len());
+        let largest = gesture::main_side(partition);
         match *command {
             Command::Open(Selection::NodeGroup(index), _)
             | Command::Select(Selection::NodeGroup(index))

@@ -14,7 +14,7 @@ use view::stage::verdict::Verdict;
 impl Pane {
     /// Whether the stage shows an architecture diagram, and not single nodes.
     pub fn is_design(&self) -> bool {
-        self.session.scenario().pattern.editor.is_some()
+        self.session.architecture().is_some()
     }
 
     /// The properties that do not hold, with the cause if it is known.
@@ -38,9 +38,9 @@ impl Pane {
 
     /// Draws the diagram of a design. Messages are too fast to be seen while the run plays.
     pub fn draw_architecture(&mut self, has_messages: bool) {
-        self.diagram = Diagram::of(self.session.scenario(), self.diagram.take());
-        let verdicts = self.session.verdicts();
+        self.diagram = Diagram::of(&self.session, self.diagram.take());
         let Some(diagram) = &mut self.diagram else { return };
+        let verdicts = self.session.verdicts();
         let (found, followed) = (diagram.found(), self.followed.as_deref());
         let focus = if found.is_empty() {
             followed.map_or(Vec::new(), |it| it.blocks.clone())

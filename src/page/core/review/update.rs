@@ -198,8 +198,8 @@ impl Model {
     fn show_step(&mut self, index: usize) {
         let pane = self.panes.active();
         let Some(step) = pane.chain.as_ref().and_then(|it| it.steps.get(index)) else { return };
-        let design = pane.session.scenario().architecture().unwrap_or_default();
-        let node = design.blocks.get(step.block).and_then(|it| it.ids().next());
+        let node =
+            pane.session.architecture().and_then(|it| it.blocks.get(step.block)?.ids().next());
         self.seek(step.at);
         self.close_menu();
         self.panes.active_mut().selection = node.map_or(Selection::Nothing, Selection::Node);

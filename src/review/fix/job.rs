@@ -318,7 +318,7 @@ impl Worker<'_> {
         let mut shrink = Shrink::new(&up_to(&scenario, end), id)?.limited_to_records(records);
         self.runs += shrink.by_ref().count() as u64;
         self.records += records;
-        // No design survives every fault for ever. Those of a schedule end half-way, so these have to as well.
+        // No design survives every fault forever. Those of a schedule end half-way, so these have to as well.
         let (mut smallest, calm) = (shrink.best(), Time(self.scenario.until.0 / 2));
         if smallest.until > calm {
             let at = smallest

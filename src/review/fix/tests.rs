@@ -108,7 +108,7 @@ fn a_design_that_holds_as_written_is_repaired_for_random_faults() {
     assert!(report.repairs[0].support().ends_with("with random faults."));
 }
 
-/// The smallest counter-example would leave the broker down for ever, which no outbox survives.
+/// The smallest counter-example would leave the broker down forever, which no outbox survives.
 #[test]
 fn a_dual_write_gets_an_outbox() {
     let lines = "load users open 10/s\n  do shop.order\nservice shop\n\

@@ -3,38 +3,38 @@
 use pattern::architecture::Kind;
 
 use super::drawing::{Colour, Element, Font, Path, Text};
-use super::facts::{Facts, Figure};
+use super::facts::{Facts, Metric};
 use super::plan::{Card, Density, SHADOW};
 use crate::geometry::{Rect, clamp, point};
 use crate::shape::Anchor;
 use crate::text::decimal::tenths;
 
-/// The separator between two figures.
+/// The separator between two metrics.
 const DOT: &str = " · ";
 
 /// The positions of what a card holds, from its top.
-struct Metrics {
+struct Dimensions {
     padding: f64,
     title: (Font, f64),
-    figures: (Font, &'static [f64]),
+    metrics: (Font, &'static [f64]),
     /// The height of a bar, and the room below the last one.
     bar: (f64, f64),
     /// The height of half of a cylinder's lid.
     lid: f64,
 }
 
-const FULL: Metrics = Metrics {
+const FULL: Dimensions = Dimensions {
     padding: 11.0,
     title: (Font::bold(14.0), 22.0),
-    figures: (Font::plain(12.0), &[41.0, 58.0]),
+    metrics: (Font::plain(12.0), &[41.0, 58.0]),
     bar: (7.0, 12.0),
     lid: 7.0,
 };
 
-const COMPACT: Metrics = Metrics {
+const COMPACT: Dimensions = Dimensions {
     padding: 7.0,
     title: (Font::bold(12.0), 16.0),
-    figures: (Font::SMALL, &[30.0]),
+    metrics: (Font::SMALL, &[30.0]),
     bar: (3.0, 5.0),
     lid: 2.5,
 };
@@ -48,7 +48,7 @@ pub(super) fn draw(
     density: Density,
 ) -> Vec<Element> {
     let is_full = density == Density::Full;
-    let metrics = if is_full { FULL } else { COMPACT };
+    let dimensions = if is_full { FULL } else { COMPACT };
     let width = if colour == Colour::Quiet { 1.4 } else { 2.2 };
     let dashes =
         if facts.is_down { Some("2 4") } else { (kind == Some(Kind::External)).then_some("6 3") };
@@ -57,7 +57,7 @@ pub(super) fn draw(
         None => Colour::Region,
         Some(_) => Colour::Card,
     };
-    let shape = |area| outline(area, kind, metrics.lid).filled(background);
+    let shape = |area| outline(area, kind, dimensions.lid).filled(background);
     let mut elements: Vec<Element> = Vec::new();
     if facts.replicas > 1 {
         let behind = card.area.moved(point(1.0, -1.0) * if is_full { SHADOW } else { 4.0 });
@@ -65,55 +65,55 @@ pub(super) fn draw(
     }
     elements.push(shape(card.area).stroked(colour, width).dashed(dashes).into());
     let (inset, below) = match kind {
-        Some(Kind::Load) => (0.4 * metrics.padding, 0.0),
-        Some(Kind::Broker) => (0.3 * metrics.padding, 0.0),
-        Some(Kind::Store) if is_full => (0.0, 2.0 * metrics.lid - 4.0),
+        Some(Kind::Load) => (0.4 * dimensions.padding, 0.0),
+        Some(Kind::Broker) => (0.3 * dimensions.padding, 0.0),
+        Some(Kind::Store) if is_full => (0.0, 2.0 * dimensions.lid - 4.0),
         Some(Kind::Store) => (0.0, 2.0),
         _ => (0.0, 0.0),
     };
     let inner = Rect {
-        left: card.area.left + metrics.padding + inset,
+        left: card.area.left + dimensions.padding + inset,
         right: card.area.right
-            - metrics.padding
+            - dimensions.padding
             - if kind == Some(Kind::Broker) { inset } else { 0.0 },
         top: card.area.top + below,
-        bottom: card.area.bottom - metrics.bar.1,
+        bottom: card.area.bottom - dimensions.bar.1,
     };
-    let (font, baselines) = metrics.figures;
+    let (font, baselines) = dimensions.metrics;
     let mut lines = if is_full { facts.lines.to_vec() } else { vec![facts.by_urgency()] };
-    let heading = Heading::of(&card.title, facts, inner.width(), &metrics);
+    let heading = Heading::of(&card.title, facts, inner.width(), &dimensions);
     if heading.lines.len() > 1 {
-        // The name matters more than a figure.
+        // The name matters more than a metric.
         lines = vec![facts.by_urgency()];
     }
     let baselines = &baselines[heading.lines.len() - 1..];
-    elements.extend(heading.texts(inner, &metrics).map(Element::from));
-    let mut top = inner.top + metrics.figures.1[0];
-    for (figures, baseline) in
+    elements.extend(heading.texts(inner, &dimensions).map(Element::from));
+    let mut top = inner.top + dimensions.metrics.1[0];
+    for (metrics, baseline) in
         lines.iter().filter(|it| !it.is_empty() && !facts.is_down).zip(baselines)
     {
-        let (text, colour) = line(figures, font, inner.width());
+        let (text, colour) = line(metrics, font, inner.width());
         top = inner.top + baseline;
         elements.push(font.write(&text, point(inner.left, top), colour).into());
     }
     if is_full || kind != Some(Kind::Store) {
-        bars(&facts.bars, Rect { top: top + 4.0, ..inner }, metrics.bar.0, &mut elements);
+        bars(&facts.bars, Rect { top: top + 4.0, ..inner }, dimensions.bar.0, &mut elements);
     }
     elements
 }
 
-/// As many figures as fit into a line, and the colour of the first.
-pub(super) fn line(figures: &[Figure], font: Font, room: f64) -> (String, Colour) {
+/// As many metrics as fit into a line, and the colour of the first.
+pub(super) fn line(metrics: &[Metric], font: Font, room: f64) -> (String, Colour) {
     let mut text = String::new();
-    for (index, figure) in figures.iter().enumerate() {
+    for (index, metric) in metrics.iter().enumerate() {
         let separator = if index == 0 { "" } else { DOT };
-        match font.first_fitting(&figure.texts, room - font.width(&text) - font.width(separator)) {
+        match font.first_fitting(&metric.texts, room - font.width(&text) - font.width(separator)) {
             Some(fitting) => text = text + separator + fitting,
-            None if index == 0 => return line(&figures[1..], font, room),
+            None if index == 0 => return line(&metrics[1..], font, room),
             None => {}
         }
     }
-    (text, figures.first().map_or(Colour::Ink, |it| it.colour))
+    (text, metrics.first().map_or(Colour::Ink, |it| it.colour))
 }
 
 /// The title in one line or two, and the tag at its right.
@@ -125,8 +125,8 @@ struct Heading<'a> {
 
 impl<'a> Heading<'a> {
     /// A long title first gets smaller, then takes the room of the tag, then a second line, and only then an ellipsis.
-    fn of(title: &str, facts: &'a Facts, room: f64, metrics: &Metrics) -> Heading<'a> {
-        let (usual, smallest) = (metrics.title.0, Font::bold(Font::SMALL.size));
+    fn of(title: &str, facts: &'a Facts, room: f64, dimensions: &Dimensions) -> Heading<'a> {
+        let (usual, smallest) = (dimensions.title.0, Font::bold(Font::SMALL.size));
         let times = facts.tag.last().filter(|it| it.starts_with('×')).map(String::as_str);
         let times = times.filter(|it| smallest.width(title) + Font::SMALL.width(it) + 3.0 <= room);
         let tag = Font::SMALL.first_fitting(&facts.tag, room - usual.width(title) - 4.0).or(times);
@@ -146,8 +146,8 @@ impl<'a> Heading<'a> {
         Heading { lines, font, tag }
     }
 
-    fn texts(&self, inner: Rect, metrics: &Metrics) -> impl Iterator<Item = Text> {
-        let baselines = [metrics.title.1, metrics.figures.1[0]].map(|it| inner.top + it);
+    fn texts(&self, inner: Rect, dimensions: &Dimensions) -> impl Iterator<Item = Text> {
+        let baselines = [dimensions.title.1, dimensions.metrics.1[0]].map(|it| inner.top + it);
         let lines = self.lines.iter().zip(baselines);
         let lines =
             lines.map(move |(line, y)| self.font.write(line, point(inner.left, y), Colour::Ink));

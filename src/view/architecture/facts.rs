@@ -1,4 +1,4 @@
-//! What a card says: the figures that matter for its kind of block, and the faults that it has.
+//! What a card says: the metrics that matter for its kind of block, and the faults that it has.
 
 use kernel::host::Status;
 use kernel::ids::NodeId;
@@ -23,8 +23,8 @@ const HIGH: f64 = 0.8;
 pub(super) struct Facts {
     /// What it is, or how many: the same in fewer and fewer characters.
     pub(super) tag: Vec<String>,
-    /// Its figures in two lines, each with the most important one first.
-    pub(super) lines: [Vec<Figure>; 2],
+    /// Its metrics in two lines, each with the most important one first.
+    pub(super) lines: [Vec<Metric>; 2],
     /// The shares and colours of its bars.
     pub(super) bars: Vec<(f64, Colour)>,
     /// The faults that were injected, and the phases of its processes that are not ready.
@@ -41,37 +41,37 @@ pub(super) struct Facts {
 
 /// A number with its name.
 #[derive(Clone, Debug)]
-pub(super) struct Figure {
+pub(super) struct Metric {
     /// The same in fewer and fewer characters.
     pub(super) texts: Vec<String>,
     pub(super) colour: Colour,
 }
 
-impl Figure {
-    pub(super) fn new(text: String, is_bad: bool) -> Figure {
-        Figure { texts: vec![text], colour: if is_bad { Colour::Fault } else { Colour::Ink } }
+impl Metric {
+    pub(super) fn new(text: String, is_bad: bool) -> Metric {
+        Metric { texts: vec![text], colour: if is_bad { Colour::Fault } else { Colour::Ink } }
     }
 
-    pub(super) fn or(mut self, shorter: String) -> Figure {
+    pub(super) fn or(mut self, shorter: String) -> Metric {
         self.texts.push(shorter);
         self
     }
 
-    pub(super) fn quiet(text: String) -> Figure {
-        Figure { texts: vec![text], colour: Colour::Quiet }
+    pub(super) fn quiet(text: String) -> Metric {
+        Metric { texts: vec![text], colour: Colour::Quiet }
     }
 
     /// The share of errors, if there are any.
-    pub(super) fn errors(recent: &Recent) -> Option<Figure> {
+    pub(super) fn errors(recent: &Recent) -> Option<Metric> {
         let (share, reason) = recent.errors()?;
         let (share, reason) = (percent(share), if reason == "error" { "errors" } else { reason });
-        let figure = Figure::new(format!("{share} {reason}"), recent.is_failing());
-        Some(figure.or(format!("{share} errors")).or(format!("{share} fail")))
+        let metric = Metric::new(format!("{share} {reason}"), recent.is_failing());
+        Some(metric.or(format!("{share} errors")).or(format!("{share} fail")))
     }
 
     /// A level, unless it is zero.
-    fn level(name: &str, level: u32, is_bad: bool) -> Option<Figure> {
-        (level > 0).then(|| Figure::new(format!("{name} {}", count(level.into())), is_bad))
+    fn level(name: &str, level: u32, is_bad: bool) -> Option<Metric> {
+        (level > 0).then(|| Metric::new(format!("{name} {}", count(level.into())), is_bad))
     }
 }
 
@@ -118,17 +118,17 @@ impl Facts {
         let failing = format!("{} failing", unwell.len());
         let failing = match unwell[..] {
             [] => None,
-            [only] => Some(Figure::new(format!("{only} failing"), true).or(failing)),
-            _ => Some(Figure::new(failing, true)),
+            [only] => Some(Metric::new(format!("{only} failing"), true).or(failing)),
+            _ => Some(Metric::new(failing, true)),
         };
         group.lines =
-            [vec![Figure::new(rate(group.per_second), false)], failing.into_iter().collect()];
+            [vec![Metric::new(rate(group.per_second), false)], failing.into_iter().collect()];
         group
     }
 
-    /// All figures, with those that show trouble first.
-    pub(super) fn by_urgency(&self) -> Vec<Figure> {
-        let (mut urgent, others): (Vec<Figure>, _) =
+    /// All metrics, with those that show trouble first.
+    pub(super) fn by_urgency(&self) -> Vec<Metric> {
+        let (mut urgent, others): (Vec<Metric>, _) =
             self.lines.iter().flatten().cloned().partition(|it| it.colour == Colour::Fault);
         urgent.extend(others);
         urgent
@@ -149,8 +149,8 @@ impl Facts {
     fn describe(&mut self, block: &Block, nodes: &[&NodeStatus], recent: &Recent) {
         let gauges = nodes.iter().fold(Gauges::default(), |sum, it| sum.merge(it.gauges));
         let sum = |of: fn(&NodeStatus) -> u32| nodes.iter().map(|it| of(it)).sum::<u32>();
-        let (errors, p99) = (Figure::errors(recent), recent.p99().map(|it| Figure::new(it, false)));
-        let rate = Figure::new(recent.rate(), false);
+        let (errors, p99) = (Metric::errors(recent), recent.p99().map(|it| Metric::new(it, false)));
+        let rate = Metric::new(recent.rate(), false);
         let times = (self.replicas != 1).then(|| format!("×{}", self.replicas));
         self.is_unwell = recent.is_failing();
         self.tag.extend(times);
@@ -158,10 +158,10 @@ impl Facts {
             Kind::Load => {
                 let ended = f64::from(recent.0.ended());
                 let share = percent(1.0 - recent.errors().map_or(0.0, |it| it.0));
-                let figure = Figure::new(format!("{share} succeed"), self.is_unwell)
+                let metric = Metric::new(format!("{share} succeed"), self.is_unwell)
                     .or(format!("{share} ok"));
-                let waiting = Figure::level("waiting", gauges.in_flight, recent.is_stalled());
-                [vec![Some(rate), p99], vec![if ended > 0.0 { Some(figure) } else { waiting }]]
+                let waiting = Metric::level("waiting", gauges.in_flight, recent.is_stalled());
+                [vec![Some(rate), p99], vec![if ended > 0.0 { Some(metric) } else { waiting }]]
             }
             Kind::Service => {
                 let (workers, queue) = self.workers("workers", gauges, recent);
@@ -170,18 +170,18 @@ impl Facts {
             Kind::Store => {
                 self.tag_store(block, nodes);
                 let (connections, queue) = self.workers("connections", gauges, recent);
-                let locks = Figure::level("lock waits", sum(|it| it.lock_waits), self.is_unwell);
-                let lag = Figure::level("replica lag", gauges.lag, false);
-                let lag = lag.map(|it| Figure { colour: Colour::Quiet, ..it });
+                let locks = Metric::level("lock waits", sum(|it| it.lock_waits), self.is_unwell);
+                let lag = Metric::level("replica lag", gauges.lag, false);
+                let lag = lag.map(|it| Metric { colour: Colour::Quiet, ..it });
                 [vec![connections], vec![locks, queue, errors, p99, lag]]
             }
             Kind::External => {
                 self.tag.insert(0, "external".into());
                 let is_slowed = self.faults.iter().any(|it| it.contains("latency"));
                 let was = block.latency.as_ref().filter(|_| is_slowed);
-                let was = was.map(|it| Figure::quiet(format!("was {it}")));
+                let was = was.map(|it| Metric::quiet(format!("was {it}")));
                 let in_flight =
-                    Figure::new(format!("{} in flight", gauges.in_flight), recent.is_stalled());
+                    Metric::new(format!("{} in flight", gauges.in_flight), recent.is_stalled());
                 match was {
                     Some(_) => [vec![errors, p99, Some(in_flight)], vec![was]],
                     None => [vec![errors, p99], vec![Some(in_flight)]],
@@ -193,7 +193,7 @@ impl Facts {
                 let (hits, lookups) = recent.0.hits;
                 let share = percent(f64::from(hits) / f64::from(lookups));
                 let hits =
-                    Figure::new(format!("hit rate {share}"), false).or(format!("{share} hits"));
+                    Metric::new(format!("hit rate {share}"), false).or(format!("{share} hits"));
                 [vec![(lookups > 0).then_some(hits)], vec![errors, Some(rate)]]
             }
             Kind::Broker => {
@@ -202,8 +202,8 @@ impl Facts {
                     f64::from(gauges.lag) > recent.per_second(recent.0.requests).max(10.0);
                 self.is_unwell |= is_behind;
                 self.lag_bars(block, nodes, gauges.lag);
-                let lag = Figure::new(format!("lag {}", count(gauges.lag.into())), is_behind);
-                let dead = Figure::level("dead letters", sum(|it| it.dead_letters), true);
+                let lag = Metric::new(format!("lag {}", count(gauges.lag.into())), is_behind);
+                let dead = Metric::level("dead letters", sum(|it| it.dead_letters), true);
                 let dead = dead.map(|it| it.or(format!("{} dead", sum(|it| it.dead_letters))));
                 [vec![Some(lag), errors, dead], Vec::new()]
             }
@@ -211,13 +211,13 @@ impl Facts {
         self.lines = lines.map(|line| line.into_iter().flatten().collect());
     }
 
-    /// The figures of a pool and of its queue. Adds its bar.
+    /// The metrics of a pool and of its queue. Adds its bar.
     fn workers(
         &mut self,
         name: &str,
         gauges: Gauges,
         recent: &Recent,
-    ) -> (Option<Figure>, Option<Figure>) {
+    ) -> (Option<Metric>, Option<Metric>) {
         let Gauges { busy, capacity, queue, .. } = gauges;
         if capacity == 0 {
             return (None, None);
@@ -228,10 +228,10 @@ impl Facts {
             if is_saturated { f64::from(busy) / f64::from(capacity) } else { recent.utilisation() };
         self.is_unwell |= is_saturated;
         self.bars.push((share, bar_colour(share, is_saturated)));
-        let workers = Figure::new(format!("{name} {busy}/{capacity}"), is_saturated);
+        let workers = Metric::new(format!("{name} {busy}/{capacity}"), is_saturated);
         let workers =
             workers.or(format!("{busy}/{capacity} busy")).or(format!("{busy}/{capacity}"));
-        (Some(workers), Figure::level("queue", queue, is_saturated))
+        (Some(workers), Metric::level("queue", queue, is_saturated))
     }
 
     fn tag_store(&mut self, block: &Block, nodes: &[&NodeStatus]) {
@@ -282,7 +282,7 @@ pub(super) fn faults(node: NodeId, readings: &Readings) -> Vec<String> {
         (frame.status == Status::Down, "down"),
         (frame.status == Status::Paused, "paused"),
         (readings.is_cut_off(node), "cut off"),
-        (readings.frame.clogged.contains(&node), "clogged"),
+        (readings.frame.clogged.contains(&node), "on hold"),
         (frame.slow > Duration::ZERO, "slow"),
         (frame.clock.is_some(), "clock skew"),
         (status.is_some_and(|it| it.phase == Phase::Crashed), "crashed"),

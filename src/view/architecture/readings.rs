@@ -1,4 +1,4 @@
-//! The figures of a design at one moment, and how they are written.
+//! The metrics of a design at one moment, and how they are written.
 
 use std::rc::Rc;
 
@@ -142,7 +142,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn figures_are_rounded_without_hiding_an_exception() {
+    fn metrics_are_rounded_without_hiding_an_exception() {
         assert_eq!([0.0, 0.001, 0.5, 0.999, 1.0].map(percent), ["0%", "1%", "50%", "99%", "100%"]);
         assert_eq!([0.0, 0.25, 80.4, 999.7].map(rate), ["0/s", "0.3/s", "80/s", "1k/s"]);
         assert_eq!(

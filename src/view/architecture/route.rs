@@ -1,24 +1,24 @@
-//! Draws a route: an arrow whose width is its rate, with its figures, and a cross where the network is cut.
+//! Draws a route: an arrow whose width is its rate, with its metrics, and a cross where the network is cut.
 
 use kernel::ids::NodeId;
 use pattern::architecture::Kind;
 
 use super::card;
 use super::drawing::{Colour, Element, Font, Path, Text};
-use super::facts::Figure;
+use super::facts::Metric;
 use super::plan::{Density, Plan, Route};
 use super::readings::{Readings, rate};
 use crate::geometry::{Point, Rect, clamp, nearest_on, point};
 
-/// The height of a line of figures.
+/// The height of a line of metrics.
 const LINE: f64 = 14.0;
 /// Of larger cards, only so many nodes are asked whether their links are cut.
 const ASKED: usize = 16;
 
 /// What a route carries.
 pub(super) struct Traffic {
-    /// Its figures in two lines, each with the most important one first.
-    pub(super) lines: [Vec<Figure>; 2],
+    /// Its metrics in two lines, each with the most important one first.
+    pub(super) lines: [Vec<Metric>; 2],
     per_second: f64,
     is_async: bool,
     pub(super) is_unwell: bool,
@@ -43,8 +43,8 @@ impl Traffic {
                 .is_some_and(|(a, b)| link.directions().any(|it| it == (a, b) || it == (b, a)))
         });
         let shaped = shaped.map(|(_, it)| match it.loss.0 {
-            0 => Figure::new(format!("link {}", it.latency), true),
-            _ => Figure::new(format!("{} loss", it.loss), true),
+            0 => Metric::new(format!("link {}", it.latency), true),
+            _ => Metric::new(format!("{} loss", it.loss), true),
         });
         let (retries, is_stalled) =
             (recent.per_second(recent.0.retries()), recent.is_stalled() && !is_async);
@@ -52,20 +52,20 @@ impl Traffic {
         let is_amplified = retries > 0.1 * per_second;
         let retries = (retries > 0.0).then(|| {
             let more = rate(retries);
-            Figure::new(format!("+{more} retries"), is_amplified).or(format!("+{more}"))
+            Metric::new(format!("+{more} retries"), is_amplified).or(format!("+{more}"))
         });
         let in_flight = is_stalled
-            .then(|| Figure::new(format!("{} in flight", recent.0.gauges.in_flight), false));
+            .then(|| Metric::new(format!("{} in flight", recent.0.gauges.in_flight), false));
         let is_outbox = edges().any(|it| architecture.blocks[it.from].kind == Kind::Store);
         let first = match route.edges[..] {
-            [] => vec![Some(Figure::quiet("replication".into()))],
-            _ => vec![in_flight, Some(Figure::new(recent.rate(), false))],
+            [] => vec![Some(Metric::quiet("replication".into()))],
+            _ => vec![in_flight, Some(Metric::new(recent.rate(), false))],
         };
         let is_unwell = recent.is_failing() || is_amplified || is_stalled;
         // Otherwise the card that it points at says about the same.
-        let p99 = recent.p99().filter(|_| is_unwell || shaped.is_some()).map(Figure::quiet);
-        let outbox = is_outbox.then(|| Figure::quiet("outbox".into()));
-        let second = vec![shaped, retries, Figure::errors(&recent), outbox, p99];
+        let p99 = recent.p99().filter(|_| is_unwell || shaped.is_some()).map(Metric::quiet);
+        let outbox = is_outbox.then(|| Metric::quiet("outbox".into()));
+        let second = vec![shaped, retries, Metric::errors(&recent), outbox, p99];
         Traffic {
             lines: [first, second].map(|line| line.into_iter().flatten().collect()),
             per_second,
@@ -122,13 +122,13 @@ pub(super) fn arrow(
     elements
 }
 
-/// The figures, as far as there is room.
+/// The metrics, as far as there is room.
 pub(super) fn label(route: &Route, traffic: &Traffic) -> Vec<Element> {
     let Some(room) = route.label else { return Vec::new() };
     let rows = if room.height() >= 2.0 * LINE - 1.0 { 2 } else { 1 };
     let fonts = [Font::bold(if rows == 2 { 12.0 } else { 11.0 }), Font::SMALL];
     let lines = traffic.lines.iter().zip(fonts).take(rows);
-    let lines = lines.map(|(figures, font)| (card::line(figures, font, room.width()), font));
+    let lines = lines.map(|(metrics, font)| (card::line(metrics, font, room.width()), font));
     let lines: Vec<_> = lines.filter(|((text, _), _)| !text.is_empty()).collect();
     // What needs less room stays as close to the line as it can.
     let width = lines.iter().map(|((text, _), font)| font.width(text)).fold(0.0, f64::max);

@@ -6,7 +6,7 @@ use pattern::architecture::Kind;
 
 use super::card;
 use super::drawing::{Colour, Element, Font, Path, pill};
-use super::facts::{self, Facts, Figure};
+use super::facts::{self, Facts, Metric};
 use super::gesture::Grip;
 use super::plan::{Card, Frame, Plan};
 use super::readings::Readings;
@@ -26,7 +26,7 @@ const REPLICA_HEIGHT: f64 = 36.0;
 pub struct Item {
     /// What it stands for.
     pub subject: Subject,
-    /// The same in words, with its figures.
+    /// The same in words, with its metrics.
     pub description: String,
     /// Its bounding box.
     pub area: Rect,
@@ -64,7 +64,7 @@ pub struct Step {
     pub edge: Option<usize>,
 }
 
-/// What a diagram shows besides the figures.
+/// What a diagram shows besides the metrics.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Overlay<'a> {
     /// The promises that are broken.
@@ -77,7 +77,7 @@ pub struct Overlay<'a> {
     pub followed: &'a [usize],
     /// The card whose replicas are unfolded.
     pub unfolded: Option<usize>,
-    /// The bubbles of notes. The figures of an edge give way to them.
+    /// The bubbles of notes. The metrics of an edge give way to them.
     pub bubbles: &'a [Rect],
     /// Whether the messages in flight are drawn.
     pub has_messages: bool,
@@ -204,7 +204,7 @@ impl Scene<'_> {
         [whole].into_iter().chain(zones).collect()
     }
 
-    /// The arrow of a route, and its figures, which lie above all arrows.
+    /// The arrow of a route, and its metrics, which lie above all arrows.
     fn route(&self, index: usize) -> (Item, Item) {
         let route = &self.plan.routes[index];
         let traffic = Traffic::of(route, self.plan, self.readings);
@@ -380,13 +380,13 @@ impl Scene<'_> {
     }
 }
 
-/// A name, followed by words and figures.
+/// A name, followed by words and metrics.
 fn describe<'a>(
     name: String,
     words: impl Iterator<Item = &'a String>,
-    lines: &'a [Vec<Figure>],
+    lines: &'a [Vec<Metric>],
 ) -> String {
-    let figures = lines.iter().flatten().filter_map(|it| it.texts.first());
-    let all: Vec<&str> = words.chain(figures).map(String::as_str).collect();
+    let metrics = lines.iter().flatten().filter_map(|it| it.texts.first());
+    let all: Vec<&str> = words.chain(metrics).map(String::as_str).collect();
     if all.is_empty() { name } else { format!("{name}: {}", all.join(", ")) }
 }

@@ -161,8 +161,8 @@ impl<'a> Picture<'a> {
     }
 
     /// Draws a node around the origin, without its timer.
-    pub(crate) fn draw_figure(&mut self, node: &NodeFrame) {
-        let _ = self.figure(node, Point::default(), None);
+    pub(crate) fn draw_node_body(&mut self, node: &NodeFrame) {
+        let _ = self.node_body(node, Point::default(), None);
     }
 
     /// The colour of a node.
@@ -189,7 +189,7 @@ impl Picture<'_> {
         self.rings(&marks)?;
         for id in &self.layout.drawn {
             if let Some(node) = frame.nodes.get(id.index()) {
-                self.figure(node, self.layout.at(*id), Some(frame))?;
+                self.node_body(node, self.layout.at(*id), Some(frame))?;
             }
         }
         self.signs(&marks)?;
@@ -260,7 +260,7 @@ impl Picture<'_> {
     }
 
     /// A node at a position, with its timer if `moment` is given.
-    fn figure(&mut self, node: &NodeFrame, at: Point, moment: Option<&Frame>) -> fmt::Result {
+    fn node_body(&mut self, node: &NodeFrame, at: Point, moment: Option<&Frame>) -> fmt::Result {
         let (layout, palette) = (self.layout, self.palette);
         let Some(role) = self.info.roles.get(usize::from(node.role)) else { return Ok(()) };
         let build = layout.build(node.id);

@@ -84,7 +84,7 @@ fn actions(model: &Model) -> Vec<String> {
 }
 
 #[test]
-fn cards_and_edges_have_the_figures_of_the_last_second() {
+fn cards_and_edges_have_the_metrics_of_the_last_second() {
     let calm = shop("");
     assert!(said(&calm, "users").starts_with("users: 100/s, p99 "), "{}", said(&calm, "users"));
     assert!(said(&calm, "users").ends_with("100% succeed"));

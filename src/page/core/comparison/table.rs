@@ -16,7 +16,7 @@ pub struct ComparisonTable {
     /// The settings in which they differ.
     pub settings: Vec<Difference>,
     /// The statistics of both runs.
-    pub figures: Vec<Statistic>,
+    pub metrics: Vec<Statistic>,
     /// The first difference.
     pub divergence: Option<Divergence>,
     /// The cursor's time.

@@ -246,9 +246,9 @@ impl Model {
         table::count(one, left);
         table::count(two, right);
         let names = [&left, &right].map(|pane| names::name(&pane.session));
-        let figures = table::counted([(left, &one.1), (right, &two.1)]);
+        let metrics = table::counted([(left, &one.1), (right, &two.1)]);
         let divergence = pair.divergence.clone();
-        Some(Rc::new(table::ComparisonTable { names, settings, figures, divergence, now, here }))
+        Some(Rc::new(table::ComparisonTable { names, settings, metrics, divergence, now, here }))
     }
 }
 

@@ -19,12 +19,12 @@ pub fn ground_looks_same(a: &Frame, b: &Frame) -> bool {
 /// messages, which change nothing else.
 pub fn looks_same(a: &Frame, b: &Frame, layout: &Layout) -> bool {
     let pair = |id: &NodeId| Some((a.nodes.get(id.index())?, b.nodes.get(id.index())?));
-    let figure = |it: &NodeFrame| (it.status, it.state);
+    let appearance = |it: &NodeFrame| (it.status, it.state);
     let node_groups = layout.node_groups.iter().flat_map(|node_group| &node_group.members);
     ground_looks_same(a, b)
         && verdict_is_same(a, b)
         && layout.drawn.iter().filter_map(pair).all(|(x, y)| node_looks_same((a, x), (b, y)))
-        && node_groups.filter_map(pair).all(|(x, y)| figure(x) == figure(y))
+        && node_groups.filter_map(pair).all(|(x, y)| appearance(x) == appearance(y))
 }
 
 /// Whether the same properties do not hold, for the same reasons.

@@ -59,7 +59,7 @@ pub enum Panel {
     /// One request of a design as a waterfall.
     Request,
     /// The statistics of two compared runs.
-    Figures,
+    Metrics,
     /// The first difference between two runs.
     Divergence,
 }
@@ -89,7 +89,7 @@ const ALL: [(Panel, &str, &str, Tab); 25] = [
     (Panel::ManyRuns, "many-runs", "Many runs", Tab::Charts),
     (Panel::Trace, "trace", "Trace", Tab::Trace),
     (Panel::Request, "request", "Request", Tab::Request),
-    (Panel::Figures, "figures", "Figures", Tab::Compare),
+    (Panel::Metrics, "figures", "Metrics", Tab::Compare),
     (Panel::Divergence, "parting", "First difference", Tab::Compare),
 ];
 

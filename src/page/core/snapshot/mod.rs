@@ -101,7 +101,7 @@ impl Snapshot {
             Panel::ManyRuns => !info.charts.is_empty(),
             Panel::Chart(index) => usize::from(index) < info.charts.len(),
             Panel::Trace => self.waterfall.is_some(),
-            Panel::Figures | Panel::Divergence => self.beside.is_some(),
+            Panel::Metrics | Panel::Divergence => self.beside.is_some(),
             Panel::History => self.asked,
             Panel::Services => !self.services.is_empty(),
             Panel::Blocks | Panel::Promises | Panel::Statements | Panel::Request => {

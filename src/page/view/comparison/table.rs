@@ -11,17 +11,17 @@ use view::text;
 use yew::prelude::*;
 
 /// The statistics of both runs.
-pub fn figures(shown: &ComparisonTable) -> Html {
+pub fn metrics(shown: &ComparisonTable) -> Html {
     let head = Side::BOTH.map(|side| {
         html! { <th scope="col" title={shown.names[side.index()].clone()}>{ word(side) }</th> }
     });
-    let rows = shown.figures.iter().map(|figure| {
+    let rows = shown.metrics.iter().map(|metric| {
         let [left, right] =
-            figure.sides.map(|it| it.map_or("–".into(), |it| value(it, figure.unit)));
-        let (difference, class) = difference(figure);
+            metric.sides.map(|it| it.map_or("–".into(), |it| value(it, metric.unit)));
+        let (difference, class) = difference(metric);
         html! {
-            <tr key={figure.what.clone()}>
-                <th scope="row">{ &figure.what }</th>
+            <tr key={metric.what.clone()}>
+                <th scope="row">{ &metric.what }</th>
                 <td>{ left }</td><td>{ right }</td><td {class}>{ difference }</td>
             </tr>
         }
@@ -35,9 +35,9 @@ pub fn figures(shown: &ComparisonTable) -> Html {
 }
 
 /// The right value minus the left one, as text and class.
-fn difference(figure: &Statistic) -> (String, &'static str) {
-    let [Some(left), Some(right)] = figure.sides else { return (String::new(), "none") };
-    let size = value(left.abs_diff(right), figure.unit);
+fn difference(metric: &Statistic) -> (String, &'static str) {
+    let [Some(left), Some(right)] = metric.sides else { return (String::new(), "none") };
+    let size = value(left.abs_diff(right), metric.unit);
     match left.cmp(&right) {
         std::cmp::Ordering::Equal => ("=".into(), "none"),
         std::cmp::Ordering::Less => (format!("+{size}"), "some"),

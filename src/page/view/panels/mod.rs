@@ -185,7 +185,7 @@ impl Side {
             Panel::Services => services::services(snapshot, run),
             Panel::Chart(index) => charts::chart(*info, usize::from(index), snapshot, run),
             Panel::Trace => trace::trace(snapshot, run),
-            Panel::Figures => snapshot.beside.as_deref().map(table::figures).unwrap_or_default(),
+            Panel::Metrics => snapshot.beside.as_deref().map(table::metrics).unwrap_or_default(),
             Panel::Divergence => {
                 snapshot.beside.as_deref().map(|it| table::divergence(it, run)).unwrap_or_default()
             }
@@ -204,7 +204,7 @@ impl Side {
             | Panel::Services
             | Panel::Chart(_)
             | Panel::Trace
-            | Panel::Figures
+            | Panel::Metrics
             | Panel::Divergence => html! {},
             Panel::Situation => situation::situation(snapshot, self.layout.silent, run),
             Panel::Blocks => design::blocks(snapshot, run),
@@ -316,7 +316,7 @@ impl MemoView for Foot {
                 </select>
                 if self.layout.is_arranged() {
                     <button type="button" class="button plain" onclick={reset}>
-                        { "Back to the default arrangement" }
+                        { "Reset the layout" }
                     </button>
                 }
             </p>

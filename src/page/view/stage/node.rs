@@ -86,7 +86,7 @@ impl MemoView for Node {
                 aria-haspopup="dialog" aria-label={describe(node, self.frame.labels.of(id), role, &wrong)} data-node={node.name.to_string()}
                 data-status={status} data-state-name={state.name} data-id={id.0.to_string()}
                 transform={format!("translate({at})")} {onkeydown}>
-                { figure(self, node, role, state, &wrong) }
+                { node_body(self, node, role, state, &wrong) }
             </g>
         }
     }
@@ -98,7 +98,7 @@ pub fn is_cutting(event: &KeyboardEvent) -> bool {
     element.is_some_and(|it| it.closest(".cutting").is_ok_and(|it| it.is_some()))
 }
 
-fn figure(
+fn node_body(
     props: &Node,
     node: &NodeFrame,
     role: &'static Role,

@@ -24,7 +24,7 @@ pub fn banner(verdicts: &[Verdict], run: &Callback<Command>) -> Option<Html> {
 pub fn sign(severity: Severity) -> Html {
     html! {
         <svg class={classes!("sign", severity.class())} viewBox="0 0 16 16" aria-hidden="true">
-            { figure(severity) }
+            { severity_icon(severity) }
         </svg>
     }
 }
@@ -46,13 +46,13 @@ pub fn signs(marks: &[Mark]) -> Html {
         // It is a little larger than an icon, and its centre lies on the circle.
         let corner = format!("translate({}) translate(-9 -9) scale(1.125)", it.sign());
         html! {
-            <g class={classes!("sign", it.severity.class())} transform={corner}>{ figure(it.severity) }</g>
+            <g class={classes!("sign", it.severity.class())} transform={corner}>{ severity_icon(it.severity) }</g>
         }
     };
     html! { <g pointer-events="none" aria-hidden="true">{ for marks.iter().map(sign) }</g> }
 }
 
-fn figure(severity: Severity) -> Html {
+fn severity_icon(severity: Severity) -> Html {
     let [outline, inside] = severity.sign();
     html! { <><path class="outline" d={outline} /><path class="inside" d={inside} /></> }
 }

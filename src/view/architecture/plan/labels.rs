@@ -1,4 +1,4 @@
-//! Finds room beside the routes for their figures.
+//! Finds room beside the routes for their metrics.
 
 use super::{HEADLINE, Plan, Route, SHADOW};
 use crate::geometry::{Point, Rect, clamp, point};

@@ -62,10 +62,10 @@ pub struct Plan {
 /// How much cards show.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Density {
-    /// A title, two lines of figures and a bar.
+    /// A title, two lines of metrics and a bar.
     #[default]
     Full,
-    /// A title, one line of figures and a thin bar.
+    /// A title, one line of metrics and a thin bar.
     Compact,
 }
 
@@ -141,7 +141,7 @@ pub struct Route {
     pub path: String,
     /// Points along the curve, from one outline to the other. The last two give the direction of the arrowhead.
     pub points: Vec<Point>,
-    /// The room for its figures, in one line of 14 px or in two, if there is any.
+    /// The room for its metrics, in one line of 14 px or in two, if there is any.
     pub label: Option<Rect>,
 }
 

@@ -153,7 +153,7 @@ impl<'a> Animation<'a> {
                 actor.looks.set(at, String::new());
                 continue;
             };
-            picture.draw_figure(node);
+            picture.draw_node_body(node);
             actor.looks.set(at, picture.take());
             actor.show_timer(at, now, timer(self.info, node));
             let build = layout.build(id);

@@ -130,17 +130,17 @@ fn exports_and_comparisons_recall_the_records_that_they_need() {
 }
 
 #[test]
-fn the_figures_of_a_comparison_count_the_whole_run() {
+fn the_metrics_of_a_comparison_count_the_whole_run() {
     let mut panes = [(1, pane(), Default::default()), (25, pane(), Default::default())];
     for (seconds, pane, statistics) in &mut panes {
         go(pane, *seconds);
         count(statistics, pane);
     }
-    let figures = counted(panes.each_mut().map(|(_, pane, statistics)| (pane, &statistics.1)));
+    let metrics = counted(panes.each_mut().map(|(_, pane, statistics)| (pane, &statistics.1)));
     let sides =
-        |what| figures.iter().find(|it| it.what == what).expect(what).sides.map(Option::unwrap);
+        |what| metrics.iter().find(|it| it.what == what).expect(what).sides.map(Option::unwrap);
     let ended = sides("Answered")[1] + sides("Failed")[1];
-    assert!(ended.abs_diff(25 * 3_000) < 1_000 && sides("Failed")[0] == 0, "{figures:?}");
+    assert!(ended.abs_diff(25 * 3_000) < 1_000 && sides("Failed")[0] == 0, "{metrics:?}");
 }
 
 #[test]

@@ -60,7 +60,7 @@ fn seed(seed: String, run: &Callback<Command>) -> Html {
                     value={typed("seed", seed)} {onchange} />
                 { icon_button(icons::DIE, "Another seed", run.reform(|_| Command::Reroll)) }
             </div>
-            <p class="help">{ "All random choices follow from it: another seed is another run." }</p>
+            <p class="help">{ "The seed determines every random choice: a different seed gives a different run." }</p>
         </div>
     }
 }
@@ -93,8 +93,13 @@ fn parameter(param: ParamInfo, value: Value, run: &Callback<Command>) -> Html {
 
 fn control(id: String, param: ParamInfo, value: Value, run: &Callback<Command>) -> Html {
     let key = param.key;
-    let onchange =
-        run.reform(move |event: Event| Command::Edit(Edit::Param(key, seconds(value_of(&event)))));
+    // An interval of zero switches off whatever it repeats.
+    let is_interval = matches!(param.kind, ParamKind::Span(..)) && key.ends_with("every");
+    let onchange = run.reform(move |event: Event| {
+        let text = value_of(&event);
+        let is_off = is_interval && text.trim() == OFF;
+        Command::Edit(Edit::Param(key, if is_off { "0ms".into() } else { seconds(text) }))
+    });
     match param.kind {
         // A slider is easier for a short range, and cannot leave it.
         ParamKind::Count(low, high) if high - low <= 20 => html! {
@@ -112,11 +117,15 @@ fn control(id: String, param: ParamInfo, value: Value, run: &Callback<Command>) 
             </select>
         },
         ParamKind::Count(..) | ParamKind::Span(..) | ParamKind::Range(..) | ParamKind::Share => {
-            let value = typed(&id, hours(value));
+            let is_off = is_interval && matches!(value, Value::Span(Duration(0)));
+            let value = typed(&id, if is_off { OFF.to_string() } else { hours(value) });
             html! { <input {id} class="field mono" {value} {onchange} /> }
         }
     }
 }
+
+/// How an interval of zero is shown and typed.
+const OFF: &str = "off";
 
 /// One hour in microseconds.
 const HOUR: u64 = 3_600_000_000;

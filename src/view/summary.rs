@@ -82,10 +82,10 @@ fn network(names: &Names, frame: &Frame) -> Vec<String> {
         }
     }
     if !frame.clogged.is_empty() {
-        text.push(format!("Clogged nodes: {}.", list(names, &frame.clogged, "node")));
+        text.push(format!("Messages are held for: {}.", list(names, &frame.clogged, "node")));
     }
     if text.is_empty() {
-        text.push("Every node reaches every other.".into());
+        text.push("All nodes can reach each other.".into());
     }
     text
 }
@@ -103,7 +103,7 @@ fn impaired_nodes(info: &Info, names: &Names, frame: &Frame) -> Vec<String> {
         ("Down", who(&|it| it.status == Status::Down)),
         ("Paused", who(&|it| it.status == Status::Paused)),
         ("Slow", who(&|it| it.slow.0 > 0)),
-        ("With a wrong clock", who(&|it| it.clock.is_some())),
+        ("Clock skew", who(&|it| it.clock.is_some())),
     ];
     let impaired_nodes = impaired_nodes.into_iter().filter(|(_, those)| !those.is_empty());
     impaired_nodes
@@ -124,8 +124,8 @@ fn flights(info: &Info, frame: &Frame) -> String {
     let doomed = frame.flights.iter().filter(|it| it.doom.is_some()).count();
     let lost = if doomed > 0 { format!("; {doomed} of them will be lost") } else { String::new() };
     match kinds.len() {
-        0 => "No message is on its way.".into(),
-        _ => format!("On their way: {}{lost}.", kinds.join(", ")),
+        0 => "No messages are in flight.".into(),
+        _ => format!("In flight: {}{lost}.", kinds.join(", ")),
     }
 }
 
@@ -213,9 +213,9 @@ mod tests {
     fn a_quiet_cluster_needs_few_sentences() {
         let text = at("faultline 1\npattern raft clients=0\nseed k3f9\nuntil 3s\n", 0);
         let all = text.join("\n");
-        assert!(all.contains("Every node reaches every other."), "{all}");
+        assert!(all.contains("All nodes can reach each other."), "{all}");
         assert!(all.contains("Follower: n0, n1, n2, n3 and n4."), "{all}");
-        assert!(all.contains("No message is on its way."), "{all}");
+        assert!(all.contains("No messages are in flight."), "{all}");
         assert!(all.contains("Pending: A leader is elected. There is no candidate"), "{all}");
     }
 

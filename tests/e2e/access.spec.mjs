@@ -106,7 +106,7 @@ for (const look of LOOKS) {
       await expect(page.locator(".recent img")).toHaveCount(1);
       expect(await complaints(page, "#recent")).toBe("");
       await page.getByRole("button", { name: "Remove A title" }).click();
-      await expect(page.getByRole("button", { name: "Put back A title" })).toBeVisible();
+      await expect(page.getByRole("button", { name: "Restore A title" })).toBeVisible();
       expect(await complaints(page, "#recent")).toBe("");
     });
 
@@ -125,7 +125,7 @@ for (const look of LOOKS) {
       await expect(page.locator(".compared")).toBeVisible();
       expect(await complaints(page)).toBe("");
       await runUntil(page, "anything is broken or 2s");
-      await expect(page.locator("#until-told")).toHaveText(/does not come true/);
+      await expect(page.locator("#until-told")).toHaveText(/does not become true/);
       expect(await complaints(page, ".until-box")).toBe("");
       await page.keyboard.press("Escape");
       await menu(page, "n1");

@@ -56,7 +56,7 @@ test("the menu works with the usual keys", { tag: "@main" }, async ({ page }) =>
   await page.keyboard.press("d");
   await expect.poll(() => focused(page)).toBe("Download .faultline");
   await page.keyboard.press("d");
-  await expect.poll(() => focused(page)).toBe("Dark colours");
+  await expect.poll(() => focused(page)).toBe("Dark theme");
   await page.keyboard.press("End");
   await expect.poll(() => focused(page)).toBe("Keys and gestures");
   await page.keyboard.press("Home");
@@ -84,11 +84,11 @@ test("the menu is opened and closed by the mouse", async ({ page }) => {
   await button.click();
   await expect(menu(page)).toBeHidden();
   await button.click();
-  await page.getByRole("menuitem", { name: "Dark colours" }).click();
+  await page.getByRole("menuitem", { name: "Dark theme" }).click();
   await expect(page.locator("html")).toHaveAttribute("data-theme", "dark");
   await expect(menu(page)).toBeHidden();
   await button.click();
-  await expect(page.getByRole("menuitem", { name: "Light colours" })).toBeVisible();
+  await expect(page.getByRole("menuitem", { name: "Light theme" })).toBeVisible();
   await page.mouse.click(400, 300);
   await expect(menu(page)).toBeHidden();
 });

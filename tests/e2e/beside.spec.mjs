@@ -145,14 +145,14 @@ test("each pane can be kept, and the other restored", async ({ page }) => {
   await open(page, `${written(COMMIT)}&t=1.5s`);
   await compare(page).click();
   await pattern(page, "saga-orchestration");
-  await page.getByRole("button", { name: "Keep the right one alone" }).click();
+  await page.getByRole("button", { name: "Keep only the right one" }).click();
   await expect(page.locator("#stage-2")).toHaveCount(0);
   await expect(page.locator('#stage [data-node="o0"]')).toBeVisible();
   const saga = await moment(page);
   await page.getByRole("button", { name: "Back to both" }).click();
   await expect(left(page).locator('[data-node="k0"]')).toBeVisible();
   await expect.poll(async () => (await there(page)).digest).toBe(saga.digest);
-  await page.getByRole("button", { name: "Keep the left one alone" }).click();
+  await page.getByRole("button", { name: "Keep only the left one" }).click();
   await expect(page.locator('#stage [data-node="k0"]')).toBeVisible();
 });
 
@@ -197,7 +197,7 @@ test("a link contains the digests of both panes, and a different run is reported
     await page.goto("about:blank");
     await open(page, text.slice(text.indexOf("#") + 1));
     await expect(right(page).locator('[data-node="o0"]')).toBeVisible();
-    const told = page.getByRole("alert").filter({ hasText: "does not come out" });
+    const told = page.getByRole("alert").filter({ hasText: "differs from the one that was shared" });
     await expect(told).toHaveCount(alerts);
   }
 });
@@ -239,7 +239,7 @@ test("a comparison is opened from Recent with the keyboard, and single scenarios
   await compare(page).click();
   await pattern(page, "saga-orchestration");
   await crash(page, right(page), "s1");
-  await page.getByRole("button", { name: "Keep the left one alone" }).click();
+  await page.getByRole("button", { name: "Keep only the left one" }).click();
   await expect(page.locator("#stage-2")).toHaveCount(0);
   const recent = page.getByRole("dialog", { name: "Recent scenarios" });
   await openRecent(page);
@@ -273,7 +273,7 @@ test("run until names the pane that it is waiting for, and the other one follows
   await expect(box.getByRole("textbox")).toBeFocused();
   await page.keyboard.type("any is leader or 0.1s");
   await page.keyboard.press("Enter");
-  await expect(page.locator("#until-told")).toHaveText(/does not come true on the left by 0\.1/);
+  await expect(page.locator("#until-told")).toHaveText(/does not become true on the left by 0\.1/);
   await page.keyboard.press("Escape");
   await right(page).locator(".side-name").click();
   await page.locator("#run-until").click();

@@ -41,7 +41,7 @@ test("a design is drawn: blocks are added, connected, changed and removed @main"
 
   // Dropped on nothing, it stays where it was, and the network is whole.
   await drag(page, "catalogue", { x: 40, y: 130 });
-  await expect(page.getByText("Blocks are placed by their calls.")).toBeVisible();
+  await expect(page.getByText("Blocks are laid out automatically.")).toBeVisible();
   await expect(page.getByText(/^Partitioned since/)).toHaveCount(0);
 
   // The settings of the selected block.
@@ -159,12 +159,12 @@ promise users answered within 1s for 99%
   const actions = "at 4s pause server\nat 5s resume server\n";
   await open(page, encodeURIComponent(`faultline 2\npattern design\n${storm}seed 1\n${actions}until 9s\n`));
   await page.getByRole("tab", { name: "Break" }).click();
-  const lost = page.getByRole("region", { name: "When was it lost?" });
+  const lost = page.getByRole("region", { name: "When did it become inevitable?" });
   await expect(lost.getByRole("button", { name: "Find out" })).toBeDisabled();
   await page.locator("#stage").focus();
   await page.keyboard.press("End");
   await lost.getByRole("button", { name: "Find out" }).click();
-  await expect(lost.getByRole("status")).toHaveText(/decided between|the actions of the scenario decide/, { timeout: 60_000 });
+  await expect(lost.getByRole("status")).toHaveText(/decided between|actions cause it/, { timeout: 60_000 });
 
   const map = page.getByRole("region", { name: "What does it survive?" });
   await map.getByRole("button", { name: "Find out" }).click();
@@ -226,12 +226,12 @@ test("the times of a trace stay beside those of the run, and say where the desig
   await page.locator("#stage").focus();
   await page.keyboard.press("End");
   await expect(here("checkout")).toHaveText(/^16\d ms$/);
-  await expect(times).toContainText("This run takes about as long as what was measured.");
+  await expect(times).toContainText("Latencies in this run are close to those measured in production.");
 
   // With keys only: a service is chosen in the table, and changed.
   await times.getByRole("button", { name: "payment" }).focus();
   await page.keyboard.press("Enter");
-  await expect(page.getByText(/^Answers take 15\d ms here, and 150 ms in production\.$/)).toBeVisible();
+  await expect(page.getByText(/^Median latency is 15\d ms here, and 150 ms in production\.$/)).toBeVisible();
   await page.getByLabel("What it does").fill("on charge: work 400ms; api-cards-example.call");
   await page.keyboard.press("Control+Enter");
   await expect(times).toContainText("payment takes longer in this run: the design lacks something that saves time");

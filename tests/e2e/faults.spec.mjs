@@ -163,7 +163,7 @@ test("a node is slowed down, which its shape and its description show", async ({
   await group(page, "n1", "Speed");
   await page.getByRole("button", { name: "10ms", exact: true }).click();
   await expect(node(page, "n1").locator(".mark")).toHaveText(/10ms/);
-  await expect(node(page, "n1")).toHaveAttribute("aria-label", /takes 10ms for every event/);
+  await expect(node(page, "n1")).toHaveAttribute("aria-label", /takes 10ms per event/);
   await expect(page.locator(".timeline .spell.slow")).toHaveCount(1);
   await group(page, "n1", "Speed");
   await page.getByRole("button", { name: "Full speed" }).click();
@@ -179,7 +179,7 @@ test("a clock gets an offset and a drift, and is corrected", { tag: "@main" }, a
   await expect(node(page, "n2").locator(".mark")).toContainText("+50ms");
   await expect(node(page, "n2")).toHaveAttribute("aria-label", /off by \+50ms and runs at -200ppm/);
   await group(page, "n2", "Clock");
-  await page.getByRole("button", { name: "Set right" }).click();
+  await page.getByRole("button", { name: "Reset clock" }).click();
   await expect(node(page, "n2").locator(".mark")).toHaveCount(0);
   expect(await actions(page)).toEqual([
     "clock n2 offset=+50ms drift=-200ppm",
@@ -249,7 +249,7 @@ test("several nodes are swizzled with the keyboard only", async ({ page }) => {
     await form.getByLabel(name).focus();
     await page.keyboard.press("Space");
   }
-  await form.getByLabel("What is done").focus();
+  await form.getByLabel("Action for these nodes").focus();
   await page.keyboard.type("swizzle");
   await form.getByRole("button", { name: "Do it" }).focus();
   await page.keyboard.press("Enter");

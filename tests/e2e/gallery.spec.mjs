@@ -180,7 +180,7 @@ test("thumbnails are made in portions and follow the colours of the page", { tag
   const light = await ground();
   await page.keyboard.press("Escape");
   await page.getByRole("button", { name: "More", exact: true }).click();
-  await page.getByRole("menuitem", { name: "Dark colours" }).click();
+  await page.getByRole("menuitem", { name: "Dark theme" }).click();
   await page.keyboard.press("g");
   await expect.poll(() => stills.count()).toBeGreaterThan(1);
   expect(await ground()).not.toBe(light);

@@ -35,7 +35,7 @@ test("each hint ends when it was followed, and the next visit remembers this", a
   await framed(page, '[aria-label="Properties"]');
   await page.keyboard.press("Escape");
   await expect(tour(page)).toHaveCount(0);
-  await expect(hint(page)).toContainText("Send somebody a link");
+  await expect(hint(page)).toContainText("Send someone a link");
   await page.keyboard.press("s");
   await expect(page.locator("#link")).toBeFocused();
   await page.keyboard.press("Escape");

@@ -17,12 +17,12 @@ const operations = (page) => page.locator("[data-operation]");
 
 test("an operation that is not linearizable is marked with the reason, and a click goes to its time", { tag: "@main" }, async ({ page }) => {
   await open(page, `${written(FORGETFUL)}&t=1s`);
-  await page.getByRole("button", { name: "See it in the clients’ history" }).click();
+  await page.getByRole("button", { name: "See it in the client history" }).click();
   await expect(view(page, "History")).toBeFocused();
   await expect(operations(page)).toHaveCount(2);
   const misplaced = operations(page).filter({ hasText: "contradicts the others" });
   await expect(misplaced).toContainText("get p");
-  await expect(operations(page).filter({ hasText: "leaves it no place" })).toContainText("append 1 to p");
+  await expect(operations(page).filter({ hasText: "conflicts with it" })).toContainText("append 1 to p");
   await expect(page.locator("[data-fault]")).toContainText("had written 1");
   await page.getByRole("button", { name: "Show the contradiction" }).focus();
   await page.keyboard.press("Enter");
@@ -38,7 +38,7 @@ test("an operation that is not linearizable is marked with the reason, and a cli
 test("an operation is open until it is answered; patterns without clients have no history", async ({ page }) => {
   await open(page, `${written(FORGETFUL)}&t=0.201s`);
   await show(page, "History");
-  await expect(operations(page)).toHaveText(/no answer yet/);
+  await expect(operations(page)).toHaveText(/no response yet/);
   await page.goto("about:blank");
   await open(page, written("faultline 1\npattern raft clients=0\nseed 1\nuntil 2s\n"));
   await show(page, "Inspect");

@@ -161,7 +161,7 @@ test("recent scenarios are opened, removed and restored, by mouse", { tag: "@mai
 
   await list(page).getByRole("button", { name: "Remove One" }).click();
   expect(await kept(page)).toEqual(["Two"]);
-  await list(page).getByRole("button", { name: "Put back One" }).click();
+  await list(page).getByRole("button", { name: "Restore One" }).click();
   expect(await kept(page)).toEqual(["One", "Two"]);
   await list(page).getByRole("button", { name: /^One/ }).click();
   await expect(list(page)).toBeHidden();
@@ -184,7 +184,7 @@ test("recent scenarios are opened, removed and restored, by keys", async ({ page
   await expect(list(page).getByRole("button", { name: "Rename One" })).toBeFocused();
   await page.keyboard.press("Tab");
   await page.keyboard.press("Enter");
-  await expect(list(page).getByRole("button", { name: "Put back One" })).toBeFocused();
+  await expect(list(page).getByRole("button", { name: "Restore One" })).toBeFocused();
   await page.keyboard.press("Enter");
   await expect(list(page).getByRole("button", { name: "Remove One" })).toBeFocused();
   await page.keyboard.press("Escape");
@@ -363,7 +363,7 @@ const HOSTILE = {
   "bytes that are no text": [Buffer.from([0x89, 0x50, 0x4e, 0x47, 0, 255, 254, 0xc3]), /it is not text/],
   "a scenario in an old encoding": [Buffer.from(RAFT.replace("A test", "Überfall"), "latin1"), /it is not text/],
   "nothing at all": [Buffer.alloc(0), /There is no scenario here/],
-  "more than a scenario may have": [Buffer.alloc(300_000, "#"), /larger than the 256 kB/],
+  "more than a scenario may have": [Buffer.alloc(300_000, "#"), /larger than the limit of 256 kB/],
   "a scenario with a mistake": [Buffer.from(RAFT.replace("seed", "sed")), /Line 4, column 1/],
   markup: [Buffer.from("<script>alert(1)</script>"), /“faultline 1”/],
 };
@@ -392,7 +392,7 @@ test("a scenario, a link or a document is opened by pasting it onto the page", a
   await expect(title(page)).toHaveValue("A test");
   expect((await moment(page)).now).toBe(1_000_000);
   await paste(page, "a shopping list");
-  await expect(banner(page)).toHaveText("What was pasted is neither a scenario nor a link to one.");
+  await expect(banner(page)).toHaveText("The pasted text is neither a scenario nor a link to one.");
   await expect(title(page)).toHaveValue("A test");
 });
 

@@ -61,7 +61,7 @@ test("a different digest is reported", async ({ page }) => {
   const wrong = link.replace(/d=.{4}/, (it) => (it === "d=0000" ? "d=1111" : "d=0000"));
   await page.goto("about:blank");
   await open(page, wrong);
-  await expect(banner(page)).toHaveText(/does not come out/);
+  await expect(banner(page)).toHaveText(/differs from the one that was shared/);
   await page.goto("about:blank");
   await open(page, wrong.replace("&e=", "&e=9"));
   await expect(banner(page)).toHaveText(/engine/);

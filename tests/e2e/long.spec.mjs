@@ -11,7 +11,7 @@ import { longestTask, moment, written } from "./page.mjs";
 const busy = (seconds) =>
   `faultline 1\npattern raft clients=4 request_every=20ms\nseed k3f9\nuntil ${seconds}s\n`;
 
-const note = (page) => page.locator(".banner").filter({ hasText: "The run is being computed" });
+const note = (page) => page.locator(".banner").filter({ hasText: "Simulating up to" });
 
 test("a late time in a busy run is reached in portions, without blocking the page", async ({ page }) => {
   await open(page, written(busy(600)));
@@ -57,7 +57,7 @@ test("a link to a late time is compared when the run has reached it", async ({ p
   const stamped = (digest) => `${written(busy(90))}&t=60s&e=${engine}&d=${digest}`;
   await open(page, stamped("0123456789abcdef"));
   await expect.poll(async () => (await moment(page)).now, { timeout: 20_000 }).toBe(60e6);
-  await expect(page.locator(".banner.alert")).toContainText("does not come out as it did");
+  await expect(page.locator(".banner.alert")).toContainText("differs from the one that was shared");
 
   const { digest } = await moment(page);
   await page.goto("about:blank");

@@ -74,7 +74,7 @@ test("a refused text stays in the form, with the reason", async ({ page }) => {
   await page.locator("#note-text").fill("Kept");
   await page.getByLabel("at", { exact: true }).fill("soon");
   await form(page).getByRole("button", { name: "Save" }).click();
-  await expect(form(page).getByRole("alert")).toHaveText("“soon” is not a time, like 1.3s.");
+  await expect(form(page).getByRole("alert")).toHaveText("“soon” is not a time such as 1.3s.");
   await expect(page.locator("#note-text")).toHaveValue("Kept");
 });
 

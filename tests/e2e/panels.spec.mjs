@@ -20,7 +20,7 @@ test("the panels show the linked moment at once, also without the documentation"
   await page.route("**/docs.md", () => {});
   await open(page, `${written(RAFT)}&t=1s`);
   await expect(panel(page, "events").locator("tbody tr:not(.spare)").first()).toBeVisible();
-  await expect(panel(page, "events")).not.toContainText("There are no such events");
+  await expect(panel(page, "events")).not.toContainText("No events match");
 });
 
 test("a panel is collapsed, and stays so when the page is opened again", async ({ page }) => {
@@ -61,7 +61,7 @@ test("panels can be added to Watch, in any order, and returned", { tag: "@main" 
   await page.getByLabel("Add a panel to Watch").selectOption("network");
   await expect(panel(page, "network").getByLabel("Latency")).toBeVisible();
   expect(await complaints(page)).toBe("");
-  await page.getByRole("button", { name: "Back to the default arrangement" }).click();
+  await page.getByRole("button", { name: "Reset the layout" }).click();
   expect(await watch(page)).toEqual(DEFAULT);
 });
 
@@ -164,7 +164,7 @@ test("the situation can be read at any time, and changes with the run", async ({
   await open(page, `${written("faultline 1\npattern raft\nseed k3f9\nat 1s crash n0\nat 1.2s partition n1 n2 | n3 n4\nuntil 3s\n")}&t=0.1s`);
   const words = page.getByRole("region", { name: "In words" });
   await expect(words).toContainText("Raft at 0.100 s.");
-  await expect(words).toContainText("Every node reaches every other.");
+  await expect(words).toContainText("All nodes can reach each other.");
   await page.locator("#timeline").focus();
   await page.keyboard.press("End");
   await expect(words).toContainText("Down: n0.");
@@ -185,7 +185,7 @@ test("events are announced while the run plays, unless this is switched off", { 
   await page.goto("about:blank");
   await open(page, `${written(RAFT)}&t=0.1s`);
   await show(page, "Events");
-  await page.getByLabel("say aloud what happens").uncheck();
+  await page.getByLabel("announce events").uncheck();
   await page.locator("#play").click();
   await expect(page.locator('[data-state-name="Leader"]')).toHaveCount(1, { timeout: 20_000 });
   await expect.poll(async () => (await moment(page)).now, { timeout: 20_000 }).toBeGreaterThan(400_000);

@@ -144,7 +144,7 @@ test.describe("without its host", () => {
 
   for (const [part, button, name, dialog] of [
     ["tools", ".bar .pattern", "Some panels and dialogs", "dialog.gallery"],
-    ["share", "#share", "The dialog for sharing", "#share-dialog"],
+    ["share", "#share", "The share dialog", "#share-dialog"],
   ]) {
     test(`if the part “${part}” cannot be fetched, there is one message, and it can be tried again`, async ({ page }) => {
       await page.route(`**/parts/${part}-*`, (route) => route.abort());

@@ -199,7 +199,7 @@ test("an animated picture plays the selected part", { tag: "@chromium" }, async 
   expect(await parsed(page, text)).toMatchObject({ mistake: null, strange: [], scripts: 0 });
 
   // If the selected part is empty, the old preview is removed.
-  for (const [to, says] of [["0.1s", /before it begins/], ["99s", /known up to/], ["soon", /not a time/]]) {
+  for (const [to, says] of [["0.1s", /before it begins/], ["99s", /simulated up to/], ["soon", /not a time/]]) {
     await write(page.getByLabel("to", { exact: true }), to);
     await page.keyboard.press("Enter");
     await expect(dialog(page).getByRole("alert")).toHaveText(says);
@@ -337,6 +337,6 @@ test("without access to the clipboard, the link can be copied by hand", async ({
   await open(page, written(RAFT));
   await seek(page, 1);
   await page.keyboard.press("s");
-  await expect(page.locator("#share-told")).toHaveText(/did not allow/);
+  await expect(page.locator("#share-told")).toHaveText(/blocked copying/);
   await expect(page.locator("#link")).toBeFocused();
 });

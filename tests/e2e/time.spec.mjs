@@ -43,8 +43,8 @@ test("by mouse: an event highlights its causes and effects, and a click goes the
   const place = await middle(leads);
   await page.mouse.move(place.x, place.y);
   await expect(told(page)).toContainText(/\d+ events led here/);
-  await expect(told(page)).toContainText(/set off by election timeout of n\d at 0\.\d{3} s/);
-  await expect(told(page)).toContainText(/\d+ follow/);
+  await expect(told(page)).toContainText(/triggered by election timeout of n\d at 0\.\d{3} s/);
+  await expect(told(page)).toContainText(/\d+ events? follow/);
   await expect(leads).toHaveClass(/itself/);
   // The request for the vote, and the vote itself.
   expect(await page.locator(".st-arrow.cause").count()).toBeGreaterThanOrEqual(2);
@@ -100,7 +100,7 @@ test("the visible part is zoomed and moved, and the cursor stays visible while i
   await page.keyboard.up("Control");
   await expect.poll(span).toBeLessThan(before / 2);
   await page.getByRole("button", { name: "Show more time" }).click();
-  await page.getByRole("button", { name: "The usual length, at the cursor" }).click();
+  await page.getByRole("button", { name: "Default zoom, at the cursor" }).click();
   await expect.poll(span).toBeCloseTo(before, 1);
   const start = (await seen(page))[0];
   await page.mouse.move(place.x, place.y);

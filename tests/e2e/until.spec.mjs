@@ -36,7 +36,7 @@ test("a condition that is never true gives a message, and the cursor does not mo
   await open(page, `${written(RAFT)}&t=1s`);
   const before = await moment(page);
   await runUntil(page, "anything is broken or 2s");
-  await expect(box(page).getByRole("status")).toHaveText("“anything is broken” does not come true by 2.000 s.");
+  await expect(box(page).getByRole("status")).toHaveText("“anything is broken” does not become true by 2.000 s.");
   expect(await moment(page)).toEqual(before);
   await box(page).getByRole("textbox").fill("n9 is Leader");
   await page.keyboard.press("Enter");
@@ -73,7 +73,7 @@ test("a long run leaves the page usable, and can be stopped", async ({ page }) =
       }),
   );
   await page.keyboard.press("Enter");
-  await expect(box(page).getByRole("status")).toHaveText(/Looking|does not come true/);
+  await expect(box(page).getByRole("status")).toHaveText(/Looking|does not become true/);
   const longest = await began;
   test.info().annotations.push({ type: "measured", description: `longest gap ${longest.toFixed(0)} ms` });
   expect(longest).toBeLessThan(400);

@@ -107,7 +107,7 @@ test.describe("if workers fail", () => {
     await begin(page, { schedules: 10 });
     await ended(page, "failed");
     await expect(state(page)).toContainText(
-      "The search stopped: a worker did not answer for 5 seconds between seeds 0 and 9.",
+      "The search stopped: a worker did not respond for 5 seconds between seeds 0 and 9.",
     );
     await expect.poll(() => workers(page)).toBe(0);
   });
@@ -134,6 +134,6 @@ test.describe("if workers fail", () => {
     );
     await open(page, written(RAFT));
     await begin(page, { schedules: 10 });
-    await expect(state(page)).toContainText(/a worker has broken down between seeds 0 and 9/);
+    await expect(state(page)).toContainText(/a worker has crashed between seeds 0 and 9/);
   });
 });

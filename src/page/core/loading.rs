@@ -28,7 +28,7 @@ impl Chunk {
     pub fn not_loaded(self) -> String {
         catalogue::not_loaded(match self {
             Chunk::Tools => "Some panels and dialogs",
-            Chunk::Share => "The dialog for sharing",
+            Chunk::Share => "The share dialog",
             Chunk::Editor => "The text editor",
         })
     }

@@ -128,7 +128,7 @@ pub fn read(file: File, run: Callback<Command>) {
     // Traces are longer than anything else.
     let most = if name.ends_with(".json") { import::MOST_OF_TRACE } else { import::MOST_BYTES };
     if file.size() > most as f64 {
-        let sentence = format!("it is larger than the {} kB that it may have", most / 1024);
+        let sentence = format!("it is larger than the limit of {} kB", most / 1024);
         return run.emit(Command::Storage(StorageCommand::OpenFile(name, Err(sentence))));
     }
     spawn_local(async move {

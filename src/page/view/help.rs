@@ -15,9 +15,9 @@ const GESTURES: [(&str, &[(&str, &str)]); 5] = [
             ("Drag a node", "Partition it from the others, or move it to another partition"),
             ("Draw across links", "Cut them; with Shift, one way"),
             ("Click", "Open the menu of a node, a message or a link; edit a note"),
-            ("Double click on a name", "Name the node as in your system"),
+            ("Double-click a name", "Rename the node to match your system"),
             ("Click a partition line", "Heal it"),
-            ("Ctrl and the wheel", "Zoom in at the pointer"),
+            ("Ctrl + scroll", "Zoom in at the pointer"),
             ("Drag with Space held", "Scroll the stage; or use the middle button"),
             ("Drag on the lanes", "Move through time"),
         ],
@@ -27,10 +27,10 @@ const GESTURES: [(&str, &[(&str, &str)]); 5] = [
         &[
             ("Drag a node", "Partition it, or reconnect it"),
             ("Tap", "Open the menu of a node, a message or a link; edit a note"),
-            ("Press for long", "The same, without releasing"),
+            ("Long press", "The same, without releasing"),
             ("Pinch", "Zoom in; then drag the background to scroll"),
             ("Drag on the lanes", "Move through time; pinch the space-time diagram to zoom"),
-            ("Swipe, on slides", "The next one, or the one before"),
+            ("Swipe, on slides", "Next or previous slide"),
         ],
     ),
     (
@@ -38,7 +38,7 @@ const GESTURES: [(&str, &[(&str, &str)]); 5] = [
         &[
             ("Tab", "From node to node, and through everything else"),
             ("Enter", "Open a node's menu: faults, isolate, notes"),
-            ("F2 on a node", "Name it as in your system"),
+            ("F2 on a node", "Rename it to match your system"),
             ("Arrows on a node", "To the next one; on a message, to the next message"),
             ("X, arrows on a node", "Select one of its links; Enter cuts it, with Shift one way"),
             ("Shift → ← on a node", "Move it to the next partition, or to one of its own"),
@@ -50,9 +50,9 @@ const GESTURES: [(&str, &[(&str, &str)]); 5] = [
     (
         "In the text of a design",
         &[
-            ("Ctrl Space", "List what can be written here"),
-            ("Tab", "Take a completion, or indent; with Shift, indent less"),
-            ("Ctrl /", "Make comments of the lines, or code again"),
+            ("Ctrl Space", "Show completions"),
+            ("Tab", "Accept a completion, or indent; with Shift, outdent"),
+            ("Ctrl /", "Comment or uncomment the lines"),
             ("Ctrl Enter", "Run the text now"),
             ("Esc, then Tab", "Leave the text"),
         ],
@@ -61,7 +61,7 @@ const GESTURES: [(&str, &[(&str, &str)]); 5] = [
         "Presenting",
         &[
             ("→  Space  Page down", "The next slide; press again to skip the playback"),
-            ("←  Page up", "The slide before"),
+            ("←  Page up", "The previous slide"),
             ("O", "All slides"),
             ("P", "Play or pause the run"),
             ("F", "Full screen"),
@@ -94,7 +94,7 @@ pub fn help(single_keys: bool, run: &Callback<Command>) -> Html {
                 { group("Page", &others, "") }
                 { for GESTURES.iter().map(|(title, rows)| group(title, rows, "gestures")) }
             </div>
-            <p>{ "Everything that can be dragged can also be typed, in the tab Edit, under Faults." }</p>
+            <p>{ "Anything you can do by dragging can also be typed in the Edit tab, under Faults." }</p>
             <div class="row">
                 <label><input type="checkbox" checked={single_keys} onchange={switch} />
                     { " Single keys" }</label>

@@ -98,7 +98,7 @@ impl Page<'_> {
     pub fn whole_stage(&self, side: Side, notices: Html) -> Html {
         let Some(pane) = self.model.panes.on(side) else { return html! {} };
         let hint = if self.model.designs() {
-            html! { "Press a block to change it. Drop a block on another one, and it calls that." }
+            html! { "Press a block to change it. Drop one block on another to add a call." }
         } else if pane.is_design() {
             html! { "Press a block or an edge to break it. Drag a block away to partition it." }
         } else {

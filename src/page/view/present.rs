@@ -158,7 +158,7 @@ impl Deck<'_> {
     fn list(&self, run: &Callback<Command>) -> Html {
         let copied = match self.present.copied {
             Some(true) => "Copied",
-            Some(false) => "The browser did not allow it to be copied",
+            Some(false) => "The browser blocked copying",
             None => "Copy a link to these slides",
         };
         let rows = self.present.slides.iter().enumerate().map(|(index, slide)| {

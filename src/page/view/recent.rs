@@ -60,7 +60,7 @@ fn row(item: &Item, recent: &Recent, shown: &RecentProps, act: &Callback<Storage
         Err(_) => ("Download", StorageCommand::DownloadValue(entry.clone())),
     };
     let do_it = |command: StorageCommand| act.reform(move |_: MouseEvent| command.clone());
-    let what = if item.gone { "Put back" } else { "Remove" };
+    let what = if item.gone { "Restore" } else { "Remove" };
     let picture = shown.thumbnails.of(&entry.value).cloned();
     let thumbnail = html! { <span class="still">{ for picture.map(|src| html! { <img alt="" {src} /> }) }</span> };
     let under =
@@ -137,9 +137,9 @@ fn about(scenario: &Scenario, item: &Item, on_page: bool) -> String {
 
 fn summary(items: &[Item]) -> &'static str {
     if items.is_empty() {
-        "Every change is saved in this browser at once."
+        "Every change is saved in this browser immediately."
     } else {
-        "Only this browser has these scenarios. Download what you want to keep."
+        "These scenarios are stored only in this browser. Download what you want to keep."
     }
 }
 

@@ -16,11 +16,11 @@ pub fn questions(reruns: Option<&Reruns>, snapshot: &Snapshot, run: &Callback<Co
     let is_design = snapshot.scenario.pattern.editor.is_some();
     html! {
         <>
-            { section("When was it lost?", Question::When, "Draws other futures of this run from earlier moments, and counts \
-                those that violate the same property.", broken, about(Question::When), run, when) }
+            { section("When did it become inevitable?", Question::When, "Reruns this scenario from earlier \
+                moments with other seeds, and counts the reruns that violate the same property.", broken, about(Question::When), run, when) }
             if is_design {
-                { section("What does it survive?", Question::Map, "Runs the design with less and more load, and with shorter \
-                    and longer faults.", true, about(Question::Map), run, map) }
+                { section("What does it survive?", Question::Map, "Runs the design with lower and \
+                    higher load, and with shorter and longer faults.", true, about(Question::Map), run, map) }
             }
         </>
     }
@@ -74,7 +74,7 @@ fn when(reruns: &Reruns, run: &Callback<Command>) -> Html {
         html! {
             <li key={at.micros().to_string()}>
                 <button type="button" class="button plain mono" title="Go to this moment" onclick={seek}>{ text::clock(at) }</button>
-                <meter min="0" max="100" low="34" high="67" optimum="0" value={share.unwrap_or(0).to_string()} aria-label="Share of futures" />
+                <meter min="0" max="100" low="34" high="67" optimum="0" value={share.unwrap_or(0).to_string()} aria-label="Share of reruns" />
                 <span>{ share.map_or("…".into(), |share| format!("{share} %")) }</span>
             </li>
         }
@@ -83,13 +83,13 @@ fn when(reruns: &Reruns, run: &Callback<Command>) -> Html {
         (0, Some([from, to])) => {
             format!("It was decided between {} and {}.", text::clock(from), text::clock(to))
         }
-        (0, None) => "Chance has no part in it: the actions of the scenario decide.".into(),
+        (0, None) => "The seed makes no difference: the scenario’s actions cause it.".into(),
         _ => String::new(),
     };
     html! {
         <>
             <p role="status">{ decided }</p>
-            <ol class="shares" aria-label="Futures that violate the property, by moment">{ for reruns.cells.iter().map(row) }</ol>
+            <ol class="shares" aria-label="Reruns that violate the property, by moment">{ for reruns.cells.iter().map(row) }</ol>
         </>
     }
 }

@@ -58,7 +58,7 @@ fn form(panel: &SearchPanel, scenario: &Scenario, act: &Callback<SearchCommand>)
             // After the first search, the space is used for the result.
             if panel.search.is_none() {
                 <p class="help">
-                    { "Runs this scenario with many random schedules of faults until a property is violated. Then it looks for the smallest scenario that violates the same property." }
+                    { "Runs this scenario with many random fault schedules until a property is violated. Then it looks for the smallest scenario that violates the same property." }
                 </p>
             }
             <form {onsubmit}>
@@ -102,7 +102,7 @@ fn searching(under: &Searching, act: &Callback<SearchCommand>) -> Html {
             <section class="panel" aria-label="Search" key="search" data-search={state(under)}>
                 <h2>{ headline(under) }</h2>
                 { bar(under) }
-                <p class="help" id="search-figures">{ figures(under) }</p>
+                <p class="help" id="search-figures">{ statistics(under) }</p>
                 { button(under, act) }
             </section>
             <div key="found">{ for found }</div>
@@ -160,7 +160,7 @@ fn bar(under: &Searching) -> Html {
 }
 
 /// The number of attempts, and their speed.
-fn figures(under: &Searching) -> String {
+fn statistics(under: &Searching) -> String {
     let seed_queue = under.state.seed_queue();
     let tried = text::count(seed_queue.tried());
     let simulated = text::count(seed_queue.simulated().0 / 1_000_000);
@@ -245,7 +245,7 @@ fn counter_example(under: &Searching, example: &Example, act: &Callback<SearchCo
                 <button type="button" class="button" onclick={copy}>{
                     match under.copied {
                         Some(true) => "Link copied",
-                        Some(false) => "The browser did not allow it",
+                        Some(false) => "The browser blocked copying",
                         None => "Copy link",
                     }
                 }</button>
@@ -270,7 +270,7 @@ pub fn changed(before: &Scenario, after: &Scenario) -> Html {
 /// The number of steps of a counter-example, and its seed.
 fn result_text(steps: usize, seed: u64) -> String {
     let steps = match steps {
-        0 => "It takes no fault at all".to_string(),
+        0 => "No fault is needed".to_string(),
         1 => "One step".to_string(),
         steps => format!("{steps} steps"),
     };

@@ -141,6 +141,6 @@ fn choices(shown: &UntilProps) -> Vec<(&'static str, Vec<String>)> {
             "A violation",
             [None].into_iter().chain(broken).map(|it| words(Condition::Breaks(it))).collect(),
         ),
-        ("An answer to a client", vec![words(Condition::Answered(None))]),
+        ("A response to a client", vec![words(Condition::Answered(None))]),
     ]
 }

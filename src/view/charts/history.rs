@@ -159,7 +159,7 @@ impl HistoryChart {
                 key: it.call.key(),
                 request: it.call.to_string(),
                 answer: answer
-                    .map_or("no answer yet".into(), |(_, outcome)| describe_answer(outcome)),
+                    .map_or("no response yet".into(), |(_, outcome)| describe_answer(outcome)),
                 outcome: outcome(answer.map(|(_, outcome)| outcome)),
                 from: at(it.invoked),
                 to: answer.map(|(record, _)| at(*record)),
@@ -434,7 +434,7 @@ mod tests {
         let row =
             |shown: &HistoryChart| shown.rows[shown.row_of(invoked).expect("it is there")].clone();
         assert_eq!(row(&shown(answered.0)).outcome, BarKind::Open);
-        assert_eq!(row(&shown(answered.0)).answer, "no answer yet");
+        assert_eq!(row(&shown(answered.0)).answer, "no response yet");
         assert_ne!(row(&shown(answered.0 + 1)).outcome, BarKind::Open);
         assert_eq!(shown(invoked.0).row_of(invoked), None, "it has not been asked yet");
     }

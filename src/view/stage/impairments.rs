@@ -54,7 +54,7 @@ pub fn impairments(frame: &Frame, node: &NodeFrame) -> Vec<Impairment> {
     let slow = (node.slow > Duration::ZERO).then(|| Impairment {
         kind: ImpairmentKind::Slow,
         text: node.slow.to_string(),
-        meaning: format!("takes {} for every event", node.slow),
+        meaning: format!("takes {} per event", node.slow),
     });
     let clogged = frame.clogged.contains(&node.id).then(|| clog(held(&frame.flights, node.id)));
     [clock, slow, clogged].into_iter().flatten().collect()
@@ -68,7 +68,7 @@ fn held(flights: &[Flight], node: NodeId) -> usize {
 
 fn clog(held: usize) -> Impairment {
     let messages = if held == 1 { "message" } else { "messages" };
-    let meaning = format!("is clogged: {held} {messages} held");
+    let meaning = format!("has {held} {messages} held");
     Impairment { kind: ImpairmentKind::Clogged, text: held.to_string(), meaning }
 }
 

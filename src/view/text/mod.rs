@@ -90,8 +90,8 @@ pub fn capital(words: &str) -> String {
 /// Why a message was lost, or will be.
 pub fn loss(reason: Loss) -> &'static str {
     match reason {
-        Loss::Chance => "lost by chance",
-        Loss::Cut => "lost at the cut",
+        Loss::Chance => "lost at random",
+        Loss::Cut => "lost on a cut link",
         Loss::Down => "lost: the receiver is down",
         Loss::Dropped => "dropped",
     }

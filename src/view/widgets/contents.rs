@@ -35,12 +35,15 @@ pub fn contents(widget: &Widget) -> Option<Contents> {
         }
         Widget::Queue(queue) => {
             let of = queue.capacity.map_or(String::new(), |it| format!(" of {it}"));
-            (format!("{}: {}{of} wait", queue.name, queue.length), full(&queue.cells))
+            (format!("{}: {}{of} waiting", queue.name, queue.length), full(&queue.cells))
         }
         Widget::Bucket(bucket) => (format!("{}: {}", bucket.name, bucket.text), Vec::new()),
         Widget::Pool(pool) => {
-            let waiting =
-                if pool.waiting > 0 { format!(", {} wait", pool.waiting) } else { String::new() };
+            let waiting = if pool.waiting > 0 {
+                format!(", {} waiting", pool.waiting)
+            } else {
+                String::new()
+            };
             (
                 format!("{}: {} of {} busy{waiting}", pool.name, pool.busy, pool.size),
                 full(&pool.cells),
@@ -55,7 +58,11 @@ pub fn contents(widget: &Widget) -> Option<Contents> {
                     row.lock.as_ref().map_or(String::new(), |by| format!(", locked by {by}"));
                 values.join(", ") + &lock
             };
-            (format!("{}: {} rows", table.name, table.length), table.rows.iter().map(row).collect())
+            let rows = if table.length == 1 { "row" } else { "rows" };
+            (
+                format!("{}: {} {rows}", table.name, table.length),
+                table.rows.iter().map(row).collect(),
+            )
         }
         Widget::Ledger(ledger) => {
             let wrong = if ledger.wrong { ", which is wrong" } else { "" };

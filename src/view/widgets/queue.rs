@@ -8,7 +8,7 @@ use pattern::widget::QueueView;
 
 /// Describes a queue: `3 in queue topic, of 10 at most`.
 pub fn words(queue: &QueueView) -> String {
-    let most = queue.capacity.map_or(String::new(), |most| format!(" of {most} at most"));
+    let most = queue.capacity.map_or(String::new(), |most| format!(" of at most {most}"));
     match queue.length {
         0 => format!("{}: empty", queue.name),
         length => format!("{}: {length}{most}", queue.name),

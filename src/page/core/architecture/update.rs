@@ -15,8 +15,8 @@ use view::architecture::gesture::{self, AWAY};
 use view::layout::DragTarget;
 
 /// The notice for a block that is dropped on empty space while the design is edited.
-const PLACED: &str = "Blocks are placed by their calls. Drop one on another, and it calls that. \
-                      While another tab is open, dragging a block away partitions the network";
+const PLACED: &str = "Blocks are laid out automatically. Drop one on another to add a call. In \
+                      other tabs, dragging a block away partitions the network";
 
 impl Model {
     /// Carries out a command that means something else on a diagram than on single nodes; `None` for all others.

@@ -62,7 +62,7 @@ impl Divergence {
             },
             DivergenceKind::Apart(None) => {
                 format!(
-                    "Both runs have the same violations and the same answers to clients up to {until}"
+                    "Both runs have the same violations and the same client responses up to {until}"
                 )
             }
             DivergenceKind::Apart(Some(VisibleDifference::Violated {

@@ -333,10 +333,10 @@ fn last_listed(sim: &dyn run::Sim, position: u32) -> Option<u32> {
 pub fn kinds(info: &pattern::declare::Info) -> Vec<(String, String, EventCategory)> {
     let fixed = [
         ("any", "Everything", EventCategory::Any),
-        ("moves", "Changes of state", EventCategory::Moves),
+        ("moves", "State changes", EventCategory::Moves),
         ("faults", "Faults and losses", EventCategory::Faults),
-        ("operations", "Clients’ operations", EventCategory::Operations),
-        ("notes", "What nodes say", EventCategory::Notes),
+        ("operations", "Client operations", EventCategory::Operations),
+        ("notes", "Node logs", EventCategory::Notes),
         ("timers", "Timers", EventCategory::Timers),
     ];
     let fixed = fixed.into_iter().map(|(key, name, kind)| (key.into(), name.into(), kind));

@@ -64,7 +64,7 @@ impl Model {
 }
 
 fn seek_notice(goal: Time) -> Notice {
-    let text = format!("The run is being computed up to {}", text::clock(goal));
+    let text = format!("Simulating up to {}", text::clock(goal));
     Notice::info(&text, Some(("Stop here", Command::CancelSeek)))
 }
 

@@ -66,7 +66,7 @@ pub fn time(text: &str) -> Result<Time, String> {
     let text = text.trim();
     let seconds = text.trim_end_matches(" s");
     let read = text.parse().or_else(|_| format!("{seconds}s").parse());
-    read.map_err(|_| format!("{} is not a time, like 1.3s", quoted(text)))
+    read.map_err(|_| format!("{} is not a time such as 1.3s", quoted(text)))
 }
 
 #[cfg(test)]
@@ -92,7 +92,7 @@ mod tests {
 
     #[test]
     fn unreadable_text_gives_an_error() {
-        assert_eq!(read("soon", "-"), Err("“soon” is not a time, like 1.3s".into()));
+        assert_eq!(read("soon", "-"), Err("“soon” is not a time such as 1.3s".into()));
         assert_eq!(read("1s", "n9"), Err("There is no node “n9”".into()));
         assert!(read("", "-").is_err());
     }

@@ -45,7 +45,7 @@ const HINTS: [Hint; 4] = [
     },
     Hint {
         step: OnboardingStep::Shared,
-        text: "Send somebody a link: it opens this run at this moment.",
+        text: "Send someone a link: it opens this run at this moment.",
         points_at: Some(4),
     },
 ];
@@ -86,7 +86,7 @@ pub const STEPS: [TourStep; 5] = [
     TourStep {
         step: OnboardingStep::WentBack,
         title: "Go back in time",
-        text: "Drag along the timeline. The run is the same every time. If you change its past, the result becomes a new branch.",
+        text: "Drag along the timeline. The run is deterministic. If you change its past, the result becomes a new branch.",
         keys: "By keyboard: the comma steps back.",
         selectors: &["#timeline"],
     },

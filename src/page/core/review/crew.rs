@@ -8,7 +8,7 @@ use crate::workers::messages::{Request, Response};
 use crate::workers::pool::{Job, PAGE, WorkerEvent};
 
 /// Why nothing can be computed in a browser that refuses workers.
-const NO_WORKERS: &str = "This needs web workers, and the browser does not start any.";
+const NO_WORKERS: &str = "This needs web workers, which the browser could not start.";
 
 /// Work that is divided into requests, each with a ticket by which its result is known.
 pub trait Work {
@@ -90,7 +90,7 @@ impl Crew {
     fn receive(&mut self, work: &mut dyn Work, event: WorkerEvent) -> Result<(), String> {
         match event {
             WorkerEvent::Started(ids) if ids.contains(&PAGE) => return Err(NO_WORKERS.into()),
-            WorkerEvent::Failed(_) => return Err("A worker has broken down.".into()),
+            WorkerEvent::Failed(_) => return Err("A worker has crashed.".into()),
             WorkerEvent::Panicked(_, reason) => {
                 return Err(format!("A worker hit a bug in Faultline ({reason})."));
             }

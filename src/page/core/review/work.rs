@@ -80,7 +80,7 @@ fn write(value: &impl Serialize) -> String {
 /// Reads an order or a result.
 pub fn read<T: DeserializeOwned>(text: &str) -> Result<T, String> {
     serde_json::from_str(text)
-        .map_err(|_| "A worker and the page do not understand each other.".into())
+        .map_err(|_| "The page and a worker could not read each other’s messages.".into())
 }
 
 /// The run of a scenario up to a time, without what does not affect it.

@@ -149,7 +149,7 @@ impl SearchState {
     pub fn lose(&mut self, worker: u32, how: &str) {
         let during = match (&self.phase, self.seed_queue.held_by(worker)) {
             (SearchPhase::Shrinking { worker: Some(of), .. }, _) if *of == worker => {
-                "while it made the scenario smaller".to_string()
+                "while shrinking the scenario".to_string()
             }
             (_, Some(slice)) if slice.end - slice.start == 1 => format!("at seed {}", slice.start),
             (_, Some(slice)) => format!("between seeds {} and {}", slice.start, slice.end - 1),
@@ -236,9 +236,9 @@ mod tests {
         state.ask(3);
         state.lose(4, "has stopped");
         assert!(state.is_running(), "worker 4 was idle");
-        state.lose(3, "did not answer for 5 seconds");
-        let sentence = "The search stopped: a worker did not answer for 5 seconds \
-                        between seeds 0 and 31.";
+        state.lose(3, "did not respond for 5 seconds");
+        let sentence = "The search stopped: a worker did not respond for 5 seconds between seeds 0 \
+                        and 31.";
         let failed = SearchPhase::Failed { sentence: sentence.into(), smallest: None };
         assert_eq!(state.phase(), &failed);
     }

@@ -139,13 +139,13 @@ impl Model {
                     search.lasted_ms = now - search.began_ms.unwrap_or(now);
                 }
             }
-            WorkerEvent::Failed(worker) => lose(pool, state, worker, "has broken down"),
+            WorkerEvent::Failed(worker) => lose(pool, state, worker, "has crashed"),
             WorkerEvent::Panicked(worker, reason) => {
                 lose(pool, state, worker, &format!("hit a bug in Faultline ({reason})"));
             }
             _ => {
                 for worker in pool.look() {
-                    lose(pool, state, worker, "did not answer for 5 seconds");
+                    lose(pool, state, worker, "did not respond for 5 seconds");
                 }
             }
         }

@@ -67,7 +67,7 @@ pub fn create(
         let mut full = || {
             let most = BYTES_MAX / 1_000_000;
             Err(io::Error::other(format!(
-                "The file would have more than {most} MB: choose a shorter time range, or use the command line"
+                "The file would be larger than {most} MB: choose a shorter time range, or use the command line"
             )))
         };
         let out = &mut Counted { out: &mut bytes, left: BYTES_MAX, full: &mut full };
@@ -139,7 +139,7 @@ fn read(time_range: &[String; 2], session: &Session) -> Result<[Time; 2], String
     match times {
         [from, to] if from > to => Err(format!("The time range ends at {to}, before it begins")),
         [_, to] if to > known => {
-            Err(format!("The run is known up to {known}: play on to export more of it"))
+            Err(format!("The run has been simulated up to {known}: keep playing to export more"))
         }
         times => Ok(times),
     }
@@ -231,6 +231,6 @@ mod tests {
         assert_eq!(read("300ms", " 1.2 "), Ok([Time(300_000), Time(1_200_000)]));
         assert!(read("1s", "0.5s").is_err_and(|it| it.contains("before it begins")));
         assert!(read("soon", "1s").is_err_and(|it| it.contains("“soon” is not a time")));
-        assert!(read("0", "1000s").is_err_and(|it| it.contains("known up to")));
+        assert!(read("0", "1000s").is_err_and(|it| it.contains("simulated up to")));
     }
 }

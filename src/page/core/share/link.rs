@@ -123,9 +123,11 @@ pub fn reach(address: &str) -> String {
     if length <= SAFE_LENGTH {
         format!("{counted} of {safe} characters: it can be pasted anywhere.")
     } else if length <= USUAL_LENGTH {
-        format!("{counted} of {usual} characters: some tools cut links after {safe}.")
+        format!("{counted} of {usual} characters: some tools truncate links after {safe}.")
     } else {
-        format!("{counted} characters: many tools cut links after {usual}. Send the file instead.")
+        format!(
+            "{counted} characters: many tools truncate links after {usual}. Send the file instead."
+        )
     }
 }
 
@@ -133,7 +135,7 @@ pub fn reach(address: &str) -> String {
 pub fn open(fragment: &str) -> Result<Opened, String> {
     let link = Link::decode(fragment).map_err(|error| format!("{error}."))?;
     let scenario = Scenario::parse(&link.text, catalogue::loaded())
-        .map_err(|error| format!("This link does not hold a scenario: {error}."))?;
+        .map_err(|error| format!("This link does not contain a scenario: {error}."))?;
     let at = link.moment.as_ref().map_or(Time::ZERO, |moment| moment.at);
     let branch = link.moment.as_ref().and_then(|moment| moment.branch.as_deref());
     let branch = branch.map_or(Ok(BranchId::Trunk), |word| scenario.find(word));
@@ -258,6 +260,6 @@ mod tests {
         let link =
             format!("#faultline%201%0Apattern%20raft&t=1s&e={}&d={:016x}", kernel::REVISION, 1);
         let warnings = open(&link).expect("a link").warnings;
-        assert!(warnings[0].text.contains("does not come out") && warnings[0].release.is_none());
+        assert!(warnings[0].text.contains("differs from the one") && warnings[0].release.is_none());
     }
 }

@@ -47,8 +47,8 @@ impl Expected {
                 "This scenario was saved with engine {engine}, this page has engine {REVISION}, and \
                  the run comes out differently."
             ),
-            Some(_) if engine == REVISION => "This run does not come out as it did for the link's \
-                                              maker: the link was edited, or Faultline has a bug."
+            Some(_) if engine == REVISION => "This run differs from the one that was shared: the \
+                                              link was edited, or Faultline has a bug."
                 .into(),
             Some(_) => {
                 format!(

@@ -207,8 +207,9 @@ fn a_full_storage_loses_nothing_and_is_reported_once() {
     let mut tab = Tab::open(&storage);
     tab.name("Before");
     storage.is_full.set(true);
-    let messages =
-        |tab: &Tab| tab.model.notices.iter().filter(|it| it.text.contains("no room")).count();
+    let messages = |tab: &Tab| {
+        tab.model.notices.iter().filter(|it| it.text.contains("storage is full")).count()
+    };
     tab.name("In vain");
     assert_eq!((storage.titles(), tab.asks, messages(&tab)), (vec!["Before".to_string()], true, 1));
     tab.name("Again in vain");
@@ -370,7 +371,7 @@ fn the_list_removes_puts_back_and_renames() {
     storage.is_full.set(true);
     tab.keep(StorageCommand::Remove(tab.listed("One")));
     let refused = |tab: &Tab| tab.model.saved.recent.as_ref().and_then(|it| it.refused.clone());
-    assert_eq!(refused(&tab).as_deref(), Some("The browser has no room for it"));
+    assert_eq!(refused(&tab).as_deref(), Some("The browser’s storage is full"));
     storage.is_full.set(false);
     tab.keep(StorageCommand::Remove(tab.listed("One")));
     assert_eq!((storage.titles(), refused(&tab)), (vec!["One".to_string(), "Two".into()], None));

@@ -74,7 +74,7 @@ impl Model {
                 self.open_imported(opened.map_err(|it| format!("“{name}” cannot be opened: {it}")));
             }
             StorageCommand::Paste(text) => {
-                let meant = "What was pasted is neither a scenario nor a link to one";
+                let meant = "The pasted text is neither a scenario nor a link to one";
                 let opened = match import::is_meant(&text) {
                     true => import::open(&text),
                     false => Err(meant.into()),
@@ -254,7 +254,7 @@ impl Model {
         let Saving { entry, of, .. } = saving;
         let Some(documents) = of else {
             if !stored {
-                self.refuse(Some("The browser has no room for it".into()));
+                self.refuse(Some("The browser’s storage is full".into()));
             }
             return !stored;
         };
@@ -274,8 +274,8 @@ impl Model {
                 self.notify(Notice {
                     action: Some(("Download", Command::Storage(StorageCommand::Download))),
                     ..Notice::alert(
-                        "This browser does not save your work, or has no room for more: download what you want to keep, \
-                         or remove recent scenarios",
+                        "This browser does not save your work, or its storage is full: download \
+                         what you want to keep, or remove recent scenarios",
                     )
                 });
             }

@@ -116,9 +116,9 @@ impl Pane {
         let (place, text) = describe(&mut self.session, &self.names, &cone);
         let before = before(&mut self.session, &self.names, &cone);
         let after = match cone.after {
-            0 => "nothing follows here".to_string(),
-            1 => "1 follows".to_string(),
-            n => format!("{} follow", text::count(n as u64)),
+            0 => "no events follow here".to_string(),
+            1 => "1 event follows".to_string(),
+            n => format!("{} events follow", text::count(n as u64)),
         };
         self.timeline_state.highlight = Some(ByAddress::new(Highlight {
             key,
@@ -265,7 +265,7 @@ fn describe(session: &mut Session, names: &Names, cone: &Cone) -> (String, Strin
 fn before(session: &mut Session, names: &Names, cone: &Cone) -> String {
     let more = if cone.reaches_back { " and more before" } else { "" };
     let led = match cone.before {
-        0 if cone.reaches_back => "what led here lies before".to_string(),
+        0 if cone.reaches_back => "its causes are earlier".to_string(),
         0 => "nothing led here".to_string(),
         1 => format!("1 event led here{more}"),
         n => format!("{} events led here{more}", text::count(n as u64)),
@@ -284,9 +284,9 @@ fn before(session: &mut Session, names: &Names, cone: &Cone) -> String {
             format!("{timer} of {}", names.of(origin.node))
         }
         EventKind::Invoked(_) => format!("a request of {}", names.of(origin.node)),
-        _ => "what was done to the cluster".to_string(),
+        _ => "an action on the cluster".to_string(),
     };
-    format!("{led}, set off by {by} at {}", text::clock(origin.at))
+    format!("{led}, triggered by {by} at {}", text::clock(origin.at))
 }
 
 /// Whether an event starts a chain of causes: an action or a timer, for example.

@@ -135,7 +135,7 @@ impl Until {
             Ok(WatchResult::Never) => {
                 let limit = text::clock(search.limit);
                 let on = on(search.side);
-                self.result = format!("“{}” does not come true{on} by {limit}.", search.words);
+                self.result = format!("“{}” does not become true{on} by {limit}.", search.words);
             }
             Err(sentence) => self.result = format!("{sentence}."),
         }

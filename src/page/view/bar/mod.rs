@@ -77,7 +77,7 @@ impl MemoView for Bar {
                 <input id="title" class="title quiet-field" aria-label="Title" placeholder="Untitled" title={&self.title}
                     maxlength="120" value={typed("title", self.title.clone())} onchange={title} />
                 if self.edited {
-                    <span class="edited" title="The title is that of a story, and something was changed since">{ "edited" }</span>
+                    <span class="edited" title="This story has been edited">{ "edited" }</span>
                 }
                 { stories(self) }
                 <span class="gap" />

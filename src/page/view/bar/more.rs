@@ -14,8 +14,7 @@ use yew::prelude::*;
 fn rows(dark: bool) -> Vec<Row> {
     let row =
         |icon, name: &'static str, command| Row { icon, name: name.into(), command, class: "" };
-    let (look, name) =
-        if dark { (icons::SUN, "Light colours") } else { (icons::MOON, "Dark colours") };
+    let (look, name) = if dark { (icons::SUN, "Light theme") } else { (icons::MOON, "Dark theme") };
     let views = VIEWS.iter().map(|view| Row {
         // In a wider toolbar these have buttons.
         class: "narrow",

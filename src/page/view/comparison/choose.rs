@@ -121,7 +121,7 @@ fn branch_ids(shown: &ChooserProps) -> Html {
     }
     html! {
         <section aria-labelledby="beside-branch">
-            <h3 id="beside-branch">{ "Another branch of it" }</h3>
+            <h3 id="beside-branch">{ "Another branch" }</h3>
             <ul class="choices">{ for buttons }</ul>
         </section>
     }

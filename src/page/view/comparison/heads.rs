@@ -77,7 +77,7 @@ pub fn head(
             </ul>
             { violations(pane.session.assessments()) }
             <button type="button" class="button plain" title={format!("Close the other scenario, and continue with the {} one", word(side))}
-                aria-label={format!("Keep the {} one alone", word(side))} onclick={keep}>{ icon(icons::EXPAND) }</button>
+                aria-label={format!("Keep only the {} one", word(side))} onclick={keep}>{ icon(icons::EXPAND) }</button>
         </header>
     }
 }

@@ -90,7 +90,7 @@ impl Component for TextEditor {
                     { for state.diagnostics.iter().take(LISTED).map(|it| self.problem(&state, it)) }
                 </ul>
                 <p class="visually-hidden" id="design-keys">
-                    { "Control Space lists completions, and Tab takes one. Press Escape and then Tab to leave." }
+                    { "Control Space lists completions, and Tab accepts one. Press Escape and then Tab to leave." }
                 </p>
                 <p class="visually-hidden" aria-live="polite">{ announcement(&state) }</p>
             </div>
@@ -166,21 +166,23 @@ fn sentence(state: &State, diagnostic: &Diagnostic) -> String {
 fn status(state: &State, shown: &Shown, run: &Callback<Command>) -> Html {
     let errors = state.diagnostics.iter().filter(|it| it.is_error).count();
     let (class, words) = match (errors, &shown.refusal, shown.removed) {
-        (0, Some(refusal), _) => ("is-error", format!("{refusal}. The last valid design runs.")),
+        (0, Some(refusal), _) => {
+            ("is-error", format!("{refusal}. The last valid design is still running."))
+        }
         (0, None, 0) => ("", "Changes run as you type. Ctrl+Space completes.".into()),
         (0, None, 1) => ("is-warning", "A fault or a note was removed with its node.".into()),
         (0, None, count) => {
             ("is-warning", format!("{count} faults and notes were removed with their nodes."))
         }
-        (1, ..) => ("is-error", "1 error. The last valid design runs.".into()),
-        _ => ("is-error", format!("{errors} errors. The last valid design runs.")),
+        (1, ..) => ("is-error", "1 error. The last valid design is still running.".into()),
+        _ => ("is-error", format!("{errors} errors. The last valid design is still running.")),
     };
     let revert = run.reform(|_| Command::Editor(EditorCommand::Revert));
     html! {
         <div class="code-status">
             <p id="design-status" role="status" {class}>{ words }</p>
             if class == "is-error" {
-                <button type="button" class="button" title="Return to the text of the design that runs" onclick={revert}>{ "Revert" }</button>
+                <button type="button" class="button" title="Revert to the text of the running design" onclick={revert}>{ "Revert" }</button>
             }
         </div>
     }

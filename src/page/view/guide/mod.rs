@@ -23,7 +23,7 @@ pub fn hint(guide: &Onboarding, partitioned: bool, linked: bool, run: &Callback<
                     onclick={act(TourCommand::Point(step))}>{ "Show me" }</button>
             }
             if fresh {
-                { " " }<button type="button" class="inline" title="Five things to try, on the page itself"
+                { " " }<button type="button" class="inline" title="Five things to try on this page"
                     onclick={act(TourCommand::Start)}>{ "Take the tour" }</button>
             }
         </>

@@ -68,7 +68,7 @@ fn causes(found: &Comparison) -> Html {
         causes = alone.take(1).collect();
     }
     if causes.is_empty() {
-        return html! { <p>{ "They differ from the start: see the panel “Setup”." }</p> };
+        return html! { <p>{ "They differ from the start: see the Setup panel." }</p> };
     }
     let rows = causes.into_iter().enumerate().map(|(index, (side, at, words))| {
         let only = if side == Side::B { "only here" } else { "only there" };

@@ -63,8 +63,8 @@ pub fn blocks(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
                 }
                 <PartForm key={format!("{part:?}")} part={part.clone()} {form} {times} scenario={snapshot.scenario.clone()} run={run.clone()} />
             } else {
-                <p class="help">{ "Press a block or a link on the stage to change it. Drop a block on another one, \
-                    and it calls that." }</p>
+                <p class="help">{ "Press a block or a link on the stage to change it. Drop one \
+                    block on another to add a call." }</p>
                 <p class="help">
                     <button type="button" class="button" onclick={run.reform(|_: MouseEvent| Command::NewDesign)}>{ "New design" }</button>
                 </p>
@@ -87,9 +87,9 @@ fn block_tools(
     html! {
         <div class="row">
             if !callable.is_empty() {
-                { more("Call", format!("What {name} calls as well"), callable, call) }
+                { more("Call", format!("Add a call from {name}"), callable, call) }
             }
-            <button type="button" class="button" title="Rename (F2, or a double press on the name)"
+            <button type="button" class="button" title="Rename (F2, or double-click the name)"
                 onclick={run.reform(move |_: MouseEvent| Command::Stage(StageCommand::EditName(Some(node))))}>{ "Rename" }</button>
             <button type="button" class="button"
                 onclick={run.reform(move |_: MouseEvent| Command::Design(remove.clone()))}>{ "Remove" }</button>
@@ -165,7 +165,7 @@ fn PartForm(props: &PartFormProps) -> Html {
             { for form.settings.iter().map(row) }
             <div class="switch">
                 <input id="everywhere" type="checkbox" role="switch" checked={*everywhere} onchange={all} />
-                <label for="everywhere">{ format!("Set all {what} alike") }</label>
+                <label for="everywhere">{ format!("Apply to all {what}") }</label>
             </div>
         </>
     }

@@ -50,7 +50,7 @@ pub fn edge(layout: &PanelLayout, run: &Callback<Command>) -> Html {
     });
     html! {
         <div class="side-edge" key="edge" role="separator" tabindex="0" aria-orientation="vertical"
-            aria-label="Width of the panels" title="Drag to make the panels wider; double-click for the usual width"
+            aria-label="Width of the panels" title="Drag to resize the panels; double-click to reset"
             aria-controls={SIDE} aria-valuemin={WIDTHS.0.to_string()} aria-valuemax={WIDTHS.1.to_string()}
             aria-valuenow={layout.width.unwrap_or(USUAL).to_string()}
             {onpointerdown} {onpointermove} {onkeydown} ondblclick={act(PanelCommand::UsualWidth)} />

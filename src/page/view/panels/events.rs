@@ -206,7 +206,7 @@ fn scroller(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     html! {
         <div class="events-scroll" id={page_core::events::SCROLLER} {onscroll}>
             if listing.count == 0 {
-                <p class="help">{ "There are no such events." }</p>
+                <p class="help">{ "No events match." }</p>
             }
             <table role="grid" aria-label="Events" aria-rowcount={(listing.count + 1).to_string()}
                 onkeydown={keys(listing, run)} {onclick} {onmouseover} {onmouseleave}>

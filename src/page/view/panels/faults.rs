@@ -97,7 +97,7 @@ fn several(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     });
     html! {
         <details class="several">
-            <summary>{ "To several nodes at once" }</summary>
+            <summary>{ "To several nodes" }</summary>
             <form {onsubmit}>
                 if listed {
                     <fieldset class="nodes" aria-label="Nodes">{ boxes }</fieldset>
@@ -106,7 +106,7 @@ fn several(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
                         spellcheck="false" placeholder={names_hint} />
                 }
                 <div class="stacked">
-                    <select class="field" aria-label="What is done" title="What is done">
+                    <select class="field" aria-label="Action for these nodes" title="Action for these nodes">
                         { for VERBS.iter().enumerate().map(|(index, (verb, rest))| html! {
                             <option key={*verb} value={*verb} selected={index == 0}>
                                 { format!("{verb} {rest}") }

@@ -18,7 +18,7 @@ const WIDTH: f64 = 304.0;
 pub fn history(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     let history = &snapshot.history;
     if history.rows.is_empty() {
-        return html! { <p class="help">{ "No client has asked for anything yet." }</p> };
+        return html! { <p class="help">{ "No client has sent a request yet." }</p> };
     }
     let rows = history.rows.iter().rev().map(|it| row(it, snapshot, run));
     html! {
@@ -31,7 +31,7 @@ pub fn history(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
                 </p>
             }
             <table class="operations">
-                <caption class="visually-hidden">{ "Operations, the latest first" }</caption>
+                <caption class="visually-hidden">{ "Operations, newest first" }</caption>
                 <thead class="visually-hidden"><tr>
                     <th scope="col">{ "Client" }</th><th scope="col">{ "Operation" }</th>
                     <th scope="col">{ "Outcome" }</th>
@@ -98,7 +98,7 @@ fn row(row: &OperationBar, snapshot: &Snapshot, run: &Callback<Command>) -> Html
     );
     let part = row.part.map(|part| match part {
         Blame::Misplaced => "contradicts the others",
-        Blame::Involved => "leaves it no place",
+        Blame::Involved => "conflicts with it",
     });
     html! {
         <tr key={row.invoked.0} {class} data-operation={row.invoked.0.to_string()}>

@@ -101,7 +101,7 @@ pub fn flights(info: &Info, snapshot: &Snapshot, run: &Callback<Command>) -> Htm
     html! {
         <>
             if rows.is_empty() {
-                <p class="help">{ "No message is in flight." }</p>
+                <p class="help">{ "No messages are in flight." }</p>
             } else {
                 <ul class="flights">{ for rows }</ul>
             }
@@ -150,8 +150,8 @@ fn status(info: &Info, node: &NodeFrame) -> String {
     let state = role.diagram.states.get(usize::from(node.state)).map_or("", |state| state.name);
     match node.status {
         Status::Up => state.to_string(),
-        Status::Paused => format!("{state}, paused: {} events wait", node.waiting),
-        Status::Down => "down; its disk holds what is shown".to_string(),
+        Status::Paused => format!("{state}, paused, events queued: {}", node.waiting),
+        Status::Down => "down; showing what is on its disk".to_string(),
     }
 }
 
@@ -210,7 +210,7 @@ fn chain(heading: &'static str, lines: &[Line], run: &Callback<Command>) -> Html
 pub fn timers(info: &Info, snapshot: &Snapshot) -> Html {
     let Some(node) = snapshot.frame.nodes.get(snapshot.node.index()) else { return html! {} };
     if node.timers.is_empty() {
-        return html! { <p class="help">{ "None is set." }</p> };
+        return html! { <p class="help">{ "No timer is set." }</p> };
     }
     let before = snapshot.past.as_ref().map(|it| &it.node.timers);
     let timers = node.timers.iter().map(|timer| {

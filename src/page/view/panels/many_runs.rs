@@ -21,12 +21,10 @@ pub fn panel(runs: Option<&ChartRuns>, snapshot: &Snapshot, run: &Callback<Comma
     let running = own.filter(|it| it.is_running());
     let help = match (own, runs) {
         (Some(_), _) => "",
-        (None, Some(_)) => {
-            "The scenario has changed. Compare again to see where most runs are now."
-        }
+        (None, Some(_)) => "The scenario has changed. Compare again to update the bands.",
         (None, None) => {
-            "Repeats the same actions with other latencies, timeouts and choices, and shows in the charts where \
-             most runs are."
+            "Reruns the same actions with other seeds, and shows the range of most runs as a band \
+             in the charts."
         }
     };
     html! {
@@ -35,7 +33,7 @@ pub fn panel(runs: Option<&ChartRuns>, snapshot: &Snapshot, run: &Callback<Comma
             if let Some(sentence) = failure { <p class="error">{ sentence }</p> }
             <p class="help" role="status">
                 if bands.is_some() {
-                    { "At each moment, 8 of 10 runs are within the band, and half of them are above the dotted line." }
+                    { "At each moment, 8 of 10 runs are within the band, and the dotted line is the median." }
                 }
             </p>
             if let Some(running) = running {

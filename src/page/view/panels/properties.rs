@@ -83,7 +83,7 @@ fn item(it: &Assessment, snapshot: &Snapshot, run: &Callback<Command>) -> Html {
                     { for reason.map(|reason| html! { <p>{ reason }</p> }) }
                     if snapshot.misplaced.contains(&property.name) {
                         <button type="button" class="go" onclick={history}>
-                            { "See it in the clients’ history" }
+                            { "See it in the client history" }
                         </button>
                     }
                 </div>

@@ -77,7 +77,7 @@ fn spans(waterfall: &Waterfall, snapshot: &Snapshot, run: &Callback<Command>) ->
             <p class="axis" aria-hidden="true">
                 <span>{ "0" }</span><span>{ duration(waterfall.end.since(request.start)) }</span>
             </p>
-            <ol class="spans" aria-label="Spans in the order of the tree">
+            <ol class="spans" aria-label="Spans in tree order">
                 { for waterfall.rows.iter().enumerate().map(row) }
             </ol>
             if waterfall.hidden > 0 {

@@ -85,7 +85,7 @@ fn tools(context: SectionContext<'_>, panel: Panel, title: &str) -> Html {
     };
     let name = panel.name();
     let name = if name == "Chart" { title } else { name };
-    let keep = if pinned { "Take out of Watch" } else { "Keep in Watch" };
+    let keep = if pinned { "Remove from Watch" } else { "Keep in Watch" };
     let at = context.layout.watch.iter().position(|it| *it == panel);
     let last = context.layout.watch.len().saturating_sub(1);
     html! {

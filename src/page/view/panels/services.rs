@@ -31,8 +31,8 @@ pub fn services(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
             </tr>
         }
     };
-    let heads = ["median", "95 % within"].into_iter();
-    let what = if kinds > 1 { "time to answer" } else { "median time to answer" };
+    let heads = ["median", "p95"].into_iter();
+    let what = if kinds > 1 { "latency" } else { "median latency" };
     let sides =
         || html! { <><th scope="col">{ "measured" }</th><th scope="col">{ "here" }</th></> };
     let findings: Vec<String> = all.iter().filter_map(Service::finding).collect();
@@ -49,7 +49,7 @@ pub fn services(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
                 <tbody>{ for all.iter().map(row) }</tbody>
             </table>
             if findings.is_empty() && all.iter().any(is_known) {
-                <p class="help">{ "This run takes about as long as what was measured." }</p>
+                <p class="help">{ "Latencies in this run are close to those measured in production." }</p>
             }
             { for findings.iter().map(|it| html! { <p key={it.clone()} class="finding">{ it }{ "." }</p> }) }
         </>
@@ -63,8 +63,8 @@ pub fn in_words(service: &Service) -> String {
         _ => String::new(),
     });
     match (median.as_str(), high.as_str()) {
-        ("", _) => "No answer yet.".into(),
-        (_, "") => format!("Answers take {median}."),
-        _ => format!("Answers take {median}; slow ones {high}."),
+        ("", _) => "No responses yet.".into(),
+        (_, "") => format!("Median latency is {median}."),
+        _ => format!("Median latency is {median}; p95 is {high}."),
     }
 }

@@ -14,7 +14,7 @@ pub fn situation(snapshot: &Snapshot, silent: bool, run: &Callback<Command>) -> 
             { sentences(snapshot) }
             <label class="choice" title="For screen readers: interesting moments, a few seconds apart">
                 <input type="checkbox" checked={!silent} {onchange} />
-                { "say aloud what happens while the run plays" }
+                { "announce events while the run plays" }
             </label>
         </div>
     }

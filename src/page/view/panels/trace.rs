@@ -16,7 +16,7 @@ const BAR: (f64, f64) = (150.0, 12.0);
 pub fn trace(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     let Some(waterfall) = &snapshot.waterfall else { return html! {} };
     let Some(shown) = waterfall.shown else {
-        return html! { <p class="help">{ "No span has begun yet." }</p> };
+        return html! { <p class="help">{ "No span has started yet." }</p> };
     };
     let onchange = run.reform(|event: Event| Command::Trace(value_of(&event).parse().ok()));
     let choice = |it: &Trace| {
@@ -34,10 +34,10 @@ pub fn trace(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
                 <select id="trace" class="field" {onchange}>{ for waterfall.traces.iter().map(choice) }</select>
             </div>
             <p class="help">
-                { format!("From {}, {} in all.", text::clock(waterfall.from), text::span(length)) }
+                { format!("From {}, {} in total.", text::clock(waterfall.from), text::span(length)) }
             </p>
             <table class="waterfall">
-                <caption class="visually-hidden">{ "Spans in the order of the tree" }</caption>
+                <caption class="visually-hidden">{ "Spans in tree order" }</caption>
                 <colgroup><col /><col class="place" /><col class="lasts" /></colgroup>
                 <thead class="visually-hidden">
                     <tr><th scope="col">{ "Span" }</th><th scope="col">{ "Node" }</th><th scope="col">{ "Time" }</th></tr>

@@ -59,7 +59,7 @@ fn results(table: &FaultTable, act: &Callback<ReviewCommand>) -> Html {
             </p>
             if !table.rows.is_empty() {
                 <p class="help">
-                    { "A cell says in how many seeds a promise broke, and opens that run. " }{ &table.remarks }
+                    { "Each cell shows how many seeds broke a promise, and opens that run. " }{ &table.remarks }
                 </p>
             }
         </>

@@ -63,7 +63,7 @@ fn why(status: &Status, chain: Option<&Chain>, act: &Callback<ReviewCommand>) ->
             if let Some(chain) = chain {
                 <ol class="causes">{ for chain.steps.iter().enumerate().map(step) }</ol>
             } else {
-                <p class="help">{ "Following the violation back to its cause." }</p>
+                <p class="help">{ "Tracing the violation back to its cause." }</p>
                 { job(Job::Why, status, None, act) }
             }
         </section>

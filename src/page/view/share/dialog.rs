@@ -101,9 +101,9 @@ fn walk(page: ShareTab, act: &Callback<ShareCommand>) -> Callback<KeyboardEvent>
 fn result(sharing: &Sharing) -> &'static str {
     match sharing.copied {
         Some((CopyTarget::Trace, false)) => {
-            "Perfetto did not answer: save the file, and open it there"
+            "Perfetto did not respond: save the file, and open it there"
         }
-        Some((_, false)) => "The browser did not allow that to be copied",
+        Some((_, false)) => "The browser blocked copying",
         Some((CopyTarget::Link, true)) => "Link copied",
         Some((CopyTarget::Picture, true)) => "Picture copied",
         Some((CopyTarget::Markdown | CopyTarget::Frame | CopyTarget::Text, true)) => "Copied",
@@ -133,7 +133,7 @@ fn links(
     );
     html! {
         <>
-            <div class="choice" role="radiogroup" aria-label="The link leads to">
+            <div class="choice" role="radiogroup" aria-label="The link opens at">
                 { choice(false, format!("This moment, {}", text::clock(shared.at))) }
                 { choice(true, "The start of the run".into()) }
             </div>
@@ -155,7 +155,7 @@ fn links(
                 <button type="button" class="button" onclick={act.reform(|_| ShareCommand::Scenario)}>
                     { icon(icons::DOWNLOAD) }{ "Save .faultline" }
                 </button>
-                <span class="quiet">{ "The scenario as a text, for a repository." }</span>
+                <span class="quiet">{ "The scenario as text, for a repository." }</span>
             </div>
         </>
     }

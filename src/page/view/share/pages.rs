@@ -49,7 +49,7 @@ pub fn animation(shared: &ShareContent, act: &Callback<ShareCommand>) -> Html {
                 { for saved(shared, "Save animated SVG") }
                 <span class="quiet">{ size(shared) }</span>
             </div>
-            <p class="quiet">{ "It plays wherever pictures are shown, without a script, and repeats. Users who prefer reduced motion see its last moment." }</p>
+            <p class="quiet">{ "It plays in a loop wherever images are shown, and needs no script. Users who prefer reduced motion see its last moment." }</p>
         </>
     }
 }
@@ -68,7 +68,7 @@ pub fn export(sharing: &Sharing, shared: &ShareContent, act: &Callback<ShareComm
     let description = format.map_or("", |format| format.summary);
     let perfetto = format.filter(|it| it.id == "perfetto").map(|_| {
         html! {
-            <button type="button" class="button" title="Opens ui.perfetto.dev beside this page"
+            <button type="button" class="button" title="Opens ui.perfetto.dev in a new tab"
                 disabled={export_file(shared).is_none()} onclick={act.reform(|_| ShareCommand::OpenPerfetto)}>
                 { "Open in Perfetto" }</button>
         }

@@ -173,7 +173,7 @@ impl MemoView for ZoomButtons {
                 <button type="button" class="button plain" aria-label="Fit" disabled={self.fits}
                     title="Show the whole stage (0)"
                     onclick={look(StageCommand::Fit)}>{ icon(icons::ALL) }</button>
-                <button type="button" class="button plain" aria-label="Zoom in" title="Zoom in (+), or Ctrl and the wheel"
+                <button type="button" class="button plain" aria-label="Zoom in" title="Zoom in (+), or Ctrl + scroll"
                     onclick={look(StageCommand::ZoomIn(true))}>{ icon(icons::PLUS) }</button>
             </div>
         }

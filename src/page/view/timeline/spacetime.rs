@@ -70,7 +70,7 @@ pub fn edge(timeline_state: &TimelineState, run: &Callback<Command>) -> Html {
     let percent = |share: f64| ((share * 100.0) as u32).to_string();
     html! {
         <div class="strip-edge" role="separator" tabindex="0" aria-orientation="horizontal"
-            aria-label="Height of the space-time diagram" title="Drag to make the diagram higher; double-click for the usual height"
+            aria-label="Height of the space-time diagram" title="Drag to make the diagram taller; double-click to reset"
             aria-controls={SPACETIME} aria-valuemin={percent(SHARE.0)} aria-valuemax={percent(SHARE.2)}
             aria-valuenow={percent(share)} {onpointerdown} {onpointermove} {onkeydown} ondblclick={usual} />
     }

@@ -34,7 +34,7 @@ pub fn tools(diagram: bool, is_design: bool, here: Option<Side>, run: &Callback<
                 onclick={run.reform(move |_: MouseEvent| turn.clone())}>{ name }</button>
         }
     };
-    let fit = if diagram { "The usual length, at the cursor" } else { "The whole run" };
+    let fit = if diagram { "Default zoom, at the cursor" } else { "The whole run" };
     html! {
         <div class="strip-tools" role="group" aria-label="View of the timeline">
             <span class="choices">

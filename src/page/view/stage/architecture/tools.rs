@@ -27,7 +27,7 @@ pub fn legend() -> Html {
             <li><svg class="architecture" viewBox="0 0 22 14" aria-hidden="true">
                 <circle class="fill-busy" cx="14" cy="7" r="4" />
             </svg>{ "message" }</li>
-            <li title="For a part with fewer than 10 requests a second, of up to 10 s">{ "Rates and p99 of the last second" }</li>
+            <li title="Below 10 requests a second, the window grows to as much as 10 s">{ "Rates and p99 over the last second" }</li>
         </ul>
     }
 }

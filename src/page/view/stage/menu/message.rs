@@ -55,5 +55,5 @@ pub fn body(menu: &Menu, id: MessageId) -> Html {
 fn held(menu: &Menu, id: MessageId) -> String {
     let clogged = [id.to, id.from].into_iter().find(|it| menu.frame.clogged.contains(it));
     let end = clogged.map_or("an end", |it| menu.names.of(it));
-    format!("It has arrived and waits: messages of {end} are held.")
+    format!("It has arrived, but the messages of {end} are being held.")
 }

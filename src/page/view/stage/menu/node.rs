@@ -175,13 +175,13 @@ fn speed(node: &NodeFrame, run: &Callback<Command>) -> Html {
                 { for choices.map(|by| act(&by.to_string(), Action::Slow(vec![id], *by), run)) }
             </div>
             <div class="row">
-                <input class="field mono" aria-label="Time for each event" title="How long the node takes for each event" autocomplete="off"
+                <input class="field mono" aria-label="Processing time per event" title="How long the node takes to process each event" autocomplete="off"
                     spellcheck="false" ~defaultValue={if slow { node.slow } else { SLOW[0] }.to_string()} />
                 <button type="submit" class="button">{ "Slow down" }</button>
             </div>
         </form>
     };
-    let now = if slow { format!("{} an event", node.slow) } else { "full".into() };
+    let now = if slow { format!("{} per event", node.slow) } else { "full".into() };
     group("Speed", now, false, form)
 }
 
@@ -217,7 +217,7 @@ fn clock(node: &NodeFrame, run: &Callback<Command>) -> Html {
             </div>
             <div class="row end">
                 if node.clock.is_some() {
-                    { set("Set right", Some(Offset(0)), Some(Drift(0))) }
+                    { set("Reset clock", Some(Offset(0)), Some(Drift(0))) }
                 }
                 <button type="submit" class="button">{ "Set" }</button>
             </div>

@@ -153,7 +153,7 @@ pub fn batch(argument: &str, cx: &mut Context) -> Result<Vec<Section>, Failure> 
 /// The sections of a text between lines `---`; at least one.
 fn sections(text: &str) -> Vec<Section> {
     let mut sections = vec![Section { text: String::new(), line_offset: 0 }];
-    for (line, line_number) in text.lines().zip(1..) {
+    for (line, line_number) in scenario::lines(text).zip(1..) {
         if line.trim_end() == "---" {
             sections.push(Section { text: String::new(), line_offset: line_number });
         } else if let Some(section) = sections.last_mut() {

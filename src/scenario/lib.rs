@@ -67,6 +67,8 @@ use std::fmt;
 pub use branch::{Branch, BranchId, same_run_until, shared_until};
 pub use differences::{Difference, changes, differences};
 pub use end::{End, Ending};
+#[doc(hidden)]
+pub use line::lines;
 pub use script::ScriptError;
 #[doc(hidden)]
 pub use timed::Grammar;

@@ -19,6 +19,13 @@ pub struct Statement<'a> {
     pub text: Cow<'a, str>,
 }
 
+/// The lines of a text, which end with LF, CR LF, or all with a bare CR. In a text with line feeds, a
+/// stray CR is white space.
+pub fn lines(text: &str) -> impl Iterator<Item = &str> {
+    let bare = !text.trim_end().contains('\n');
+    text.lines().flat_map(move |line| line.split(move |c: char| bare && c == '\r'))
+}
+
 /// The lines of a text that are not empty, with comments. The error says why the text is not allowed.
 pub fn split(text: &str) -> Result<Vec<Statement<'_>>, ScriptError> {
     if text.len() > limits::TEXT_BYTES {
@@ -28,7 +35,7 @@ pub fn split(text: &str) -> Result<Vec<Statement<'_>>, ScriptError> {
         )));
     }
     let mut statements = Vec::new();
-    for (text, line) in text.lines().zip(1..) {
+    for (text, line) in lines(text).zip(1..) {
         let statement = Statement { line, text: text.into() };
         if let Some((at, c)) = text.char_indices().find(|(_, c)| syntax::refused(*c)) {
             let code = u32::from(c);

@@ -103,6 +103,12 @@ title Split brain: the   minority leader cannot commit ";
 }
 
 #[test]
+fn lines_may_end_with_a_bare_carriage_return() {
+    assert_eq!(read(&FULL.replace('\n', "\r")).to_text(), FULL);
+    assert_eq!(read("faultline 1\npattern echo\ntitle One\rline").title, "One line");
+}
+
+#[test]
 fn the_shortest_scenario_is_two_lines() {
     let scenario = read("faultline 1\npattern echo");
     assert_eq!(scenario.to_text(), "faultline 1\npattern echo\nseed 0\nuntil 10s\n");

@@ -43,7 +43,7 @@ proptest! {
         match Scenario::parse(&text, &CATALOG) {
             Ok(scenario) => prop_assert_eq!(read(&scenario.to_text()), scenario),
             Err(error) => {
-                let line = text.lines().nth(error.line as usize - 1).unwrap_or("");
+                let line = crate::lines(&text[..]).nth(error.line as usize - 1).unwrap_or("");
                 prop_assert!(error.column as usize <= line.chars().count() + 1);
                 prop_assert!(error.message.lines().count() == 1 && error.message.len() < 500);
             }

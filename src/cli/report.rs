@@ -13,8 +13,7 @@ pub use crate::compat::{named_status, status};
 
 /// A property and its result, in one line, with the names that the scenario gives to nodes.
 pub fn named_result(assessment: &Assessment, sim: &dyn Sim, scenario: &Scenario) -> String {
-    // Without roles, all other nodes keep the names that are used in scenarios.
-    Labels::new(&[], sim.names(), &scenario.given_names).substitute(&result(assessment))
+    Labels::given(sim.names(), &scenario.given_names).substitute(&result(assessment))
 }
 
 /// A property and its result, in one line.

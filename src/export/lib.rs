@@ -29,6 +29,7 @@ use kernel::ids::RecordId;
 use kernel::narrate::Line;
 use kernel::record::{Record, Records};
 use kernel::time::Time;
+use pattern::labels::Labels;
 use run::Sim;
 use run::syntax::refused;
 use scenario::{End, Ending, Scenario};
@@ -252,6 +253,24 @@ impl<'a> Excerpt<'a> {
                 return Ok(());
             }
         }
+    }
+
+    /// Like [`Excerpt::for_each_line`], with the names that the user gave to nodes.
+    #[doc(hidden)]
+    pub fn for_each_named_line(
+        &mut self,
+        mut visit: impl FnMut(&dyn Sim, &Record, &Line) -> io::Result<()>,
+    ) -> io::Result<()> {
+        if self.scenario.given_names.is_empty() {
+            return self.for_each_line(visit);
+        }
+        let labels = self.given_labels();
+        self.for_each_line(|sim, record, line| visit(sim, record, &labels.line(line)))
+    }
+
+    /// The names that the user gave to nodes.
+    fn given_labels(&self) -> Labels {
+        Labels::given(self.sim.names(), &self.scenario.given_names)
     }
 
     /// Whether it contains an operation of a client.

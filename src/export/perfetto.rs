@@ -16,6 +16,7 @@ use kernel::ids::{NodeId, RecordId};
 use kernel::narrate::Line;
 use kernel::record::{EventKind, Record};
 use kernel::time::Time;
+use pattern::labels::Labels;
 use run::Sim;
 use serde::Serialize;
 
@@ -33,12 +34,13 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     let states = states(excerpt);
     let mut trace = Trace { out, empty: true, open: BTreeMap::new() };
     trace.out.write_all(b"{\"displayTimeUnit\":\"ms\",\"traceEvents\":[\n")?;
-    trace.names(excerpt.sim)?;
+    let labels = excerpt.given_labels();
+    trace.names(excerpt.sim, &labels)?;
     // A state has to be written before the events within it.
     for state in &states {
         trace.state(state)?;
     }
-    excerpt.for_each_line(|sim, record, line| trace.take(sim, record, line))?;
+    excerpt.for_each_named_line(|sim, record, line| trace.take(sim, record, line))?;
     trace.close(excerpt.to())?;
     trace.out.write_all(b"\n]}\n")
 }
@@ -181,7 +183,7 @@ impl Trace<'_> {
         json::value(self.out, &event)
     }
 
-    fn names(&mut self, sim: &dyn Sim) -> io::Result<()> {
+    fn names(&mut self, sim: &dyn Sim, labels: &Labels) -> io::Result<()> {
         let processes = [(CLUSTER, "cluster"), (NETWORK, "network"), (CLIENTS, "clients")];
         let work = (!sim.spans().is_empty()).then_some((WORK, "work"));
         for (process, name) in processes.into_iter().chain(work) {
@@ -189,7 +191,7 @@ impl Trace<'_> {
         }
         for id in sim.names().ids() {
             let track = (CLUSTER, thread(id));
-            self.metadata("thread_name", track, Args::Name { name: sim.names().of(id) })?;
+            self.metadata("thread_name", track, Args::Name { name: &labels.with_name(id) })?;
             self.metadata("thread_sort_index", track, Args::Order { sort_index: thread(id) })?;
         }
         Ok(())

@@ -8,7 +8,6 @@ use std::io::{self, Write};
 
 use super::clocks::Clocks;
 use super::{Excerpt, plain};
-use kernel::ids::Names;
 use serde::Serializer;
 
 /// The regular expression that ShiViz proposes.
@@ -21,24 +20,29 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     writeln!(out, "{PARSER}\n")?;
     let range = excerpt.range();
     let nodes = excerpt.sim.names().0.len();
+    let labels = excerpt.given_labels();
+    // A host is one word. The id keeps names apart that differ only in their spaces.
+    let word = |id| flat(&labels.with_name(id)).replace(char::is_whitespace, "_");
+    let hosts: Vec<String> = excerpt.sim.names().ids().map(word).collect();
     let mut clocks = Clocks::new(excerpt.sim.records(), range, nodes);
-    excerpt.for_each_line(|sim, record, line| {
+    excerpt.for_each_line(|_, record, line| {
         // A lost message is not an event of its receiver, so its sending has no arrival.
         let Some((process, clock)) = clocks.pass(record) else { return Ok(()) };
-        let place = if line.place.contains(' ') { &line.place } else { "" };
+        let is_message = line.place.contains(' ');
+        let line = labels.line(line);
+        let place = if is_message { &line.place } else { "" };
         let gap = if place.is_empty() { "" } else { " " };
         writeln!(out, "{place}{gap}{} at {}", flat(&line.text), line.at)?;
-        let names = sim.names();
-        write!(out, "{} ", host(process, names))?;
+        write!(out, "{} ", host(process, &hosts))?;
         let known = clock.iter().enumerate().filter(|(_, count)| **count > 0);
-        let known = known.map(|(process, count)| (host(process, names), count));
+        let known = known.map(|(process, count)| (host(process, &hosts), count));
         serde_json::Serializer::new(&mut *out).collect_map(known)?;
         writeln!(out)
     })
 }
 
-fn host(process: usize, names: &Names) -> &str {
-    names.0.get(process).map_or(OUTSIDE, |name| name)
+fn host(process: usize, hosts: &[String]) -> &str {
+    hosts.get(process).map_or(OUTSIDE, String::as_str)
 }
 
 /// Removes braces, which the regular expression would take for a clock.

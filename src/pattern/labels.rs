@@ -5,6 +5,7 @@
 //! shown.
 
 use kernel::ids::{Names, NodeId};
+use kernel::narrate::Line;
 
 use crate::declare::Role;
 use crate::dyn_pattern::DynPattern;
@@ -74,6 +75,25 @@ impl Labels {
             rest = &from[length..];
         }
         labelled + rest
+    }
+
+    /// Labels with only the names that the user gave. Other nodes keep the names that scenarios use.
+    #[doc(hidden)]
+    pub fn given(names: &Names, given: &[(String, String)]) -> Labels {
+        Labels::new(&[], names, given)
+    }
+
+    /// The label of the node with this name; any other word is returned as it is.
+    #[doc(hidden)]
+    pub fn of_name<'a>(&'a self, name: &'a str) -> &'a str {
+        self.names.find(name).map_or(name, |id| self.of(id))
+    }
+
+    /// A line with labels instead of names.
+    #[doc(hidden)]
+    pub fn line(&self, line: &Line) -> Line {
+        let place: Vec<&str> = line.place.split(' ').map(|word| self.of_name(word)).collect();
+        Line { place: place.join(" "), text: self.substitute(&line.text), ..line.clone() }
     }
 
     /// The node with the longest name that a text begins with. Names can have several words: `api-v2-0`.

@@ -10,6 +10,7 @@ use crate::{Context, Exit, Failure, metrics, pipe, report, source};
 use export::{Excerpt, jsonl};
 use indicatif::HumanCount;
 use kernel::time::Time;
+use pattern::labels::Labels;
 use pattern::statistics::Statistics;
 use run::Sim;
 use scenario::{End, Ending, Scenario};
@@ -164,8 +165,9 @@ fn print_run(
     for property in sim.assess() {
         writeln!(out, "{}", report::named_result(&property, sim, scenario))?;
     }
+    let labels = Labels::given(sim.names(), &scenario.given_names);
     for sentence in report::remarks(sim, scenario).chain(report::idle(sim, scenario)) {
-        writeln!(out, "{sentence}")?;
+        writeln!(out, "{}", labels.substitute(&sentence))?;
     }
     Ok(())
 }
@@ -199,7 +201,7 @@ pub fn print_warnings(
 
 /// Prints a line for every record.
 fn print_records(mut run: Excerpt, out: &mut dyn Write) -> io::Result<()> {
-    run.for_each_line(|_, _, line| writeln!(out, "{line}"))?;
+    run.for_each_named_line(|_, _, line| writeln!(out, "{line}"))?;
     writeln!(out)
 }
 

@@ -13,6 +13,7 @@ mod idle;
 mod import;
 mod linearizable;
 mod many_runs;
+mod names;
 mod open;
 mod output;
 mod own_pattern;

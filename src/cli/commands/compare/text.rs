@@ -7,6 +7,7 @@ use crate::report;
 use compare::statistics::Unit;
 use compare::{AnswerDifference, Cause, Divergence, NodeDivergence, Side};
 use kernel::time::Duration;
+use pattern::labels::Labels;
 use run::assessment::Assessment;
 use scenario::Difference;
 
@@ -18,17 +19,19 @@ pub fn write(sides: [&ComparedRun; 2], diff: &Differences, out: &mut dyn Write) 
     for (letter, side) in LETTERS.iter().zip(sides) {
         writeln!(out, "{letter}  {}, which ends at {}", side.name, side.until)?;
     }
+    let labels =
+        &[0, 1].map(|side| Labels::given(&diff.names[side], &sides[side].scenario.given_names));
     settings(diff, out)?;
-    actions(diff, out)?;
+    actions(diff, labels, out)?;
     let Differences { runs, until, .. } = diff;
     let Some(first) = &runs.first else {
         writeln!(out, "\nThe runs are the same up to {until}")?;
         return metrics(diff, out);
     };
     writeln!(out, "\nFirst difference at {}", first.at)?;
-    divergence(first, out)?;
+    divergence(first, labels, out)?;
     for (index, it) in runs.nodes.iter().enumerate() {
-        diverged(it, &runs.nodes[..index], out)?;
+        diverged(it, &runs.nodes[..index], labels, out)?;
         if it.chain.is_empty() && !diff.settings.is_empty() {
             writeln!(out, "  because  of different settings")?;
         }
@@ -36,8 +39,13 @@ pub fn write(sides: [&ComparedRun; 2], diff: &Differences, out: &mut dyn Write) 
     if runs.nodes.is_empty() {
         writeln!(out, "\nNo node differs")?;
     }
-    end(diff, out)?;
+    end(diff, labels, out)?;
     metrics(diff, out)
+}
+
+/// The name that either side gives to a node.
+fn label<'a>(labels: &'a [Labels; 2], node: &'a str) -> &'a str {
+    labels.iter().map(|it| it.of_name(node)).find(|it| *it != node).unwrap_or(node)
 }
 
 /// The differences that exist before the runs begin.
@@ -52,13 +60,15 @@ fn settings(diff: &Differences, out: &mut dyn Write) -> io::Result<()> {
 }
 
 /// The actions that only one side has.
-fn actions(diff: &Differences, out: &mut dyn Write) -> io::Result<()> {
+fn actions(diff: &Differences, labels: &[Labels; 2], out: &mut dyn Write) -> io::Result<()> {
     for side in Side::BOTH {
         let mut own = diff.runs.actions.iter().filter(|(of, ..)| *of == side).peekable();
         if own.peek().is_some() {
             writeln!(out, "\nOnly in {}", letter(side))?;
         }
-        own.try_for_each(|(_, at, text)| writeln!(out, "  at {at} {text}"))?;
+        for (_, at, text) in own {
+            writeln!(out, "  at {at} {}", labels[side.index()].substitute(text))?;
+        }
     }
     Ok(())
 }
@@ -67,17 +77,23 @@ fn actions(diff: &Differences, out: &mut dyn Write) -> io::Result<()> {
 fn diverged(
     diverged: &NodeDivergence,
     earlier: &[NodeDivergence],
+    labels: &[Labels; 2],
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    writeln!(out, "\n{}: first difference at {}", diverged.node, diverged.divergence.at)?;
-    divergence(&diverged.divergence, out)?;
+    writeln!(
+        out,
+        "\n{}: first difference at {}",
+        label(labels, &diverged.node),
+        diverged.divergence.at
+    )?;
+    divergence(&diverged.divergence, labels, out)?;
     for (index, Cause { side, line }) in diverged.chain.iter().enumerate() {
         let because = if index == 0 { "because" } else { "" };
-        writeln!(out, "  {because:<7}  {}  {line}", letter(*side))?;
+        writeln!(out, "  {because:<7}  {}  {}", letter(*side), labels[side.index()].line(line))?;
         let begins =
             |it: &&NodeDivergence| it.divergence.lines[side.index()].as_ref() == Some(line);
         if let Some(node) = earlier.iter().find(begins) {
-            writeln!(out, "           and so on, as for {}", node.node)?;
+            writeln!(out, "           and so on, as for {}", label(labels, &node.node))?;
             break;
         }
     }
@@ -85,10 +101,14 @@ fn diverged(
 }
 
 /// The state of each side at the difference.
-fn divergence(divergence: &Divergence, out: &mut dyn Write) -> io::Result<()> {
-    for (letter, line) in LETTERS.iter().zip(&divergence.lines) {
+fn divergence(
+    divergence: &Divergence,
+    labels: &[Labels; 2],
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    for ((letter, line), labels) in LETTERS.iter().zip(&divergence.lines).zip(labels) {
         match line {
-            Some(line) => writeln!(out, "           {letter}  {line}")?,
+            Some(line) => writeln!(out, "           {letter}  {}", labels.line(line))?,
             None => writeln!(out, "           {letter}     (nothing)")?,
         }
     }
@@ -96,18 +116,19 @@ fn divergence(divergence: &Divergence, out: &mut dyn Write) -> io::Result<()> {
 }
 
 /// The statuses of properties, and the responses to clients.
-fn end(diff: &Differences, out: &mut dyn Write) -> io::Result<()> {
+fn end(diff: &Differences, labels: &[Labels; 2], out: &mut dyn Write) -> io::Result<()> {
     let Differences { properties, answers, until, .. } = diff;
     if properties.is_empty() && answers.is_empty() {
         return writeln!(
             out,
-            "\nAt {until} all properties have the same status, and all clients the same answers"
+            "\nAt {until} all properties have the same status, and all clients the same responses"
         );
     }
     writeln!(out, "\nAt {until}")?;
-    properties.iter().try_for_each(|it| status(it, out))?;
+    properties.iter().try_for_each(|it| status(it, labels, out))?;
     for AnswerDifference { client, number, sides } in answers.iter().take(ANSWERS_MAX) {
-        let [a, b] = sides.each_ref().map(|side| side.as_deref().unwrap_or("not asked"));
+        let client = label(labels, client);
+        let [a, b] = sides.each_ref().map(|side| side.as_deref().unwrap_or("no request"));
         writeln!(out, "  {client}, operation {number}\n    A  {a}\n    B  {b}")?;
     }
     match answers.len().saturating_sub(ANSWERS_MAX) {
@@ -142,11 +163,15 @@ fn format_value(value: u64, unit: Unit) -> String {
 }
 
 /// The status of a property on both sides.
-fn status(sides: &[Option<Assessment>; 2], out: &mut dyn Write) -> io::Result<()> {
+fn status(
+    sides: &[Option<Assessment>; 2],
+    labels: &[Labels; 2],
+    out: &mut dyn Write,
+) -> io::Result<()> {
     let id = sides.iter().flatten().next().map_or("", |it| it.property.id);
     writeln!(out, "  {id}")?;
-    for (letter, property) in LETTERS.iter().zip(sides) {
-        let status = property.as_ref().map(report::result);
+    for ((letter, property), labels) in LETTERS.iter().zip(sides).zip(labels) {
+        let status = property.as_ref().map(|it| labels.substitute(&report::result(it)));
         writeln!(out, "    {letter}  {}", status.as_deref().unwrap_or("no such property"))?;
     }
     Ok(())

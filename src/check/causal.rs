@@ -31,7 +31,7 @@ pub enum CausalModel {
 /// Checks a history against a model, and returns the first anomaly.
 pub fn check_history(model: CausalModel, history: &UniqueWrites) -> Result<(), Anomaly> {
     if let Some(read) = history.from_nowhere.first() {
-        let template = "{0} shows what nobody wrote";
+        let template = "{0} returns a value that was never written";
         return Err(Anomaly { name: "ThinAirRead", blame: vec![*read], template });
     }
     let order = CausalOrder::of(history)?;
@@ -64,7 +64,7 @@ impl<'a> CausalOrder<'a> {
             topological_order(history.operations.len(), &edges).map_err(|cycle| Anomaly {
                 name: "CyclicCO",
                 blame: cycle,
-                template: "{*} come each before the next one, and the last before the first",
+                template: "{*} form a cycle in the causal order",
             })?;
         let mut pasts = vec![vec![0; sessions]; positions.len()];
         let mut into: Vec<Vec<usize>> = vec![Vec::new(); positions.len()];
@@ -109,12 +109,12 @@ impl<'a> CausalOrder<'a> {
             (Some(missing), Some(seen)) if !shown.whole => Err(Anomaly {
                 name: "WriteCORead",
                 blame: vec![operation(*seen), operation(missing), read],
-                template: "{2} shows {0}, though {1}, which came after it, is in its past",
+                template: "{2} shows {0}, though {1}, which came after it, is in its causal past",
             }),
             (Some(missing), _) => Err(Anomaly {
                 name: "WriteCOInitRead",
                 blame: vec![operation(missing), read],
-                template: "{1} does not show {0}, though that is in its past",
+                template: "{1} does not show {0}, which is in its causal past",
             }),
         }
     }

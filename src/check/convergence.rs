@@ -32,7 +32,7 @@ pub fn check_history(history: &[Operation], quiet: u32) -> Result<(), Anomaly> {
             return Err(Anomaly {
                 name: "divergence",
                 blame: vec![first, index],
-                template: "{0} and {1} differ, though nobody writes any more",
+                template: "{0} and {1} differ, although writes have stopped",
             });
         }
     }

@@ -436,7 +436,10 @@ impl<S: Clone + Ord> Object<S> {
         let reason = match states.is_empty() {
             true => format!("{description} of {key} was seen to take effect"),
             false => {
-                format!("{description} of {key} cannot be right: {key} was {}", states.join(" or "))
+                format!(
+                    "{description} of {key} is not linearizable: {key} was {}",
+                    states.join(" or ")
+                )
             }
         };
         CheckFailure { why: reason, blame }

@@ -83,13 +83,13 @@ fn event(
     let Some(process) = process(field("process"), names)? else { return Ok(None) };
     let kind = name(field("type")).and_then(|name| Kind::of(&name)).ok_or_else(|| {
         let kind = forms::shown(field("type"));
-        format!("its :type is none of invoke, ok, fail, info, but {kind}")
+        format!("its :type must be invoke, ok, fail or info, not {kind}")
     })?;
     let f = match field("f") {
         Edn::Nil => String::new(),
         f => name(f)
             .filter(|name| !name.contains(char::is_control))
-            .ok_or_else(|| format!("its :f is no name, but {}", forms::shown(f)))?,
+            .ok_or_else(|| format!("its :f must be a name, not {}", forms::shown(f)))?,
     };
     let (key, value) = match key_and_value(field("key"), field("value")) {
         // An operation of unknown outcome may complete with anything, such as an exception.
@@ -106,7 +106,7 @@ fn process(edn: &Edn, names: &mut BTreeMap<String, u64>) -> Result<Option<u64>, 
         Edn::Int(number @ 0..) => return Ok(Some(number.unsigned_abs())),
         Edn::Int(number) => number.to_string(),
         other => name(other).ok_or_else(|| {
-            format!("its :process is no whole number and no name, but {}", forms::shown(other))
+            format!("its :process must be an integer or a name, not {}", forms::shown(other))
         })?,
     };
     let next = UNNUMBERED + 1 + names.len() as u64;
@@ -343,8 +343,8 @@ mod tests {
             ("", "there is no event in it"),
             ("[1]", "line 1: an event is a map, not “1”"),
             ("[{:process 0", "line 1 cannot be read: the text ends in the middle of a value"),
-            ("{}", "line 1: its :type is none of invoke, ok, fail, info, but “nil”"),
-            ("\n{:process 1.5}", "line 2: its :process is no whole number and no name, but “1.5”"),
+            ("{}", "line 1: its :type must be invoke, ok, fail or info, not “nil”"),
+            ("\n{:process 1.5}", "line 2: its :process must be an integer or a name, not “1.5”"),
             (
                 "{:type :invoke :f :read}\n{:type :invoke :f :read}",
                 "line 2 is invoked before line 1 completes, so they need different values of :process",
@@ -356,12 +356,12 @@ mod tests {
             ("{:process 0 :type :invoke}", "line 1: it has no :f"),
             (
                 "{:process 0 :f :read :type :done}",
-                "line 1: its :type is none of invoke, ok, fail, info, but “:done”",
+                "line 1: its :type must be invoke, ok, fail or info, not “:done”",
             ),
             ("{:process 0 :type :invoke :f :frob}", "line 1: the operation “frob” is not known"),
             (
                 "{:process 0 :type :invoke :f \"fr\nob\"}",
-                "line 1: its :f is no name, but “\"fr\\nob\"”",
+                "line 1: its :f must be a name, not “\"fr\\nob\"”",
             ),
             (
                 "{:process 0 :type :invoke :f :cas :value \"1\n2\"}",
@@ -373,23 +373,23 @@ mod tests {
             ),
             (
                 "{:process 0 :type :ok :f :read :value 1}",
-                "line 1 answers process 0, which has not asked",
+                "line 1 completes an operation that process 0 did not invoke",
             ),
             (
                 &[asked, asked].concat(),
-                "line 2: process 0 asks again before it is told what came of line 1",
+                "line 2: process 0 invokes an operation before the one on line 1 completes",
             ),
             (
                 &[asked, "{:process 0 :type :ok :f :read :value 1}"].concat(),
-                "line 2 answers “read”, but line 1 asked for “write”",
+                "line 2 completes “read”, but line 1 invoked “write”",
             ),
             (
                 &[asked, "{:process 0 :type :ok :f :write :value 2}"].concat(),
-                "line 2 answers “write 2”, but line 1 asked for “write 1”",
+                "line 2 completes “write 2”, but line 1 invoked “write 1”",
             ),
             (
                 &[asked, "{:process 0 :type :ok :f :write :key 3 :value 1}"].concat(),
-                "line 2 answers of key 3, but line 1 asked for nil",
+                "line 2 completes key 3, but line 1 invoked key nil",
             ),
         ] {
             assert_eq!(read(text).expect_err(text), sentence);

@@ -44,7 +44,7 @@ pub fn each(
                 forms.pass(1);
             }
             (']' | ')' | '}', _) => {
-                return Err(format!("line {line} cannot be read: there is a “{next}” too many"));
+                return Err(format!("line {line} cannot be read: there is an unmatched “{next}”"));
             }
             _ => {
                 let (value, length) = one(forms.rest).map_err(|it| it.at_line(line))?;
@@ -127,17 +127,18 @@ fn mistake(error: &Error) -> String {
     match error.code {
         Code::UnexpectedEOF => "the text ends in the middle of a value".into(),
         Code::UnmatchedDelimiter(c) => format!("there is a “{c}” in the middle of a value"),
-        Code::HashMapDuplicateKey => "a map has a key twice".into(),
-        Code::SetDuplicateKey => "a set has a value twice".into(),
-        Code::InvalidNumber | Code::InvalidRadix(_) => "there is no such number".into(),
-        Code::InvalidKeyword => "a colon has no name behind it".into(),
-        Code::InvalidTag => "a # stands before what is no tag".into(),
-        Code::InvalidChar => "there is no such character as behind a \\".into(),
+        Code::HashMapDuplicateKey => "a map has a duplicate key".into(),
+        Code::SetDuplicateKey => "a set has a duplicate value".into(),
+        Code::InvalidNumber | Code::InvalidRadix(_) => "a number is malformed".into(),
+        Code::InvalidKeyword => "a colon is not followed by a name".into(),
+        Code::InvalidTag => "a # is not followed by a tag".into(),
+        Code::InvalidChar => "an unknown character name follows a \\".into(),
         Code::InvalidEscape => {
-            "a text has a \\ that stands before none of t, r, n, b, f, u, \\ and the quotation mark"
+            "a string has an invalid escape: \\ must be followed by t, r, n, b, f, u, \\ or a \
+             quotation mark"
                 .into()
         }
-        _ => "it is not in Clojure's notation".into(),
+        _ => "it is not valid EDN".into(),
     }
 }
 
@@ -277,13 +278,13 @@ mod tests {
         for (text, sentence) in [
             ("[{:a", "line 1 cannot be read: the text ends in the middle of a value"),
             ("[{:a 1}\n", "line 1 cannot be read: its “[” is never closed"),
-            ("{}\n]", "line 2 cannot be read: there is a “]” too many"),
-            ("{}\n{:a 1 :a 2}", "line 2 cannot be read: a map has a key twice"),
+            ("{}\n]", "line 2 cannot be read: there is an unmatched “]”"),
+            ("{}\n{:a 1 :a 2}", "line 2 cannot be read: a map has a duplicate key"),
             ("{:a\n[}", "line 2 cannot be read: there is a “}” in the middle of a value"),
             (
                 "{:a \"\\q\"}",
-                "line 1 cannot be read: a text has a \\ that stands before none of t, r, n, b, f, u, \\ \
-                 and the quotation mark",
+                "line 1 cannot be read: a string has an invalid escape: \\ must be followed by t, r, n, \
+                 b, f, u, \\ or a quotation mark",
             ),
             ("[{\"a\": 1},\n{\"b\" 2}]", "line 2 cannot be read: it is not JSON (expected `:`)"),
             ("[{\"a\": 1}, {", "line 1 cannot be read: the text ends in the middle of a value"),

@@ -45,7 +45,7 @@ fn event(text: &str, line: usize) -> Result<Option<Event>, String> {
     };
     let Some(kind) = Kind::of(kind) else {
         // Other messages may have a colon in the same place.
-        let other = format!("“:{kind}” is none of :invoke, :ok, :fail, :info");
+        let other = format!("“:{kind}” is not one of :invoke, :ok, :fail, :info");
         return if number.is_some() { Err(other) } else { Ok(None) };
     };
     let process = match (process, number) {
@@ -139,8 +139,8 @@ mod tests {
                 " - 0 :invoke :cas [3",
                 "line 1: cannot be read: the text ends in the middle of a value",
             ),
-            (" - 0 :ok :read 3", "line 1 answers process 0, which has not asked"),
-            (" - 0 :okay :read 3", "line 1: “:okay” is none of :invoke, :ok, :fail, :info"),
+            (" - 0 :ok :read 3", "line 1 completes an operation that process 0 did not invoke"),
+            (" - 0 :okay :read 3", "line 1: “:okay” is not one of :invoke, :ok, :fail, :info"),
             (" - x0 :ok :read 3", "line 1: there is no process “x0”"),
         ] {
             assert_eq!(read(text).expect_err(text), sentence);

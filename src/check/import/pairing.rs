@@ -138,8 +138,8 @@ impl Pairing {
             }
             (Kind::Invoke, Some(Recorded { line: before, .. })) => {
                 return Err(format!(
-                    "line {line}: process {process} asks again before it is told what came of \
-                     line {before}"
+                    "line {line}: process {process} invokes an operation before the one on \
+                     line {before} completes"
                 ));
             }
             (kind, None) if is_transaction(&event.value) => {
@@ -177,7 +177,7 @@ pub(super) fn invocation_lines(recorded: &[Recorded]) -> Result<Vec<usize>, Stri
 fn without_invocation(line: usize, process: u64) -> String {
     match process {
         UNNUMBERED.. => format!("line {line} completes an operation that was not invoked"),
-        _ => format!("line {line} answers process {process}, which has not asked"),
+        _ => format!("line {line} completes an operation that process {process} did not invoke"),
     }
 }
 
@@ -206,7 +206,7 @@ impl Recorded {
         let asked = self.line;
         if f != self.f {
             return Err(format!(
-                "line {line} answers “{f}”, but line {asked} asked for “{}”",
+                "line {line} completes “{f}”, but line {asked} invoked “{}”",
                 self.f
             ));
         }
@@ -215,13 +215,13 @@ impl Recorded {
                 if key != self.key {
                     let own = &self.key;
                     return Err(format!(
-                        "line {line} answers of key {key}, but line {asked} asked for {own}"
+                        "line {line} completes key {key}, but line {asked} invoked key {own}"
                     ));
                 }
                 if !self.allows(&value) {
                     let (own, f) = (&self.asked, if f.is_empty() { "txn" } else { &f });
                     return Err(format!(
-                        "line {line} answers “{f} {value}”, but line {asked} asked for “{f} {own}”"
+                        "line {line} completes “{f} {value}”, but line {asked} invoked “{f} {own}”"
                     ));
                 }
                 Completion::Ok(value)

@@ -53,7 +53,7 @@ pub fn check(bank: Bank, recorded: &[Recorded]) -> Result<Report, String> {
         }
     }
     match (expected, bank.total) {
-        (None, _) => report.notes.push("no read was answered, so nothing could be wrong".into()),
+        (None, _) => report.notes.push("no read succeeded, so there was nothing to check".into()),
         (Some(total), None) => {
             report.notes.push(format!("the total is taken to be {total}, as in the first read"));
         }

@@ -53,12 +53,12 @@ pub fn check(recorded: &[Recorded]) -> Result<Report, String> {
         if !matches!(seen, Value::Number(seen) if (lowest..=highest).contains(seen)) {
             let line = it.answered;
             report.add_anomaly("wrong-count", &[line], || {
-                format!("line {line} read {seen}, where {lowest} to {highest} is right")
+                format!("line {line} read {seen}, expected {lowest} to {highest}")
             });
         }
     }
     if reads == 0 {
-        report.notes.push("no read was answered, so nothing could be wrong".into());
+        report.notes.push("no read succeeded, so there was nothing to check".into());
     }
     Ok(report)
 }

@@ -275,7 +275,7 @@ fn caveats<'a>(
     let caveats = [
         (
             !any(|it| it.accesses.iter().any(|access| !access.writes)),
-            "no committed transaction read anything, so nothing could be wrong",
+            "no committed transaction read anything, so there was nothing to check",
         ),
         (
             asks(ClientOrder::Process) && any(|it| it.process == UNNUMBERED),

@@ -139,7 +139,7 @@ fn add_reads<'a>(
         let mut seen: Vec<&Value> = match access.value {
             Value::List(seen) => seen.iter().collect(),
             Value::Nil => Vec::new(),
-            other => return Err(format!("{reader} read {other} for {name}, which is no list")),
+            other => return Err(format!("{reader} read {other} for {name}, which is not a list")),
         };
         if isolation == ReadUncommitted {
             // Elements that may have been rolled back say nothing about the order of the others.
@@ -165,7 +165,7 @@ fn add_reads<'a>(
         } else {
             anomalies.add("internal", ReadUncommitted, &[reader], || {
                 let own = Value::list(own.appended.iter().map(|it| (*it).clone()));
-                format!("{reader} appended {own} to {name}, then read a list that does not end so")
+                format!("{reader} appended {own} to {name}, then read a list that does not end with that")
             });
         }
         key.reads.push(Read { by, seen, external });

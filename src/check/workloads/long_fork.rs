@@ -28,7 +28,7 @@ pub fn check(recorded: &[Recorded]) -> Result<Report, String> {
         for access in it.accesses.iter().filter(|access| access.writes) {
             if let Some(first) = written.insert(access.key, line) {
                 let key = access.key;
-                return Err(format!("line {line} writes {key}, as line {first} has"));
+                return Err(format!("line {line} writes {key}, which duplicates line {first}"));
             }
         }
         if it.end == End::Committed {
@@ -58,7 +58,9 @@ pub fn check(recorded: &[Recorded]) -> Result<Report, String> {
         }
     }
     if groups.keys().all(|keys| keys.len() < 2) {
-        report.notes.push("no read of several keys was answered, so nothing could be wrong".into());
+        report
+            .notes
+            .push("no read of several keys succeeded, so there was nothing to check".into());
     }
     Ok(report)
 }

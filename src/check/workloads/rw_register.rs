@@ -99,7 +99,9 @@ fn writes<'a>(all: &[Transaction<'a>]) -> Result<Registers<'a>, String> {
             let (key, value) = (access.key, access.value);
             let intermediate = !later.insert(key);
             if *value == Value::Nil {
-                return Err(format!("{it} writes nil to {key}, which registers begin with"));
+                return Err(format!(
+                    "{it} writes nil to {key}, which is the initial value of registers"
+                ));
             }
             let version = registers.entry(key).or_default().entry(value).or_default();
             let first = version.writer.map(|first| &all[first as usize]);

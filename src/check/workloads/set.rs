@@ -18,7 +18,7 @@ pub fn check_final_read(recorded: &[Recorded]) -> Result<Report, String> {
     only(recorded, &["add", "read"])?;
     let mut report = Report::of(recorded);
     let Some((read, seen)) = reads(recorded).max_by_key(|(read, _)| read.invoked) else {
-        report.unknown = Some("no read was answered".into());
+        report.unknown = Some("no read succeeded".into());
         return Ok(report);
     };
     let line = read.answered;
@@ -58,7 +58,7 @@ pub fn check_all_reads(recorded: &[Recorded]) -> Result<Report, String> {
     for add in recorded.iter().filter(|it| it.f == "add") {
         if let Some(first) = all.entry(&add.asked).or_default().add.replace(add) {
             let (line, first, element) = (add.line, first.line, &add.asked);
-            return Err(format!("line {line} adds {element}, as line {first} has"));
+            return Err(format!("line {line} adds {element}, which duplicates line {first}"));
         }
     }
     // The reads are in the order of their invocations.

@@ -92,7 +92,7 @@ fn anomalies_of_transactions_have_the_names_of_the_literature() {
         }
     }
     let twice = transactions(&["[:append :x 1]", "[:append :x 1]"]);
-    let sentence = "line 4 appends 1 to x, as line 2 has".to_string();
+    let sentence = "line 4 appends 1 to x, which duplicates line 2".to_string();
     assert_eq!(list_append::check(&twice), Err(sentence));
 }
 

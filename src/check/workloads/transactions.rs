@@ -54,7 +54,9 @@ pub fn supersedes(
 ) -> Result<bool, String> {
     match first {
         Some(_) if it.end == End::Aborted => Ok(false),
-        Some(first) if first.end != End::Aborted => Err(format!("{it} {what}, as {first} has")),
+        Some(first) if first.end != End::Aborted => {
+            Err(format!("{it} {what}, which duplicates {first}"))
+        }
         _ => Ok(true),
     }
 }
@@ -88,7 +90,7 @@ fn transaction<'a>(
         Completion::Unknown => (End::Unknown, &recorded.asked),
     };
     let line = recorded.answered;
-    let expected = || format!("line {line}: “{value}” is no transaction of r and {}", writes[0]);
+    let expected = || format!("line {line}: “{value}” is not a transaction of r and {}", writes[0]);
     let Value::List(parts) = value else { return Err(expected()) };
     let access = |part: &'a Value| {
         let Value::List(part) = part else { return Err(expected()) };

@@ -17,23 +17,23 @@ use check::workloads::bank::Bank;
 use check::workloads::isolation::{Analysis, ConsistencyModel, Evidence};
 use check::workloads::{Anomaly, Report, bank, counter, list_append, long_fork, rw_register, set};
 
-/// Checks transactions and other histories of Jepsen's tests
+/// Checks transactional and other Jepsen histories
 #[derive(clap::Args)]
 #[command(long_about = DESCRIPTION, after_help = NOTES)]
 pub struct Args {
     /// A file with a history, or -
     #[arg(value_name = "FILE|-")]
     file: String,
-    /// What the clients did: one of the models below
+    /// The workload: one of the models below
     #[arg(long, hide_possible_values = true, value_parser = flags::one_of(MODELS, |it| it.0))]
     model: &'static (&'static str, Checker),
-    /// What the database promises of its transactions, separated by commas; default: serializable
+    /// The consistency models to check, separated by commas; default: serializable
     #[arg(long, value_name = "LIST", value_parser = consistency_models)]
     consistency_models: Option<ConsistencyModels>,
     /// The sum of all accounts of a bank; default: that of the first read
     #[arg(long, value_name = "NUMBER", value_parser = total)]
     total: Option<i64>,
-    /// Lets the accounts of a bank be negative
+    /// Allows negative balances in a bank
     #[arg(long)]
     overdraft: bool,
     /// Prints one JSON object
@@ -43,7 +43,7 @@ pub struct Args {
 
 const DESCRIPTION: &str = r"
 Reads Jepsen's events, in Clojure's notation or in JSON, and prints `valid` or `invalid`, how
-many operations were checked, and what is wrong, with the lines where it shows. For example
+many operations were checked, and what is wrong, with the lines that show it. For example
 
     printf '%s\n' '{:process 0 :type :invoke :f :txn :value [[:r :x nil] [:append :y 1]]}' \
         '{:process 1 :type :invoke :f :txn :value [[:r :y nil] [:append :x 1]]}' \
@@ -261,7 +261,7 @@ impl CheckSummary {
 impl fmt::Display for CheckSummary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let operations = if self.operations == 1 { "operation" } else { "operations" };
-        writeln!(f, "{}: {} {operations} judged", self.verdict, self.operations)?;
+        writeln!(f, "{}: {} {operations} checked", self.verdict, self.operations)?;
         if let Some(ModelResults { consistency_models, violated, unproven, .. }) = &self.models {
             for model in consistency_models {
                 let result = match (violated.contains(model), unproven.contains(model)) {

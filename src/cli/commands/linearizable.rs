@@ -22,10 +22,10 @@ pub struct Args {
     /// A file with a history, or -
     #[arg(value_name = "FILE|-")]
     file: String,
-    /// What the store is: one of the models below
+    /// The data type: one of the models below
     #[arg(long, hide_possible_values = true, value_parser = flags::one_of(MODELS, |it| it.name))]
     model: &'static Model,
-    /// How the history is written: one of the formats below
+    /// The history's format: one of the formats below
     #[arg(long, hide_possible_values = true, value_parser = flags::one_of(FORMATS, |it| it.0))]
     format: &'static (&'static str, Read),
     /// The initial value of registers, if it is not the format's: a number, nil, or a text
@@ -71,7 +71,7 @@ Formats:
                 register, registers begin with 0; keys of jepsen.independent are checked one by one
     jepsen-log  lines of an early Jepsen's log; a failed compare-and-set saw another value, a read
                 of nil saw none, registers begin with none
-    kv-log      Porcupine's maps with a :key; keys begin with an empty text
+    kv-log      Porcupine's maps with a :key; keys start as an empty string
 
 Events of the process :nemesis are skipped. Anything else that cannot be read is an error,
 reported with its line. The exit status is 1 if the history is not linearizable, or if that is
@@ -208,7 +208,7 @@ fn check_operations(model: &Model, history: &History) -> Result<(), String> {
         let known: Vec<_> = known.iter().map(|it| it.name).collect();
         let (asked, known) = (&unknown.call, known.join(", "));
         return Err(format!(
-            "line {line} asks for “{asked}”, which is not an operation of the model {model}, but of {known}"
+            "line {line} invokes “{asked}”, which is not an operation of the model {model}, but of {known}"
         ));
     }
     Ok(())
@@ -223,9 +223,9 @@ fn notes(verdict: &CheckResult, history: &[Operation]) -> Vec<String> {
             _ => None,
         },
         _ if history.is_empty() => Some("there is no operation of a client in the history".into()),
-        _ if count_checked(history) == 0 => {
-            Some("no operation took effect or returned a value, so nothing could be wrong".into())
-        }
+        _ if count_checked(history) == 0 => Some(
+            "no operation took effect or returned a value, so there was nothing to check".into(),
+        ),
         _ => None,
     };
     note.into_iter().collect()
@@ -248,7 +248,7 @@ fn explain_dequeue(found: &Counterexample, history: &[Operation]) -> Option<Stri
         let enqueues = same.clone().filter(|it| it.call == call && it.invoked < culprit.returned);
         match enqueues.count() {
             0 => return Some(format!("nobody had enqueued {value}")),
-            1 if gone.contains(&value) => return Some(format!("{value} was dequeued before")),
+            1 if gone.contains(&value) => return Some(format!("{value} was already dequeued")),
             _ => {}
         }
     }
@@ -269,7 +269,7 @@ fn explain_set_read(found: &Counterexample, history: &[Operation]) -> Option<Str
         let Call::Add(element) = &add.call else { continue };
         of_a_set = true;
         if add.matters() && add.returned < read.invoked && !seen.contains(element) {
-            return Some(format!("the read lacks {element}, which was added before it began"));
+            return Some(format!("the read is missing {element}, which was added before it began"));
         }
         if add.matters() && add.invoked < read.returned {
             unexplained.remove(element);
@@ -290,7 +290,7 @@ fn describe_progress(reached: &SearchProgress) -> String {
         1 => String::new(),
         _ => format!("{decided} of {objects} keys are linearizable; of the others, "),
     };
-    format!("{steps} steps: {keys}{ordered} of {returned} answers are explained")
+    format!("{steps} steps: {keys}{ordered} of {returned} responses are explained")
 }
 
 fn value(text: &str) -> Value {
@@ -306,8 +306,8 @@ fn describe_counts(history: &[Operation]) -> String {
     let judged = count_checked(history);
     let some = if judged == 1 { "1 operation".into() } else { format!("{judged} operations") };
     match history.len() - judged {
-        0 => format!("{some} judged"),
-        others => format!("{some} judged; {others} say nothing: failed, or read without an answer"),
+        0 => format!("{some} checked"),
+        others => format!("{some} checked; {others} skipped: failed, or read without a response"),
     }
 }
 

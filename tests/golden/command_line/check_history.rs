@@ -21,7 +21,7 @@ const LISTS: [&str; 2] = ["--model", "list-append"];
 #[test]
 fn a_valid_history_is_called_so() {
     let right = SKEW.replace(":r :y []", ":r :y [1]");
-    let told = "valid: 2 operations judged\nconsistency model serializable: holds\n";
+    let told = "valid: 2 operations checked\nconsistency model serializable: holds\n";
     assert_eq!(judged(&LISTS, &right), (Some(0), told.into(), String::new()));
     let (status, out, _) = judged(&[&LISTS[..], &["--json"]].concat(), &right);
     let expected = r#"{"verdict":"valid","operations":2,"anomalies":[],"notes":[],"consistency_models":["serializable"],"violated":[],"unproven":[],"violated_variants":[],"remarks":[]}"#;
@@ -32,7 +32,7 @@ fn a_valid_history_is_called_so() {
 fn of_an_invalid_one_the_cycle_is_told() {
     let (status, out, err) = judged(&LISTS, SKEW);
     let expected = "\
-invalid: 2 operations judged
+invalid: 2 operations checked
 consistency model serializable: violated
 G2-item: line 3 read x before line 4 appended 1 to it; line 4 read y before line 3 appended 1 to it: \
                     so each of them would come before itself
@@ -79,7 +79,7 @@ const STALE: &str = "\
 #[test]
 fn what_only_real_time_shows_is_a_remark_unless_the_model_is_strict() {
     let expected = "\
-valid: 2 operations judged
+valid: 2 operations checked
 consistency model serializable: holds
 remark: the history is not strict-serializable
   G-single-realtime: line 4 read x before line 2 appended 7 to it; line 2 completed before line 4 \
@@ -115,9 +115,11 @@ fn transactions_need_no_process_no_invocation_and_no_line_of_their_own() {
 fn a_history_that_tests_nothing_says_so() {
     let (status, out, _) = judged(&LISTS, &SKEW.replace(":ok", ":fail"));
     assert_eq!(status, Some(0));
-    assert!(out.ends_with("no committed transaction read anything, so nothing could be wrong\n"));
+    assert!(
+        out.ends_with("no committed transaction read anything, so there was nothing to check\n")
+    );
     let expected =
-        "unknown: 0 operations judged\nnote: there is no operation of a client in the history\n";
+        "unknown: 0 operations checked\nnote: there is no operation of a client in the history\n";
     assert_eq!(judged(&LISTS, "[]"), (Some(1), expected.into(), String::new()));
 }
 
@@ -131,9 +133,9 @@ fn a_bank_has_one_total() {
     };
     let history = read(r#"{"0":12,"1":-2}"#);
     let bank = |args: &[&str]| judged(&[&["--model", "bank"], args].concat(), &history);
-    assert_eq!(bank(&["--total", "10", "--overdraft"]).1, "valid: 1 operation judged\n");
+    assert_eq!(bank(&["--total", "10", "--overdraft"]).1, "valid: 1 operation checked\n");
     let expected = "\
-invalid: 1 operation judged
+invalid: 1 operation checked
 negative-balance: line 2 read -2 for the balance of account 1
 wrong-total: line 2 read a total of 10, not 11
 ";
@@ -149,7 +151,7 @@ fn mistakes_are_one_sentence() {
             "Expected --model and one of list-append, rw-register, bank, counter, set, set-full, \
              long-fork",
         ),
-        (&LISTS, "{}", "-: line 1: its :type is none of invoke, ok, fail, info, but “nil”"),
+        (&LISTS, "{}", "-: line 1: its :type must be invoke, ok, fail or info, not “nil”"),
         (
             &["--model", "set", "--consistency-models", "serializable"],
             "",

@@ -20,7 +20,7 @@ const REGISTER: [&str; 5] = ["-", "--model", "register", "--format", "edn"];
 #[test]
 fn a_history_that_is_linearizable_is_called_so() {
     let right = STALE.replace(":value 0}", ":value 1}");
-    let told = "linearizable: 2 operations judged\n";
+    let told = "linearizable: 2 operations checked\n";
     assert_eq!(judged(&REGISTER, &right), (Some(0), told.into(), String::new()));
     // Half-written files begin like this in some editors, and other systems write JSON.
     assert_eq!(judged(&REGISTER, &["\u{feff}", &right].concat()).1, told);
@@ -28,8 +28,7 @@ fn a_history_that_is_linearizable_is_called_so() {
                    {"process":0,"type":"ok","f":"write","value":1},
                    {"process":1,"type":"invoke","f":"read","value":null},
                    {"process":1,"type":"ok","f":"read","value":null}]"#;
-    let told =
-        "linearizable: 1 operation judged; 1 say nothing: failed, or read without an answer\n";
+    let told = "linearizable: 1 operation checked; 1 skipped: failed, or read without a response\n";
     for format in ["edn", "json"] {
         let args = ["-", "--model", "register", "--format", format];
         assert_eq!(judged(&args, json), (Some(0), told.into(), String::new()));
@@ -48,7 +47,7 @@ fn keys_in_values_are_told_apart() {
                  {:process 0, :type :ok, :f :write, :value [7 1]}\n";
     let args = ["-", "--model", "kv", "--format", "edn"];
     let right = [write, &read(7, 1), &read(8, 0)].concat();
-    assert_eq!(judged(&args, &right).1, "linearizable: 3 operations judged\n");
+    assert_eq!(judged(&args, &right).1, "linearizable: 3 operations checked\n");
     let (status, out, _) = judged(&args, &[write, &read(7, 0)].concat());
     assert_eq!(status, Some(1));
     assert!(out.contains("cannot be placed: read 0 of key 7 by process 1"), "{out}");
@@ -68,7 +67,7 @@ fn a_search_that_is_too_long_says_how_far_it_came() {
     let args = [&REGISTER[..], &["--steps", "5000"]].concat();
     let (status, out, err) = judged(&args, &history);
     let expected =
-        "unknown after 5000 steps: 39 of 40 answers are explained\n70 operations judged\n";
+        "unknown after 5000 steps: 39 of 40 responses are explained\n70 operations checked\n";
     assert_eq!((status, out.as_str(), err.as_str()), (Some(1), expected, ""));
     let (_, out, _) = judged(&[&args[..], &["--json"]].concat(), &history);
     let expected = r#"{"verdict":"unknown","operations":70,"judged":70,"reached":{"steps":5000,"answers":40,"explained":39}}"#;
@@ -83,7 +82,7 @@ not linearizable: first operation that cannot be placed: read 0 by process 1 (in
                     returned at event 3)
 the longest order that the model explains takes 1 of 2 operations; the last that changes anything \
                     is write 1 by process 0 (invoked at event 0, returned at event 1)
-2 operations judged
+2 operations checked
 ";
     assert_eq!((status, out.as_str(), err.as_str()), (Some(1), expected, ""));
 }
@@ -161,7 +160,7 @@ fn a_history_in_which_nothing_happened_is_linearizable_with_a_note() {
     ] {
         let (status, out, _) = judged(&REGISTER, &history);
         assert_eq!(status, Some(0));
-        assert!(out.starts_with("linearizable: 0 operations judged"), "{out}");
+        assert!(out.starts_with("linearizable: 0 operations checked"), "{out}");
         assert!(out.contains(&format!("\nnote: {note}")), "{out}");
     }
 }
@@ -179,9 +178,9 @@ fn a_note_says_what_is_wrong_with_a_queue_or_a_set() {
             "enqueue 1,enqueue 2,dequeue 2,dequeue 1",
             "in that order, 1 is still at the head of the queue",
         ),
-        ("queue", "enqueue 1,dequeue 1,dequeue 1", "1 was dequeued before"),
+        ("queue", "enqueue 1,dequeue 1,dequeue 1", "1 was already dequeued"),
         ("queue", "enqueue 1,dequeue 7", "nobody had enqueued 7"),
-        ("set", "add 1,read nil", "the read lacks 1, which was added before it began"),
+        ("set", "add 1,read nil", "the read is missing 1, which was added before it began"),
         ("set", "add 1,read #{1 7}", "the read contains 7, which nobody had added"),
     ] {
         let events = |operation: &str| {
@@ -213,7 +212,7 @@ fn mistakes_are_one_sentence() {
             "There is no format “xml”; expected one of edn, json, jepsen-log, kv-log",
         ),
         (&REGISTER, "", "-: there is no event in it"),
-        (&REGISTER, "{}", "-: line 1: its :type is none of invoke, ok, fail, info, but “nil”"),
+        (&REGISTER, "{}", "-: line 1: its :type must be invoke, ok, fail or info, not “nil”"),
         (
             &REGISTER,
             "[{:process",
@@ -222,7 +221,7 @@ fn mistakes_are_one_sentence() {
         (
             &REGISTER,
             "\n{:process 0 :type :invoke :f :append :value 1}",
-            "-: line 2 asks for “append 1”, which is not an operation of the model register, but of kv",
+            "-: line 2 invokes “append 1”, which is not an operation of the model register, but of kv",
         ),
         (
             &["-", "--model", "register", "--format", "edn", "--steps", "x"],

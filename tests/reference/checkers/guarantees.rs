@@ -320,7 +320,7 @@ fn the_patterns_of_causal_consistency_have_their_names() {
         (
             "WriteCORead",
             "read 1 of x by c2 shows write 1 of x by c0, though write 2 of x by c1, which came \
-             after it, is in its past"
+             after it, is in its causal past"
                 .into()
         )
     );
@@ -328,7 +328,7 @@ fn the_patterns_of_causal_consistency_have_their_names() {
     let history = in_order([read(0, 2), write(0, 1), read(1, 1), write(1, 2)]);
     let (name, sentence) = consistency(&history);
     assert_eq!(name, "CyclicCO");
-    assert!(sentence.ends_with(" come each before the next one, and the last before the first"));
+    assert!(sentence.ends_with(" form a cycle in the causal order"));
     assert_eq!(sentence.matches(" of x by ").count(), 4, "{sentence}");
     // Each of two clients sees its own write replace the other's. This is allowed unless replicas
     // have to converge.

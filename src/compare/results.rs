@@ -85,7 +85,7 @@ fn operations(sim: &dyn Sim, client: &str) -> Vec<String> {
             let answer = operation.answer.as_ref().filter(|(record, _)| record.0 < known);
             match answer {
                 Some((_, outcome)) => format!("{}: {outcome}", operation.call),
-                None => format!("{}: no answer yet", operation.call),
+                None => format!("{}: no response yet", operation.call),
             }
         })
         .collect()

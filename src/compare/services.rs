@@ -81,7 +81,7 @@ impl Service {
             ),
             false => format!(
                 "{who} longer in this run: the design lacks something that saves time, such as a cache, more workers, \
-                 or calls at the same time"
+                 or parallel calls"
             ),
         })
     }

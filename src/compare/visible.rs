@@ -101,7 +101,7 @@ fn answers(sim: &dyn Sim, client: &str) -> Vec<(Time, &'static str)> {
         let answer = operation.answer.as_ref().filter(|(record, _)| record.0 < known);
         match answer {
             Some((record, outcome)) => (records[record.index()].at, word(outcome)),
-            None => (Time::NEVER, "no answer yet"),
+            None => (Time::NEVER, "no response yet"),
         }
     });
     first_answer_difference.collect()

@@ -85,7 +85,7 @@ const UNAVAILABLE: Column = Column::time(
 
 const CATCH_UP: Column = Column::count(
     "Messages to catch up",
-    "How many messages a follower receives, after it was down for 20 s, until it has all that was committed. This shows \
+    "How many messages a follower receives, after it was down for 20 s, until it has every committed entry. This shows \
      whether the implementation sends entries in batches, which every one of the protocols allows",
     catch_up,
 )
@@ -199,8 +199,7 @@ fn catch_up(pattern: &'static Entry, seed: Seed) -> Result<Measurement, String> 
             return Err(format!("A follower of {} does not catch up", pattern.info.name));
         }
     }
-    let text =
-        format!("{} has all that was committed before it came back.", sim.names().of(server));
+    let text = format!("{} has every entry committed before it came back.", sim.names().of(server));
     scenario.note(sim.now(), Some(server), &text)?;
     scenario.until = sim.now() + Duration::secs(1);
     let records = sim.records().range(from..sim.position() as usize);

@@ -56,15 +56,14 @@ const MESSAGES: Column = Column::count(
 const PARTITION: Column = Column::runs(
     "Two lead in a partition",
     "The leader is cut off from the other candidates and the lock service for 10 s, but not from clients and storage. \
-     It counts if the old leader can go on writing beside its successor; the median says for how long",
+     It counts if the old leader can keep writing alongside its successor; the median says for how long",
     |pattern, seed| stale_write(Contender::scenario(pattern, seed)?, Outage::Partition),
 )
 .titled("Two writers in a partition");
 
 const PAUSE: Column = Column::runs(
     "Two lead after a pause",
-    "The leader is paused for 10 s between two of its steps. It counts if it can write when it resumes, beside its \
-     successor; the median says for how long. A majority prevents this only together with terms",
+    "The leader is paused for 10 s between two of its steps. It counts if it can write when it resumes, alongside its successor; the median says for how long. A majority prevents this only together with terms",
     |pattern, seed| stale_write(Contender::scenario(pattern, seed)?, Outage::Pause),
 )
 .titled("Two writers after a pause");
@@ -82,7 +81,7 @@ pub const STALE: Column = Column::runs(
 /// The closing sentence.
 pub fn conclude(results: &Results) -> String {
     format!(
-        "With equal timeouts the median failover takes {}, two nodes write side by side {}, and the delayed write of a \
+        "With equal timeouts the median failover takes {}, two nodes write concurrently {}, and the delayed write of a \
          stale leader gets through {}.",
         results.spread(&FAILOVER),
         results.where_it_happened(&[&PARTITION, &PAUSE]),

@@ -12,7 +12,7 @@ pub const TABLE: ComparisonTable = ComparisonTable {
     name: "Sagas compared",
     summary: "A client requests one saga of three steps, which take no time themselves. Each message takes 10 ms, and \
               every retry or redelivery comes after 300 ms. The hub is the orchestrator or the event bus. A crash or delay \
-              begins at a random moment of the saga, and lasts 10 s. Times count from the client's request.",
+              begins at a random moment of the saga, and lasts 10 s. Times are measured from the client's request.",
     columns: &[
         LATENCY,
         MESSAGES,
@@ -42,13 +42,13 @@ const MESSAGES: Column = Column::count(
 
 const HALF_DONE: Column = Column::time(
     "Half done without faults",
-    "How long others see some steps of the saga and not all",
+    "How long others see some but not all steps of the saga",
     |pattern, seed| cell(SUBJECTS, pattern, seed, (Fault::None, half_done)),
 );
 
 const REFUSAL: Column = Column::time(
     "The last step is refused",
-    "The time until all steps are compensated, if the last service refuses",
+    "The time until all steps are compensated, if the last service rejects its step",
     |pattern, seed| cell(SUBJECTS, pattern, seed, (Fault::Refusal, ended)),
 );
 
@@ -73,7 +73,7 @@ const HUB_DOWN: Column =
 
 const HALF_DONE_HUB_DOWN: Column = Column::time(
     "Half done, centre down",
-    "How long others see some steps of the saga and not all, after the same crash",
+    "How long others see some but not all steps of the saga, after the same crash",
     |pattern, seed| cell(SUBJECTS, pattern, seed, (Fault::CentreDown, half_done)),
 )
 .titled("Half done, hub down");
@@ -81,7 +81,7 @@ const HALF_DONE_HUB_DOWN: Column = Column::time(
 const STALE: Column = Column::runs(
     "Not atomic, stale hub",
     "The hub's messages are delayed, so that stale commands and events arrive after their timeouts. It counts if the \
-     saga ends with some of its steps and not all",
+     saga ends with only some of its steps applied",
     |pattern, seed| cell(SUBJECTS, pattern, seed, (Fault::CentreDelayed, contradiction)),
 );
 

@@ -118,7 +118,7 @@ fn accepted(trial: &Trial, periods: &[Period], writes: Writes) -> Option<Damage>
     Some(Damage {
         at,
         lasted: at.since(newer),
-        what: "has a write accepted after one of its successor",
+        what: "has a write accepted after one from its successor",
     })
 }
 

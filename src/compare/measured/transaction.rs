@@ -145,7 +145,7 @@ impl Fault {
     fn in_words(self, centre: &str) -> String {
         match self {
             Fault::None => "a transaction without faults".into(),
-            Fault::Refusal => "the last participant refuses".into(),
+            Fault::Refusal => "the last participant rejects the transaction".into(),
             Fault::Loss => "a message is lost".into(),
             Fault::ParticipantDown => "the last participant crashes".into(),
             Fault::CentreDown | Fault::CentreDownWhileSending => format!("the {centre} crashes"),

@@ -11,7 +11,7 @@ pub const TABLE: ComparisonTable = ComparisonTable {
     name: "Transactions compared",
     summary: "One coordinator runs one transaction with three participants. Each message takes 10 ms, every timeout is \
               300 ms, and a reservation of Try, Confirm, Cancel expires after 5 s. A crash, partition or delay begins at a \
-              random moment of the transaction, and lasts 10 s. Times count from the coordinator's first message.",
+              random moment of the transaction, and lasts 10 s. Times are measured from the coordinator's first message.",
     columns: &[DECISION, MESSAGES, LOCKED, REFUSAL, DOWN, BLOCKED, HALF_DONE, PARTITION, STALE],
     has: |pattern| Subject::of(SUBJECTS, pattern).is_some(),
 };
@@ -38,7 +38,7 @@ const LOCKED: Column = Column::time(
 
 const REFUSAL: Column = Column::time(
     "One refuses",
-    "The time until all participants have aborted or compensated, if the last one refuses",
+    "The time until all participants have aborted or compensated, if the last one rejects the transaction",
     |pattern, seed| cell(SUBJECTS, pattern, seed, (Fault::Refusal, settled)),
 );
 
@@ -73,7 +73,7 @@ const PARTITION: Column = Column::runs(
 
 const STALE: Column = Column::runs(
     "Not atomic, stale coordinator",
-    "The same, if the coordinator's messages are delayed, so that it goes on deciding after the participants have \
+    "The same, if the coordinator's messages are delayed, so that it keeps deciding after the participants have \
      timed out",
     |pattern, seed| cell(SUBJECTS, pattern, seed, (Fault::CentreDelayed, contradiction)),
 );

@@ -52,7 +52,7 @@ impl Plan {
     pub fn new(scenario: &Scenario, options: &Options) -> Result<Plan, String> {
         let outage = options.outage.unwrap_or(OUTAGE);
         if outage == Duration::ZERO || outage > Duration::secs(600) {
-            return Err("A fault has to last longer than 0s, and at most 10min".into());
+            return Err("A fault must last longer than 0s, and at most 10min".into());
         }
         let first = options.seeds.as_ref().map_or(0, |it| it.start);
         let survey = Survey::begin(&workload(scenario), first, outage)?;

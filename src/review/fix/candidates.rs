@@ -82,7 +82,7 @@ impl Candidate {
             self.fail(failure, checked.passed.max(self.passed));
         } else if self.undecided > 1 && 10 * self.undecided > self.passed {
             self.state = State::Refused(
-                "it often exceeds an error budget, though by too little to tell".into(),
+                "it often exceeds an error budget, though by too little to be sure".into(),
             );
         }
         !matches!(self.state, State::Failed(_) | State::Refused(_))

@@ -183,7 +183,7 @@ impl Report {
         match (&self.error, &self.broken, self.repairs.len() as u64) {
             (Some(error), ..) => format!("{error}."),
             (_, None, _) => format!(
-                "Nothing to repair: no promise broke in {} as written, or in {} with random faults, which judge correctness and recovery.",
+                "Nothing to repair: no promise broke in {} as written, or in {} with random faults, which test correctness and recovery.",
                 counted(self.seeds, "run"),
                 grouped(self.schedules)
             ),

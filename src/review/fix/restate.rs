@@ -8,7 +8,7 @@ use scenario::Scenario;
 pub fn tactics(scenario: &Scenario) -> Result<&'static dyn Tactics, String> {
     let tactics = scenario.pattern.language().and_then(|it| it.tactics());
     tactics.ok_or_else(|| {
-        format!("Only designs can be repaired, and {} is none", scenario.pattern.info.id)
+        format!("Only designs can be repaired, and {} is not one", scenario.pattern.info.id)
     })
 }
 

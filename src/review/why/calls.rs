@@ -224,7 +224,7 @@ impl<'a> Inquiry<'a> {
                         format!("the circuit breaker of {caller} for {callee} is open")
                     }
                     "throttled" => format!("{caller} throttles its calls to {callee}"),
-                    _ => format!("{caller} holds back calls to {callee} at its rate limit"),
+                    _ => format!("{caller} delays calls to {callee} at its rate limit"),
                 };
                 self.find(Mechanism::Rejection, self.first_like(call), from, text)
                     .edge(from, to)

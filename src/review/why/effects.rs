@@ -123,7 +123,7 @@ impl<'a> Inquiry<'a> {
             let step =
                 b.children().next().and_then(|it| it.callee()).map(|it| system.block_of_role(it));
             let text = format!(
-                "{} restarts, and its saga repeats the step that the crash has interrupted",
+                "{} restarts, and its saga repeats the step that the crash interrupted",
                 system.node(b.node)
             );
             let key = step.and_then(|it| self.idempotency(to, it));
@@ -366,7 +366,7 @@ impl<'a> Inquiry<'a> {
         let (from, to) = (system.block_of(call.node), system.block_of_role(callee));
         if let Some(error) = call.error.filter(|_| call.end <= at) {
             let text = format!(
-                "the call “{}” of {} ends with “{error}”, and is not made again",
+                "the call “{}” of {} ends with “{error}”, and is not retried",
                 call.operation,
                 system.block(from)
             );
@@ -375,7 +375,7 @@ impl<'a> Inquiry<'a> {
                 .edge(from, to)
                 .detail(detail)
                 .cause(format!(
-                    "a call from {} to {} fails, and nothing repeats it",
+                    "a call from {} to {} fails, and nothing retries it",
                     system.block(from),
                     system.block(to)
                 ));

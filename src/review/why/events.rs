@@ -75,7 +75,7 @@ impl<'a> Inquiry<'a> {
         let last = spans.last().copied();
         match self.commit(it).filter(|it| it.0 <= at) {
             Some((since, Some(_))) => {
-                let text = format!("{queue} gives the event up as a dead letter");
+                let text = format!("{queue} gives up on the event, which becomes a dead letter");
                 let deliveries = it.trace.marks.iter().filter(|mark| matches!(mark.effect, Effect::Delivered(to) if system.block_of(to) == consumer));
                 self.find(Mechanism::Abandonment, since, broker, text)
                     .edge(broker, consumer)
@@ -217,7 +217,7 @@ impl<'a> Inquiry<'a> {
         let (name, queue, member_name) =
             (system.block(consumer), system.block(broker), system.node(member));
         let text =
-            format!("{queue} rebalances, refuses the commit, and delivers the same events again");
+            format!("{queue} rebalances, rejects the commit, and delivers the same events again");
         let again = format!(
             "that happens {} until {}",
             words::times(evictions.len()),
@@ -247,7 +247,7 @@ impl<'a> Inquiry<'a> {
                     .then(|| format!("processing takes {}", duration(end.since(at - timeout)))),
             )
             .cause(format!(
-                "batches of {name} outlast the poll timeout, so {queue} refuses their commits"
+                "batches of {name} outlast the poll timeout, so {queue} rejects their commits"
             ));
         if let [only] = spans[..] {
             self.delay(only, only.start, at);
@@ -279,10 +279,10 @@ impl<'a> Inquiry<'a> {
         let crashed = self.changes(span.node, next).find(is_gone).map(|it| it.0);
         let reason = match span.error.filter(|_| span.end <= next) {
             _ if crashed.is_some() => {
-                format!("{name} has crashed before it has committed the event")
+                format!("{name} crashed before committing the event")
             }
             Some(CRASHED | RESET) if self.has_stopped(span.node, span.end) => {
-                format!("{name} has stopped before it has committed the event")
+                format!("{name} stopped before committing the event")
             }
             Some(error) if system.setting(broker, "partitions").is_some() => {
                 format!("it ends with “{error}” at {name}, and holds up the rest of its partition")
@@ -293,7 +293,7 @@ impl<'a> Inquiry<'a> {
                     "{name} is still processing it when the visibility timeout of {} expires",
                     duration(it)
                 ),
-                None => format!("{queue} has not got the commit from {name}"),
+                None => format!("{queue} has not received the commit from {name}"),
             },
         };
         if !later.is_empty() {

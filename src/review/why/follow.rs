@@ -177,7 +177,9 @@ impl Follower {
                 let (is_done, next) = (is_over || *budget == 0, if is_over { next } else { now });
                 let trace = traces.of(number).filter(|_| is_done);
                 let waterfall = trace.map(|it| Waterfall::of(&self.system, *request, it, next));
-                is_done.then(|| waterfall.ok_or_else(|| "That request was not found again.".into()))
+                is_done.then(|| {
+                    waterfall.ok_or_else(|| "That request could not be found in the replay.".into())
+                })
             }
         }
     }
@@ -208,7 +210,7 @@ impl Follower {
                 format!("within {}", words::duration(reach))
             };
             return Err(match self.choice {
-                Choice::Culprit => "No single request has broken this promise.".into(),
+                Choice::Culprit => "No single request broke this promise.".into(),
                 Choice::Failed => format!("No request has failed {time}."),
                 Choice::Slow | Choice::Typical => format!("No request has ended {time}."),
                 Choice::Number(number) => format!("There is no request {number}."),

@@ -65,10 +65,10 @@ impl<'a> Inquiry<'a> {
                 }
             }
             None => {
-                let text = format!("{name} stops, and resets the requests that it still has");
+                let text = format!("{name} stops, and resets its in-flight requests");
                 self.find(Mechanism::StaleEndpoint, since, block, text)
                     .detail(setting("drain").map(|it| format!("it drains for only {it}")))
-                    .cause(format!("{name} stops before its requests have ended"));
+                    .cause(format!("{name} stops before its in-flight requests finish"));
             }
         }
         self.scaled_in(block, at);
@@ -288,7 +288,7 @@ impl<'a> Inquiry<'a> {
             }
             None => None,
             Some("manual") => {
-                Some(format!("{name} has promote=manual, so no replica takes over by itself"))
+                Some(format!("{name} has promote=manual, so no replica takes over automatically"))
             }
             Some(_) => {
                 let silence = setting("failover").and_then(|it| it.duration());

@@ -103,16 +103,15 @@ impl<'a> Inquiry<'a> {
             _ => "no transaction, lock or conditional write joins the read and the write",
         };
         let gap = duration(own.mark.at.since(read.end));
-        let text = format!(
-            "request {request} writes key {key} on the basis of what it has read {gap} earlier"
-        );
+        let text =
+            format!("request {request} writes key {key} based on what it read {gap} earlier");
         let cause = match is_between {
             true => format!(
                 "two requests at {} read and write the same row of {name} concurrently",
                 system.block(caller)
             ),
             false => format!(
-                "{} writes {name} on the basis of a stale read from {source}",
+                "{} writes {name} based on a stale read from {source}",
                 system.block(caller)
             ),
         };
@@ -162,7 +161,7 @@ impl<'a> Inquiry<'a> {
             Block::Store => {
                 let setting = |key| system.setting(store, key).map(|it| it.to_string());
                 let text = format!(
-                    "the read goes to the replica {source}, which has not got that write after {age}"
+                    "the read goes to the replica {source}, which has not received that write after {age}"
                 );
                 let detail = setting("mode").zip(setting("lag")).map(|(mode, lag)| {
                     format!("{name} has mode={mode}, and sends its writes every {lag}")
@@ -172,7 +171,7 @@ impl<'a> Inquiry<'a> {
                     .map(|it| (system.block_of(it.node), store));
                 self.find(Mechanism::StaleRead, at, store, text)
                     .detail(detail)
-                    .cause(format!("the read goes to {source}, a replica that lags behind"))
+                    .cause(format!("the read goes to {source}, a lagging replica"))
                     .edge = caller;
             }
             _ => {
@@ -327,7 +326,7 @@ impl<'a> Inquiry<'a> {
             let (block, holder, locks) =
                 (system.block_of(owner.node), system.node(owner.node), system.block_of(lease.node));
             let text = format!(
-                "{holder} writes to {} {} after it has got its lease",
+                "{holder} writes to {} {} after it acquired its lease",
                 system.block(store),
                 duration(at.since(lease.end))
             );
@@ -371,7 +370,7 @@ impl<'a> Inquiry<'a> {
         );
         let silence = system
             .setting(block, "leader")
-            .map(|it| format!("it has heard nothing of {name} for {it}"));
+            .map(|it| format!("it has not heard from {name} for {it}"));
         self.find(
             Mechanism::Failover,
             since,

@@ -67,6 +67,6 @@ fn the_scenario_of_a_cell_breaks_its_promise() {
 #[test]
 fn mistakes_get_a_sentence() {
     assert!(refusal(&["review", "-"], BROKEN).starts_with("A review needs a design"));
-    assert!(refusal(&["review", "-", "--for", "0s"], DESIGN).starts_with("A fault has to last"));
+    assert!(refusal(&["review", "-", "--for", "0s"], DESIGN).starts_with("A fault must last"));
     assert!(refusal(&["review", "-", "--show", "my_api dwon"], DESIGN).contains("my_api down"));
 }

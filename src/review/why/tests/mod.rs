@@ -94,7 +94,7 @@ fn each_incident_has_its_published_mechanism() {
         (
             "rebalance-loop",
             "fault poll-timeout redelivery",
-            &["outlast the poll timeout", "refuses the commit"],
+            &["outlast the poll timeout", "rejects the commit"],
         ),
         ("deploy-502s", "fault stale-endpoint", &["because api0 stops before alb learns of it"]),
     ];

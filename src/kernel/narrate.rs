@@ -146,7 +146,7 @@ impl Terms<'_> {
             | EventKind::Completed(_)
             | EventKind::Opened(_)
             | EventKind::Closed(_) => (here(), detail),
-            EventKind::Slowed(0) => (here(), "is slow no longer".into()),
+            EventKind::Slowed(0) => (here(), "is no longer slow".into()),
             EventKind::Slowed(by) => {
                 (here(), format!("takes {} for every event", Duration(u64::from(by))))
             }

@@ -26,7 +26,7 @@ pub fn parse_range(text: &str) -> Result<(Duration, Duration), String> {
         from.parse()?
     };
     if start > end {
-        return Err(format!("“{text}” begins later than it ends"));
+        return Err(format!("“{text}” starts after it ends"));
     }
     Ok((start, end))
 }
@@ -45,7 +45,7 @@ pub fn write_range(f: &mut fmt::Formatter<'_>, from: Duration, to: Duration) -> 
 
 /// Parses `0.5%`, with up to four decimals.
 pub fn parse_share(text: &str) -> Result<Ppm, String> {
-    let bad = || format!("“{text}” is not a share: write it like 0.5%");
+    let bad = || format!("“{text}” is not a percentage: write it like 0.5%");
     let number = text.strip_suffix('%').ok_or_else(bad)?;
     let (whole, fraction) = number.split_once('.').unwrap_or((number, "0"));
     let digits = |part: &str| !part.is_empty() && part.bytes().all(|b| b.is_ascii_digit());

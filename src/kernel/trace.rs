@@ -38,7 +38,7 @@ pub struct Trace {
 pub struct NoOpAction {
     /// The index of the action.
     pub action: u32,
-    /// The reason: `n0 is down already`.
+    /// The reason: `n0 is already down`.
     pub why: String,
 }
 

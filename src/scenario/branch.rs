@@ -96,7 +96,7 @@ impl Scenario {
             return Err(format!("A branch cannot be called {}", syntax::quoted(&name)));
         }
         if named.is_some_and(|index| Some(index) != except) {
-            return Err(format!("There is a branch {} already", syntax::quoted(&name)));
+            return Err(format!("A branch {} already exists", syntax::quoted(&name)));
         }
         Ok(name)
     }

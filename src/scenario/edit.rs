@@ -18,7 +18,7 @@ impl Scenario {
     pub fn read_action(&self, text: &str) -> Result<Action, SyntaxError> {
         let [action] = self.read_actions(text)?.try_into().map_err(|all: Vec<Action>| {
             let message =
-                format!("This stands for {} actions, and only one is possible here", all.len());
+                format!("This expands to {} actions, but only one is allowed here", all.len());
             SyntaxError { at: 0, message }
         })?;
         Ok(action)
@@ -64,7 +64,7 @@ impl Scenario {
         within_limits(at, self.listed().1, limits::NOTES, "notes")?;
         let text = syntax::plain(text, limits::NOTE_CHARS)?;
         if text.is_empty() {
-            return Err("A note needs a text".into());
+            return Err("A note cannot be empty".into());
         }
         let index = self.notes.partition_point(|note| note.at <= at);
         self.notes.insert(index, Note { at, node, text });
@@ -115,8 +115,7 @@ impl Scenario {
 
     /// Applies a change from the design editor to these statements.
     pub fn change_design(&mut self, change: &Change) -> Result<(), String> {
-        let editor =
-            self.pattern.editor.ok_or("This pattern has no design that could be changed")?;
+        let editor = self.pattern.editor.ok_or("This pattern has no design to edit")?;
         let lines: Vec<&str> = self.setup.statements.iter().map(String::as_str).collect();
         let statements = (editor.change)(&lines, change)?;
         let before = self.names()?;

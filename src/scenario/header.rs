@@ -118,7 +118,7 @@ impl<'a> Header<'a> {
         };
         if let Some(first) = slot {
             let (keyword, line) = (word.text, first.line);
-            let message = format!("“{keyword}” is in line {line} already");
+            let message = format!("“{keyword}” already appears on line {line}");
             return Err(statement.error(word.at, message));
         }
         *slot = Some(statement);
@@ -236,7 +236,7 @@ fn inherited(entry: &'static Entry, trunk: Option<&Scenario>, version: u32) -> S
 
 /// The error for a missing pattern.
 pub fn missing_pattern() -> ScriptError {
-    ScriptError::at_start("No line says which pattern to run: write one like pattern raft")
+    ScriptError::at_start("The pattern is missing: add a line like pattern raft")
 }
 
 type Params = Vec<(&'static str, Value)>;

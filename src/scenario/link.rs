@@ -334,7 +334,7 @@ impl fmt::Display for LinkError {
                 "This link was cut off, probably by the tool it was copied from; ask for it again",
             ),
             LinkError::Damaged => {
-                f.write_str("This link was damaged on its way: some of its characters have changed")
+                f.write_str("This link was damaged in transit: some of its characters have changed")
             }
             LinkError::TooLong => {
                 write!(f, "This is longer than the {LINK_CHARS} characters that a link may have")
@@ -344,7 +344,7 @@ impl fmt::Display for LinkError {
                 write!(f, "This is larger than the {limit} kB that a scenario may have")
             }
             LinkError::Parameter(name) => {
-                write!(f, "The link's parameter “{name}” cannot be understood")
+                write!(f, "The link's parameter “{name}” is invalid")
             }
         }
     }

@@ -54,7 +54,7 @@ impl Scenario {
         let given = &mut self.given_names;
         given.retain(|(known, _)| known != id);
         if let Some((other, _)) = given.iter().find(|(_, known)| *known == name) {
-            return Err(format!("{other} has this name already"));
+            return Err(format!("{other} already has this name"));
         }
         if !name.is_empty() && name != id {
             given.push((id.into(), name));

@@ -51,7 +51,7 @@ impl Scenario {
         }
         let text = syntax::plain(&note.text, limits::NOTE_CHARS)?;
         if text.is_empty() {
-            return Err("A note needs a text".into());
+            return Err("A note cannot be empty".into());
         }
         let branch_ids = self.branches_with(branch, note.at);
         let first = branch_ids.first().and_then(|it| self.branch(*it));

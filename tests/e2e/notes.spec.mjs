@@ -70,7 +70,7 @@ test("a refused text stays in the form, with the reason", async ({ page }) => {
   await page.keyboard.press("t");
   await expect(page.locator("#note-text")).toBeFocused();
   await page.keyboard.press("Enter");
-  await expect(form(page).getByRole("alert")).toHaveText("A note needs a text.");
+  await expect(form(page).getByRole("alert")).toHaveText("A note cannot be empty.");
   await page.locator("#note-text").fill("Kept");
   await page.getByLabel("at", { exact: true }).fill("soon");
   await form(page).getByRole("button", { name: "Save" }).click();

@@ -30,14 +30,14 @@ impl World {
 
     pub(crate) fn clog(&mut self, env: &mut Env, id: NodeId, acted: RecordId) {
         if !self.clogs.set(id, true) {
-            return self.miss(&mut env.scribe, id, acted, "is clogged already");
+            return self.miss(&mut env.scribe, id, acted, "already has its messages held");
         }
         self.record(&mut env.scribe, acted, id, EventKind::Clogged, NO_WORDS);
     }
 
     pub(crate) fn unclog(&mut self, env: &mut Env, id: NodeId, acted: RecordId) {
         if !self.clogs.set(id, false) {
-            return self.miss(&mut env.scribe, id, acted, "is not clogged");
+            return self.miss(&mut env.scribe, id, acted, "has no messages held");
         }
         self.record(&mut env.scribe, acted, id, EventKind::Unclogged, NO_WORDS);
     }

@@ -87,7 +87,12 @@ impl World {
         };
         let (kind, parcel, whole) = (flight.kind, *parcel, flight.due.since(flight.sent));
         let Some(copy) = self.flights.copy(id) else {
-            return self.miss(&mut env.scribe, id.from, acted, "has copied that message too often");
+            return self.miss(
+                &mut env.scribe,
+                id.from,
+                acted,
+                "has duplicated that message too often",
+            );
         };
         let due = self.links.line_up(id.from, id.to, self.now + whole);
         let id = MessageId { copy, ..id };
@@ -117,4 +122,4 @@ impl World {
     }
 }
 
-const AHEAD: &str = "has an earlier message on that link, which keeps the order";
+const AHEAD: &str = "has an earlier message on that link, which is FIFO";

@@ -37,16 +37,13 @@ impl World {
             Action::Resume(nodes) => self.each(env, acted, nodes, World::resume),
             Action::Partition(groups) => {
                 if self.cuts.groups().0 == groups && self.cuts.healed().next().is_none() {
-                    self.miss_silently(
-                        &mut env.scribe,
-                        "the same partition is there already".into(),
-                    );
+                    self.miss_silently(&mut env.scribe, "the same partition already exists".into());
                 }
                 self.cuts.partition(groups, self.now);
                 self.recheck_flights();
             }
             Action::Cut(links) => {
-                self.miss_links(env, links, "is cut already", &|it, (from, to)| {
+                self.miss_links(env, links, "is already cut", &|it, (from, to)| {
                     it.cuts.cuts(from, to)
                 });
                 self.cuts.cut(links, self.now);
@@ -56,7 +53,7 @@ impl World {
                 if self.cuts.is_none() && self.clogs.is_none() {
                     self.miss_silently(
                         &mut env.scribe,
-                        "nothing is cut, partitioned or clogged".into(),
+                        "nothing is cut, partitioned or held".into(),
                     );
                 }
                 self.cuts.heal_all();
@@ -71,7 +68,7 @@ impl World {
                 self.recheck_flights();
             }
             Action::Shape(link, change) => {
-                self.miss_links(env, &[*link], "has these settings already", &|it, (from, to)| {
+                self.miss_links(env, &[*link], "already has these settings", &|it, (from, to)| {
                     let now = it.links.settings(from, to);
                     now.with(*change) == now
                 });

@@ -15,7 +15,7 @@ impl World {
     pub(crate) fn crash(&mut self, env: &mut Env, id: NodeId, acted: RecordId) {
         let host = &mut self.hosts[id.index()];
         if host.status == Status::Down {
-            return self.miss(&mut env.scribe, id, acted, "is down already");
+            return self.miss(&mut env.scribe, id, acted, "is already down");
         }
         host.status = Status::Down;
         host.moved = None;
@@ -139,7 +139,7 @@ impl World {
             return self.miss(&mut env.scribe, id, acted, "is down");
         }
         if host.slow == by {
-            let text = if by == Duration::ZERO { "is not slow" } else { "is that slow already" };
+            let text = if by == Duration::ZERO { "is not slow" } else { "is already that slow" };
             return self.miss(&mut env.scribe, id, acted, text);
         }
         host.slow = by;
@@ -168,7 +168,10 @@ impl World {
         host.clock.change(change, now);
         if (host.clock.offset(), host.clock.drift()) == (before.offset(), before.drift()) {
             let name = env.scribe.plan.names.of(id);
-            self.miss_silently(&mut env.scribe, format!("the clock of {name} is set so already"));
+            self.miss_silently(
+                &mut env.scribe,
+                format!("the clock of {name} already has these settings"),
+            );
         }
         let host = &self.hosts[id.index()];
         if host.clock.drift() != before.drift() {
@@ -197,7 +200,7 @@ impl World {
     pub(crate) fn ask(&mut self, env: &mut Env, acted: RecordId, id: NodeId, index: u32) {
         let host = &self.hosts[id.index()];
         match host.status {
-            Status::Down => self.miss(&mut env.scribe, id, acted, "is down and hears nothing"),
+            Status::Down => self.miss(&mut env.scribe, id, acted, "is down and receives nothing"),
             Status::Up | Status::Paused if host.is_prompt() => {
                 self.input(env, id, index, acted);
             }

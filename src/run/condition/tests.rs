@@ -71,7 +71,7 @@ fn what_cannot_come_true_is_refused_with_its_place() {
             0,
             "There is no property “war”; expected one of peace, greeted, growth, state-diagram",
         ),
-        ("Greeting or", 9, "Nothing more is expected here, but there is “or”"),
+        ("Greeting or", 9, "Expected the end of the line, not “or”"),
     ] {
         assert_eq!(read(text), Err(SyntaxError { at, message: message.into() }), "{text}");
     }

@@ -139,7 +139,9 @@ impl<'a> Groups<'a> {
         words.end()?;
         let others = self.others(&isolated);
         if others.is_empty() {
-            return Err(verb.mistake("These are all nodes, so there are none to isolate them from"));
+            return Err(
+                verb.mistake("This lists every node, so there is nothing to isolate them from")
+            );
         }
         Ok(Action::Partition(vec![others, isolated]))
     }

@@ -51,7 +51,7 @@ pub fn plain(text: &str, limit: usize) -> Result<String, String> {
     }
     let length = plain.chars().count();
     if length > limit {
-        return Err(format!("This text has {length} characters, {limit} are allowed"));
+        return Err(format!("This text has {length} characters; the limit is {limit}"));
     }
     Ok(plain)
 }
@@ -75,7 +75,7 @@ pub fn unknown_name_error<'k>(
     let quoted = quoted(text);
     match nearest(text, &known) {
         Some(meant) => format!("There is no {what} {quoted}; did you mean “{meant}”?"),
-        None if known.is_empty() => format!("There is no {what} {quoted}; there is none at all"),
+        None if known.is_empty() => format!("There is no {what} {quoted}; none is defined"),
         None => format!("There is no {what} {quoted}; expected one of {}", known.join(", ")),
     }
 }

@@ -137,7 +137,7 @@ fn mistakes_point_at_the_word_and_say_what_was_expected() {
         ("cut n0-n1 n0>n7", 13, "There is no node “n7”; there are n0 to n4 and c0"),
         ("link n0-n1", 10, NO_SETTING),
         ("link n0-n1 los=1%", 11, "There is no setting “los”; did you mean “loss”?"),
-        ("link n0-n1 loss=1", 16, "“1” is not a share: write it like 0.5%"),
+        ("link n0-n1 loss=1", 16, "“1” is not a percentage: write it like 0.5%"),
         ("link n0-n1 loss=1% loss=2%", 19, "“loss” is set twice"),
         ("link n0-n1 latency=61s", 19, "A latency is at most 60s"),
         ("drop n0>n1", 5, "“n0>n1” is not a message: write n0>n1#17"),
@@ -177,7 +177,7 @@ fn mistakes_point_at_the_word_and_say_what_was_expected() {
         ("delay n0>n1#1 by 601s", 17, "A message is delayed by at most 600s"),
         ("input c0", 8, "Expected an input for the node here"),
         ("input c0 no", 9, "The input says no"),
-        ("drop n0>n1#1 now", 13, "Nothing more is expected here, but there is “now”"),
+        ("drop n0>n1#1 now", 13, "Expected the end of the line, not “now”"),
     ] {
         let mistake = read(text).expect_err(text);
         assert_eq!((mistake.at, mistake.message.as_str()), (at, message), "{text}");

@@ -77,7 +77,7 @@ impl<'a> Tokens<'a> {
             return Ok(());
         }
         let word = self.word("the end of the line")?;
-        Err(word.mistake(format!("Nothing more is expected here, but there is {}", word.quoted())))
+        Err(word.mistake(format!("Expected the end of the line, not {}", word.quoted())))
     }
 
     /// An error at the current position.

@@ -241,7 +241,7 @@ fn clogging_twice_says_so() {
         at(30, Action::Clog(vec![N[0]])),
     ];
     let run = run_to(&setup(58, actions), 40);
-    assert_eq!(notes(&run), ["is not clogged", "is clogged already"]);
+    assert_eq!(notes(&run), ["has no messages held", "already has its messages held"]);
 }
 
 #[test]

@@ -88,7 +88,7 @@ fn what_changes_nothing_about_slowness_says_so() {
         at(50, Action::Slow(vec![N[1]], by)),
     ];
     let run = run_to(&setup(33, actions), 60);
-    assert_eq!(notes(&run), ["is not slow", "is that slow already", "is down"]);
+    assert_eq!(notes(&run), ["is not slow", "is already that slow", "is down"]);
 }
 
 #[test]

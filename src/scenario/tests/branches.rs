@@ -150,11 +150,11 @@ fn names_are_unique_and_not_taken_for_numbers() {
     let mut scenario = read(&format!("{TRUNK}branch A from 2s\nbranch B from 3s\n"));
     for (name, sentence) in [
         ("", "A branch needs a name"),
-        ("A", "There is a branch “A” already"),
+        ("A", "A branch “A” already exists"),
         ("2", "A branch cannot be called “2”"),
         ("trunk", "A branch cannot be called “trunk”"),
         ("\u{200d}", "A branch needs a name"),
-        ("A\u{fe0f}", "There is a branch “A\u{fe0f}” already"),
+        ("A\u{fe0f}", "A branch “A\u{fe0f}” already exists"),
         ("a\u{3164}b", "The invisible character U+3164 is not allowed"),
         ("a\u{202e}b", "The invisible character U+202E is not allowed"),
     ] {

@@ -63,7 +63,7 @@ fn what_cannot_end_a_run_is_refused_with_its_place() {
         ("Call or 3601s", 15, "A run is at most 3600s long"),
         ("Call after 5s", 12, "There is no verb “after”; expected one of is, sends, gets"),
         ("n0 is Up by 5s", 16, "Expected or and a time here, like or 10s"),
-        ("n0 is Up or 5s 6s", 22, "Nothing more is expected here, but there is “6s”"),
+        ("n0 is Up or 5s 6s", 22, "Expected the end of the line, not “6s”"),
     ] {
         let text = format!("{HEAD}until {end}");
         let error = Scenario::parse(text.trim_end(), &CATALOG).expect_err(end);

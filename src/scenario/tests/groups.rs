@@ -86,7 +86,7 @@ fn mistakes_have_their_column() {
         (
             "isolate region eu region us",
             7,
-            "These are all nodes, so there are none to isolate them from",
+            "This lists every node, so there is nothing to isolate them from",
         ),
         ("scale api to ?", 17, "No questions"),
         (

@@ -22,7 +22,7 @@ fn the_first_line_names_the_version() {
             11,
             "This scenario was made for a newer Faultline (version 3; this one reads up to 2)",
         ),
-        ("faultline 1", 1, 1, "No line says which pattern to run: write one like pattern raft"),
+        ("faultline 1", 1, 1, "The pattern is missing: add a line like pattern raft"),
     ] {
         assert_eq!(mistake(text), (line, column, message.into()));
     }
@@ -40,14 +40,14 @@ fn every_statement_says_what_it_expected() {
         ),
         ("crash n0", 1, "Expected a time first, like: at 1s crash …"),
         ("title", 6, "Expected the title here"),
-        ("pattern echo", 1, "“pattern” is in line 2 already"),
+        ("pattern echo", 1, "“pattern” already appears on line 2"),
         ("without", 8, "Expected a safeguard here"),
         ("without memroy", 9, "There is no safeguard “memroy”; did you mean “memory”?"),
         ("without memory memory", 16, "“memory” is listed twice"),
         ("network", 8, "Expected latency=, loss=, duplication= or order= here"),
         ("network 5ms", 9, "Expected a setting like latency=10..20ms, not “5ms”"),
         ("seed K", 6, "“K” is not a seed: use 0-9 and a-z, like k3f9, up to 3w5e11264sgsf"),
-        ("seed 1 2", 8, "Nothing more is expected here, but there is “2”"),
+        ("seed 1 2", 8, "Expected the end of the line, not “2”"),
         ("until 3601s", 7, "A run is at most 3600s long"),
         ("until soon", 7, "There is no kind of message “soon”; expected one of Call, Reply"),
         ("until 5", 7, "“5” is not a time: write it like 1.5s, 150ms or 20us"),
@@ -62,7 +62,11 @@ fn every_statement_says_what_it_expected() {
         ("name", 5, "Expected a node here"),
         ("name n7 orders", 6, "There is no node “n7”; there are n0 to n2 and c0"),
         ("name n0", 8, "Expected the name of the node here"),
-        ("name n0 the service that takes orders", 9, "This text has 29 characters, 24 are allowed"),
+        (
+            "name n0 the service that takes orders",
+            9,
+            "This text has 29 characters; the limit is 24",
+        ),
         ("name n0 n1", 9, "“n1” is another node"),
         ("title “é” \u{202e}evil", 11, "The invisible character U+202E is not allowed"),
         ("title \u{1b}[31m", 7, "The invisible character U+001B is not allowed"),
@@ -107,7 +111,7 @@ fn branches_have_a_name_and_leave_the_trunk_once() {
         ("branch A from 3601s", 4, 15, "A run is at most 3600s long"),
         ("branch 12 from 1s", 4, 8, "A branch cannot be called “12”"),
         ("branch trunk from 1s", 4, 8, "A branch cannot be called “trunk”"),
-        ("branch A from 1s\nbranch A from 2s", 5, 8, "There is a branch “A” already"),
+        ("branch A from 1s\nbranch A from 2s", 5, 8, "A branch “A” already exists"),
         ("branch A from 1s\nseed 5", 4, 15, "A branch with another seed has to begin at 0s"),
         (
             "branch A from 1s\npattern echo nodes=4",
@@ -116,7 +120,7 @@ fn branches_have_a_name_and_leave_the_trunk_once() {
             "A branch with other parameters has to begin at 0s",
         ),
         ("branch A from 2s\nat 1s crash n1", 5, 4, "This branch begins at 2s, and this is earlier"),
-        ("branch A from 1s\nseed 0\nseed 0", 6, 1, "“seed” is in line 5 already"),
+        ("branch A from 1s\nseed 0\nseed 0", 6, 1, "“seed” already appears on line 5"),
         (
             "branch A from 1s\nat 2s crash n7",
             5,
@@ -145,7 +149,7 @@ fn branches_have_a_name_and_leave_the_trunk_once() {
 fn what_branches_have_of_their_own_counts_too() {
     let head = "faultline 1\npattern echo\n";
     let name = format!("{head}branch {} from 1s", "é ".repeat(31));
-    assert_eq!(mistake(&name), (3, 8, "This text has 61 characters, 60 are allowed".into()));
+    assert_eq!(mistake(&name), (3, 8, "This text has 61 characters; the limit is 60".into()));
     let many: String = (0..17).map(|n| format!("branch b{n} from 1s\n")).collect();
     let refused = mistake(&format!("{head}{many}"));
     assert_eq!(refused, (19, 8, "A scenario has at most 16 branches".into()));
@@ -158,9 +162,9 @@ fn what_branches_have_of_their_own_counts_too() {
 fn sizes_and_counts_are_bounded() {
     let head = "faultline 1\npattern echo\n";
     let long = format!("{head}title {}", "é".repeat(121));
-    assert_eq!(mistake(&long).2, "This text has 121 characters, 120 are allowed");
+    assert_eq!(mistake(&long).2, "This text has 121 characters; the limit is 120");
     let note = format!("{head}at 1s note - {}", "x".repeat(281));
-    assert_eq!(mistake(&note).2, "This text has 281 characters, 280 are allowed");
+    assert_eq!(mistake(&note).2, "This text has 281 characters; the limit is 280");
     let notes = format!("{head}{}", "at 1s note - hm\n".repeat(201));
     assert_eq!(mistake(&notes), (203, 1, "A scenario has at most 200 notes".into()));
     let actions = format!("{head}{}", "at 1s heal\n".repeat(5_001));

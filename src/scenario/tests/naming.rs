@@ -40,7 +40,7 @@ fn two_nodes_cannot_have_one_name() {
     let mut scenario = read(TREE);
     let name =
         |scenario: &mut Scenario, node| scenario.name_node(BranchId::Trunk, node, "payments");
-    assert_eq!(name(&mut scenario, "n0"), Err("n1 has this name already".into()));
+    assert_eq!(name(&mut scenario, "n0"), Err("n1 already has this name".into()));
     assert_eq!(name(&mut scenario, "n1"), Ok(()));
     assert_eq!(name(&mut scenario, "n9"), Err("The trunk has no node n9".into()));
 }

@@ -16,7 +16,7 @@ until 1s
 ";
 
 const TOLD: [&str; 3] = [
-    "no effect: at 0.7s crash n1: n1 is down already",
+    "no effect: at 0.7s crash n1: n1 is already down",
     "no effect: at 0.8s heal n0-n2: n0-n2 is not cut",
     "no effect: at 2s restart n1: the run ends at 1s",
 ];
@@ -57,7 +57,7 @@ fn programs_read_them_in_json() {
         serde_json::from_str(text.lines().last().expect("a line")).expect("an object")
     };
     let wanted = serde_json::json!({
-        "at": 700_000, "action": "crash n1", "why": "n1 is down already"
+        "at": 700_000, "action": "crash n1", "why": "n1 is already down"
     });
     for command in ["run", "check"] {
         let row = last(out(&[command, "-", "--json"], IDLE));

@@ -465,7 +465,7 @@ mod tests {
             Subject::System,
         );
         let told: Vec<&str> = view.marks.iter().map(|(_, words)| words.as_str()).collect();
-        let idle = "1.000 s: crash n1 (no effect: n1 is down already)";
+        let idle = "1.000 s: crash n1 (no effect: n1 is already down)";
         assert_eq!(told, ["0.500 s: crash n1", idle]);
     }
 }

@@ -110,7 +110,7 @@ fn sentence(error: &clap::Error, command: &clap::Command) -> String {
         ErrorKind::TooManyValues => format!("The flag {flag} takes no value"),
         ErrorKind::ArgumentConflict => match argument(ContextKind::PriorArg).map(name) {
             Some(other) if other != flag => {
-                format!("The flags {flag} and {other} do not go together")
+                format!("The flags {flag} and {other} cannot be used together")
             }
             _ => format!("The flag {flag} is given twice"),
         },

@@ -47,7 +47,7 @@ pub fn guard<T, E: Into<Failure>>(
 
 /// The message for a panic.
 pub fn sentence(name: &str, reason: &str) -> String {
-    format!("{name}: Faultline stopped on a bug of its own ({reason}); please report it")
+    format!("{name}: Faultline stopped on an internal error ({reason}); please report it")
 }
 
 #[cfg(test)]

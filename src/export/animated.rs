@@ -45,11 +45,11 @@ pub fn refusal(excerpt: &Excerpt) -> Option<String> {
     let records = excerpt.sim.records().range(range.start as usize..range.end as usize);
     let sent = records.filter(|it| matches!(it.what, EventKind::Sent { .. })).count();
     if from == to {
-        Some(format!("No message is sent from {from} to {to}: choose a longer part"))
+        Some(format!("No message is sent from {from} to {to}: choose a longer time range"))
     } else if sent > MESSAGES_MAX && excerpt.scenario.architecture().is_none() {
         let [sent, most] = [sent, MESSAGES_MAX].map(|it| count(it as u64));
         Some(format!(
-            "From {from} to {to}, {sent} messages are sent, but an animated picture can show {most}: choose a shorter part"
+            "From {from} to {to}, {sent} messages are sent, but an animated picture can show {most}: choose a shorter time range"
         ))
     } else {
         None

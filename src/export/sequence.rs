@@ -196,7 +196,7 @@ impl Arrow {
         let sent = clock(self.sent);
         match self.end {
             End::Arrived(at) | End::Lost(at) => format!("{sent} to {} s", clock(at)),
-            End::UnderWay => format!("sent {sent} s, on its way"),
+            End::UnderWay => format!("sent {sent} s, in flight"),
         }
     }
 }

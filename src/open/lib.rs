@@ -113,7 +113,7 @@ pub fn serve(
     loop {
         thread::sleep(POLL_INTERVAL);
         if let Ok(Err(_)) = launched.try_recv() {
-            let _ = writeln!(err, "No browser could be started: open the address yourself.");
+            let _ = writeln!(err, "Could not start a browser: open the address yourself.");
         }
         if let Some(state) = watcher.as_mut().and_then(|watcher| watcher.poll(err)) {
             server.publish(state);
@@ -142,7 +142,7 @@ fn listen(
     if port != default {
         let _ = writeln!(
             err,
-            "Port {default} is taken, so this is port {port}; the browser keeps saved scenarios \
+            "Port {default} is in use, so this is port {port}; the browser keeps saved scenarios \
              separately for each port."
         );
     }

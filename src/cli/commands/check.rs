@@ -52,7 +52,7 @@ property whose subject never occurred is not exercised, and does not count as ho
 
 const CHECK_NOTES: &str = r#"
 The exit status is 1 if a run fails, and 2 if a scenario cannot be run, or not to its end
-because of a limit of records or memory. Such a run is checked up to there.
+because of the record or memory limit. Such a run is checked up to that point.
 
 JSON output:
 

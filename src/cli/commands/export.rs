@@ -22,7 +22,7 @@ pub struct Args {
     /// One of the formats above
     #[arg(long = "as", value_name = "FORMAT", hide_possible_values = true, value_parser = flags::one_of(FORMATS, |format| format.id))]
     format: &'static Format,
-    /// Begins there instead of at the start of the run, for example 1.2s
+    /// Starts at this time instead of at the start of the run, for example 1.2s
     #[arg(long, value_name = "TIME", value_parser = flags::time)]
     from: Option<Time>,
     /// Ends there instead of at the scenario's end: a time or a condition, as in `faultline run

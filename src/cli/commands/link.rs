@@ -80,13 +80,13 @@ pub fn link(args: &LinkArgs, cx: &mut Context) -> Result<Exit, Failure> {
     let fragment = crate::stamp::with_checkpoints(fragment, cx.catalogue);
     let base = args.base.base.as_deref().unwrap_or_default();
     if base.contains('#') {
-        return Err(format!("The address {base} has a fragment already").into());
+        return Err(format!("The address {base} already has a fragment").into());
     }
     let length = base.len() + fragment.len();
     if length > SAFE_LENGTH {
         writeln!(
             cx.err,
-            "This link has {length} characters; some tools cut what is longer than {SAFE_LENGTH}"
+            "This link has {length} characters; some tools truncate links longer than {SAFE_LENGTH}"
         )?;
     }
     writeln!(cx.out, "{base}{fragment}")?;

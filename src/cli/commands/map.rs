@@ -13,14 +13,14 @@ use run::syntax::unknown_name_error;
 use scenario::{Scenario, template};
 use search::recovery::{Recoveries, Recovery, Stability, recovery};
 
-/// Shows for which loads and faults a system recovers, in a table
+/// Maps the loads and faults from which a system recovers
 #[derive(clap::Args)]
 #[command(long_about = DESCRIPTION, after_help = NOTES)]
 pub struct Args {
-    /// A scenario with names like $load
+    /// A scenario with variables like $load
     #[arg(value_name = "FILE|-")]
     template: String,
-    /// The values of a name, with commas between them: the first flag gives the rows, the second
+    /// The values of a variable, separated by commas: the first flag gives the rows, the second
     /// the columns. After a time and a plus sign, a value is added to the time
     #[arg(long, value_name = "NAME=VALUES", value_parser = axis)]
     over: Vec<Axis>,
@@ -35,18 +35,18 @@ pub struct Args {
 }
 
 const DESCRIPTION: &str = "
-The file is a scenario with names in place of values, such as $load and $pause:
+The file is a scenario with variables in place of values, such as $load and $pause:
 
     load users open $load
     at 4s pause server
     at 4s+$pause resume server
 
-Each cell of the table has a value for each name, and is run under several seeds:
+Each cell of the table has a value for each variable, and is run with several seeds:
 
     stable          every property holds in all runs, from the start to the end
     vulnerable N/M  a property is broken in some runs, and holds in N of M
     metastable      no run recovers: after the last fault, a liveness property stays stuck, for
-                    example because no request succeeds. What the fault has left behind keeps the
+                    example because no request succeeds. The after-effects of the fault keep the
                     system down. If a cell without a fault is metastable, the load alone is too much
 
 A run continues after its end, for half a minute or a little longer, while a liveness property
@@ -145,8 +145,8 @@ fn check_axes(axes: &[Axis], text: &str) -> Result<(), Failure> {
     }
     match axes.len() {
         1 | 2 => Ok(()),
-        0 => Err("The scenario has no name like $load in place of a value".to_string().into()),
-        _ => Err("A table has two names at most".to_string().into()),
+        0 => Err("The scenario has no variable like $load in place of a value".to_string().into()),
+        _ => Err("A table has at most two variables".to_string().into()),
     }
 }
 

@@ -9,7 +9,7 @@ use compare::measured::{Column, ComparisonTable, Measurement, RUNS, Summary, TAB
 use export::json;
 use run::entry::Entry;
 
-/// Compares patterns by measurements, in a table
+/// Measures patterns and compares them in a table
 #[derive(clap::Args)]
 #[command(long_about = DESCRIPTION, after_help = NOTES)]
 pub struct Args {
@@ -25,7 +25,7 @@ pub struct Args {
 }
 
 const DESCRIPTION: &str = "
-All patterns of a table have the same cluster size and timeouts, and meet the same faults. A
+All patterns of a table have the same cluster size and timeouts, and face the same faults. A
 cell summarises runs with different seeds and fault times: it has their median and range, or
 says in how many of them something happened. Below the table, each column is explained, and a
 sentence sums up the cells. The page has the same tables in its gallery.";

@@ -73,7 +73,7 @@ progress there.
 `faultline show raft` lists the parameters; `faultline COMMAND --help` explains a command.
 
 Exit status: 0 success; 1 something was found: a property is violated, two runs differ, a
-history is invalid; 2 a mistake in the command or in what it reads, or a bug in Faultline,
+history is invalid; 2 an error in the command or its input, or a bug in Faultline,
 reported in one sentence.";
 
 impl Command {

@@ -25,7 +25,7 @@ pub struct Args {
 
 const DESCRIPTION: &str = "
 Serves the page to this machine only, prints its address, and runs until Ctrl+C. With a FILE,
-the page reloads the scenario whenever the file changes; a mistake in it is printed and shown on
+the page reloads the scenario whenever the file changes; an error in it is printed and shown on
 the page, which keeps the last valid scenario. The page never writes the file.
 
 A program that was built without the page builds it at first use, which takes minutes and needs

@@ -16,7 +16,7 @@ use run::Sim;
 use scenario::{End, Ending, Scenario};
 use search::shard::Shard;
 
-/// Runs a scenario and prints what happens; or under many seeds, with statistics
+/// Runs a scenario and prints its events, or statistics over many seeds
 #[derive(clap::Args)]
 #[command(long_about = DESCRIPTION, after_help = NOTES)]
 pub struct Args {
@@ -58,10 +58,10 @@ Prints one line for every record, then the status of each property at the end, a
 had no effect. The exit status is 1 if the run does not end as the scenario expects.
 
 With --seeds it prints statistics of many runs instead, which differ only in their seeds: the
-metrics of `faultline compare`, each with its mean, the band from the tenth to the ninetieth
-percentile, and the extremes; and in how many runs each property holds, is not exercised,
+metrics of `faultline compare`, each with its mean, the range from p10 to p90, and the minimum
+and maximum; and in how many runs each property holds, is not exercised,
 pending, stuck or violated. If a condition ends the runs, the first metric is the time until
-then. Runs of more than 5 million records discard them, and lack the figures that need them;
+then. Runs of more than 5 million records discard them, and lack the metrics that need them;
 --records N keeps up to 50 million.
 
 A design also has tables with the metrics of its loads, blocks and edges; with --seeds, those of

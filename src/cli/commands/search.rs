@@ -68,7 +68,7 @@ pub struct Args {
 const DESCRIPTION: &str = "
 Each seed makes a schedule of faults in the first half of the run, in addition to the scenario's
 actions. Then everything is repaired. If the pattern promises progress with a majority, every
-third schedule then has faults that last. The search finds violations of safety and of liveness;
+third schedule then has permanent faults. The search finds violations of safety and of liveness;
 a run continues after its end until liveness is decided. It stops at the first finding, which is
 the one with the lowest seed, and says what is violated. Then it shrinks the scenario as
 `faultline shrink` does, and prints it with its link, as a file that can be run.";
@@ -276,7 +276,7 @@ impl SearchTotals {
         if self.stopped > 0 {
             let stopped = HumanCount(self.stopped);
             text += &format!(
-                "\n{stopped} of them reached a limit of records or memory, and are judged up to there"
+                "\n{stopped} of them reached the record or memory limit, and were checked up to that point"
             );
         }
         text

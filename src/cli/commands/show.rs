@@ -177,7 +177,7 @@ fn values(kind: ParamKind) -> String {
         ParamKind::Count(low, high) => format!("A number from {low} to {high}."),
         ParamKind::Span(low, high) => format!("A time from {low} to {high}."),
         ParamKind::Range(low, high) => format!("A range of times from {low} to {high}."),
-        ParamKind::Share => "A share from 0% to 100%.".into(),
+        ParamKind::Share => "A percentage from 0% to 100%.".into(),
         ParamKind::Choice(words) => format!("One of {}.", words.join(", ")),
     }
 }

@@ -12,7 +12,7 @@ use run::syntax;
 use scenario::Scenario;
 use search::reruns::{RerunAnalysis, ViolationRate};
 
-/// Finds the moment from which a violation can hardly be avoided
+/// Finds the moment at which a violation becomes almost inevitable
 #[derive(clap::Args)]
 #[command(long_about = DESCRIPTION, after_help = NOTES)]
 pub struct Args {
@@ -28,7 +28,7 @@ pub struct Args {
     /// The number of moments, from 1 to 1000
     #[arg(long, value_name = "K", value_parser = flags::number_in(1..=1000), default_value = "20")]
     moments: u32,
-    /// The seeds of the reruns. With more, the shares are more exact
+    /// The seeds of the reruns. More seeds give more precise results
     #[arg(long, value_name = "N|A..B", value_parser = flags::nonempty_seeds, default_value = "50")]
     seeds: Range<u64>,
     #[command(flatten)]
@@ -40,10 +40,10 @@ pub struct Args {
 
 const DESCRIPTION: &str = "
 The scenario violates a safety or liveness property. From several moments before that, it is
-rerun with the same actions but other seeds, which change latencies and timeouts from then on;
-the output calls these reruns futures. For each moment, this prints in how many of them the
-property is still broken. Where the share jumps, something has decided the run; there it looks
-again, more closely, and prints what happens.
+rerun with the same actions but other seeds, which change latencies and timeouts from then on.
+For each moment, this prints the share of reruns in which the property is still broken. Where
+the share jumps, some event has decided the outcome: the command narrows down that interval and
+prints its events.
 
 Reruns end with the scenario, but not earlier than 5 s after a violation.";
 
@@ -104,7 +104,7 @@ pub fn when(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
         writeln!(cx.out, "At {}: {}: {}", violation.at, violation.name, violation.why)?;
         writeln!(
             cx.out,
-            "\nFrom each moment, the share of {reruns} other futures with that end:\n"
+            "\nFrom each moment, the share of {reruns} reruns with the same outcome:\n"
         )?;
     }
     let report = if is_json { write_moment } else { print_moment };

@@ -48,7 +48,7 @@ pub struct Args {
 
 const DESCRIPTION: &str = "
 Runs the scenario, and prints for each broken promise a chain of at most six steps from the fault
-to the violation, each with its time and its figure. The chain follows the critical path of the
+to the violation, each with its time and its metric. The chain follows the critical path of the
 requests that broke the promise. Its first step is tested by running again without it, under the
 scenario's seed and up to four others.";
 

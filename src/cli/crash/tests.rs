@@ -80,7 +80,7 @@ fn crash(args: &[&str], input: &str) -> (String, String) {
     let status = crate::main_with(&catalogue(), &args, &mut io);
     let [out, err] = [out, err].map(|it| String::from_utf8(it).expect("text"));
     assert_eq!((status, err.lines().count()), (2, 1), "{args:?}: {err}");
-    let named = err.split_once(": Faultline stopped on a bug of its own (a planted bug)");
+    let named = err.split_once(": Faultline stopped on an internal error (a planted bug)");
     (named.unwrap_or_else(|| panic!("{args:?}: {err}")).0.into(), out)
 }
 

@@ -180,7 +180,7 @@ fn branches_are_run_by_name_or_number_and_all_are_checked() {
     out(&["check", "-", "--branch", "Quiet"], &text);
     let sentence = "-: There is no branch “Loud”; there are “No memory”, “Quiet”";
     assert_eq!(refusal(&["check", "-", "--branch", "Loud"], &text), sentence);
-    let sentence = "The flags --batch and --branch do not go together";
+    let sentence = "The flags --batch and --branch cannot be used together";
     assert_eq!(refusal(&["digest", "--batch", "-", "--branch", "1"], &text), sentence);
 }
 
@@ -323,7 +323,7 @@ fn mistakes_are_one_sentence_with_their_place() {
         (
             &["link", "-", "--base", "https://example.org/#x"],
             BROKEN,
-            "The address https://example.org/#x has a fragment already",
+            "The address https://example.org/#x already has a fragment",
         ),
     ] {
         assert_eq!(refusal(args, input), sentence, "{args:?}");

@@ -49,7 +49,7 @@ fn the_result_without_violations_names_the_limits() {
     );
 
     let output = explore(&["raft", "--states", "100"], "");
-    assert!(text(&output.stdout).contains("where the limit of states was reached"), "{output:?}");
+    assert!(text(&output.stdout).contains("where the state limit was reached"), "{output:?}");
 
     let output = explore(&["raft", "--timers", "0"], "");
     let printed = text(&output.stdout);

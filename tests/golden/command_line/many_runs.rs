@@ -169,7 +169,7 @@ fn mistakes_in_a_map_are_one_sentence() {
     let refused = refusal(&["map", "-", "--over", "load=20/s,many", "--over", "pause=1s"], PAUSE);
     assert!(refused.starts_with("With load=many and pause=1s, -:3:"), "{refused}");
     let plain = refusal(&["map", "-"], BROKEN);
-    assert_eq!(plain, "The scenario has no name like $load in place of a value");
+    assert_eq!(plain, "The scenario has no variable like $load in place of a value");
 }
 
 /// A coordinator that commits without a Yes from all.

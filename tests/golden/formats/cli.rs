@@ -49,11 +49,14 @@ fn a_moving_picture_is_of_a_stretch_that_is_neither_empty_nor_too_long() {
     let (status, _, err) = export(&["-", "--as", "animated-svg", "--to", "0s"], SHORT);
     assert_eq!(
         (status, err.trim_end()),
-        (Some(2), "-: No message is sent from 0s to 0s: choose a longer part")
+        (Some(2), "-: No message is sent from 0s to 0s: choose a longer time range")
     );
     let long = "faultline 1\npattern raft\nseed 1\nuntil 20s\n";
     let (status, _, err) = export(&["-", "--as", "animated-svg"], long);
-    assert!(status == Some(2) && err.contains("can show 800: choose a shorter part"), "{err}");
+    assert!(
+        status == Some(2) && err.contains("can show 800: choose a shorter time range"),
+        "{err}"
+    );
 }
 
 #[test]

@@ -63,11 +63,11 @@ number of steps, with all faults that the options allow. A message may arrive at
 never, and a timer may expire at any moment after it was set. If a safety property is violated,
 this prints the shortest scenario with a violation and its link, as a file that can be run.
 
-Otherwise it lists what was checked and what was left out. Clocks stand still, so the result is
+Otherwise it lists what was checked and what was left out. Clocks do not advance, so the result is
 inconclusive for a pattern that reads them, such as one with leases. Liveness and client
 histories are never checked; `faultline search` does both.
 
-For a pattern's ID, this explores its smallest cluster. Of a scenario, it uses the nodes,
+For a pattern's ID, this explores its smallest cluster. From a scenario, it uses the nodes,
 safeguards and inputs, with each node's inputs in their order, but not the other actions and the
 network.";
 
@@ -118,7 +118,7 @@ impl Explored {
         } else {
             self.coverage
                 .depends_on_time()
-                .then_some("this pattern reads clocks, which stood still")
+                .then_some("this pattern reads clocks, which did not advance")
         }
     }
 }
@@ -209,7 +209,7 @@ fn summary_without_violation(explored: &Explored) -> String {
     let steps = exploration.progress.depth.saturating_sub(1);
     let within = match exploration.verdict {
         ExplorationEnd::StateLimit => {
-            format!("within {steps} steps, where the limit of states was reached")
+            format!("within {steps} steps, where the state limit was reached")
         }
         ExplorationEnd::StepLimit => format!("within {steps} steps"),
         ExplorationEnd::Exhausted | ExplorationEnd::Violated(_) => {

@@ -27,7 +27,7 @@ pub struct Args {
     #[arg(long, value_name = "N", value_parser = flags::number_in(1..=100_000))]
     #[arg(default_value_t = Options::default().runs as u32)]
     seeds: u32,
-    /// Begins no further runs after N million simulated records
+    /// Starts no more runs after N million simulated records
     #[arg(long, value_name = "N", value_parser = flags::number_in(1..=1_000_000))]
     #[arg(default_value_t = (Options::default().budget / MILLION) as u32)]
     budget: u32,
@@ -58,9 +58,9 @@ A repair changes at most three settings or steps. It is tried on the known count
 with fresh seeds. If the scenario breaks nothing as it is written, random faults are added as by
 `faultline search`, and a repair has to keep the promises about correctness under fresh ones.
 
-Each repair has its price, with the fault and without it, and the number of runs in which it held.
+Each repair lists its cost, with and without the fault, and the number of runs in which it held.
 That is evidence, not a proof. A change that stops the useful work, or leaves a promise not
-exercised, is no repair.";
+exercised, does not count as a repair.";
 
 const NOTES: &str = r#"
 The exit status is 1 if a promise breaks and no repair is found, else 0. The result does not depend

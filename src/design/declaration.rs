@@ -54,9 +54,9 @@ pub const INFO: Info = Info {
     id: "design",
     name: "Your own design",
     family: "Combinations",
-    summary: "Services, databases and dependencies that you declare, under load and faults, held to promises.",
+    summary: "Describe your services, databases and dependencies, and test their promises under load and faults.",
     question: "Does your own design survive?",
-    terms: "draw my own design, diagram, architecture, microservices, queueing, capacity, load test, retry storm, metastable failure, composer",
+    terms: "draw my own design, diagram, architecture, microservices, queueing, capacity, load test, retry storm, metastable failure, composer, system design, slow dependency, backpressure, load shedding, cache stampede, poison message, replication lag, database failover, postgres failover",
     workload: "loads=off",
     doc: pattern::doc!("gallery/design/doc.md"),
     trial: TRIAL,
@@ -66,7 +66,7 @@ pub const INFO: Info = Info {
     timers: Timer::ALL,
     metrics: Metric::ALL,
     charts: charts! {
-        /// Are requests answered? Retries are more work for the same answers.
+        /// Do requests succeed? Retries add work without adding responses.
         "Requests per 100 ms": Bars, every ms(100) => {
             "answered", Good, count Metric::Answered;
             "failed", Bad, count Metric::Failed;

@@ -54,69 +54,69 @@ gallery! {
     EcommerceOrder: "ecommerce-order" in "ecommerce_order/doc.md", COMBINATIONS, "E-commerce order", "customers",
         "An order as a durable saga, with an outbox for its event and idempotency keys for its retries.",
         "Can a paid order be left without stock?",
-        "saga, outbox, idempotency, checkout, order management, compensation, durable execution, Temporal";
+        "saga, outbox, idempotency, checkout, order management, compensation, durable execution, Temporal, charged twice, double charge, dual write, lost event";
     RealtimeAnalytics: "realtime-analytics" in "realtime_analytics/doc.md", COMBINATIONS, "Real-time analytics", "visitors",
         "Events in a retained log, and a projection that falls behind, is rebuilt, and catches up.",
         "Does the dashboard catch up with the log?",
-        "CQRS, event sourcing, projection, read model, materialized view, Kafka, replay, consumer lag";
+        "CQRS, event sourcing, projection, read model, materialized view, Kafka, replay, consumer lag, backpressure, stale dashboard, rebuild";
     Payment: "payment" in "payment/doc.md", COMBINATIONS, "Payment", "customers",
         "Two-phase commit between two ledgers, inside a saga that compensates the rest.",
-        "What happens around a core that blocks?",
-        "two-phase commit, 2PC, saga, ledger, double entry, transfer, XA";
+        "What if the coordinator crashes mid-payment?",
+        "two-phase commit, 2PC, saga, ledger, double entry, transfer, XA, distributed transaction, in-doubt transaction, coordinator crash, compensation";
     ApiResilience: "api-resilience" in "api_resilience/doc.md", COMBINATIONS, "API resilience", "buyers",
         "A rate limit, a timeout, retries, a circuit breaker and a bulkhead, under one outage.",
-        "Which of the five policies does what?",
-        "circuit breaker, bulkhead, retry, timeout, rate limit, resilience4j, Envoy, Istio, Hystrix, Polly";
+        "What does each resilience policy prevent?",
+        "circuit breaker, bulkhead, retry, timeout, rate limit, resilience4j, Envoy, Istio, Hystrix, Polly, slow dependency, cascading failure, thread pool exhaustion, load shedding, backpressure";
     EventStreaming: "event-streaming" in "event_streaming/doc.md", COMBINATIONS, "Event streaming", "customers",
         "An event store with an outbox, a log, and a projection that applies each event once.",
-        "Does a broker outage lose or double events?",
-        "event sourcing, CQRS, outbox, Kafka, exactly once, change data capture, Debezium";
+        "Does a broker outage lose or repeat events?",
+        "event sourcing, CQRS, outbox, Kafka, exactly once, exactly-once, change data capture, CDC, Debezium, dual write, duplicate events, idempotent consumer";
     Dynamodb2015: "dynamodb-2015" in "dynamodb_2015/doc.md", INCIDENTS, "DynamoDB, 2015", "storage-servers",
         "Metadata requests time out, and the whole fleet retries them.",
         "Why did the outage outlast its cause?",
-        "AWS, metadata service, membership, retry storm, metastable failure";
+        "AWS, metadata service, membership, retry storm, metastable failure, thundering herd";
     Slack2022: "slack-2022" in "slack_2022/doc.md", INCIDENTS, "Slack, February 2022", "clients",
-        "Cache nodes are replaced, and each miss scatters over all database shards.",
+        "Cache nodes are replaced, and each miss queries every database shard.",
         "How do cache misses overload every shard?",
-        "Memcached, Vitess, Consul, scatter query, cache miss, cascading failure";
+        "Memcached, Vitess, Consul, scatter query, cache miss, cold cache, cascading failure, metastable failure, read replicas";
     Slack2021: "slack-2021" in "slack_2021/doc.md", INCIDENTS, "Slack, January 2021", "users",
         "The autoscaler scales down on idle CPU while threads wait for the network.",
         "Why did the autoscaler remove servers?",
-        "autoscaling, CPU utilisation, thread pool, transit gateway, packet loss";
+        "autoscaling, CPU utilisation, thread pool, transit gateway, packet loss, scale down, scale in";
     Twilio2013: "twilio-2013" in "twilio_2013/doc.md", INCIDENTS, "Twilio, 2013", "customer",
         "The balance store turns read-only, and each use charges the card again.",
         "Why were customers charged again and again?",
-        "Redis, billing, auto-recharge, read-only, double charge";
+        "Redis, billing, auto-recharge, read-only, double charge, charged twice, duplicate payment";
     Github2018: "github-2018" in "github_2018/doc.md", INCIDENTS, "GitHub, 2018", "users",
         "A short partition moves the primary to another region, without its last writes.",
         "How can a short partition lose writes?",
-        "MySQL, Orchestrator, failover, split brain, cross-region, asynchronous replication";
+        "MySQL, Orchestrator, failover, split brain, cross-region, asynchronous replication, database failover, lost writes, replication lag";
     IncidentIo2022: "incident-io-2022" in "incident_io_2022/doc.md", INCIDENTS, "incident.io, 2022", "users",
         "A poison message crashes the process at each redelivery.",
         "How does one message take everything down?",
-        "poison pill, Pub/Sub, panic, crash loop, monolith, dead-letter queue";
+        "poison pill, poison message, DLQ, Pub/Sub, panic, crash loop, monolith, dead-letter queue";
     GocardlessMigration: "gocardless-migration" in "gocardless_migration/doc.md", INCIDENTS, "GoCardless: a migration", "merchants",
         "A migration waits for an exclusive lock, and all reads queue behind it.",
         "Why does a fast migration stop the API?",
-        "PostgreSQL, ALTER TABLE, lock queue, lock_timeout, schema change, zero downtime";
+        "PostgreSQL, Postgres, database migration, DDL, ALTER TABLE, lock queue, lock_timeout, schema change, zero downtime";
     StackExchange2016: "stack-exchange-2016" in "stack_exchange_2016/doc.md", INCIDENTS, "Stack Exchange, 2016", "readers",
-        "The health check runs the slow page, so all servers are taken out.",
+        "The health check loads a slow page, so every server is taken out of rotation.",
         "How does one slow page take every server out?",
-        "Stack Overflow, HAProxy, load balancer, regular expression, health check";
+        "Stack Overflow, HAProxy, load balancer, regular expression, regex, ReDoS, health check, fail open";
     Square2017: "square-2017" in "square_2017/doc.md", INCIDENTS, "Square, 2017", "merchants",
-        "Transactions are retried without back-off.",
+        "Optimistic transactions are retried without back-off, and keep Redis overloaded.",
         "Why did the store stay overloaded?",
-        "Redis, optimistic transaction, WATCH, retry loop, feedback loop";
+        "Redis, optimistic transaction, WATCH, retry loop, feedback loop, retry storm, contention, backoff";
     PoolDeadlock: "pool-deadlock" in "pool_deadlock/doc.md", INCIDENTS, "Pool deadlock", "customers",
         "Each request holds a connection, and needs a second one.",
         "How can a connection pool deadlock?",
-        "Spring, HikariCP, REQUIRES_NEW, nested transaction, connection pool";
+        "Spring, HikariCP, REQUIRES_NEW, nested transaction, connection pool, pool exhaustion, idle in transaction";
     RebalanceLoop: "rebalance-loop" in "rebalance_loop/doc.md", INCIDENTS, "Rebalance loop", "producer",
-        "Processing outlasts the poll interval, and the commit is refused.",
+        "Processing outlasts the poll interval, and the offset commit is rejected.",
         "Why do the same events come back forever?",
-        "Kafka, CommitFailedError, max.poll.interval.ms, max.poll.records, consumer group";
+        "Kafka, CommitFailedError, max.poll.interval.ms, max.poll.records, consumer group, consumer lag, rebalance storm, duplicate messages";
     Deploy502s: "deploy-502s" in "deploy_502s/doc.md", INCIDENTS, "502s at each deploy", "users",
-        "A pod stops before the load balancer knows.",
+        "A pod exits before the load balancer has deregistered it.",
         "Why does each rolling deploy drop requests?",
-        "Kubernetes, ALB, preStop, deregistration, rolling update, graceful shutdown, bad gateway";
+        "Kubernetes, ALB, preStop, deregistration, rolling update, graceful shutdown, bad gateway, 502, SIGTERM, connection draining";
 }

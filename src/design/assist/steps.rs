@@ -51,8 +51,12 @@ const FIRST: [(&str, Follows, &str); 27] = [
     ("invalidate ", Follows::Cache, "It removes the key's entries from a cache."),
     ("broadcast ", Follows::Step, "It calls all replicas, and waits for all."),
     ("return", Follows::Other, "The operation succeeds now, with a value if wanted."),
-    ("fail", Follows::Other, "It fails, as with a status 5xx: callers retry."),
-    ("reject", Follows::Other, "It refuses, as with a status 4xx: nobody retries."),
+    ("fail", Follows::Other, "It fails, as with a 5xx status: callers retry."),
+    (
+        "reject",
+        Follows::Other,
+        "It rejects the request, as with a 4xx status: callers do not retry.",
+    ),
     ("crash", Follows::Other, "The process dies, with all its requests."),
     ("skip", Follows::Other, "It does nothing."),
 ];

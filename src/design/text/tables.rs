@@ -222,7 +222,7 @@ const fn workers(default: Text, help: Text) -> Spec {
 }
 
 const NODES: u16 = limits::NODES as u16;
-const LABEL: Spec = spec("label", "", Syntax::Label, "What pictures call it, in any script.");
+const LABEL: Spec = spec("label", "", Syntax::Label, "Its label in pictures, in any script.");
 const REGIONS: Spec =
     spec("region", "", Syntax::Names, "The regions of its nodes, if not the first.")
         .or(&["regions"]);
@@ -276,17 +276,26 @@ const SERVICE: &[Spec] = &[
     LIMIT,
     ERRORS,
     FAILS,
-    spec("slowdown", "0%", Syntax::Share, "How much slower each request in a node makes its work.")
-        .slider("0.1%", "10%"),
+    spec(
+        "slowdown",
+        "0%",
+        Syntax::Share,
+        "How much each request in a node slows the node's work down.",
+    )
+    .slider("0.1%", "10%"),
     span("warmup", "", "How long a node is slow after it has started.").slider("1s", "60s"),
-    span("leader", "", "One node takes all requests. After this silence, the next one does.")
-        .slider("1s", "60s"),
+    span(
+        "leader",
+        "",
+        "One leader takes all requests. If it is silent for this long, the next node takes over.",
+    )
+    .slider("1s", "60s"),
     count("max-replicas", "", 1, NODES, "How far it can be scaled by hand.").slider("1", "50"),
     spec(
         "autoscale",
         "",
         Syntax::Autoscale,
-        "The least and most replicas, and the target: 3..12 at 70%.",
+        "The minimum and maximum replicas, and the target: 3..12 at 70%.",
     ),
     choice("signal", Signal::WORDS, "What the autoscaler measures."),
     span("period", "15s", "How often the autoscaler decides.").slider("1s", "60s"),
@@ -296,7 +305,7 @@ const SERVICE: &[Spec] = &[
     delay("start", "5s", "How long a new process needs until it is ready.")
         .slider("100ms", "60s")
         .or(&["startup"]),
-    delay("drain", "10s", "How long a process goes on serving after it is told to stop.")
+    delay("drain", "10s", "How long a process keeps serving after it is told to stop.")
         .slider("100ms", "60s"),
     delay("discovery", "1s", "How long until callers know that a replica is ready, or stops.")
         .slider("100ms", "60s"),
@@ -341,10 +350,10 @@ const STORE: &[Spec] = &[
     choice("mode", Mode::WORDS, "When a write is acknowledged."),
     span("lag", "200ms", "How often the primary sends its writes, or else a heartbeat.")
         .slider("10ms", "10s"),
-    choice("reads", Source::WORDS, "Which replica serves a read that names none."),
-    span("failover", "", "After which silence a replica takes over, if not five times the lag.")
+    choice("reads", Source::WORDS, "Which replica serves a read by default."),
+    span("failover", "", "The failover timeout; by default, five times the lag.")
         .slider("100ms", "60s"),
-    choice("promote", Promote::WORDS, "Which replicas take over by themselves."),
+    choice("promote", Promote::WORDS, "Which replicas may be promoted automatically."),
     workers("20", "How many connections of a node work at a time."),
     QUEUE,
     ORDER,
@@ -354,7 +363,7 @@ const STORE: &[Spec] = &[
         Syntax::Number(-limits::NUMBER, limits::NUMBER),
         "The first value of each row.",
     ),
-    choice("isolation", Isolation::WORDS, "The isolation level of a transaction that names none."),
+    choice("isolation", Isolation::WORDS, "The default isolation level of transactions."),
     span("lock-timeout", "", "How long a statement waits for a lock.").slider("10ms", "60s"),
     span("transaction-timeout", "60s", "When an open transaction is rolled back.")
         .slider("100ms", "600s"),
@@ -374,7 +383,7 @@ const STORE: &[Spec] = &[
 ];
 
 const CACHE: &[Spec] = &[
-    delay("ttl", "60s", "How long an entry stays.").slider("100ms", "600s").or(&["lifetime"]),
+    delay("ttl", "60s", "The time to live of an entry.").slider("100ms", "600s").or(&["lifetime"]),
     delay("latency", "1ms", "How long a lookup takes.").slider("0.1ms", "1s"),
     spec(
         "size",
@@ -390,7 +399,7 @@ const CACHE: &[Spec] = &[
     span("early", "", "By how much, on average, some callers refresh an entry early.")
         .slider("1ms", "10s"),
     flag("single-flight", "One caller fills a missing entry, and the others wait."),
-    flag("sliding", "The TTL of an entry begins again with each hit."),
+    flag("sliding", "Each hit resets the TTL of an entry."),
     flag("stale-on-error", "An expired entry is used if its source fails."),
     REGIONS,
     ZONE,
@@ -399,11 +408,15 @@ const CACHE: &[Spec] = &[
 
 const BROKER: &[Spec] = &[
     delay("latency", "1ms", "How long it needs to store an event.").slider("0.1ms", "1s"),
-    count("partitions", "", 1, 1_000, "It is a log with so many partitions, instead of a queue.")
+    count("partitions", "", 1, 1_000, "It is a log with this many partitions, instead of a queue.")
         .slider("1", "64"),
     flag("retain", "A log keeps committed events, so that a projection can be rebuilt."),
-    span("session-timeout", "10s", "After which silence a consumer of a log leaves its group.")
-        .slider("2s", "60s"),
+    span(
+        "session-timeout",
+        "10s",
+        "How long a consumer of a log may be silent before it leaves its group.",
+    )
+    .slider("2s", "60s"),
     span("rebalance", "1s", "How long a group gets no events after a consumer joins or leaves.")
         .slider("10ms", "60s"),
     REGIONS,
@@ -434,7 +447,7 @@ pub const OPERATION: &[Spec] = &[
         "",
         1,
         limits::COUNT,
-        "How many events a node takes at once, if not its workers.",
+        "How many events a node fetches at a time; by default, one for each worker.",
     )
     .or(&["batch", "max-poll-records"]),
 ];
@@ -482,7 +495,7 @@ pub const EDGE: &[Spec] = &[
         "",
         1,
         limits::COUNT,
-        "How many calls a node has at a time. More fail at once.",
+        "How many calls a node may have in flight. Further calls fail immediately.",
     )
     .slider("1", "200"),
     count("pool", "", 1, limits::COUNT, "How many connections a node has. Calls wait for one.")
@@ -493,16 +506,16 @@ pub const EDGE: &[Spec] = &[
     count("throttle", "", 1, 100, "Adaptive throttling: the calls for each one that is accepted.")
         .slider("1", "10"),
     flag("fallback", "A failed call is skipped, and its result is 0."),
-    span("hedge", "", "After which time a second replica is called.").slider("1ms", "10s"),
+    span("hedge", "", "The delay before a hedged request goes to a second replica.")
+        .slider("1ms", "10s"),
     choice("balance", Balance::WORDS, "Which replica is called."),
     choice("route", Route::WORDS, "Which replicas are preferred."),
     flag("no-failback", "With active-passive, calls stay in the region that has taken over."),
-    span("check", "", "How often replicas get a health check, which also is its timeout.")
+    span("check", "", "The interval of health checks, which is also their timeout.")
         .slider("100ms", "10s")
         .or(&["health-check"]),
     spec("probe", "", Syntax::Name, "The operation that a health check runs."),
-    count("eject", "", 1, 1_000, "After how many errors in a row a replica is ejected.")
-        .slider("1", "20"),
+    count("eject", "", 1, 1_000, "How many consecutive errors eject a replica.").slider("1", "20"),
     span("eject-for", "30s", "How long it stays ejected.").slider("1s", "60s"),
     choice(
         "all-unhealthy",

@@ -3,7 +3,8 @@
 //! The file `notes.txt` beside a pattern's `doc.md` repeats the notes of each story, and below each
 //! note the facts that make it true. A fact is a node and words that the run shows of it at the time
 //! of the note: its state, a variable, or an event of the second before. An action of the second
-//! before is a fact too: `action crash n0`.
+//! before is a fact too: `action crash n0`. A note at 0s that only describes roles and settings has the
+//! fact `setup`.
 //!
 //! ```text
 //! title Leader election: the leader crashes and another takes over
@@ -44,7 +45,7 @@ fn errors(stories: &[Scenario], facts: &str) -> Vec<String> {
                 let choice = choice(sim.as_mut(), note).join("\n  ");
                 errors.push(format!("no facts for\ntitle {title}\n{written}\n  {choice}"));
             }
-            for fact in facts {
+            for fact in facts.into_iter().filter(|it| (*it, note.at) != ("setup", Time::ZERO)) {
                 let (node, words) = fact.split_once(' ').unwrap_or((fact, ""));
                 if !shown(sim.as_mut(), node).iter().any(|line| says(line, words)) {
                     errors.push(format!("“{title}”, {written}: it is not so that {fact}"));

@@ -9,7 +9,7 @@ use kernel::time::Time;
 use run::frame::{PropertyFrame, PropertyStatus};
 use run::idle::idle;
 use scenario::Scenario;
-use scenario::stories::lesson;
+use scenario::stories::{StoryRole, attributes, lesson};
 
 /// The longest story that users will watch.
 const LONGEST: Time = Time(90_000_000);
@@ -47,7 +47,7 @@ pub(crate) fn are_canonical(suite: &Conformance, failures: &mut Failures) {
     let titles: BTreeSet<&str> = printed.iter().map(|it| it.title.as_str()).collect();
     failures.require(titles.len() == printed.len(), || "two stories share a title".into());
     for story in &printed {
-        let block = format!("```faultline\n{}```", story.to_text());
+        let block = format!("\n{}```", story.to_text());
         let title = &story.title;
         let written = entry.info.doc.contains(&block);
         failures.require(written, || format!("“{title}” is to be written\n{block}"));
@@ -58,6 +58,45 @@ pub(crate) fn are_canonical(suite: &Conformance, failures: &mut Failures) {
         failures.require(told, || format!("“{title}” has no short lesson below it"));
         let noted = !story.notes.is_empty() && story.until <= LONGEST;
         failures.require(noted, || format!("“{title}” is too long or has no note"));
+    }
+}
+
+/// Stories without attributes are not in the gallery of Faultline, and need less.
+pub(crate) fn are_narrated(suite: &Conformance, failures: &mut Failures) {
+    let all = attributes(suite.entry.info.doc);
+    if all.iter().all(|it| it.id.is_empty()) {
+        return;
+    }
+    let has = |id: &str| all.iter().filter(|it| it.id == id).count();
+    for (story, marks) in suite.stories().iter().zip(&all) {
+        let mut require = |holds: bool, wrong: &str| {
+            failures.require(holds, || format!("“{}” {wrong}", story.title))
+        };
+        let is_plain = marks.id.bytes().all(|it| matches!(it, b'a'..=b'z' | b'0'..=b'9' | b'-'));
+        require(
+            is_plain && (1..=24).contains(&marks.id.len()) && has(marks.id) == 1,
+            "has no short id of its own",
+        );
+        require(
+            marks.fix.is_none_or(|it| it != marks.id && has(it) == 1),
+            "names no other story as its fix",
+        );
+        require(story.title.chars().count() <= 48, "has a title of more than 48 characters");
+        require(
+            story.notes.len() > 1 && story.notes[0].at == Time::ZERO,
+            "has no set-up at 0s before its other notes",
+        );
+        require(
+            story.notes.iter().all(|it| it.text.chars().count() <= 110),
+            "has a note of more than 110 characters",
+        );
+    }
+    for role in [StoryRole::Works, StoryRole::Breaks, StoryRole::Fixed] {
+        let count = all.iter().filter(|it| it.role == Some(role)).count();
+        let may_lack = suite.is_variant && role != StoryRole::Breaks;
+        failures.require(count == 1 || count == 0 && may_lack, || {
+            format!("{count} stories have the role {role:?}")
+        });
     }
 }
 

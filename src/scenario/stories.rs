@@ -35,6 +35,54 @@ pub fn lesson(document: &str, title: &str) -> Option<String> {
     (!lines.is_empty()).then(|| lines.join(" "))
 }
 
+/// What the opening fence of a story says after its language, such as `id=late-write breaks fix=rejected`.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Attributes<'a> {
+    /// The story's permanent name among those of its pattern; empty if it has none.
+    pub id: &'a str,
+    /// Which of the pattern's three main stories it is.
+    pub role: Option<StoryRole>,
+    /// The id of the story with its remedy.
+    pub fix: Option<&'a str>,
+    /// Whether it is about the order of a few messages.
+    pub is_race: bool,
+}
+
+/// The three main stories of a pattern.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StoryRole {
+    /// The plain case.
+    Works,
+    /// The failure that textbooks tell of.
+    Breaks,
+    /// The same trouble with its remedy.
+    Fixed,
+}
+
+/// The attributes of all stories of a document, in the order of [`stories`].
+#[doc(hidden)]
+pub fn attributes(document: &str) -> Vec<Attributes<'_>> {
+    let lines: Vec<&str> = document.lines().collect();
+    let read = |piece: &Piece| {
+        let mut attributes = Attributes::default();
+        for word in lines[piece.line as usize - 1].split_whitespace() {
+            match word.split_once('=').unwrap_or((word, "")) {
+                ("id", id) => attributes.id = id,
+                ("fix", id) => attributes.fix = Some(id),
+                ("works", _) => attributes.role = Some(StoryRole::Works),
+                ("breaks", _) => attributes.role = Some(StoryRole::Breaks),
+                ("fixed", _) => attributes.role = Some(StoryRole::Fixed),
+                ("race", _) => attributes.is_race = true,
+                _ => {}
+            }
+        }
+        attributes
+    };
+    pieces(document).iter().filter(|it| it.is_story()).map(read).collect()
+}
+
 /// A part of a document: text, or a fenced block.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Piece<'a> {
@@ -69,7 +117,7 @@ pub fn pieces(document: &str) -> Vec<Piece<'_>> {
             None if mark.starts_with("```") => {
                 let language = mark.trim_start_matches('`');
                 open = Some(&mark[..mark.len() - language.len()]);
-                let language = Some(language.trim());
+                let language = Some(language.split_whitespace().next().unwrap_or_default());
                 pieces.push(Piece { line: number, language, text: String::new() });
                 continue;
             }
@@ -116,6 +164,18 @@ mod tests {
         assert_eq!(lesson(document, "A").as_deref(), Some("One sentence, two lines."));
         assert_eq!(lesson(document, "B"), None);
         assert_eq!(lesson(document, "C"), None);
+    }
+
+    #[test]
+    fn a_fence_can_have_attributes() {
+        let document = "```faultline id=late breaks fix=fenced race\nx\n```\n```text id=no\n```\n```faultline\ny\n```\n";
+        let late = Attributes {
+            id: "late",
+            role: Some(StoryRole::Breaks),
+            fix: Some("fenced"),
+            is_race: true,
+        };
+        assert_eq!(attributes(document), [late, Attributes::default()]);
     }
 
     #[test]

@@ -11,7 +11,7 @@ const SOURCES = join(import.meta.dirname, "../../src");
 export async function stories() {
   const documents = (await readdir(SOURCES, { recursive: true })).filter((it) => it.endsWith("doc.md"));
   const texts = await Promise.all(documents.sort().map((it) => readFile(join(SOURCES, it), "utf8")));
-  return texts.flatMap((text) => [...text.matchAll(/^```faultline\n(.*?)^```/gms)].map((it) => it[1]));
+  return texts.flatMap((text) => [...text.matchAll(/^```faultline[^\n]*\n(.*?)^```/gms)].map((it) => it[1]));
 }
 
 /** A cluster with random crashes, pauses, cuts and repairs, on a lossy network. */

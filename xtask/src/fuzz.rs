@@ -45,9 +45,9 @@ fn write_stories(folder: &Path) -> io::Result<()> {
     for pattern in lists.collect::<io::Result<Vec<_>>>()?.into_iter().flatten() {
         let pattern = pattern?;
         let doc = fs::read_to_string(pattern.path().join("doc.md")).unwrap_or_default();
-        for (number, block) in doc.split("```faultline\n").skip(1).enumerate() {
+        for (number, block) in crate::release::stories(&doc).enumerate() {
             let name = format!("{}-{number}", pattern.file_name().display());
-            fs::write(folder.join(name), block.split("```").next().unwrap_or(block))?;
+            fs::write(folder.join(name), block)?;
         }
     }
     Ok(())

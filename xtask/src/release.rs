@@ -175,7 +175,7 @@ fn same_version(lock: &str, version: &str) -> Result<()> {
 
 /// The scenario with every action, from the description of the language.
 fn scenario(document: &str) -> Result<String> {
-    let blocks = document.split("```faultline\n").skip(1).filter_map(|it| it.split("```").next());
+    let blocks = stories(document);
     let title = format!("title {TITLE}");
     blocks
         .filter(|block| block.lines().any(|line| line == title))
@@ -200,6 +200,12 @@ fn link(scenario: &str) -> Result<String> {
 fn today(root: &Path) -> Result<String> {
     let commit = git(root, &["commit-tree", "HEAD^{tree}", "-m", "Today"])?;
     git(root, &["show", "--no-patch", "--format=%cs", &commit])
+}
+
+/// The texts of the `faultline` blocks in a document.
+pub fn stories(document: &str) -> impl Iterator<Item = &str> {
+    let blocks = document.split("```faultline").skip(1);
+    blocks.filter_map(|it| it.split_once('\n')?.1.split("```").next())
 }
 
 #[cfg(test)]

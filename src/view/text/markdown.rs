@@ -243,7 +243,8 @@ mod tests {
             // All letters are kept in order; only the markers are removed.
             let letters = |text: &str| text.chars().filter(|it| it.is_alphanumeric()).count();
             let letters_in: usize = spans.iter().map(|it| letters(&it.text)).sum();
-            let fences = doc.matches("```faultline").count() * "faultline".len();
+            let fences =
+                doc.lines().filter(|it| it.starts_with("```faultline")).map(letters).sum::<usize>();
             assert_eq!(letters_in + letters(&literal) + fences, letters(doc), "{id}");
             assert!(blocks.iter().any(|it| matches!(it, Block::Story(_))), "{id}");
         }

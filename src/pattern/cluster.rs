@@ -5,7 +5,7 @@ use std::cell::{Cell, RefCell};
 use kernel::action::LinkSettings;
 use kernel::host::Status;
 use kernel::ids::{NodeId, OpId, RecordId};
-use kernel::time::Time;
+use kernel::time::{Duration, Time};
 use kernel::verdicts::{CheckFailure, Verdict};
 use kernel::world::World;
 
@@ -155,6 +155,22 @@ impl<'a, P: Pattern> Cluster<'a, P> {
     /// The same for [`Cx::monotonic`](crate::Cx::monotonic).
     pub fn monotonic(&self, id: NodeId) -> Time {
         self.world.map_or(self.now, |world| world.hosts[id.index()].clock.monotonic(self.now))
+    }
+
+    /// The true time at which the clock of a node will show this, if nothing changes it. It is now if that is past.
+    #[doc(hidden)]
+    pub fn when(&self, id: NodeId, reading: Time) -> Time {
+        self.after(id, reading.since(self.clock(id)))
+    }
+
+    /// The true time at which a duration will have passed on the clock of a node.
+    #[doc(hidden)]
+    pub fn after(&self, id: NodeId, duration: Duration) -> Time {
+        match self.world {
+            _ if duration.0 > Time::NEVER.0 / 4 => Time::NEVER,
+            Some(world) => world.hosts[id.index()].clock.after(self.now, duration),
+            None => self.now + duration,
+        }
     }
 
     /// The network, without the faults of single links.

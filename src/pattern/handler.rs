@@ -28,6 +28,19 @@ pub enum Event<'a, P: Pattern> {
     Input(&'a P::Input),
 }
 
+impl<'a, P: Pattern> Event<'a, P> {
+    /// The same once more.
+    #[cold]
+    pub(crate) fn copy(&self) -> Event<'a, P> {
+        match self {
+            Event::Boot => Event::Boot,
+            Event::Message(from, message) => Event::Message(*from, message.clone()),
+            Event::Timer(timer) => Event::Timer(*timer),
+            Event::Input(input) => Event::Input(*input),
+        }
+    }
+}
+
 /// A node, and what its handlers can read and change.
 pub struct Subject<'a, P: Pattern> {
     /// The id of the node.

@@ -24,6 +24,7 @@ use crate::bugs::Mutation;
 use crate::checker::{Checker, Occasion};
 use crate::cluster::{Cause, Trigger};
 use crate::declare::{AlwaysCheck, Check, Cluster, Nodes};
+use crate::figure::{Figure, Illustrated};
 use crate::handler::{Event, Handled, Subject, dispatch};
 use crate::statistics::Statistics;
 use crate::tracing::Tracer;
@@ -69,6 +70,16 @@ pub trait ErasedPattern: Protocol {
     fn trace(&mut self, _tracer: Tracer) -> bool {
         false
     }
+    /// Derives the pattern's figure from now on. Returns whether that is new.
+    #[doc(hidden)]
+    fn illustrate(&mut self, _world: &World) -> bool {
+        false
+    }
+    /// That figure, at a time up to the world's next event.
+    #[doc(hidden)]
+    fn figure(&self, _world: &World, _now: Time) -> Option<Figure> {
+        None
+    }
     /// Checks an input; the error says what is wrong.
     fn check_input(&self, text: &str) -> Result<(), String>;
     /// A copy with the same memory.
@@ -91,6 +102,8 @@ pub struct Instance<P: Pattern> {
     checker: Checker<P>,
     /// What runs instead of the handlers, in tests.
     mutant: Option<Rc<Mutant<P>>>,
+    /// What derives the figure, in a run that is drawn.
+    illustrated: Option<Illustrated<P>>,
 }
 
 /// Changed handlers. As a closure, their code is only in programs that plant bugs.
@@ -128,6 +141,7 @@ impl<P: Pattern> Instance<P> {
             messages: Slab::new(),
             checker: Checker { audit: P::Audit::default() },
             mutant: None,
+            illustrated: None,
         }
     }
 
@@ -165,6 +179,27 @@ impl<P: Pattern> Instance<P> {
         safety: PropertySet,
     ) {
         self.checker.check((&self.pattern, &self.members), (world, recorder), on, safety);
+    }
+
+    /// Shows the illustrator what actions have done to the nodes.
+    fn show_actions(&mut self, world: &World) {
+        if let Some(illustrated) = &mut self.illustrated {
+            illustrated.see_actions(&self.pattern, &self.members.at(world, world.now), world);
+        }
+    }
+
+    /// Shows the illustrator the event that a node has just handled.
+    #[cold]
+    fn show_event(&mut self, world: &World, id: NodeId, call: &Call, event: &Event<P>) {
+        let Some(illustrated) = &mut self.illustrated else { return };
+        let handle = if let Call::Message(_, handle) = *call { Some(handle) } else { None };
+        let cluster = self.members.at(world, world.now);
+        illustrated.see_event(
+            (&self.pattern, &cluster),
+            (world, &self.messages),
+            id,
+            (event, handle),
+        );
     }
 
     /// The nodes, for a check outside of an event.
@@ -228,6 +263,19 @@ impl<P: Pattern> ErasedPattern for Instance<P> {
         self.pattern.trace(tracer)
     }
 
+    fn illustrate(&mut self, world: &World) -> bool {
+        let is_new = self.illustrated.is_none() && P::FIGURE.is_some();
+        if is_new {
+            self.illustrated = Illustrated::new();
+            self.show_actions(world);
+        }
+        is_new
+    }
+
+    fn figure(&self, world: &World, now: Time) -> Option<Figure> {
+        Some(self.illustrated.as_ref()?.figure(&self.pattern, &self.members.at(world, now)))
+    }
+
     fn check_input(&self, text: &str) -> Result<(), String> {
         self.pattern.parse_input(text).map(|_| ())
     }
@@ -259,6 +307,7 @@ impl<P: Pattern> Protocol for Instance<P> {
             },
         };
         self.members.cause = Cause::of(&event);
+        let shown = (P::FIGURE.is_some() && self.illustrated.is_some()).then(|| event.copy());
         let subject = Subject {
             id,
             node: &mut member.node,
@@ -278,6 +327,9 @@ impl<P: Pattern> Protocol for Instance<P> {
         let state = member.node.as_ref().map_or(host.state, |node| self.pattern.state(node));
         if let Some(reason) = handled.bug {
             world.report_bug(reason);
+        }
+        if let Some(event) = &shown {
+            self.show_event(world, id, call, event);
         }
         state
     }
@@ -328,6 +380,7 @@ impl<P: Pattern> Protocol for Instance<P> {
     }
 
     fn poll(&mut self, world: &mut World, config: &Config) -> Option<Duration> {
+        self.show_actions(world);
         self.checker.poll((&self.pattern, &self.members), world, config.is_only_judged)
     }
 
@@ -352,10 +405,12 @@ impl<P: Pattern> Protocol for Instance<P> {
     }
 
     fn copy(&mut self, parcel: MessageHandle) -> MessageHandle {
-        match self.messages.get(parcel as usize).cloned() {
-            Some(message) => self.messages.insert(message) as MessageHandle,
-            None => parcel,
+        let Some(message) = self.messages.get(parcel as usize).cloned() else { return parcel };
+        let copy = self.messages.insert(message) as MessageHandle;
+        if let Some(illustrated) = &mut self.illustrated {
+            illustrated.past.note_copy(parcel, copy);
         }
+        copy
     }
 
     fn discard(&mut self, parcel: MessageHandle) {

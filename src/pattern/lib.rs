@@ -25,6 +25,8 @@ pub mod dyn_pattern;
 pub mod editor;
 pub mod fault;
 pub mod fault_model;
+#[doc(hidden)]
+pub mod figure;
 pub mod handler;
 pub mod instance;
 pub mod labels;

@@ -13,6 +13,7 @@ use crate::declare::{
     Cluster, Info, InputSpec, ParamSpec, Property, Safeguard, StatementError, StatementSpec, Tone,
 };
 use crate::editor::Editor;
+use crate::figure::Illustration;
 use crate::language::Language;
 use crate::scope::Scope;
 use crate::statistics::Statistics;
@@ -55,6 +56,9 @@ pub trait Pattern: Clone + Default + Send + Sync + 'static {
     /// What the parser of scenarios needs to know of these statements.
     #[doc(hidden)]
     const LANGUAGE: Option<&'static dyn Language> = None;
+    /// What derives its figure.
+    #[doc(hidden)]
+    const FIGURE: Option<Illustration<Self>> = None;
     /// The maximum number of records of a run that does not keep them.
     const RECORDS_MAX: u32 = kernel::limits::FORGOTTEN_MAX;
 

@@ -5,6 +5,8 @@ pub use crate::declare::{
     Safeguard, StoryPanel, Tone,
 };
 pub use crate::fault::Fault;
+#[doc(hidden)]
+pub use crate::figure::Illustration;
 pub use crate::macros::{
     charts, choices, inputs, kinds, messages, metrics, ms, params, percent, properties, roles,
     secs, states, timers,

@@ -39,6 +39,7 @@ use pattern::Pattern;
 use pattern::declare::{Cluster, Info};
 use pattern::dyn_pattern::DynPattern;
 use pattern::fault_model::FaultModel;
+use pattern::figure::Figure;
 use pattern::instance::Instance;
 use pattern::labels::Labels;
 use pattern::language::Language;
@@ -489,10 +490,15 @@ impl Sim for Run {
     }
 
     fn monitor(&mut self) -> Result<(), String> {
-        if self.here.scraped.is_none() {
-            self.restart_monitored();
-        }
-        self.seek(self.cursor)
+        self.restart_if(|start| start.scraped.replace(Rc::default()).is_none())
+    }
+
+    fn illustrate(&mut self) -> Result<(), String> {
+        self.restart_if(|start| start.protocol.illustrate(&start.world))
+    }
+
+    fn figure(&self) -> Option<Figure> {
+        self.here.protocol.figure(&self.here.world, self.cursor)
     }
 
     fn samples(&self) -> &[Rc<Sample>] {

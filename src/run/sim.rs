@@ -19,6 +19,7 @@ use kernel::time::Time;
 use kernel::trace::NoOpAction;
 use pattern::declare::Info;
 use pattern::fault_model::FaultModel;
+use pattern::figure::Figure;
 use pattern::labels::Labels;
 use pattern::language::Language;
 use pattern::statistics::Statistics;
@@ -129,6 +130,17 @@ pub trait Sim {
     #[doc(hidden)]
     fn samples(&self) -> &[Rc<Sample>] {
         &[]
+    }
+    /// Derives the pattern's figure from now on. What is before the cursor is computed again, so it is best called at
+    /// the start.
+    #[doc(hidden)]
+    fn illustrate(&mut self) -> Result<(), String> {
+        Ok(())
+    }
+    /// The figure at the cursor, if the pattern has one and the run is illustrated.
+    #[doc(hidden)]
+    fn figure(&self) -> Option<Figure> {
+        None
     }
     /// A sentence for each parameter that does not run as it is written.
     fn remarks(&self) -> &[String] {

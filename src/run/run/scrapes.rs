@@ -3,18 +3,9 @@
 use std::rc::Rc;
 
 use super::Run;
-use crate::checkpoint::Checkpoint;
 use kernel::time::Time;
 
 impl Run {
-    /// Goes back to the start, and monitors the run from there.
-    pub(super) fn restart_monitored(&mut self) {
-        self.here =
-            Checkpoint { scraped: Some(Rc::default()), ..Checkpoint::clone(&self.checkpoints[0]) };
-        self.checkpoints = vec![Rc::new(self.here.clone())];
-        self.forget_future();
-    }
-
     /// The time of the next scrape, if the run is monitored.
     pub(super) fn next_scrape(&self) -> Option<Time> {
         self.here.scraped.as_ref().map(|it| it.next())

@@ -4,6 +4,7 @@ use std::cell::OnceCell;
 use std::rc::Rc;
 
 use super::{Run, SPACING, config};
+use crate::Sim;
 use crate::checkpoint::Checkpoint;
 use crate::entry::Setup;
 use kernel::config::Config;
@@ -43,6 +44,18 @@ impl Run {
         let config = config(&pattern);
         let protocol = Instance::new(pattern.clone(), &config).with_mutation(mutation);
         Run::begin(&mut pattern, config, Box::new(protocol), setup)
+    }
+
+    /// Computes the run up to the cursor again, if a function changes what is observed from its start.
+    pub(super) fn restart_if(&mut self, change: fn(&mut Checkpoint) -> bool) -> Result<(), String> {
+        let mut start = Checkpoint::clone(&self.checkpoints[0]);
+        if !change(&mut start) {
+            return Ok(());
+        }
+        self.checkpoints = vec![Rc::new(start.clone())];
+        self.here = start;
+        self.forget_future();
+        self.seek(self.cursor)
     }
 
     pub(crate) fn begin(

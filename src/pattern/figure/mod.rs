@@ -1,0 +1,125 @@
+//! Figures: the mechanism of a pattern as a textbook draws it, such as its logs or its leases.
+//!
+//! A figure is plain data without positions, which an [`Illustrator`] derives from the nodes. There is a module
+//! for each kind, and a few kinds serve all patterns.
+//!
+//! In every text, the names of nodes are replaced by their labels. A text can have shorter alternatives after
+//! bars, such as `lease of w0|w0`: the first that fits is drawn.
+
+mod illustrator;
+pub mod timeline;
+
+use kernel::host::Status;
+use kernel::ids::NodeId;
+use kernel::time::Time;
+
+pub(crate) use illustrator::Illustrated;
+pub use illustrator::{Illustration, Illustrator, Step};
+
+/// The mechanism of a pattern at one moment.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Figure {
+    /// One or two panels. Where there is room for only one, it is the first.
+    pub panels: Vec<Panel>,
+    /// What matters most now, in one sentence without a full stop. It is the caption when a story has none.
+    pub sentence: String,
+    /// The latest faults, for time axes. The run adds them.
+    pub outages: Vec<Outage>,
+}
+
+/// A part of a figure.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Panel {
+    /// What it shows, such as `Logs`.
+    pub title: String,
+    /// Its data.
+    pub content: Content,
+}
+
+/// The kinds of figure.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Content {
+    /// Lanes on one time axis.
+    Timeline(timeline::Timeline),
+}
+
+/// A time during which something did not work.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Outage {
+    /// The node that was paused or down; none if links were cut.
+    pub node: Option<(NodeId, Status)>,
+    /// When it began.
+    pub from: Time,
+    /// When it ended; [`Time::NEVER`] while it lasts.
+    pub to: Time,
+}
+
+/// What a colour means.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Hue {
+    /// Idle, old or unimportant.
+    Quiet,
+    /// Leading, holding or working.
+    Leading,
+    /// Waiting or undecided.
+    Trying,
+    /// Successful, committed, or stopped by a safeguard as it should be.
+    Good,
+    /// Failed, lost or rejected.
+    Bad,
+    /// What breaks a property.
+    Violation,
+    /// One of several terms, owners or values, which only have to differ from each other.
+    Series(u32),
+}
+
+/// How a shape is painted. It should tell in grey what the hue tells in colour.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Fill {
+    /// Full: what is in force.
+    Solid,
+    /// Tinted: what is settled.
+    Light,
+    /// Empty: what has not happened.
+    Outline,
+    /// With a dashed outline: what is tentative, or gone.
+    Dashed,
+}
+
+/// A short text in a shape.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Chip {
+    /// The text.
+    pub text: String,
+    /// Its colour.
+    pub hue: Hue,
+    /// How it is painted.
+    pub fill: Fill,
+}
+
+impl Figure {
+    /// A figure with one panel.
+    pub fn new(title: &str, content: Content, sentence: String) -> Figure {
+        Figure { panels: Vec::new(), sentence, outages: Vec::new() }.and(title, content)
+    }
+
+    /// The same with another panel.
+    pub fn and(mut self, title: &str, content: Content) -> Figure {
+        self.panels.push(Panel { title: title.into(), content });
+        self
+    }
+}
+
+impl Hue {
+    /// The colour that tells a node from the others.
+    pub fn of(node: NodeId) -> Hue {
+        Hue::Series(node.0.into())
+    }
+}
+
+impl Chip {
+    /// A chip.
+    pub fn new(text: impl Into<String>, hue: Hue, fill: Fill) -> Chip {
+        Chip { text: text.into(), hue, fill }
+    }
+}

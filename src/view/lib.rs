@@ -19,7 +19,11 @@ pub mod architecture;
 pub mod charts;
 mod compat;
 pub mod diagram;
+#[doc(hidden)]
+pub mod drawing;
 pub mod events;
+#[doc(hidden)]
+pub mod figure;
 pub mod geometry;
 pub mod glyphs;
 pub mod icons;

@@ -2,9 +2,9 @@
 
 use pattern::architecture::Kind;
 
-use super::drawing::{Colour, Element, Font, Path, Text};
 use super::facts::{Facts, Metric};
 use super::plan::{Card, Density, SHADOW};
+use crate::drawing::{Colour, Element, Font, Path, Text};
 use crate::geometry::{Rect, clamp, point};
 use crate::shape::Anchor;
 use crate::text::decimal::tenths;

@@ -6,9 +6,9 @@ use kernel::time::Duration;
 use pattern::architecture::{Block, Kind};
 use pattern::statistics::{Gauges, NodeStatus, Phase};
 
-use super::drawing::Colour;
 use super::plan::Card;
 use super::readings::{Readings, Recent, percent, rate};
+use crate::drawing::Colour;
 use crate::text::count;
 
 /// The most bars that a log has. With more partitions, each bar stands for several.

@@ -1,10 +1,9 @@
 //! A design as an architecture diagram.
 //!
 //! [`plan`] places its cards, routes and frames. [`scene`] draws a moment of its run on a plan, from the [`readings`] of
-//! that moment, with the elements of [`drawing`]. The page renders these, and [`svg`] writes them for documents.
+//! that moment, with the elements of [`crate::drawing`]. The page renders these, and [`svg`] writes them for documents.
 
 mod card;
-pub mod drawing;
 mod facts;
 pub mod gesture;
 pub mod notes;

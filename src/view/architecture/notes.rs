@@ -2,8 +2,8 @@
 
 use kernel::ids::NodeId;
 
-use super::drawing::Font;
 use super::plan::Plan;
+use crate::drawing::Font;
 use crate::geometry::{Point, Rect, point};
 use crate::stage::bubble::{Bubble, LEADING, MARGIN, shared, wrap};
 

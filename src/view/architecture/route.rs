@@ -4,10 +4,10 @@ use kernel::ids::NodeId;
 use pattern::architecture::Kind;
 
 use super::card;
-use super::drawing::{Colour, Element, Font, Path, Text};
 use super::facts::Metric;
 use super::plan::{Density, Plan, Route};
 use super::readings::{Readings, rate};
+use crate::drawing::{Colour, Element, Font, Path, Text};
 use crate::geometry::{Point, Rect, clamp, nearest_on, point};
 
 /// The height of a line of metrics.

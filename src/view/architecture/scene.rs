@@ -5,12 +5,12 @@ use kernel::time::Time;
 use pattern::architecture::Kind;
 
 use super::card;
-use super::drawing::{Colour, Element, Font, Path, pill};
 use super::facts::{self, Facts, Metric};
 use super::gesture::Grip;
 use super::plan::{Card, Frame, Plan};
 use super::readings::Readings;
 use super::route::{self, Traffic};
+use crate::drawing::{Colour, Element, Font, Path, pill};
 use crate::geometry::{Point, Rect, noise, point, polyline, sides};
 use crate::stage::flight::progress;
 use crate::stage::verdict::{Severity, Verdict};

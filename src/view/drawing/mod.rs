@@ -1,5 +1,7 @@
-//! What a diagram is drawn with: paths and texts whose colours are meanings. The page makes classes of them, and a
+//! What diagrams and figures are drawn with: paths and texts whose colours are meanings. The page makes classes of them, and a
 //! document takes them from its palette.
+
+pub mod svg;
 
 use crate::geometry::{Point, Rect, point};
 use crate::shape::Anchor;
@@ -22,6 +24,8 @@ pub struct Path {
     pub data: String,
     /// The colour of its area.
     pub fill: Option<Colour>,
+    /// Whether its area has only a tint of that colour.
+    pub is_tinted: bool,
     /// The colour and the width of its line.
     pub stroke: Option<(Colour, f64)>,
     /// The dashes of its line, as SVG has them.
@@ -52,6 +56,8 @@ pub struct Font {
     pub size: f64,
     /// Whether they are bold.
     pub is_bold: bool,
+    /// Whether they all have the same width.
+    pub is_mono: bool,
 }
 
 /// What a colour means.
@@ -63,6 +69,8 @@ pub enum Colour {
     Region,
     /// The empty part of a bar.
     Track,
+    /// Axes and rules.
+    Line,
     /// Text.
     Ink,
     /// Outlines, edges, and text that matters less.
@@ -75,6 +83,16 @@ pub enum Colour {
     Fault,
     /// A broken promise.
     Violation,
+    /// Success.
+    Good,
+    /// Waiting, in a shade that can carry text.
+    Amber,
+    /// One of three more that only tell things apart.
+    Violet,
+    /// The second of these.
+    Teal,
+    /// The third.
+    Olive,
 }
 
 impl Colour {
@@ -90,27 +108,39 @@ impl Colour {
             Colour::Warning => "warning",
             Colour::Fault => "fault",
             Colour::Violation => "violation",
+            Colour::Line => "line",
+            Colour::Good => "good",
+            Colour::Amber => "amber",
+            Colour::Violet => "violet",
+            Colour::Teal => "teal",
+            Colour::Olive => "olive",
         }
     }
 }
 
 impl Font {
     /// The smallest letters.
-    pub(super) const SMALL: Font = Font::plain(11.0);
+    pub(crate) const SMALL: Font = Font::plain(11.0);
 
     /// Letters of this size.
     pub const fn plain(size: f64) -> Font {
-        Font { size, is_bold: false }
+        Font { size, is_bold: false, is_mono: false }
     }
 
     /// Bold letters of this size.
     pub const fn bold(size: f64) -> Font {
-        Font { size, is_bold: true }
+        Font { is_bold: true, ..Font::plain(size) }
+    }
+
+    /// Letters of this size for values and code.
+    pub const fn mono(size: f64) -> Font {
+        Font { is_mono: true, ..Font::plain(size) }
     }
 
     /// About the width of a text in DejaVu Sans, which is the widest of the usual fonts.
-    pub(super) fn width(self, text: &str) -> f64 {
+    pub(crate) fn width(self, text: &str) -> f64 {
         let of = |c: char| match c {
+            c if self.is_mono && c.is_ascii() => 0.61,
             'i' | 'j' | 'l' | 'I' | ' ' | '.' | ',' | ':' | '·' | '/' => 0.32,
             'f' | 'r' | 't' | '-' => 0.39,
             'c' | 's' | 'z' | '_' => 0.54,
@@ -143,7 +173,7 @@ impl Font {
     }
 
     /// The first of some texts that fits.
-    pub(super) fn first_fitting(self, choices: &[String], room: f64) -> Option<&str> {
+    pub(crate) fn first_fitting(self, choices: &[String], room: f64) -> Option<&str> {
         choices.iter().map(String::as_str).find(|it| self.width(it) <= room)
     }
 
@@ -154,7 +184,7 @@ impl Font {
     }
 
     /// A text in the middle of a rectangle.
-    pub(super) fn centre(self, text: &str, area: Rect, colour: Colour) -> Text {
+    pub(crate) fn centre(self, text: &str, area: Rect, colour: Colour) -> Text {
         let at = area.centre() + point(0.0, 0.36 * self.size);
         Text { anchor: Anchor::Middle, ..self.write(text, at, colour) }
     }
@@ -163,7 +193,7 @@ impl Font {
 impl Path {
     /// A path that is neither filled nor stroked yet.
     pub fn new(data: String) -> Path {
-        Path { data, fill: None, stroke: None, dashes: None }
+        Path { data, fill: None, is_tinted: false, stroke: None, dashes: None }
     }
 
     /// A rectangle with round corners.
@@ -171,11 +201,21 @@ impl Path {
         let radius = radius.min(area.width() / 2.0).min(area.height() / 2.0);
         let (across, down) = (area.width() - 2.0 * radius, area.height() - 2.0 * radius);
         let (start, r) = (point(area.left + radius, area.top), tenths(radius));
-        let (across, down) = (tenths(across), tenths(down));
+        let (across, down) = (tenths(across.abs()), tenths(down.abs()));
         let arc = format!("a{r} {r} 0 0 1");
         Path::new(format!(
             "M{start}h{across}{arc} {r} {r}v{down}{arc} -{r} {r}h-{across}{arc} -{r} -{r}v-{down}{arc} {r} -{r}Z"
         ))
+    }
+
+    /// A circle.
+    pub fn circle(centre: Point, radius: f64) -> Path {
+        Path::rounded(Rect::around(centre, 2.0 * radius, 2.0 * radius), radius)
+    }
+
+    /// The same with an area in a tint of a colour.
+    pub fn tinted(self, colour: Colour) -> Path {
+        Path { is_tinted: true, ..self.filled(colour) }
     }
 
     /// The same with an area.
@@ -194,6 +234,29 @@ impl Path {
     }
 }
 
+impl Text {
+    /// About the area of its letters.
+    pub fn area(&self) -> Rect {
+        let (width, size) = (self.font.width(&self.text), self.font.size);
+        let left = match self.anchor {
+            Anchor::Start => self.at.x,
+            Anchor::Middle => self.at.x - width / 2.0,
+            Anchor::End => self.at.x - width,
+        };
+        Rect {
+            left,
+            top: self.at.y - 0.78 * size,
+            right: left + width,
+            bottom: self.at.y + 0.2 * size,
+        }
+    }
+
+    /// The same with another of its parts at its position.
+    pub fn anchored(self, anchor: Anchor) -> Text {
+        Text { anchor, ..self }
+    }
+}
+
 impl From<Path> for Element {
     fn from(path: Path) -> Element {
         Element::Path(path)
@@ -207,7 +270,7 @@ impl From<Text> for Element {
 }
 
 /// A word on a coloured background, around a point.
-pub(super) fn pill(text: &str, at: Point, colour: Colour) -> [Element; 2] {
+pub(crate) fn pill(text: &str, at: Point, colour: Colour) -> [Element; 2] {
     let font = Font::bold(11.0);
     let area = Rect::around(at, (font.width(text) + 12.0).max(20.0), 18.0);
     let plate = Path::rounded(area, 9.0).filled(colour).stroked(Colour::Card, 1.5);

@@ -11,9 +11,9 @@ use crate::update::update;
 use kernel::time::Time;
 use scenario::Scenario;
 use std::rc::Rc;
-use view::architecture::drawing::Element;
 use view::architecture::gesture::Grip;
 use view::architecture::scene::Subject;
+use view::drawing::Element;
 use view::geometry::{Point, point};
 use view::layout::DragTarget;
 

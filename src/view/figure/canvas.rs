@@ -1,0 +1,209 @@
+//! What a kind of figure is drawn on, and the parts that all kinds are made of.
+
+use super::Item;
+use crate::drawing::{Colour, Element, Font, Path, Text};
+use crate::geometry::{Point, Rect, point, polyline};
+use kernel::host::Status;
+use kernel::ids::NodeId;
+use pattern::figure::{Chip, Fill, Hue};
+use run::frame::Frame;
+
+/// The dashes of what is tentative or gone.
+pub(super) const DASHES: &str = "4 3";
+/// The colours of [`Hue::Series`]. None is that of faults or violations.
+const SERIES: [Colour; 6] =
+    [Colour::Busy, Colour::Good, Colour::Violet, Colour::Amber, Colour::Teal, Colour::Olive];
+
+/// The room of a panel, from the origin to its width and height, and the items in it.
+pub(super) struct Canvas<'a> {
+    pub frame: &'a Frame,
+    pub width: f64,
+    pub height: f64,
+    pub items: Vec<Item>,
+    /// Where [`Canvas::place`] may not put a text.
+    taken: Vec<Rect>,
+}
+
+impl<'a> Canvas<'a> {
+    pub fn new(frame: &'a Frame, width: f64, height: f64) -> Canvas<'a> {
+        Canvas { frame, width, height, items: Vec::new(), taken: Vec::new() }
+    }
+
+    /// The usual letters, which are larger where there is room.
+    pub fn font(&self) -> Font {
+        Font::plain(if self.width >= 420.0 && self.height >= 200.0 { 13.0 } else { 11.0 })
+    }
+
+    /// Adds an item. `key` must differ from those of the others. Set its `at` if it can move.
+    pub fn add(
+        &mut self,
+        key: String,
+        node: Option<NodeId>,
+        description: &str,
+        elements: Vec<Element>,
+    ) -> &mut Item {
+        let (description, index) = (self.words(description), self.items.len());
+        self.items.push(Item { key, node, description, at: Point::default(), elements });
+        &mut self.items[index]
+    }
+
+    /// The longest form of a text, with labels for names.
+    pub fn words(&self, text: &str) -> String {
+        self.frame.labels.substitute(text.split('|').next().unwrap_or_default())
+    }
+
+    /// The first form of a text that fits: with labels if possible, or else with the names of nodes.
+    pub fn fit(&self, font: Font, text: &str, room: f64) -> Option<String> {
+        self.forms(text).find(|it| font.width(it) <= room)
+    }
+
+    /// The same, or else the last form with an ellipsis. It is for texts that must be there, such as names.
+    pub fn fit_or_cut(&self, font: Font, text: &str, room: f64) -> String {
+        let last = text.rsplit('|').next().unwrap_or_default();
+        self.fit(font, text, room).unwrap_or_else(|| font.shorten(last, room))
+    }
+
+    fn forms<'t>(&'t self, text: &'t str) -> impl Iterator<Item = String> + 't {
+        let labelled = text.split('|').map(|it| self.frame.labels.substitute(it));
+        labelled.chain(text.split('|').map(String::from))
+    }
+
+    /// The width of a column with these texts, which takes at most this share of the canvas.
+    pub fn column(&self, font: Font, texts: &[&str], share: f64) -> f64 {
+        let width = |text: &&str| font.width(&self.fit_or_cut(font, text, share * self.width));
+        texts.iter().map(width).fold(0.0, f64::max)
+    }
+
+    /// What is wrong with a node, in a word.
+    pub fn trouble(&self, node: NodeId) -> Option<&'static str> {
+        match self.frame.nodes.get(node.index())?.status {
+            Status::Down => Some("down"),
+            Status::Paused => Some("paused"),
+            Status::Up => {
+                let groups = &self.frame.partition;
+                let own = groups.iter().find(|it| it.contains(&node))?;
+                groups.iter().any(|it| it.len() > own.len()).then_some("cut off")
+            }
+        }
+    }
+
+    /// The name of a row at the left of an area, and below it a remark if there is room.
+    pub fn row_label(
+        &self,
+        label: &str,
+        remark: Option<(&str, Colour)>,
+        area: Rect,
+    ) -> Vec<Element> {
+        let (font, small) = (self.font(), Font::SMALL);
+        let label = self.fit_or_cut(font, label, area.width());
+        let below = remark.filter(|_| area.height() >= font.size + 15.0);
+        let below =
+            below.and_then(|(text, colour)| Some((self.fit(small, text, area.width())?, colour)));
+        let middle = point(area.left, area.centre().y);
+        match below {
+            Some((text, colour)) => vec![
+                font.write(&label, middle + point(0.0, -2.0), Colour::Ink).into(),
+                small.write(&text, middle + point(0.0, 11.0), colour).into(),
+            ],
+            None => {
+                let colour = remark.map(|it| it.1).filter(|it| *it == Colour::Fault);
+                let at = middle + point(0.0, 0.36 * font.size);
+                vec![font.write(&label, at, colour.unwrap_or(Colour::Ink)).into()]
+            }
+        }
+    }
+
+    /// A box with the text of a chip in its middle, if that fits.
+    pub fn chip(&self, chip: &Chip, font: Font, area: Rect) -> Vec<Element> {
+        let text = self.fit(font, &chip.text, area.width() - 4.0).filter(|it| !it.is_empty());
+        let text = text.map(|it| font.centre(&it, area, ink(chip)).into());
+        [paint(Path::rounded(area, 4.0), chip).into()].into_iter().chain(text).collect()
+    }
+
+    /// Keeps the texts of [`Canvas::place`] away from an area.
+    pub fn take(&mut self, area: Rect) {
+        self.taken.push(area);
+    }
+
+    /// Puts a text at the first free one of some places, within bounds. `centres` gives these for its width.
+    pub fn place(
+        &mut self,
+        (font, colour): (Font, Colour),
+        text: &str,
+        bounds: Rect,
+        centres: &dyn Fn(f64) -> Vec<Point>,
+    ) -> Option<Text> {
+        let find = |form: String| {
+            let width = font.width(&form);
+            let areas = centres(width).into_iter().map(|centre| {
+                let x = centre.x.min(bounds.right - width / 2.0).max(bounds.left + width / 2.0);
+                Rect::around(point(x, centre.y), width, font.size + 1.0)
+            });
+            let is_free = |area: &Rect| {
+                let wider = Rect { left: area.left - 4.0, right: area.right + 4.0, ..*area };
+                bounds.grown(0.1).covers(*area) && !self.taken.iter().any(|it| it.overlaps(wider))
+            };
+            Some((areas.into_iter().find(is_free)?, form))
+        };
+        let (area, form) = self.forms(text).filter(|it| !it.is_empty()).find_map(find)?;
+        self.take(area);
+        Some(Text { has_halo: true, ..font.centre(&form, area, colour) })
+    }
+}
+
+/// The colour of a hue.
+pub(super) fn colour(hue: Hue) -> Colour {
+    match hue {
+        Hue::Quiet => Colour::Quiet,
+        Hue::Leading => Colour::Busy,
+        Hue::Trying => Colour::Amber,
+        Hue::Good => Colour::Good,
+        Hue::Bad => Colour::Fault,
+        Hue::Violation => Colour::Violation,
+        Hue::Series(index) => SERIES[index as usize % SERIES.len()],
+    }
+}
+
+/// A shape in the style of a chip.
+pub(super) fn paint(path: Path, chip: &Chip) -> Path {
+    let colour = colour(chip.hue);
+    match chip.fill {
+        Fill::Solid => path.filled(colour),
+        Fill::Light => path.tinted(colour).stroked(colour, 1.2),
+        Fill::Outline => path.filled(Colour::Card).stroked(colour, 1.2),
+        Fill::Dashed => path.filled(Colour::Card).stroked(colour, 1.4).dashed(Some(DASHES)),
+    }
+}
+
+/// The colour of the text in a chip.
+pub(super) fn ink(chip: &Chip) -> Colour {
+    match chip.fill {
+        Fill::Solid => Colour::Card,
+        Fill::Light => Colour::Ink,
+        Fill::Outline | Fill::Dashed => colour(chip.hue),
+    }
+}
+
+/// A line through some points.
+pub(super) fn line(points: &[Point], colour: Colour, width: f64) -> Path {
+    Path::new(polyline(points)).stroked(colour, width)
+}
+
+/// The head of an arrow whose last part leads from one point to another.
+pub(super) fn arrowhead(from: Point, to: Point, colour: Colour) -> Path {
+    let along = (to - from).unit();
+    let (base, side) = (to - along * 8.0, along.turned() * 3.6);
+    Path::new(polyline(&[to, base + side, base - side]) + "Z").filled(colour)
+}
+
+/// A straight arrow.
+pub(super) fn arrow(from: Point, to: Point, colour: Colour, is_dashed: bool) -> [Element; 2] {
+    let shaft = line(&[from, to - (to - from).unit() * 6.0], colour, 1.5);
+    [shaft.dashed(is_dashed.then_some(DASHES)).into(), arrowhead(from, to, colour).into()]
+}
+
+/// A cross around a point.
+pub(super) fn cross(at: Point, radius: f64, colour: Colour) -> Path {
+    let [a, b, c, d] = Rect::around(at, 2.0 * radius, 2.0 * radius).corners();
+    Path::new(polyline(&[a, c]) + &polyline(&[b, d])).stroked(colour, 2.0)
+}

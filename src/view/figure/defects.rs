@@ -1,0 +1,41 @@
+//! Finds what is wrong with a drawn figure, for tests.
+
+use super::Item;
+use crate::drawing::Element;
+use crate::geometry::Rect;
+
+/// The first defect of a figure of this size: a text outside of it or over another, or a key that is used twice.
+pub fn first(items: &[Item], (width, height): (f64, f64)) -> Option<String> {
+    let whole = Rect { left: 0.0, top: 0.0, right: width, bottom: height }.grown(1.0);
+    let mut texts: Vec<(&str, Rect)> = Vec::new();
+    for (index, item) in items.iter().enumerate() {
+        if items[..index].iter().any(|it| it.key == item.key) {
+            return Some(format!("two items have the key “{}”", item.key));
+        }
+        for element in &item.elements {
+            let text = match element {
+                Element::Text(text) if !text.text.is_empty() => text,
+                Element::Path(path) if path.data.contains("--") => {
+                    return Some(format!("“{}” has a negative size", item.key));
+                }
+                Element::Text(_) | Element::Path(_) => continue,
+            };
+            let area = text.area().moved(item.at);
+            if !whole.covers(area) {
+                return Some(format!("“{}” is outside", text.text));
+            } else if let Some(other) = texts.iter().find(|it| it.1.overlaps(area.grown(-0.5))) {
+                return Some(format!("“{}” lies over “{}”", text.text, other.0));
+            }
+            texts.push((&text.text, area));
+        }
+    }
+    None
+}
+
+/// The first text that was cut to fit.
+pub fn first_cut(items: &[Item]) -> Option<&str> {
+    items.iter().flat_map(|it| &it.elements).find_map(|element| match element {
+        Element::Text(it) if it.text.contains('…') && it.text != "…" => Some(it.text.as_str()),
+        Element::Text(_) | Element::Path(_) => None,
+    })
+}

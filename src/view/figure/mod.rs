@@ -1,0 +1,96 @@
+//! Draws the figure of a pattern, at any size from a thumbnail to half of the stage.
+//!
+//! Each kind has a file with a function `draw`, which fills a [`Canvas`] and returns the height that it has used.
+//! Nothing is scaled, since text would become too small: a kind leaves out what has no room, and says so.
+
+mod canvas;
+pub mod defects;
+mod timeline;
+
+use crate::drawing::{Colour, Element, Font, svg};
+use crate::geometry::{Point, Rect, point};
+use crate::image::svg::Palette;
+use canvas::Canvas;
+use kernel::ids::NodeId;
+use pattern::figure::{Content, Figure};
+use run::frame::Frame;
+
+/// The height of a panel's title.
+const TITLE: f64 = 24.0;
+/// The space between two panels.
+const GAP: f64 = 18.0;
+/// The smallest panel, with its title.
+pub const SMALLEST: (f64, f64) = (280.0, 140.0);
+
+/// Something in a figure.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Item {
+    /// What tells it from the others, and stays the same while it moves. The page animates the move.
+    pub key: String,
+    /// The node that it belongs to.
+    pub node: Option<NodeId>,
+    /// What it shows, in words; empty for mere decoration. Together these are the figure's text equivalent.
+    pub description: String,
+    /// The origin of its elements.
+    pub at: Point,
+    /// Its paths and texts.
+    pub elements: Vec<Element>,
+}
+
+/// The items of a figure, within a rectangle of this size.
+pub fn draw(figure: &Figure, frame: &Frame, size: (f64, f64)) -> Vec<Item> {
+    let mut items = Vec::new();
+    let areas = areas(figure.panels.len(), size);
+    for (index, (panel, area)) in figure.panels.iter().zip(areas).enumerate() {
+        let mut canvas = Canvas::new(frame, area.width(), area.height() - TITLE);
+        let used = match &panel.content {
+            Content::Timeline(it) => timeline::draw(it, &figure.outages, &mut canvas),
+        };
+        let (font, corner) = (Font::bold(13.0), point(area.left, area.top));
+        let title = canvas.fit_or_cut(font, &panel.title, area.width());
+        let heading = Item {
+            key: format!("{index}"),
+            node: None,
+            description: canvas.words(&panel.title),
+            at: corner,
+            elements: vec![font.write(&title, point(0.0, 13.0), Colour::Ink).into()],
+        };
+        let offset = corner + point(0.0, TITLE + ((canvas.height - used) / 2.0).max(0.0));
+        let placed =
+            |it: Item| Item { key: format!("{index} {}", it.key), at: it.at + offset, ..it };
+        items.extend([heading].into_iter().chain(canvas.items.into_iter().map(placed)));
+    }
+    items
+}
+
+/// The areas of as many panels as have room: above each other, or else side by side.
+fn areas(count: usize, (width, height): (f64, f64)) -> Vec<Rect> {
+    let whole = Rect { left: 0.0, top: 0.0, right: width, bottom: height };
+    let half = point((width - GAP) / 2.0, (height - GAP) / 2.0);
+    match count {
+        2.. if half.y >= SMALLEST.1 && width < 2.4 * height => {
+            vec![Rect { bottom: half.y, ..whole }, Rect { top: half.y + GAP, ..whole }]
+        }
+        2.. if half.x >= SMALLEST.0 => {
+            vec![Rect { right: half.x, ..whole }, Rect { left: half.x + GAP, ..whole }]
+        }
+        _ => vec![whole],
+    }
+}
+
+/// The text equivalent of a figure: a line for each item that says something.
+pub fn describe(items: &[Item]) -> impl Iterator<Item = &str> {
+    items.iter().map(|it| it.description.as_str()).filter(|it| !it.is_empty())
+}
+
+/// The items as SVG elements, for documents.
+pub fn to_svg(items: &[Item], palette: &Palette) -> String {
+    let group = |it: &Item| {
+        format!(
+            "<g transform=\"translate({})\">\n{}</g>\n",
+            it.at,
+            svg::elements(&it.elements, palette)
+        )
+    };
+    items.iter().filter(|it| !it.elements.is_empty()).map(group).collect()
+}

@@ -1,0 +1,371 @@
+//! Draws lanes on one time axis: bars, marks, arrows, and the times at which nodes were paused or down.
+
+use super::canvas::{Canvas, arrow, colour, cross, ink, line, paint};
+use crate::drawing::{Colour, Element, Font, Path, Text};
+use crate::geometry::{Point, Rect, clamp, point};
+use crate::text::clock;
+use crate::timeline::scale::Scale;
+use kernel::host::Status;
+use kernel::order::by_key;
+use kernel::time::{Duration, Time};
+use pattern::figure::timeline::{Entry, Lane, LaneId, Shape, Timeline};
+use pattern::figure::{Chip, Fill, Hue, Outage};
+
+/// The height of the labels of bands above the lanes, and of the axis below them.
+const MARGINS: (f64, f64) = (16.0, 18.0);
+/// The additional room for labels below the last lane.
+const LABELS: f64 = 13.0;
+/// The least and the greatest height of a lane.
+const LANE: (f64, f64) = (16.0, 76.0);
+/// The axis moves on in this many steps for its whole length, so that it stands still most of the time.
+const STEPS: u64 = 10;
+/// The number of entries that the description of a lane names.
+const DESCRIBED: usize = 5;
+
+/// Where times and lanes are.
+struct Plot<'a> {
+    scale: Scale,
+    lanes: Vec<&'a Lane>,
+    /// The area of all lanes.
+    area: Rect,
+    /// The height of a lane, and of a bar.
+    heights: (f64, f64),
+    now: Time,
+}
+
+pub(super) fn draw(timeline: &Timeline, outages: &[Outage], canvas: &mut Canvas) -> f64 {
+    let now = canvas.frame.now;
+    let (from, to) = window(timeline, outages, now);
+    let lasting = timeline.open.iter().map(|it| Entry { to: now, ..it.clone() });
+    let ended = timeline.ended.iter().filter(|it| it.to > from || from == Time::ZERO);
+    let entries: Vec<Entry> = ended.cloned().chain(lasting).collect();
+    let plot = Plot::new(timeline, &entries, (from, to), canvas);
+    plot.bands(&entries, outages, canvas);
+    plot.axis(timeline.lanes.len() - plot.lanes.len(), canvas);
+    let mut unlabelled = Vec::new();
+    for lane in &plot.lanes {
+        plot.lane(lane, (&entries, &timeline.open), outages, &mut unlabelled, canvas);
+    }
+    plot.events(&entries, unlabelled, canvas);
+    plot.area.bottom + MARGINS.1
+}
+
+/// The times at the ends of the axis. It stays where the last thing happened.
+fn window(timeline: &Timeline, outages: &[Outage], now: Time) -> (Time, Time) {
+    let ended = timeline.ended.iter().map(|it| it.to);
+    let faults = outages.iter().map(|it| if it.to == Time::NEVER { it.from } else { it.to });
+    let last = ended.chain(faults).max().unwrap_or(Time::ZERO);
+    let latest = if timeline.open.is_empty() { last.min(now) } else { now };
+    let step = (timeline.span.0 / STEPS).max(1);
+    let first =
+        timeline.ended.iter().chain(&timeline.open).map(|it| it.from).min().unwrap_or(latest);
+    let to = Time((latest.0 / step + 2).max((first.0 / step).saturating_sub(1) + STEPS) * step);
+    let from = to - Duration(STEPS * step);
+    if timeline.since <= from {
+        return (from, to);
+    }
+    (timeline.since, latest + Duration(latest.since(timeline.since).0 / STEPS + 1))
+}
+
+fn is_in(entry: &Entry, lane: LaneId) -> bool {
+    match entry.shape {
+        Shape::Bar(it) | Shape::Mark(it) => it == lane,
+        Shape::Arrow(from, to) => from == lane || to == lane,
+        Shape::Band => false,
+    }
+}
+
+/// What is most wrong gets its label first.
+fn urgency(hue: Hue) -> u64 {
+    match hue {
+        Hue::Violation => 0,
+        Hue::Bad => 1,
+        _ => 2,
+    }
+}
+
+impl<'a> Plot<'a> {
+    fn new(
+        timeline: &'a Timeline,
+        entries: &[Entry],
+        (from, to): (Time, Time),
+        canvas: &Canvas,
+    ) -> Plot<'a> {
+        let room = canvas.height - MARGINS.0 - MARGINS.1 - LABELS;
+        let mut lanes: Vec<&Lane> = timeline.lanes.iter().collect();
+        let most = (room / LANE.0) as usize;
+        for index in (0..lanes.len()).rev() {
+            if lanes.len() > most && !entries.iter().any(|it| is_in(it, lanes[index].id)) {
+                lanes.remove(index);
+            }
+        }
+        lanes.truncate(most);
+        let height = clamp(room / lanes.len().max(1) as f64, LANE.0, LANE.1);
+        let labels: Vec<&str> = lanes.iter().map(|it| it.label.as_str()).collect();
+        let left = canvas.column(canvas.font(), &labels, 0.27).max(48.0) + 10.0;
+        let bottom = MARGINS.0 + height * lanes.len() as f64 + LABELS;
+        let area = Rect { left, top: MARGINS.0, right: canvas.width - 2.0, bottom };
+        let bar = clamp(height * 0.42, 14.0, 24.0);
+        let scale = Scale { from, to, left, right: area.right };
+        Plot { scale, lanes, area, heights: (height, bar), now: canvas.frame.now }
+    }
+
+    fn x(&self, at: Time) -> f64 {
+        clamp(self.scale.x(at), self.area.left, self.area.right)
+    }
+
+    fn y(&self, lane: LaneId) -> Option<f64> {
+        let row = self.lanes.iter().position(|it| it.id == lane)?;
+        Some(self.area.top + (row as f64 + 0.5) * self.heights.0)
+    }
+
+    /// The area of a bar.
+    fn bar(&self, y: f64, from: Time, to: Time) -> Rect {
+        let (left, half) = (self.x(from), self.heights.1 / 2.0);
+        Rect { left, top: y - half, right: self.x(to).max(left + 2.0), bottom: y + half }
+    }
+
+    /// The outages that reach into the axis, up to now.
+    fn visible<'o>(&self, outages: &'o [Outage]) -> impl Iterator<Item = Outage> + use<'o> {
+        let (from, now) = (self.scale.from, self.now);
+        outages
+            .iter()
+            .filter(move |it| it.to > from)
+            .map(move |it| Outage { to: it.to.min(now), ..*it })
+    }
+
+    /// The times that matter in all lanes, with their labels above.
+    fn bands(&self, entries: &[Entry], outages: &[Outage], canvas: &mut Canvas) {
+        let cuts = self.visible(outages).filter(|it| it.node.is_none());
+        let chip = || Chip::new("partition", Hue::Bad, Fill::Dashed);
+        let cuts: Vec<Entry> = cuts
+            .map(|it| Entry { shape: Shape::Band, from: it.from, to: it.to, chip: chip() })
+            .collect();
+        let bands = entries.iter().rev().filter(|it| it.shape == Shape::Band).chain(&cuts);
+        let above = Rect { top: 0.0, bottom: self.area.top, ..self.area };
+        for (index, Entry { from, to, chip, .. }) in bands.enumerate() {
+            let Rect { left, right, .. } = self.bar(0.0, *from, *to);
+            let (area, colour) = (Rect { left, right, ..self.area }, colour(chip.hue));
+            let shape = match chip.fill {
+                Fill::Dashed => {
+                    let edges =
+                        [point(left, area.bottom), point(left, area.top), point(right, area.top)];
+                    line(&edges, colour, 1.2).dashed(Some("2 3"))
+                }
+                _ => Path::rounded(area, 3.0).tinted(colour),
+            };
+            let centres = |width: f64| {
+                let beside = width / 2.0 + 6.0;
+                [area.centre().x, left + beside, left - beside, right + beside]
+                    .map(|x| point(x, 7.0))
+                    .to_vec()
+            };
+            let label = canvas.place((Font::bold(11.0), colour), &chip.text, above, &centres);
+            let description =
+                format!("{} from {} to {}", canvas.words(&chip.text), clock(*from), clock(*to));
+            let elements = [shape.into()].into_iter().chain(label.map(Element::from)).collect();
+            canvas.add(format!("band {index}"), None, &description, elements);
+        }
+    }
+
+    /// The axis, the present moment, and how many lanes had no room.
+    fn axis(&self, omitted: usize, canvas: &mut Canvas) {
+        let Rect { left, top, right, bottom } = self.area;
+        let mut elements =
+            vec![line(&[point(left, bottom), point(right, bottom)], Colour::Line, 1.0).into()];
+        for tick in self.scale.ticks(64.0) {
+            let width = Font::SMALL.width(&tick.label);
+            let area = Rect::around(point(tick.x, bottom + 11.0), width, 12.0);
+            elements.push(
+                line(&[point(tick.x, bottom), point(tick.x, bottom + 4.0)], Colour::Line, 1.0)
+                    .into(),
+            );
+            if area.right <= canvas.width && (omitted == 0 || area.left >= left) && width < 62.0 {
+                elements.push(Font::SMALL.centre(&tick.label, area, Colour::Quiet).into());
+            }
+        }
+        let more = canvas.fit(Font::SMALL, &format!("+{omitted} more|+{omitted}"), left - 4.0);
+        let more = more.filter(|_| omitted > 0).unwrap_or_default();
+        elements.push(Font::SMALL.write(&more, point(0.0, bottom + 15.0), Colour::Quiet).into());
+        canvas.add("axis".into(), None, &more, elements);
+        if self.now <= self.scale.to {
+            let cursor = line(&[point(0.0, top), point(0.0, bottom)], Colour::Quiet, 1.0);
+            canvas.add("now".into(), None, "", vec![cursor.into()]).at =
+                point(self.x(self.now), 0.0);
+        }
+    }
+
+    /// A lane with its bars and outages. Texts that do not fit into their bars go to `unlabelled`.
+    fn lane(
+        &self,
+        lane: &Lane,
+        (entries, open): (&[Entry], &[Entry]),
+        outages: &[Outage],
+        unlabelled: &mut Vec<(Chip, Point)>,
+        canvas: &mut Canvas,
+    ) {
+        let (Some(y), LaneId(node, number)) = (self.y(lane.id), lane.id) else { return };
+        let (Rect { left, right, .. }, half) = (self.area, self.heights.0 / 2.0);
+        let skew = canvas.frame.nodes.get(node.index()).and_then(|it| it.clock).map(|it| match it
+            .drift
+            .0
+        {
+            0 => format!("clock {0}|{0}", it.offset),
+            _ => format!("clock {0}|{0}", it.drift),
+        });
+        let remark = skew.as_deref().or(canvas.trouble(node)).filter(|_| number == 0);
+        let heading = Rect { left: 0.0, top: y - half, right: left - 8.0, bottom: y + half };
+        let mut elements =
+            canvas.row_label(&lane.label, remark.map(|it| (it, Colour::Fault)), heading);
+        elements.push(line(&[point(left, y), point(right, y)], Colour::Line, 1.5).into());
+        let stops = self.visible(outages).filter_map(|it| match it.node? {
+            (id, status) if id == node && number == 0 => {
+                let text = if status == Status::Paused { "paused" } else { "down" };
+                Some((self.bar(y, it.from, it.to), Chip::new(text, Hue::Bad, Fill::Dashed)))
+            }
+            _ => None,
+        });
+        let stops: Vec<(Rect, Chip)> = stops.collect();
+        for due in open.iter().filter(|it| it.shape == Shape::Bar(lane.id) && it.to > self.now) {
+            let rest = Path::rounded(self.bar(y, self.now, due.to), 3.0);
+            elements.push(rest.tinted(colour(due.chip.hue)).into());
+        }
+        let mut texts: Vec<Text> = Vec::new();
+        let font = Font::plain(canvas.font().size.min(12.0));
+        for bar in entries.iter().filter(|it| it.shape == Shape::Bar(lane.id)) {
+            let area = self.bar(y, bar.from, bar.to);
+            let shown = Rect { right: (area.right - 1.0).max(area.left + 1.5), ..area };
+            elements.push(paint(Path::rounded(shown, 3.0), &bar.chip).into());
+            canvas.take(area);
+            let part = widest_part(area, stops.iter().map(|it| it.0));
+            match canvas.fit(font, &bar.chip.text, part.width() - 9.0) {
+                Some(text) => {
+                    let at = point(part.left + 5.0, y + 0.36 * font.size);
+                    texts.push(font.write(&text, at, ink(&bar.chip)));
+                }
+                None => unlabelled.push((bar.chip.clone(), part.centre())),
+            }
+        }
+        for (area, chip) in &stops {
+            // What the node held meanwhile stays visible above and below.
+            let area = Rect::around(area.centre(), area.width(), (area.height() - 6.0).max(12.0));
+            elements.extend(canvas.chip(chip, Font::SMALL, area));
+            canvas.take(area);
+        }
+        elements.extend(texts.into_iter().map(Element::from));
+        let key = format!("lane {} {number}", node.0);
+        canvas.add(key, Some(node), &describe(lane, entries, remark, canvas), elements);
+    }
+
+    /// Marks and arrows, and then as many labels as have room: the latest of what is most wrong first.
+    fn events(&self, entries: &[Entry], mut labels: Vec<(Chip, Point)>, canvas: &mut Canvas) {
+        let (mut elements, mut drawn) = (Vec::new(), Vec::new());
+        let (half, bars) = (self.heights.1 / 2.0, labels.len());
+        for Entry { shape, from, to, chip } in entries {
+            let (start, end) = match *shape {
+                Shape::Mark(lane) => (lane, lane),
+                Shape::Arrow(start, end) => (start, end),
+                Shape::Bar(_) | Shape::Band => continue,
+            };
+            let Some((a, b)) = self.y(start).zip(self.y(end)) else { continue };
+            let (tail, head) = (point(self.x(*from), a), point(self.x(*to), b));
+            // Entries that fall on the same pixels are drawn once.
+            let pixels = (*shape, (tail.x / 2.0) as u32, (head.x / 2.0) as u32, chip.hue);
+            if drawn.iter().rev().take(24).any(|it| *it == pixels) {
+                continue;
+            }
+            drawn.push(pixels);
+            if start != end {
+                let inset = |lane: LaneId, at: Time| {
+                    let holds =
+                        |it: &Entry| it.shape == Shape::Bar(lane) && it.from <= at && at <= it.to;
+                    point(
+                        0.0,
+                        if entries.iter().any(holds) { half } else { 1.0 } * (b - a).signum(),
+                    )
+                };
+                let (tail, head) = (tail + inset(start, *from), head - inset(end, *to));
+                elements.extend(arrow(tail, head, colour(chip.hue), chip.fill == Fill::Dashed));
+            } else if chip.hue == Hue::Bad {
+                elements.push(cross(head, 4.0, Colour::Fault).into());
+            } else {
+                let dot = paint(Path::circle(head, 4.5), chip);
+                elements
+                    .push(Path { stroke: dot.stroke.or(Some((Colour::Card, 1.0))), ..dot }.into());
+            }
+            canvas.take(Rect::around(head, 8.0, 8.0));
+            labels.push((chip.clone(), head));
+        }
+        labels[..bars].reverse();
+        labels[bars..].reverse();
+        labels.retain(|it| !it.0.text.is_empty());
+        by_key(&mut labels, |it| urgency(it.0.hue));
+        let mut shown: Vec<(&str, Point)> = Vec::new();
+        for (chip, at) in labels.iter().take(40) {
+            if shown
+                .iter()
+                .any(|it| it.0 == chip.text && it.1.y == at.y && (it.1.x - at.x).abs() < 110.0)
+            {
+                continue;
+            }
+            let centres = |width: f64| {
+                let (across, down) = (width / 2.0 + 9.0, half + 7.5);
+                let shifts = [
+                    (0.0, down),
+                    (across - 14.0, down),
+                    (14.0 - across, down),
+                    (-across - 12.0, down),
+                    (across, 0.0),
+                    (-across, 0.0),
+                    (0.0, -down),
+                ];
+                shifts.map(|(x, y)| *at + point(x, y)).to_vec()
+            };
+            let font = Font {
+                is_bold: chip.hue == Hue::Violation,
+                ..Font::plain(canvas.font().size.min(12.0))
+            };
+            if let Some(label) =
+                canvas.place((font, colour(chip.hue)), &chip.text, self.area, &centres)
+            {
+                elements.push(label.into());
+                shown.push((&chip.text, *at));
+            }
+        }
+        canvas.add("events".into(), None, "", elements);
+    }
+}
+
+/// The widest part of a bar that no outage covers.
+fn widest_part(bar: Rect, covers: impl Iterator<Item = Rect>) -> Rect {
+    let (mut widest, mut rest) = (Rect { right: bar.left, ..bar }, bar);
+    for cover in covers.filter(|it| it.left < bar.right && it.right > bar.left) {
+        let before = Rect { right: cover.left, ..rest };
+        widest = if before.width() > widest.width() { before } else { widest };
+        rest.left = rest.left.max(cover.right);
+    }
+    if rest.width() > widest.width() { rest } else { widest }
+}
+
+/// A lane and its latest entries in words.
+fn describe(lane: &Lane, entries: &[Entry], remark: Option<&str>, canvas: &Canvas) -> String {
+    let first = |text: &str| text.split('|').next().unwrap_or_default().to_string();
+    let words = |it: &Entry| match it.shape {
+        _ if it.chip.text.is_empty() => None,
+        Shape::Bar(id) if id == lane.id && it.to == canvas.frame.now => {
+            Some(format!("{} since {}", first(&it.chip.text), clock(it.from)))
+        }
+        Shape::Bar(id) if id == lane.id => {
+            Some(format!("{} from {} to {}", first(&it.chip.text), clock(it.from), clock(it.to)))
+        }
+        Shape::Mark(id) | Shape::Arrow(_, id) if id == lane.id => {
+            Some(format!("{} at {}", first(&it.chip.text), clock(it.to)))
+        }
+        _ => None,
+    };
+    let mut parts: Vec<String> = entries.iter().rev().filter_map(words).take(DESCRIBED).collect();
+    parts.reverse();
+    parts.extend(remark.map(first));
+    let parts = if parts.is_empty() { "nothing".into() } else { parts.join("; ") };
+    format!("{}: {parts}", first(&lane.label))
+}

@@ -2,6 +2,7 @@
 
 mod declarations;
 mod diagrams;
+mod figures;
 mod notes;
 mod pictures;
 mod properties;
@@ -89,12 +90,17 @@ checks! {
     WorkloadReplay => workload::is_independent_of_seeking,
     /// Each request of the workload can be given as an input.
     WorkloadInputs => workload::has_inputs,
+    /// Stories that have ids have short titles, a set-up and short captions; one works, one breaks and one is fixed.
+    Narration => stories::are_narrated,
+    /// In each story the figure, if there is one, fits every size, and no text in it is cut or lies over another.
+    Figure => figures::can_be_drawn,
 }
 
 /// The checks that are about an entry of the catalogue, and not about the code of its pattern.
 const OF_VARIANTS: &[Check] = &[
     Check::Declarations,
     Check::StoryForm,
+    Check::Narration,
     Check::StoryActions,
     Check::StorySeeds,
     Check::Notes,

@@ -28,26 +28,28 @@ pub(crate) fn texts_fit(suite: &Conformance, failures: &mut Failures) {
 }
 
 /// At its last note, one sees what a story is about: a verdict marks nodes, a node is down, or the
-/// node of the note has changed its looks since the story's first action, or since an earlier note.
+/// figure or the node of the note has changed since the story's first action, or since an earlier note.
 pub(crate) fn show_the_point(suite: &Conformance, failures: &mut Failures) {
     for story in suite.stories() {
         let Some((last, earlier)) = story.notes.split_last() else { continue };
         let first = story.setup.actions.first().map(|it| it.at);
         let mut sim = story.start().expect("the story starts");
-        sim.seek(last.at).expect("the story ends");
+        sim.illustrate().and_then(|()| sim.seek(last.at)).expect("the story ends");
+        let panels = sim.figure().map(|it| it.panels);
         let (now, verdicts) = (sim.frame(), verdicts_of(&sim.assess(), sim.labels()));
         let mut frame = |at| {
             sim.seek(at).expect("the story ends");
-            sim.frame()
+            (sim.frame(), sim.figure().map(|it| it.panels))
         };
         let marked = verdicts.iter().any(|it| !it.nodes.is_empty())
             || now.nodes.iter().any(|it| it.status != Status::Up);
         let changed = first.into_iter().chain(earlier.iter().map(|it| it.at)).any(|at| {
-            let before = frame(at).nodes;
-            let mut pairs = now.nodes.iter().zip(&before);
-            pairs.any(|(now, before)| {
-                last.node.is_none_or(|node| node == now.id) && picture(now) != picture(before)
-            })
+            let (before, panels_before) = frame(at);
+            let mut pairs = now.nodes.iter().zip(&before.nodes);
+            panels != panels_before
+                || pairs.any(|(now, before)| {
+                    last.node.is_none_or(|node| node == now.id) && picture(now) != picture(before)
+                })
         });
         failures.require(marked || changed, || {
             format!("“{}”: one does not see “{}”", story.title, last.text)

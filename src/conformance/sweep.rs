@@ -1,5 +1,6 @@
 //! A pattern with random legal settings under random faults, in which clients fail too. Each setting is
-//! run twice. Under all kinds of fault, with some safeguards off, the run ends without a panic. With all
+//! run twice. Under all kinds of fault, with some safeguards off, the run ends without a panic, and
+//! its figure can be drawn. With all
 //! safeguards on, inside the fault model, nothing is violated or stuck.
 
 use std::collections::BTreeMap;
@@ -10,7 +11,7 @@ use std::thread;
 use std::time::Duration;
 
 use crate::settings::{setting, with_value};
-use crate::{Conformance, Failures};
+use crate::{Conformance, Failures, figures};
 use kernel::ids::NodeId;
 use pattern::fault::Fault;
 use run::Sim;
@@ -109,7 +110,11 @@ fn attempt(suite: &Conformance, number: u64) -> Result<Vec<Assessment>, Failure>
             unguarded = changed;
         }
     }
-    run(&with_faults(unguarded, number, Fault::ALL))?;
+    let unguarded = with_faults(unguarded, number, Fault::ALL);
+    run(&unguarded)?;
+    if number % 3 == 0 {
+        draw(&unguarded)?;
+    }
     let scenario = with_faults(base, number, entry.info.tolerates);
     let (results, ended) = run(&scenario)?;
     let is_wrong = |it: &&Assessment| it.result >= PropertyResult::Stuck;
@@ -120,6 +125,17 @@ fn attempt(suite: &Conformance, number: u64) -> Result<Vec<Assessment>, Failure>
         }
         None => Ok(results),
     }
+}
+
+/// Fails if the figure of a run cannot be drawn.
+fn draw(scenario: &Scenario) -> Result<(), Failure> {
+    let drawn = catch_unwind(AssertUnwindSafe(|| figures::check_run(scenario, Vec::new(), false)));
+    drawn.unwrap_or_else(|panic| Err(run::panic::message(panic.as_ref()))).map_err(
+        |wrong| -> Failure {
+            let report = format!("{wrong}\n{scenario}");
+            ("a defect of the figure".into(), Box::new(|| report))
+        },
+    )
 }
 
 fn with_faults(base: Scenario, seed: u64, faults: &[Fault]) -> Scenario {

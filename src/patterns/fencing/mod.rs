@@ -25,6 +25,7 @@
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
+mod figure;
 mod properties;
 
 use crate::common::client::Workload;
@@ -249,6 +250,7 @@ impl Pattern for Fencing {
     const PROPERTIES: &'static [Property<Fencing>] = PROPERTIES;
     const SCOPES: &'static [Scope<Fencing>] = Fencing::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Fencing>> = Illustration::by::<figure::Leases>();
 
     type Node = Node;
     type Disk = Disk;

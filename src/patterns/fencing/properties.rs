@@ -65,7 +65,7 @@ properties! {
         .despite(|_, _, cluster| serves_running_workers(cluster));
 }
 
-fn stage(cluster: &Cluster<Fencing>, id: NodeId) -> Option<Stage> {
+pub(super) fn stage(cluster: &Cluster<Fencing>, id: NodeId) -> Option<Stage> {
     match cluster.node(id)? {
         Node::Worker(stage) => Some(*stage),
         Node::Service(..) | Node::Storage => None,

@@ -1,5 +1,5 @@
 //! Animated SVG: a picture of a time range that plays without a script, with messages, states and
-//! partitions, and below them the events as text.
+//! partitions, the figure beside them, and below them the events as text.
 //!
 //! It plays about ten times more slowly than virtual time. With reduced motion, it shows the last
 //! moment. [`view::image::animation`] draws the stage.
@@ -8,27 +8,30 @@ use std::fmt::Write as _;
 use std::io::{self, Write};
 
 use super::Excerpt;
-use super::svg::link;
+use super::{sheet, svg};
 use kernel::ids::NodeId;
 use kernel::order::by_key;
 use kernel::record::EventKind;
-use kernel::time::Time;
+use kernel::time::{Duration, Time};
 use pattern::declare::Outline;
 use run::Sim;
+use view::drawing::svg::elements;
 use view::image::animation::keyframes::{PlaybackTime, changes, jumps, moves};
 use view::image::animation::{Animation, layout};
-use view::image::svg::{Palette, escape, picture};
+use view::image::svg::{Palette, escape};
 use view::stage::verdict::verdicts_of;
 use view::text::{clock, count, speed};
 
 /// The width and height of the stage.
-const STAGE: (u32, u32) = (1_096, 640);
+const STAGE: (u32, u32) = (svg::STAGE.0 as u32, svg::STAGE.1 as u32);
 /// The height of the title.
-const HEAD: u32 = 48;
+const HEAD: u32 = sheet::HEAD as u32;
 /// The height of the events below the stage.
 const FOOT: u32 = 92;
 /// The maximum number of messages, to limit the size of the file.
 const MESSAGES_MAX: usize = 800;
+/// The number of times at which the figure is drawn.
+const FIGURES: u64 = 32;
 /// The maximum number of events.
 const LINES_MAX: usize = 160;
 /// The number of visible events, and the height of a line.
@@ -62,25 +65,16 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
         return super::design::write(excerpt, architecture, true, out);
     }
     let (from, to, palette) = (excerpt.from, excerpt.to(), excerpt.palette);
+    excerpt.illustrate()?;
     let lines = event_lines(excerpt)?;
-    let source = link(excerpt);
     let info = excerpt.sim.info();
     let mut animation = Animation::new(info, excerpt.sim.roles().len(), &palette, from, to);
     roll(excerpt.sim, &mut animation, (from, to)).map_err(io::Error::other)?;
-    let (width, whole) = (STAGE.0, STAGE.1 + HEAD + FOOT);
-    let (title, time_range) =
-        (escape(&excerpt.title()), format!("from {} to {}", clock(from), clock(to)));
-    let Palette { paper, ink, .. } = palette;
-    writeln!(
-        out,
-        r#"<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{whole}" viewBox="0 0 {width} {whole}" role="img" aria-label="{title}, {time_range}" font-family="Inter, system-ui, sans-serif" fill="{ink}">"#
-    )?;
-    writeln!(out, "<title>{title}</title>\n<desc>{} {time_range}.</desc>", escape(info.name))?;
-    if let Some(source) = source {
-        writeln!(out, "<metadata>{}</metadata>", escape(&source))?;
-    }
-    writeln!(out, r#"<rect width="{width}" height="{whole}" fill="{paper}"/>"#)?;
-    writeln!(out, r#"<text x="24" y="32" font-size="18" font-weight="600">{title}</text>"#)?;
+    let figures = figures(excerpt, &animation.clock).map_err(io::Error::other)?;
+    let size = (f64::from(STAGE.0), f64::from(STAGE.1 + HEAD + FOOT));
+    sheet::begin(excerpt, size, &format!("from {} to {}", clock(from), clock(to)), out)?;
+    let [title, _] = sheet::heading(excerpt, size.0);
+    out.write_all(elements(&[title], &palette).as_bytes())?;
     let mut moving = String::new();
     ticks(&mut moving, &animation.clock, (from, to));
     let _ = writeln!(
@@ -88,6 +82,7 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
         r#"<g transform="translate(0 {HEAD})" text-anchor="middle">{}</g>"#,
         animation.write()
     );
+    moving.push_str(&figures);
     draw_events(&mut moving, &lines, &animation.clock, &palette);
     bar(&mut moving, &animation.clock, &palette);
     writeln!(out, "{}</svg>", film_or_still(&moving, &last_moment(excerpt, &lines)))
@@ -101,13 +96,27 @@ pub(crate) fn film_or_still(film: &str, still: &str) -> String {
     )
 }
 
+/// The figure at several times of an excerpt, one after the other. The cursor ends at its previous time.
+fn figures(excerpt: &mut Excerpt, playback: &PlaybackTime) -> Result<String, String> {
+    let (from, span) = (excerpt.from, excerpt.to().since(excerpt.from));
+    let (_, area) = svg::halves(excerpt.sim, sheet::HEAD);
+    let mut moments = Vec::new();
+    for step in 0..=FIGURES {
+        let at = from + Duration(span.0 * step / FIGURES);
+        excerpt.sim.seek(at)?;
+        moments
+            .push((playback.before(at), sheet::figure_layers(excerpt.sim, area, &excerpt.palette)));
+    }
+    Ok(sheet::flipbook(&moments, playback.end()))
+}
+
 /// Passes all frames of a time range to the animation. The cursor ends at its previous position.
 fn roll(
     sim: &mut dyn Sim,
     animation: &mut Animation,
     (from, to): (Time, Time),
 ) -> Result<(), String> {
-    let size = (f64::from(STAGE.0), f64::from(STAGE.1));
+    let (size, _) = svg::halves(sim, 0.0);
     sim.seek(from)?;
     let mut partition = None;
     let mut known = sim.position() as usize;
@@ -268,17 +277,7 @@ fn bar(out: &mut String, playback: &PlaybackTime, palette: &Palette) {
 /// The last moment, for users who prefer reduced motion.
 fn last_moment(excerpt: &Excerpt, lines: &[EventLine]) -> String {
     let (sim, palette) = (&*excerpt.sim, &excerpt.palette);
-    let size = (f64::from(STAGE.0), f64::from(STAGE.1));
-    let mut frame = sim.frame();
-    let layout = layout(sim.info(), sim.roles(), &frame, size);
-    if !layout.node_groups.is_empty() {
-        for id in &layout.drawn {
-            frame.nodes[id.index()] = sim.node(*id);
-        }
-    }
-    let verdicts = verdicts_of(&sim.assess(), &frame.labels);
-    let picture = picture(&layout, (&frame, &verdicts), &[], sim.info(), palette);
-    let mut out = format!("<g transform=\"translate(0 {HEAD})\">{picture}</g>\n");
+    let mut out = svg::stage(sim, &verdicts_of(&sim.assess(), sim.labels()), sheet::HEAD, palette);
     let (x, now) = (STAGE.0 - 24, clock(excerpt.to()));
     let _ = writeln!(out, r#"<text x="{x}" y="32" font-size="15" text-anchor="end">{now}</text>"#);
     let latest = lines.len().saturating_sub(LINES.0);

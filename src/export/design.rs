@@ -1,27 +1,21 @@
-//! The picture of a design for a document: its diagram with the notes, the chain of causes beside it, and its charts.
+//! The picture of a design for a document: its diagram, the chain of causes beside it, its charts and its notes.
 
 use std::io::{self, Write};
 
 use super::Excerpt;
-use super::svg::link;
+use super::sheet::{self, BANNER, HEAD, LEADING, MARGIN};
 use kernel::time::{Duration, Time};
 use pattern::architecture::Architecture;
 use review::why::{self, Chain};
 use run::frame::Frame;
 use scenario::Scenario;
-use view::architecture::notes;
 use view::architecture::plan::{Folding, Plan};
 use view::architecture::readings::Readings;
 use view::architecture::scene::{Overlay, Step, scene, step_number};
-use view::architecture::svg::bubble;
 use view::drawing::svg::elements;
-use view::drawing::{Colour, Element, Font, Path, Text};
+use view::drawing::{Colour, Element, Font, Path};
 use view::geometry::{Rect, clamp, point};
-use view::image::animation::keyframes::jumps;
 use view::image::shapes;
-use view::image::svg::escape;
-use view::shape::Anchor;
-use view::stage::bubble::Bubble;
 use view::stage::verdict::{Verdict, verdicts_of};
 use view::text::{clock, fitting};
 use view::timeline::metrics;
@@ -30,16 +24,8 @@ use view::timeline::metrics;
 const STAGE: (f64, f64) = (1_096.0, 560.0);
 /// The width of the column with the chain.
 const CHAIN: f64 = 344.0;
-const MARGIN: f64 = 24.0;
-/// The height of the title, and that of the verdict.
-const HEAD: f64 = 48.0;
-const BANNER: f64 = 50.0;
 /// The height of the charts with their axis.
 const CHARTS: f64 = metrics::HEIGHT + 30.0;
-/// The distance between two lines of text.
-const LEADING: f64 = 18.0;
-/// The most notes that are shown.
-const NOTES: usize = 4;
 /// The number of moments in an animation, and the milliseconds for which it shows the last one.
 const MOMENTS: u64 = 24;
 const REST_MS: f64 = 2_500.0;
@@ -62,23 +48,8 @@ pub(crate) fn write(
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let document = Document::of(excerpt, architecture).map_err(io::Error::other)?;
-    let (title, now, paper) =
-        (escape(&excerpt.title()), clock(excerpt.to()), excerpt.palette.paper);
-    let (width, height) = (document.width, document.top + STAGE.1 + CHARTS);
-    writeln!(
-        out,
-        r#"<svg xmlns="http://www.w3.org/2000/svg" width="{0}" height="{1}" viewBox="0 0 {0} {1}" role="img" aria-label="{title}, at {now}" font-family="Inter, system-ui, sans-serif">"#,
-        width as u32, height as u32
-    )?;
-    writeln!(
-        out,
-        "<title>{title}</title>\n<desc>{} at {now}.</desc>",
-        escape(excerpt.sim.info().name)
-    )?;
-    if let Some(link) = link(excerpt) {
-        writeln!(out, "<metadata>{}</metadata>", escape(&link))?;
-    }
-    writeln!(out, r#"<rect width="100%" height="100%" fill="{paper}"/>"#)?;
+    let size = (document.width, document.notes(excerpt).1 + MARGIN / 2.0);
+    sheet::begin(excerpt, size, &format!("at {}", clock(excerpt.to())), out)?;
     let still = document.layers(excerpt).concat();
     if is_animated {
         let film = document.film(excerpt).map_err(io::Error::other)?;
@@ -104,44 +75,16 @@ impl Document {
         })
     }
 
-    /// Moments of an excerpt, shown one after the other. A layer that does not change is written once.
+    /// Moments of an excerpt, shown one after the other.
     fn film(&self, excerpt: &mut Excerpt) -> Result<String, String> {
         let (from, span) = (excerpt.from, excerpt.to().since(excerpt.from));
-        let mut moments: Vec<Vec<String>> = Vec::new();
+        let step_ms = clamp(span.0 as f64 / 1e3, 6_000.0, 18_000.0) / MOMENTS as f64;
+        let mut moments = Vec::new();
         for moment in 0..=MOMENTS {
             excerpt.sim.seek(from + Duration(span.0 * moment / MOMENTS))?;
-            moments.push(self.layers(excerpt));
+            moments.push((moment as f64 * step_ms, self.layers(excerpt)));
         }
-        let step_ms = clamp(span.0 as f64 / 1e3, 6_000.0, 18_000.0) / MOMENTS as f64;
-        let mut out = String::new();
-        for layer in 0..moments.iter().map(Vec::len).max().unwrap_or(0) {
-            let mut first = 0;
-            for run in moments.chunk_by(|a, b| a.get(layer) == b.get(layer)) {
-                let last = first + run.len();
-                if let Some(look) = run[0].get(layer).filter(|it| !it.is_empty()) {
-                    let changes = [
-                        (first > 0).then_some((first, true)),
-                        (last < moments.len()).then_some((last, false)),
-                    ];
-                    let keys = [(0, first == 0)].into_iter().chain(changes.into_iter().flatten());
-                    let keys: Vec<(f64, bool)> =
-                        keys.map(|(at, is_shown)| (at as f64 * step_ms, is_shown)).collect();
-                    out.push_str("<g>");
-                    jumps(
-                        &mut out,
-                        "visibility",
-                        &keys,
-                        MOMENTS as f64 * step_ms + REST_MS,
-                        |out, it| {
-                            out.push_str(if *it { "visible" } else { "hidden" });
-                        },
-                    );
-                    out = out + look + "</g>\n";
-                }
-                first = last;
-            }
-        }
-        Ok(out)
+        Ok(sheet::flipbook(&moments, MOMENTS as f64 * step_ms + REST_MS))
     }
 
     /// The parts of the picture at the cursor, from the bottom one up.
@@ -187,47 +130,17 @@ impl Document {
             Colour::Quiet,
         );
         let mut layers =
-            vec![write(&self.heading(&excerpt.title(), frame.now)), on_stage(&[settings.into()])];
+            vec![write(&sheet::heading(excerpt, self.width)), on_stage(&[settings.into()])];
         layers.extend(charts.chunks(1).map(|it| shapes::write(it, palette)));
         layers.push(write(&marks.collect::<Vec<_>>()));
-        layers.push(write(&verdicts.first().map_or(Vec::new(), |it| self.banner(it))));
+        layers
+            .push(write(&verdicts.first().map_or(Vec::new(), |it| sheet::banner(it, self.width))));
         layers.push(write(&self.explanation(frame.now)));
-        let notes = self.notes(scenario, &frame);
-        let bubbles: Vec<Rect> = notes.iter().map(|it| it.room).collect();
-        let overlay =
-            Overlay { verdicts: &verdicts, steps: &steps, bubbles: &bubbles, ..Overlay::default() };
+        layers.push(write(&self.notes(excerpt).0));
+        let overlay = Overlay { verdicts: &verdicts, steps: &steps, ..Overlay::default() };
         let items = scene(&self.plan, &Readings::of(&self.architecture, sim, &frame), &overlay);
         layers.extend(items.iter().map(|it| on_stage(&it.elements)));
-        layers.push(on_stage(&notes.iter().flat_map(bubble).collect::<Vec<_>>()));
         layers
-    }
-
-    fn heading(&self, title: &str, now: Time) -> [Element; 2] {
-        let font = Font::bold(18.0);
-        let title =
-            font.write(&font.shorten(title, self.width - 160.0), point(MARGIN, 32.0), Colour::Ink);
-        let now =
-            Font::plain(15.0).write(&clock(now), point(self.width - MARGIN, 32.0), Colour::Ink);
-        [title.into(), Text { anchor: Anchor::End, ..now }.into()]
-    }
-
-    fn banner(&self, verdict: &Verdict) -> Vec<Element> {
-        let area = Rect {
-            left: MARGIN,
-            top: HEAD,
-            right: self.width - MARGIN,
-            bottom: HEAD + BANNER - 4.0,
-        };
-        let (font, room) = (Font::plain(13.5), area.width() - 24.0);
-        let sentence = format!("{}: {}", verdict.heading(), verdict.why);
-        let lines = font.wrap(&font.shorten(&sentence, 1.9 * room), room);
-        let first = area.centre().y + 4.5 - (lines.len() as f64 - 1.0) * LEADING / 2.0;
-        let line = |(row, it): (usize, &String)| {
-            font.write(it, point(area.left + 12.0, first + row as f64 * LEADING), Colour::Violation)
-                .into()
-        };
-        let plate = Path::rounded(area, 6.0).filled(Colour::Card).stroked(Colour::Violation, 1.0);
-        [plate.into()].into_iter().chain(lines.iter().enumerate().map(line)).collect()
     }
 
     /// The steps of the chain that have begun, in words.
@@ -256,15 +169,10 @@ impl Document {
         drawn
     }
 
-    /// The bubbles of the latest note of each node.
-    fn notes(&self, scenario: &Scenario, frame: &Frame) -> Vec<Bubble> {
-        let mut latest = Vec::new();
-        for note in scenario.notes.iter().rev().filter(|it| it.at <= frame.now) {
-            if latest.len() < NOTES && latest.iter().all(|(node, _)| *node != note.node) {
-                latest.push((note.node, frame.labels.substitute(&note.text)));
-            }
-        }
-        notes::place(&self.plan, latest.iter().map(|(node, text)| (*node, text.as_str())))
+    /// The notes up to the cursor, below the charts, and where they end.
+    fn notes(&self, excerpt: &Excerpt) -> (Vec<Element>, f64) {
+        let corner = point(MARGIN, self.top + STAGE.1 + CHARTS - 4.0);
+        sheet::list(&sheet::notes(excerpt), false, corner, self.width)
     }
 }
 

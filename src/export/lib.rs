@@ -18,6 +18,7 @@ pub mod otlp;
 pub mod perfetto;
 pub mod plantuml;
 pub mod sequence;
+mod sheet;
 pub mod shiviz;
 pub mod spacetime;
 pub mod svg;
@@ -71,7 +72,7 @@ pub const FORMATS: &[Format] = &[
     Format {
         id: "svg",
         name: "Picture",
-        summary: "a picture of the cluster at one time",
+        summary: "a picture of one time: the cluster, its figure, the timeline and the notes",
         extension: "svg",
         subject: Subject::Moment,
         write: svg::write,
@@ -196,6 +197,14 @@ impl<'a> Excerpt<'a> {
             (title, true) => format!("{title} (edited)"),
             (title, false) => title.into(),
         }
+    }
+
+    /// Lets the run derive its figure. The cursor stays between the same two events, even if they have the same time.
+    fn illustrate(&mut self) -> io::Result<()> {
+        let position = self.sim.position();
+        self.sim.illustrate().map_err(io::Error::other)?;
+        while self.sim.position() > position && self.sim.step_back() {}
+        Ok(())
     }
 
     /// Sets the colours of pictures.

@@ -1,31 +1,30 @@
-//! SVG: a picture of the cluster at one time, with the scenario's title. It contains the link to that moment, so
-//! that readers of a document can open the run.
+//! SVG: a picture of one time, with the verdict, the cluster, the figure, the timeline, and the notes and faults that
+//! have led there. It contains the link to that moment, so that readers of a document can open the run.
 //!
-//! [`view::image::svg`] draws the picture.
+//! [`view::image::svg`] draws the cluster.
 
 use std::io::{self, Write};
 
 use super::Excerpt;
-use scenario::link::{Link, LinkTarget, Stamp};
-
+use super::sheet::{self, BANNER, HEAD, LEADING, MARGIN};
 use kernel::record::EventKind;
 use kernel::time::Duration;
-use view::image::svg::{escape, picture};
+use run::Sim;
+use view::drawing::svg::elements;
+use view::drawing::{Colour, Font};
+use view::geometry::{Rect, point};
+use view::image::svg::{Palette, picture};
 use view::layout::Layout;
 use view::layout::node_group;
-use view::shape::{self, Ink, cut};
 use view::stage::flight::MessagePath;
-use view::stage::verdict::verdicts_of;
+use view::stage::verdict::{Verdict, verdicts_of};
 use view::text::{clock, fitting};
+use view::timeline;
 
 /// The width and height of the stage, in proportions that suit documents.
-const STAGE: (u32, u32) = (1_096, 671);
-/// The height of the title.
-const HEAD: u32 = 48;
-/// The additional height for a sentence about a property that does not hold.
-const SENTENCE: u32 = 24;
-/// The number of characters of the settings that fit into the width.
-const SETTINGS: usize = 165;
+pub(crate) const STAGE: (f64, f64) = (1_096.0, 460.0);
+/// The height of the line with the settings, and the number of characters that fit into it.
+const SETTINGS: (f64, usize) = (22.0, 165);
 /// Messages that were lost within this time are marked.
 const LATELY: Duration = Duration::millis(40);
 
@@ -34,10 +33,40 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     if let Some(architecture) = excerpt.scenario.architecture() {
         return super::design::write(excerpt, architecture, false, out);
     }
-    let (sim, scenario) = (&*excerpt.sim, excerpt.scenario);
-    let mut frame = sim.frame();
-    let (width, height) = STAGE;
-    let size = (f64::from(width), f64::from(height));
+    excerpt.illustrate()?;
+    let (sim, palette, width) = (&*excerpt.sim, &excerpt.palette, STAGE.0);
+    let verdicts = verdicts_of(&sim.assess(), sim.labels());
+    let mut drawn = sheet::heading(excerpt, width).to_vec();
+    drawn.extend(verdicts.first().iter().flat_map(|it| sheet::banner(it, width)));
+    let top = HEAD + if verdicts.is_empty() { 0.0 } else { BANNER } + SETTINGS.0;
+    let settings = fitting(&excerpt.scenario.settings(), SETTINGS.1);
+    drawn.push(Font::plain(11.5).write(&settings, point(MARGIN, top - 8.0), Colour::Quiet).into());
+    let (beats, omitted) = sheet::beats(excerpt, verdicts.first());
+    let below = top + STAGE.1 + 12.0;
+    let bottom = below + timeline::picture::height(sim);
+    let moments: Vec<_> = beats.iter().map(|it| (it.at, it.colour)).collect();
+    let area = Rect { left: MARGIN, top: below, right: width - MARGIN, bottom };
+    drawn.extend(timeline::picture::draw(sim, &moments, area));
+    let (list, mut end) = sheet::list(&beats, true, point(MARGIN, bottom + 4.0), width);
+    drawn.extend(list);
+    if omitted > 0 {
+        end += LEADING + 4.0;
+        let more = format!("Actions that are not listed: {omitted}");
+        drawn.push(Font::plain(12.0).write(&more, point(MARGIN, end), Colour::Quiet).into());
+    }
+    sheet::begin(excerpt, (width, end + MARGIN), &format!("at {}", clock(sim.now())), out)?;
+    writeln!(out, "{}{}</svg>", stage(sim, &verdicts, top, palette), elements(&drawn, palette))
+}
+
+/// The size of the cluster on a stage that begins at a height, and the area of the figure beside it.
+pub(crate) fn halves(sim: &dyn Sim, top: f64) -> ((f64, f64), Rect) {
+    let left = if sim.figure().is_some() { STAGE.0 / 2.0 } else { STAGE.0 };
+    ((left, STAGE.1), Rect { left, top, right: STAGE.0 - MARGIN, bottom: top + STAGE.1 })
+}
+
+/// The cluster and the figure at the cursor.
+pub(crate) fn stage(sim: &dyn Sim, verdicts: &[Verdict], top: f64, palette: &Palette) -> String {
+    let (mut frame, (size, beside)) = (sim.frame(), halves(sim, top));
     let grouped_roles = node_group::grouped_roles(sim.info(), sim.roles(), size);
     let preferred = node_group::examples(&frame, &grouped_roles, None);
     let (labels, roles) = (&frame.labels, sim.roles());
@@ -55,52 +84,8 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
         }
         _ => None,
     });
-    let lost: Vec<_> = lost.collect();
-    let (title, now) = (escape(&excerpt.title()), clock(frame.now));
-    let verdicts = verdicts_of(&sim.assess(), labels);
-    let verdict = verdicts.first();
-    let head = HEAD + if verdict.is_some() { SENTENCE } else { 0 };
-    let whole = height + head;
-    writeln!(
-        out,
-        r#"<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{whole}" viewBox="0 0 {width} {whole}" role="img" aria-label="{title}, at {now}">"#
-    )?;
-    writeln!(out, "<title>{title}</title>\n<desc>{} at {now}.</desc>", escape(sim.info().name))?;
-    if let Some(link) = link(excerpt) {
-        writeln!(out, "<metadata>{}</metadata>", escape(&link))?;
-    }
-    let palette = excerpt.palette;
-    let (paper, ink) = (palette.paper, palette.ink);
-    writeln!(out, r#"<rect width="{width}" height="{whole}" fill="{paper}"/>"#)?;
-    writeln!(
-        out,
-        r#"<g font-family="Inter, system-ui, sans-serif" fill="{ink}"><text x="24" y="32" font-size="18" font-weight="600">{title}</text><text x="{}" y="32" font-size="15" text-anchor="end">{now}</text></g>"#,
-        width - 24
-    )?;
-    if let Some(verdict) = verdict {
-        let (colour, heading) = (palette.verdict(verdict.severity), verdict.heading());
-        // Bold letters are wider, and those of a long sentence narrower.
-        let room = f64::from(width - 48) - 1.1 * shape::width(&heading, 14.0, Ink::Label);
-        writeln!(
-            out,
-            r#"<text x="24" y="56" font-family="Inter, system-ui, sans-serif" font-size="14" fill="{colour}"><tspan font-weight="600">{}</tspan>: {}</text>"#,
-            heading,
-            escape(&cut(&verdict.why, room, 12.5, Ink::Label))
-        )?;
-    }
-    writeln!(out, r#"<g transform="translate(0 {head})">"#)?;
-    let settings = escape(&fitting(&scenario.settings(), SETTINGS));
-    out.write_all(picture(&layout, (&frame, &verdicts), &lost, sim.info(), &palette).as_bytes())?;
-    writeln!(
-        out,
-        r#"<text x="24" y="14" font-family="Inter, system-ui, sans-serif" font-size="11.5" fill="{ink}" fill-opacity=".65">{settings}</text>"#
-    )?;
-    writeln!(out, "</g>\n</svg>")
-}
-
-/// The link to the excerpt's last moment, if the scenario is short enough.
-pub(super) fn link(excerpt: &Excerpt) -> Option<String> {
-    let stamp = Some(Stamp { engine: kernel::REVISION, digest: excerpt.sim.digest() });
-    let moment = LinkTarget { at: excerpt.to(), branch: None, selected: None, stamp };
-    Link { text: excerpt.scenario.to_text(), moment: Some(moment) }.encode().ok()
+    let cluster =
+        picture(&layout, (&frame, verdicts), &lost.collect::<Vec<_>>(), sim.info(), palette);
+    let figure = sheet::figure_layers(sim, beside, palette).concat();
+    format!("<g transform=\"translate({})\">\n{cluster}</g>\n{figure}", point(0.0, top))
 }

@@ -2,10 +2,8 @@
 
 use super::scene::Item;
 use crate::drawing::svg::elements;
-use crate::drawing::{Colour, Element, Font, Path};
-use crate::geometry::{point, polyline};
+use crate::geometry::point;
 use crate::image::svg::Palette;
-use crate::stage::bubble::{Bubble, LEADING, MARGIN};
 use crate::text::decimal::tenths;
 
 /// A whole document of this size, which is shown at another one.
@@ -17,15 +15,4 @@ pub fn document(items: &[Item], size: (f64, f64), shown: (f64, f64), palette: &P
          font-family=\"Inter, system-ui, sans-serif\"><rect width=\"100%\" height=\"100%\" fill=\"{}\"/>\n{body}</svg>\n",
         palette.paper
     )
-}
-
-/// The bubble of a note.
-pub fn bubble(Bubble { lines, room, stem }: &Bubble) -> Vec<Element> {
-    let stem = stem.map(|(from, to)| Path::new(polyline(&[from, to])));
-    let paths = stem.into_iter().chain([Path::rounded(*room, 6.0).filled(Colour::Card)]);
-    let lines = lines.iter().enumerate().map(|(row, line)| {
-        let at = point(room.left, room.top + 11.0 + row as f64 * LEADING) + MARGIN;
-        Font::plain(12.0).write(line, at, Colour::Ink).into()
-    });
-    paths.map(|it| it.stroked(Colour::Quiet, 1.0).into()).chain(lines).collect()
 }

@@ -270,7 +270,7 @@ impl From<Text> for Element {
 }
 
 /// A word on a coloured background, around a point.
-pub(crate) fn pill(text: &str, at: Point, colour: Colour) -> [Element; 2] {
+pub fn pill(text: &str, at: Point, colour: Colour) -> [Element; 2] {
     let font = Font::bold(11.0);
     let area = Rect::around(at, (font.width(text) + 12.0).max(20.0), 18.0);
     let plate = Path::rounded(area, 9.0).filled(colour).stroked(Colour::Card, 1.5);

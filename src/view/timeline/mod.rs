@@ -11,6 +11,8 @@ pub mod markers;
 pub mod message_kinds;
 #[doc(hidden)]
 pub mod metrics;
+#[doc(hidden)]
+pub mod picture;
 pub mod scale;
 pub mod state_counts;
 pub mod window;

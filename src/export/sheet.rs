@@ -1,0 +1,208 @@
+//! What all pictures for documents have: a frame with the link to their moment, a heading, the verdict, the figure,
+//! and a list of what has happened.
+
+use std::io::{self, Write};
+
+use super::Excerpt;
+use kernel::action::Action;
+use kernel::order::by_key;
+use kernel::time::Time;
+use run::{Sim, syntax};
+use scenario::link::{Link, LinkTarget, Stamp};
+use view::drawing::svg::elements;
+use view::drawing::{Colour, Element, Font, Path, pill};
+use view::figure;
+use view::geometry::{Point, Rect, point};
+use view::image::animation::keyframes::jumps;
+use view::image::svg::{Palette, escape};
+use view::shape::Anchor;
+use view::stage::verdict::{Severity, Verdict};
+use view::text::clock;
+
+pub(crate) const MARGIN: f64 = 24.0;
+/// The height of the title, and that of the verdict.
+pub(crate) const HEAD: f64 = 48.0;
+pub(crate) const BANNER: f64 = 50.0;
+/// The distance between two lines of text.
+pub(crate) const LEADING: f64 = 18.0;
+/// The most entries in the list of what has happened.
+const BEATS_MAX: usize = 12;
+
+/// Begins a document. `when` is its time or time range, such as `at 1.200 s`. Its description has the text
+/// equivalent of the figure.
+pub(crate) fn begin(
+    excerpt: &Excerpt,
+    (width, height): (f64, f64),
+    when: &str,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let (sim, title) = (&*excerpt.sim, escape(&excerpt.title()));
+    let (width, height, Palette { paper, ink, .. }) =
+        (width as u32, height as u32, excerpt.palette);
+    writeln!(
+        out,
+        r#"<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{height}" viewBox="0 0 {width} {height}" role="img" aria-label="{title}, {when}" font-family="Inter, system-ui, sans-serif" fill="{ink}">"#
+    )?;
+    let mut description = format!("{} {when}.", sim.info().name);
+    if let Some(it) = sim.figure() {
+        description += &format!(" {}.", sim.labels().substitute(&it.sentence));
+        let items = figure::draw(&it, &sim.frame(), (500.0, 500.0));
+        figure::describe(&items).for_each(|line| description += &format!(" {line}."));
+    }
+    writeln!(out, "<title>{title}</title>\n<desc>{}</desc>", escape(&description))?;
+    if let Some(link) = link(excerpt) {
+        writeln!(out, "<metadata>{}</metadata>", escape(&link))?;
+    }
+    writeln!(out, r#"<rect width="{width}" height="{height}" fill="{paper}"/>"#)
+}
+
+/// The link to the excerpt's last moment, if the scenario is short enough.
+pub(crate) fn link(excerpt: &Excerpt) -> Option<String> {
+    let stamp = Some(Stamp { engine: kernel::REVISION, digest: excerpt.sim.digest() });
+    let moment = LinkTarget { at: excerpt.to(), branch: None, selected: None, stamp };
+    Link { text: excerpt.scenario.to_text(), moment: Some(moment) }.encode().ok()
+}
+
+/// The title, and the time.
+pub(crate) fn heading(excerpt: &Excerpt, width: f64) -> [Element; 2] {
+    let font = Font::bold(18.0);
+    let title = font.write(
+        &font.shorten(&excerpt.title(), width - 200.0),
+        point(MARGIN, 32.0),
+        Colour::Ink,
+    );
+    let now =
+        Font::plain(15.0).write(&clock(excerpt.to()), point(width - MARGIN, 32.0), Colour::Ink);
+    [title.into(), now.anchored(Anchor::End).into()]
+}
+
+/// A verdict, below the heading.
+pub(crate) fn banner(verdict: &Verdict, width: f64) -> Vec<Element> {
+    let area = Rect { left: MARGIN, top: HEAD, right: width - MARGIN, bottom: HEAD + BANNER - 4.0 };
+    let (font, room, colour) = (Font::plain(13.5), area.width() - 24.0, colour(verdict));
+    let sentence = format!("{}: {}", verdict.heading(), verdict.why);
+    let lines = font.wrap(&font.shorten(&sentence, 1.9 * room), room);
+    let first = area.centre().y + 4.5 - (lines.len() as f64 - 1.0) * LEADING / 2.0;
+    let line = |(row, it): (usize, &String)| {
+        font.write(it, point(area.left + 12.0, first + row as f64 * LEADING), colour).into()
+    };
+    let plate = Path::rounded(area, 6.0).filled(Colour::Card).stroked(colour, 1.0);
+    [plate.into()].into_iter().chain(lines.iter().enumerate().map(line)).collect()
+}
+
+fn colour(verdict: &Verdict) -> Colour {
+    match verdict.severity {
+        Severity::Over => Colour::Quiet,
+        Severity::Limitation | Severity::Beyond => Colour::Amber,
+        Severity::Stuck | Severity::Violated => Colour::Violation,
+    }
+}
+
+/// The card with the figure at the cursor, as layers: the card, and then each item. None if there is no figure.
+pub(crate) fn figure_layers(sim: &dyn Sim, area: Rect, palette: &Palette) -> Vec<String> {
+    let Some(data) = sim.figure() else { return Vec::new() };
+    let (card, inner) = (Path::rounded(area, 10.0).filled(Colour::Card), area.grown(-14.0));
+    let mut items = figure::draw(&data, &sim.frame(), (inner.width(), inner.height()));
+    items.iter_mut().for_each(|it| it.at = it.at + point(inner.left, inner.top));
+    let card = elements(&[card.stroked(Colour::Line, 1.0).into()], palette);
+    [card].into_iter().chain(items.chunks(1).map(|it| figure::to_svg(it, palette))).collect()
+}
+
+/// Something that has happened: a note, an action or a violation.
+pub(crate) struct Beat {
+    pub at: Time,
+    pub colour: Colour,
+    text: String,
+}
+
+/// The notes up to the cursor.
+pub(crate) fn notes(excerpt: &Excerpt) -> Vec<Beat> {
+    let notes = excerpt.scenario.notes.iter().filter(|it| it.at <= excerpt.to());
+    let labels = excerpt.sim.labels();
+    let mut notes: Vec<Beat> = notes
+        .map(|it| Beat { at: it.at, colour: Colour::Ink, text: labels.substitute(&it.text) })
+        .collect();
+    notes.split_off(notes.len().saturating_sub(BEATS_MAX))
+}
+
+/// The notes, actions and a verdict up to the cursor, in order, and the number of actions that have no room. Inputs
+/// are left out first, and then the earliest faults.
+pub(crate) fn beats(excerpt: &Excerpt, verdict: Option<&Verdict>) -> (Vec<Beat>, usize) {
+    let (sim, notes) = (&*excerpt.sim, notes(excerpt));
+    let mut actions: Vec<_> = sim.actions().iter().filter(|it| it.at <= sim.now()).collect();
+    let (count, room) = (actions.len(), BEATS_MAX.saturating_sub(notes.len()).max(4));
+    if count > room {
+        actions.retain(|it| !matches!(it.action, Action::Input(..)));
+    }
+    let actions = &actions[actions.len().saturating_sub(room)..];
+    let mut beats: Vec<Beat> = Vec::new();
+    for timed in actions {
+        let colour =
+            if matches!(timed.action, Action::Input(..)) { Colour::Quiet } else { Colour::Fault };
+        let text = sim.labels().substitute(&syntax::write(&timed.action, sim.names()));
+        beats.push(Beat { at: timed.at, colour, text });
+    }
+    beats.extend(verdict.map(|it| {
+        let text = format!("{} ({})", it.property, it.severity.name());
+        Beat { at: it.at, colour: colour(it), text }
+    }));
+    beats.extend(notes);
+    by_key(&mut beats, |it| it.at.0);
+    (beats, count - actions.len())
+}
+
+/// A list of beats below a point, and where it ends. With `is_numbered`, each has a number.
+pub(crate) fn list(
+    beats: &[Beat],
+    is_numbered: bool,
+    corner: Point,
+    width: f64,
+) -> (Vec<Element>, f64) {
+    let (mut drawn, mut y, font) = (Vec::new(), corner.y, Font::plain(13.0));
+    let left = corner.x + if is_numbered { 92.0 } else { 62.0 };
+    let room = width - MARGIN - left - 12.0;
+    for (beat, number) in beats.iter().zip(1..) {
+        y += 4.0;
+        if is_numbered {
+            drawn.extend(pill(
+                &format!("{number}"),
+                point(corner.x + 11.0, y + LEADING - 4.5),
+                beat.colour,
+            ));
+        }
+        let time =
+            Font::plain(12.0).write(&clock(beat.at), point(left, y + LEADING), Colour::Quiet);
+        drawn.push(time.anchored(Anchor::End).into());
+        for line in font.wrap(&font.shorten(&beat.text, 3.0 * room), room) {
+            y += LEADING;
+            drawn.push(font.write(&line, point(left + 12.0, y), beat.colour).into());
+        }
+    }
+    (drawn, y)
+}
+
+/// Moments that are shown one after the other, each from its time in milliseconds, in an animation that repeats at
+/// `end`. A moment consists of layers, and one that does not change is written once.
+pub(crate) fn flipbook(moments: &[(f64, Vec<String>)], end: f64) -> String {
+    let mut out = String::new();
+    for layer in 0..moments.iter().map(|it| it.1.len()).max().unwrap_or(0) {
+        let mut next = 0;
+        for run in moments.chunk_by(|a, b| a.1.get(layer) == b.1.get(layer)) {
+            let is_first = next == 0;
+            next += run.len();
+            let Some(look) = run[0].1.get(layer).filter(|it| !it.is_empty()) else { continue };
+            let changes = [
+                (!is_first).then_some((run[0].0, true)),
+                moments.get(next).map(|it| (it.0, false)),
+            ];
+            let keys: Vec<(f64, bool)> =
+                [(0.0, is_first)].into_iter().chain(changes.into_iter().flatten()).collect();
+            out.push_str("<g>");
+            jumps(&mut out, "visibility", &keys, end, |out, it| {
+                out.push_str(if *it { "visible" } else { "hidden" });
+            });
+            out = out + look + "</g>\n";
+        }
+    }
+    out
+}

@@ -124,10 +124,18 @@ pub fn keep_fingers(stage: &Element) -> Vec<Listener> {
 
 /// Reports the message that the pointer hovers over, or that there is none.
 pub fn hovering(run: &Callback<Command>) -> Callback<PointerEvent> {
-    run.reform(|event: PointerEvent| match target_of(&event) {
+    let run = run.clone();
+    Callback::from(move |event: PointerEvent| {
         // Only while no button is pressed.
-        Target::Message(id) if event.buttons() == 0 => Command::Hover(Some(id)),
-        _ => Command::Hover(None),
+        let (message, node) = match target_of(&event) {
+            Target::Message(id) if event.buttons() == 0 => (Some(id), None),
+            Target::Node(id) if event.buttons() == 0 && event.pointer_type() == "mouse" => {
+                (None, Some(id))
+            }
+            _ => (None, None),
+        };
+        run.emit(Command::Hover(message));
+        run.emit(Command::Mark(node.into_iter().collect()));
     })
 }
 

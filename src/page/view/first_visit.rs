@@ -93,6 +93,9 @@ impl Page<'_> {
             point,
             run,
             diagram: pane.is_design().then_some(around.diagram),
+            figure: pane.figure.as_ref().map(|it| {
+                stage::figure::figure(it, (pane.selection.node(), self.marked(side)), run)
+            }),
             notices: around.notices,
             menu: around.over,
         })

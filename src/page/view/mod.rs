@@ -3,6 +3,7 @@
 pub mod bar;
 pub mod comparison;
 pub mod controls;
+pub mod drawing;
 pub mod editor;
 pub mod embed;
 pub mod files;

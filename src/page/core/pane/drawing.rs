@@ -19,6 +19,9 @@ use view::timeline::{Timeline, metrics};
 impl Pane {
     /// Whether rendering the stage and the timeline again would change nothing.
     pub fn is_shown(&mut self) -> bool {
+        if self.draw_figure() {
+            return false;
+        }
         let frame = self.session.frame();
         let same = Rc::ptr_eq(&self.shown.frame, frame)
             || !self.is_design()
@@ -32,6 +35,7 @@ impl Pane {
 
     /// Remembers what is being rendered.
     pub fn remember(&mut self) {
+        self.draw_figure();
         self.shown = Rendered {
             frame: Rc::clone(self.session.frame()),
             notes: self.notes(),

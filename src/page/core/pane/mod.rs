@@ -5,6 +5,7 @@
 
 mod architecture;
 pub mod drawing;
+pub mod figure;
 pub mod lesson;
 pub mod log;
 pub mod looks;
@@ -52,6 +53,8 @@ pub struct Pane {
     pub picture: Picture,
     /// For a design, the diagram that the stage shows instead.
     pub diagram: Option<Diagram>,
+    /// The figure beside the cluster, if the pattern has one.
+    pub figure: Option<figure::DrawnFigure>,
     /// The zoom of the stage, and the gesture in progress.
     pub gestures: Gestures,
     /// The state of a long move to a distant time.
@@ -161,6 +164,7 @@ impl Pane {
             generation: 0,
             picture,
             diagram: None,
+            figure: None,
             gestures,
             long_seek: LongSeek::to(session.goal(), session.edition(), stamp),
             selection,

@@ -75,6 +75,7 @@ pub fn start(scenario: &Scenario) -> Result<Box<dyn Sim>, String> {
         sim.keep_window();
         sim.monitor()?;
     }
+    sim.illustrate()?;
     sim.refusal(scenario.until).filter(|_| scenario.goal.is_none()).map_or(Ok(sim), Err)
 }
 

@@ -3,6 +3,7 @@
 //! It renders a layout; [`picture`] decides what gestures mean.
 
 pub mod architecture;
+pub mod figure;
 pub mod ground;
 pub mod keys;
 pub mod marks;
@@ -68,6 +69,8 @@ pub struct Stage<'a> {
     pub run: &'a Callback<Command>,
     /// For a design, its diagram, which is drawn instead of the nodes.
     pub diagram: Option<Html>,
+    /// The figure beside the cluster.
+    pub figure: Option<Html>,
     pub notices: Html,
     pub menu: Html,
 }
@@ -95,28 +98,31 @@ pub fn stage(props: &Stage) -> Html {
         <section {class} aria-label={if props.second { "Stage on the right" } else { "Stage" }}>
             <div class="strip">{ props.strip.clone() }</div>
             { props.notices.clone() }
-            <div class="canvas" ref={props.canvas.clone()}>
-                <svg id={id("stage")} viewBox={format!("0 0 {size}")} role="group" tabindex="0"
-                    aria-label={format!("{} {}", info.0.name, if props.diagram.is_some() { "diagram" } else { "cluster" })}
-                    onpointerdown={listen.down} onpointermove={listen.moved}
-                    onpointerup={listen.up} onpointercancel={listen.cancel}
-                    onwheel={listen.wheel} oncontextmenu={listen.menu} onauxclick={listen.aux_click}
-                    {onkeydown} {onfocusin}
-                    onfocusout={props.run.reform(|_: FocusEvent| Command::Hover(None))}
-                    onpointerover={pointer::hovering(props.run)}>
-                    // Below everything else, which may cover it.
-                    <text class="settings" x="24" y="14">{ props.settings.clone() }</text>
-                    <g id={id("world")}>
-                        <g>{ below }</g>
-                        <g id={id("crosses")} />
-                        <g id={id("flights")} />
-                        <g id={id("captions")} class="captions" pointer-events="none" aria-hidden="true" />
-                        <g>{ above }</g>
-                    </g>
-                    <text id={id("sampled")} class="sampled" x="24" y="32" />
-                    <g id={id("label")} class="flight-label" pointer-events="none"><rect /><text /></g>
-                </svg>
-                <div>{ props.menu.clone() }</div>
+            <div class="scene">
+                <div class="canvas" ref={props.canvas.clone()}>
+                    <svg id={id("stage")} viewBox={format!("0 0 {size}")} role="group" tabindex="0"
+                        aria-label={format!("{} {}", info.0.name, if props.diagram.is_some() { "diagram" } else { "cluster" })}
+                        onpointerdown={listen.down} onpointermove={listen.moved}
+                        onpointerup={listen.up} onpointercancel={listen.cancel}
+                        onwheel={listen.wheel} oncontextmenu={listen.menu} onauxclick={listen.aux_click}
+                        {onkeydown} {onfocusin}
+                        onfocusout={props.run.reform(|_: FocusEvent| Command::Hover(None))}
+                        onpointerover={pointer::hovering(props.run)}>
+                        // Below everything else, which may cover it.
+                        <text class="settings" x="24" y="14">{ props.settings.clone() }</text>
+                        <g id={id("world")}>
+                            <g>{ below }</g>
+                            <g id={id("crosses")} />
+                            <g id={id("flights")} />
+                            <g id={id("captions")} class="captions" pointer-events="none" aria-hidden="true" />
+                            <g>{ above }</g>
+                        </g>
+                        <text id={id("sampled")} class="sampled" x="24" y="32" />
+                        <g id={id("label")} class="flight-label" pointer-events="none"><rect /><text /></g>
+                    </svg>
+                    <div>{ props.menu.clone() }</div>
+                </div>
+                { for props.figure.clone() }
             </div>
             <div class="foot">{ props.foot.clone() }</div>
         </section>

@@ -1,5 +1,6 @@
 //! An item of a diagram: its elements, and what pointers and keys can do with it.
 
+use crate::view::drawing::element;
 use crate::view::memo::MemoView;
 use kernel::ids::{MessageId, NodeId};
 use page_core::architecture::Diagram;
@@ -10,9 +11,8 @@ use page_core::stage::command::StageCommand;
 use std::rc::Rc;
 use view::architecture::gesture::Grip;
 use view::architecture::scene::{Item, Subject};
-use view::drawing::{Colour, Element};
+use view::drawing::Element;
 use view::geometry::{Point, Rect};
-use view::shape::Anchor;
 use yew::prelude::*;
 
 /// The size of the corner of a card that unfolds its replicas.
@@ -201,32 +201,5 @@ fn pressed(run: &Callback<Command>, command: Command) -> Callback<PointerEvent> 
 fn rect(class: &'static str, area: Rect, onpointerdown: Option<Callback<PointerEvent>>) -> Html {
     html! {
         <rect {class} x={px(area.left)} y={px(area.top)} width={px(area.width())} height={px(area.height())} rx="10" {onpointerdown} />
-    }
-}
-
-/// A path or a text. Its classes name its colours.
-pub fn element(element: &Element) -> Html {
-    let class =
-        |role: &str, colour: Option<Colour>| colour.map(|it| format!("{role}-{}", it.name()));
-    match element {
-        Element::Path(path) => html! {
-            <path class={classes!(class("fill", path.fill), class("stroke", path.stroke.map(|it| it.0)))} d={path.data.clone()}
-                stroke-width={path.stroke.map(|it| px(it.1))} stroke-dasharray={path.dashes} />
-        },
-        Element::Text(text) => {
-            let anchor = match text.anchor {
-                Anchor::Start => None,
-                Anchor::Middle => Some("middle"),
-                Anchor::End => Some("end"),
-            };
-            let class = classes!(
-                class("fill", Some(text.colour)),
-                text.font.is_bold.then_some("bold"),
-                text.has_halo.then_some("halo")
-            );
-            html! {
-                <text {class} x={px(text.at.x)} y={px(text.at.y)} font-size={px(text.font.size)} text-anchor={anchor}>{ &text.text }</text>
-            }
-        }
     }
 }

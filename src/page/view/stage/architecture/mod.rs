@@ -3,6 +3,7 @@
 mod item;
 pub mod tools;
 
+use crate::view::drawing::element;
 use crate::view::memo::keyed;
 use crate::view::stage::note;
 use item::{ItemView, Role};
@@ -62,7 +63,7 @@ pub fn diagram(pane: &Pane, marked: &[NodeId], edits: bool, run: &Callback<Comma
     };
     let labels = &pane.session.frame().labels;
     html! {
-        <g class="architecture" transform={format!("scale({})", decimal(diagram.scale(), 4))}>
+        <g class="architecture drawing" transform={format!("scale({})", decimal(diagram.scale(), 4))}>
             <g>{ for diagram.items.iter().enumerate().map(view) }</g>
             <g>{ for diagram.notes.iter().map(|(shown, bubble)| note::drawn(shown, bubble, labels, run)) }</g>
             <g pointer-events="none">
@@ -102,7 +103,7 @@ impl Lifted {
         let crack = (partitions && self.by.length() > AWAY).then(|| crack(self.home));
         html! {
             <g class="lifted" aria-hidden="true" transform={format!("translate({} {})", px(self.by.x), px(self.by.y))}>
-                { for carried.chain(&crack).map(item::element) }
+                { for carried.chain(&crack).map(element) }
             </g>
         }
     }

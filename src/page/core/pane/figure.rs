@@ -1,0 +1,62 @@
+//! Keeps the figure of a pane up to date with its run.
+
+use crate::pane::Pane;
+use kernel::time::Time;
+use pattern::figure::Figure;
+use run::frame::Frame;
+use std::rc::Rc;
+use view::figure::{self, Item, SMALLEST};
+
+/// By how much a figure is narrower and lower than the cluster, whose half of the stage is as large as its own.
+const MARGINS: (f64, f64) = (44.0, 32.0);
+
+/// Beyond this size, as in slides and on large screens, a figure is magnified.
+const LARGEST: (f64, f64) = (520.0, 400.0);
+
+/// A figure as it is drawn.
+pub struct DrawnFigure {
+    /// Its data.
+    pub data: Figure,
+    /// Its items. Those that have not changed keep their address.
+    pub items: Vec<Rc<Item>>,
+    /// The size for which they are drawn. On a very small or large stage, the browser scales them.
+    pub size: (f64, f64),
+    /// The frame and the time that it shows.
+    moment: (Rc<Frame>, Time),
+}
+
+impl Pane {
+    /// Draws the figure at the cursor, if the pattern has one. Returns whether it looks different.
+    pub fn draw_figure(&mut self) -> bool {
+        let (frame, now) = (Rc::clone(self.session.frame()), self.session.now());
+        let size = figure_size(self.picture.size());
+        let is_current = |it: &DrawnFigure| {
+            Rc::ptr_eq(&it.moment.0, &frame) && (it.moment.1, it.size) == (now, size)
+        };
+        if self.figure.as_ref().is_some_and(is_current) {
+            return false;
+        }
+        let Some(data) = self.session.sim().figure() else { return self.figure.take().is_some() };
+        let before = self.figure.take();
+        let known = before.as_ref().map_or(&[][..], |it| &it.items);
+        // A frame stays the same while only time passes.
+        let drawn = figure::draw(&data, &Frame { now, ..Frame::clone(&frame) }, size);
+        let shared = |item: Item| match known.iter().find(|it| it.key == item.key) {
+            Some(same) if **same == item => Rc::clone(same),
+            _ => Rc::new(item),
+        };
+        let items: Vec<Rc<Item>> = drawn.into_iter().map(shared).collect();
+        let is_same = items.iter().map(Rc::as_ptr).eq(known.iter().map(Rc::as_ptr))
+            && before.is_some_and(|it| it.data.sentence == data.sentence);
+        self.figure = Some(DrawnFigure { data, items, size, moment: (frame, now) });
+        !is_same
+    }
+}
+
+/// The size of a figure beside a cluster of this size, with the same proportions as its card.
+fn figure_size(cluster: (f64, f64)) -> (f64, f64) {
+    let (width, height) = ((cluster.0 - MARGINS.0).max(1.0), (cluster.1 - MARGINS.1).max(1.0));
+    let enlarged = (SMALLEST.0 / width).max(SMALLEST.1 / height).max(1.0);
+    let reduced = (width / LARGEST.0).min(height / LARGEST.1).max(1.0);
+    (width * enlarged / reduced, height * enlarged / reduced)
+}

@@ -49,10 +49,13 @@ impl Marker {
     }
 
     /// The time to which a click moves the cursor: the first one after the cursor, or else the
-    /// first one.
+    /// first one. A marker that looks like a verdict leads to no time before that verdict.
     pub fn goal(&self, now: Time) -> Time {
-        let ahead = self.spots.iter().map(|it| it.at).find(|at| *at > now);
-        ahead.or(self.spots.first().map(|it| it.at)).unwrap_or(now)
+        let shown = self.most_important();
+        let from =
+            if matches!(shown.what, MarkedKind::Verdict(..)) { shown.at } else { Time::ZERO };
+        let mut times = self.spots.iter().map(|it| it.at).filter(|at| *at >= from);
+        times.clone().find(|at| *at > now).or(times.next()).unwrap_or(now)
     }
 }
 
@@ -102,8 +105,10 @@ mod tests {
         let marks = markers(events, &scale, 24.0);
         assert_eq!(marks.len(), 1);
         let ms = |at: Time| at.0 / 1_000;
-        let goals = [0, 60, 120, 500].map(|now| ms(marks[0].goal(Time(now * 1_000))));
-        assert_eq!(goals, [50, 100, 150, 50]);
+        let goals = [0, 120, 150, 500].map(|now| ms(marks[0].goal(Time(now * 1_000))));
+        assert_eq!(goals, [150, 150, 200, 150], "the property still holds before 150");
+        let harmless = Marker { x: 0.0, spots: marks[0].spots[..2].to_vec() };
+        assert_eq!([0, 60, 120].map(|now| ms(harmless.goal(Time(now * 1_000)))), [50, 100, 50]);
         assert_eq!(marks[0].most_important().what, MarkedKind::Verdict(Severity::Violated, 3));
     }
 

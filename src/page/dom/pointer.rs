@@ -58,6 +58,7 @@ fn pressed(event: &PointerEvent, at: Point) -> Option<PointerInput> {
         event.prevent_default();
     }
     capture(&element, event);
+    close_popover(&element);
     let (touch, mouse) = (event.pointer_type() == "touch", event.pointer_type() == "mouse");
     Some(PointerInput::Down(Press {
         id: event.pointer_id(),
@@ -149,6 +150,14 @@ fn listen<E: 'static>(
             to.emit(raw);
         }
     })
+}
+
+/// Closes an open menu of the toolbar. The browser does so only after a click, which [`keep_fingers`] prevents.
+fn close_popover(pressed: &Element) {
+    let open = pressed.owner_document().and_then(|it| it.query_selector(":popover-open").ok()?);
+    if let Some(open) = open {
+        let _ = open.unchecked_ref::<web_sys::HtmlElement>().hide_popover();
+    }
 }
 
 /// This element keeps getting the events of the pointer when it leaves the stage.

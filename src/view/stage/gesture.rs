@@ -293,13 +293,12 @@ fn split_off(layout: &Layout, moved: Vec<NodeId>, index: usize, at: Point) -> Ve
     let mut stays = vec![true; layout.nodes.len()];
     moved.iter().for_each(|id| stays[id.index()] = false);
     // The first partition: all nodes are on one of two sides, except for clients, which reach both.
-    let others: Vec<NodeId> = layout
-        .ids()
-        .filter(|id| stays[id.index()] && !layout.adjacency.is_bystander(*id))
-        .collect();
-    let rest = layout
-        .representatives()
-        .filter(|id| stays[id.index()] && !layout.adjacency.is_bystander(*id));
+    // But the only server is cut off from its clients.
+    let is_server = |id: NodeId| !layout.adjacency.is_bystander(id);
+    let has_servers = layout.ids().any(|id| stays[id.index()] && is_server(id));
+    let is_other = |id: &NodeId| stays[id.index()] && (is_server(*id) || !has_servers);
+    let others: Vec<NodeId> = layout.ids().filter(is_other).collect();
+    let rest = layout.representatives().filter(is_other);
     let positions: Vec<Point> = rest.map(|id| layout.middle(id)).collect();
     if at.x < mean(&positions).x { vec![moved, others] } else { vec![others, moved] }
 }

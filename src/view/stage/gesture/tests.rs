@@ -21,6 +21,13 @@ const FAR_LEFT: Point = point(40.0, 300.0);
 const FAR_RIGHT: Point = point(1060.0, 300.0);
 
 #[test]
+fn the_only_server_is_cut_off_from_its_clients() {
+    let layout = Layout::of(&INFO, &[0, 1, 1], &[], DESKTOP);
+    let effect = move_sideways(&layout, DragTarget::Node(NodeId(0)), true);
+    assert_eq!(effect, DropEffect::Partition(ids(&[&[1, 2], &[0]])));
+}
+
+#[test]
 fn a_server_pulled_away_stands_alone_on_the_side_where_it_was_dropped() {
     let whole = stage(&[]);
     assert_eq!(

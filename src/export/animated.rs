@@ -166,9 +166,11 @@ fn event_lines(excerpt: &mut Excerpt) -> io::Result<Vec<EventLine>> {
         lines.push(EventLine { at: note.at, place, text: note.text.clone(), fault: false });
     }
     excerpt.for_each_line(|sim, record, line| {
-        let fault = matches!(record.what, EventKind::Acted(_) | EventKind::Violated(_));
+        let is_request = view::timeline::is_request(record, sim.actions());
+        let fault =
+            !is_request && matches!(record.what, EventKind::Acted(_) | EventKind::Violated(_));
         let moved = matches!(record.what, EventKind::Moved { .. });
-        if fault || moved && !is_client(sim, record.node) {
+        if fault || is_request || moved && !is_client(sim, record.node) {
             let (place, text) = (line.place.clone(), line.text.clone());
             lines.push(EventLine { at: line.at, place, text, fault });
         }

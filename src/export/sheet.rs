@@ -4,7 +4,6 @@
 use std::io::{self, Write};
 
 use super::Excerpt;
-use kernel::action::Action;
 use kernel::order::by_key;
 use kernel::time::Time;
 use run::{Sim, syntax};
@@ -18,6 +17,7 @@ use view::image::svg::{Palette, escape};
 use view::shape::Anchor;
 use view::stage::verdict::{Severity, Verdict};
 use view::text::clock;
+use view::timeline::is_fault;
 
 pub(crate) const MARGIN: f64 = 24.0;
 /// The height of the title, and that of the verdict.
@@ -125,20 +125,19 @@ pub(crate) fn notes(excerpt: &Excerpt) -> Vec<Beat> {
     notes.split_off(notes.len().saturating_sub(BEATS_MAX))
 }
 
-/// The notes, actions and a verdict up to the cursor, in order, and the number of actions that have no room. Inputs
+/// The notes, actions and a verdict up to the cursor, in order, and the number of actions that have no room. Requests
 /// are left out first, and then the earliest faults.
 pub(crate) fn beats(excerpt: &Excerpt, verdict: Option<&Verdict>) -> (Vec<Beat>, usize) {
     let (sim, notes) = (&*excerpt.sim, notes(excerpt));
     let mut actions: Vec<_> = sim.actions().iter().filter(|it| it.at <= sim.now()).collect();
     let (count, room) = (actions.len(), BEATS_MAX.saturating_sub(notes.len()).max(4));
     if count > room {
-        actions.retain(|it| !matches!(it.action, Action::Input(..)));
+        actions.retain(|it| is_fault(&it.action));
     }
     let actions = &actions[actions.len().saturating_sub(room)..];
     let mut beats: Vec<Beat> = Vec::new();
     for timed in actions {
-        let colour =
-            if matches!(timed.action, Action::Input(..)) { Colour::Quiet } else { Colour::Fault };
+        let colour = if is_fault(&timed.action) { Colour::Fault } else { Colour::Quiet };
         let text = sim.labels().substitute(&syntax::write(&timed.action, sim.names()));
         beats.push(Beat { at: timed.at, colour, text });
     }

@@ -43,7 +43,7 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
         width: WIDTH.0 - WIDTH.1 - 24.0,
         height: clamp(lanes, HEIGHT.1, HEIGHT.2),
     };
-    let diagram = Diagram::of(source, room, None);
+    let diagram = Diagram::of(source, room, None).with_requests(source.records, sim.actions());
     let (title, whole) = (escape(&excerpt.title()), room.height + HEAD + 24.0);
     let when = format!("{} to {}", clock(time_range.from), clock(to));
     writeln!(

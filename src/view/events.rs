@@ -3,6 +3,8 @@
 //!
 //! All work is done in portions, so that runs with millions of records never block the page.
 
+use crate::timeline::is_request;
+use kernel::action::Timed;
 use kernel::ids::{MessageId, NodeId, RecordId};
 use kernel::narrate::Line;
 use kernel::record::{EventKind as RecordKind, Record, Records};
@@ -153,12 +155,26 @@ impl EventRows {
 
     /// Checks up to `most` further records; true when all have been checked.
     pub fn extend(&mut self, records: &Records, info: &Info, most: usize) -> bool {
+        self.extend_with(records, info, &[], most)
+    }
+
+    /// The same with the run's actions, so that ordinary inputs are not listed as faults.
+    #[doc(hidden)]
+    pub fn extend_with(
+        &mut self,
+        records: &Records,
+        info: &Info,
+        actions: &[Timed],
+        most: usize,
+    ) -> bool {
         if follow_window(&mut self.start, records, &mut self.ids) {
             self.checked = 0;
         }
         self.checked = self.checked.max(records.start());
         let end = records.len().min(self.checked.saturating_add(most));
         let new = records.range(self.checked..end).zip(self.checked as u32..);
+        let of_faults = self.filter.kind == EventCategory::Faults;
+        let new = new.filter(|(it, _)| !(of_faults && is_request(it, actions)));
         self.ids.extend(new.filter(|(it, _)| self.filter.passes(it, info)).map(|(_, id)| id));
         self.checked = end.max(self.checked);
         self.checked >= records.len()

@@ -166,6 +166,22 @@ struct Message {
 }
 
 impl Diagram {
+    /// Gives ordinary inputs the mark of a request instead of that of a fault. `actions` are those of the run.
+    #[doc(hidden)]
+    pub fn with_requests(
+        mut self,
+        records: &Records,
+        actions: &[kernel::action::Timed],
+    ) -> Diagram {
+        for event in self.events.iter_mut().filter(|it| it.mark == EventMark::Acted) {
+            let first = records.get(event.records.start as usize);
+            if first.is_some_and(|it| crate::timeline::is_request(it, actions)) {
+                event.mark = EventMark::Client;
+            }
+        }
+        self
+    }
+
     /// The diagram of a time range. Messages that caused the selected event are never omitted.
     pub fn of(source: Source, room: Extent, chosen: Option<&Cone>) -> Diagram {
         let Extent { time_range, visible, width, height } = room;

@@ -315,6 +315,36 @@ pub fn sentence(
     }
 }
 
+/// The first words of the inputs that make a node misbehave.
+const HARMFUL: [&str; 12] = [
+    "slow",
+    "fail",
+    "refuse",
+    "stumble",
+    "stop",
+    "restart",
+    "timeout",
+    "latency",
+    "errors",
+    "limit",
+    "read-only",
+    "flush",
+];
+
+/// Whether an action is shown as a fault, or as the end of one. An ordinary input, such as a request, is not.
+#[doc(hidden)]
+pub fn is_fault(action: &Action) -> bool {
+    let Action::Input(_, input) = action else { return true };
+    HARMFUL.contains(&input.split(' ').next().unwrap_or_default())
+}
+
+/// Whether a record is that of an ordinary input. `actions` are those of its run.
+#[doc(hidden)]
+pub fn is_request(record: &Record, actions: &[Timed]) -> bool {
+    let EventKind::Acted(index) = record.what else { return false };
+    actions.get(index as usize).is_some_and(|it| !is_fault(&it.action))
+}
+
 /// A time range with a network fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LinkFault {

@@ -31,6 +31,13 @@ fn life() -> Records {
 }
 
 #[test]
+fn an_input_is_a_fault_only_if_it_harms_its_node() {
+    let input = |text: &str| is_fault(&Action::Input(NodeId(0), text.into()));
+    assert!(!input("put x=1") && !input("request") && !input("rate 240/s"));
+    assert!(input("slow") && input("errors 50%") && is_fault(&Action::Crash(vec![NodeId(0)])));
+}
+
+#[test]
 fn a_lane_shows_states_and_statuses_in_turn() {
     let mut timeline = Timeline::new(1);
     timeline.extend(&life());

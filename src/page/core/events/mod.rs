@@ -11,6 +11,7 @@ use kernel::narrate::Line;
 use kernel::time::Time;
 use view::events;
 use view::events::{EventCategory, EventRows, EventText, Filter, TextSearch};
+use view::timeline::is_request;
 
 /// A time in seconds with three decimals, without a unit.
 pub fn clock(at: Time) -> String {
@@ -169,7 +170,7 @@ impl EventTable {
         let position = sim.position();
         let mut done = true;
         if visible {
-            done &= self.rows.extend(sim.records(), sim.info(), PORTION);
+            done &= self.rows.extend_with(sim.records(), sim.info(), sim.actions(), PORTION);
             done &= self.search.as_mut().is_none_or(|search| search.resume(sim, late));
         }
         let ids: &[u32] = match &self.search {
@@ -213,7 +214,11 @@ impl EventTable {
             Row {
                 record: *id,
                 at: record.at,
-                look: events::class(record),
+                look: if is_request(record, sim.actions()) {
+                    "noted"
+                } else {
+                    events::class(record)
+                },
                 line: self.words.of(*id).map(|it| events::labelled(it, labels)),
                 found: found.binary_search(id).is_ok(),
                 selected: match selection {

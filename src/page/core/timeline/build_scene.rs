@@ -153,7 +153,7 @@ fn scene(
         width: scene_key.width,
         height: scene_key.height,
     };
-    let diagram = Diagram::of(source, room, cone);
+    let diagram = Diagram::of(source, room, cone).with_requests(sim.records(), sim.actions());
     let tone = |node: NodeId, state: u8| {
         let role = roles.get(node.index()).and_then(|it| info.roles.get(usize::from(*it)));
         let state = role.and_then(|it| it.diagram.states.get(usize::from(state)));

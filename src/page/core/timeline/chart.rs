@@ -3,7 +3,7 @@
 use crate::session::Session;
 use crate::shared::AttrValue;
 use crate::timeline::branches;
-use crate::timeline::marks::{SIZE, words};
+use crate::timeline::marks::{MarkerText, SIZE, words};
 use kernel::action::Timed;
 use kernel::host::Status;
 use kernel::ids::{Names, NodeId};
@@ -55,7 +55,7 @@ pub struct TimelineView {
     /// The other branches.
     pub branches: Vec<BranchLane>,
     /// The markers of actions, notes and violations, with descriptions.
-    pub marks: Vec<(Marker, AttrValue)>,
+    pub marks: Vec<(Marker, MarkerText)>,
     /// The times on the axis.
     pub ticks: Vec<Tick>,
     /// The height of a node's lane in pixels.
@@ -382,7 +382,7 @@ fn group_height(pitch: f64) -> f64 {
 }
 
 /// The markers of actions, notes and verdicts, with descriptions.
-fn marks(session: &Session, timeline: &Timeline, scale: &Scale) -> Vec<(Marker, AttrValue)> {
+fn marks(session: &Session, timeline: &Timeline, scale: &Scale) -> Vec<(Marker, MarkerText)> {
     let (scenario, frame) = (session.scenario(), session.frame());
     let names = Names(frame.nodes.iter().map(|node| node.name.clone()).collect());
     let idle = session.idle();
@@ -427,11 +427,16 @@ fn marks(session: &Session, timeline: &Timeline, scale: &Scale) -> Vec<(Marker, 
     });
     let marks =
         markers::markers(notes.chain(acted).chain(happened).chain(stuck).collect(), scale, SIZE);
-    marks
-        .into_iter()
-        .map(|it| (words(&it, describe).into(), it))
-        .map(|(words, it)| (it, words))
-        .collect()
+    let is_fault = |spot: &MarkedEvent| match spot.what {
+        MarkedKind::Action(index) => timeline::is_fault(&actions(session)[index].action),
+        MarkedKind::Note(_) | MarkedKind::Verdict(..) => false,
+    };
+    let described = |it: Marker| {
+        let label =
+            MarkerText { words: words(&it, describe), has_fault: it.spots.iter().any(is_fault) };
+        (it, label)
+    };
+    marks.into_iter().map(described).collect()
 }
 
 fn actions(session: &Session) -> &[Timed] {
@@ -464,7 +469,7 @@ mod tests {
             VisiblePart::Whole,
             Subject::System,
         );
-        let told: Vec<&str> = view.marks.iter().map(|(_, words)| words.as_str()).collect();
+        let told: Vec<&str> = view.marks.iter().map(|(_, it)| it.words.as_str()).collect();
         let idle = "1.000 s: crash n1 (no effect: n1 is already down)";
         assert_eq!(told, ["0.500 s: crash n1", idle]);
     }

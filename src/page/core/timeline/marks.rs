@@ -20,6 +20,15 @@ pub struct Dragged {
     pub moved: bool,
 }
 
+/// What is said of a marker.
+#[derive(Clone, Debug, PartialEq)]
+pub struct MarkerText {
+    /// Its description.
+    pub words: String,
+    /// Whether one of its actions is a fault, and not an ordinary input.
+    pub has_fault: bool,
+}
+
 /// Describes a marker: what it stands for, and the time of its first item.
 pub fn words(mark: &Marker, describe: impl Fn(MarkedKind) -> String) -> String {
     let first = mark.spots.first().map_or(Time::ZERO, |it| it.at);

@@ -6,7 +6,7 @@ use page_core::command::Command;
 use page_core::shared::{ByAddress, px};
 use page_core::timeline::chart::TimelineView;
 use page_core::timeline::command::TimelineCommand;
-use page_core::timeline::marks::{Dragged, SIZE};
+use page_core::timeline::marks::{Dragged, MarkerText, SIZE};
 use view::geometry::point;
 use view::stage::verdict::Severity;
 use view::text;
@@ -40,12 +40,14 @@ impl MemoView for MarksView {
 }
 
 impl MarksView {
-    fn mark(&self, at: usize, mark: &Marker, words: &str) -> Html {
+    fn mark(&self, at: usize, mark: &Marker, said: &MarkerText) -> Html {
+        let words = &said.words;
         let run = &self.run;
         let dragged = self.dragged.filter(|it| it.mark == at && it.moved);
         let x = mark.x + dragged.map_or(0.0, |it| it.by);
         let (class, shape) = match mark.most_important().what {
             MarkedKind::Note(_) => ("note", "M-5 -5H5V3H1L-2 6V3H-5Z"),
+            MarkedKind::Action(_) if !said.has_fault => ("request", "M-3.5 -3.5H3.5L0 3.5Z"),
             MarkedKind::Action(_) => ("fault", "M4.5 0A4.5 4.5 0 1 1 -4.5 0A4.5 4.5 0 1 1 4.5 0Z"),
             MarkedKind::Verdict(Severity::Limitation | Severity::Beyond, _) => {
                 ("limitation", "M4.5 0A4.5 4.5 0 1 1 -4.5 0A4.5 4.5 0 1 1 4.5 0Z")

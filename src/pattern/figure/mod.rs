@@ -6,6 +6,7 @@
 //! In every text, the names of nodes are replaced by their labels. A text can have shorter alternatives after
 //! bars, such as `lease of w0|w0`: the first that fits is drawn.
 
+pub mod grid;
 mod illustrator;
 pub mod timeline;
 
@@ -39,6 +40,8 @@ pub struct Panel {
 /// The kinds of figure.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Content {
+    /// Chips in rows and columns.
+    Grid(grid::Grid),
     /// Lanes on one time axis.
     Timeline(timeline::Timeline),
 }

@@ -5,6 +5,7 @@
 
 mod canvas;
 pub mod defects;
+mod grid;
 mod timeline;
 
 use crate::drawing::{Colour, Element, Font, svg};
@@ -44,6 +45,7 @@ pub fn draw(figure: &Figure, frame: &Frame, size: (f64, f64)) -> Vec<Item> {
     for (index, (panel, area)) in figure.panels.iter().zip(areas).enumerate() {
         let mut canvas = Canvas::new(frame, area.width(), area.height() - TITLE);
         let used = match &panel.content {
+            Content::Grid(it) => grid::draw(it, &mut canvas),
             Content::Timeline(it) => timeline::draw(it, &figure.outages, &mut canvas),
         };
         let (font, corner) = (Font::bold(13.0), point(area.left, area.top));

@@ -9,6 +9,7 @@
 pub mod grid;
 mod illustrator;
 pub mod timeline;
+pub mod tree;
 
 use kernel::host::Status;
 use kernel::ids::NodeId;
@@ -44,6 +45,8 @@ pub enum Content {
     Grid(grid::Grid),
     /// Lanes on one time axis.
     Timeline(timeline::Timeline),
+    /// Znodes or keys, and watches.
+    Tree(tree::Tree),
 }
 
 /// A time during which something did not work.

@@ -7,6 +7,7 @@ mod canvas;
 pub mod defects;
 mod grid;
 mod timeline;
+mod tree;
 
 use crate::drawing::{Colour, Element, Font, svg};
 use crate::geometry::{Point, Rect, point};
@@ -46,6 +47,7 @@ pub fn draw(figure: &Figure, frame: &Frame, size: (f64, f64)) -> Vec<Item> {
         let mut canvas = Canvas::new(frame, area.width(), area.height() - TITLE);
         let used = match &panel.content {
             Content::Grid(it) => grid::draw(it, &mut canvas),
+            Content::Tree(it) => tree::draw(it, &mut canvas),
             Content::Timeline(it) => timeline::draw(it, &figure.outages, &mut canvas),
         };
         let (font, corner) = (Font::bold(13.0), point(area.left, area.top));

@@ -19,6 +19,7 @@
 //! | `goodput` | for checks: the load that workers can take, and the tries that a success may need |
 //! | [`lease`] | a lock that expires |
 //! | [`lock`] | attempts to get a lock, and a storage that checks fencing tokens |
+//! | `tenure` | for figures: who holds a lock over time, as servers and clients see it |
 //! | [`quorum`] | majorities and sets of nodes |
 //! | [`ballot`] | the numbers of Paxos |
 //! | [`checked`] | for checks: the new part of a list, and whether the lists of several nodes agree |
@@ -62,6 +63,7 @@ pub mod row_locks;
 pub mod service;
 pub mod spans;
 pub(crate) mod spread;
+pub(crate) mod tenure;
 pub mod transaction;
 pub mod unhashed;
 pub mod versions;

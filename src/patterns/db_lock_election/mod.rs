@@ -29,11 +29,11 @@
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
+mod figure;
 mod properties;
 
 use crate::common::lease::Lease;
 use pattern::prelude::*;
-use pattern::widget::{Cell, QueueView, Row, TableView};
 use properties::{Audit, PROPERTIES};
 
 params! {
@@ -124,7 +124,6 @@ roles! {
         prefix: "d",
         outline: Outline::Hexagon,
         tier: 1,
-        room: Room { columns: 5, rows: 4 },
         diagram: Storing::DIAGRAM,
         ..Role::NODE
     };
@@ -197,6 +196,7 @@ impl Pattern for DbLockElection {
     const SCOPES: &'static [Scope<DbLockElection>] = DbLockElection::SCOPES;
     const CHECKS_MESSAGES: bool = true;
     const INPUTS: &'static [InputSpec] = &[];
+    const FIGURE: Option<Illustration<DbLockElection>> = Illustration::by::<figure::Row>();
 
     type Node = Node;
     type Disk = Disk;
@@ -303,21 +303,14 @@ impl Pattern for DbLockElection {
             view.field("owner", &owner);
             view.field("term", term);
             view.field("expires at", until);
-            view.widget(TableView {
-                name: "leader",
-                columns: &["owner", "term"],
-                rows: vec![Row::new(&[&owner, term], Tone::Leading)],
-                length: 1,
-            });
+            view.badge(format_args!("→{owner}"), format_args!("the row belongs to {owner}"));
         }
-        let newest = results.len().saturating_sub(5);
-        let cells = results.iter().enumerate().skip(newest).map(|(at, (job, term, by))| {
-            let again = results[..at].iter().any(|earlier| earlier.0 == *job);
-            let full = format!("job {job}, run by {} in term {term}", self.name(*by));
-            Cell::new(job, full, if again { Tone::Bad } else { Tone::Good })
-        });
         view.field("results of jobs", results.len());
-        view.widget(QueueView::new("jobs", cells, results.len()));
+        let latest = results.iter().skip(results.len().saturating_sub(5));
+        view.list(
+            "latest results",
+            latest.map(|it| format!("job {} by {}", it.0, self.name(it.2))),
+        );
         view
     }
 

@@ -75,7 +75,10 @@ properties! {
         .despite(|_, _, cluster| serves_all_it_hears(cluster, THE_DATABASE));
 }
 
-fn instance<'a>(cluster: &'a Cluster<DbLockElection>, id: NodeId) -> Option<&'a Instance> {
+pub(super) fn instance<'a>(
+    cluster: &'a Cluster<DbLockElection>,
+    id: NodeId,
+) -> Option<&'a Instance> {
     match cluster.node(id)? {
         Node::Instance(instance) => Some(instance),
         Node::Database => None,
@@ -83,7 +86,7 @@ fn instance<'a>(cluster: &'a Cluster<DbLockElection>, id: NodeId) -> Option<&'a 
 }
 
 /// The term of an instance that believes it is the leader.
-fn leader(cluster: &Cluster<DbLockElection>, id: NodeId) -> Option<Term> {
+pub(super) fn leader(cluster: &Cluster<DbLockElection>, id: NodeId) -> Option<Term> {
     instance(cluster, id).filter(|it| it.state == Leading::Leader).map(|it| it.term)
 }
 

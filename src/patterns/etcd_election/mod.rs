@@ -17,6 +17,7 @@
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
+mod figure;
 mod properties;
 
 use crate::common::connection::{Connection, SessionEvent, excessive_drift};
@@ -25,7 +26,6 @@ use crate::common::service::{Answer, Command, DiskOf, MessageOf, Request, Server
 use crate::common::service::{Session, SessionConfig, Store, Timer};
 use kernel::action::Action;
 use pattern::prelude::*;
-use pattern::widget::{Cell, QueueView};
 
 params! {
     /// The parameters.
@@ -188,7 +188,6 @@ roles! {
         prefix: "s",
         outline: Outline::Hexagon,
         tier: 1,
-        room: Room::row(3),
         diagram: ServerRole::DIAGRAM,
         ..Role::NODE
     };
@@ -262,6 +261,7 @@ impl Pattern for EtcdElection {
     const PROPERTIES: &'static [Property<EtcdElection>] = properties::PROPERTIES;
     const SCOPES: &'static [Scope<EtcdElection>] = EtcdElection::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<EtcdElection>> = Illustration::by::<figure::Election>();
 
     type Node = Node;
     type Disk = Disk;
@@ -366,16 +366,12 @@ impl Pattern for EtcdElection {
         let mut view = self.view_disk(disk);
         match node {
             Node::Server(server) => {
-                let owner = server.store.owner.map(|(owner, created)| {
+                if let Some((owner, created)) = server.store.owner {
                     let name = self.name(owner.client);
-                    view.field("key", &name);
+                    view.badge(format_args!("→{name}"), format_args!("has the key of {name}"));
+                    view.field("key", name);
                     view.field("create revision", created);
-                    let full = format!("the key belongs to {name}, since revision {created}");
-                    Cell::new(name, full, Tone::Leading)
-                });
-                let cells: Vec<Cell> = owner.into_iter().collect();
-                let length = cells.len() as u32;
-                view.widget(QueueView { name: "key", cells, length, capacity: None });
+                }
             }
             Node::Candidate(it) => {
                 view.field("counts on its lease until", it.connection.until);

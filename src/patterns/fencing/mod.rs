@@ -36,7 +36,6 @@ use crate::common::unhashed::Unhashed;
 use kernel::history::{Call, Key, Outcome};
 use kernel::ids::OpId;
 use pattern::prelude::*;
-use pattern::widget::{Cell, LedgerEntry, QueueView};
 use properties::{Audit, PROPERTIES};
 
 params! {
@@ -143,7 +142,6 @@ roles! {
         prefix: "l",
         outline: Outline::Hexagon,
         tier: 1,
-        room: Room::row(4),
         diagram: Locking::DIAGRAM,
         ..Role::NODE
     };
@@ -152,7 +150,6 @@ roles! {
         prefix: "s",
         outline: Outline::Hexagon,
         tier: 1,
-        room: Room { columns: 4, rows: 4 },
         diagram: Storing::DIAGRAM,
         ..Role::NODE
     };
@@ -367,12 +364,7 @@ impl Pattern for Fencing {
         match node {
             Node::Service(queue, _) => {
                 self.view_lock(disk, &mut view);
-                let cell = |attempt: &Attempt| {
-                    let name = self.name(attempt.client);
-                    Cell::new(&name, format!("{name} waits for the lock"), Tone::Trying)
-                };
-                let cells = queue.iter().take(8).map(cell);
-                view.widget(QueueView::new("waiting", cells, queue.len()));
+                view.list("waiting", queue.iter().map(|it| self.name(it.client)));
             }
             Node::Storage => view_storage(&disk.storage, &mut view),
             Node::Worker(stage) => {
@@ -542,11 +534,4 @@ fn view_storage(storage: &Fenced<u16>, view: &mut NodeView) {
     view.badge(format_args!("≥{newest}"), format_args!("newest token {newest}"));
     view.field("newest token seen", newest);
     view.field("writes accepted", storage.count);
-    let entry = |(token, number): &(Token, u16)| LedgerEntry {
-        what: format!("#{token}"),
-        amount: number.to_string(),
-        tone: if *token < newest { Tone::Quiet } else { Tone::Leading },
-    };
-    let last = storage.latest.last().map_or(0, |(token, _)| *token);
-    view.widget(storage.ledger(entry, format!("#{last}"), last < newest));
 }

@@ -29,6 +29,7 @@
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
+mod figure;
 
 use crate::common::lease::{Lease as Grant, watch};
 use crate::common::lock::{Holders, serves_all_it_hears};
@@ -170,6 +171,7 @@ impl Pattern for Lease {
     const PROPERTIES: &'static [Property<Lease>] = PROPERTIES;
     const SCOPES: &'static [Scope<Lease>] = Lease::SCOPES;
     const INPUTS: &'static [InputSpec] = &[];
+    const FIGURE: Option<Illustration<Lease>> = Illustration::by::<figure::Validity>();
 
     type Node = Node;
     /// The lease that the server has granted last, by the server's clock.

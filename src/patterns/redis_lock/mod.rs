@@ -24,6 +24,7 @@
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
+mod figure;
 mod properties;
 pub mod server;
 pub mod storage;
@@ -208,7 +209,6 @@ roles! {
         prefix: "r",
         outline: Outline::Hexagon,
         tier: 1,
-        room: Room { columns: 4, rows: 2 },
         diagram: server::State::DIAGRAM,
         ..Role::NODE
     };
@@ -217,7 +217,6 @@ roles! {
         prefix: "s",
         outline: Outline::Hexagon,
         tier: 1,
-        room: Room { columns: 4, rows: 4 },
         diagram: storage::State::DIAGRAM,
         ..Role::NODE
     };
@@ -298,6 +297,7 @@ impl Pattern for RedisLock {
     const SCOPES: &'static [Scope<RedisLock>] = RedisLock::SCOPES;
     const CHECKS_MESSAGES: bool = true;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<RedisLock>> = Illustration::by::<figure::Locks>();
 
     type Node = Node;
     type Disk = Disk;

@@ -79,7 +79,7 @@ properties! {
         });
 }
 
-fn worker<'a>(all: &'a Cluster<RedisLock>, id: NodeId) -> Option<&'a Worker> {
+pub(super) fn worker<'a>(all: &'a Cluster<RedisLock>, id: NodeId) -> Option<&'a Worker> {
     match all.node(id)? {
         Node::Worker(worker) => Some(worker),
         Node::Server(_) | Node::Storage(_) => None,
@@ -87,7 +87,7 @@ fn worker<'a>(all: &'a Cluster<RedisLock>, id: NodeId) -> Option<&'a Worker> {
 }
 
 /// The lock of a running master.
-fn lock(all: &Cluster<RedisLock>, id: NodeId) -> Option<Lease<Token>> {
+pub(super) fn lock(all: &Cluster<RedisLock>, id: NodeId) -> Option<Lease<Token>> {
     match all.node(id)? {
         Node::Server(server) if server.state != server::State::Replica => server.data.lock,
         _ => None,

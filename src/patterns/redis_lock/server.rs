@@ -7,7 +7,6 @@
 use super::{Fence, Fsync, Message, RedisLock, Timer, Token};
 use crate::common::lease::{Lease, watch};
 use pattern::prelude::*;
-use pattern::widget::{Row, TableView};
 
 type Context<'a, 'w> = super::Context<'a, 'w, RedisLock, Disk>;
 
@@ -249,15 +248,12 @@ impl Data {
         let holder = self.lock.map_or("nobody".into(), |lock| lock.holder.text(it));
         view.field("holder", &holder);
         view.field("fencing token given last", self.fence);
-        let columns = &["key", "token"];
-        let mut table = TableView { name: "lock", columns, ..TableView::default() };
         if let Some(lock) = self.lock {
+            let name = it.name(lock.holder.client);
+            view.badge(format_args!("→{name}"), format_args!("has the lock of {name}"));
             if lock.expires() {
                 view.field("expires", lock.until);
             }
-            table.rows.push(Row::new(&[&"lock", &holder], Tone::Leading));
-            table.length = 1;
         }
-        view.widget(table);
     }
 }

@@ -3,7 +3,6 @@
 use super::{Fence, Message, Metric, RedisLock, Token};
 use crate::common::lock::Fenced;
 use pattern::prelude::*;
-use pattern::widget::LedgerEntry;
 
 type Context<'a, 'w> = super::Context<'a, 'w, RedisLock, Disk>;
 
@@ -78,12 +77,10 @@ impl Disk {
         view.field("counter", self.counter);
         view.field("increments taken", self.writes.count);
         view.field("highest fencing token seen", self.writes.newest);
-        let entry = |(fence, (token, value)): &(Fence, (Token, u32))| LedgerEntry {
-            what: format!("{} f{}", it.name(token.client), RedisLock::short(*fence)),
-            amount: value.to_string(),
-            tone: Tone::Quiet,
+        view.badge(self.counter, format_args!("the counter is {}", self.counter));
+        let write = |(fence, (token, value)): &(Fence, (Token, u32))| {
+            format!("{value} by {} with token {fence}", it.name(token.client))
         };
-        let wrong = self.counter != self.writes.count;
-        view.widget(self.writes.ledger(entry, self.counter.to_string(), wrong));
+        view.list("latest writes", self.writes.latest.iter().map(write));
     }
 }

@@ -22,6 +22,7 @@
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
+mod figure;
 mod properties;
 
 use crate::common::client::Workload;
@@ -218,6 +219,7 @@ impl Pattern for Redlock {
     const PROPERTIES: &'static [Property<Redlock>] = PROPERTIES;
     const SCOPES: &'static [Scope<Redlock>] = Redlock::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Redlock>> = Illustration::by::<figure::Keys>();
 
     type Node = Node;
     /// How often a master has started, or the number of a client's last attempt. Keys are not on disk.

@@ -62,7 +62,7 @@ properties! {
         .despite(reaches_a_majority);
 }
 
-fn stage(cluster: &Cluster<Redlock>, id: NodeId) -> Option<Stage> {
+pub(super) fn stage(cluster: &Cluster<Redlock>, id: NodeId) -> Option<Stage> {
     match cluster.node(id)? {
         Node::Client(stage) => Some(*stage),
         Node::Master(_) => None,

@@ -5,7 +5,6 @@ use crate::common::lease::{Lease, watch};
 use crate::common::quorum::NodeSet;
 use crate::common::unhashed::Unhashed;
 use pattern::prelude::*;
-use pattern::widget::{Cell, QueueView};
 
 /// A copy of the list, and the calls that need it.
 #[derive(Clone, Debug, Default, Hash)]
@@ -114,9 +113,6 @@ impl Directory {
         if let Some(copy) = self.copy.filter(Lease::expires) {
             view.field("until", copy.until);
         }
-        let cell = |name: &String| Cell::new(name, format_args!("knows {name}"), Tone::Quiet);
-        let (cells, length) = (names.iter().map(cell).collect(), names.len() as u32);
-        view.widget(QueueView { name: "knows", cells, length, capacity: None });
         view
     }
 }

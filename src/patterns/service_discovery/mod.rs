@@ -19,6 +19,7 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod directory;
+mod figure;
 mod instance;
 mod properties;
 mod registry;
@@ -185,7 +186,6 @@ roles! {
         prefix: "r",
         outline: Outline::Hexagon,
         tier: 1,
-        room: Room { columns: 4, rows: 4 },
         diagram: Registering::DIAGRAM,
         ..Role::NODE
     };
@@ -194,11 +194,10 @@ roles! {
         name: "proxy",
         prefix: "p",
         tier: 1,
-        room: Room::row(3),
         diagram: Proxying::DIAGRAM,
         ..Role::NODE
     };
-    CLIENT = Role { room: Room::row(3), diagram: Calling::DIAGRAM, ..Role::CLIENT };
+    CLIENT = Role { diagram: Calling::DIAGRAM, ..Role::CLIENT };
 }
 
 /// There is one registry, and it comes first.
@@ -306,6 +305,7 @@ impl Pattern for ServiceDiscovery {
     const PROPERTIES: &'static [Property<ServiceDiscovery>] = properties::PROPERTIES;
     const SCOPES: &'static [Scope<ServiceDiscovery>] = ServiceDiscovery::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<ServiceDiscovery>> = Illustration::by::<figure::Lists>();
 
     type Node = Node;
     type Disk = Disk;

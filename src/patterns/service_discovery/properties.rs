@@ -91,7 +91,7 @@ fn called(cluster: &Nodes, id: NodeId) -> NodeSet {
 }
 
 /// What a running instance is doing.
-fn phase(cluster: &Nodes, id: NodeId) -> Option<Phase> {
+pub(super) fn phase(cluster: &Nodes, id: NodeId) -> Option<Phase> {
     match cluster.node(id)? {
         Node::Instance(instance) => Some(instance.state),
         Node::Registry(_) | Node::Proxy(_) | Node::Client(..) => None,
@@ -99,7 +99,7 @@ fn phase(cluster: &Nodes, id: NodeId) -> Option<Phase> {
 }
 
 /// The instances, which come after the registry.
-fn instances(it: &ServiceDiscovery) -> impl Iterator<Item = NodeId> + use<> {
+pub(super) fn instances(it: &ServiceDiscovery) -> impl Iterator<Item = NodeId> + use<> {
     (1..=it.instances).map(NodeId)
 }
 

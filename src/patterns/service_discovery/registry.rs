@@ -4,7 +4,6 @@ use super::{Context, Disk, INSTANCE, Message, Metric, Mode, RequestId, ServiceDi
 use crate::common::quorum::NodeSet;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-use pattern::widget::{Row, TableView};
 
 /// The registry in memory: for a mesh, who wants to hear of changes, and when they asked last.
 #[derive(Clone, Debug, Default, Hash)]
@@ -120,19 +119,14 @@ impl Disk {
         let mut view = NodeView::default();
         let entries = (1..).map(NodeId).zip(&self.entries);
         let rows = entries.map(|(id, entry)| {
-            let (word, tone) = match entry.passing {
-                None => ("gone", Tone::Quiet),
-                Some(_) if self.listed.contains(id) => ("passing", Tone::Good),
-                Some(_) => ("critical", Tone::Bad),
+            let word = match entry.passing {
+                None => "gone",
+                Some(_) if self.listed.contains(id) => "passing",
+                Some(_) => "critical",
             };
-            Row::new(&[&rules.name(id), &word], tone)
+            format!("{} {word}", rules.name(id))
         });
-        let rows: Vec<Row> = rows.collect();
-        view.list("instances", rows.iter().map(|row| row.values.join(" ")));
-        if !rows.is_empty() {
-            let length = rows.len() as u32;
-            view.widget(TableView { name: "instances", columns: &["id", "checks"], rows, length });
-        }
+        view.list("instances", rows);
         view
     }
 }

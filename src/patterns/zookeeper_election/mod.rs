@@ -21,6 +21,7 @@
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
+mod figure;
 mod properties;
 
 use crate::common::connection::{Connection, SessionEvent, excessive_drift};
@@ -29,7 +30,6 @@ use crate::common::service::{Answer, Command, DiskOf, MessageOf, Request, Server
 use crate::common::service::{Session, SessionConfig, Store, Timer};
 use kernel::action::Action;
 use pattern::prelude::*;
-use pattern::widget::{Cell, QueueView};
 
 params! {
     /// The parameters.
@@ -193,7 +193,6 @@ roles! {
         prefix: "s",
         outline: Outline::Hexagon,
         tier: 1,
-        room: Room::row(4),
         diagram: ServerRole::DIAGRAM,
         ..Role::NODE
     };
@@ -273,6 +272,7 @@ impl Pattern for ZookeeperElection {
     const PROPERTIES: &'static [Property<ZookeeperElection>] = properties::PROPERTIES;
     const SCOPES: &'static [Scope<ZookeeperElection>] = ZookeeperElection::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<ZookeeperElection>> = Illustration::by::<figure::Election>();
 
     type Node = Node;
     type Disk = Disk;
@@ -381,15 +381,9 @@ impl Pattern for ZookeeperElection {
         let mut view = self.view_disk(disk);
         match node {
             Node::Server(server) => {
-                let Znodes { list, .. } = &server.store;
-                let cell = |(number, session): &(u32, Session)| {
-                    let name = self.name(session.client);
-                    let lowest = list.first().is_some_and(|lowest| lowest.0 == *number);
-                    let tone = if lowest { Tone::Leading } else { Tone::Quiet };
-                    Cell::new(&name, format!("znode {number} of {name}"), tone)
-                };
-                view.list("znodes", list.iter().map(|it| cell(it).full));
-                view.widget(QueueView::new("znodes", list.iter().take(8).map(cell), list.len()));
+                let znode =
+                    |it: &(u32, Session)| format!("znode {} of {}", it.0, self.name(it.1.client));
+                view.list("znodes", server.store.list.iter().map(znode));
             }
             Node::Candidate(Candidate { state: Electing::Joining, .. }) => {}
             Node::Candidate(Candidate { state, connection, znode, watched }) => {

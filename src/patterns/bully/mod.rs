@@ -23,6 +23,7 @@
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
+mod figure;
 
 use crate::common::lock::Holders;
 use pattern::prelude::*;
@@ -157,6 +158,7 @@ impl Pattern for Bully {
     const SCOPES: &'static [Scope<Bully>] = Bully::SCOPES;
     const CHECKS_MESSAGES: bool = true;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Bully>> = Illustration::by::<figure::Elections>();
 
     type Node = Node;
     type Disk = Disk;

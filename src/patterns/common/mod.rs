@@ -26,6 +26,7 @@
 //! | `voting` | Raft's rules for votes and pre-votes |
 //! | [`allowance`] | for checks: how many retries to allow for, and when replicas fail over |
 //! | [`replicated`] | a replicated log, for services on several servers |
+//! | `logs` | the figure of replicated logs, aligned by index |
 //! | [`service`], [`connection`] | a service on such a log that gives its clients sessions, and its clients |
 //! | [`event_store`] | streams of events, appended to with the expected version |
 //! | [`row_locks`] | the row locks of a database, and who waits for them |
@@ -54,6 +55,7 @@ pub mod gossip;
 pub mod lease;
 pub mod limiter;
 pub mod lock;
+pub(crate) mod logs;
 pub mod placement;
 pub mod pool;
 pub mod queue;

@@ -82,6 +82,11 @@ impl<C> Disk<C> {
         self.log.len() as u32
     }
 
+    /// The command at an index, counted from 1.
+    pub(crate) fn command(&self, index: u32) -> Option<&C> {
+        self.log.get(index.checked_sub(1)? as usize)?.command.as_ref()
+    }
+
     fn voter(&self) -> Voter {
         let (term, length) = end(&self.log);
         Voter { term: self.term.into(), vote: self.vote, end: (term.into(), length.into()) }

@@ -21,6 +21,7 @@
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
+mod figure;
 pub mod metadata;
 mod properties;
 pub mod quorum;
@@ -32,7 +33,6 @@ use quorum::{Controller, End, Replica};
 
 use crate::common::context;
 use pattern::prelude::*;
-use pattern::widget::{LogCell, LogView};
 
 params! {
     /// The parameters.
@@ -135,7 +135,6 @@ roles! {
         prefix: "c",
         outline: Outline::Hexagon,
         tier: 2,
-        room: Room::row(8),
         diagram: quorum::State::DIAGRAM,
         ..Role::NODE
     };
@@ -200,6 +199,7 @@ impl Pattern for Kraft {
     const PROPERTIES: &'static [Property<Kraft>] = properties::ALL;
     const SCOPES: &'static [Scope<Kraft>] = Kraft::SCOPES;
     const INPUTS: &'static [InputSpec] = &[];
+    const FIGURE: Option<Illustration<Kraft>> = Illustration::by::<figure::MetadataLogs>();
 
     type Node = Node;
     type Disk = Disk;
@@ -325,15 +325,9 @@ impl Kraft {
         view.list("ISR", all.isr.iter().map(name));
         view.list("fenced", all.fenced().map(name));
         let first = disk.log.len().saturating_sub(8);
-        let cells = (first..).zip(&disk.log[first..]).map(|(offset, Entry { epoch, record })| {
-            let (words, text) = record.in_words(name);
-            LogCell {
-                term: (*epoch).into(),
-                text,
-                full: format!("offset {offset}, epoch {epoch}: {words}"),
-                committed: offset < replica.high_watermark as usize,
-            }
+        let records = (first..).zip(&disk.log[first..]).map(|(offset, Entry { epoch, record })| {
+            format!("offset {offset}, epoch {epoch}: {}", record.in_words(name).0)
         });
-        view.widget(LogView::new(first as u64 + 1, cells));
+        view.list("log", records);
     }
 }

@@ -21,6 +21,7 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 pub mod client;
+mod figure;
 mod properties;
 pub mod server;
 
@@ -32,7 +33,6 @@ use crate::common::client::{Workload, parse_call};
 use crate::common::context;
 use kernel::history::{Call, Key};
 use pattern::prelude::*;
-use pattern::widget::{LogCell, LogView};
 
 params! {
     /// The parameters.
@@ -132,7 +132,6 @@ timers! {
 roles! {
     SERVER = Role {
         name: "server",
-        room: Room::row(8),
         diagram: server::State::DIAGRAM,
         ..Role::NODE
     };
@@ -244,6 +243,7 @@ impl Pattern for MultiPaxos {
     const PROPERTIES: &'static [Property<MultiPaxos>] = properties::ALL;
     const SCOPES: &'static [Scope<MultiPaxos>] = MultiPaxos::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<MultiPaxos>> = Illustration::by::<figure::Slots>();
 
     type Node = Node;
     type Disk = Disk;
@@ -344,16 +344,7 @@ impl Pattern for MultiPaxos {
             Some(it) => format!("slot {}: {}, ballot {}", slot + 1, it.command, it.ballot),
             None => format!("slot {}: empty", slot + 1),
         };
-        view.list("log", newest.clone().map(|(slot, it)| in_words(slot, it)));
-        let cells = newest.map(|(slot, it)| LogCell {
-            term: it.as_ref().map_or(0, |it| it.ballot.into()),
-            text: it.as_ref().map_or(String::new(), |it| it.command.short()),
-            full: in_words(slot, it),
-            committed: slot < *decided as usize,
-        });
-        if !log.is_empty() {
-            view.widget(LogView::new(first as u64 + 1, cells));
-        }
+        view.list("log", newest.map(|(slot, it)| in_words(slot, it)));
         view
     }
 
@@ -384,7 +375,7 @@ impl Command {
     /// The command that fills an empty slot. It is the same for all leaders.
     const NO_OP: Command = Command { client: NodeId(0), serial: 0, call: None };
 
-    /// At most three characters, for a cell of the log.
+    /// At most three characters, for a badge.
     fn short(&self) -> String {
         match self.call {
             Some(Call::Write(key, value)) if value < 100 => format!("{key}{value}"),

@@ -25,6 +25,7 @@
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
+mod figure;
 mod properties;
 
 use crate::common::ballot::{self, Ballot};
@@ -236,6 +237,7 @@ impl Pattern for Paxos {
     const PROPERTIES: &'static [Property<Paxos>] = properties::ALL;
     const SCOPES: &'static [Scope<Paxos>] = Paxos::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Paxos>> = Illustration::by::<figure::Ballots>();
 
     type Node = Node;
     type Disk = Disk;

@@ -8,7 +8,6 @@ use super::machine::Command;
 use kernel::blocks::Blocks;
 use kernel::digest::Digest;
 use pattern::prelude::*;
-use pattern::widget::{LogCell, LogView};
 
 /// A term's number; 0 is before the first election.
 pub type Term = u64;
@@ -223,19 +222,11 @@ impl Log {
         false
     }
 
-    /// Shows the newest entries: in words with their terms, and fewer of them as cells.
-    pub(super) fn show(&self, commit: Index, view: &mut NodeView) {
-        let newest = |count| (self.last_index() + 1).saturating_sub(count).max(self.base.index + 1);
-        let first = newest(32);
+    /// Shows the newest entries with their terms.
+    pub(super) fn show(&self, view: &mut NodeView) {
+        let first = (self.last_index() + 1).saturating_sub(32).max(self.base.index + 1);
         let before = if first > 1 { "… " } else { "" };
         view.field("log", format_args!("{before}{}", in_words(self.from(first, 32))));
-        let first = newest(8);
-        let cells = (first..).zip(self.from(first, 8)).map(|(index, Entry { term, command })| {
-            let (text, full) =
-                (command.op.short(), format!("index {index}, term {term}: {}", command.op));
-            LogCell { term: *term, text, full, committed: index <= commit }
-        });
-        view.widget(LogView::new(first, cells));
     }
 
     fn truncate(&mut self, from: Index) {

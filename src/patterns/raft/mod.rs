@@ -38,6 +38,7 @@
 mod bugs;
 pub mod client;
 pub mod election;
+mod figure;
 pub mod leader;
 pub mod log;
 pub mod machine;
@@ -180,7 +181,6 @@ timers! {
 roles! {
     SERVER = Role {
         name: "server",
-        room: Room::row(8),
         diagram: server::State::DIAGRAM,
         ..Role::NODE
     };
@@ -298,6 +298,7 @@ impl Pattern for Raft {
     const PROPERTIES: &'static [Property<Raft>] = properties::ALL;
     const SCOPES: &'static [Scope<Raft>] = Raft::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Raft>> = Illustration::by::<figure::AlignedLogs>();
 
     type Node = Node;
     type Disk = Disk;
@@ -439,7 +440,7 @@ impl Pattern for Raft {
         if disk.term == 0 && disk.log.last().index == 0 {
             view.field("last number", disk.serial);
         } else {
-            disk.show(self, 0, &mut view);
+            disk.show(self, &mut view);
         }
         view
     }

@@ -340,7 +340,7 @@ impl Server {
     }
 
     pub(super) fn show(&self, rules: &Raft, disk: &Disk, view: &mut NodeView) {
-        disk.show(rules, self.commit, view);
+        disk.show(rules, view);
         view.field("commitIndex", self.commit);
         view.field("lastApplied", self.applied);
         let counted = |votes: &NodeSet| {
@@ -371,13 +371,13 @@ impl Server {
 }
 
 impl Disk {
-    /// Shows what a server has on disk; which entries are committed it does not say.
-    pub(super) fn show(&self, rules: &Raft, commit: Index, view: &mut NodeView) {
+    /// Shows what a server has on disk.
+    pub(super) fn show(&self, rules: &Raft, view: &mut NodeView) {
         let term = self.term;
         view.badge(format_args!("t {term}"), format_args!("term {term}"));
         view.field("currentTerm", term);
         view.field("votedFor", self.vote.map_or("nobody".into(), |vote| rules.name(vote)));
-        self.log.show(commit, view);
+        self.log.show(view);
         if let Some(snapshot) = &self.snapshot {
             let Base { index, term, .. } = snapshot.base;
             let state = &snapshot.machine;

@@ -3,7 +3,6 @@
 use super::group::{Command, Contents, Reply};
 use super::{Config, Contacts, Context, Disk, Group, Message, ROLES, Shard, Timer, key};
 use pattern::prelude::*;
-use pattern::widget::{Cell, QueueView};
 
 states! {
     pub enum State {
@@ -141,20 +140,10 @@ impl Controller {
         let Config { number, owners } = &disk.config;
         view.badge(format_args!("#{number}"), format_args!("configuration {number} is in force"));
         view.field("configuration", number);
-        let mut cells = Vec::new();
-        for (shard, owner) in (0..).zip(owners) {
-            let (key, group) = (key(shard), ROLES[usize::from(owner + 1)].prefix);
-            let moves = self.moves.iter().any(|it| it.0 == shard);
-            let tone = if moves { Tone::Trying } else { Tone::Quiet };
-            cells.push(Cell::new(
-                format_args!("{key}{group}"),
-                format_args!("{key} at {group}"),
-                tone,
-            ));
-        }
-        view.list("owners", cells.iter().map(|cell| &cell.full));
+        let owner = |(shard, owner): (Shard, &Group)| {
+            format!("{} at {}", key(shard), ROLES[usize::from(owner + 1)].prefix)
+        };
+        view.list("owners", (0..).zip(owners).map(owner));
         view.list("moves", self.moves.iter().map(|it| key(it.0)));
-        let length = cells.len() as u32;
-        view.widget(QueueView { name: "owners", cells, length, capacity: None });
     }
 }

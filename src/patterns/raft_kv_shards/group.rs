@@ -7,7 +7,6 @@ use super::{Context, Disk, Entry, Message, Metric, RaftKvShards, Shard, key};
 use crate::common::replicated::{self, Port, Replica, Timeout};
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-use pattern::widget::{Cell, QueueView};
 
 /// A request to a group: an entry of its log. Those of the controller have the number of the configuration that it
 /// is making.
@@ -60,9 +59,9 @@ pub struct Contents {
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct Holding {
     /// The configuration for which it was frozen or installed last.
-    number: u32,
+    pub(super) number: u32,
     pub(super) serves: bool,
-    contents: Option<Contents>,
+    pub(super) contents: Option<Contents>,
 }
 
 /// A running server.
@@ -211,18 +210,13 @@ impl Server {
     pub(super) fn show(&self, disk: &Disk, view: &mut NodeView) {
         view.field("term", disk.log.term);
         view.field("log entries", disk.log.length());
-        let mut cells = Vec::new();
-        for (shard, it) in (0..).zip(&self.shards) {
-            let (key, Some(contents)) = (key(shard), &it.contents) else { continue };
-            let (tone, word) =
-                if it.serves { (Tone::Good, "serves") } else { (Tone::Trying, "has frozen") };
-            let list =
-                if contents.list.is_empty() { "nothing" } else { &join(&contents.list, " ") };
-            cells.push(Cell::new(key, format_args!("{word} {key}: {list}"), tone));
-        }
-        view.list("shards", cells.iter().map(|cell| &cell.full));
-        let length = cells.len() as u32;
-        view.widget(QueueView { name: "shards", cells, length, capacity: None });
+        let shards = (0..).zip(&self.shards).filter_map(|(shard, it)| {
+            let (list, word) =
+                (&it.contents.as_ref()?.list, if it.serves { "serves" } else { "has frozen" });
+            let list = if list.is_empty() { "nothing" } else { &join(list, " ") };
+            Some(format!("{word} {}: {list}", key(shard)))
+        });
+        view.list("shards", shards);
     }
 }
 

@@ -23,6 +23,7 @@
 mod bugs;
 mod client;
 mod controller;
+mod figure;
 mod group;
 mod properties;
 
@@ -181,15 +182,13 @@ metrics! {
 }
 
 /// The role of a group's servers.
-const GROUP: Role =
-    Role { tier: 1, room: Room::row(3), diagram: ServerRole::DIAGRAM, ..Role::NODE };
+const GROUP: Role = Role { tier: 1, diagram: ServerRole::DIAGRAM, ..Role::NODE };
 
 roles! {
     CONTROLLER = Role {
         name: "controller",
         prefix: "k",
         outline: Outline::Hexagon,
-        room: Room::row(6),
         diagram: controller::State::DIAGRAM,
         ..Role::NODE
     };
@@ -286,6 +285,7 @@ impl Pattern for RaftKvShards {
     const PROPERTIES: &'static [Property<RaftKvShards>] = properties::PROPERTIES;
     const SCOPES: &'static [Scope<RaftKvShards>] = RaftKvShards::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<RaftKvShards>> = Illustration::by::<figure::Shards>();
 
     type Node = Node;
     type Disk = Disk;

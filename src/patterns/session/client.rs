@@ -11,7 +11,6 @@ use crate::common::unhashed::Unhashed;
 use kernel::history::{Call, Key, Outcome};
 use kernel::ids::OpId;
 use pattern::prelude::*;
-use pattern::widget::{Cell, QueueView};
 
 states! {
     pub enum State {
@@ -234,9 +233,6 @@ impl Client {
             view.field("asked others before", waiting.retries);
         }
         if let Some((key, values)) = &self.shown {
-            let shown = values[values.len().saturating_sub(8)..].iter();
-            let cell = |value| Cell::new(value, format_args!("{value} in {key}"), Tone::Quiet);
-            view.widget(QueueView::new("last read", shown.map(cell), values.len()));
             view.field("last read", format_args!("{key}: {}", join(values, " ")));
         }
         if !self.requests.queue().is_empty() {

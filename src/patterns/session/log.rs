@@ -3,7 +3,6 @@
 
 use kernel::history::Key;
 use pattern::prelude::*;
-use pattern::widget::{LogCell, LogView};
 
 /// A log sequence number: a position in the primary's log, from 1. 0 is the position before the
 /// first entry.
@@ -91,19 +90,12 @@ impl Log {
         list
     }
 
-    /// Shows the newest entries, and which of them are settled.
-    pub(super) fn show(&self, view: &mut NodeView, settled: &dyn Fn(Lsn) -> bool) {
+    /// Shows how many entries there are, and the newest.
+    pub(super) fn show(&self, view: &mut NodeView) {
         let count = self.entries().count();
         view.field("log", format_args!("{count} entries"));
         let newest = self.entries().skip(count.saturating_sub(8));
-        let first = newest.clone().next().map_or(1, |(lsn, _)| lsn.into());
-        let cells = newest.map(|(lsn, entry)| {
-            let Entry { key, value, .. } = entry;
-            let text = if *value < 100 { format!("{key}{value}") } else { key.to_string() };
-            let full = format!("entry {lsn}: {key} + {value}");
-            LogCell { term: lsn.into(), text, full, committed: settled(lsn) }
-        });
-        view.widget(LogView::new(first, cells));
+        view.list("newest", newest.map(|(lsn, it)| format!("{lsn}: {} + {}", it.key, it.value)));
     }
 }
 

@@ -26,6 +26,7 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 pub mod client;
+mod figure;
 pub mod log;
 pub mod memory;
 pub mod message;
@@ -118,7 +119,6 @@ roles! {
         prefix: "p",
         outline: Outline::Hexagon,
         tier: 2,
-        room: Room::row(5),
         diagram: primary::State::DIAGRAM,
         ..Role::NODE
     };
@@ -126,11 +126,10 @@ roles! {
         name: "replica",
         prefix: "r",
         tier: 1,
-        room: Room::row(5),
         diagram: replica::State::DIAGRAM,
         ..Role::NODE
     };
-    CLIENT = Role { room: Room::row(3), diagram: client::State::DIAGRAM, ..Role::CLIENT };
+    CLIENT = Role { diagram: client::State::DIAGRAM, ..Role::CLIENT };
 }
 
 /// There is one primary, the first node.
@@ -250,6 +249,7 @@ impl Pattern for SessionGuarantees {
     const PROPERTIES: &'static [Property<SessionGuarantees>] = properties::ALL;
     const SCOPES: &'static [Scope<SessionGuarantees>] = SessionGuarantees::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<SessionGuarantees>> = Illustration::by::<figure::Sessions>();
 
     type Node = Node;
     type Disk = Disk;
@@ -368,7 +368,7 @@ impl Pattern for SessionGuarantees {
         if disk.serial > 0 {
             view.field("last question", disk.serial);
         } else if disk.replayed.is_empty() {
-            disk.log.show(&mut view, &|_| false);
+            disk.log.show(&mut view);
         } else {
             replica::show_replayed(disk, &mut view);
         }

@@ -171,8 +171,7 @@ impl Primary {
     }
 
     pub(super) fn show(&self, rules: &SessionGuarantees, disk: &Disk, view: &mut NodeView) {
-        let everywhere = self.replicas.iter().map(|it| it.has.replayed).min().unwrap_or_default();
-        disk.log.show(view, &|lsn| lsn <= everywhere);
+        disk.log.show(view);
         let mut each = |name, value: fn(&ReplicaStatus) -> Lsn| {
             let all = (0..).map(|index| rules.name(rules.replica(index))).zip(&self.replicas);
             let words = all.map(|(name, known)| format!("{name}: {}", value(known)));

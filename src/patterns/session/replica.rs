@@ -30,7 +30,7 @@ pub struct Replica {
     answers: Vec<Written>,
     /// Without [`SessionGuarantees::stored_writes`]: the writes of sticky sessions, which only this
     /// process has.
-    unstored: Vec<Entry>,
+    pub(super) unstored: Vec<Entry>,
 }
 
 impl Replica {
@@ -163,7 +163,7 @@ impl Replica {
 
 /// The log position that a replica reports: the highest one that it has replayed. If it replays in
 /// order, this is also the number of replayed entries.
-fn position(disk: &Disk) -> Lsn {
+pub(super) fn position(disk: &Disk) -> Lsn {
     disk.replayed.iter().copied().max().unwrap_or_default()
 }
 
@@ -176,7 +176,7 @@ fn report_progress(ctx: &mut Context, message: fn(Progress) -> Message) {
 
 /// Shows the log of a replica, and how much of it clients can read.
 pub(super) fn show_replayed(disk: &Disk, view: &mut NodeView) {
-    disk.log.show(view, &|lsn| disk.replayed.contains(&lsn));
+    disk.log.show(view);
     let at = position(disk);
     view.badge(format_args!("@{at}"), format_args!("has replayed the log up to {at}"));
     view.field("replayed", disk.replayed.len());

@@ -17,6 +17,7 @@
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
+mod figure;
 mod properties;
 
 use crate::common::quorum::{NodeSet, majority};
@@ -181,6 +182,7 @@ impl Pattern for SplitBrain {
     const PROPERTIES: &'static [Property<SplitBrain>] = PROPERTIES;
     const SCOPES: &'static [Scope<SplitBrain>] = SplitBrain::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<SplitBrain>> = Illustration::by::<figure::Versions>();
 
     type Node = Node;
     type Disk = Disk;

@@ -1,0 +1,176 @@
+//! The figure of KRaft: the metadata log at controllers and brokers, and which broker serves the consumer.
+
+use super::metadata::{self, Entry, Metadata, Record};
+use super::{Disk, Epoch, Kraft, Message, Node, quorum};
+use crate::common::logs::{Logs, Part, Replica, Replicated, Words, leadership};
+use crate::common::quorum::majority;
+use pattern::figure::grid::{Column, Grid, Row};
+use pattern::figure::{Content, Figure, Hue, Illustrator, Step};
+use pattern::prelude::*;
+
+#[derive(Clone, Default)]
+pub(super) struct MetadataLogs {
+    logs: Logs<Entry>,
+    /// The last read that a broker has handled while it believed it led the partition.
+    read: Option<Read>,
+}
+
+#[derive(Clone, Copy)]
+struct Read {
+    broker: NodeId,
+    /// The leader epochs that the broker and the consumer knew.
+    epochs: (Epoch, Epoch),
+    is_served: bool,
+}
+
+impl Replicated for Kraft {
+    type Content = Entry;
+    const WORDS: Words = Words {
+        term: "epoch",
+        index: "offset",
+        first: 0,
+        commit: "commit",
+        committed: "committed",
+        cursor: "high watermark|committed",
+        vote: "vote",
+        letters: 6,
+    };
+
+    fn replicas(&self) -> u16 {
+        self.controllers + self.brokers
+    }
+
+    fn replica(&self, cluster: &Cluster<Kraft>, id: NodeId) -> Replica {
+        let Disk { epoch, vote, log, .. } = cluster.disk(id);
+        let (part, commit) = match cluster.node(id) {
+            Some(Node::Controller(it)) => {
+                let part = match it.state {
+                    quorum::State::Follower => Part::Follower,
+                    quorum::State::Candidate => Part::Candidate,
+                    quorum::State::Leader => Part::Leader,
+                };
+                (part, it.replica.high_watermark)
+            }
+            Some(Node::Broker(it)) => (Part::None, it.replica.high_watermark),
+            Some(Node::Consumer(_)) | None => (Part::None, 0),
+        };
+        Replica {
+            part,
+            term: (*epoch).into(),
+            vote: *vote,
+            voters: (0..self.controllers).map(NodeId).collect(),
+            needed: majority(self.controllers),
+            base: 0,
+            commit: commit.into(),
+            last: log.len() as u64,
+        }
+    }
+
+    fn entry(disk: &Disk, index: u64) -> Option<(u64, Entry)> {
+        disk.log.get(index.checked_sub(1)? as usize).map(|it| (it.epoch.into(), *it))
+    }
+
+    fn text(&self, entry: &Entry) -> String {
+        match entry.record.in_words(|it| self.name(it)) {
+            _ if entry.record == Record::LeaderChange => "leader change|leader|lead".into(),
+            (words, short) => format!("{words}|{short}"),
+        }
+    }
+}
+
+impl Illustrator<Kraft> for MetadataLogs {
+    fn observe(&mut self, it: &Kraft, cluster: &Cluster<Kraft>, step: &Step<Kraft>) {
+        self.logs.observe(it, cluster, step.node);
+        if let Some((_, Message::Read(known))) = step.received()
+            && let Some(Node::Broker(broker)) = cluster.node(step.node)
+            && broker.state == metadata::State::Leader
+            && let Some((_, Message::Records { epoch, .. } | Message::Refused { epoch, .. })) =
+                step.sent().next()
+        {
+            self.read = Some(Read {
+                broker: step.node,
+                epochs: (*epoch, *known),
+                is_served: broker.is_serving,
+            });
+        }
+    }
+
+    fn figure(&self, it: &Kraft, cluster: &Cluster<Kraft>) -> Figure {
+        let mut grid = self.logs.grid(it, cluster);
+        for (id, row) in cluster.ids().zip(&mut grid.rows) {
+            annotate(row, cluster, id, &grid.columns);
+        }
+        let read = self.mark_read(&mut grid, it, cluster);
+        let brokers = (it.controllers..it.replicas()).map(NodeId);
+        let sentence = self
+            .logs
+            .violation(it, cluster)
+            .or(read)
+            .unwrap_or_else(|| leadership(it, cluster, brokers));
+        Figure::new("Metadata log", Content::Grid(grid), sentence)
+    }
+}
+
+impl MetadataLogs {
+    /// Marks the broker that the consumer has read from, and returns a sentence if that is fenced.
+    fn mark_read(&self, grid: &mut Grid, it: &Kraft, cluster: &Cluster<Kraft>) -> Option<String> {
+        let Read { broker, epochs: (own, known), is_served } = self.read?;
+        let Node::Broker(state) = cluster.node(broker)? else { return None };
+        let (name, consumer) = (cluster.name(broker), cluster.name(NodeId(it.replicas())));
+        let commit = self.logs.commit() as usize;
+        let logs = (0..it.controllers).map(|id| &cluster.disk(NodeId(id)).log);
+        let log = logs.max_by_key(|log| quorum::end(log))?;
+        let fenced = Metadata::of(log.iter().take(commit)).broker(broker)?.fenced;
+        let offset = fenced.filter(|_| state.state == metadata::State::Leader)?;
+        let (text, hue, sentence) = match (is_served, own < known) {
+            (true, true) => (
+                format!("fenced, but {consumer} went back to it|stale leader serves"),
+                Hue::Violation,
+                format!(
+                    "{name} is fenced, yet serves {consumer} in leader epoch {own}, although {consumer} has seen epoch {known}"
+                ),
+            ),
+            (true, false) => (
+                format!("fenced, but still serves {consumer}|fenced, still serves"),
+                Hue::Violation,
+                format!(
+                    "{name} has not fetched the record that fences it, so it still serves {consumer}"
+                ),
+            ),
+            (false, _) => (
+                format!("stale epoch {own}: read rejected|read rejected"),
+                Hue::Good,
+                format!(
+                    "{name} rejects the read: its leader epoch is {own}, and {consumer} has seen epoch {known}"
+                ),
+            ),
+        };
+        grid.outline(u64::from(offset) + 1, vec![broker.index()], text, hue);
+        Some(sentence)
+    }
+}
+
+/// Gives a broker its status, and spells out the records of a row below the broker that each is about.
+fn annotate(row: &mut Row, cluster: &Cluster<Kraft>, id: NodeId, columns: &[Column]) {
+    if let Some(Node::Broker(broker)) = cluster.node(id) {
+        let (text, hue) = match broker.state {
+            metadata::State::Fenced => ("fenced", Hue::Bad),
+            metadata::State::Follower => ("in sync", Hue::Quiet),
+            metadata::State::Leader => ("serving", Hue::Good),
+        };
+        row.status = Some((text.into(), hue));
+    }
+    for (column, cell) in columns.iter().zip(&mut row.cells).skip(2) {
+        if let Some(cell) = cell.as_mut().filter(|it| !it.is_replacement)
+            && let Some((_, entry)) = Kraft::entry(cluster.disk(id), column.key)
+        {
+            cell.detail = match entry.record {
+                Record::LeaderChange => continue,
+                Record::Register(..) => "register|reg.",
+                Record::Fence(_) => "fence",
+                Record::Unfence(_) => "unfence|unf.",
+            }
+            .into();
+        }
+    }
+}

@@ -1,0 +1,181 @@
+//! The figure of Raft: each server's term, vote and log, and reads that were answered from a stale log.
+
+use super::log::{Entry, Index};
+use super::machine::{Command, Op};
+use super::message::Message;
+use super::server::{Role, Server};
+use super::{Disk, Input, Node, Raft};
+use crate::common::logs::{Logs, Part, Replica, Replicated, Words, leadership, talk};
+use crate::common::quorum::NodeSet;
+use kernel::history::Key;
+use pattern::figure::grid::Grid;
+use pattern::figure::{Content, Figure, Hue, Illustrator, Step};
+use pattern::handler::Event;
+use pattern::prelude::*;
+
+#[derive(Clone, Default)]
+pub(super) struct AlignedLogs {
+    logs: Logs<Entry>,
+    stale: Option<StaleRead>,
+}
+
+/// A read that has missed a committed write.
+#[derive(Clone)]
+struct StaleRead {
+    server: NodeId,
+    /// The last index that the server had applied.
+    applied: Index,
+    /// What it has returned.
+    result: String,
+    /// The write, and its index.
+    missed: (Index, Op),
+}
+
+impl Replicated for Raft {
+    type Content = Entry;
+    const WORDS: Words = Words {
+        term: "term",
+        index: "index",
+        first: 1,
+        commit: "commit",
+        committed: "committed",
+        cursor: "commit index|commit",
+        vote: "vote",
+        letters: 4,
+    };
+
+    fn replicas(&self) -> u16 {
+        self.nodes
+    }
+
+    fn replica(&self, cluster: &Cluster<Raft>, id: NodeId) -> Replica {
+        let (Disk { term, vote, log, .. }, server) = (cluster.disk(id), server(cluster, id));
+        let config = server.map_or_else(|| self.first_config(), |it| it.config);
+        let part = server.map_or(Part::None, |it| match it.role {
+            Role::Leader(_) => Part::Leader,
+            Role::Candidate(..) => Part::Candidate,
+            Role::Follower(_) | Role::PreCandidate(_) => Part::Follower,
+        });
+        Replica {
+            part,
+            term: *term,
+            vote: *vote,
+            voters: config.voters(),
+            needed: self.votes_needed(config.members.len()),
+            base: log.base().index,
+            commit: server.map_or(0, |it| it.commit),
+            last: log.last_index(),
+        }
+    }
+
+    fn entry(disk: &Disk, index: u64) -> Option<(u64, Entry)> {
+        disk.log.entry(index).map(|it| (it.term, *it))
+    }
+
+    fn text(&self, entry: &Entry) -> String {
+        match entry.command.op {
+            Op::Put(..) => format!("{}|{}", entry.command.op, entry.command.op.short()),
+            Op::Get(key) => format!("get {key}|{key}?"),
+            Op::Blank => "no-op|nop".into(),
+            Op::Reconfigure(config) if config.is_joint() => "joint|C→".into(),
+            Op::Reconfigure(_) => "config|Cnew|C".into(),
+        }
+    }
+
+    fn commits(&self, cluster: &Cluster<Raft>, leader: &Replica, voters: NodeSet) -> bool {
+        let server = leader.vote.and_then(|id| server(cluster, id));
+        match server.and_then(|it| Some((it.config, it.leading()?))) {
+            Some((config, it)) if leader.part == Part::Leader => {
+                config.commits(self, &it.ranking, voters)
+            }
+            _ => voters.len() >= leader.needed,
+        }
+    }
+}
+
+impl Illustrator<Raft> for AlignedLogs {
+    fn observe(&mut self, it: &Raft, cluster: &Cluster<Raft>, step: &Step<Raft>) {
+        self.logs.observe(it, cluster, step.node);
+        if let Some(
+            Event::Input(Input::Get(key))
+            | Event::Message(_, Message::ClientRequest(Command { op: Op::Get(key), .. })),
+        ) = step.event
+            && it.bypasses_log(Op::Get(*key))
+            && let Some(stale) = self.stale_read(cluster, step.node, *key)
+        {
+            self.stale = Some(stale);
+        }
+    }
+
+    fn figure(&self, it: &Raft, cluster: &Cluster<Raft>) -> Figure {
+        let mut grid = self.logs.grid(it, cluster);
+        annotate(&mut grid, it, cluster);
+        let mut sentence = self.logs.violation(it, cluster);
+        if let Some(StaleRead { server, applied, result, missed: (index, write) }) = &self.stale {
+            let text = format!("stale read: {result}|stale read");
+            grid.outline(*applied.max(&1), vec![server.index()], text, Hue::Violation);
+            let has = |id: &NodeId| {
+                cluster.disk(*id).log.entry(*index).is_some_and(|it| it.command.op == *write)
+            };
+            grid.outline(
+                *index,
+                collect(cluster.ids().filter(has).map(NodeId::index)),
+                "",
+                Hue::Good,
+            );
+            if index + 4 > self.logs.commit() {
+                let name = cluster.name(*server);
+                sentence.get_or_insert(format!(
+                    "Stale read: {name} returned {result} after {write} was committed"
+                ));
+            }
+        }
+        let clients = cluster.ids().skip(it.nodes.into());
+        let sentence = sentence.unwrap_or_else(|| leadership(it, cluster, clients));
+        Figure::new("Replicated log", Content::Grid(grid), sentence)
+    }
+}
+
+impl AlignedLogs {
+    /// The read that a leader has just answered by itself, if it lacks a committed write of the key.
+    fn stale_read(&self, cluster: &Cluster<Raft>, id: NodeId, key: Key) -> Option<StaleRead> {
+        let server =
+            server(cluster, id).filter(|it| it.leading().is_some_and(|it| it.reads.is_empty()))?;
+        let mut ops = self.logs.committed().rev().map(|(index, it)| (index, it.command.op));
+        let missed = ops.find(|it| {
+            it.0 > server.applied && matches!(it.1, Op::Put(written, _) if written == key)
+        })?;
+        let result = server.machine.get(key).map_or("nothing".into(), |it| format!("{key}={it}"));
+        Some(StaleRead { server: id, applied: server.applied, result, missed })
+    }
+}
+
+/// Adds what only Raft has: pre-votes, servers that are not members, and reads that wait.
+fn annotate(grid: &mut Grid, it: &Raft, cluster: &Cluster<Raft>) {
+    for (id, row) in cluster.ids().zip(&mut grid.rows) {
+        let Some(server) = server(cluster, id) else { continue };
+        let voters = server.config.voters();
+        let reached = voters.iter().filter(|other| talk(cluster, id, *other)).collect();
+        match &server.role {
+            Role::PreCandidate(_) => row.status = Some(("pre-vote".into(), Hue::Trying)),
+            Role::Follower(_) if !voters.contains(id) => {
+                row.status = Some(("non-voter".into(), Hue::Quiet))
+            }
+            Role::Leader(leader) if !server.config.commits(it, &leader.ranking, reached) => {
+                let text = match leader.reads.is_empty() {
+                    true => "no quorum",
+                    false => "read blocked: no quorum|read blocked",
+                };
+                row.note = Some((text.into(), Hue::Bad));
+            }
+            Role::Follower(_) | Role::Candidate(..) | Role::Leader(_) => {}
+        }
+    }
+}
+
+fn server<'a>(cluster: &'a Cluster<Raft>, id: NodeId) -> Option<&'a Server> {
+    match cluster.node(id)? {
+        Node::Server(server) => Some(server),
+        Node::Client(_) => None,
+    }
+}

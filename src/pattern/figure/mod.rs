@@ -6,6 +6,7 @@
 //! In every text, the names of nodes are replaced by their labels. A text can have shorter alternatives after
 //! bars, such as `lease of w0|w0`: the first that fits is drawn.
 
+pub mod chart;
 pub mod grid;
 mod illustrator;
 pub mod timeline;

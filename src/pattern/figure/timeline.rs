@@ -8,6 +8,7 @@ use std::collections::VecDeque;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 
+use super::chart::Chart;
 use super::{Chip, Content, Hue};
 
 /// The most entries that a timeline remembers.
@@ -39,6 +40,8 @@ pub struct Lane {
     pub id: LaneId,
     /// Its name.
     pub label: String,
+    /// Its curves or arrivals, which make it taller.
+    pub chart: Option<Chart>,
 }
 
 /// Something on a timeline.
@@ -76,7 +79,12 @@ impl From<NodeId> for LaneId {
 impl Lane {
     /// A lane.
     pub fn new(id: impl Into<LaneId>, label: impl Into<String>) -> Lane {
-        Lane { id: id.into(), label: label.into() }
+        Lane { id: id.into(), label: label.into(), chart: None }
+    }
+
+    /// The same with a chart.
+    pub fn with(self, chart: Chart) -> Lane {
+        Lane { chart: Some(chart), ..self }
     }
 }
 

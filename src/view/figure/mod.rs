@@ -4,6 +4,7 @@
 //! Nothing is scaled, since text would become too small: a kind leaves out what has no room, and says so.
 
 mod canvas;
+mod chart;
 pub mod defects;
 mod grid;
 mod timeline;

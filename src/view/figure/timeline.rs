@@ -1,6 +1,7 @@
 //! Draws lanes on one time axis: bars, marks, arrows, and the times at which nodes were paused or down.
 
 use super::canvas::{Canvas, arrow, colour, cross, ink, line, paint};
+use super::chart;
 use crate::drawing::{Colour, Element, Font, Path, Text};
 use crate::geometry::{Point, Rect, clamp, point};
 use crate::text::clock;
@@ -17,6 +18,8 @@ const MARGINS: (f64, f64) = (16.0, 18.0);
 const LABELS: f64 = 13.0;
 /// The least and the greatest height of a lane.
 const LANE: (f64, f64) = (16.0, 76.0);
+/// The least and the usual height of a lane with a chart, counted in plain lanes.
+const CHART: (f64, f64) = (1.6, 3.0);
 /// The axis moves on in this many steps for its whole length, so that it stands still most of the time.
 const STEPS: u64 = 10;
 /// The number of entries that the description of a lane names.
@@ -30,6 +33,8 @@ struct Plot<'a> {
     area: Rect,
     /// The height of a lane, and of a bar.
     heights: (f64, f64),
+    /// The height of a lane with a chart.
+    tall: f64,
     now: Time,
 }
 
@@ -54,17 +59,23 @@ pub(super) fn draw(timeline: &Timeline, outages: &[Outage], canvas: &mut Canvas)
 fn window(timeline: &Timeline, outages: &[Outage], now: Time) -> (Time, Time) {
     let ended = timeline.ended.iter().map(|it| it.to);
     let faults = outages.iter().map(|it| if it.to == Time::NEVER { it.from } else { it.to });
-    let last = ended.chain(faults).max().unwrap_or(Time::ZERO);
+    let charts = || timeline.lanes.iter().flat_map(|it| &it.chart).flat_map(|it| it.ends());
+    let last = ended.chain(faults).chain(charts()).max().unwrap_or(Time::ZERO);
     let latest = if timeline.open.is_empty() { last.min(now) } else { now };
     let step = (timeline.span.0 / STEPS).max(1);
-    let first =
-        timeline.ended.iter().chain(&timeline.open).map(|it| it.from).min().unwrap_or(latest);
+    let starts = timeline.ended.iter().chain(&timeline.open).map(|it| it.from);
+    let first = starts.chain(charts()).min().unwrap_or(latest);
     let to = Time((latest.0 / step + 2).max((first.0 / step).saturating_sub(1) + STEPS) * step);
     let from = to - Duration(STEPS * step);
     if timeline.since <= from {
         return (from, to);
     }
     (timeline.since, latest + Duration(latest.since(timeline.since).0 / STEPS + 1))
+}
+
+/// The height of some lanes, counted in plain ones, if that of a chart is `weight`.
+fn rows(lanes: &[&Lane], weight: f64) -> f64 {
+    lanes.iter().map(|it| if it.chart.is_some() { weight } else { 1.0 }).sum()
 }
 
 fn is_in(entry: &Entry, lane: LaneId) -> bool {
@@ -93,21 +104,25 @@ impl<'a> Plot<'a> {
     ) -> Plot<'a> {
         let room = canvas.height - MARGINS.0 - MARGINS.1 - LABELS;
         let mut lanes: Vec<&Lane> = timeline.lanes.iter().collect();
-        let most = (room / LANE.0) as usize;
+        let is_full = |lanes: &[&Lane]| rows(lanes, CHART.0) * LANE.0 > room;
         for index in (0..lanes.len()).rev() {
-            if lanes.len() > most && !entries.iter().any(|it| is_in(it, lanes[index].id)) {
+            let Lane { id, chart, .. } = lanes[index];
+            if chart.is_none() && is_full(&lanes) && !entries.iter().any(|it| is_in(it, *id)) {
                 lanes.remove(index);
             }
         }
-        lanes.truncate(most);
-        let height = clamp(room / lanes.len().max(1) as f64, LANE.0, LANE.1);
+        lanes.truncate((room / LANE.0) as usize);
+        while is_full(&lanes) && lanes.pop().is_some() {}
+        let (plain, charts) = (rows(&lanes, 0.0), lanes.len() as f64 - rows(&lanes, 0.0));
+        let height = clamp(room / rows(&lanes, CHART.1).max(1.0), LANE.0, LANE.1);
+        let tall = ((room - plain * height) / charts.max(1.0)).min(CHART.1 * LANE.1);
         let labels: Vec<&str> = lanes.iter().map(|it| it.label.as_str()).collect();
         let left = canvas.column(canvas.font(), &labels, 0.27).max(48.0) + 10.0;
-        let bottom = MARGINS.0 + height * lanes.len() as f64 + LABELS;
+        let bottom = MARGINS.0 + height * plain + tall * charts + LABELS;
         let area = Rect { left, top: MARGINS.0, right: canvas.width - 2.0, bottom };
         let bar = clamp(height * 0.42, 14.0, 24.0);
         let scale = Scale { from, to, left, right: area.right };
-        Plot { scale, lanes, area, heights: (height, bar), now: canvas.frame.now }
+        Plot { scale, lanes, area, heights: (height, bar), tall, now: canvas.frame.now }
     }
 
     fn x(&self, at: Time) -> f64 {
@@ -116,7 +131,12 @@ impl<'a> Plot<'a> {
 
     fn y(&self, lane: LaneId) -> Option<f64> {
         let row = self.lanes.iter().position(|it| it.id == lane)?;
-        Some(self.area.top + (row as f64 + 0.5) * self.heights.0)
+        let above: f64 = self.lanes[..row].iter().map(|it| self.height(it)).sum();
+        Some(self.area.top + above + self.height(self.lanes[row]) / 2.0)
+    }
+
+    fn height(&self, lane: &Lane) -> f64 {
+        if lane.chart.is_some() { self.tall } else { self.heights.0 }
     }
 
     /// The area of a bar.
@@ -205,7 +225,7 @@ impl<'a> Plot<'a> {
         canvas: &mut Canvas,
     ) {
         let (Some(y), LaneId(node, number)) = (self.y(lane.id), lane.id) else { return };
-        let (Rect { left, right, .. }, half) = (self.area, self.heights.0 / 2.0);
+        let (Rect { left, right, .. }, half) = (self.area, self.height(lane) / 2.0);
         let skew = canvas.frame.nodes.get(node.index()).and_then(|it| it.clock).map(|it| match it
             .drift
             .0
@@ -217,7 +237,14 @@ impl<'a> Plot<'a> {
         let heading = Rect { left: 0.0, top: y - half, right: left - 8.0, bottom: y + half };
         let mut elements =
             canvas.row_label(&lane.label, remark.map(|it| (it, Colour::Fault)), heading);
-        elements.push(line(&[point(left, y), point(right, y)], Colour::Line, 1.5).into());
+        if let Some(chart) = &lane.chart {
+            let (drawn, words) =
+                chart::draw(chart, &self.scale, Rect { left, right, ..heading }, canvas);
+            let (key, label) = (format!("chart {} {number}", node.0), canvas.words(&lane.label));
+            canvas.add(key, Some(node), &format!("{label}: {words}"), drawn);
+        } else {
+            elements.push(line(&[point(left, y), point(right, y)], Colour::Line, 1.5).into());
+        }
         let stops = self.visible(outages).filter_map(|it| match it.node? {
             (id, status) if id == node && number == 0 => {
                 let text = if status == Status::Paused { "paused" } else { "down" };
@@ -366,6 +393,9 @@ fn describe(lane: &Lane, entries: &[Entry], remark: Option<&str>, canvas: &Canva
     let mut parts: Vec<String> = entries.iter().rev().filter_map(words).take(DESCRIBED).collect();
     parts.reverse();
     parts.extend(remark.map(first));
+    if parts.is_empty() && lane.chart.is_some() {
+        return String::new();
+    }
     let parts = if parts.is_empty() { "nothing".into() } else { parts.join("; ") };
     format!("{}: {parts}", first(&lane.label))
 }

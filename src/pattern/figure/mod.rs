@@ -9,6 +9,8 @@
 pub mod chart;
 pub mod grid;
 mod illustrator;
+pub mod offsets;
+pub mod steps;
 pub mod timeline;
 pub mod tree;
 
@@ -48,6 +50,10 @@ pub enum Content {
     Timeline(timeline::Timeline),
     /// Znodes or keys, and watches.
     Tree(tree::Tree),
+    /// Votes and decisions, or steps and compensations.
+    Steps(steps::Steps),
+    /// Rows of messages, with the offsets of their readers.
+    Offsets(offsets::Offsets),
 }
 
 /// A time during which something did not work.

@@ -52,6 +52,14 @@ impl<'a> Canvas<'a> {
         self.frame.labels.substitute(text.split('|').next().unwrap_or_default())
     }
 
+    /// A description: a name, and after a colon those of some facts that are not empty.
+    pub fn listed<'t>(&self, name: &str, facts: impl IntoIterator<Item = &'t str>) -> String {
+        let facts = facts.into_iter().map(|it| self.words(it));
+        let facts: Vec<_> = facts.filter(|it| !it.is_empty()).collect();
+        let colon = if facts.is_empty() { "" } else { ": " };
+        format!("{}{colon}{}", self.words(name), facts.join(", "))
+    }
+
     /// The first form of a text that fits: with labels if possible, or else with the names of nodes.
     pub fn fit(&self, font: Font, text: &str, room: f64) -> Option<String> {
         self.forms(text).find(|it| font.width(it) <= room)

@@ -7,6 +7,8 @@ mod canvas;
 mod chart;
 pub mod defects;
 mod grid;
+mod offsets;
+mod steps;
 mod timeline;
 mod tree;
 
@@ -50,6 +52,8 @@ pub fn draw(figure: &Figure, frame: &Frame, size: (f64, f64)) -> Vec<Item> {
             Content::Grid(it) => grid::draw(it, &mut canvas),
             Content::Tree(it) => tree::draw(it, &mut canvas),
             Content::Timeline(it) => timeline::draw(it, &figure.outages, &mut canvas),
+            Content::Steps(it) => steps::draw(it, &mut canvas),
+            Content::Offsets(it) => offsets::draw(it, &mut canvas),
         };
         let (font, corner) = (Font::bold(13.0), point(area.left, area.top));
         let title = canvas.fit_or_cut(font, &panel.title, area.width());

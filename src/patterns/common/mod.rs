@@ -31,6 +31,7 @@
 //! | [`event_store`] | streams of events, appended to with the expected version |
 //! | [`row_locks`] | the row locks of a database, and who waits for them |
 //! | [`transaction`] | the numbers of distributed transactions |
+//! | `steps`, `saga` | for figures: which transaction is shown, and the steps and compensations of a saga |
 //! | [`versions`] | vector clocks and version vectors |
 //! | [`gossip`] | anti-entropy: operations that replicas exchange until all have them |
 //! | `spread` | for checks: which replicas lack which writes |
@@ -62,10 +63,12 @@ pub mod queue;
 pub mod quorum;
 pub mod replicated;
 pub mod row_locks;
+pub(crate) mod saga;
 pub mod service;
 pub mod spans;
 pub(crate) mod spread;
 pub(crate) mod tenure;
+pub(crate) mod steps;
 pub mod transaction;
 pub mod unhashed;
 pub mod versions;

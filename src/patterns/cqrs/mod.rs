@@ -19,6 +19,7 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod client;
+mod figure;
 mod properties;
 mod server;
 mod shop;
@@ -122,7 +123,6 @@ roles! {
         prefix: "w",
         outline: Outline::Hexagon,
         tier: 2,
-        room: Room { columns: 5, rows: 5 },
         diagram: Writing::DIAGRAM,
         ..Role::NODE
     };
@@ -130,7 +130,6 @@ roles! {
         name: "read model",
         prefix: "r",
         tier: 1,
-        room: Room { columns: 5, rows: 5 },
         diagram: Reading::DIAGRAM,
         ..Role::NODE
     };
@@ -231,6 +230,7 @@ impl Pattern for Cqrs {
     const PROPERTIES: &'static [Property<Cqrs>] = properties::ALL;
     const SCOPES: &'static [Scope<Cqrs>] = Cqrs::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Cqrs>> = Illustration::by::<figure::Models>();
 
     type Node = Node;
     type Disk = Disk;
@@ -341,7 +341,7 @@ impl Pattern for Cqrs {
         let mut view = self.view_disk(disk);
         match node {
             Node::Client(client) => client.show(&mut view),
-            Node::Writer(server) | Node::Reader(server) => server.show(self, &mut view),
+            Node::Writer(server) | Node::Reader(server) => server.show(&mut view),
         }
         view
     }
@@ -354,7 +354,6 @@ impl Pattern for Cqrs {
             view.field("events", rows.events);
             view.list("products", rows.in_words());
             view.list("rebuilt", disk.rebuilt.as_ref().map(|it| format!("{} events", it.events)));
-            view.widget(rows.view());
         }
         view
     }

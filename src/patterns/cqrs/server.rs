@@ -10,7 +10,6 @@ use crate::common::event_store::Recorded;
 use crate::common::pool::{Admission, Pool};
 use kernel::history::Key;
 use pattern::prelude::*;
-use pattern::widget::{Cell, QueueView};
 
 states! {
     /// What the write model is doing.
@@ -41,7 +40,7 @@ states! {
 #[derive(Clone, Debug, Hash)]
 pub struct Server {
     /// The request that it works on, and those that wait.
-    requests: Pool<(NodeId, Request)>,
+    pub(super) requests: Pool<(NodeId, Request)>,
     /// Read model: the position in the log from which it follows.
     position: u32,
     /// Read model: whether it makes new rows.
@@ -212,16 +211,8 @@ impl Server {
         ask(ctx, 0);
     }
 
-    pub(super) fn show(&self, it: &Cqrs, view: &mut NodeView) {
-        let waiting = self.requests.waiting().len();
-        if waiting > 0 {
-            view.field("requests waiting", waiting);
-            let cell = |(client, _): &(NodeId, Request)| {
-                let name = it.name(*client);
-                Cell::new(&name, format_args!("a request of {name}"), Tone::Trying)
-            };
-            view.widget(QueueView { capacity: None, ..self.requests.view_queue("requests", cell) });
-        }
+    pub(super) fn show(&self, view: &mut NodeView) {
+        view.list("requests waiting", Some(self.queued()).filter(|it| *it > 0));
     }
 }
 

@@ -7,8 +7,6 @@ use kernel::history::Key;
 use kernel::ids::OpId;
 use kernel::time::Time;
 use kernel::vec_map::VecMap;
-use pattern::declare::Tone;
-use pattern::widget::{Row, TableView};
 
 /// What has happened to a product, or what a command wants to happen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -46,7 +44,7 @@ pub struct Rows {
     pub events: u32,
     /// The position of the last one in the log.
     pub last: u32,
-    products: VecMap<Key, Product>,
+    pub(super) products: VecMap<Key, Product>,
 }
 
 impl Rows {
@@ -72,16 +70,6 @@ impl Rows {
     /// All rows, in words.
     pub fn in_words(&self) -> impl Iterator<Item = String> {
         self.products.iter().map(|(key, it)| format!("{key}: {} left, {} sold", it.left, it.sold))
-    }
-
-    /// The first rows as a widget.
-    pub fn view(&self) -> TableView {
-        let row = |(key, it): &(Key, Product)| {
-            let tone = if it.left < 0 { Tone::Bad } else { Tone::Quiet };
-            Row::new(&[key, &it.left, &it.sold], tone)
-        };
-        let (columns, rows) = (&["product", "left", "sold"], self.products.iter().take(3).map(row));
-        TableView::new("products", columns, rows, self.products.len())
     }
 }
 

@@ -6,7 +6,6 @@ use crate::common::broker::{Subscription, Topic};
 use crate::common::context::Context;
 use crate::common::quorum::NodeSet;
 use pattern::prelude::*;
-use pattern::widget::{Cell, QueueView};
 
 states! {
     /// Whether messages are with consumers.
@@ -111,12 +110,6 @@ fn count(ctx: &mut Context<Delivery>) {
 pub fn view(topic: &Topic<Item>, view: &mut NodeView) {
     let queue = topic.view("topic", |item| (item.number.to_string(), item.to_string()));
     view.list("waiting", queue.cells.iter().map(|cell| &cell.full));
-    view.widget(queue);
     let dead = topic.dead().iter().rev().take(8);
-    let cell = |(group, item): &(u16, Item)| {
-        Cell::new(item.number, format_args!("{item}, given up by group {group}"), Tone::Bad)
-    };
-    let cells: Vec<Cell> = dead.map(cell).collect();
-    view.list("dead letters", cells.iter().map(|cell| &cell.full));
-    view.widget(QueueView::new("dead letters", cells, topic.dead().len()));
+    view.list("dead letters", dead.map(|(group, item)| format!("{item} (group {group})")));
 }

@@ -52,6 +52,12 @@ impl Consumer {
         if self.0.is_idle() { State::Waiting } else { State::Processing }
     }
 
+    /// Whether it has a message that it has not finished.
+    pub(super) fn has(&self, item: Item) -> bool {
+        let current = self.0.waiting().map(|work| &work.delivered);
+        current.into_iter().chain(self.0.queue()).any(|it| it.0 == item)
+    }
+
     /// How many messages it has not finished.
     pub(super) fn queued(&self) -> usize {
         self.0.queue().len() + usize::from(!self.0.is_idle())

@@ -22,6 +22,7 @@ mod broker;
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod consumer;
+mod figure;
 mod properties;
 
 use crate::common::broker::{Subscription, Topic};
@@ -34,7 +35,6 @@ use kernel::history::{Call, Key, Outcome};
 use kernel::ids::OpId;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-use pattern::widget::{LedgerEntry, LedgerView};
 use properties::PROPERTIES;
 
 choices! {
@@ -172,7 +172,6 @@ roles! {
         prefix: "b",
         outline: Outline::Hexagon,
         tier: 1,
-        room: Room { columns: 6, rows: 4 },
         diagram: broker::State::DIAGRAM,
         ..Role::NODE
     };
@@ -188,7 +187,6 @@ roles! {
         prefix: "d",
         outline: Outline::Hexagon,
         tier: 3,
-        room: Room { columns: 6, rows: 4 },
         diagram: Storing::DIAGRAM,
         ..Role::NODE
     };
@@ -305,6 +303,7 @@ impl Pattern for Delivery {
     const PROPERTIES: &'static [Property<Delivery>] = PROPERTIES;
     const SCOPES: &'static [Scope<Delivery>] = Delivery::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Delivery>> = Illustration::by::<figure::Partitions>();
 
     type Node = Node;
     type Disk = Disk;
@@ -494,19 +493,11 @@ fn often(times: u8) -> String {
 }
 
 fn view_effects(disk: &Disk, view: &mut NodeView) {
-    let all = &disk.effects;
-    let total: u32 = all.iter().map(|(_, times)| u32::from(*times)).sum();
-    let entries = all.iter().skip(all.len().saturating_sub(8)).map(|(number, times)| {
-        let tone = if *times == 1 { Tone::Good } else { Tone::Bad };
-        LedgerEntry { what: format!("message {number}"), amount: often(*times), tone }
-    });
-    let entries: Vec<LedgerEntry> = entries.collect();
+    let offsets = disk.offsets.iter();
+    view.list("next offsets", offsets.map(|(part, next)| format!("partition {part}: {next}")));
+    let latest = disk.effects.iter().skip(disk.effects.len().saturating_sub(8));
     view.list(
-        "next offsets",
-        disk.offsets.iter().map(|(part, next)| format!("partition {part}: {next}")),
+        "effects",
+        latest.map(|(number, times)| format!("message {number} {}", often(*times))),
     );
-    view.list("effects", entries.iter().map(|it| format!("{} {}", it.what, it.amount)));
-    let (length, wrong) = (all.len() as u32, total as usize > all.len());
-    let balance = if wrong { format!("{total}, not {length}") } else { total.to_string() };
-    view.widget(LedgerView { name: "effects".into(), entries, length, balance, wrong });
 }

@@ -133,7 +133,7 @@ fn has_effect(_: &Delivery, _: &Audit, all: &Cluster, id: NodeId) -> bool {
 }
 
 /// Whether a group has neither processed a message nor given it up.
-fn lacks(it: &Delivery, all: &Cluster, group: u16, item: &Item) -> bool {
+pub(super) fn lacks(it: &Delivery, all: &Cluster, group: u16, item: &Item) -> bool {
     let effects = &all.disk(it.database(group)).effects;
     let given_up =
         || all.disk(THE_BROKER).topic.dead().iter().rev().any(|it| *it == (group, *item));
@@ -231,7 +231,7 @@ fn awaited_effect(it: &Delivery, all: &Cluster, (group, served, _): (u16, u32, u
     format!("nothing has taken effect at {database} since {producer} sent message {}", served + 1)
 }
 
-fn consumers(it: &Delivery, group: u16) -> impl Iterator<Item = NodeId> + use<> {
+pub(super) fn consumers(it: &Delivery, group: u16) -> impl Iterator<Item = NodeId> + use<> {
     let first = THE_BROKER.0 + 1 + group * it.consumers;
     (first..first + it.consumers).map(NodeId)
 }

@@ -6,7 +6,6 @@ use super::message::{Message, TransactionId, rows_listed};
 use super::{BATCH, Context, Metric, Timer};
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-use pattern::widget::{LogCell, LogView};
 
 states! {
     pub enum State {
@@ -25,16 +24,16 @@ pub struct Topic {
     /// The events, in the order in which they are delivered.
     pub(super) events: Vec<Event>,
     /// How far each consumer has come.
-    progress: Vec<Progress>,
+    pub(super) progress: Vec<Progress>,
     /// Half messages, by their transactions.
     pub(super) half: VecMap<TransactionId, Event>,
 }
 
 /// How far a consumer has come.
 #[derive(Clone, Copy, Debug, Default, Hash)]
-struct Progress {
+pub(super) struct Progress {
     /// The offset of the first event that is not acknowledged.
-    offset: u32,
+    pub(super) offset: u32,
     /// How many events from there on are delivered and not acknowledged.
     delivered: u32,
 }
@@ -155,17 +154,7 @@ impl Topic {
     }
 
     pub(super) fn show(&self, view: &mut NodeView) {
-        let events = &self.events;
-        let acknowledged = events.len() - self.lag();
-        let first = events.len().saturating_sub(8);
-        let cells = (first..).zip(&events[first..]).map(|(offset, event)| LogCell {
-            term: event.change.order.into(),
-            text: event.change.short(),
-            full: format!("offset {offset}: {}", event.change),
-            committed: offset < acknowledged,
-        });
-        view.widget(LogView::new(first as u64 + 1, cells));
-        view.field("events", events.len());
+        view.field("events", self.events.len());
         let progress = (0..).zip(&self.progress);
         let come = progress.map(|(consumer, it)| format!("consumer {consumer}: {}", it.offset));
         view.field("acknowledged", join(come, ", "));

@@ -8,7 +8,6 @@ use super::{Context, Metric, Timer};
 use crate::common::spans::SpanContext;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-use pattern::widget::{LedgerEntry, LedgerView};
 
 states! {
     pub enum State {
@@ -34,7 +33,7 @@ pub struct Inbox {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Consumer {
     /// What it is processing: the offset of the first event, and the events.
-    batch: Option<(u32, Vec<Event>)>,
+    pub(super) batch: Option<(u32, Vec<Event>)>,
     span: SpanContext,
 }
 
@@ -96,21 +95,7 @@ impl Inbox {
     }
 
     pub(super) fn show(&self, view: &mut NodeView) {
-        let (all, distinct) = (&self.effects, self.seen.len());
-        let first = all.len().saturating_sub(8);
-        let entries = (first..).zip(&all[first..]).map(|(at, change)| {
-            let again = all[..at].contains(change);
-            let (amount, tone) = if again { ("twice", Tone::Bad) } else { ("once", Tone::Quiet) };
-            LedgerEntry { what: change.to_string(), amount: amount.into(), tone }
-        });
-        view.field("effects", all.len());
-        view.field("events in the inbox", distinct);
-        view.widget(LedgerView {
-            name: "effects".into(),
-            entries: collect(entries),
-            length: all.len() as u32,
-            balance: format!("{} of {distinct}", all.len()),
-            wrong: all.len() > distinct,
-        });
+        view.field("effects", self.effects.len());
+        view.field("events in the inbox", self.seen.len());
     }
 }

@@ -10,7 +10,6 @@ use crate::common::unhashed::Unhashed;
 use kernel::history::{self, Call};
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-use pattern::widget::{self, Cell, QueueView, TableView};
 
 states! {
     pub enum State {
@@ -263,18 +262,7 @@ impl Tables {
     }
 
     pub(super) fn show(&self, rules: &Outbox, view: &mut NodeView) {
-        // The last step of each order comes first.
-        let (mut orders, mut newest, mut last) = (0, Vec::new(), None);
-        for (_, Event { change: Change { order, step }, .. }) in self.steps.iter().rev() {
-            orders += usize::from(last.replace(order) != Some(order));
-            if newest.len() < orders.min(3) {
-                let tone = if *step == Step::Shipped { Tone::Good } else { Tone::Quiet };
-                newest.push(widget::Row::new(&[order, &step.name()], tone));
-            }
-        }
-        let cells = self.rows.iter().take(8).map(|(number, Event { change, .. })| {
-            Cell::new(change.short(), format_args!("{number}: {change}"), Tone::Trying)
-        });
+        let orders = self.steps.iter().filter(|it| it.1.change.step == Step::Placed).count();
         let name = match rules.mode {
             Mode::LogTailing => "log",
             Mode::DatabaseQueue => "queue",
@@ -284,9 +272,5 @@ impl Tables {
         view.field(name, rows_listed(self.rows.iter()));
         view.field("rows ever written", self.last_row);
         view.field("transactions", self.transactions.len());
-        view.widget(TableView::new("orders", &["order", "status"], newest, orders));
-        if rules.path() == Path::Outbox {
-            view.widget(QueueView::new(name, cells, self.rows.len()));
-        }
     }
 }

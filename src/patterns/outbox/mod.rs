@@ -30,6 +30,7 @@ pub mod client;
 pub mod consumer;
 pub mod database;
 pub mod event;
+mod figure;
 pub mod message;
 pub mod properties;
 pub mod relay;
@@ -175,7 +176,6 @@ roles! {
         prefix: "d",
         outline: Outline::Hexagon,
         tier: 2,
-        room: Room { columns: 6, rows: 5 },
         diagram: database::State::DIAGRAM,
         ..Role::NODE
     };
@@ -184,7 +184,6 @@ roles! {
         prefix: "b",
         outline: Outline::Hexagon,
         tier: 4,
-        room: Room::row(8),
         diagram: broker::State::DIAGRAM,
         ..Role::NODE
     };
@@ -192,7 +191,6 @@ roles! {
         name: "consumer",
         prefix: "k",
         tier: 5,
-        room: Room { columns: 5, rows: 4 },
         diagram: consumer::State::DIAGRAM,
         ..Role::NODE
     };
@@ -200,7 +198,6 @@ roles! {
         name: "relay",
         prefix: "r",
         tier: 3,
-        room: Room::row(4),
         diagram: relay::State::DIAGRAM,
         ..Role::NODE
     };
@@ -372,6 +369,7 @@ impl Pattern for Outbox {
     const PROPERTIES: &'static [Property<Outbox>] = properties::ALL;
     const SCOPES: &'static [Scope<Outbox>] = Outbox::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Outbox>> = Illustration::by::<figure::Pipeline>();
 
     type Node = Node;
     type Disk = Disk;

@@ -185,14 +185,14 @@ fn confirmed_has_event(p: &Outbox, audit: &mut Audit, all: &Cluster, id: NodeId)
 
 /// Where the event of a change is.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Stage {
+pub(super) enum Stage {
     InTopic,
     InOutbox,
     HalfMessage,
     Lost,
 }
 
-fn stage(p: &Outbox, all: &Cluster, change: Change) -> Stage {
+pub(super) fn stage(p: &Outbox, all: &Cluster, change: Change) -> Stage {
     let of = |event: &Event| event.change == change;
     let is_in = |rows: &VecMap<u32, Event>| rows.iter().rev().any(|(_, event)| of(event));
     let topic = &all.disk(p.broker()).topic;

@@ -7,7 +7,6 @@ use super::message::{Message, Row};
 use super::{Context, Timer};
 use crate::common::spans::SpanContext;
 use pattern::prelude::*;
-use pattern::widget::{Cell, QueueView};
 
 states! {
     pub enum State {
@@ -165,18 +164,19 @@ impl Relay {
         }
     }
 
+    /// Whether its position is past a row that it is not publishing.
+    pub(super) fn has_skipped(&self, number: u32) -> bool {
+        number <= self.received && self.rows.iter().all(|it| it.number != number)
+    }
+
     pub(super) fn show(&self, view: &mut NodeView) {
-        let cells = self.rows.iter().take(8).map(|it| {
-            let (tone, how) = match it.stage {
-                Stage::Waiting => (Tone::Quiet, "waits for an earlier one of its order"),
-                Stage::Published => (Tone::Trying, "is being published"),
-                Stage::Deleting => (Tone::Good, "is published, and being deleted"),
-            };
-            let change = it.event.change;
-            Cell::new(change.short(), format_args!("{change} {how}"), tone)
-        });
-        view.field("last row of the log", self.received);
-        view.widget(QueueView::new("in hand", cells, self.rows.len()));
+        let words = |it: &Pending| match it.stage {
+            Stage::Waiting => format!("{} (waiting for an earlier event)", it.event.change),
+            Stage::Published => format!("{} (publishing)", it.event.change),
+            Stage::Deleting => format!("{} (deleting)", it.event.change),
+        };
+        view.field("last row read", self.received);
+        view.list("rows in progress", self.rows.iter().take(8).map(words));
     }
 }
 

@@ -24,6 +24,7 @@
 mod bugs;
 mod bus;
 mod client;
+mod figure;
 mod model;
 mod properties;
 mod service;
@@ -181,14 +182,8 @@ metrics! {
 }
 
 /// What all services have in common. The first one is a role of its own, because clients ask it.
-const SERVICES: Role = Role {
-    name: "service",
-    prefix: "s",
-    tier: 1,
-    room: Room { columns: 5, rows: 3 },
-    diagram: service::State::DIAGRAM,
-    ..Role::NODE
-};
+const SERVICES: Role =
+    Role { name: "service", prefix: "s", tier: 1, diagram: service::State::DIAGRAM, ..Role::NODE };
 
 roles! {
     CLIENT = Role { diagram: client::State::DIAGRAM, ..Role::CLIENT };
@@ -199,7 +194,6 @@ roles! {
         prefix: "b",
         outline: Outline::Hexagon,
         tier: 2,
-        room: Room { columns: 6, rows: 2 },
         diagram: bus::State::DIAGRAM,
         ..Role::NODE
     };
@@ -327,12 +321,8 @@ impl SagaChoreography {
 
     /// The events that wait for a service, or were delivered.
     fn view_bus(&self, topic: &Topic<Event>, view: &mut NodeView) {
-        let queue = topic.view("events", |event| {
-            let service = self.model.services()[usize::from(event.step)].name;
-            (format!("{}{}", event.id.saga % 1_000, &service[..1]), self.event(*event))
-        });
+        let queue = topic.view("events", |event| (String::new(), self.event(*event)));
         view.list("events", queue.cells.iter().map(|cell| &cell.full));
-        view.widget(queue);
     }
 }
 
@@ -343,6 +333,7 @@ impl Pattern for SagaChoreography {
     const PROPERTIES: &'static [Property<SagaChoreography>] = PROPERTIES;
     const SCOPES: &'static [Scope<SagaChoreography>] = SagaChoreography::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<SagaChoreography>> = Illustration::by::<figure::Sagas>();
 
     type Node = Node;
     type Disk = Disk;

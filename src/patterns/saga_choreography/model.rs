@@ -26,53 +26,86 @@ impl Model {
 pub struct Service {
     /// Its name.
     pub name: &'static str,
+    /// The names of its step and of its compensation in the figure, each with a shorter form.
+    pub(super) titles: [&'static str; 2],
     /// Its events: it has taken its step, it has refused, it has undone the step.
     pub events: [&'static str; 3],
-    /// What has become of a saga then, in at most eight letters.
+    /// What has become of a saga then.
     pub results: [&'static str; 3],
 }
 
 const fn service(
     name: &'static str,
+    titles: [&'static str; 2],
     events: [&'static str; 3],
     results: [&'static str; 3],
 ) -> Service {
-    Service { name, events, results }
+    Service { name, titles, events, results }
 }
 
 const BOOKING: [&str; 3] = ["booked", "refused", "released"];
 
 const TRIP: [Service; 5] = [
-    service("flight", ["FlightBooked", "FlightFull", "FlightCancelled"], BOOKING),
-    service("hotel", ["HotelBooked", "HotelFull", "HotelCancelled"], BOOKING),
-    service("car", ["CarBooked", "NoCarLeft", "CarCancelled"], BOOKING),
-    service("tour", ["TourBooked", "TourFull", "TourCancelled"], BOOKING),
-    service("insurer", ["TripInsured", "TripNotInsured", "InsuranceCancelled"], BOOKING),
+    service(
+        "flight",
+        ["book flight|flight", "cancel flight|cancel"],
+        ["FlightBooked", "FlightFull", "FlightCancelled"],
+        BOOKING,
+    ),
+    service(
+        "hotel",
+        ["book hotel|hotel", "cancel hotel|cancel"],
+        ["HotelBooked", "HotelFull", "HotelCancelled"],
+        BOOKING,
+    ),
+    service(
+        "car",
+        ["book car|car", "cancel car|cancel"],
+        ["CarBooked", "NoCarLeft", "CarCancelled"],
+        BOOKING,
+    ),
+    service(
+        "tour",
+        ["book tour|tour", "cancel tour|cancel"],
+        ["TourBooked", "TourFull", "TourCancelled"],
+        BOOKING,
+    ),
+    service(
+        "insurer",
+        ["insure trip|insure", "cancel policy|cancel"],
+        ["TripInsured", "TripNotInsured", "InsuranceCancelled"],
+        BOOKING,
+    ),
 ];
 
 const ORDER: [Service; 5] = [
     service(
         "order",
+        ["create order|order", "cancel order|cancel"],
         ["OrderCreated", "OrderRefused", "OrderCancelled"],
         ["open", "refused", "void"],
     ),
     service(
         "payment",
+        ["charge card|charge", "refund card|refund"],
         ["PaymentCompleted", "PaymentFailed", "PaymentRefunded"],
         ["paid", "refused", "refunded"],
     ),
     service(
         "inventory",
+        ["reserve item|reserve|stock", "release item|release|free"],
         ["InventoryReserved", "OutOfStock", "InventoryReleased"],
         ["reserved", "refused", "released"],
     ),
     service(
         "shipping",
+        ["ship parcel|ship", "recall parcel|recall"],
         ["OrderShipped", "ShippingFailed", "OrderReturned"],
         ["shipped", "refused", "returned"],
     ),
     service(
         "bonus",
+        ["add points|points", "take points|undo"],
         ["PointsAdded", "PointsRefused", "PointsRemoved"],
         ["added", "refused", "removed"],
     ),

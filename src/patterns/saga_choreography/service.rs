@@ -8,7 +8,6 @@ use crate::common::client::Requests;
 use crate::common::context::Context;
 use crate::common::unhashed::Unhashed;
 use pattern::prelude::*;
-use pattern::widget::{Row, TableView};
 
 states! {
     /// What a service is doing.
@@ -86,6 +85,12 @@ impl Service {
             Some(Task::Undo) => State::Undoing,
             Some(Task::Take | Task::Track(_)) => State::Working,
         }
+    }
+
+    /// The saga whose step it is working on, and whether it is undoing the step.
+    pub(super) fn work(&self) -> Option<(Id, bool)> {
+        let job = self.jobs.waiting().filter(|job| !matches!(job.task, Task::Track(_)))?;
+        Some((job.id, job.task == Task::Undo))
     }
 
     /// How many jobs wait behind the one that it works on.
@@ -249,19 +254,16 @@ impl Service {
         if self.refuses {
             view.badge("no", "refuses the next step");
         }
-        let row = |(id, effect): &(Id, Effect)| {
-            let (what, tone) = match effect {
-                Effect { done: 2.., .. } => (What::Done, Tone::Bad),
-                effect if effect.stands() => (What::Done, Tone::Good),
-                Effect { refused: true, .. } => (What::Refused, Tone::Bad),
-                _ => (What::Undone, Tone::Quiet),
+        let words = |(id, effect): &(Id, Effect)| {
+            let what = match effect {
+                Effect { done: times @ 2.., .. } => return format!("{id} {times} times"),
+                effect if effect.stands() => What::Done,
+                Effect { refused: true, .. } => What::Refused,
+                _ => What::Undone,
             };
-            let word = results[what as usize];
-            let word = if effect.done > 1 { format!("{} times", effect.done) } else { word.into() };
-            Row::new(&[id, &word], tone)
+            format!("{id} {}", results[what as usize])
         };
-        let rows: Vec<Row> = disk.effects.iter().rev().take(3).map(row).collect();
-        view.list("sagas", rows.iter().map(|row| row.values.join(" ")));
+        view.list("sagas", disk.effects.iter().rev().take(3).map(words));
         if self.step == 0 {
             let heard = disk.heard.iter().rev().take(3);
             view.list(
@@ -270,7 +272,6 @@ impl Service {
             );
         }
         view.list("outbox", disk.outbox.iter().map(|event| rules.event(*event)));
-        view.widget(TableView::new("sagas", &["saga", ""], rows, disk.effects.len()));
     }
 }
 

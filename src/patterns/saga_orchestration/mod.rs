@@ -31,6 +31,7 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 pub mod client;
+mod figure;
 pub mod message;
 pub mod model;
 pub mod orchestrator;
@@ -136,7 +137,6 @@ roles! {
         name: "orchestrator",
         prefix: "o",
         tier: 1,
-        room: Room { columns: 8, rows: 6 },
         diagram: orchestrator::State::DIAGRAM,
         ..Role::NODE
     };
@@ -145,7 +145,6 @@ roles! {
         prefix: "s",
         outline: Outline::Hexagon,
         tier: 2,
-        room: Room { columns: 5, rows: 3 },
         diagram: service::State::DIAGRAM,
         ..Role::NODE
     };
@@ -322,6 +321,7 @@ impl Pattern for SagaOrchestration {
     const PROPERTIES: &'static [Property<SagaOrchestration>] = properties::ALL;
     const SCOPES: &'static [Scope<SagaOrchestration>] = SagaOrchestration::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<SagaOrchestration>> = Illustration::by::<figure::Sagas>();
 
     type Node = Node;
     type Disk = Disk;
@@ -446,7 +446,7 @@ impl Pattern for SagaOrchestration {
     fn view(&self, node: &Node, disk: &Disk) -> NodeView {
         let mut view = NodeView::default();
         match &node.role {
-            RoleState::Orchestrator(it) => it.show(self, disk, &mut view),
+            RoleState::Orchestrator(it) => it.show(disk, &mut view),
             RoleState::Service(it) => it.show(self, disk, &mut view),
             RoleState::Client(it) => it.show(disk, &mut view),
         }

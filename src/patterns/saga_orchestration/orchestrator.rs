@@ -10,7 +10,6 @@ use crate::common::unhashed::Unhashed;
 use kernel::ids::OpId;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-use pattern::widget::{LogCell, LogView, Row, TableView};
 
 states! {
     pub enum State {
@@ -346,18 +345,14 @@ impl Orchestrator {
         ctx.cx.measure(Metric::HalfDone, half as u32);
     }
 
-    pub(super) fn show(&self, rules: &SagaOrchestration, disk: &Disk, view: &mut NodeView) {
+    /// The step that it has requested for a saga, whether that is to be compensated, and how often it has asked.
+    pub(super) fn request(&self, rules: &SagaOrchestration, saga: Saga) -> Option<(u8, bool, u16)> {
+        let Open { phase, attempts, .. } = *self.open.get(&saga)?;
+        Some((current(rules, phase)?, matches!(phase, Phase::Backward { .. }), attempts))
+    }
+
+    pub(super) fn show(&self, disk: &Disk, view: &mut NodeView) {
         show_log(disk, view);
-        let rows = self.open.iter().take(4).map(|(saga, open)| {
-            let step = current(rules, open.phase);
-            let word = step.map_or("", |step| rules.services()[usize::from(step)].word);
-            let (tone, way) = match open.phase {
-                Phase::Forward(_) => (Tone::Leading, "do"),
-                Phase::Backward { .. } => (Tone::Bad, "undo"),
-            };
-            Row::new(&[saga, &way, &word], tone)
-        });
-        view.widget(TableView::new("under way", &["saga", "", "step"], rows, self.open.len()));
         for (saga, Open { phase, attempts, .. }) in self.open.iter() {
             match phase {
                 Phase::Forward(step) => {
@@ -393,34 +388,20 @@ fn current(rules: &SagaOrchestration, phase: Phase) -> Option<u8> {
 }
 
 impl Record {
-    /// The saga of a record, and the record as a short and a full text.
-    fn words(&self) -> (Saga, String, String) {
+    /// The record as text.
+    fn words(&self) -> String {
         match *self {
-            Record::Begin(saga, ..) => (saga, "beg".into(), format!("begin {saga}")),
-            Record::Executed(saga, step) => {
-                (saga, format!("T{}", step + 1), format!("T{} of {saga} executed", step + 1))
-            }
-            Record::Abort(saga, _) => (saga, "abt".into(), format!("abort {saga}")),
-            Record::Compensated(saga, step) => {
-                (saga, format!("C{}", step + 1), format!("C{} of {saga} executed", step + 1))
-            }
-            Record::End(saga, _) => (saga, "end".into(), format!("end {saga}")),
+            Record::Begin(saga, ..) => format!("begin {saga}"),
+            Record::Executed(saga, step) => format!("T{} of {saga} executed", step + 1),
+            Record::Abort(saga, _) => format!("abort {saga}"),
+            Record::Compensated(saga, step) => format!("C{} of {saga} executed", step + 1),
+            Record::End(saga, _) => format!("end {saga}"),
         }
     }
 }
 
-/// Shows the newest records of the log. Those of ended sagas are shown as committed.
+/// Shows the newest records of the log.
 pub fn show_log(disk: &Disk, view: &mut NodeView) {
-    let newest = |count| disk.log.len().saturating_sub(count);
-    let all = disk.log[newest(12)..].iter().map(|record| record.words().2);
+    let all = disk.log[disk.log.len().saturating_sub(12)..].iter().map(Record::words);
     view.field("saga log", if disk.log.is_empty() { "empty".into() } else { join(all, "; ") });
-    let ended = |saga: Saga| {
-        disk.log.iter().any(|record| matches!(record, Record::End(other, _) if *other == saga))
-    };
-    let first = newest(8);
-    let cells = disk.log[first..].iter().map(|record| {
-        let (saga, text, full) = record.words();
-        LogCell { term: saga.0.into(), text, full, committed: ended(saga) }
-    });
-    view.widget(LogView::new(first as u64 + 1, cells));
 }

@@ -8,7 +8,6 @@ use crate::common::spans::SpanContext;
 use crate::common::unhashed::Unhashed;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-use pattern::widget::{LedgerEntry, LedgerView};
 
 states! {
     pub enum State {
@@ -31,9 +30,9 @@ states! {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Effect {
     /// How often its step has taken effect; more than once is a violation.
-    done: u8,
+    pub(super) done: u8,
     /// How often it was undone.
-    undone: u8,
+    pub(super) undone: u8,
     /// It has refused the step, and will again.
     pub(super) refused: bool,
     /// It was asked to compensate, so the step must not take effect any more.
@@ -143,7 +142,7 @@ impl Service {
     }
 
     /// Whether such a job is in progress.
-    fn works_on(&self, saga: Saga, undo: bool) -> bool {
+    pub(super) fn works_on(&self, saga: Saga, undo: bool) -> bool {
         self.jobs.iter().any(|(_, job)| (job.saga, job.undo) == (saga, undo))
     }
 
@@ -216,7 +215,7 @@ impl Service {
         let (step, undo) = (service.step, service.undo);
         view.field("step", step);
         view.field("compensation", undo);
-        view.widget(ledger(service, disk));
+        view.field(service.ledger, balance(service, disk));
         for (_, job) in self.jobs.iter() {
             let what = if job.undo { undo } else { step };
             view.field("works on", format_args!("{}: {what}", job.saga));
@@ -235,24 +234,11 @@ fn answer(ctx: &mut Context, message: Message) {
     ctx.cx.send(THE_ORCHESTRATOR, message);
 }
 
-/// A service's ledger with its balance. It is wrong if a step has taken effect twice, or was undone
-/// more often than executed.
-fn ledger(service: &model::Service, disk: &Disk) -> LedgerView {
+/// The balance of a service's ledger.
+fn balance(service: &model::Service, disk: &Disk) -> String {
     let amount = |undo: bool| if undo { -service.amount } else { service.amount };
     let total: i64 = disk.ledger.iter().map(|(_, undo)| amount(*undo)).sum();
-    let latest = disk.ledger.len().saturating_sub(8);
-    let entries = disk.ledger[latest..].iter().map(|(saga, undo)| LedgerEntry {
-        what: if *undo { format!("undo {saga}") } else { saga.to_string() },
-        amount: format!("{:+}", amount(*undo)),
-        tone: if *undo { Tone::Bad } else { Tone::Good },
-    });
-    LedgerView {
-        name: service.ledger.into(),
-        entries: entries.collect(),
-        length: disk.ledger.len() as u32,
-        balance: format!("{}{}{}", service.before, service.start + total, service.after),
-        wrong: disk.effects.iter().any(|(_, it)| it.done > 1 || it.undone > it.done),
-    }
+    format!("{}{}{}", service.before, service.start + total, service.after)
 }
 
 /// Shows what a service has done, the latest sagas last.

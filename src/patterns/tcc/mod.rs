@@ -23,6 +23,7 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod coordinator;
+mod figure;
 mod properties;
 
 use crate::common::client::Workload;
@@ -33,7 +34,6 @@ pub use coordinator::Coordinator;
 use kernel::ids::OpId;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-use pattern::widget::{Row, TableView};
 use properties::PROPERTIES;
 
 params! {
@@ -147,7 +147,6 @@ roles! {
         prefix: "s",
         outline: Outline::Hexagon,
         tier: 1,
-        room: Room { columns: 5, rows: 4 },
         diagram: Holding::DIAGRAM,
         ..Role::NODE
     };
@@ -255,6 +254,7 @@ impl Pattern for Tcc {
     const PROPERTIES: &'static [Property<Tcc>] = PROPERTIES;
     const SCOPES: &'static [Scope<Tcc>] = Tcc::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Tcc>> = Illustration::by::<figure::Reservations>();
 
     type Node = Node;
     type Disk = Disk;
@@ -475,17 +475,12 @@ fn view_stock(disk: &Disk) -> NodeView {
     view.badge(format_args!("{free} free"), format_args!("{free} units are free"));
     view.field("free units", free);
     view.field("taken units", disk.taken());
-    let row = |(tid, booking): &(Tid, Booking)| {
-        let (word, tone) = match booking {
-            Booking::Reserved(_) => ("reserved", Tone::Trying),
-            Booking::Booked => ("booked", Tone::Good),
-            Booking::Cancelled => ("released", Tone::Quiet),
-            Booking::Expired => ("expired", Tone::Bad),
-        };
-        Row::new(&[tid, &word], tone)
+    let words = |(tid, booking): &(Tid, Booking)| match booking {
+        Booking::Reserved(_) => format!("{tid} reserved"),
+        Booking::Booked => format!("{tid} booked"),
+        Booking::Cancelled => format!("{tid} released"),
+        Booking::Expired => format!("{tid} expired"),
     };
-    let rows: Vec<Row> = bookings.iter().rev().take(4).map(row).collect();
-    view.list("bookings", rows.iter().map(|row| row.values.join(" ")));
-    view.widget(TableView::new("bookings", &["trip", "unit"], rows, bookings.len()));
+    view.list("bookings", bookings.iter().rev().take(4).map(words));
     view
 }

@@ -83,7 +83,7 @@ impl Audit {
     }
 }
 
-fn services(it: &Tcc) -> impl Iterator<Item = NodeId> + use<> {
+pub(super) fn services(it: &Tcc) -> impl Iterator<Item = NodeId> + use<> {
     (it.coordinators..it.coordinators + it.services).map(NodeId)
 }
 

@@ -27,6 +27,7 @@
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
+mod figure;
 mod process;
 mod properties;
 
@@ -37,7 +38,6 @@ use crate::common::unhashed::Unhashed;
 use kernel::ids::OpId;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-use pattern::widget::{Cell, QueueView};
 use process::{Process, Round};
 use properties::{Audit, PROPERTIES};
 
@@ -135,7 +135,6 @@ roles! {
         name: "coordinator",
         prefix: "k",
         outline: Outline::Hexagon,
-        room: Room::row(4),
         diagram: State::DIAGRAM,
         ..Role::NODE
     };
@@ -143,7 +142,6 @@ roles! {
         name: "participant",
         prefix: "p",
         tier: 1,
-        room: Room::row(4),
         diagram: State::DIAGRAM,
         ..Role::NODE
     };
@@ -210,6 +208,7 @@ impl Pattern for ThreePhaseCommit {
     const PROPERTIES: &'static [Property<ThreePhaseCommit>] = PROPERTIES;
     const SCOPES: &'static [Scope<ThreePhaseCommit>] = ThreePhaseCommit::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<ThreePhaseCommit>> = Illustration::by::<figure::Phases>();
 
     type Node = Process;
     type Disk = Disk;
@@ -299,14 +298,10 @@ impl Pattern for ThreePhaseCommit {
     fn view_disk(&self, disk: &Disk) -> NodeView {
         let mut view = NodeView::default();
         let tell = |(tid, commit): &(Tid, bool)| {
-            let (word, tone) =
-                if *commit { ("committed", Tone::Good) } else { ("aborted", Tone::Bad) };
-            Cell::new(tid, format_args!("{tid} {word}"), tone)
+            format!("{tid} {}", if *commit { "committed" } else { "aborted" })
         };
-        let length = disk.decisions.len();
-        let newest = disk.decisions.iter().skip(length.saturating_sub(4)).map(tell);
-        view.list("decisions", newest.clone().map(|cell| cell.full));
-        view.widget(QueueView::new("decided", newest, length));
+        let older = disk.decisions.len().saturating_sub(4);
+        view.list("decisions", disk.decisions.iter().skip(older).map(tell));
         view
     }
 

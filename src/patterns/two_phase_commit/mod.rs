@@ -30,6 +30,7 @@
 mod bugs;
 pub mod client;
 pub mod coordinator;
+mod figure;
 pub mod message;
 pub mod participant;
 pub mod properties;
@@ -143,7 +144,6 @@ roles! {
         prefix: "p",
         outline: Outline::Hexagon,
         tier: 2,
-        room: Room { columns: 5, rows: 4 },
         diagram: participant::State::DIAGRAM,
         ..Role::NODE
     };
@@ -319,6 +319,7 @@ impl Pattern for TwoPhaseCommit {
     const PROPERTIES: &'static [Property<TwoPhaseCommit>] = properties::ALL;
     const SCOPES: &'static [Scope<TwoPhaseCommit>] = TwoPhaseCommit::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<TwoPhaseCommit>> = Illustration::by::<figure::Votes>();
 
     type Node = Node;
     type Disk = Disk;
@@ -443,7 +444,8 @@ impl Pattern for TwoPhaseCommit {
     fn view_disk(&self, disk: &Disk) -> NodeView {
         let mut view = NodeView::default();
         wal::show(&disk.log, &[], &mut view);
-        if !disk.log.is_empty() {
+        // Only coordinators have room for their log.
+        if matches!(disk.log.first(), Some(Record::Commit(..))) {
             wal::draw(&disk.log, &[], &mut view);
         }
         view

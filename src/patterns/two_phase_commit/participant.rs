@@ -11,7 +11,6 @@ use crate::common::spans::SpanContext;
 use crate::common::unhashed::Unhashed;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-use pattern::widget::{Cell, QueueView, Row, TableView};
 
 states! {
     pub enum State {
@@ -374,35 +373,11 @@ impl Participant {
         if self.refuses {
             view.badge("No", "votes No the next time");
         }
-        let rows = (0..).zip(&self.values).map(|(slot, value)| {
-            let row = Rows::one(rules, self.index, slot);
-            let holds = |job: &Job| job.in_doubt() && job.work.rows.meets(row);
-            let holder = self.open.iter().find(|(_, job)| holds(job));
-            let tone = if holder.is_some() { Tone::Trying } else { Tone::Quiet };
-            let lock = holder.map(|(tid, _)| tid.to_string());
-            Row { lock, ..Row::new(&[&row, value], tone) }
-        });
-        view.widget(TableView::new("rows", &["row", "value"], rows, self.values.len()));
-        let waits =
-            |(tid, rows)| Cell::new(tid, format_args!("{tid} waits for {rows}"), Tone::Trying);
-        let decided = |(tid, decision): &(Tid, Decision)| {
-            Cell::new(tid, format_args!("{tid}: {}", decision.verb()), decision.tone())
-        };
-        // While none waits, there is room to see how the latest transactions ended.
-        let waiting = self.locks.waiting().count();
-        view.widget(if waiting > 0 {
-            let cells = self.locks.waiting().take(8).map(waits);
-            QueueView::new("waiting for locks", cells, waiting)
-        } else {
-            let latest = self.outcomes.len().min(DECIDED);
-            let before = self.outcomes.len() - latest;
-            QueueView::new("decided", self.outcomes.iter().skip(before).map(decided), latest)
-        });
+        let rows = (0..).zip(&self.values);
+        let row = |(slot, value)| format!("{} = {value}", Rows::one(rules, self.index, slot));
+        view.list("values", rows.map(row));
     }
 }
-
-/// The number of decided transactions that are shown.
-const DECIDED: usize = 4;
 
 /// Who else is in doubt.
 fn also(rules: &TwoPhaseCommit, undecided: Members) -> String {

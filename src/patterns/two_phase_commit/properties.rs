@@ -389,7 +389,7 @@ fn further_requests(p: &TwoPhaseCommit, cluster: &Cluster) -> Duration {
 }
 
 /// The running participant on this node; `None` if the node is down or has another role.
-fn participant<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Participant> {
+pub(super) fn participant<'a>(cluster: &'a Cluster, id: NodeId) -> Option<&'a Participant> {
     match &cluster.node(id)?.role {
         RoleState::Participant(participant) => Some(participant),
         RoleState::Coordinator(_) | RoleState::Client(_) => None,

@@ -1,0 +1,139 @@
+//! What the figures of distributed transactions share: which transaction is shown, and their styles and words.
+
+use std::fmt::Display;
+
+use pattern::figure::steps::Steps;
+use pattern::figure::{Chip, Content, Figure, Fill, Hue};
+use pattern::prelude::*;
+
+/// How many transactions are remembered.
+const REMEMBERED: usize = 16;
+/// A transaction that has ended with a violation is shown while it is among the latest so many.
+const LINGERING: usize = 4;
+
+/// The latest transactions in the order in which they began, each with what is remembered of it.
+#[derive(Clone)]
+pub(crate) struct Recent<K, T>(pub Vec<(K, T)>);
+
+/// The picture of one transaction.
+pub(crate) struct Picture {
+    pub steps: Steps,
+    pub sentence: String,
+    /// Whether the transaction has not ended everywhere.
+    pub is_open: bool,
+}
+
+impl<K, T> Default for Recent<K, T> {
+    fn default() -> Recent<K, T> {
+        Recent(Vec::new())
+    }
+}
+
+impl<K: Copy + PartialEq + Display, T: Default> Recent<K, T> {
+    /// Adds a transaction, and forgets the oldest one that is not open.
+    pub fn begin(&mut self, key: K, past: T, is_open: &dyn Fn(K, &T) -> bool) {
+        self.0.retain(|it| it.0 != key);
+        if self.0.len() == REMEMBERED {
+            let ended = self.0.iter().position(|(key, past)| !is_open(*key, past));
+            self.0.remove(ended.unwrap_or(REMEMBERED / 2));
+        }
+        self.0.push((key, past));
+    }
+
+    pub fn get_mut(&mut self, key: K) -> Option<&mut T> {
+        self.0.iter_mut().rev().find(|it| it.0 == key).map(|it| &mut it.1)
+    }
+
+    /// The figure of the transaction that matters most. Before any has begun, it is that of `first`.
+    pub fn show(&self, title: &str, first: K, draw: &dyn Fn(K, &T) -> Picture) -> Figure {
+        let mut pictures = collect(self.0.iter().map(|(key, past)| draw(*key, past)));
+        let (key, picture) = match most_important(&pictures) {
+            Some(index) => (self.0[index].0, pictures.swap_remove(index)),
+            None => (first, draw(first, &T::default())),
+        };
+        Figure::new(&format!("{title} {key}"), Content::Steps(picture.steps), picture.sentence)
+    }
+}
+
+/// A violation, or else the oldest open transaction, or else the latest one.
+fn most_important(all: &[Picture]) -> Option<usize> {
+    let is_broken = |it: &Picture| it.steps.remark.hue == Hue::Violation;
+    let fresh = all.iter().rposition(is_broken).filter(|index| index + LINGERING >= all.len());
+    let open = all.iter().position(|it| it.is_open);
+    let worst = all.iter().position(|it| it.is_open && is_broken(it));
+    worst.or(fresh).or(open).or(all.len().checked_sub(1))
+}
+
+/// The state of a step that has not happened.
+pub(crate) fn idle(text: &str) -> Chip {
+    Chip::new(text, Hue::Quiet, Fill::Outline)
+}
+
+/// The state of a step that is under way.
+pub(crate) fn pending(text: &str) -> Chip {
+    Chip::new(text, Hue::Trying, Fill::Dashed)
+}
+
+/// The state of a step that has happened.
+pub(crate) fn settled(text: &str, hue: Hue) -> Chip {
+    Chip::new(text, hue, Fill::Light)
+}
+
+/// The state of a step that breaks a property.
+pub(crate) fn broken(text: &str) -> Chip {
+    Chip::new(text, Hue::Violation, Fill::Solid)
+}
+
+/// Why two nodes cannot talk, if that is so: `p1 is down`.
+pub(crate) fn obstacle<P: Pattern>(cluster: &Cluster<P>, a: NodeId, b: NodeId) -> Option<String> {
+    let stopped = |id: NodeId| match cluster.node(id) {
+        None => Some(format!("{} is down", cluster.name(id))),
+        Some(_) => cluster.is_paused(id).then(|| format!("{} is paused", cluster.name(id))),
+    };
+    let cut = |(from, to): (NodeId, NodeId)| {
+        let (sender, receiver) = (cluster.name(from), cluster.name(to));
+        cluster.is_cut(from, to).then(|| format!("{sender} cannot reach {receiver}"))
+    };
+    [a, b].into_iter().find_map(stopped).or_else(|| [(a, b), (b, a)].into_iter().find_map(cut))
+}
+
+/// Names in a sentence: `p0, p1 and p2`.
+pub(crate) fn listed(names: &[&str]) -> String {
+    match names {
+        [others @ .., last] if !others.is_empty() => format!("{} and {last}", join(others, ", ")),
+        _ => join(names, ""),
+    }
+}
+
+/// The same with a verb in its form for one, or for several.
+pub(crate) fn subject(names: &[&str], one: &str, several: &str) -> String {
+    format!("{} {}", listed(names), if names.len() == 1 { one } else { several })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The transaction that is shown of some that have ended (`.`), are open (`o`) or ended broken (`x`).
+    fn shown(all: &str) -> String {
+        let mut recent = Recent::default();
+        for (key, kind) in all.chars().enumerate() {
+            recent.begin(key, kind, &|_, kind| *kind == 'o');
+        }
+        let draw = |key: usize, kind: &char| {
+            let steps = Steps::new(&[], 1, if *kind == 'x' { broken("") } else { idle("") });
+            Picture { steps, sentence: key.to_string(), is_open: *kind == 'o' }
+        };
+        recent.show("", 99, &draw).sentence
+    }
+
+    #[test]
+    fn a_fresh_violation_comes_before_the_oldest_open_transaction_and_the_latest() {
+        assert_eq!(["", "...", ".oo.", "ox..", "x...."].map(shown), ["99", "2", "1", "1", "4"]);
+    }
+
+    #[test]
+    fn an_open_transaction_outlasts_many_that_have_ended() {
+        assert_eq!(shown(&format!(".o{}", ".".repeat(50))), "1");
+    }
+}

@@ -3,9 +3,10 @@
 use super::canvas::{Canvas, arrow, colour, cross, ink, line, paint};
 use super::chart;
 use crate::drawing::{Colour, Element, Font, Path, Text};
-use crate::geometry::{Point, Rect, clamp, point};
+use crate::geometry::{Point, Rect, clamp, point, rank};
 use crate::text::clock;
 use crate::timeline::scale::Scale;
+use kernel::action::Ppm;
 use kernel::host::Status;
 use kernel::order::by_key;
 use kernel::time::{Duration, Time};
@@ -44,14 +45,14 @@ pub(super) fn draw(timeline: &Timeline, outages: &[Outage], canvas: &mut Canvas)
     let lasting = timeline.open.iter().map(|it| Entry { to: now, ..it.clone() });
     let ended = timeline.ended.iter().filter(|it| it.to > from || from == Time::ZERO);
     let entries: Vec<Entry> = ended.cloned().chain(lasting).collect();
-    let plot = Plot::new(timeline, &entries, (from, to), canvas);
+    let plot = Plot::new(timeline, (&entries, outages), (from, to), canvas);
     plot.bands(&entries, outages, canvas);
     plot.axis(timeline.lanes.len() - plot.lanes.len(), canvas);
     let mut unlabelled = Vec::new();
     for lane in &plot.lanes {
         plot.lane(lane, (&entries, &timeline.open), outages, &mut unlabelled, canvas);
     }
-    plot.events(&entries, unlabelled, canvas);
+    plot.events((&entries, outages), unlabelled, canvas);
     plot.area.bottom + MARGINS.1
 }
 
@@ -98,17 +99,25 @@ fn urgency(hue: Hue) -> u64 {
 impl<'a> Plot<'a> {
     fn new(
         timeline: &'a Timeline,
-        entries: &[Entry],
+        (entries, outages): (&[Entry], &[Outage]),
         (from, to): (Time, Time),
         canvas: &Canvas,
     ) -> Plot<'a> {
         let room = canvas.height - MARGINS.0 - MARGINS.1 - LABELS;
         let mut lanes: Vec<&Lane> = timeline.lanes.iter().collect();
         let is_full = |lanes: &[&Lane]| rows(lanes, CHART.0) * LANE.0 > room;
-        for index in (0..lanes.len()).rev() {
-            let Lane { id, chart, .. } = lanes[index];
-            if chart.is_none() && is_full(&lanes) && !entries.iter().any(|it| is_in(it, *id)) {
-                lanes.remove(index);
+        let busy =
+            |id, most| entries.iter().any(|it| is_in(it, id) && urgency(it.chip.hue) <= most);
+        let is_hit = |id: LaneId| {
+            outages.iter().any(|it| it.to > from && it.node.is_some_and(|it| it.0 == id.0))
+        };
+        // Empty lanes go first, and then those in which nothing is wrong, except the first.
+        for most in [2, 1] {
+            for index in (usize::from(most < 2)..lanes.len()).rev() {
+                let Lane { id, chart, .. } = lanes[index];
+                if chart.is_none() && is_full(&lanes) && !busy(*id, most) && !is_hit(*id) {
+                    lanes.remove(index);
+                }
             }
         }
         lanes.truncate((room / LANE.0) as usize);
@@ -226,14 +235,15 @@ impl<'a> Plot<'a> {
     ) {
         let (Some(y), LaneId(node, number)) = (self.y(lane.id), lane.id) else { return };
         let (Rect { left, right, .. }, half) = (self.area, self.height(lane) / 2.0);
-        let skew = canvas.frame.nodes.get(node.index()).and_then(|it| it.clock).map(|it| match it
-            .drift
-            .0
-        {
-            0 => format!("clock {0}|{0}", it.offset),
-            _ => format!("clock {0}|{0}", it.drift),
+        let skew = canvas.frame.nodes.get(node.index()).and_then(|it| it.clock).map(|it| {
+            let (drift, sign) = (Ppm(it.drift.0.unsigned_abs()), it.drift.0.signum());
+            match sign {
+                0 => format!("clock {0}|{0}", it.offset),
+                1 => format!("clock {drift} fast|{drift} fast"),
+                _ => format!("clock {drift} slow|{drift} slow"),
+            }
         });
-        let remark = skew.as_deref().or(canvas.trouble(node)).filter(|_| number == 0);
+        let remark = canvas.trouble(node).or(skew.as_deref()).filter(|_| number == 0);
         let heading = Rect { left: 0.0, top: y - half, right: left - 8.0, bottom: y + half };
         let mut elements =
             canvas.row_label(&lane.label, remark.map(|it| (it, Colour::Fault)), heading);
@@ -245,48 +255,114 @@ impl<'a> Plot<'a> {
         } else {
             elements.push(line(&[point(left, y), point(right, y)], Colour::Line, 1.5).into());
         }
-        let stops = self.visible(outages).filter_map(|it| match it.node? {
-            (id, status) if id == node && number == 0 => {
-                let text = if status == Status::Paused { "paused" } else { "down" };
-                Some((self.bar(y, it.from, it.to), Chip::new(text, Hue::Bad, Fill::Dashed)))
-            }
-            _ => None,
-        });
-        let stops: Vec<(Rect, Chip)> = stops.collect();
-        for due in open.iter().filter(|it| it.shape == Shape::Bar(lane.id) && it.to > self.now) {
-            let rest = Path::rounded(self.bar(y, self.now, due.to), 3.0);
-            elements.push(rest.tinted(colour(due.chip.hue)).into());
-        }
-        let mut texts: Vec<Text> = Vec::new();
-        let font = Font::plain(canvas.font().size.min(12.0));
-        for bar in entries.iter().filter(|it| it.shape == Shape::Bar(lane.id)) {
-            let area = self.bar(y, bar.from, bar.to);
-            let shown = Rect { right: (area.right - 1.0).max(area.left + 1.5), ..area };
-            elements.push(paint(Path::rounded(shown, 3.0), &bar.chip).into());
-            canvas.take(area);
-            let part = widest_part(area, stops.iter().map(|it| it.0));
-            match canvas.fit(font, &bar.chip.text, part.width() - 9.0) {
-                Some(text) => {
-                    let at = point(part.left + 5.0, y + 0.36 * font.size);
-                    texts.push(font.write(&text, at, ink(&bar.chip)));
-                }
-                None => unlabelled.push((bar.chip.clone(), part.centre())),
-            }
-        }
-        for (area, chip) in &stops {
-            // What the node held meanwhile stays visible above and below.
-            let area = Rect::around(area.centre(), area.width(), (area.height() - 6.0).max(12.0));
-            elements.extend(canvas.chip(chip, Font::SMALL, area));
-            canvas.take(area);
-        }
-        elements.extend(texts.into_iter().map(Element::from));
+        let stops = self
+            .visible(outages)
+            .filter(|it| number == 0 && it.node.is_some_and(|it| it.0 == node));
+        let stops: Vec<Outage> = stops.collect();
+        elements.extend(self.bars((lane.id, y), (entries, open), &stops, unlabelled, canvas));
         let key = format!("lane {} {number}", node.0);
         canvas.add(key, Some(node), &describe(lane, entries, remark, canvas), elements);
     }
 
+    /// The bars of a lane, and over them its outages. What begins during an outage is said of the node by others,
+    /// and lies over that.
+    fn bars(
+        &self,
+        (lane, y): (LaneId, f64),
+        (entries, open): (&[Entry], &[Entry]),
+        stops: &[Outage],
+        unlabelled: &mut Vec<(Chip, Point)>,
+        canvas: &mut Canvas,
+    ) -> Vec<Element> {
+        let is_over = |bar: &&Entry| stops.iter().any(|it| it.from < bar.from && bar.from < it.to);
+        let bars = || entries.iter().filter(|it| it.shape == Shape::Bar(lane));
+        let of_bar = |it: &Entry| (self.bar(y, it.from, it.to), it.chip.clone());
+        let of_stop = |stop: &Outage| {
+            // What the node held meanwhile stays visible above and below.
+            let area = self.bar(y, stop.from, stop.to);
+            let is_paused = stop.node.is_some_and(|it| it.1 == Status::Paused);
+            let chip = Chip::new(if is_paused { "paused" } else { "down" }, Hue::Bad, Fill::Dashed);
+            (Rect::around(area.centre(), area.width(), (area.height() - 6.0).max(12.0)), chip)
+        };
+        let mut layers: Vec<(Rect, Chip)> = bars().filter(|it| !is_over(it)).map(of_bar).collect();
+        layers.extend(stops.iter().map(of_stop).chain(bars().filter(is_over).map(of_bar)));
+        let due = open.iter().find(|it| it.shape == Shape::Bar(lane) && it.to > self.now);
+        let due = due.map(|it| (self.bar(y, self.now, it.to), &it.chip));
+        let mut elements: Vec<Element> = Vec::new();
+        // A tint would let the line of the lane strike its text through.
+        let plate = |area: Rect| {
+            let line = Rect { top: y - 1.0, bottom: y + 1.0, ..area };
+            Element::from(Path::rounded(line, 0.0).filled(Colour::Card))
+        };
+        if let Some((area, chip)) = due {
+            elements
+                .extend([plate(area), Path::rounded(area, 3.0).tinted(colour(chip.hue)).into()]);
+        }
+        let (marks, arrows) = self.crossings(entries, y);
+        for (index, (area, chip)) in layers.iter().enumerate() {
+            let font =
+                Font::plain(if area.height() < 16.0 { 11.0 } else { canvas.font().size.min(12.0) });
+            elements.extend((chip.fill == Fill::Light).then(|| plate(*area)));
+            let shown = Rect { right: (area.right - 1.0).max(area.left + 1.5), ..*area };
+            elements.push(paint(Path::rounded(shown, 3.0), chip).into());
+            canvas.take(*area);
+            let covers = || layers[index + 1..].iter().map(|it| it.0).chain(marks.iter().copied());
+            let (clear, part) = (
+                widest_part(*area, covers().chain(arrows.iter().copied())),
+                widest_part(*area, covers()),
+            );
+            let rest = due
+                .filter(|it| it.1 == chip && area.right >= it.0.left)
+                .map(|it| (it.0, Colour::Ink));
+            let places = [Some((clear, ink(chip))), rest, Some((part, ink(chip)))];
+            let forms = places.into_iter().flatten().filter_map(|(place, ink)| {
+                Some((canvas.fit(font, &chip.text, place.width() - 9.0)?, place, ink))
+            });
+            match forms.rev().max_by_key(|it| it.0.len()) {
+                Some((text, place, ink)) => {
+                    elements.push(
+                        font.write(&text, point(place.left + 5.0, y + 0.36 * font.size), ink)
+                            .into(),
+                    );
+                    canvas.take(place);
+                }
+                None => unlabelled.push((chip.clone(), part.centre())),
+            }
+        }
+        elements
+    }
+
+    /// Where marks lie on the lane at a height, and where arrows cross it.
+    fn crossings(&self, entries: &[Entry], y: f64) -> (Vec<Rect>, Vec<Rect>) {
+        let (mut marks, mut arrows) = (Vec::new(), Vec::new());
+        for Entry { shape, from, to, .. } in entries {
+            match *shape {
+                Shape::Mark(lane) if self.y(lane) == Some(y) => {
+                    marks.push(Rect::around(point(self.x(*to), y), 6.0, 6.0));
+                }
+                Shape::Arrow(start, end) => {
+                    let ends =
+                        self.y(start).zip(self.y(end)).filter(|(a, b)| (a - y) * (b - y) < 0.0);
+                    arrows.extend(ends.map(|(a, b)| {
+                        let at = point(self.x(*from), a)
+                            .towards(point(self.x(*to), b), (y - a) / (b - a));
+                        Rect::around(at, 2.0, 2.0)
+                    }));
+                }
+                Shape::Mark(_) | Shape::Bar(_) | Shape::Band => {}
+            }
+        }
+        (marks, arrows)
+    }
+
     /// Marks and arrows, and then as many labels as have room: the latest of what is most wrong first.
-    fn events(&self, entries: &[Entry], mut labels: Vec<(Chip, Point)>, canvas: &mut Canvas) {
-        let (mut elements, mut drawn) = (Vec::new(), Vec::new());
+    fn events(
+        &self,
+        (entries, outages): (&[Entry], &[Outage]),
+        mut labels: Vec<(Chip, Point)>,
+        canvas: &mut Canvas,
+    ) {
+        let (mut elements, mut drawn, mut shafts) = (Vec::new(), Vec::new(), Vec::new());
         let (half, bars) = (self.heights.1 / 2.0, labels.len());
         for Entry { shape, from, to, chip } in entries {
             let (start, end) = match *shape {
@@ -306,13 +382,23 @@ impl<'a> Plot<'a> {
                 let inset = |lane: LaneId, at: Time| {
                     let holds =
                         |it: &Entry| it.shape == Shape::Bar(lane) && it.from <= at && at <= it.to;
+                    let is_down = |it: &Outage| {
+                        it.node.is_some_and(|it| LaneId::from(it.0) == lane)
+                            && it.from <= at
+                            && at < it.to
+                    };
                     point(
                         0.0,
-                        if entries.iter().any(holds) { half } else { 1.0 } * (b - a).signum(),
+                        if entries.iter().any(holds) || outages.iter().any(is_down) {
+                            half
+                        } else {
+                            1.0
+                        } * (b - a).signum(),
                     )
                 };
                 let (tail, head) = (tail + inset(start, *from), head - inset(end, *to));
                 elements.extend(arrow(tail, head, colour(chip.hue), chip.fill == Fill::Dashed));
+                shafts.push((tail, head));
             } else if chip.hue == Hue::Bad {
                 elements.push(cross(head, 4.0, Colour::Fault).into());
             } else {
@@ -329,31 +415,16 @@ impl<'a> Plot<'a> {
         by_key(&mut labels, |it| urgency(it.0.hue));
         let mut shown: Vec<(&str, Point)> = Vec::new();
         for (chip, at) in labels.iter().take(40) {
-            if shown
-                .iter()
-                .any(|it| it.0 == chip.text && it.1.y == at.y && (it.1.x - at.x).abs() < 110.0)
-            {
+            let repeats = |it: &(&str, Point)| {
+                it.0 == chip.text && it.1.y == at.y && (it.1.x - at.x).abs() < 110.0
+            };
+            if shown.iter().any(repeats) {
                 continue;
             }
-            let centres = |width: f64| {
-                let (across, down) = (width / 2.0 + 9.0, half + 7.5);
-                let shifts = [
-                    (0.0, down),
-                    (across - 14.0, down),
-                    (14.0 - across, down),
-                    (-across - 12.0, down),
-                    (across, 0.0),
-                    (-across, 0.0),
-                    (0.0, -down),
-                ];
-                shifts.map(|(x, y)| *at + point(x, y)).to_vec()
-            };
-            let font = Font {
-                is_bold: chip.hue == Hue::Violation,
-                ..Font::plain(canvas.font().size.min(12.0))
-            };
-            if let Some(label) =
-                canvas.place((font, colour(chip.hue)), &chip.text, self.area, &centres)
+            // Only what is wrong is worth a label that lies on an arrow.
+            let label = self.label(chip, *at, &shafts, canvas);
+            if let Some(label) = label
+                .or_else(|| (urgency(chip.hue) < 2).then(|| self.label(chip, *at, &[], canvas))?)
             {
                 elements.push(label.into());
                 shown.push((&chip.text, *at));
@@ -361,12 +432,43 @@ impl<'a> Plot<'a> {
         }
         canvas.add("events".into(), None, "", elements);
     }
+
+    /// The text of a chip near a point of a lane, where no other text, no bar and none of these arrows is.
+    fn label(
+        &self,
+        chip: &Chip,
+        at: Point,
+        shafts: &[(Point, Point)],
+        canvas: &mut Canvas,
+    ) -> Option<Text> {
+        let size = canvas.font().size.min(12.0);
+        let centres = |width: f64| {
+            let (across, down) = (width / 2.0 + 9.0, self.heights.1 / 2.0 + 7.5);
+            let below = [0.0, across - 14.0, 14.0 - across, across - 3.0, 3.0 - across]
+                .map(|x| point(x, down));
+            let beside = [across, -across].map(|x| point(x, 0.0));
+            let above = [0.0, 3.0 - across, across - 3.0].map(|x| point(x, -down));
+            let (least, most) = (self.area.left + width / 2.0, self.area.right - width / 2.0);
+            let shifts = below.into_iter().chain(beside).chain(above);
+            let centres = shifts.map(|it| point((at.x + it.x).min(most).max(least), at.y + it.y));
+            let is_clear = |centre: &Point| {
+                let area = Rect::around(*centre, width + 4.0, size);
+                !shafts.iter().any(|it| area.meets(it.0, it.1))
+            };
+            centres.filter(is_clear).collect()
+        };
+        let font = Font { is_bold: chip.hue == Hue::Violation, ..Font::plain(size) };
+        canvas.place((font, colour(chip.hue)), &chip.text, self.area, &centres)
+    }
 }
 
-/// The widest part of a bar that no outage covers.
+/// The widest part of a bar that nothing covers.
 fn widest_part(bar: Rect, covers: impl Iterator<Item = Rect>) -> Rect {
     let (mut widest, mut rest) = (Rect { right: bar.left, ..bar }, bar);
-    for cover in covers.filter(|it| it.left < bar.right && it.right > bar.left) {
+    let mut covers: Vec<Rect> =
+        covers.filter(|it| it.left < bar.right && it.right > bar.left).collect();
+    by_key(&mut covers, |it| rank(it.left));
+    for cover in covers {
         let before = Rect { right: cover.left, ..rest };
         widest = if before.width() > widest.width() { before } else { widest };
         rest.left = rest.left.max(cover.right);

@@ -20,6 +20,7 @@
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
+mod figure;
 mod properties;
 mod registry;
 
@@ -35,16 +36,16 @@ params! {
         workers: u16 = 8, "Workers", in 1..=10_000;
         /// Whether workers push heartbeats, or the registry pulls their health.
         mode: Mode = Mode::Push, "Mode";
-        /// How often a worker is heard from, and how often the registry goes through its list.
+        /// How often a worker sends a heartbeat or is probed, and how often the registry reviews its list.
         interval: Duration = ms(500), "Interval", in ms(10)..=secs(60);
-        /// How many misses in a row make a worker dead.
+        /// How many misses in a row it takes to declare a worker dead.
         misses: u16 = 3, "Misses (k)", in 2..=20;
-        /// How many signs of life in a row make a dead worker alive again.
-        signs: u16 = 2, "Signs of life (m)", in 2..=20;
-        /// How long the registry takes for a message; what comes meanwhile waits in line.
-        service: Duration = Duration::micros(50), "Registry's time", in Duration::ZERO..=secs(1);
-        /// How many messages can wait at the registry; it drops what comes when they are more.
-        line: u16 = 1_000, "Line", in 1..=20_000;
+        /// How many heartbeats in a row it takes to declare a dead worker alive again.
+        signs: u16 = 2, "Successes (m)", in 2..=20;
+        /// How long the registry takes to process a message; others queue up meanwhile.
+        service: Duration = Duration::micros(50), "Processing time", in Duration::ZERO..=secs(1);
+        /// How many messages can wait at the registry; it drops any more.
+        line: u16 = 1_000, "Queue capacity", in 1..=20_000;
         /// How long the registry takes to send a probe. If that takes time, it sends one after the other, and
         /// a chart shows how busy it is.
         sending: Duration = Duration::ZERO, "Time to send", in Duration::ZERO..=secs(1);
@@ -52,7 +53,7 @@ params! {
         growth: Duration = Duration::ZERO, "Workers join within", in Duration::ZERO..=secs(600);
     }
     safeguards {
-        /// Without it one late heartbeat throws a worker out, and the next one takes it back.
+        /// Without it one late heartbeat gets a worker declared dead, and the next one revives it.
         hysteresis = "hysteresis", "Hysteresis", breaks "no-rash-verdict";
     }
 }
@@ -69,11 +70,11 @@ messages! {
     /// A message between a worker and the registry.
     #[derive(Clone, Copy, Debug, Hash)]
     pub enum Message as Kind {
-        /// A worker tells the registry that it runs, and since when.
+        /// A worker tells the registry that it is running, and since when.
         Heartbeat(Unhashed<Time>), Dot, Quiet;
         /// The registry asks a worker whether it runs.
         Probe = "GET /health", Wedge, Trying;
-        /// A worker answers the registry that it runs, and since when.
+        /// A worker responds to the registry that it is running, and since when.
         Healthy(Unhashed<Time>) = "200 OK", Ring, Good;
     }
 }
@@ -91,13 +92,13 @@ timers! {
 
 states! {
     enum RegistryState {
-        KeepingUp = "Keeping up": Quiet at (20, 50);
-        /// The line is full, and what comes is dropped; or there was no time to probe all workers.
+        KeepingUp = "Healthy": Quiet at (20, 50);
+        /// The queue is full and messages are dropped, or there was no time to probe all workers.
         Overloaded: Bad at (80, 50);
     }
     moves {
-        KeepingUp -> Overloaded: "line full";
-        Overloaded -> KeepingUp: "room again";
+        KeepingUp -> Overloaded: "queue full";
+        Overloaded -> KeepingUp: "queue drains";
     }
 }
 
@@ -119,7 +120,6 @@ roles! {
         prefix: "r",
         outline: Outline::Hexagon,
         tier: 1,
-        room: Room { columns: 6, rows: 6 },
         diagram: RegistryState::DIAGRAM,
         ..Role::NODE
     };
@@ -128,7 +128,7 @@ roles! {
 
 inputs! {
     pub enum Input {
-        /// Lets the worker send a heartbeat at once.
+        /// Lets the worker send a heartbeat immediately.
         Beat = "beat", for WORKER;
     }
 }
@@ -137,9 +137,9 @@ const INFO: Info = Info {
     id: "heartbeat",
     name: "Heartbeats and health checks",
     family: "Leader election and coordination",
-    summary: "A registry learns from heartbeats or probes which workers run, and only declares a worker dead after several misses.",
+    summary: "A registry learns from heartbeats or probes which workers are running, and declares one dead only after several misses.",
     question: "Is a silent worker dead?",
-    terms: "failure detector, health check, liveness probe, keepalive, Kubernetes, Consul, false positive",
+    terms: "failure detector, health check, liveness probe, keepalive, Kubernetes, Consul, false positive, flapping, hysteresis, GC pause, node marked dead",
     doc: pattern::doc!("doc.md"),
     trial: "pattern heartbeat workers=4 interval=200ms",
     miniature: "pattern heartbeat workers=1 service=0ms",
@@ -149,7 +149,7 @@ const INFO: Info = Info {
     metrics: Metric::ALL,
     telling: StoryPanel::Chart(0),
     charts: charts! {
-        /// Does the registry know who runs? Dents are deaths, real ones or not.
+        /// Does the registry know who runs? Each dip is a worker declared dead, rightly or not.
         "Workers believed to be alive": Lines, every ms(250) => {
             "alive", Good, level Metric::Alive;
             "declared dead", Bad, count Metric::Deaths;
@@ -158,15 +158,15 @@ const INFO: Info = Info {
         "Messages per 250 ms": Bars, every ms(250) => {
             "heartbeats", Quiet, delivered Kind::Heartbeat;
             "probes", Trying, delivered Kind::Probe;
-            "answers", Good, delivered Kind::Healthy;
+            "responses", Good, delivered Kind::Healthy;
         }
-        /// Can the registry keep up? When its line is full, it drops what comes.
-        "Messages in line at the registry": Lines, every ms(250) => {
-            "in line", Trying, level Metric::Line;
+        /// Can the registry keep up? When its queue is full, it drops messages.
+        "Queue length at the registry": Lines, every ms(250) => {
+            "queued", Trying, level Metric::Line;
             "dropped", Bad, count Metric::Dropped;
         }
         /// How much work is it for the registry, if sending takes time too? At 100 % it falls behind.
-        "Registry busy, in %": Lines, every ms(250) => {
+        "Registry utilisation, in %": Lines, every ms(250) => {
             "busy", Trying, level Metric::Busy;
         }
     },
@@ -195,6 +195,7 @@ impl Pattern for Heartbeat {
     const SCOPES: &'static [Scope<Heartbeat>] = Heartbeat::SCOPES;
     const CHECKS_MESSAGES: bool = true;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Heartbeat>> = Illustration::by::<figure::Verdicts>();
 
     type Node = Node;
     type Disk = ();

@@ -35,7 +35,7 @@ struct Tally {
 properties! {
     pub const PROPERTIES: [Property<Heartbeat>];
 
-    /// A verdict takes k misses or m signs of life in a row
+    /// Hysteresis: a verdict takes k misses or m heartbeats in a row
     "no-rash-verdict" from "Chandra and Toueg 1996, section 1: suspicion by time-out":
         always(no_early_verdict)
         .after_crashes()
@@ -135,7 +135,7 @@ impl Tally {
                 Some(format!("dead after {misses} of {} misses", it.misses))
             }
             (true, false) if signs < it.signs => {
-                Some(format!("alive after {signs} of {} signs of life", it.signs))
+                Some(format!("alive after {signs} of {} heartbeats", it.signs))
             }
             _ => None,
         }
@@ -144,12 +144,14 @@ impl Tally {
 
 fn no_false_death(_: &Heartbeat, _: &mut Audit, all: &Cluster<Heartbeat>, _: NodeId) -> Verdict {
     let running = declared_dead(all).find(|worker| all.node(*worker).is_some());
-    all.violation_if(running, |worker| format!("{} runs and was declared dead", all.name(worker)))
+    all.violation_if(running, |worker| {
+        format!("{} is running, but was declared dead", all.name(worker))
+    })
 }
 
 fn dead_are_down(_: &Heartbeat, _: &mut Audit, all: &Cluster<Heartbeat>, id: NodeId) -> Verdict {
     let wrong = all.node(id).filter(|_| registry(all).is_some_and(|it| it.buried(id)));
-    all.violation_if(wrong, |_| format!("{} runs and is declared dead", all.name(id)))
+    all.violation_if(wrong, |_| format!("{} is running, but is declared dead", all.name(id)))
 }
 
 fn found_in_time(
@@ -197,7 +199,7 @@ fn misjudged(it: &Heartbeat, _: &Audit, all: &Cluster<Heartbeat>) -> Vec<NodeId>
 
 fn awaited(_: &Heartbeat, all: &Cluster<Heartbeat>, worker: NodeId) -> String {
     match all.node(worker) {
-        Some(_) => format!("{} runs, and is still declared dead", all.name(worker)),
+        Some(_) => format!("{} is running, but is still declared dead", all.name(worker)),
         None => format!("{} is down, and not declared dead yet", all.name(worker)),
     }
 }

@@ -5,15 +5,14 @@ use std::collections::VecDeque;
 use super::{Heartbeat, Message, Metric, Mode, Timer, WORKER};
 use crate::common::unhashed::Unhashed;
 use pattern::prelude::*;
-use pattern::widget::{BucketView, QueueView, Row, TableView};
 
 /// The running registry.
 #[derive(Clone, Debug, Hash)]
 pub struct Registry {
     /// What it knows of each worker that has joined, in their order.
-    list: Vec<Opinion>,
+    pub(super) list: Vec<Opinion>,
     /// How many it takes for alive.
-    alive: u16,
+    pub(super) alive: u16,
     /// The signs of life that wait to be taken in, in order of arrival: of whom, and since when it runs.
     /// With thousands of workers, the line can be as long.
     pub line: VecDeque<(NodeId, Time)>,
@@ -28,13 +27,13 @@ pub struct Registry {
     /// How long it has worked since its last round.
     busy: Duration,
     /// The same between the two rounds before.
-    was_busy: Unhashed<Duration>,
+    pub(super) was_busy: Unhashed<Duration>,
     /// The workers whose status changed in its last round, with the new opinion.
     pub verdicts: Vec<(NodeId, Opinion)>,
     /// How often it has gone through its list since it started.
     pub rounds: u32,
     /// How many messages it has taken in since it started.
-    served: u32,
+    pub(super) served: u32,
     dropped: u32,
     /// How many workers it has declared dead, and how many of them had not failed.
     deaths: (u32, u32),
@@ -238,42 +237,22 @@ impl Registry {
         }
     }
 
-    /// How many it takes for alive, the workers that are dead or have been missed, and the line.
+    /// Shows how many it considers alive, the first workers that it has missed, and its queue.
     pub fn show(&self, it: &Heartbeat, view: &mut NodeView) {
         let (alive, all) = (self.alive, self.list.len());
         view.badge(alive, format_args!("{alive} of {all} alive"));
         view.field("believed alive", format_args!("{alive} of {all}"));
         view.field("declared dead", self.deaths.0);
         view.field("declared dead, but had not failed", self.deaths.1);
-        view.field("messages in line", self.line.len());
-        view.field("messages taken in", self.served);
+        view.field("queue length", self.line.len());
+        view.field("messages processed", self.served);
         view.field("messages dropped", self.dropped);
         let missed = |opinion: &Opinion| !opinion.alive || opinion.misses > 0;
         let all = (1..).map(NodeId).zip(&self.list).filter(|(_, opinion)| missed(opinion));
-        let row = |(id, opinion): (NodeId, &Opinion)| {
-            let (verdict, tone) =
-                if opinion.alive { ("suspect", Tone::Trying) } else { ("dead", Tone::Bad) };
-            Row::new(&[&it.name(id), &verdict, &opinion.misses], tone)
+        let words = |(id, opinion): (NodeId, &Opinion)| {
+            format!("{} {}", it.name(id), if opinion.alive { "suspected" } else { "dead" })
         };
-        let length = all.clone().count();
-        if length > 0 {
-            let rows = all.take(4).map(row);
-            view.widget(TableView::new("missed", &["who", "is", "miss"], rows, length));
-        } else {
-            view.widget(self.load(it));
-        }
-        let capacity = Some(it.line.into());
-        view.widget(QueueView { capacity, ..QueueView::new("queue", [], self.line.len()) });
-    }
-
-    /// The share of time for which it works.
-    fn load(&self, it: &Heartbeat) -> BucketView {
-        // What it has done since its last round says little right after that.
-        let busy = self.busy.max(self.was_busy.0).min(it.interval);
-        let share = busy.0 * 100 / it.interval.0;
-        let tone = if self.is_behind || share >= 100 { Tone::Bad } else { Tone::Good };
-        let text = format!("{share} %");
-        BucketView { text, ..BucketView::new("busy", busy.0, it.interval.0, tone) }
+        view.list("missed", all.take(4).map(words));
     }
 }
 

@@ -19,12 +19,12 @@
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
+mod figure;
 mod properties;
 
 use crate::common::detector::{self, Intervals, Phi};
 use crate::common::unhashed::Unhashed;
 use pattern::prelude::*;
-use pattern::widget::{Row, TableView};
 use properties::{Audit, PROPERTIES};
 
 params! {
@@ -34,11 +34,11 @@ params! {
         nodes: u16 = 4, "Nodes", in 1..=6;
         /// How often a node sends a heartbeat.
         interval: Duration = ms(500), "Interval", in ms(10)..=secs(60);
-        /// After how long a silence the fixed timeout suspects a node.
+        /// How long a node must be silent before the fixed timeout suspects it.
         timeout: Duration = secs(1), "Fixed timeout", in ms(10)..=secs(600);
-        /// At which φ the accrual detector suspects a node.
-        threshold: u16 = 8, "Threshold of φ", in 1..=16;
-        /// How many of the latest intervals the accrual detector knows of each node.
+        /// The φ at which the accrual detector suspects a node.
+        threshold: u16 = 8, "φ threshold", in 1..=16;
+        /// How many of the latest intervals the accrual detector remembers for each node.
         window: u16 = 20, "Window", in 2..=1_000;
         /// The smallest standard deviation that the accrual detector assumes.
         min_deviation: Duration = ms(100), "Minimum deviation", in ms(1)..=secs(60);
@@ -46,10 +46,10 @@ params! {
         distribution: Distribution = Distribution::Normal, "Distribution";
     }
     safeguards {
-        /// After very regular heartbeats, one that is slightly late makes its node suspected.
+        /// After very regular heartbeats, one that is slightly late gets its node suspected.
         has_minimum = "minimum-deviation", "Minimum deviation", breaks "patient";
-        /// A detector that learns from the silence of a failed node finds the next failure late.
-        skips_failures = "failures-skipped", "Failures are not learned", breaks "as-fast-as-before";
+        /// A detector that learns from the silence of a failed node detects the next failure late.
+        skips_failures = "failures-skipped", "Outages are not learned", breaks "as-fast-as-before";
     }
 }
 
@@ -65,7 +65,7 @@ messages! {
     /// A message of a node.
     #[derive(Clone, Copy, Debug, Hash)]
     pub enum Message as Kind {
-        /// A node tells the monitor that it runs.
+        /// A node tells the monitor that it is running.
         Heartbeat, Dot, Quiet;
     }
 }
@@ -73,7 +73,7 @@ messages! {
 timers! {
     pub enum Timer {
         /// The monitor has to look at all nodes.
-        Look = "look at all nodes";
+        Look = "evaluation";
         /// A node's heartbeat is due.
         Beat = "heartbeat";
     }
@@ -82,8 +82,8 @@ timers! {
 states! {
     enum Monitoring {
         /// For each node, both detectors say the same.
-        Agree = "Both agree": Quiet at (20, 50);
-        Differ = "One suspects": Trying at (80, 50);
+        Agree = "Agreeing": Quiet at (20, 50);
+        Differ = "Disagreeing": Trying at (80, 50);
     }
     moves {
         Agree -> Differ: "only one suspects a node";
@@ -107,7 +107,6 @@ roles! {
         prefix: "m",
         outline: Outline::Hexagon,
         tier: 1,
-        room: Room { columns: 7, rows: 6 },
         diagram: Monitoring::DIAGRAM,
         ..Role::NODE
     };
@@ -126,7 +125,7 @@ const INFO: Info = Info {
     family: "Leader election and coordination",
     summary: "A monitor learns how regular heartbeats are, and suspects a node whose silence is unlikely.",
     question: "How long a silence is too long?",
-    terms: "failure detector, phi, adaptive timeout, heartbeat, Akka, Cassandra, false positive",
+    terms: "failure detector, phi, adaptive timeout, heartbeat, Akka, Cassandra, false positive, GC pause, jitter, phi_convict_threshold",
     doc: pattern::doc!("doc.md"),
     trial: "pattern phi-accrual nodes=2 interval=100ms timeout=300ms window=5 min_deviation=20ms",
     miniature: "pattern phi-accrual nodes=1",
@@ -136,7 +135,7 @@ const INFO: Info = Info {
     metrics: Metric::ALL,
     telling: StoryPanel::Chart(0),
     charts: charts! {
-        /// Do the detectors know who runs? A dent is a suspicion, right or wrong.
+        /// Do the detectors know who runs? Each dip is a suspicion, right or wrong.
         "Nodes that each detector trusts": Lines, every ms(100) => {
             "fixed timeout", Trying, level Metric::ByTimeout;
             "φ accrual", Good, level Metric::ByPhi;
@@ -193,6 +192,7 @@ impl Pattern for PhiAccrual {
     const SCOPES: &'static [Scope<PhiAccrual>] = PhiAccrual::SCOPES;
     const CHECKS_MESSAGES: bool = true;
     const INPUTS: &'static [InputSpec] = &[];
+    const FIGURE: Option<Illustration<PhiAccrual>> = Illustration::by::<figure::Suspicion>();
 
     type Node = Node;
     type Disk = ();
@@ -360,23 +360,11 @@ impl Monitor {
         view.list("suspected by φ", suspected(|it| it.unlikely));
         let means = list().map(|(id, watch)| format!("{} {}", it.name(id), millis(watch)));
         view.list("mean interval", means);
-        let rows = list().map(|(id, watch)| {
-            let verdict = if watch.late { "suspect" } else { "alive" };
-            let phi = watch.phi.min(99_900);
-            let tone = match (watch.late, watch.unlikely) {
-                (false, false) => Tone::Quiet,
-                (true, true) => Tone::Bad,
-                _ => Tone::Trying,
-            };
-            let phi = format!("{}.{}", phi / 1_000, phi % 1_000 / 100);
-            Row::new(&[&it.name(id), &verdict, &phi], tone)
-        });
-        // A detector that flaps has raised more alarms than the other one.
+        let level = |phi: Phi| format!("{}.{}", phi / 1_000, phi % 1_000 / 100);
+        view.list("φ", list().map(|(id, watch)| format!("{} {}", it.name(id), level(watch.phi))));
         let [late, unlikely] = self.alarms.0;
-        let tone = if late == unlikely { Tone::Quiet } else { Tone::Trying };
-        let alarms = Row::new(&[&"alarms", &late, &unlikely], tone);
-        let (columns, rows) = (&["node", "timeout", "φ"], rows.chain([alarms]));
-        view.widget(TableView::new("detectors", columns, rows, self.list.len() + 1));
+        view.field("alarms of the fixed timeout", late);
+        view.field("alarms of φ", unlikely);
     }
 }
 

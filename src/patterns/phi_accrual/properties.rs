@@ -174,7 +174,7 @@ fn suspects_rightly(
     let Some((seen, _)) = suspected.find(|(seen, _)| all.node(seen.node).is_some()) else {
         return Ok(());
     };
-    let reason = format!("{} runs and is suspected by {detector}", all.name(seen.node));
+    let reason = format!("{} is running, but is suspected by {detector}", all.name(seen.node));
     all.violation_since(reason, Some(seen.record))
 }
 
@@ -198,7 +198,7 @@ fn down_if_suspected(
 ) -> Verdict {
     let wrong =
         watched(all).find(|(node, watch)| *node == id && suspects(watch) && all.node(id).is_some());
-    all.violation_if(wrong, |_| format!("{} runs and is suspected", all.name(id)))
+    all.violation_if(wrong, |_| format!("{} is running, but is suspected", all.name(id)))
 }
 
 /// A node of which a detector has the wrong opinion.
@@ -213,7 +213,7 @@ fn misjudged(_: &PhiAccrual, _: &Audit, all: &Cluster<PhiAccrual>) -> Option<Nod
 
 fn awaited(_: &PhiAccrual, all: &Cluster<PhiAccrual>, node: NodeId) -> String {
     match all.node(node) {
-        Some(_) => format!("{} runs, and a detector still suspects it", all.name(node)),
+        Some(_) => format!("{} is running, but a detector still suspects it", all.name(node)),
         None => format!("{} is down, and a detector does not suspect it yet", all.name(node)),
     }
 }

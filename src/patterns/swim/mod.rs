@@ -24,6 +24,7 @@
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
+mod figure;
 mod member;
 mod properties;
 
@@ -39,23 +40,23 @@ params! {
         members: u16 = 20, "Members", in 2..=1_000;
         /// How often a member pings another one.
         period: Duration = secs(1), "Protocol period", in ms(10)..=secs(60);
-        /// How long a member waits for an answer before it asks others to ping.
+        /// How long a member waits for an ack before it asks others to ping.
         ping_timeout: Duration = ms(300), "Ping timeout", in ms(1)..=secs(60);
-        /// How many others it asks then, as far as it knows so many to be alive.
+        /// How many others it asks then, if it knows that many to be alive.
         relays: u16 = 3, "Indirect pings (k)", in 0..=10;
         /// Whom a member pings next: each of the others once per round, or a random one.
         target: Target = Target::RoundRobin, "Target";
-        /// A suspicion lasts for so many periods, times the decimal logarithm of the members if that is above 1.
+        /// A suspicion lasts this many periods, times the decimal logarithm of the members if that is above 1.
         suspicion_mult: u16 = 4, "Suspicion multiplier", in 1..=20;
-        /// A member passes on an update so many times for each digit of the number of members.
+        /// A member retransmits an update this many times for each digit of the number of members.
         retransmit_mult: u16 = 4, "Retransmit multiplier", in 1..=20;
         /// How many updates fit into a message, besides what is said of its receiver.
         piggyback: u16 = 6, "Updates per message", in 1..=100;
-        /// Every how many periods a member pings one that it holds for dead.
+        /// How many periods pass between pings to a member that is considered dead.
         reconnect: u16 = 5, "Reconnect every (periods)", in 1..=100;
     }
     safeguards {
-        /// Without suspicion, a member that is slow for a moment is declared dead at once.
+        /// Without suspicion, a member that is briefly slow is declared dead immediately.
         suspects = "suspicion", "Suspicion", breaks "time-to-refute";
         /// If nobody pings the dead, the two sides of a healed partition stay apart.
         reconnects = "reconnect", "Pings to the dead", breaks "agreement";
@@ -130,15 +131,15 @@ impl Status {
 kinds! {
     /// The kinds of message.
     pub enum Kind of Message {
-        /// A member asks another one whether it runs.
+        /// A member asks another one whether it is running.
         Message { verb: Verb::Ping, updates, .. } if updates.is_empty() => Ping = "ping", Dot, Quiet;
-        /// The same question, with updates about members.
+        /// The same ping, with updates about members.
         Message { verb: Verb::Ping, .. } => NewsPing = "ping + updates", Dart, Leading;
-        /// A member that got no answer asks another one to ping the silent member.
+        /// A member that got no ack asks another one to ping the silent member.
         Message { verb: Verb::PingReq, .. } => PingReq = "ping-req", Wedge, Trying;
-        /// A member answers that it runs, or passes on such an answer.
+        /// A member confirms that it is running, or relays such an ack.
         Message { verb: Verb::Ack, updates, .. } if updates.is_empty() => Ack = "ack", Ring, Quiet;
-        /// The same answer, with updates about members.
+        /// The same ack, with updates about members.
         Message { verb: Verb::Ack, .. } => NewsAck = "ack + updates", Diamond, Leading;
     }
 }
@@ -159,14 +160,14 @@ states! {
     pub enum MemberState {
         AllAlive = "All alive": Quiet at (15, 80);
         /// At least one member is suspected.
-        Suspicion = "Some suspect": Trying at (50, 15);
+        Suspicion = "Suspecting": Trying at (50, 15);
         /// At least one member is dead, and none is suspected.
         Death = "Some dead": Leading at (85, 80);
     }
     moves {
         AllAlive -> Suspicion: "suspects"; Suspicion -> AllAlive: "refuted";
         Suspicion -> Death: "not refuted"; Death -> Suspicion: "suspects another";
-        AllAlive -> Death: "is told"; Death -> AllAlive: "alive again";
+        AllAlive -> Death: "hears of a death"; Death -> AllAlive: "alive again";
     }
 }
 
@@ -185,9 +186,9 @@ const INFO: Info = Info {
     id: "swim",
     name: "SWIM membership",
     family: "Leader election and coordination",
-    summary: "Members of a group ping each other, and spread the news of a failure with their pings.",
+    summary: "Members of a group ping each other, and gossip about failures by piggybacking on their pings.",
     question: "Who tells a thousand nodes of a crash?",
-    terms: "gossip, failure detector, epidemic, memberlist, Serf, Consul, Nomad, infection",
+    terms: "gossip, failure detector, epidemic, memberlist, Serf, Consul, Nomad, infection, cluster membership, ping-req, incarnation number",
     doc: pattern::doc!("doc.md"),
     trial: "pattern swim members=4 period=100ms ping_timeout=40ms relays=1 reconnect=2",
     miniature: "pattern swim members=2 relays=0",
@@ -198,7 +199,7 @@ const INFO: Info = Info {
     telling: StoryPanel::Chart(0),
     charts: charts! {
         /// How far has the news spread? It is slow at first, and then reaches almost everyone at once.
-        "Members that know of it": Lines, every ms(100) => {
+        "Members that have heard the news": Lines, every ms(100) => {
             "a suspicion", Trying, level Metric::Suspicion;
             "a death", Leading, level Metric::Death;
         }
@@ -219,6 +220,7 @@ impl Pattern for Swim {
     const PROPERTIES: &'static [Property<Swim>] = PROPERTIES;
     const SCOPES: &'static [Scope<Swim>] = Swim::SCOPES;
     const INPUTS: &'static [InputSpec] = &[];
+    const FIGURE: Option<Illustration<Swim>> = Illustration::by::<figure::Gossip>();
 
     type Node = Member;
     type Disk = ();

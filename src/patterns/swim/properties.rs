@@ -81,7 +81,7 @@ fn time_to_refute(it: &Swim, audit: &mut Audit, all: &Cluster<Swim>, id: NodeId)
 fn no_false_death(_: &Swim, _: &mut Audit, all: &Cluster<Swim>, id: NodeId) -> Verdict {
     let running = declared_dead(all, id).filter(|dead| all.node(*dead).is_some());
     all.violation_if(running, |dead| {
-        format!("{} runs, and {} declared it dead", all.name(dead), all.name(id))
+        format!("{} is running, but {} declared it dead", all.name(dead), all.name(id))
     })
 }
 
@@ -113,7 +113,7 @@ fn awaited(_: &Swim, all: &Cluster<Swim>, about: NodeId) -> String {
     let (name, by) =
         (all.name(about), misjudging(all, about).map_or("a member", |by| all.name(by)));
     match all.node(about) {
-        Some(_) => format!("{name} runs, and {by} believes it is dead"),
+        Some(_) => format!("{name} is running, but {by} believes it is dead"),
         None => format!("{by} does not know that {name} is down"),
     }
 }

@@ -47,7 +47,7 @@ impl Illustrator<DbLockElection> for Row {
             .unwrap_or_else(|| sentence(&self.tenures, cluster, (THE_DATABASE, owner), "lease"));
         Figure::new(
             "The leader row and the jobs",
-            self.tenures.timeline.show(lanes, it.lease * 3),
+            self.tenures.timeline.show(lanes, it.lease * 2),
             sentence,
         )
     }

@@ -44,19 +44,19 @@ params! {
         /// How long the row belongs to a leader that does not renew its lease.
         lease: Duration = secs(3), "Lease", in ms(10)..=secs(600);
         /// How often the leader renews its lease, and the others ask for the row.
-        renew: Duration = secs(1), "Renewal", in ms(5)..=secs(60);
+        renew: Duration = secs(1), "Renewal interval", in ms(5)..=secs(60);
         /// How often the job has to run.
-        job_every: Duration = secs(5), "A job every", in ms(10)..=secs(600);
+        job_every: Duration = secs(5), "Job interval", in ms(10)..=secs(600);
         /// How long a job works before it writes its result.
-        job_time: Duration = ms(300), "Work of a job", in Duration::ZERO..=secs(60);
+        job_time: Duration = ms(300), "Job duration", in Duration::ZERO..=secs(60);
     }
     safeguards {
-        /// Without the condition on the time, an instance takes the row from a leader that runs.
-        conditional = "expiry-condition", "Condition on the expiry", breaks "leases-disjoint";
-        /// A leader that does not look at the number of changed rows goes on beside the next one.
-        checks_rows = "rows-affected", "Number of changed rows", breaks "steps-down";
+        /// Without the expiry condition, an instance takes the row from a running leader.
+        conditional = "expiry-condition", "Expiry condition", breaks "leases-disjoint";
+        /// A leader that ignores the affected row count carries on alongside the next one.
+        checks_rows = "rows-affected", "Affected rows check", breaks "steps-down";
         /// A leader that was replaced stores the result of a job that the next leader has run too.
-        fencing = "term-check", "Term checked with each job", breaks "job-once";
+        fencing = "term-check", "Term check", breaks "job-once";
     }
 }
 
@@ -75,7 +75,7 @@ messages! {
     pub enum Message as Kind {
         /// An instance that does not lead asks the database for the row.
         Insert = "INSERT", Wedge, Trying;
-        /// The row belongs to the instance now. The answer has the term, and the last job that was run.
+        /// The row belongs to the instance now. The response has the term, and the last job that was run.
         Inserted(Term, Job) = "Inserted", Diamond, Good;
         /// The leader renews its lease at the database.
         Update(Term) = "UPDATE", Wedge, Leading;
@@ -107,7 +107,7 @@ states! {
     /// The state of an instance.
     pub enum Leading {
         Standby: Quiet at (20, 50);
-        /// Believes to own the row.
+        /// Believes it owns the row.
         Leader: Leading at (80, 50);
     }
     moves {
@@ -137,9 +137,9 @@ const INFO: Info = Info {
     id: "db-lock-election",
     name: "Database lock election",
     family: "Leader election and coordination",
-    summary: "The instance that owns a row of a table leads, until the lease in that row expires.",
+    summary: "The instance that owns a row in a database table is the leader, until the lease in that row expires.",
     question: "Can the nightly job run twice?",
-    terms: "cron job, scheduler, leader, SQL, PostgreSQL, MySQL, row lock, ShedLock, advisory lock, singleton",
+    terms: "cron job, scheduler, leader, SQL, PostgreSQL, MySQL, row lock, ShedLock, advisory lock, singleton, job runs twice, duplicate job, Postgres, leader election",
     doc: pattern::doc!("doc.md"),
     trial: "pattern db-lock-election lease=300ms renew=100ms job_every=200ms job_time=50ms",
     miniature: "pattern db-lock-election instances=2",
@@ -151,7 +151,7 @@ const INFO: Info = Info {
     metrics: Metric::ALL,
     charts: charts! {
         /// Is there one leader? None is an outage, and two may run a job twice.
-        "Instances that believe to lead": Lines, every ms(100) => {
+        "Instances that believe they are the leader": Lines, every ms(100) => {
             "leaders", Leading, level Metric::Leaders;
         }
     },

@@ -35,7 +35,7 @@ impl Audit {
 properties! {
     pub const PROPERTIES: [Property<DbLockElection>];
 
-    /// The row gets a new owner only after the lease of the last one has expired
+    /// Mutual exclusion: the row gets a new owner only after the previous lease has expired
     "leases-disjoint" from "Gray and Cheriton 1989, section 2": always(leases_disjoint)
         .only_if("only with several instances", |it| it.instances > 1)
         .subject("no instance has asked for the row of another", is_contended);

@@ -142,7 +142,7 @@ impl Election {
         cluster: &Cluster<EtcdElection>,
     ) -> impl Iterator<Item = Row> {
         let row = |node, created, remark: (String, Hue), fill| {
-            let text = format!("leader={0}|{0}", cluster.name(node));
+            let text = format!("key of {0}|key", cluster.name(node));
             let hue = if fill == Fill::Solid { terms(it).chip(node, "").hue } else { remark.1 };
             Row {
                 child: Some(created),

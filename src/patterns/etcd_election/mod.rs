@@ -34,19 +34,19 @@ params! {
         candidates: u16 = 3, "Candidates", in 1..=9;
         /// How many servers run etcd. It works as long as a majority of them is connected.
         servers: u16 = 3, "Servers", in 1..=7;
-        /// How long a lease lasts that is not kept alive. Candidates do that after a third of it.
-        ttl: Duration = secs(3), "Time to live", in ms(100)..=secs(60);
+        /// How long a lease lasts without a keep-alive. Candidates send one after a third of it.
+        ttl: Duration = secs(3), "Time to live (TTL)", in ms(100)..=secs(60);
         /// How often the leading server sends a heartbeat to the others.
         heartbeat: Duration = ms(200), "Heartbeat", in ms(10)..=secs(2);
     }
     safeguards {
         /// Without the comparison, each candidate overwrites the key of the last one.
         compares = "create-revision", "Create revision compared", breaks "one-owner";
-        /// A leader that was paused goes on although its lease is over, and another one leads.
+        /// A leader that is paused or cut off carries on after its lease has expired, alongside the next one.
         checks_lease = "lease-check", "Lease checked by the leader", breaks "stops-in-time";
-        /// If the answer to its transaction was lost, a candidate waits for its own key to go.
-        knows_own_key = "own-key", "Own key recognized", breaks "leader-found";
-        /// With a lease that is made once, at the start, nobody can lead after that has expired.
+        /// If the response to its transaction is lost, a candidate waits for its own key to be deleted.
+        knows_own_key = "own-key", "Own key recognised", breaks "leader-found";
+        /// If leases are granted only at start-up, nobody can lead once they have expired.
         keeps_alive = "keep-alive", "Lease kept alive", breaks "leader-found";
     }
 }
@@ -124,7 +124,7 @@ kinds! {
         Message::Request(_, Request::Command(Command::Change(_))) => Txn, Wedge, Trying;
         /// The key was put: its candidate leads.
         Message::Answer(_, Answer::Reply(Reply::Succeeded(_))) => Succeeded = "put", Diamond, Good;
-        /// The key exists already. The answer names the candidate that has it.
+        /// The key exists already. The response names the candidate that has it.
         Message::Answer(_, Answer::Reply(Reply::Exists(..))) => Exists = "key exists", BarredRing, Bad;
         /// A candidate wants to know when the key is deleted, from a revision on.
         Message::Request(_, Request::Question(_)) => Watch, Wedge, Quiet;
@@ -132,7 +132,7 @@ kinds! {
         Message::Answer(_, Answer::Reply(Reply::Deleted(_))) => Deleted = "DELETE event", Dart, Bad;
         /// A candidate keeps its lease alive.
         Message::Request(_, Request::KeepAlive(_)) => KeepAlive = "LeaseKeepAlive", Dot, Quiet;
-        /// The lease lasts for its whole time again.
+        /// The lease has its full TTL again.
         Message::Answer(_, Answer::Alive(..)) => Alive = "lease renewed", Dot, Quiet;
         /// A leader that resigns ends its lease, and with it the key.
         Message::Request(_, Request::Command(Command::Close)) => Revoke = "LeaseRevoke", Wedge, Quiet;
@@ -144,7 +144,7 @@ kinds! {
         Message::Server(Replication::RequestVote { .. }) => RequestVote, Wedge, Trying;
         /// A server votes for another one, and for no second one in this term.
         Message::Server(Replication::Vote { .. }) => Vote, Ring, Good;
-        /// The leading server has no changes for the others, and tells them that it is there.
+        /// The leading server has no changes to send, and tells the others that it is alive.
         Message::Server(Replication::Append { log, .. }) if log.is_empty() =>
             Heartbeat, Dot, Quiet;
         /// The leading server sends changes to the others. They count once a majority has them.
@@ -173,9 +173,9 @@ states! {
     moves {
         Joining -> Campaigning: "lease";
         Campaigning -> Leader: "put"; Campaigning -> Waiting: "key exists";
-        Campaigning -> Joining: "lease over";
-        Waiting -> Campaigning: "tries again"; Waiting -> Joining: "lease over";
-        Leader -> Joining: "lease over"; Leader -> Waiting: "key exists";
+        Campaigning -> Joining: "lease lost";
+        Waiting -> Campaigning: "retries"; Waiting -> Joining: "lease lost";
+        Leader -> Joining: "lease lost"; Leader -> Waiting: "key exists";
         Leader -> Campaigning: "not renewed";
     }
 }
@@ -196,7 +196,7 @@ roles! {
 
 inputs! {
     pub enum Input {
-        /// Lets the candidate revoke its lease. It stands again after the time of a lease.
+        /// Lets the candidate revoke its lease. It campaigns again after one TTL.
         Resign = "resign", for CANDIDATE;
     }
 }
@@ -205,9 +205,9 @@ const INFO: Info = Info {
     id: "etcd-election",
     name: "etcd election",
     family: "Leader election and coordination",
-    summary: "The candidate that creates a key in etcd leads, as long as its lease lasts.",
-    question: "Why does nobody lead any more?",
-    terms: "lease, TTL, keep-alive, create revision, compare and swap, Kubernetes, Consul, clientv3",
+    summary: "The candidate that creates a key in etcd is the leader, for as long as its lease lasts.",
+    question: "Why is there no leader any more?",
+    terms: "lease, TTL, keep-alive, create revision, compare and swap, Kubernetes, Consul, clientv3, leader election, split brain, failover, watch",
     doc: pattern::doc!("doc.md"),
     trial: "pattern etcd-election ttl=800ms heartbeat=40ms",
     miniature: "pattern etcd-election candidates=2 servers=1",
@@ -220,7 +220,7 @@ const INFO: Info = Info {
     metrics: Metric::ALL,
     charts: charts! {
         /// Is there one leader? None is an outage, and two may do the same work twice.
-        "Candidates that believe to lead": Lines, every ms(100) => {
+        "Candidates that believe they are the leader": Lines, every ms(100) => {
             "leaders", Leading, level Metric::Leaders;
         }
     },
@@ -374,7 +374,7 @@ impl Pattern for EtcdElection {
                 }
             }
             Node::Candidate(it) => {
-                view.field("counts on its lease until", it.connection.until);
+                view.field("relies on its lease until", it.connection.until);
             }
         }
         view

@@ -55,7 +55,7 @@ fn one_owner(_: &EtcdElection, audit: &mut Audit, cluster: &Cluster, _: NodeId) 
     match (before.state.owner, key.owner) {
         (Some((old, created)), Some((new, _))) if old != new && key.deleted < created => {
             let (name, other) = (cluster.name(new.client), cluster.name(old.client));
-            let reason = format!("{name} has the key, which {other} had and nobody has deleted");
+            let reason = format!("{name} has overwritten the key of {other}");
             cluster.violation_since(reason, before.since)
         }
         _ => Ok(()),
@@ -68,8 +68,10 @@ fn stops_in_time(_: &EtcdElection, audit: &mut Audit, cluster: &Cluster, id: Nod
     match key.state.owner {
         Some((owner, _)) if leads(cluster, id) && owner.client != id => {
             let (name, other) = (cluster.name(id), cluster.name(owner.client));
-            cluster
-                .violation_since(format!("{name} still leads, and {other} has the key"), key.since)
+            cluster.violation_since(
+                format!("{name} still acts as the leader, but {other} has the key"),
+                key.since,
+            )
         }
         _ => Ok(()),
     }
@@ -91,7 +93,7 @@ fn vacant(_: &EtcdElection, audit: &Audit, cluster: &Cluster) -> Option<Option<N
 
 fn awaited(it: &EtcdElection, cluster: &Cluster, owner: Option<NodeId>) -> String {
     match owner {
-        Some(owner) => format!("{} has the key, and does not lead", cluster.name(owner)),
+        Some(owner) => format!("{} has the key, but does not lead", cluster.name(owner)),
         None => {
             cluster.ids().skip(it.servers.into()).for_each(|id| cluster.blame(id));
             "no candidate has the key".into()

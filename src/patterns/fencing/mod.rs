@@ -1,4 +1,4 @@
-//! Fencing: a lock service gives a growing token with each lease, and the storage refuses a write
+//! Fencing: a lock service gives a growing token with each lease, and the storage rejects a write
 //! whose token is older than the newest that it has seen.
 //!
 //! After M. Kleppmann, *How to do distributed locking* (2016), section *Making the lock safe with
@@ -10,7 +10,7 @@
 //! A worker asks the **lock service** for the lock. The service queues those who ask, gives the lock to
 //! one at a time, for the length of a **lease**, and with each grant a **fencing token**: one more than
 //! with the grant before. The worker sends the token with every write. The **storage** remembers the
-//! newest token that it has seen, and refuses writes with an older one.
+//! newest token that it has seen, and rejects writes with an older one.
 //!
 //! The service can end a lease, but it cannot make a paused worker stop, nor call back a write that
 //! is on its way. A worker does not look at its clock here: if it did, any time could still pass
@@ -49,14 +49,14 @@ params! {
         writes: u16 = 2, "Writes", in 1..=20;
         /// How long a worker works before each write.
         work: Duration = ms(200), "Work", in ms(1)..=secs(60);
-        /// How long a worker waits for an answer before it asks again.
+        /// How long a worker waits for a response before it retries.
         request_timeout: Duration = ms(250), "Request timeout", in ms(5)..=secs(60);
-        /// How often each worker has an update to make; with 0ms, only when it is asked.
-        every: Duration = secs(2), "An update every", in Duration::ZERO..=secs(60);
+        /// How often each worker has an update to make; with 0ms, only on request.
+        every: Duration = secs(2), "Update interval", in Duration::ZERO..=secs(60);
     }
     safeguards {
-        /// A storage that does not compare tokens takes the late write of a worker whose lease is
-        /// over, on top of what the next holder has written.
+        /// A storage that does not compare tokens accepts the late write of a worker whose lease has
+        /// expired, and overwrites the next holder's data.
         token_check = "token-check", "Token check", breaks "tokens-never-fall";
     }
 }
@@ -65,18 +65,18 @@ messages! {
     /// A message between a worker and the lock service, or a worker and the storage.
     #[derive(Clone, Copy, Debug, Hash)]
     pub enum Message as Kind {
-        /// A worker asks the lock service for the lock, again and again until it gets it.
+        /// A worker asks the lock service for the lock, and retries until it gets it.
         Acquire(Attempt) = "Acquire", Wedge, Trying;
         /// The lock service gives the lock to a worker, for the length of a lease, with a token.
         Granted(Attempt, Token) = "Granted", Diamond, Good;
         /// A worker that has finished gives the lock back to the lock service.
         Release(Token) = "Release", Wedge, Quiet;
-        /// A worker that believes to hold the lock writes to the storage, with its token and the
-        /// number of the write, again and again until it is answered.
+        /// A worker that believes it holds the lock writes to the storage, with its token and the
+        /// number of the write, and retries until it gets a response.
         Write(Token, u16) = "Write", Dart, Leading;
-        /// The storage has taken the write.
+        /// The storage has accepted the write.
         Accepted(Token, u16) = "Accepted", Ring, Good;
-        /// The storage has seen a newer token, and refuses the write.
+        /// The storage has seen a newer token, and rejects the write.
         Rejected(Token, u16) = "Rejected", BarredRing, Bad;
     }
 }
@@ -85,7 +85,7 @@ timers! {
     pub enum Timer {
         /// The lease of the holder is over.
         Lease = "lease", ring;
-        /// A request was not answered.
+        /// A request has timed out.
         Request = "request timeout";
         /// The next write is prepared.
         Work = "work", ring;
@@ -116,9 +116,9 @@ states! {
         Idle: Quiet at (12, 50);
         /// Has asked for the lock.
         Acquiring: Trying at (50, 14);
-        /// Believes to hold the lock, and prepares a write.
+        /// Believes it holds the lock, and prepares a write.
         Holding: Leading at (88, 50);
-        /// Believes to hold the lock, and waits for the storage's answer.
+        /// Believes it holds the lock, and waits for the storage's response.
         Writing: Leading at (50, 86);
     }
     moves {
@@ -131,7 +131,7 @@ states! {
 
 metrics! {
     enum Metric {
-        /// One for each worker that believes to hold the lock.
+        /// One for each worker that believes it holds the lock.
         Holders = "holders";
     }
 }
@@ -172,10 +172,10 @@ const INFO: Info = Info {
     id: "fencing",
     name: "Fencing tokens",
     family: "Leader election and coordination",
-    summary: "A lock service numbers its grants, and the storage refuses the late write of a worker \
+    summary: "A lock service numbers its grants, so the storage can reject the late write of a worker \
               that has lost the lock without knowing it.",
     question: "Can a zombie overwrite newer data?",
-    terms: "stale lock holder, GC pause, ZooKeeper, etcd, epoch, generation, late write",
+    terms: "stale lock holder, GC pause, process pause, what happens to my lock when the process pauses, distributed lock, split brain, ZooKeeper, etcd, epoch, generation, late write",
     doc: pattern::doc!("doc.md"),
     trial: "pattern fencing lease=400ms work=100ms every=700ms",
     workload: "every=0ms",
@@ -189,11 +189,11 @@ const INFO: Info = Info {
     telling: StoryPanel::Chart(0),
     charts: charts! {
         /// Do leases keep the workers apart? More than one holder is what the tokens are for.
-        "Workers that believe to hold the lock": Lines, every ms(100) => {
+        "Workers that believe they hold the lock": Lines, every ms(100) => {
             "holders", Leading, level Metric::Holders;
         }
         /// How many writes come too late? The storage rejects them.
-        "Writes answered per 500 ms": Bars, every ms(500) => {
+        "Writes per 500 ms": Bars, every ms(500) => {
             "accepted", Good, sent Kind::Accepted;
             "rejected", Bad, sent Kind::Rejected;
         }
@@ -221,7 +221,7 @@ pub enum Stage {
     Idle,
     /// It has asked for the lock.
     Acquiring(Unhashed<OpId>),
-    /// It believes to hold the lock, and prepares the write of this number.
+    /// It believes it holds the lock, and prepares the write of this number.
     Holding(Token, u16),
     /// It has sent the write of this number.
     Writing(Token, u16),
@@ -369,7 +369,7 @@ impl Pattern for Fencing {
             Node::Storage => view_storage(&disk.storage, &mut view),
             Node::Worker(stage) => {
                 if let Stage::Holding(token, number) | Stage::Writing(token, number) = stage {
-                    let meaning = format!("believes to hold the lock, with token {token}");
+                    let meaning = format!("believes it holds the lock, with token {token}");
                     view.badge(format_args!("#{token}"), meaning);
                     view.field("fencing token", token);
                     view.field("write", format_args!("{number} of {}", self.writes));
@@ -498,7 +498,7 @@ impl Fencing {
             (Stage::Writing(token, number), Message::Rejected(t, n))
                 if (t, n) == (token, number) =>
             {
-                cx.note("is refused: a later holder has written");
+                cx.note("is fenced off: a later holder has written");
                 stop(stage, cx);
             }
             // A late or duplicated answer.

@@ -37,7 +37,7 @@ impl Illustrator<Lease> for Validity {
             }
             _ => {}
         }
-        let text = until.map(|_| "valid by its own clock|own clock|valid".into());
+        let text = until.map(|_| "valid by its own clock|valid".into());
         self.0.believe(TERMS, (node, now), text, until.map(due));
     }
 

@@ -43,20 +43,20 @@ params! {
         /// How many clients want the lease.
         clients: u16 = 2, "Clients", in 1..=8;
         /// How long a lease lasts by the server's clock, unless it is renewed.
-        ttl: Duration = secs(2), "Time to live", in ms(10)..=secs(60);
+        ttl: Duration = secs(2), "Time to live (TTL)", in ms(10)..=secs(60);
         /// How often a client asks for the lease, and its holder for a renewal.
-        request_every: Duration = ms(100), "A request every", in ms(5)..=secs(60);
+        request_every: Duration = ms(100), "Request interval", in ms(5)..=secs(60);
         /// After how long a holder stops renewing its lease, so that another client can have it.
         hold: Duration = secs(2), "Renewed for", in Duration::ZERO..=secs(60);
-        /// How much too fast or too slow a clock can be. Real clocks drift by less than 0.1%.
-        max_drift: Ppm = percent(20), "Largest drift of clocks";
+        /// How fast or slow a clock may run. Real clocks drift by less than 0.1%.
+        max_drift: Ppm = percent(20), "Maximum clock drift";
     }
     safeguards {
         /// A holder that uses the whole TTL still holds its lease by a slow clock when the server
         /// grants it to the next client.
         drift_margin = "drift-margin", "Margin for drift", breaks "leases-disjoint";
-        /// A holder that counts from the arrival of the answer holds its lease for too long if the
-        /// answer was delayed.
+        /// A holder that counts from the arrival of the response holds its lease for too long if the
+        /// response was delayed.
         counts_from_request = "count-from-request", "Counting from the request",
             breaks "leases-disjoint";
     }
@@ -69,7 +69,7 @@ messages! {
     pub enum Message as Kind {
         /// A client asks the lock server for the lease, or its holder asks for a renewal.
         Request(Time) = "Request", Wedge, Trying;
-        /// The lock server grants the lease for one TTL from now. It does not answer other clients.
+        /// The lock server grants the lease for one TTL from now. Other clients get no response.
         Granted(Time) = "Granted", Diamond, Good;
     }
 }
@@ -126,7 +126,7 @@ const INFO: Info = Info {
     summary: "A lock that expires by itself: the holder stops by its own clock before the server \
               grants it to the next client.",
     question: "Can two clients hold one lock?",
-    terms: "TTL, lock expiry, clock skew, clock drift, Chubby, distributed lock, mutual exclusion, zombie",
+    terms: "TTL, lock expiry, clock skew, clock drift, Chubby, distributed lock, mutual exclusion, zombie, process pause, GC pause, lease renewal",
     doc: pattern::doc!("doc.md"),
     trial: "pattern lease ttl=300ms request_every=20ms hold=300ms",
     miniature: "pattern lease",
@@ -137,8 +137,8 @@ const INFO: Info = Info {
     metrics: Metric::ALL,
     telling: StoryPanel::Chart(0),
     charts: charts! {
-        /// Is there one holder? Between two leases there is none for a while, and two are a mistake.
-        "Clients that believe to hold the lease": Lines, every ms(100) => {
+        /// Is there one holder? Between two leases there is none for a while, and two are a violation.
+        "Clients that believe they hold the lease": Lines, every ms(100) => {
             "holders", Leading, level Metric::Holders;
         }
     },
@@ -327,7 +327,7 @@ impl Lease {
 properties! {
     const PROPERTIES: [Property<Lease>];
 
-    /// No lease begins before the previous one has expired by its holder's clock
+    /// Mutual exclusion: no lease begins before the previous one has expired by its holder's clock
     "leases-disjoint" from "Gray and Cheriton 1989, on fault tolerance": always(leases_disjoint)
         .only_if("only with several clients", |it| it.clients > 1)
         .subject("no client has held the lease", is_held);

@@ -46,26 +46,26 @@ params! {
         /// How many workers take the lock.
         workers: u16 = 3, "Workers", in 1..=8;
         /// How long the server keeps a lock that is not released.
-        ttl: Duration = secs(10), "Time to live", in ms(10)..=secs(600);
+        ttl: Duration = secs(10), "Time to live (TTL)", in ms(10)..=secs(600);
         /// How long a worker works between its read and its write.
         work: Duration = ms(400), "Work", in Duration::ZERO..=secs(60);
         /// How long a worker rests before it takes the lock again.
         rest: (Duration, Duration) = (ms(200), ms(800)), "Rest", in ms(1)..=secs(600);
-        /// How long a worker waits before it asks again for a lock that another holds.
-        retry: Duration = ms(200), "Retry", in ms(1)..=secs(60);
-        /// How long a worker waits for an answer before it asks again.
+        /// How long a worker waits before it retries a lock that another holds.
+        retry: Duration = ms(200), "Retry interval", in ms(1)..=secs(60);
+        /// How long a worker waits for a response before it retries.
         request_timeout: Duration = ms(250), "Request timeout", in ms(1)..=secs(60);
         /// How long a worker waits for a lock that others hold before it gives up; with 0ms, it never does.
-        block_timeout: Duration = Duration::ZERO, "Limit on waiting", in Duration::ZERO..=secs(600);
-        /// How often a worker extends its lock to a whole time to live again; with 0ms, never.
-        renew: Duration = Duration::ZERO, "Renewal by a watchdog", in Duration::ZERO..=secs(60);
+        block_timeout: Duration = Duration::ZERO, "Acquire timeout", in Duration::ZERO..=secs(600);
+        /// How often a worker extends its lock to a full TTL; with 0ms, never.
+        renew: Duration = Duration::ZERO, "Watchdog interval", in Duration::ZERO..=secs(60);
         /// When the lock server writes to disk: with each change, once per second, or when the operating
         /// system does.
-        fsync: Fsync = Fsync::Always, "Writes to disk";
-        /// How many replicas the lock server has. They get its data late.
+        fsync: Fsync = Fsync::Always, "Sync to disk (fsync)";
+        /// How many replicas the lock server has. Replication is asynchronous.
         replicas: u16 = 0, "Replicas of the lock server", in 0..=1;
-        /// How long a replica does not hear from the lock server before it takes over.
-        failover: Duration = secs(1), "Fail-over after", in ms(10)..=secs(60);
+        /// How long the lock server must be silent before a replica takes over.
+        failover: Duration = secs(1), "Failover timeout", in ms(10)..=secs(60);
     }
     safeguards {
         /// Without the storage's check, a worker whose lock has expired overwrites the value of the
@@ -77,8 +77,8 @@ params! {
         owner_check = "owner-check", "Owner check", breaks "own-release";
         /// If a worker reads the key, compares its token and then deletes the key, another may have set it
         /// in between.
-        atomic_release = "atomic-release", "Release in one script", breaks "own-release";
-        /// A server that has lost its latest data gives the same fencing token again, unless it leaves out
+        atomic_release = "atomic-release", "Atomic release", breaks "own-release";
+        /// A server that has lost its latest data issues the same fencing token again, unless it skips
         /// some numbers.
         token_gap = "token-gap", "Gap in the fencing tokens", breaks "no-lost-update";
     }
@@ -87,7 +87,7 @@ params! {
 choices! {
     /// When the lock server writes its data to disk: `appendfsync` in Redis.
     pub enum Fsync {
-        /// Before each answer.
+        /// Before each response.
         Always = "always";
         /// Once per second.
         EverySecond = "everysec";
@@ -159,7 +159,7 @@ kinds! {
         /// The storage has answered a read, or accepted a write.
         Message::ReadResponse(_, Some(_)) | Message::WriteResponse(_, true) =>
             Response, HollowSquare, Good;
-        /// The storage refuses a request, because it has seen a higher fencing token.
+        /// The storage rejects a request, because it has seen a higher fencing token.
         Message::ReadResponse(_, None) | Message::WriteResponse(_, false) => Stale, BarredRing, Bad;
         /// A worker reads whose lock it is, before it deletes the key.
         Message::Get(_) => Get = "GET", Wedge, Quiet;
@@ -169,7 +169,7 @@ kinds! {
         Message::Delete(_) => Delete = "DEL", Wedge, Quiet;
         /// A worker's watchdog extends the lock, if the key still has the worker's token.
         Message::Renew(_) => Renew = "PEXPIRE if mine", Wedge, Good;
-        /// The lock server sends its data to its replica, and does not wait for an answer.
+        /// The lock server sends its data to its replica, and does not wait for a response.
         Message::Replicate(..) => Replicate, Dot, Quiet;
     }
 }
@@ -180,7 +180,7 @@ timers! {
         Expiry = "time to live", ring;
         /// The rest is over, or the lock may be free again.
         Rest = "rest";
-        /// A request was not answered.
+        /// A request has timed out.
         Request = "request timeout";
         /// The work is done.
         Work = "work", ring;
@@ -234,9 +234,9 @@ const INFO: Info = Info {
     id: "redis-lock",
     name: "Redis lock with fencing",
     family: "Leader election and coordination",
-    summary: "A lock that expires by itself usually keeps workers apart, and fencing tokens protect the data when it does not.",
+    summary: "A lock with a TTL usually keeps workers apart, and fencing tokens protect the data when it does not.",
     question: "Can two workers hold one lock?",
-    terms: "Redlock, SETNX, zombie, distributed lock, mutex, mutual exclusion, GC pause, lock expiry",
+    terms: "Redlock, SETNX, zombie, distributed lock, mutex, mutual exclusion, GC pause, process pause, lock expiry, TTL, lost update, Redisson, watchdog, Redis failover",
     doc: pattern::doc!("doc.md"),
     trial: "pattern redis-lock ttl=700ms work=200ms rest=20..200ms retry=50ms block_timeout=1s renew=200ms \
             fsync=everysec replicas=1 failover=300ms",
@@ -255,12 +255,12 @@ const INFO: Info = Info {
     charts: charts! {
         /// Does the lock exclude other workers? If there is more than one, fencing tokens protect
         /// the counter.
-        "Workers that believe to hold the lock": Lines, every ms(100) => {
+        "Workers that believe they hold the lock": Lines, every ms(100) => {
             "workers", Trying, level Metric::Inside;
         }
         /// Was an update lost? Then the counter is lower than the number of acknowledged
         /// increments.
-        "Increments done, and the counter": Lines, every ms(100) => {
+        "Acknowledged increments and the counter": Lines, every ms(100) => {
             "done", Good, level Metric::Done;
             "counter", Leading, level Metric::Counter;
         }
@@ -408,7 +408,7 @@ impl Pattern for RedisLock {
             Message::Read(token, fence) => (format!("with {fence}"), token),
             Message::Write(token, fence, value) => (format!("{value} with {fence}"), token),
             Message::ReadResponse(token, Some(value)) => (value.to_string(), token),
-            Message::WriteResponse(token, true) => ("taken".into(), token),
+            Message::WriteResponse(token, true) => ("accepted".into(), token),
             Message::SetResponse(token, None)
             | Message::ReadResponse(token, None)
             | Message::WriteResponse(token, false) => (String::new(), token),

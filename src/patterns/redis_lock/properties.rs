@@ -44,7 +44,7 @@ properties! {
                 || matches!(written, Some(Message::Write(_, fence, _)) if last > 0 && fence != last)
         });
 
-    /// A lock is deleted by its holder only
+    /// Safe release: only its holder deletes a lock
     "own-release"
         from "Redis: Distributed Locks, Correct Implementation with a Single Instance":
         always(own_release)
@@ -52,7 +52,7 @@ properties! {
             all.received(Kind::Release) || all.received(Kind::Delete)
         });
 
-    /// A lock that no watchdog renews is released or expires
+    /// Deadlock freedom: a lock that no watchdog renews is released or expires
     "lock-freed" from "Redis: Distributed Locks, Liveness property A":
         each(held, not_freed, freed_within, overhang)
         .despite(|_, _, all| all.has_only_crashes());

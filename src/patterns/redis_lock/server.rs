@@ -15,7 +15,7 @@ states! {
     pub enum State {
         Free: Quiet at (20, 75);
         Held: Leading at (80, 75);
-        /// Another server gives the lock away, and this one gets a copy of its data.
+        /// Another server grants the lock, and this one gets a copy of its data.
         Replica: Quiet at (50, 15);
     }
     moves {
@@ -129,7 +129,7 @@ impl Server {
             }
             Timer::Replicate => self.replicate(ctx),
             Timer::Silence => {
-                ctx.cx.note("takes over: it does not hear from the master");
+                ctx.cx.note("takes over: the master is silent");
                 ctx.disk.epoch += 1;
                 self.skip_tokens(ctx, UNHEARD);
                 self.lead(ctx);

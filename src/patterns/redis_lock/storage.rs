@@ -67,7 +67,7 @@ impl Storage {
     /// Shows the counter and the writes.
     pub fn show(&self, it: &RedisLock, disk: &Disk, view: &mut NodeView) {
         disk.show(it, view);
-        view.field("requests refused", self.refused);
+        view.field("requests rejected", self.refused);
     }
 }
 
@@ -75,7 +75,7 @@ impl Disk {
     /// Shows the counter and the writes.
     pub fn show(&self, it: &RedisLock, view: &mut NodeView) {
         view.field("counter", self.counter);
-        view.field("increments taken", self.writes.count);
+        view.field("increments accepted", self.writes.count);
         view.field("highest fencing token seen", self.writes.newest);
         view.badge(self.counter, format_args!("the counter is {}", self.counter));
         let write = |(fence, (token, value)): &(Fence, (Token, u32))| {

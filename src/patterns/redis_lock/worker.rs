@@ -20,12 +20,12 @@ states! {
         Releasing: Quiet at (32, 88);
     }
     moves {
-        Resting -> Acquiring: "wants";
+        Resting -> Acquiring: "needs the lock";
         Acquiring -> Resting: "nil"; Acquiring -> Reading: "OK";
         Reading -> Working: "value"; Reading -> Releasing: "stale";
         Working -> Writing: "done";
-        Writing -> Releasing: "taken or stale";
-        Releasing -> Resting: "answer";
+        Writing -> Releasing: "accepted or stale";
+        Releasing -> Resting: "response";
     }
 }
 
@@ -36,7 +36,7 @@ pub struct Worker {
     pub(super) stage: Stage,
     /// The token of its attempt, which is part of every request.
     pub(super) token: Token,
-    /// The span during which it believes to hold the lock.
+    /// The span during which it believes it holds the lock.
     inside: Option<SpanId>,
     /// Since when it waits for a lock that another worker has.
     pub(super) waits: Option<Time>,
@@ -53,7 +53,7 @@ pub enum Stage {
     Resting,
     /// It has asked for the lock.
     Acquiring,
-    /// It believes to hold the lock, and reads the counter.
+    /// It believes it holds the lock, and reads the counter.
     Reading(Fence),
     /// It works with the value that it has read.
     Working(Fence, u32),
@@ -85,7 +85,7 @@ impl Stage {
         }
     }
 
-    /// Whether the worker believes to hold the lock.
+    /// Whether the worker believes it holds the lock.
     pub fn is_inside(self) -> bool {
         match self {
             Stage::Reading(_) | Stage::Working(..) | Stage::Writing(..) => true,
@@ -221,7 +221,7 @@ impl Worker {
         }
     }
 
-    /// The watchdog: extends the lock, as long as the worker believes to hold it.
+    /// The watchdog: extends the lock, as long as the worker believes it holds it.
     fn renew(&self, ctx: &mut Context) {
         if self.stage.is_inside() {
             ctx.cx.send(self.server, Message::Renew(self.token));
@@ -238,7 +238,7 @@ impl Worker {
         }
         ctx.cx.measure(Metric::Inside, 0);
         if how == Tone::Bad {
-            ctx.cx.note("is refused: somebody has had the lock since");
+            ctx.cx.note("is fenced off: another worker has held the lock since");
         }
         self.request(ctx);
     }
@@ -275,19 +275,20 @@ impl Worker {
         ctx.cx.set_timer(Timer::Request, ctx.rules.request_timeout);
     }
 
-    /// Shows whether it believes to hold the lock, and what it has done.
+    /// Shows whether it believes it holds the lock, and what it has done.
     pub fn show(&self, it: &RedisLock, disk: &Disk, view: &mut NodeView) {
         disk.show(view);
         match self.stage {
             Stage::Reading(fence) | Stage::Working(fence, _) | Stage::Writing(fence, _) => {
-                let meaning = format_args!("believes to hold the lock, with fencing token {fence}");
-                view.badge(format_args!("f {}", RedisLock::short(fence)), meaning);
+                let meaning =
+                    format_args!("believes it holds the lock, with fencing token {fence}");
+                view.badge(format_args!("#{}", RedisLock::short(fence)), meaning);
                 view.field("fencing token", fence);
             }
             Stage::Resting | Stage::Acquiring | Stage::Releasing => {}
         }
         if let Stage::Working(_, value) = self.stage {
-            view.field("has read", value);
+            view.field("value read", value);
         }
         view.field("token", self.token.text(it));
     }

@@ -41,27 +41,27 @@ params! {
         /// How many clients want the lock.
         clients: u16 = 2, "Clients", in 1..=5;
         /// How long a master keeps a key that is not deleted.
-        ttl: Duration = secs(2), "Time to live", in ms(10)..=secs(600);
-        /// By which share of the time to live the clocks may differ meanwhile.
+        ttl: Duration = secs(2), "Time to live (TTL)", in ms(10)..=secs(600);
+        /// How far clocks may drift apart, as a share of the TTL.
         drift: Ppm = percent(1), "Clock drift factor";
-        /// Which clock of a master says that a key has expired.
+        /// The clock by which a master expires its key.
         clock: Clock = Clock::Wall, "Clock for expiry";
-        /// How long a client waits for answers before it gives up an attempt.
-        answer_timeout: Duration = ms(100), "Answer timeout", in ms(1)..=secs(60);
-        /// How long a client waits after a failed attempt: random, so that it does not meet the same others.
-        retry: (Duration, Duration) = (ms(50), ms(250)), "Retry after", in ms(1)..=secs(60);
+        /// How long a client waits for responses before it abandons an attempt.
+        answer_timeout: Duration = ms(100), "Response timeout", in ms(1)..=secs(60);
+        /// How long a client waits after a failed attempt. It is random, so that clients do not collide again.
+        retry: (Duration, Duration) = (ms(50), ms(250)), "Retry delay", in ms(1)..=secs(60);
         /// How long a client works once it has the lock.
         work: Duration = ms(600), "Work", in ms(1)..=secs(60);
-        /// How often each client has something to do; with 0ms, only when it is asked.
-        every: Duration = secs(2), "Work every", in Duration::ZERO..=secs(60);
+        /// How often each client has work to do; with 0ms, only on request.
+        every: Duration = secs(2), "Work interval", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// Without a majority the first master that agrees is enough, and another client finds another one.
         majority = "majority", "Majority", breaks "one-holder";
-        /// A client that counts the time to live from the answers, and not from its request, works on after
+        /// A client that counts the TTL from the responses instead of its request keeps working after
         /// its keys have expired.
         validity = "validity-time", "Validity time", breaks "one-holder";
-        /// A master that comes back without its keys, and answers at once, gives a second client its vote.
+        /// A master that restarts without its keys and responds immediately can vote for a second client.
         delayed_restart = "delayed-restart", "Delayed restart", breaks "one-holder";
     }
 }
@@ -113,7 +113,7 @@ states! {
         Free: Quiet at (20, 70);
         /// The key has the token of a client.
         Locked: Leading at (80, 70);
-        /// Has lost its keys in a crash, and answers nobody until they would have expired.
+        /// Has lost its keys in a crash, and stays silent until they would have expired.
         Waiting: Bad at (50, 15);
     }
     moves {
@@ -131,12 +131,12 @@ states! {
         Acquiring: Trying at (50, 14);
         /// Waits before it tries again.
         Delayed: Quiet at (50, 86);
-        /// Believes to hold the lock.
+        /// Believes it holds the lock.
         Holder: Leading at (88, 50);
     }
     moves {
         Idle -> Acquiring: "work";
-        Acquiring -> Holder: "majority"; Acquiring -> Delayed: "too few";
+        Acquiring -> Holder: "majority"; Acquiring -> Delayed: "no majority";
         Delayed -> Acquiring: "random delay";
         Holder -> Idle: "done or expired";
     }
@@ -167,9 +167,9 @@ const INFO: Info = Info {
     id: "redlock",
     name: "Redlock",
     family: "Leader election and coordination",
-    summary: "A client holds the lock if most of several independent Redis masters have its key.",
+    summary: "A client holds the lock if a majority of several independent Redis masters has its key.",
     question: "Can a clock give two clients the lock?",
-    terms: "Redis, distributed lock, Kleppmann, antirez, Redisson, clock jump, GC pause, quorum",
+    terms: "Redis, distributed lock, Kleppmann, antirez, Redisson, clock jump, GC pause, process pause, NTP, monotonic clock, quorum",
     doc: pattern::doc!("doc.md"),
     trial: "pattern redlock masters=3 ttl=300ms answer_timeout=250ms work=240ms every=400ms",
     workload: "every=0ms",
@@ -181,8 +181,8 @@ const INFO: Info = Info {
     metrics: Metric::ALL,
     telling: StoryPanel::Chart(0),
     charts: charts! {
-        /// Does the lock keep the clients apart? Two holders are what it is to prevent.
-        "Clients that believe to hold the lock": Lines, every ms(100) => {
+        /// Does the lock keep the clients apart? There should never be two holders.
+        "Clients that believe they hold the lock": Lines, every ms(100) => {
             "holders", Leading, level Metric::Holders;
         }
     },
@@ -208,7 +208,7 @@ pub enum Stage {
     Acquiring(Time, NodeSet, NodeSet),
     /// It waits before it tries again.
     Delayed,
-    /// It believes to hold the lock until this time; who has agreed.
+    /// It believes it holds the lock until this time; who has agreed.
     Holder(Time, NodeSet),
 }
 
@@ -302,7 +302,7 @@ impl Pattern for Redlock {
                 if let Stage::Holder(until, _) = *stage
                     && until <= cx.monotonic()
                 {
-                    cx.note("stops: its lock is not valid any more");
+                    cx.note("stops: its validity time is over");
                 }
                 *stage = Stage::Idle;
                 cx.measure(Metric::Holders, 0);
@@ -450,7 +450,7 @@ impl Redlock {
         let now = cx.monotonic();
         let until = if self.validity { since } else { now } + self.ttl - self.margin();
         if until <= now {
-            cx.note("gives up: the answers have taken too long");
+            cx.note("gives up: the responses came too late");
             return self.fail(stage, attempts, cx);
         }
         *stage = Stage::Holder(until, agreed);

@@ -45,30 +45,30 @@ params! {
         clients: u16 = 2, "Clients", in 1..=4;
         /// How often the registry checks each instance.
         check_interval: Duration = secs(10), "Check interval", in ms(20)..=secs(60);
-        /// How long the registry waits for the answer to a check.
+        /// How long the registry waits for the response to a health check.
         check_timeout: Duration = secs(5), "Check timeout", in ms(10)..=secs(60);
         /// How long an instance fails its checks before the registry forgets it.
         deregister_after: Duration = secs(30), "Deregister after", in ms(10)..=secs(600);
-        /// How often copies of the list are renewed, except in DNS caches. After three times this, they are too old.
-        refresh: Duration = secs(2), "Refresh", in ms(10)..=secs(60);
-        /// How long a DNS cache uses an answer.
-        ttl: Duration = secs(30), "Time to live", in ms(10)..=secs(600);
-        /// How long a client waits for the answer to a call.
+        /// How often copies of the list are refreshed, except in DNS caches. They expire after three times as long.
+        refresh: Duration = secs(2), "Refresh interval", in ms(10)..=secs(60);
+        /// How long a DNS cache keeps a response.
+        ttl: Duration = secs(30), "DNS time to live (TTL)", in ms(10)..=secs(600);
+        /// How long a client waits for the response to a call.
         call_timeout: Duration = ms(500), "Call timeout", in ms(5)..=secs(60);
         /// How often each client calls the service; with 0ms, only on request.
-        every: Duration = secs(1), "A call every", in Duration::ZERO..=secs(60);
+        every: Duration = secs(1), "Call interval", in Duration::ZERO..=secs(60);
     }
     safeguards {
-        /// A crashed instance cannot deregister, so it stays on the list for ever.
+        /// A crashed instance cannot deregister, so it stays on the list forever.
         health_check = "health-check", "Health checks", breaks "dead-instance";
-        /// Whoever cannot reach the registry calls the same instances for ever, and so does a DNS cache that ignores
+        /// Whoever cannot reach the registry calls the same instances forever, and so does a DNS cache that ignores
         /// the time to live.
         expiry = "expiry", "Copies of the list expire", breaks "old-list";
-        /// An instance that gives the name of its service deregisters nobody, and is called after it has stopped.
+        /// An instance that deregisters under the name of its service stays on the list, and is called after it has stopped.
         own_id = "own-id", "Deregisters under its own id", breaks "stopped-instance";
         /// An instance that stops as soon as it is off the list is still called by those with older copies.
-        drains = "drain", "Serves until old lists are gone", breaks "stopped-instance";
-        /// An instance that the registry has forgotten stays away, although it works.
+        drains = "drain", "Draining", breaks "stopped-instance";
+        /// An instance that the registry has evicted stays off the list, although it works.
         registers_again = "register-again", "Registers again", breaks "all-listed";
     }
 }
@@ -109,7 +109,7 @@ messages! {
         Check(Time) = "GET /health", Dot, Quiet;
         /// The instance works.
         Healthy(Time) = "200 OK", Dot, Good;
-        /// Somebody needs the list of instances, and says when they ask.
+        /// A client or a proxy asks for the list of instances, and says when it asked.
         Query(Time), Wedge, Trying;
         /// The registry sends the instances that have passed their last check.
         Instances { asked: Time, revision: u32, listed: NodeSet }, Dart, Leading;
@@ -154,7 +154,7 @@ states! {
     }
     moves {
         NoInstances -> Ready: "list";
-        Ready -> NoInstances: "list too old or empty";
+        Ready -> NoInstances: "list expired or empty";
     }
 }
 
@@ -163,12 +163,12 @@ states! {
     pub enum Calling {
         Idle: Quiet at (15, 50);
         Waiting: Trying at (50, 20);
-        /// Nobody has answered its last call.
+        /// Its last call got no response.
         Failed: Bad at (85, 50);
     }
     moves {
-        Idle -> Waiting: "call"; Waiting -> Idle: "answer";
-        Waiting -> Failed: "no answer"; Failed -> Waiting: "call";
+        Idle -> Waiting: "call"; Waiting -> Idle: "response";
+        Waiting -> Failed: "timeout"; Failed -> Waiting: "call";
     }
 }
 
@@ -221,9 +221,9 @@ const INFO: Info = Info {
     id: "service-discovery",
     name: "Service discovery",
     family: "Scalability and discovery",
-    summary: "Clients find the running instances of a service in a registry, and work with copies of its list.",
+    summary: "Clients find the running instances of a service in a registry, and cache its list.",
     question: "Who still calls a dead instance?",
-    terms: "registry, health check, Consul, Eureka, Kubernetes, DNS, TTL, sidecar, service mesh, Envoy, load balancer, graceful shutdown",
+    terms: "registry, health check, Consul, Eureka, Kubernetes, DNS, TTL, sidecar, service mesh, Envoy, load balancer, graceful shutdown, connection draining, stale endpoints, rolling deployment, 502 during deploy",
     doc: pattern::doc!("doc.md"),
     trial: "\
 pattern service-discovery check_interval=200ms check_timeout=100ms deregister_after=500ms refresh=50ms call_timeout=50ms every=50ms
@@ -249,7 +249,7 @@ at 1s input i0 stop",
     charts: charts! {
         /// How many calls fail? Their clients do not know yet which instances run.
         "Calls per second": Bars, every secs(1) => {
-            "answered", Good, count Metric::Answered;
+            "succeeded", Good, count Metric::Answered;
             "failed", Bad, count Metric::Failed;
         }
         /// How long is a crashed instance on the list? The registry has to wait for the next check.
@@ -468,7 +468,7 @@ impl Pattern for ServiceDiscovery {
             Node::Instance(instance) => instance.on_input(ctx, *input),
             Node::Client(Calling::Waiting, it) => {
                 it.expire_cache(ctx);
-                ctx.cx.note("waits for the answer to its last call");
+                ctx.cx.note("is still waiting for the response to its last call");
             }
             Node::Client(state, it) => {
                 it.expire_cache(ctx);

@@ -13,13 +13,13 @@ use pattern::prelude::*;
 properties! {
     pub const PROPERTIES: [Property<ServiceDiscovery>];
 
-    /// No call goes to an instance that left the list longer ago than copies of it are used
+    /// Bounded staleness: no call uses a copy of the list that should have expired
     "old-list" from "RFC 1035, 3.2.1: time to live": always(old_list)
         .subject("no call was made after an instance had been off the list for that long", |it, audit, cluster, id| {
             is_call_after(cluster, id, &audit.unlisted, it.staleness())
         });
 
-    /// No call goes to an instance whose crash the health checks should have shown
+    /// No call goes to an instance whose crash the health checks should have detected
     "dead-instance" from "Consul: health checks": always(dead_instance)
         .subject("no call was made after an instance had been down for that long", |it, audit, cluster, id| {
             is_call_after(cluster, id, &audit.crashed, detection(it))
@@ -42,7 +42,7 @@ properties! {
         .subject("no call was made while an instance was down", |_, audit, cluster, id| {
             !called(cluster, id).is_empty() && !audit.crashed.is_empty()
         }),
-        limitation "the next check notices a crash, and copies of the list are renewed later still";
+        limitation "only the next health check detects a crash, and copies of the list are refreshed later still";
 
     /// Calls succeed while the registry and an instance can be reached
     "calls-succeed" from "Richardson 2018, Microservices Patterns, 3.2.4":
@@ -174,7 +174,7 @@ fn unlisted(_: &ServiceDiscovery, audit: &Audit, cluster: &Nodes) -> Vec<(NodeId
 }
 
 fn awaited(_: &ServiceDiscovery, cluster: &Nodes, (instance, _): (NodeId, Time)) -> String {
-    format!("{} serves, and the registry does not list it", cluster.name(instance))
+    format!("{} is serving, but the registry does not list it", cluster.name(instance))
 }
 
 /// A forgotten instance registers again when it has missed two checks.

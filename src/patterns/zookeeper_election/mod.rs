@@ -45,9 +45,9 @@ params! {
     }
     safeguards {
         /// If all candidates watch the leader's znode, each change of the leader wakes all of them.
-        watches_predecessor = "watch-predecessor", "Watch on the predecessor", breaks "one-notified";
-        /// The znode before its own may have gone although an earlier one still leads.
-        looks_again = "look-again", "Look at all znodes again", breaks "lowest-leads";
+        watches_predecessor = "watch-predecessor", "Watch the predecessor", breaks "one-notified";
+        /// A candidate's predecessor can be deleted while a lower znode still leads.
+        looks_again = "look-again", "Recheck after a watch", breaks "lowest-leads";
     }
 }
 
@@ -151,7 +151,7 @@ kinds! {
         Message::Server(Replication::RequestVote { .. }) => RequestVote, Wedge, Trying;
         /// A server votes for another one, and for no second one in this term.
         Message::Server(Replication::Vote { .. }) => Vote, Ring, Good;
-        /// The leading server has no changes for the others, and tells them that it is there.
+        /// The leading server has no changes to send, and tells the others that it is alive.
         Message::Server(Replication::Append { log, .. }) if log.is_empty() =>
             Heartbeat, Dot, Quiet;
         /// The leading server sends changes to the others. They count once a majority has them.
@@ -180,7 +180,7 @@ states! {
     moves {
         Joining -> Looking: "created";
         Looking -> Watching: "not lowest"; Looking -> Leader: "lowest"; Looking -> Joining: "expired";
-        Watching -> Looking: "deleted"; Watching -> Joining: "expired"; Watching -> Leader: "not looked";
+        Watching -> Looking: "deleted"; Watching -> Joining: "expired"; Watching -> Leader: "no recheck";
         Leader -> Joining: "expired";
     }
 }
@@ -201,7 +201,7 @@ roles! {
 
 inputs! {
     pub enum Input {
-        /// Lets the candidate close its session. It begins another one after a session timeout.
+        /// Lets the candidate close its session. It opens another after one session timeout.
         Leave = "leave", for CANDIDATE;
     }
 }
@@ -210,9 +210,9 @@ const INFO: Info = Info {
     id: "zookeeper-election",
     name: "ZooKeeper election",
     family: "Leader election and coordination",
-    summary: "The lowest znode leads, and each candidate watches the one before it.",
-    question: "Who is told that the leader has gone?",
-    terms: "ephemeral sequential node, watch, herd effect, session expired, Curator, LeaderLatch, Zab",
+    summary: "The candidate with the lowest znode is the leader, and each of the others watches its predecessor.",
+    question: "Who is notified when the leader fails?",
+    terms: "ephemeral sequential node, watch, herd effect, session expired, Curator, LeaderLatch, Zab, znode, thundering herd, leader election, failover",
     doc: pattern::doc!("doc.md"),
     trial: "pattern zookeeper-election session_timeout=800ms tick=40ms",
     miniature: "pattern zookeeper-election candidates=2 servers=1",
@@ -225,11 +225,11 @@ const INFO: Info = Info {
     metrics: Metric::ALL,
     charts: charts! {
         /// Is there one leader? None is an outage, and two may do the same work twice.
-        "Candidates that believe to lead": Lines, every ms(100) => {
+        "Candidates that believe they are the leader": Lines, every ms(100) => {
             "leaders", Leading, level Metric::Leaders;
         }
         /// How many candidates does a change wake? More than one is a herd.
-        "Watches that fire, per 100 ms": Bars, every ms(100) => {
+        "Watches fired per 100 ms": Bars, every ms(100) => {
             "notified", Bad, sent Kind::Deleted;
         }
     },
@@ -392,7 +392,7 @@ impl Pattern for ZookeeperElection {
                 if *state == Electing::Watching {
                     view.field("watches znode", watched);
                 }
-                view.field("counts on its session until", connection.until);
+                view.field("relies on its session until", connection.until);
             }
         }
         view

@@ -112,7 +112,7 @@ fn lowest_leads(
     match (leads_with(cluster, id), lowest.state) {
         (Some(own), (lower, Some(owner))) if lower < own => {
             let (name, other) = (cluster.name(id), cluster.name(owner));
-            let reason = format!("{name} leads with znode {own}, and {other} has znode {lower}");
+            let reason = format!("{name} leads with znode {own}, but {other} has znode {lower}");
             cluster.violation_since(reason, lowest.since)
         }
         _ => Ok(()),
@@ -130,7 +130,7 @@ fn stops_in_time(
     let Some(own) = leads_with(cluster, id).filter(|own| *own < lowest.state.0) else {
         return Ok(());
     };
-    let reason = format!("{} still leads, and its znode {own} is deleted", cluster.name(id));
+    let reason = format!("{} still leads, but its znode {own} is deleted", cluster.name(id));
     cluster.violation_since(reason, lowest.since)
 }
 
@@ -146,7 +146,7 @@ fn vacant(_: &ZookeeperElection, audit: &Audit, cluster: &Cluster) -> Option<Opt
 
 fn awaited(it: &ZookeeperElection, cluster: &Cluster, owner: Option<NodeId>) -> String {
     match owner {
-        Some(owner) => format!("{} has the lowest znode, and does not lead", cluster.name(owner)),
+        Some(owner) => format!("{} has the lowest znode, but does not lead", cluster.name(owner)),
         None => {
             cluster.ids().skip(it.servers.into()).for_each(|id| cluster.blame(id));
             "no candidate has a znode".into()

@@ -307,6 +307,22 @@ fn operations(sim: &dyn Sim) -> ([u64; 4], Vec<u64>) {
     (counts, latencies)
 }
 
+/// The title of a metric for people. Its `what` stays as programs know it.
+#[doc(hidden)]
+pub fn title(what: &str) -> String {
+    if let Some(level) = what.strip_prefix("Most ").and_then(|it| it.strip_suffix(" at once")) {
+        return format!("{}, peak", capital(level));
+    }
+    let title = match what {
+        "Operations done" => "Operations succeeded",
+        "Operations refused" => "Operations failed",
+        "Operations given up" => "Operations with unknown outcome",
+        "Operations open" => "Operations pending",
+        other => other,
+    };
+    title.into()
+}
+
 fn capital(words: &str) -> String {
     let mut chars = words.chars();
     let first = chars.next().map(|c| c.to_ascii_uppercase().to_string()).unwrap_or_default();

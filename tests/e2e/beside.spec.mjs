@@ -124,7 +124,7 @@ test("another pattern runs with the same faults, with the keyboard only", async 
   await expect(left(page).locator('[data-node="k0"]')).toHaveAttribute("data-status", "down");
   await expect(page.locator("#parted")).toContainText("First different outcome at");
   const figures = page.locator("#figures");
-  await expect(figures.getByRole("row", { name: /^Operations done/ })).toBeVisible();
+  await expect(figures.getByRole("row", { name: /^Operations succeeded/ })).toBeVisible();
   const { now } = await moment(page);
   await page.locator("#timeline").focus();
   await page.keyboard.press("ArrowRight");

@@ -12,6 +12,7 @@ use ::run::assessment::PropertyResult;
 use compare::long_run::{self, SeedReport};
 use compare::spread::{self, FinalStatus, SeedRun, Spread, Tally};
 use compare::statistics::Unit;
+use compare::statistics::title;
 use export::json;
 use kernel::ids::Seed;
 use kernel::time::Duration;
@@ -126,12 +127,12 @@ fn with_seed<T>(
 }
 
 fn print(runs: &[SeedRun], spreads: &[Spread], out: &mut dyn Write) -> io::Result<()> {
-    let width = spreads.iter().map(|it| it.what.chars().count()).max().unwrap_or(0);
+    let width = spreads.iter().map(|it| title(&it.what).chars().count()).max().unwrap_or(0);
     write!(out, "{:width$}", format!("{} runs", runs.len()))?;
     let columns = ["mean", "10 %", "90 %", "lowest", "highest"];
     columns.iter().try_for_each(|it| write!(out, " {it:>11}"))?;
     for it in spreads {
-        write!(out, "\n{:width$} {:>11}", it.what, format_mean(it))?;
+        write!(out, "\n{:width$} {:>11}", title(&it.what), format_mean(it))?;
         let values = it.band.iter().chain(&it.extremes);
         values
             .map(|value| format_value(*value, it.unit))

@@ -5,6 +5,7 @@ use std::io::{self, Write};
 use super::{ComparedRun, Differences, LETTERS, letter};
 use crate::report;
 use compare::statistics::Unit;
+use compare::statistics::title;
 use compare::{AnswerDifference, Cause, Divergence, NodeDivergence, Side};
 use kernel::time::Duration;
 use pattern::labels::Labels;
@@ -145,12 +146,12 @@ fn metrics(diff: &Differences, out: &mut dyn Write) -> io::Result<()> {
     if metrics.is_empty() {
         return Ok(());
     }
-    let width = metrics.iter().map(|it| it.what.chars().count()).max().unwrap_or(0);
+    let width = metrics.iter().map(|it| title(&it.what).chars().count()).max().unwrap_or(0);
     writeln!(out, "\nStatistics up to {}\n  {:width$} {:>12} {:>12}", diff.until, "", "A", "B")?;
     for it in metrics {
         let [a, b] =
             it.sides.map(|value| value.map_or("-".into(), |value| format_value(value, it.unit)));
-        writeln!(out, "  {:width$} {a:>12} {b:>12}", it.what)?;
+        writeln!(out, "  {:width$} {a:>12} {b:>12}", title(&it.what))?;
     }
     Ok(())
 }

@@ -21,7 +21,7 @@ pub fn metrics(shown: &ComparisonTable) -> Html {
         let (difference, class) = difference(metric);
         html! {
             <tr key={metric.what.clone()}>
-                <th scope="row">{ &metric.what }</th>
+                <th scope="row">{ compare::statistics::title(&metric.what) }</th>
                 <td>{ left }</td><td>{ right }</td><td {class}>{ difference }</td>
             </tr>
         }

@@ -11,6 +11,7 @@ use crate::sh::{self, Result};
 
 const CODE: &str = include_str!("../templates/pattern/mod.rs");
 const BUGS: &str = include_str!("../templates/pattern/bugs.rs");
+const FIGURE: &str = include_str!("../templates/pattern/figure.rs");
 const DOCUMENT: &str = include_str!("../templates/pattern/doc.md");
 const NOTES: &str = include_str!("../templates/pattern/notes.txt");
 const GOLDEN: &str = include_str!("../templates/pattern/golden.txt");
@@ -91,6 +92,7 @@ fn write(places: &Places, id: &str, family: &str) -> Result<String> {
     for (folder, file, template) in [
         (&folder, "mod.rs", CODE),
         (&folder, "bugs.rs", BUGS),
+        (&folder, "figure.rs", FIGURE),
         (&folder, "doc.md", DOCUMENT),
         (&folder, "notes.txt", NOTES),
         (&golden, "repeated.txt", GOLDEN),

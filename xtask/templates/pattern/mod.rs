@@ -1,7 +1,7 @@
 //! Skeleton: a sender repeats each message until it is acknowledged; the receiver accepts it once.
 //!
 //! `cargo xtask new-pattern` has written this file as a start. It runs, and has a safety property
-//! with its safeguard, a progress property, a planted bug for each, three stories and a golden run.
+//! with its safeguard, a progress property, a planted bug for each, a figure, three stories and a golden run.
 //! Replace it piece by piece, and keep it running. Describe here the protocol, the paper that it
 //! follows, and the differences; cite sections where the code follows them.
 //!
@@ -10,6 +10,7 @@
 
 #[cfg(any(test, feature = "planted-bugs"))]
 mod bugs;
+mod figure;
 
 use kernel::ids::RecordId;
 use pattern::prelude::*;
@@ -85,7 +86,7 @@ const INFO: Info = Info {
     id: "skeleton",
     name: "Skeleton",
     family: "Idempotency and delivery",
-    summary: "A sender repeats each message until it is acknowledged, and the receiver takes it once.",
+    summary: "A sender repeats each message until it is acknowledged, and the receiver accepts it once.",
     question: "Can a message get lost?",
     terms: "at least once, acknowledgement, retransmission",
     doc: pattern::doc!("doc.md"),
@@ -131,6 +132,7 @@ impl Pattern for Skeleton {
     const PROPERTIES: &'static [Property<Skeleton>] = PROPERTIES;
     const SCOPES: &'static [Scope<Skeleton>] = Skeleton::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Skeleton>> = Illustration::by::<figure::Deliveries>();
 
     type Node = Node;
     type Disk = Disk;

@@ -6,10 +6,11 @@ use std::fs;
 use std::path::Path;
 
 use super::{folder, is_tested, is_variant};
-use crate::common::seeds;
+use crate::common::{seeds, stories};
 use faultline::catalogue::ALL;
 use faultline::patterns;
 use faultline::run::entry::Entry;
+use faultline::scenario::stories::attributes;
 use faultline::testing::{Check, Conformance};
 
 /// Lists the types of the patterns, in the order of the catalogue. Their variants come last.
@@ -140,4 +141,20 @@ tests! {
     workload_switch: WorkloadSwitch,
     workload_replay: WorkloadReplay,
     workload_inputs: WorkloadInputs,
+    narration: Narration,
+    figure: Figure,
+}
+
+/// The last two checks let the patterns of other programs do without these.
+#[test]
+fn every_story_has_an_id_and_every_protocol_a_figure() {
+    for entry in ALL {
+        let (id, all) = (entry.info.id, attributes(entry.info.doc));
+        assert!(all.iter().all(|it| !it.id.is_empty()), "{id}");
+        let story = &stories(entry)[0];
+        let mut sim = story.start().unwrap();
+        assert!(sim.figure().is_none(), "{id}: only runs that are drawn derive a figure");
+        sim.illustrate().unwrap();
+        assert_eq!(sim.figure().is_some(), story.architecture().is_none(), "{id}");
+    }
 }

@@ -39,3 +39,34 @@ pub fn first_cut(items: &[Item]) -> Option<&str> {
         Element::Text(_) | Element::Path(_) => None,
     })
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::drawing::{Colour, Font};
+    use crate::geometry::point;
+
+    fn item(key: &str, text: &str, x: f64) -> Item {
+        let elements = vec![Font::plain(12.0).write(text, point(0.0, 20.0), Colour::Ink).into()];
+        Item {
+            key: key.into(),
+            node: None,
+            description: String::new(),
+            at: point(x, 0.0),
+            elements,
+        }
+    }
+
+    #[test]
+    fn each_defect_is_found() {
+        let defect = |second: Item| first(&[item("a", "leader", 0.0), second], (200.0, 40.0));
+        assert_eq!(defect(item("b", "follower", 100.0)), None);
+        assert_eq!(defect(item("b", "follower", 20.0)).unwrap(), "“follower” lies over “leader”");
+        assert_eq!(defect(item("b", "follower", 180.0)).unwrap(), "“follower” is outside");
+        assert_eq!(defect(item("a", "follower", 100.0)).unwrap(), "two items have the key “a”");
+        assert_eq!(
+            first_cut(&[item("a", "leader", 0.0), item("b", "fol…er", 0.0)]),
+            Some("fol…er")
+        );
+    }
+}

@@ -107,7 +107,8 @@ pub fn stage(props: &Stage) -> Html {
                         onwheel={listen.wheel} oncontextmenu={listen.menu} onauxclick={listen.aux_click}
                         {onkeydown} {onfocusin}
                         onfocusout={props.run.reform(|_: FocusEvent| Command::Hover(None))}
-                        onpointerover={pointer::hovering(props.run)}>
+                        onpointerover={pointer::hovering(props.run)}
+                        onpointerleave={props.run.reform(|_: PointerEvent| Command::Mark(Vec::new()))}>
                         // Below everything else, which may cover it.
                         <text class="settings" x="24" y="14">{ props.settings.clone() }</text>
                         <g id={id("world")}>

@@ -13,12 +13,14 @@
 //!   n0 currentTerm 1
 //! ```
 //!
+//! The page shows a note only while its state and variables are as these facts say.
+//!
 //! For a note without facts, the check prints what the run shows, to choose from.
 
 use crate::{Conformance, Failures};
-use kernel::host::Status;
 use kernel::time::Time;
 use run::Sim;
+use scenario::facts::{find, proofs, state};
 use scenario::{Note, Scenario};
 
 /// How long before a note an event may have happened, in microseconds.
@@ -47,7 +49,7 @@ fn errors(stories: &[Scenario], facts: &str) -> Vec<String> {
             }
             for fact in facts.into_iter().filter(|it| (*it, note.at) != ("setup", Time::ZERO)) {
                 let (node, words) = fact.split_once(' ').unwrap_or((fact, ""));
-                if !shown(sim.as_mut(), node).iter().any(|line| says(line, words)) {
+                if !shown(sim.as_mut(), node).iter().any(|line| find(line, words).is_some()) {
                     errors.push(format!("“{title}”, {written}: it is not so that {fact}"));
                 }
             }
@@ -55,28 +57,6 @@ fn errors(stories: &[Scenario], facts: &str) -> Vec<String> {
     }
     errors.extend(proofs.iter().map(|it| format!("“{}” has no note “{}”", it.title, it.note)));
     errors
-}
-
-/// A note in `notes.txt`.
-struct Proof<'a> {
-    title: &'a str,
-    note: &'a str,
-    facts: Vec<&'a str>,
-}
-
-fn proofs(text: &str) -> Vec<Proof<'_>> {
-    let mut proofs: Vec<Proof> = Vec::new();
-    let mut title = "";
-    for line in text.lines().filter(|line| !line.is_empty()) {
-        if let Some(name) = line.strip_prefix("title ") {
-            title = name;
-        } else if let Some(fact) = line.strip_prefix("  ") {
-            proofs.last_mut().expect("facts are below a note").facts.push(fact);
-        } else {
-            proofs.push(Proof { title, note: line, facts: Vec::new() });
-        }
-    }
-    proofs
 }
 
 /// Everything that is shown of the nodes that a note is about or names.
@@ -98,17 +78,7 @@ fn choice(sim: &mut dyn Sim, note: &Note) -> Vec<String> {
 /// What the run shows of a node: its state and variables now, and its latest events. For the name
 /// `action`, the latest actions.
 fn shown(sim: &mut dyn Sim, name: &str) -> Vec<String> {
-    let mut lines = Vec::new();
-    if let Some(id) = sim.names().find(name) {
-        let node = sim.node(id);
-        let states = sim.info().roles[usize::from(node.role)].diagram.states;
-        lines.push(match node.status {
-            Status::Up => format!("is {}", states[usize::from(node.state)].name),
-            Status::Paused => "is paused".into(),
-            Status::Down => "is down".into(),
-        });
-        lines.extend(node.view.fields.iter().map(|it| format!("{} {}", it.name, it.value)));
-    }
+    let mut lines = state(sim, name);
     let start = Time(sim.now().0.saturating_sub(RECENT));
     let first = sim.records().partition_point(|record| record.at < start) as u32;
     for event in sim.lines(first..sim.position()) {
@@ -119,13 +89,4 @@ fn shown(sim: &mut dyn Sim, name: &str) -> Vec<String> {
         }
     }
     lines
-}
-
-/// Whether a line contains these words, and not only a part of a word or number.
-fn says(line: &str, words: &str) -> bool {
-    let inside = |it: Option<char>| it.is_some_and(char::is_alphanumeric);
-    line.match_indices(words).any(|(at, _)| {
-        let (before, after) = (&line[..at], &line[at + words.len()..]);
-        !inside(before.chars().next_back()) && !inside(after.chars().next())
-    })
 }

@@ -46,6 +46,8 @@ mod comments;
 mod differences;
 mod edit;
 mod end;
+#[doc(hidden)]
+pub mod facts;
 mod fork;
 mod header;
 mod line;

@@ -1,4 +1,4 @@
-//! Concatenates the patterns' documentation into one file, which the page fetches after its start.
+//! Concatenates the patterns' documentation and the facts of their notes into one file, which the page fetches after its start.
 //!
 //! Trunk runs this with every build; the command is in `Trunk.toml`. `src/page/core/docs.rs`
 //! reads the file.
@@ -20,6 +20,7 @@ pub fn collect(folder: &Path) -> Result<()> {
     let mut whole = built_in()?;
     if let Some((id, document)) = own_pattern::document()? {
         whole += &format!("%% {id}\n{document}");
+        whole += &own_pattern::folder().map(|it| facts(&id, &it)).unwrap_or_default();
     }
     sh::write(&folder.join(FILE), whole)
 }
@@ -41,9 +42,20 @@ fn concatenate(patterns: &Path) -> Result<String> {
         if let (Some(name), true) = (folder.file_name(), file.is_file()) {
             let id = name.to_string_lossy().replace('_', "-");
             whole += &format!("%% {id}\n{}", sh::read(&file)?);
+            whole += &facts(&id, &folder);
         }
     }
     Ok(whole)
+}
+
+/// The facts of a pattern's notes, if it has any. Of a note only its time is kept, because the page has the rest.
+fn facts(id: &str, folder: &Path) -> String {
+    let Ok(text) = fs::read_to_string(folder.join("notes.txt")) else { return String::new() };
+    let lines = text.lines().filter(|line| !line.is_empty()).map(|line| {
+        let time = line.split_once(" note ").filter(|_| line.starts_with("at "));
+        time.map_or(line, |it| it.0)
+    });
+    format!("%% {id} facts\n{}\n", lines.collect::<Vec<_>>().join("\n"))
 }
 
 #[cfg(test)]
@@ -56,6 +68,7 @@ mod tests {
         assert!(whole.starts_with("%% "), "{whole}");
         for id in ["raft", "two-phase-commit", "design", "github-2018"] {
             assert!(whole.contains(&format!("\n%% {id}\n# What it is\n")), "{id}");
+            assert!(whole.contains(&format!("\n%% {id} facts\ntitle ")), "{id}");
         }
     }
 }

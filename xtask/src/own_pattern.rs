@@ -26,6 +26,11 @@ pub fn document() -> Result<Option<(String, String)>> {
     env::var_os(VARIABLE).map(|file| document_of(&PathBuf::from(file))).transpose()
 }
 
+/// The folder of that pattern.
+pub fn folder() -> Option<PathBuf> {
+    Some(Path::new(&env::var_os(VARIABLE)?).parent()?.into())
+}
+
 fn document_of(file: &Path) -> Result<(String, String)> {
     let source = sh::read(file)?;
     let id = source.lines().find_map(|line| line.trim().strip_prefix("id: \"")?.split('"').next());

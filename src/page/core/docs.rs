@@ -2,7 +2,8 @@
 //! a tenth of the page's size and is not needed to run a cluster.
 //!
 //! `cargo xtask` generates one file: for each pattern a line with `MARK` and its id, then its
-//! document. The stories are part of the program, and so are available without this file.
+//! document, and likewise the facts of its notes. The stories are part of the program, and so are
+//! available without this file.
 
 use crate::shared::ByAddress;
 
@@ -27,6 +28,11 @@ impl Docs {
         let Docs::There(text) = self else { return None };
         let parts = text.strip_prefix(MARK)?.split("\n%% ");
         parts.filter_map(|part| part.split_once('\n')).find(|it| it.0 == id).map(|it| it.1)
+    }
+
+    /// The facts of the notes in a pattern's stories, as [`scenario::facts`] reads them.
+    pub fn facts(&self, id: &str) -> Option<&str> {
+        self.of(&format!("{id} facts"))
     }
 }
 

@@ -42,10 +42,19 @@ impl Scenario {
     pub fn settings(&self) -> Vec<String> {
         let Setup { without, params, network, .. } = &self.setup;
         let without = without.iter().map(|it| format!("without {it}"));
-        let params = params.iter().map(|(key, value)| format!("{key}={value}"));
+        let params = params.iter().map(|(key, value)| match format!("{key}={value}") {
+            off if self.switches_off(&off) => "no automatic requests".into(),
+            setting => setting,
+        });
         let network = changed(network, &versions::network(self.pattern, VERSION));
         let network = syntax::write_change(&network);
         without.chain(params).chain(network.split_whitespace().map(str::to_string)).collect()
+    }
+
+    /// Whether a setting such as `every=0ms` switches the automatic workload off.
+    #[doc(hidden)]
+    pub fn switches_off(&self, setting: &str) -> bool {
+        setting == self.pattern.info.workload && setting.ends_with("=0ms")
     }
 }
 

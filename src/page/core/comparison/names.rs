@@ -22,6 +22,10 @@ pub fn settings(panes: [&Pane; 2]) -> Vec<Difference> {
     let [left, right] = panes.map(|pane| pane.session.scenario());
     let mut all = differences(left, right);
     all.retain(|it| it.what != "pattern");
+    for Difference { what, sides } in &mut all {
+        let off = sides.iter_mut().filter(|it| left.switches_off(&format!("{what}={it}")));
+        off.for_each(|it| *it = "off".into());
+    }
     // Of two designs, only the lines that the other one lacks.
     let own = |a: &Scenario, b: &Scenario| {
         let lines = a.setup.statements.iter().filter(|it| !b.setup.statements.contains(it));

@@ -6,7 +6,8 @@ use crate::comparison::before::Before;
 use crate::comparison::divergence::{Divergence, DivergenceKind};
 use crate::model::Model;
 use crate::pane::Pane;
-use compare::{compare, visible_difference};
+use crate::session::compared::labelled;
+use compare::{VisibleDifference, compare, visible_difference};
 use kernel::time::{Duration, Time};
 
 /// The time up to which runs are compared at first. The rest is compared when the cursor gets
@@ -103,10 +104,17 @@ impl Model {
         let [mut left, mut right] = both.each_mut().map(|pane| pane.session.sim().fork());
         let one_pattern = std::ptr::eq(left.info(), right.info());
         let found = if one_pattern {
-            compare(&mut *left, &mut *right, until).map(|it| DivergenceKind::Alike(Rc::new(it)))
+            let found = compare(&mut *left, &mut *right, until);
+            found.map(|it| DivergenceKind::Alike(Rc::new(labelled(it, [&*left, &*right]))))
         } else {
             let query = left.seek(until).and_then(|()| right.seek(until));
-            query.map(|()| DivergenceKind::Apart(visible_difference(&*left, &*right)))
+            query.map(|()| {
+                let mut found = visible_difference(&*left, &*right);
+                if let Some(VisibleDifference::Answered { client, .. }) = &mut found {
+                    *client = left.labels().of_name(client).into();
+                }
+                DivergenceKind::Apart(found)
+            })
         };
         let editions = both.each_ref().map(|pane| pane.session.edition());
         let divergence =

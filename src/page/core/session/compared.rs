@@ -4,6 +4,7 @@ use crate::session::Session;
 use crate::session::runs::Run;
 use compare::{Comparison, compare};
 use kernel::time::{Duration, Time};
+use run::Sim;
 use scenario::{BranchId, shared_until};
 use std::rc::Rc;
 
@@ -33,8 +34,30 @@ impl Session {
         let ends = self.shown.until.min(scenario.until);
         let until = (shared_until(&self.shown, &scenario).min(ends) + BEYOND).min(ends);
         let mut theirs = self.runs.run(&scenario, (&self.shown, &*self.sim))?;
+        theirs.set_labels(&scenario.given_names);
         let found = compare(&mut *theirs, &mut *self.sim.fork(), until);
+        let found = found.map(|it| labelled(it, [&*theirs, &*self.sim]));
         self.runs.keep(Run { scenario, sim: theirs });
         Ok(Compared { name, until, found: found?, edition: self.edition })
     }
+}
+
+/// A comparison of two runs with the labels of their nodes instead of the names.
+pub fn labelled(mut found: Comparison, runs: [&dyn Sim; 2]) -> Comparison {
+    let labels = runs.map(|it| it.labels());
+    for (side, _, action) in &mut found.actions {
+        *action = labels[side.index()].substitute(action);
+    }
+    for node in &mut found.nodes {
+        node.node = labels[0].of_name(&node.node).into();
+        node.chain.iter_mut().for_each(|it| it.line = labels[it.side.index()].line(&it.line));
+    }
+    for divergence in
+        found.first.iter_mut().chain(found.nodes.iter_mut().map(|it| &mut it.divergence))
+    {
+        for (line, labels) in divergence.lines.iter_mut().zip(labels) {
+            *line = line.as_ref().map(|it| labels.line(it));
+        }
+    }
+    found
 }

@@ -5,6 +5,7 @@
 //! distinguish, only some are shown, and a sentence says so.
 
 pub mod cone;
+mod labels;
 mod lanes;
 mod navigation;
 mod sampling;
@@ -12,6 +13,8 @@ mod sampling;
 use std::ops::Range;
 
 use cone::{Cone, Relation, process};
+#[doc(hidden)]
+pub use labels::{Label, fitted};
 pub use lanes::Lane;
 pub use navigation::Direction;
 

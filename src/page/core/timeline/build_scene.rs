@@ -14,7 +14,7 @@ use pattern::declare::Tone;
 use std::rc::Rc;
 use view::geometry::clamp;
 use view::spacetime::cone::{Cone, event_of};
-use view::spacetime::{Diagram, Extent, Source};
+use view::spacetime::{BOTTOM, Diagram, Extent, Label, Source, TOP};
 use view::timeline::window::Window;
 use view::{text, timeline};
 
@@ -24,6 +24,12 @@ const BESIDE: f64 = 0.6;
 /// In runs with more records than this, hovering does not show the text of an event, because
 /// computing it repeats a part of the run.
 const MANY: usize = 200_000;
+
+/// The content of a message is no label if it has more characters than these.
+const LONGEST_LABEL: usize = 36;
+
+/// The height of a lane in the diagram of a race, which has room for two labels above each other.
+const RACE_LANE: f64 = 38.0;
 
 impl Pane {
     /// Computes the diagram again if that is necessary; true if it has changed.
@@ -58,7 +64,7 @@ impl Pane {
         let scene_key = SceneKey {
             edition: self.session.edition(),
             visible: close.span().0,
-            height: self.timeline_state.height(self.width),
+            height: self.diagram_height(),
             wanted: self.wanted_lane(),
             records,
             width,
@@ -76,6 +82,13 @@ impl Pane {
             self.timeline_state.scene_key = Some(scene_key);
         }
         self.light(scene_key) || fresh
+    }
+
+    /// A diagram that a story has opened takes no more of the stage than its lanes need.
+    fn diagram_height(&self) -> f64 {
+        let usual = self.timeline_state.height(self.width);
+        let needed = (self.names.0.0.len() + 1) as f64 * RACE_LANE + TOP + BOTTOM;
+        if self.timeline_state.is_borrowed { usual.min(needed) } else { usual }
     }
 
     /// The selected node, which must have a lane if there are more nodes than lanes.
@@ -115,6 +128,8 @@ impl Pane {
         let reaches = scene.diagram.reaches(self.session.sim().records(), &cone, nodes);
         let (place, text) = describe(&mut self.session, &self.names, &cone);
         let before = before(&mut self.session, &self.names, &cone);
+        let [place, text, before] =
+            [place, text, before].map(|it| self.session.frame().labels.substitute(&it));
         let after = match cone.after {
             0 => "no events follow here".to_string(),
             1 => "1 event follows".to_string(),
@@ -186,8 +201,10 @@ fn scene(
         }
     };
     let text = lacking.unwrap_or(text);
+    let states = states.collect();
     Scene {
-        states: states.collect(),
+        labels: labels(pane, &diagram),
+        states,
         names: names.collect(),
         link_faults: link_faults.filter(|(from, to)| to > from).collect(),
         width: scene_key.width,
@@ -197,6 +214,20 @@ fn scene(
         left,
         text,
     }
+}
+
+/// The labels of the arrows: the kinds of their messages, and in a race their contents where there is room.
+fn labels(pane: &mut Pane, diagram: &Diagram) -> Vec<Label> {
+    let (kinds, frame) = (pane.session.info().messages, Rc::clone(pane.session.frame()));
+    let range = if pane.timeline_state.race.is_some() { diagram.range.clone() } else { 0..0 };
+    let mut lines = None;
+    diagram.labels(|arrow| {
+        let lines = lines.get_or_insert_with(|| pane.session.sim().lines(range.clone()));
+        let line = lines.iter().find(|it| it.record.0 == arrow.sent);
+        let content = line.map(|it| frame.labels.substitute(&it.text));
+        let kind = kinds.get(usize::from(arrow.kind)).map(|it| it.name.to_string());
+        content.filter(|it| it.chars().count() <= LONGEST_LABEL).into_iter().chain(kind).collect()
+    })
 }
 
 /// Says so if a run has computed events of a time range and no longer keeps them.

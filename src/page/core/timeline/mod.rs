@@ -40,6 +40,12 @@ pub const USUAL: Duration = Duration::millis(400);
 pub struct TimelineState {
     /// Whether the space-time diagram is shown.
     pub diagram: bool,
+    /// Whether a story has opened it, and not the user. Then it is not stored, and closes with the story.
+    pub is_borrowed: bool,
+    /// The time range of the story's race.
+    pub race: Option<Window>,
+    /// Whether the timeline has no lanes although there is no diagram, as in slides.
+    pub is_slim: bool,
     /// The share of the page's height that the timeline gets with a diagram.
     pub share: f64,
     /// The visible range of the lanes; `None` for the whole run.
@@ -86,6 +92,9 @@ impl TimelineState {
         TimelineState {
             diagram: mode == "space-time",
             share: clamp(share, SHARE.0, SHARE.2),
+            is_borrowed: false,
+            race: None,
+            is_slim: false,
             part: None,
             close: Window::about(Time::ZERO, USUAL),
             scene: None,
@@ -106,7 +115,7 @@ impl TimelineState {
 
     /// The part of the run that the timeline shows.
     pub fn visible(&self) -> VisiblePart {
-        match (self.diagram, self.part) {
+        match (self.diagram || self.is_slim, self.part) {
             (true, _) => VisiblePart::Slim,
             (false, Some(part)) => VisiblePart::Range(part),
             (false, None) => VisiblePart::Whole,
@@ -121,9 +130,30 @@ impl TimelineState {
 
     /// The text to be stored.
     pub fn write(&self) -> String {
-        let mode = if self.diagram { "space-time" } else { "lanes" };
+        let mode = if self.diagram && !self.is_borrowed { "space-time" } else { "lanes" };
         let share = (self.share * 100.0).round();
         format!("{mode} {share}")
+    }
+
+    /// Shows the diagram fitted to a race, or closes the one that a story has opened; true if anything changes.
+    pub fn show_race(&mut self, race: Option<Window>) -> bool {
+        let (changes, is_own) =
+            (race.is_some() || self.is_borrowed, self.diagram && !self.is_borrowed);
+        (self.diagram, self.is_borrowed) = (is_own || race.is_some(), !is_own && race.is_some());
+        (self.race, self.close) = (race, race.unwrap_or(self.close));
+        changes
+    }
+
+    /// Whether the diagram shows the race. Then it does not follow the cursor.
+    pub fn is_fitted(&self) -> bool {
+        self.race == Some(self.close)
+    }
+
+    /// Scrolls the diagram to a time, unless it shows the race.
+    pub fn scroll_to(&mut self, now: Time, scrolled: fn(&Window, Time) -> Window) {
+        if !self.is_fitted() {
+            self.close = scrolled(&self.close, now);
+        }
     }
 
     /// Selects the event of a record.

@@ -3,8 +3,8 @@
 use kernel::ids::NodeId;
 use pattern::declare::Tone;
 use view::geometry::{Point, point};
-use view::spacetime::Diagram;
 use view::spacetime::cone::Relation;
+use view::spacetime::{Diagram, Label};
 use view::timeline::Segment;
 use view::timeline::window::Window;
 
@@ -32,6 +32,8 @@ pub struct Scene {
     pub diagram: Diagram,
     /// The computed time range.
     pub time_range: Window,
+    /// The labels of its arrows.
+    pub labels: Vec<Label>,
     /// The names of the lanes.
     pub names: Vec<String>,
     /// The states over time of each lane's node.

@@ -61,6 +61,7 @@ impl Pane {
             }
             TimelineCommand::Height(height) => {
                 let share = height / self.timeline_state.page_height.max(1.0);
+                self.timeline_state.is_borrowed = false;
                 self.timeline_state.share = clamp(share, SHARE.0, SHARE.2);
                 self.timeline_state.unsaved = true;
             }
@@ -97,7 +98,7 @@ impl Pane {
         }
         let now = self.session.now();
         if self.timeline_state.diagram {
-            self.timeline_state.close = self.timeline_state.close.following(now);
+            self.timeline_state.scroll_to(now, Window::following);
             return self.draw_diagram();
         }
         let Some(part) = self.timeline_state.part else { return false };
@@ -115,7 +116,7 @@ impl Pane {
     pub fn keep_in_sight(&mut self) {
         let now = self.session.now();
         if self.timeline_state.held.is_none() && !self.timeline_state.played {
-            self.timeline_state.close = self.timeline_state.close.showing(now);
+            self.timeline_state.scroll_to(now, Window::showing);
             self.timeline_state.part = self.timeline_state.part.map(|part| part.showing(now));
         }
         self.draw_diagram();
@@ -123,7 +124,8 @@ impl Pane {
 
     fn show_diagram(&mut self, diagram: bool) {
         self.timeline_state.diagram = diagram;
-        self.timeline_state.close = self.timeline_state.close.showing(self.session.now());
+        self.timeline_state.is_borrowed = false;
+        self.timeline_state.scroll_to(self.session.now(), Window::showing);
         self.timeline_state.unsaved = true;
     }
 
@@ -178,7 +180,8 @@ impl Pane {
     fn fit(&mut self) {
         self.timeline_state.loose = false;
         self.timeline_state.part = None;
-        self.timeline_state.close = Window::about(self.session.now(), USUAL);
+        let usual = Window::about(self.session.now(), USUAL);
+        self.timeline_state.close = self.timeline_state.race.unwrap_or(usual);
     }
 
     /// The latest time that can be visible: the scenario's end, or the end of the visible range if

@@ -150,6 +150,10 @@ impl MemoView for Picture {
                         <g>{ for diagram.events.iter().enumerate().map(|(at, it)| {
                             event(it, relation_class(highlight.map(|highlight| &highlight.events), at))
                         }) }</g>
+                        <g>{ for scene.labels.iter().map(|it| {
+                            let class = classes!("st-label", relation_class(highlight.map(|highlight| &highlight.arrows), it.arrow));
+                            html! { <text {class} x={px(it.area.centre().x)} y={px(it.area.bottom - 2.5)}>{ &it.text }</text> }
+                        }) }</g>
                         <g>{ for diagram.ticks.iter().map(|it| html! {
                             <text class="tick" x={px(it.x)} y={px(floor + 15.0)}>{ &it.label }</text>
                         }) }</g>

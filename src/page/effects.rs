@@ -40,13 +40,16 @@ impl App {
         self.services.listeners.extend(listen::listeners(run));
         self.services.listeners.extend(transfer::listeners(run));
         listen::catch_up();
-        // An embedded page shows no tools and no documentation.
+        // An embedded page shows no tools.
         if !embed::is_on() {
             self.load_lazy_chunks();
-            docs::fetch(run.reform(Command::Docs));
             docs::load_patterns_later(run.reform(|()| Command::PatternLoaded));
         }
         self.model.finish_opening();
+        // Of the documentation, it needs only the lesson and the facts of a story.
+        if !embed::is_on() || self.model.panes.iter().any(|it| it.story().is_some()) {
+            docs::fetch(self.send.run.reform(Command::Docs));
+        }
         // The panels are shown now.
         self.model.effects = settle(&mut self.model, true, false);
         self.carry_out_all();

@@ -25,6 +25,7 @@ pub mod keys;
 pub mod loading;
 pub mod long_seek;
 pub mod model;
+pub mod narration;
 pub mod notes;
 pub mod notices;
 pub mod onboarding;

@@ -37,6 +37,7 @@ pub fn update(model: &mut Model, command: Command) -> Vec<Effect> {
 /// `changed` says whether the page has to be rendered.
 pub fn settle(model: &mut Model, changed: bool, is_frame: bool) -> Vec<Effect> {
     let changed = changed | model.sync_presentation();
+    model.fit_timelines();
     if !model.playback.playing {
         model.panes.active_mut().catch_up();
     }
@@ -49,6 +50,8 @@ pub fn settle(model: &mut Model, changed: bool, is_frame: bool) -> Vec<Effect> {
     }
     let changed = changed | model.reviewer.is_some_and(|it| (it.follow)(model));
     let changed = changed | model.match_chart_scales();
+    // While the run plays, animation frames do this in their own time.
+    let changed = changed | (!(is_frame && model.playback.playing) && model.narrate());
     let seeking = model.is_seeking();
     let pane = model.panes.active();
     let moving = model.playback.playing
@@ -98,7 +101,11 @@ impl Model {
             Command::Pointer(input) => return self.point_at(input),
             Command::Frame(stamp_ms) => return self.frame(stamp_ms),
             Command::Measured(measures) => return self.measured(&measures),
-            Command::Docs(docs) => self.docs = docs,
+            Command::Docs(docs) => {
+                self.docs = docs;
+                self.narrate();
+                self.renew_slides();
+            }
             Command::Releases(list) => self.offer_releases(list.as_deref()),
             Command::FragmentChanged(fragment) => self.follow_link(&fragment),
             Command::Step if self.panes.are_two() => self.step_both(),
@@ -276,6 +283,7 @@ impl Model {
             self.playback.give_back(from, to);
             return;
         }
+        let to = self.held_for_reading((from, to), stamp_ms);
         let session = &mut self.panes.active_mut().session;
         let result = session.pass_to(to);
         // If the run cannot be computed fast enough, the next frame continues from here.
@@ -416,13 +424,13 @@ impl Model {
         self.push_history();
         self.close_menu();
         self.edit(Edit::Replace(story));
-        self.seek(Time::ZERO);
+        self.begin_story();
+    }
+
+    /// Plays the open story from its start.
+    pub fn begin_story(&mut self) {
+        self.play_from_start();
         self.panes.active_mut().fit_axis();
-        self.suit_speed();
-        if !self.browser.reduced_motion {
-            self.skip_to_first_event();
-            self.set_playing(true);
-        }
     }
 
     /// Opens a counter-example as a branch, at one of its times.

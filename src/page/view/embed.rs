@@ -35,7 +35,13 @@ impl Page<'_> {
                 { notices::notices(&self.model.notices, &self.send.run) }
                 if !failed {
                     { self.watched() }
-                    if self.model.present.is_some() { { self.deck() } } else { { self.scrubber() } }
+                    if self.model.present.is_some() {
+                        <div class="embedded-charts" inert=true>{ self.charts() }</div>
+                        { self.deck() }
+                    } else {
+                        <div class="narrations">{ for Side::BOTH.map(|it| self.caption(it)) }</div>
+                        { self.scrubber() }
+                    }
                     <p class="visually-hidden" aria-live="polite">{ self.model.announcement() }</p>
                 }
             </div>

@@ -6,6 +6,8 @@ use crate::view::stage::{self, Stage};
 use compare::Side;
 use kernel::ids::NodeId;
 use page_core::shared::{ByAddress, Declared};
+use page_core::startup::first_visit;
+use page_core::startup::opening;
 use page_core::timeline::chart::expected_height;
 use std::rc::Rc;
 use view::stage::verdict::Verdict;
@@ -19,6 +21,7 @@ pub struct StageSlots {
     pub verdicts: Vec<Verdict>,
     /// What is above and below the picture.
     pub strip: Html,
+    pub caption: Html,
     pub foot: Html,
     /// The settings that differ from the defaults.
     pub settings: String,
@@ -39,7 +42,11 @@ impl Page<'_> {
         // An embedded page whose link cannot be opened shows no other run.
         let verdicts = pane.session.verdicts();
         let stage = (!embedded || self.model.linked).then(|| {
-            self.stage_view(Side::A, StageSlots { notices, verdicts, ..StageSlots::default() })
+            let caption = self.first_caption();
+            self.stage_view(
+                Side::A,
+                StageSlots { notices, verdicts, caption, ..StageSlots::default() },
+            )
         });
         html! {
             <div class={classes!("app", embedded.then_some("embed"), self.model.panels.layout.hidden.then_some("wide"))} aria-busy="true" ref={self.refs.root.clone()}>
@@ -59,12 +66,22 @@ impl Page<'_> {
         }
     }
 
-    /// The nodes that a slide is about, or that the row under the pointer mentions.
+    /// The caption line with its final height. Only the opening scenario is known to be a story so early.
+    fn first_caption(&self) -> Html {
+        let text = opening::caption(&self.pane().session);
+        html! { <div class="narration"><div class="line"><p class="told">{ text }</p></div></div> }
+    }
+
+    /// The nodes that a slide is about, that the row under the pointer mentions, or that the caption is about.
     pub fn marked(&self, side: Side) -> &[NodeId] {
         match &self.model.present {
             Some(presentation) => presentation.about(side),
-            None if side == self.model.panes.side() => &self.model.marked,
-            None => &[],
+            None if side == self.model.panes.side() && !self.model.marked.is_empty() => {
+                &self.model.marked
+            }
+            None => {
+                self.model.panes.on(side).map_or(&[], |it| it.narration.caption.node.as_slice())
+            }
         }
     }
 
@@ -87,6 +104,7 @@ impl Page<'_> {
             notes: &pane.shown.notes,
             watched: self.model.present.is_some() || self.model.browser.embedded,
             strip: around.strip,
+            caption: around.caption,
             foot: around.foot,
             settings: around.settings,
             canvas: &self.refs.stages[side.index()],

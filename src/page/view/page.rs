@@ -115,13 +115,19 @@ impl Page<'_> {
         let run = self.send.on(side, self.model.comparison.pair.is_some()).0;
         let verdicts = pane.verdicts();
         let strip = surroundings::strip(pane, &verdicts, hint, run);
-        let foot = surroundings::foot(pane, pane.lesson(&self.model.docs), here, run);
+        let foot = surroundings::foot(pane, here, run);
+        // The stage of an embedded page is inert, so its captions are below it.
+        let caption = if self.model.browser.embedded {
+            html! {}
+        } else {
+            self.caption(side)
+        };
         let settings = surroundings::settings(pane);
         let over = over.unwrap_or_default();
         let diagram = architecture::diagram(pane, self.marked(side), self.model.designs(), run);
         self.stage_view(
             side,
-            StageSlots { notices, verdicts, strip, foot, settings, diagram, over },
+            StageSlots { notices, verdicts, strip, caption, foot, settings, diagram, over },
         )
     }
 

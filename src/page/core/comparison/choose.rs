@@ -27,12 +27,16 @@ pub fn make(session: &Session, with: &CompareWith) -> Result<SecondScenario, Str
             let mut other = titled(shown, session);
             let off = other.setup.without.contains(id);
             other.set_safeguard(id, off)?;
-            second(renamed(other, &format!("{} {id}", if off { "with" } else { "without" })))
+            second(switched(other, id, off))
         }
         CompareWith::Param(key, value) => {
             let mut other = titled(shown, session);
             other.set_param(key, value.trim())?;
-            second(renamed(other, &format!("with {key}={}", value.trim())))
+            let params = (other.pattern.params)();
+            let label = params.iter().find(|it| it.key == key).map_or(&**key, |it| it.label);
+            let is_off = other.switches_off(&format!("{key}={}", value.trim()));
+            let title = format!("{label}: {}", if is_off { "off" } else { value.trim() });
+            second(renamed(other, title))
         }
         CompareWith::Branch(branch) => {
             let document = Scenario::clone(session.document());
@@ -63,10 +67,34 @@ fn titled(mut scenario: Scenario, session: &Session) -> Scenario {
 }
 
 /// Replaces the title and the notes, which describe the run before something was changed.
-fn renamed(mut scenario: Scenario, change: &str) -> Scenario {
-    scenario.title = format!("{} {change}", scenario.pattern.info.name);
-    scenario.notes.clear();
-    scenario
+fn renamed(scenario: Scenario, title: String) -> Scenario {
+    Scenario { title, notes: Vec::new(), branches: Vec::new(), ..scenario }
+}
+
+/// Names a scenario after the safeguard that was switched.
+fn switched(scenario: Scenario, id: &str, is_on: bool) -> Scenario {
+    let guards = (scenario.pattern.safeguards)();
+    let name = guards.iter().find(|it| it.id == id).map_or(id, |it| it.name);
+    renamed(scenario, format!("{name}: {}", if is_on { "on" } else { "off" }))
+}
+
+/// A scenario with all safeguards on.
+pub fn with_safeguards(scenario: &Scenario) -> Scenario {
+    let mut whole = scenario.clone();
+    match std::mem::take(&mut whole.setup.without)[..] {
+        [id] => switched(whole, id, true),
+        _ => renamed(whole, "All safeguards on".into()),
+    }
+}
+
+/// A story with the names that the user gave to the nodes of another scenario, as far as it has them.
+pub fn with_names_of(story: &Scenario, other: &Scenario) -> Scenario {
+    let (mut story, names) = (story.clone(), story.names().unwrap_or_default());
+    if story.given_names.is_empty() {
+        story.given_names.clone_from(&other.given_names);
+        story.given_names.retain(|(name, _)| names.find(name).is_some());
+    }
+    story
 }
 
 /// Reads a link, or a scenario's text.

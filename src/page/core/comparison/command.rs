@@ -30,6 +30,8 @@ pub enum ComparisonCommand {
     Open(CompareWith),
     /// Opens a story, and next to it the same story with all safeguards on.
     Contrast(Rc<Scenario>),
+    /// Plays the shown story again, and next to it its remedy.
+    Remedy,
     /// Applies faults to both panes, or only to the active one.
     Both(bool),
     /// Moves to the first difference between the two runs.

@@ -8,12 +8,14 @@ use crate::comparison::command::{CompareWith, ComparisonCommand};
 use crate::comparison::{ClosedPane, Pair, SecondPane, choose, names, table};
 use crate::effect::Effect;
 use crate::model::Model;
+use crate::narration::script::Remedy;
 use crate::notices::Notice;
 use crate::pane::Pane;
 use crate::panels::tab::Tab;
 use crate::session::Session;
 use crate::stage::pointer::PointerInput;
 use compare::Side;
+use kernel::time::Time;
 use scenario::Scenario;
 
 impl Model {
@@ -23,6 +25,7 @@ impl Model {
             ComparisonCommand::Choose(open) => self.comparison.chooser = open.then_some(None),
             ComparisonCommand::Open(with) => self.open_beside(&with),
             ComparisonCommand::Contrast(story) => self.contrast(story),
+            ComparisonCommand::Remedy => self.run_remedy(),
             ComparisonCommand::Both(both) => {
                 self.comparison.pair.iter_mut().for_each(|pair| pair.both = both);
             }
@@ -112,20 +115,37 @@ impl Model {
 
     /// Compares a story that lacks a safeguard with the same story with all safeguards.
     fn contrast(&mut self, story: Rc<Scenario>) {
-        let mut whole = Scenario::clone(&story);
-        whole.setup.without.clear();
-        whole.branches.clear();
+        let whole = choose::with_safeguards(&story);
         self.open_story(story);
-        let playing = self.playback.playing;
-        self.set_playing(false);
-        match Session::open(whole, self.panes.active().session.now()) {
+        self.play_beside(whole);
+    }
+
+    /// Compares a story that has broken with its remedy.
+    fn run_remedy(&mut self) {
+        let pane = self.panes.active_mut();
+        let shown = pane.session.scenario();
+        let remedy = match pane.narration.script.as_ref().and_then(|it| it.remedy.as_ref()) {
+            Some(Remedy::Safeguards) => choose::with_safeguards(shown),
+            Some(Remedy::Story(story)) => choose::with_names_of(story, shown),
+            None => return,
+        };
+        pane.narration.read = Some(pane.session.document_id());
+        self.play_beside(remedy);
+        // The button is gone.
+        self.emit(Effect::Focus("play".into()));
+    }
+
+    /// Opens a scenario on the right, and plays both from the start.
+    fn play_beside(&mut self, scenario: Scenario) {
+        match Session::open(scenario, Time::ZERO) {
             Ok(session) => {
+                self.seek(Time::ZERO);
                 self.put_beside(session, true, None);
                 self.mark_user_created();
+                self.play_from_start();
             }
             Err(sentence) => self.notify(Notice::alert(sentence)),
         }
-        self.set_playing(playing);
     }
 
     /// Marks the comparison as created by the user, so that it is saved.
@@ -221,6 +241,7 @@ impl Model {
         self.follow_clock();
         self.align_ends();
         self.save_work();
+        self.show_address();
         self.emit(Effect::Frame);
     }
 

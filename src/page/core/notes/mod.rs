@@ -48,16 +48,18 @@ pub struct Notes {
 
 /// The notes that are visible at a time, while the run plays at a rate in virtual seconds per
 /// second. For each node, and for notes without a node, only the latest is shown. The latest comes
-/// first, because bubbles are placed in this order. `outdated` says which notes are.
+/// first, because bubbles are placed in this order. `outdated` says which notes are, and
+/// `is_bubble` leaves out those that are captions.
 pub fn shown(
     scenario: &Scenario,
     outdated: &[Option<Outdated>],
+    is_bubble: &dyn Fn(usize) -> bool,
     now: Time,
     rate: f64,
 ) -> Vec<NoteShown> {
     let mut shown: Vec<NoteShown> = Vec::new();
     let behind = scenario.notes.iter().enumerate().rev().filter(|(_, note)| note.at <= now);
-    for (index, note) in behind {
+    for (index, note) in behind.filter(|it| is_bubble(it.0)) {
         let lasts = now.since(note.at) <= stays(note, rate);
         if lasts && !shown.iter().any(|other| other.node == note.node) {
             let outdated = outdated.get(index).copied().flatten();
@@ -84,7 +86,7 @@ mod tests {
         let text = "faultline 1\npattern raft\nseed 1\nat 1s note n0 First\nat 1.2s note n1 Other\n\
                     at 1.4s note n0 Second\nat 1.4s note - Of the moment\nuntil 3s\n";
         let scenario = Scenario::parse(text, catalogue::loaded()).expect("a scenario");
-        shown(&scenario, &[], Time(ms * 1_000), rate).iter().map(|it| it.index).collect()
+        shown(&scenario, &[], &|_| true, Time(ms * 1_000), rate).iter().map(|it| it.index).collect()
     }
 
     #[test]

@@ -187,8 +187,9 @@ impl Pane {
             .unwrap_or_else(|| log::foremost(frame, &self.session.verdicts(), self.session.info()))
     }
 
-    /// The notes that are visible now.
+    /// The bubbles that are visible now.
     pub fn notes(&self) -> Vec<NoteShown> {
-        notes::shown(self.session.scenario(), &self.outdated, self.session.now(), self.rate)
+        let (scenario, is_bubble) = (self.session.scenario(), |it| self.narration.is_bubble(it));
+        notes::shown(scenario, &self.outdated, &is_bubble, self.session.now(), self.rate)
     }
 }

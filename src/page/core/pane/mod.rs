@@ -6,7 +6,6 @@
 mod architecture;
 pub mod drawing;
 pub mod figure;
-pub mod lesson;
 pub mod log;
 pub mod looks;
 pub mod lost;
@@ -14,6 +13,7 @@ pub mod lost;
 use crate::architecture::Diagram;
 use crate::command::Selection;
 use crate::long_seek::LongSeek;
+use crate::narration::Narration;
 use crate::notes::NoteShown;
 use crate::notes::outdated::Outdated;
 use crate::pane::lost::LostMessages;
@@ -71,6 +71,8 @@ pub struct Pane {
     pub pattern: &'static Entry,
     /// The stories of that pattern.
     pub stories: ByAddress<Vec<Rc<Scenario>>>,
+    /// The caption line.
+    pub narration: Narration,
     /// For each note, why it may no longer be true.
     pub outdated: Vec<Option<Outdated>>,
     /// Whether the title is that of a story whose run was changed.
@@ -173,6 +175,7 @@ impl Pane {
             blamed: (0, Vec::new()),
             pattern,
             stories: ByAddress::new(Vec::new()),
+            narration: Narration::default(),
             outdated: Vec::new(),
             edited: false,
             checked: None,
@@ -219,9 +222,7 @@ impl Pane {
                 self.reset_view();
             }
         }
-        if self.stories.is_empty() {
-            self.stories = ByAddress::new(opening::stories(self.pattern));
-        }
+        self.load_stories();
         if self.checked != Some(self.session.edition()) {
             self.checked = Some(self.session.edition());
             self.find_outdated();
@@ -229,6 +230,13 @@ impl Pane {
         self.follow_stage();
         self.draw_chart();
         self.keep_in_sight();
+    }
+
+    /// Reads the stories of the pattern, unless that has been done.
+    pub fn load_stories(&mut self) {
+        if self.stories.is_empty() {
+            self.stories = ByAddress::new(opening::stories(self.pattern));
+        }
     }
 
     /// Makes a frame for the cursor if there is none yet: see [`Session::pass_to`].

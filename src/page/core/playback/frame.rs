@@ -62,6 +62,7 @@ impl Model {
         let mut changed =
             turned || pace != self.playback.auto_pace() || arrived || found || glided || beside;
         changed |= played != self.playback.playing;
+        changed |= due && self.narrate();
         // The panels wait for the stage, so that the page is rendered once for both.
         let may_render = due && stamp_ms - self.rendered_ms >= RENDER_MS;
         let old_ms = stamp_ms - self.snapshot_ms;

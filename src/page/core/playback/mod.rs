@@ -66,6 +66,9 @@ const FAR: (f64, f64) = (1.4, 3.4);
 /// How long a user waits for the point of a story, in seconds of wall time.
 const MAX_WAIT_S: f64 = 25.0;
 
+/// How long they wait in addition to reading the captions, if that takes longer.
+const BEYOND_READING_S: f64 = 8.0;
+
 /// The step in which [`Playback::suit`] tries a speed, in milliseconds.
 const TRIAL_MS: f64 = 50.0;
 
@@ -81,6 +84,8 @@ pub struct Playback {
     pub pace: Option<f64>,
     /// Whether time slows down around interesting moments and speeds up between them.
     pub auto: bool,
+    /// The index of the speed at which the scenario opened.
+    suited: usize,
     /// The current factor of the chosen speed.
     factor: f64,
     last_ms: Option<f64>,
@@ -97,6 +102,7 @@ impl Playback {
             speed: OPENING_SPEED,
             pace: None,
             auto: false,
+            suited: OPENING_SPEED,
             factor: 1.0,
             last_ms: None,
             owed_us: 0.0,
@@ -128,6 +134,11 @@ impl Playback {
         self.pace.unwrap_or(SPEEDS[self.speed].0)
     }
 
+    /// By how much the user has made the run faster than it opened. They read faster by as much.
+    pub fn haste(&self) -> f64 {
+        SPEEDS[self.speed.max(self.suited)].0 / SPEEDS[self.suited].0
+    }
+
     /// How the speed differs from the one that was chosen.
     pub fn auto_pace(&self) -> Pace {
         match self.factor {
@@ -157,19 +168,36 @@ impl Playback {
         self.factor = 1.0 - (1.0 - SLOWEST) * nearness + (QUICKEST - 1.0) * farness;
     }
 
-    /// Chooses the slowest speed, beginning with the usual one, that gets from one time to another
-    /// within 25 seconds. `around` finds the interesting moments before and after a time.
-    pub fn suit(&mut self, (from, to): (Time, Time), around: impl Fn(Time) -> [Option<Time>; 2]) {
+    /// Chooses the slowest speed, beginning with `slowest`, that gets from one time to another within 25
+    /// seconds. `around` finds the interesting moments before and after a time. `captions` has the times at which
+    /// captions leave, each with the milliseconds that reading it takes.
+    pub fn suit(
+        &mut self,
+        (from, to): (Time, Time),
+        slowest: usize,
+        captions: &[(Time, f64)],
+        around: impl Fn(Time) -> [Option<Time>; 2],
+    ) {
+        let captions = if self.auto { captions } else { &[] };
+        let reading_s = captions.iter().map(|it| it.1).sum::<f64>() / 1_000.0;
+        let frames = (MAX_WAIT_S.max(reading_s + BEYOND_READING_S) * 1_000.0 / TRIAL_MS) as u32;
         let arrives = |speed: &usize| {
             let mut trial = Playback { speed: *speed, ..Playback::new(true).with_auto(self.auto) };
-            let mut now = from;
-            for frame in 0..=(MAX_WAIT_S * 1_000.0 / TRIAL_MS) as u32 {
+            let (mut now, mut unread, mut since_ms) = (from, captions, 0.0);
+            for stamp_ms in (0..=frames).map(|it| f64::from(it) * TRIAL_MS) {
                 trial.adapt_speed(now, around(now));
-                now = trial.tick(f64::from(frame) * TRIAL_MS, now);
+                now = trial.tick(stamp_ms, now);
+                if let Some((leaves, takes_ms)) = unread.first().filter(|it| now >= it.0) {
+                    now = *leaves;
+                    if stamp_ms - since_ms >= *takes_ms {
+                        (unread, since_ms) = (&unread[1..], stamp_ms);
+                    }
+                }
             }
             now >= to
         };
-        self.speed = (OPENING_SPEED..SPEEDS.len()).find(arrives).unwrap_or(SPEEDS.len() - 1);
+        self.speed = (slowest..SPEEDS.len()).find(arrives).unwrap_or(SPEEDS.len() - 1);
+        self.suited = self.speed;
     }
 
     /// An animation frame: returns the new time of the cursor, which is at `now`.

@@ -24,6 +24,8 @@ pub struct Nearby {
 enum Reason {
     /// A note; its index.
     Note(usize),
+    /// The lesson of a story.
+    Lesson,
     /// An action; its index. The run may not have reached it.
     Action(usize),
     /// A property is stuck since then; its index.
@@ -61,8 +63,11 @@ impl Pane {
         let notes = scenario.notes.iter().enumerate();
         let actions = scenario.setup.actions.iter().enumerate();
         let stuck = frame.stuck().map(|(index, since)| (since, Reason::Stuck(index)));
+        let beats = self.narration.script.as_ref().map_or(&[][..], |it| it.trusted());
+        let lesson = beats.last().filter(|it| it.note.is_none());
         let all = (notes.map(|(index, it)| (it.at, Reason::Note(index))))
             .chain(actions.map(|(index, it)| (it.at, Reason::Action(index))))
+            .chain(lesson.map(|it| (it.at, Reason::Lesson)))
             .chain(stuck)
             .chain(happened);
         let mut found: [Option<(Time, Reason)>; 2] = [None, None];
@@ -80,6 +85,7 @@ impl Pane {
         let (frame, scenario) = (self.session.frame(), self.session.scenario());
         match reason {
             Reason::Note(index) => scenario.notes[index].text.clone(),
+            Reason::Lesson => "the lesson of the story".into(),
             Reason::Action(index) => {
                 write_actions(scenario, &self.names, &scenario.setup.actions[index..=index])
                     .concat()

@@ -21,11 +21,11 @@ use view::text::decimal::tenths;
 /// The wall time between two frames, in milliseconds.
 const FRAME_MS: f64 = 50.0;
 
-/// How soon something has to happen, in seconds of watching.
-const FIRST: f64 = 2.0;
+/// How soon something has to happen, in seconds of watching. The set-up is read meanwhile.
+const FIRST: f64 = 6.0;
 
-/// How soon the last note and the verdict have to come, in seconds of watching.
-const POINT: f64 = 30.0;
+/// How soon the last note and the verdict have to come, in seconds of watching and reading.
+const POINT: f64 = 40.0;
 
 /// When a user who watches a story sees its first event, and its point.
 struct Watched {

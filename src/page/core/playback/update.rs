@@ -3,7 +3,8 @@
 
 use crate::effect::Effect;
 use crate::model::Model;
-use crate::playback::{Pace, REAL_TIME};
+use crate::narration::reading::reading_ms;
+use crate::playback::{OPENING_SPEED, Pace, REAL_TIME};
 use crate::storage::settings;
 use kernel::time::{Duration, Time};
 
@@ -28,21 +29,39 @@ impl Model {
 
     /// Chooses a speed at which the last note comes soon enough.
     pub fn suit_speed(&mut self) {
+        self.panes.iter_mut().for_each(|pane| _ = pane.read_script(&self.docs));
         let pane = self.panes.active();
-        let last = pane.session.scenario().notes.iter().map(|it| it.at).max();
-        let way = (pane.session.now(), last.unwrap_or_default());
-        self.playback.suit(way, |now| pane.interesting(now));
+        let notes = self.panes.iter().flat_map(|it| &it.session.scenario().notes);
+        let (now, last) = (pane.session.now(), notes.map(|it| it.at).max());
         let length = last.unwrap_or(pane.session.scenario().until);
-        if pane.session.architecture().is_some() && length >= WATCHED_IN_REAL_TIME {
-            self.playback.speed = self.playback.speed.max(REAL_TIME);
+        let is_about_rates = pane.is_design() && length >= WATCHED_IN_REAL_TIME;
+        let slowest = if is_about_rates { REAL_TIME } else { OPENING_SPEED };
+        let way = (now, last.unwrap_or_default());
+        let pairs =
+            pane.narration.beats().windows(2).filter(|it| now < it[1].at && it[1].at <= way.1);
+        let captions: Vec<_> = pairs.map(|it| (it[1].at, reading_ms(&it[0].text))).collect();
+        self.playback.suit(way, slowest, &captions, |now| pane.interesting(now));
+    }
+
+    /// Plays a story from its start, at a speed that suits it. With reduced motion it waits there.
+    pub fn play_from_start(&mut self) {
+        self.seek(Time::ZERO);
+        self.follow_clock();
+        self.panes.iter_mut().for_each(|pane| pane.narration.rewind());
+        self.suit_speed();
+        if !self.browser.reduced_motion {
+            self.skip_to_first_event();
+            self.set_playing(true);
         }
     }
 
-    /// Moves to just before the first event, so that something moves at once.
-    pub fn skip_to_first_event(&mut self) {
+    /// Moves to just before the first event, so that something moves at once, but past no caption.
+    fn skip_to_first_event(&mut self) {
+        let beats = self.panes.iter().flat_map(|it| it.narration.beats());
+        let second = beats.map(|it| it.at).filter(|at| *at > Time::ZERO).min();
         if let Some(first) = self.next_event() {
             let lead = Duration((LEAD_MS * 1_000.0 * self.playback.rate()) as u64);
-            self.seek(Time(first.0.saturating_sub(lead.0)));
+            self.seek(first.min(second.unwrap_or(first)) - lead);
         }
     }
 

@@ -12,9 +12,22 @@ use std::rc::Rc;
 /// The pattern of the opening scenario.
 const PATTERN: &str = "raft";
 
+/// Its title.
+pub const TITLE: &str = "Drag the cluster apart";
+
 /// The time at which the page begins to play: just before the first messages are sent, so that
 /// something moves at once.
 const BEGINNING: Time = Time(149_000);
+
+/// Its captions. They stay true until the user changes the run.
+const CAPTIONS: [(Time, Option<NodeId>, &str); 2] = [
+    (Time::ZERO, None, "Five Raft servers elect a leader, which needs the votes of a majority"),
+    (
+        Time(450_000),
+        Some(NodeId(3)),
+        "n3 is the leader of term 1. Drag it away from the others, and see what they do without it",
+    ),
+];
 
 /// The pattern that has to be loaded before the page can begin; empty when it is there.
 pub fn missing() -> Vec<&'static Card> {
@@ -23,15 +36,11 @@ pub fn missing() -> Vec<&'static Card> {
 
 /// A small cluster at work. It is no text, so that a first visit needs no code that reads scenarios.
 fn scenario(pattern: &'static Entry) -> Scenario {
-    let note = Note {
-        at: Time(200_000),
-        node: Some(NodeId(3)),
-        text: "n3 leads term 1: three of five voted for it".into(),
-    };
+    let notes = CAPTIONS.map(|(at, node, text)| Note { at, node, text: text.into() });
     Scenario {
-        title: "Drag the cluster apart".into(),
+        title: TITLE.into(),
         setup: Setup { seed: Seed(937_557), ..Setup::default() },
-        notes: vec![note],
+        notes: notes.into(),
         until: Time(3_000_000),
         ..Scenario::new(pattern)
     }
@@ -46,6 +55,15 @@ pub fn session() -> Session {
     let pattern = catalogue::loaded().iter().find(|entry| entry.info.id == PATTERN);
     let scenario = scenario(pattern.expect("the pattern is loaded"));
     Session::open_soon(scenario, BEGINNING).expect("the opening scenario is tested")
+}
+
+/// The caption of a session that is the opening scenario, before the page is interactive; otherwise nothing.
+pub fn caption(session: &Session) -> &'static str {
+    let scenario = session.scenario();
+    let is_opening = scenario.setup.actions.is_empty()
+        && scenario.notes.iter().map(|it| &*it.text).eq(CAPTIONS.map(|it| it.2));
+    let begun = CAPTIONS.iter().rfind(|it| is_opening && it.0 <= session.now());
+    begun.map_or("", |it| it.2)
 }
 
 /// The stories that the page offers for a pattern: the opening scenario, if it belongs to the
@@ -84,7 +102,9 @@ mod tests {
     fn the_opening_can_be_shared_and_read_again() {
         let session = session();
         let text = "faultline 1\ntitle Drag the cluster apart\npattern raft\nseed k3f9\n\
-                    at 0.2s note n3 n3 leads term 1: three of five voted for it\nuntil 3s\n";
+                    at 0s note - Five Raft servers elect a leader, which needs the votes of a majority\n\
+                    at 0.45s note n3 n3 is the leader of term 1. Drag it away from the others, and see \
+                    what they do without it\nuntil 3s\n";
         assert_eq!(session.document().to_text(), text);
         let read = Scenario::parse(text, catalogue::loaded()).expect("a scenario");
         assert_eq!(read, **session.document());
@@ -102,7 +122,7 @@ mod tests {
     #[test]
     fn what_the_opening_says_is_true() {
         let mut session = session();
-        let note = session.scenario().notes[0].clone();
+        let note = session.scenario().notes[1].clone();
         session.seek(note.at).expect("in range");
         let node = &session.frame().nodes[note.node.expect("about a node").index()];
         let states = session.info().roles[0].diagram.states;

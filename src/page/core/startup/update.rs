@@ -120,6 +120,8 @@ impl Model {
         let mut model = Model::new(startup, &stored, browser);
         model.opening = opening;
         model.effects = effects;
+        // The stage is not shown before it is known whether there is a diagram below it.
+        model.follow_race();
         model
     }
 

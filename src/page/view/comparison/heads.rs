@@ -49,14 +49,16 @@ pub fn summary(pair: &Pair, notices: Html, run: &Callback<Command>) -> Html {
     }
 }
 
-/// The heading of a pane.
+/// The heading of a pane. It names the pattern only if the other pane has another.
 pub fn head(
-    pane: &Pane,
+    panes: [&Pane; 2],
     side: Side,
     here: bool,
     describe: &[Difference],
     run: &Callback<Command>,
 ) -> Html {
+    let pane = panes[side.index()];
+    let names_pattern = panes[0].pattern.info.id != panes[1].pattern.info.id;
     let keep = run.reform(move |_: MouseEvent| Command::Comparison(ComparisonCommand::Keep(side)));
     let turn = run.reform(move |_: MouseEvent| Command::On(side, Box::new(Command::CloseMenu)));
     let chips = describe.iter().take(NAMED).map(|it| {
@@ -68,7 +70,7 @@ pub fn head(
     html! {
         <header class={classes!("side-head", here.then_some("here"))}>
             <button type="button" class="side-name" aria-pressed={here.to_string()} title={format!("{name}: make this side active")} onclick={turn}>
-                <span class="pattern">{ pane.session.info().name }</span>
+                if names_pattern { <span class="pattern">{ pane.session.info().name }</span> }
                 <span class="title">{ &name }</span>
             </button>
             <ul class="chips" aria-label="Its differences">

@@ -21,11 +21,11 @@ impl Page<'_> {
         let pair = self.model.comparison.pair.as_ref();
         let describe = self.model.panes.both().map(names::settings);
         let half = |side: Side, notices: Html| {
-            let head = pair.zip(self.model.panes.on(side)).zip(describe.as_ref());
+            let head = pair.and(self.model.panes.both()).zip(describe.as_ref());
             let key = page_core::comparison::divergence::word(side);
             html! {
                 <div class={classes!("half", (side == self.model.panes.side()).then_some("here"))} {key}>
-                    <div>{ for head.map(|((_, pane), describe)| heads::head(pane, side, side == self.model.panes.side(), describe, &self.send.run)) }</div>
+                    <div>{ for head.map(|(panes, describe)| heads::head(panes, side, side == self.model.panes.side(), describe, &self.send.run)) }</div>
                     { self.whole_stage(side, notices) }
                 </div>
             }

@@ -3,6 +3,7 @@
 //! It renders a layout; [`picture`] decides what gestures mean.
 
 pub mod architecture;
+pub mod caption;
 pub mod figure;
 pub mod ground;
 pub mod keys;
@@ -59,6 +60,8 @@ pub struct Stage<'a> {
     pub watched: bool,
     /// What is above the picture.
     pub strip: Html,
+    /// The caption line.
+    pub caption: Html,
     /// What is below it.
     pub foot: Html,
     /// The settings that differ from the defaults.
@@ -125,6 +128,7 @@ pub fn stage(props: &Stage) -> Html {
                 </div>
                 { for props.figure.clone() }
             </div>
+            { props.caption.clone() }
             <div class="foot">{ props.foot.clone() }</div>
         </section>
     }

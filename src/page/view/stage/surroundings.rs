@@ -7,7 +7,6 @@ use crate::view::stage::architecture::tools::{self, Finder};
 use crate::view::stage::verdict;
 use page_core::command::Command;
 use page_core::pane::Pane;
-use page_core::pane::lesson::Lesson;
 use page_core::shared::{Declared, tone_class};
 use page_core::stage::command::StageCommand;
 use pattern::declare::Info;
@@ -47,8 +46,8 @@ pub fn settings(pane: &Pane) -> String {
     text::fitting(&pane.session.scenario().settings(), (width / CHARACTER) as usize)
 }
 
-/// What is below the stage. `lesson` ends a story.
-pub fn foot(pane: &Pane, lesson: Option<Lesson>, is_active: bool, run: &Callback<Command>) -> Html {
+/// What is below the stage.
+pub fn foot(pane: &Pane, is_active: bool, run: &Callback<Command>) -> Html {
     let (info, frame) = (Declared(pane.session.info()), pane.session.frame());
     html! {
         <>
@@ -58,32 +57,10 @@ pub fn foot(pane: &Pane, lesson: Option<Lesson>, is_active: bool, run: &Callback
                 } else {
                     { memo(Legend { info, roles: roles(info.0, frame), kinds: pane.timeline.kinds() }) }
                 }
-                { for lesson.map(|it| memo(Ending(it, run.clone()))) }
             </div>
             { for pane.diagram.as_ref().map(|it| memo(Finder::of(it, is_active, run))) }
             { memo(ZoomButtons { fits: pane.gestures.zoom() == Zoom::FIT, run: run.clone() }) }
         </>
-    }
-}
-
-/// The lesson of a story, and the button that opens the next one. It covers the legend of the nodes,
-/// so that the stage keeps its size.
-#[derive(PartialEq)]
-struct Ending(Lesson, Callback<Command>);
-
-impl MemoView for Ending {
-    fn view(&self) -> Html {
-        let Ending(lesson, run) = self;
-        let next = lesson.next.clone().map(|story| {
-            let title = format!("Next story: {}", story.title);
-            let onclick = run.reform(move |_: MouseEvent| Command::OpenStory(story.0.clone()));
-            html! {
-                <button type="button" class="button" {title} {onclick}>{ "Next story" }{ icon(icons::STEP) }</button>
-            }
-        });
-        html! {
-            <div class="lesson" role="status"><p>{ lesson.words() }</p>{ for next }</div>
-        }
     }
 }
 

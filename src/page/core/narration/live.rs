@@ -1,0 +1,57 @@
+//! The sentence that the caption line has while no caption of a story holds.
+
+use crate::design::write_actions;
+use crate::session::Session;
+use kernel::ids::Names;
+use kernel::time::Time;
+use view::text;
+
+/// While the run plays, a sentence stays for this wall time in milliseconds, so that it can be read.
+const STEADY_MS: f64 = 1_500.0;
+
+/// After that, the state is looked at in this interval.
+const POLL_MS: f64 = 200.0;
+
+/// A sentence about the state of a run.
+#[derive(Default)]
+pub struct Live {
+    text: String,
+    /// The edition of the run, and the time and the number of records that the sentence is about.
+    moment: Option<(u32, Time, u32)>,
+    /// The timestamp until which it stays.
+    steady_until_ms: f64,
+}
+
+impl Live {
+    /// The sentence. `playing_ms` is the timestamp while the run plays; on pause the sentence is exact.
+    pub fn sentence(
+        &mut self,
+        session: &mut Session,
+        names: &Names,
+        playing_ms: Option<f64>,
+    ) -> &str {
+        let moment = (session.edition(), session.now(), session.frame().records);
+        let is_steady = self.moment.is_some_and(|it| it.0 == moment.0)
+            && playing_ms.is_some_and(|it| it < self.steady_until_ms);
+        if self.moment != Some(moment) && !is_steady {
+            let text = describe(session, names);
+            let stays_ms = if text == self.text { POLL_MS } else { STEADY_MS };
+            let steady_until_ms = playing_ms.map_or(0.0, |it| it + stays_ms);
+            *self = Live { text, moment: Some(moment), steady_until_ms };
+        }
+        &self.text
+    }
+}
+
+/// The figure's sentence. Without a figure, the latest action, or what the pattern is.
+fn describe(session: &mut Session, names: &Names) -> String {
+    let sentence = session.sim().figure().map(|it| it.sentence).filter(|it| !it.is_empty());
+    let scenario = session.scenario();
+    let actions = &scenario.setup.actions;
+    let latest = || {
+        let index = actions.partition_point(|it| it.at <= session.now()).checked_sub(1)?;
+        let words = write_actions(scenario, names, &actions[index..=index]).concat();
+        Some(format!("Latest action, at {}: {words}", text::clock(actions[index].at)))
+    };
+    sentence.or_else(latest).unwrap_or_else(|| session.info().summary.into())
+}

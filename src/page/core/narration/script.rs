@@ -1,0 +1,165 @@
+//! The beats of a story, and what follows it.
+
+use crate::docs::Docs;
+use crate::notes::outdated::Outdated;
+use kernel::ids::NodeId;
+use kernel::time::{Duration, Time};
+use scenario::stories::{self, Attributes, StoryRole};
+use scenario::{Scenario, facts, same_run_until};
+use std::rc::Rc;
+
+/// A caption of a story.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Beat {
+    /// When it comes.
+    pub at: Time,
+    /// Its index among the notes of the shown scenario; `None` for the lesson.
+    pub note: Option<usize>,
+    /// The node that it is about.
+    pub node: Option<NodeId>,
+    /// Its words. Those of the lesson are empty while the documentation is not loaded.
+    pub text: String,
+    /// What makes it true.
+    pub facts: Vec<String>,
+}
+
+/// What repairs a story that breaks.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Remedy {
+    /// The safeguards that it has switched off.
+    Safeguards,
+    /// What another story does.
+    Story(Rc<Scenario>),
+}
+
+/// A story as the page tells it. A scenario that is no story has no beats.
+pub struct Script {
+    /// The edition of the run, the time of its first violation, and the documentation that it was made from.
+    pub inputs: Inputs,
+    /// The beats in order of time, no two at once.
+    pub beats: Vec<Beat>,
+    /// From this time on, the run is not that of the story.
+    pub changed_at: Time,
+    /// The remedy, if it breaks.
+    pub remedy: Option<Remedy>,
+    /// The pattern's next story.
+    pub next: Option<Rc<Scenario>>,
+}
+
+/// What a script depends on.
+#[derive(Clone, PartialEq)]
+pub struct Inputs {
+    /// The edition of the run.
+    pub edition: u32,
+    /// The time of the first violation, as far as the run is known.
+    pub violated_at: Option<Time>,
+    /// The documentation, which has the lessons and the facts.
+    pub docs: Docs,
+}
+
+/// One of the stories of a pattern.
+#[derive(Clone, Copy)]
+pub struct Story<'a> {
+    all: &'a [Rc<Scenario>],
+    index: usize,
+}
+
+impl<'a> Story<'a> {
+    /// The story with this title.
+    pub fn titled(all: &'a [Rc<Scenario>], title: &str) -> Option<Story<'a>> {
+        all.iter().position(|it| it.title == title).map(|index| Story { all, index })
+    }
+
+    /// Its scenario.
+    pub fn scenario(self) -> &'a Scenario {
+        &self.all[self.index]
+    }
+
+    /// The attributes of each story, from the last one. The opening scenario comes before the others, and has none.
+    fn all_attributes(self) -> impl Iterator<Item = (usize, Attributes<'static>)> {
+        let attributes = stories::attributes(self.scenario().pattern.info.doc);
+        (0..self.all.len()).rev().zip(attributes.into_iter().rev())
+    }
+
+    /// Its attributes; `None` if it is not from the documentation.
+    pub fn attributes(self) -> Option<Attributes<'static>> {
+        self.all_attributes().find(|it| it.0 == self.index).map(|it| it.1)
+    }
+
+    fn remedy(self, attributes: Attributes) -> Option<Remedy> {
+        let fix = self.all_attributes().find(|it| Some(it.1.id) == attributes.fix);
+        let breaks = attributes.role.is_none_or(|it| it == StoryRole::Breaks);
+        let lacks = breaks && !self.scenario().setup.without.is_empty();
+        let fix = fix.map(|(index, _)| Remedy::Story(Rc::clone(&self.all[index])));
+        fix.or(lacks.then_some(Remedy::Safeguards))
+    }
+}
+
+impl Script {
+    /// The script of a scenario that is no story.
+    pub fn none(inputs: Inputs) -> Script {
+        Script { inputs, beats: Vec::new(), changed_at: Time::ZERO, remedy: None, next: None }
+    }
+
+    /// The script of a story, of which `opened` and `shown` are versions.
+    ///
+    /// A note is no beat if the scenario came with another run, or if another note has its time. It stays a bubble
+    /// then, like those that the user has written.
+    pub fn of(
+        story: Story,
+        [opened, shown]: [&Scenario; 2],
+        outdated: &[Option<Outdated>],
+        inputs: Inputs,
+    ) -> Script {
+        let original = story.scenario();
+        let (id, title) = (original.pattern.info.id, &original.title);
+        let proofs = facts::proofs(inputs.docs.facts(id).unwrap_or_default());
+        let genuine_until = same_run_until(original, opened);
+        let mut beats: Vec<Beat> = Vec::new();
+        for (index, note) in shown.notes.iter().enumerate() {
+            let is_verified = outdated.get(index) != Some(&Some(Outdated::Unverified));
+            let is_free = beats.last().is_none_or(|it| it.at < note.at);
+            if original.notes.contains(note) && note.at < genuine_until && is_verified && is_free {
+                let heading = format!("at {}", note.at);
+                let is_own = |it: &&facts::Proof| {
+                    it.title == title && facts::find(it.note, &heading) == Some(0)
+                };
+                let facts = proofs.iter().find(is_own).map_or(&[][..], |it| &it.facts);
+                let facts = facts.iter().map(|it| it.to_string()).collect();
+                let (at, node, text) = (note.at, note.node, note.text.clone());
+                beats.push(Beat { at, note: Some(index), node, text, facts });
+            }
+        }
+        let attributes = story.attributes();
+        if attributes.is_some() {
+            let text = inputs.docs.of(id).and_then(|it| stories::lesson(it, title));
+            let (at, text) = (lesson_time(original, inputs.violated_at), text.unwrap_or_default());
+            beats.push(Beat { at, note: None, node: None, text, facts: Vec::new() });
+        }
+        Script {
+            inputs,
+            beats,
+            changed_at: same_run_until(original, shown),
+            remedy: attributes.and_then(|it| story.remedy(it)),
+            next: story.all.get(story.index + 1).cloned(),
+        }
+    }
+
+    /// The beats that come before the user's first change.
+    pub fn trusted(&self) -> &[Beat] {
+        &self.beats[..self.beats.partition_point(|it| it.at < self.changed_at)]
+    }
+}
+
+/// When a story has come to its point: its last note, or its first violation if that is later.
+pub fn point(story: &Scenario, violated_at: Option<Time>) -> Time {
+    let violated_at = violated_at.filter(|at| *at <= story.until);
+    story.notes.iter().map(|it| it.at).chain(violated_at).max().unwrap_or(story.until)
+}
+
+/// The lesson comes a little after the point, at a whole millisecond, and before the end if it can.
+fn lesson_time(story: &Scenario, violated_at: Option<Time>) -> Time {
+    let point = point(story, violated_at);
+    let pause = (point.0 / 10).min(story.until.since(point).0 / 2);
+    Time((point.0 + pause) / 1_000 * 1_000) + Duration::millis(1)
+}

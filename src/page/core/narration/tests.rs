@@ -1,0 +1,196 @@
+//! Plays stories on a page without a browser, and reads their captions.
+
+use crate::command::{Command, Edit};
+use crate::comparison::command::{CompareWith, ComparisonCommand};
+use crate::docs;
+use crate::model::{Browser, Model};
+use crate::narration::reading::reading_ms;
+use crate::narration::script::Story;
+use crate::narration::{Caption, Source};
+use crate::notes::command::NoteEdit;
+use crate::startup::opening;
+use crate::startup::update::StartupSources;
+use crate::update::update;
+use kernel::ids::NodeId;
+use kernel::time::Time;
+use scenario::stories::Attributes;
+use scenario::{Note, Scenario};
+use std::rc::Rc;
+
+/// The wall time between two frames, in milliseconds.
+const FRAME_MS: f64 = 50.0;
+
+/// n3 leads from 0.2 s until it crashes.
+const STORY: &str = "faultline 1\ntitle A test\npattern raft\nseed k3f9\nat 0s note - Five servers\n\
+                     at 0.5s note n3 n3 is the leader\nat 0.51s crash n3\nat 1s note n3 n3 has crashed\n\
+                     at 1.2s restart n3\nat 2s note - That was all\nuntil 3s\n";
+
+const FACTS: &str = "%% raft facts\ntitle A test\nat 0s\n  setup\nat 0.5s\n  n3 is Leader\nat 1s\n  action crash n3\n";
+
+fn page() -> Model {
+    let browser = Browser { reduced_motion: false, ..Browser::still() };
+    Model::open(&StartupSources { fragment: None, stored: Vec::new(), tab: None }, browser)
+}
+
+fn read(text: &str) -> Rc<Scenario> {
+    Rc::new(Scenario::parse(text, catalogue::loaded()).expect("a scenario"))
+}
+
+/// A page on which [`STORY`] is the first story of Raft, and a version of it is open.
+fn telling(text: &str) -> Model {
+    let mut model = page();
+    let pane = model.panes.active_mut();
+    let mut stories = opening::stories(pane.pattern);
+    stories[0] = read(STORY);
+    pane.stories.0 = Rc::new(stories);
+    update(&mut model, Command::Docs(docs::of_file(FACTS.into())));
+    update(&mut model, Command::OpenStory(read(text)));
+    model
+}
+
+/// The stories of the catalogue whose attributes are wanted.
+fn stories(is_wanted: impl Fn(&Scenario, Attributes) -> bool) -> Vec<Rc<Scenario>> {
+    let of = |entry| {
+        let all = opening::stories(entry);
+        let attributes = |it: &Scenario| Story::titled(&all, &it.title)?.attributes();
+        let wanted =
+            all.iter().filter(|it| attributes(it).is_some_and(|found| is_wanted(it, found)));
+        wanted.cloned().collect::<Vec<_>>()
+    };
+    catalogue::loaded().iter().copied().flat_map(of).collect()
+}
+
+fn caption(model: &Model) -> Caption {
+    model.panes.active().narration.caption.clone()
+}
+
+fn at(model: &mut Model, ms: u64) -> Caption {
+    update(model, Command::Seek(Time(ms * 1_000)));
+    caption(model)
+}
+
+fn bubbles(model: &Model) -> Vec<String> {
+    model.panes.active().shown.notes.iter().map(|it| it.text.clone()).collect()
+}
+
+#[test]
+fn a_caption_leaves_when_a_standing_fact_stops_holding_and_an_event_stays_true() {
+    let mut model = telling(STORY);
+    assert_eq!(at(&mut model, 509).text, "n3 is the leader");
+    assert_eq!(caption(&model).node, Some(NodeId(3)));
+    let gone = at(&mut model, 510);
+    assert_eq!((gone.source, gone.node), (Source::Live, None));
+    assert_eq!(gone.progress.and_then(|it| it.previous), Some(Time(500_000)));
+    assert_eq!(at(&mut model, 1_900).text, "n3 has crashed");
+    assert_eq!(at(&mut model, 900).source, Source::Live, "also after a jump into its time");
+    assert_eq!(at(&mut model, 505).text, "n3 is the leader");
+}
+
+#[test]
+fn every_caption_can_be_read_however_soon_it_ends() {
+    let mut model = telling(STORY);
+    let mut seen: Vec<(String, f64)> = Vec::new();
+    for frame in 0..600 {
+        update(&mut model, Command::Frame(f64::from(frame) * FRAME_MS));
+        let Caption { text, source, .. } = caption(&model);
+        match seen.last_mut() {
+            Some(last) if last.0 == text => last.1 += FRAME_MS,
+            _ if source == Source::Note => seen.push((text, FRAME_MS)),
+            _ => {}
+        }
+    }
+    let texts: Vec<&str> = seen.iter().map(|it| &*it.0).collect();
+    assert_eq!(texts, ["Five servers", "n3 is the leader", "n3 has crashed", "That was all"]);
+    assert!(seen.iter().all(|(text, ms)| *ms >= reading_ms(text)), "{seen:?}");
+}
+
+#[test]
+fn the_users_action_ends_the_story_and_undo_brings_it_back() {
+    let mut model = telling(STORY);
+    at(&mut model, 1_100);
+    update(&mut model, Command::Edit(Edit::ActFromText("crash n0".into())));
+    assert_eq!((caption(&model).source, caption(&model).progress), (Source::Live, None));
+    assert!(!caption(&model).text.is_empty());
+    assert_eq!(at(&mut model, 2_000).source, Source::Live);
+    assert!(bubbles(&model).is_empty());
+    update(&mut model, Command::Undo);
+    assert_eq!(at(&mut model, 2_000).text, "That was all");
+}
+
+#[test]
+fn the_users_note_is_a_bubble_beside_the_caption() {
+    let mut model = telling(STORY);
+    let note = Note { at: Time(1_000_000), node: Some(NodeId(3)), text: "Mine".into() };
+    update(&mut model, Command::Edit(Edit::Note(NoteEdit::Write(note))));
+    assert_eq!(at(&mut model, 1_000).text, "n3 has crashed");
+    assert_eq!(bubbles(&model), ["Mine"]);
+}
+
+#[test]
+fn the_notes_of_other_versions_and_other_scenarios_are_bubbles() {
+    for (from, to, bubble) in [
+        ("n3 has crashed", "n3 is down", "n3 is down"),
+        ("A test", "Another title", "n3 has crashed"),
+        ("seed k3f9", "seed 2", "From before a change: n3 has crashed"),
+    ] {
+        let mut model = telling(&STORY.replace(from, to));
+        assert_ne!(at(&mut model, 1_000).text, "n3 has crashed");
+        assert!(bubbles(&model).contains(&bubble.to_string()), "{to}: {:?}", bubbles(&model));
+    }
+}
+
+#[test]
+fn a_broken_story_ends_with_its_lesson_and_its_remedy_plays_beside_it() {
+    let lacking = stories(|it, _| it.pattern.info.id == "fencing" && !it.setup.without.is_empty());
+    let fixed = stories(|_, attributes| attributes.fix.is_some());
+    for story in [&lacking[0], &fixed[0]] {
+        let (mut model, info) = (page(), story.pattern.info);
+        let file = format!("%% {}\n{}", info.id, info.doc);
+        update(&mut model, Command::Docs(docs::of_file(file)));
+        update(&mut model, Command::OpenStory(Rc::clone(story)));
+        while let Some(next) = caption(&model).progress.and_then(|it| it.next) {
+            assert!(!caption(&model).has_remedy);
+            update(&mut model, Command::Seek(next));
+            while model.panes.active().session.goal().is_some() {
+                update(&mut model, Command::Frame(0.0));
+            }
+        }
+        assert_eq!((caption(&model).source, caption(&model).has_remedy), (Source::Lesson, true));
+        update(&mut model, Command::Comparison(ComparisonCommand::Remedy));
+        let [left, right] = model.panes.both().expect("two panes").map(|it| it.session.scenario());
+        assert_eq!(left.title, story.title);
+        assert!(right.title != left.title && right.setup.without.is_empty(), "{}", right.title);
+        assert!(right.notes != left.notes && model.playback.playing);
+    }
+}
+
+#[test]
+fn a_race_has_a_fitted_diagram_that_is_not_stored_and_closes_with_it() {
+    for story in stories(|_, attributes| attributes.is_race) {
+        let mut model = page();
+        model.panes.active_mut().width = 1_200.0;
+        update(&mut model, Command::OpenStory(Rc::clone(&story)));
+        at(&mut model, 0);
+        let state = &model.panes.active().timeline_state;
+        assert!(state.is_fitted() && state.write().starts_with("lanes"), "{}", story.title);
+        assert!(state.scene.as_ref().is_some_and(|it| it.labels.len() > 1), "{}", story.title);
+        update(&mut model, Command::OpenStory(read(STORY)));
+        assert!(!model.panes.active().timeline_state.diagram);
+    }
+}
+
+#[test]
+fn a_comparison_is_titled_by_its_change_and_uses_the_names_that_the_user_gave() {
+    let mut model = telling(&STORY.replace("seed k3f9\n", "seed k3f9\nname n3 orders\n"));
+    let open = |with| Command::Comparison(ComparisonCommand::Open(with));
+    update(&mut model, open(CompareWith::Safeguard("majority")));
+    update(&mut model, Command::Frame(0.0));
+    let table = model.comparison_shown().expect("a comparison");
+    assert!(
+        table.names[1].ends_with(": off") && !table.names[1].contains("Raft"),
+        "{:?}",
+        table.names
+    );
+    let sentence = table.divergence.as_ref().expect("compared").sentence();
+    assert!(sentence.contains("orders") && !sentence.contains("n3"), "{sentence}");
+}

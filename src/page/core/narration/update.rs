@@ -1,0 +1,157 @@
+//! Keeps the captions up to date with the runs, and makes the playback wait for the reader.
+
+use crate::docs::Docs;
+use crate::model::Model;
+use crate::narration::live::Live;
+use crate::narration::reading::Reading;
+use crate::narration::script::{Inputs, Script, Story};
+use crate::narration::truth::Truth;
+use crate::narration::{Caption, Narration, Progress, Source, capitalised};
+use crate::pane::Pane;
+use crate::shared::ByAddress;
+use kernel::time::Time;
+use view::timeline::MomentKind;
+
+impl Model {
+    /// Updates the captions; true if the page has to be rendered.
+    pub fn narrate(&mut self) -> bool {
+        let playing_ms = self.playback.playing.then_some(self.framed_ms);
+        let mut changed = self.follow_race();
+        if changed {
+            self.panes.iter_mut().for_each(Pane::follow);
+        }
+        for pane in self.panes.iter_mut() {
+            changed |= pane.read_script(&self.docs) | pane.narrate(playing_ms);
+        }
+        changed
+    }
+
+    /// Limits how far an animation frame moves the cursor, so that every caption is shown, and can be read.
+    pub fn held_for_reading(&mut self, (from, to): (Time, Time), stamp_ms: f64) -> Time {
+        if !self.playback.auto || self.playback.pace.is_some() {
+            return to;
+        }
+        let haste = self.playback.haste();
+        let limits = self.panes.iter_mut().map(|it| it.narration.limit(from, stamp_ms, haste));
+        limits.fold(to, Time::min).max(from)
+    }
+}
+
+impl Narration {
+    fn limit(&mut self, now: Time, stamp_ms: f64, haste: f64) -> Time {
+        let Some(script) = self.script.as_ref().filter(|it| now < it.changed_at) else {
+            return Time::NEVER;
+        };
+        let beats = script.trusted();
+        let begun = beats.partition_point(|it| it.at <= now);
+        if begun.checked_sub(1) != self.truth.as_ref().map(|it| it.beat) {
+            // The beat has not been shown yet.
+            return now;
+        }
+        let unread = self.reading.as_mut().map_or(Time::NEVER, |it| it.limit(stamp_ms, haste));
+        beats.get(begun).map_or(unread, |next| unread.min(next.at))
+    }
+}
+
+impl Pane {
+    /// The story whose title the scenario has.
+    pub fn story(&self) -> Option<Story<'_>> {
+        Story::titled(&self.stories, &self.session.document().title)
+    }
+
+    /// Makes the script again if what it depends on has changed; true if it did.
+    pub fn read_script(&mut self, docs: &Docs) -> bool {
+        let edition = self.session.edition();
+        let known = self.narration.script.as_ref().map(|it| &it.inputs);
+        let known = known.filter(|it| it.edition == edition);
+        let violated_at = known.and_then(|it| it.violated_at).or_else(|| self.first_violation());
+        let inputs = Inputs { edition, violated_at, docs: docs.clone() };
+        if known == Some(&inputs) {
+            return false;
+        }
+        // Lessons and facts arrive while a caption is being read.
+        let is_same_run = known.is_some();
+        let versions = [self.session.opened(), self.session.scenario()];
+        self.narration.script = Some(match self.story() {
+            Some(story) => Script::of(story, versions, &self.outdated, inputs),
+            None => Script::none(inputs),
+        });
+        let truth = self.narration.truth.take().filter(|_| is_same_run);
+        self.narration.truth = truth.map(|it| self.examine(it.beat));
+        true
+    }
+
+    fn first_violation(&self) -> Option<Time> {
+        // The timeline is only searched once it is known to have one.
+        let moments = (self.timeline.violations() > 0).then(|| self.timeline.moments())?;
+        moments.iter().find(|it| matches!(it.kind, MomentKind::Violated(_))).map(|it| it.at)
+    }
+
+    fn examine(&mut self, index: usize) -> Truth {
+        let beats = self.narration.beats();
+        let next = beats.get(index + 1).map_or(Time::NEVER, |it| it.at);
+        Truth::of(index, &beats[index], next, self.session.sim())
+    }
+
+    /// Updates the caption; true if it has changed. `playing_ms` is the timestamp while the run plays.
+    fn narrate(&mut self, playing_ms: Option<f64>) -> bool {
+        // Nobody reads the beats on the way to a distant time.
+        if self.session.goal().is_some() {
+            return false;
+        }
+        let mut caption = self.story_caption(playing_ms.is_some()).unwrap_or_default();
+        if caption.source == Source::Live {
+            let live = &mut self.narration.live;
+            caption.text = live.sentence(&mut self.session, &self.names, playing_ms).into();
+        } else {
+            self.narration.live = Live::default();
+        }
+        let labelled = self.session.frame().labels.substitute(caption.text.trim_end_matches('.'));
+        caption.text = capitalised(labelled, self.session.info());
+        std::mem::replace(&mut self.narration.caption, caption) != self.narration.caption
+    }
+
+    /// The caption without a live sentence; `None` if no story is told at the cursor.
+    fn story_caption(&mut self, is_playing: bool) -> Option<Caption> {
+        let now = self.session.now();
+        let script = self.narration.script.as_ref().filter(|it| now < it.changed_at)?;
+        let begun = script.trusted().partition_point(|it| it.at <= now);
+        let current = begun.checked_sub(1);
+        if current != self.narration.truth.as_ref().map(|it| it.beat) {
+            self.begin_beat(current, is_playing);
+        }
+        let holds = self.narration.truth.as_mut().is_some_and(|it| it.holds(self.session.sim()));
+        let script = self.narration.script.as_ref().filter(|it| !it.beats.is_empty())?;
+        let beats = script.trusted();
+        let shown = current.map(|it| &beats[it]).filter(|it| holds && !it.text.is_empty());
+        // A caption that has left is the previous one.
+        let before = beats[..begun].iter().rev().skip(usize::from(shown.is_some()));
+        let has_ended = begun == script.beats.len();
+        Some(Caption {
+            text: shown.map(|it| it.text.clone()).unwrap_or_default(),
+            source: shown
+                .map_or(Source::Live, |it| it.note.map_or(Source::Lesson, |_| Source::Note)),
+            node: shown.and_then(|it| it.node),
+            progress: Some(Progress {
+                begun,
+                count: script.beats.len(),
+                previous: before.map(|it| it.at).find(|at| *at < now),
+                next: beats.get(begun).map(|it| it.at),
+            }),
+            has_remedy: has_ended && script.remedy.is_some(),
+            next_story: script.next.clone().filter(|_| has_ended).map(ByAddress),
+        })
+    }
+
+    /// The cursor has come to another beat. One that appears on pause is read before the run plays on.
+    fn begin_beat(&mut self, index: Option<usize>, is_playing: bool) {
+        self.narration.truth = index.map(|it| self.examine(it));
+        let is_unread = is_playing && self.narration.read != Some(self.session.document_id());
+        let leaves = |it: &&Truth| is_unread && it.certain_until < Time::NEVER;
+        self.narration.reading = self.narration.truth.as_ref().filter(leaves).map(|it| {
+            let text =
+                self.session.frame().labels.substitute(&self.narration.beats()[it.beat].text);
+            Reading::new(&text, self.session.now(), it.certain_until)
+        });
+    }
+}

@@ -30,7 +30,18 @@ impl Page<'_> {
             [left, right, ..] => format!("{} | {}", left.name, right.name),
             [] => String::new(),
         };
-        let shown = DeckProps { branch: branch.unwrap_or_default(), about };
+        let pane = aside.map_or(self.pane(), |it| it.1);
+        let caption = pane.narration.caption.clone();
+        let is_story = caption.progress.is_some() && !self.model.panes.are_two();
+        let passing =
+            present.slides.get(present.at.wrapping_sub(1)).filter(|_| !is_story && present.at > 1);
+        let shown = DeckProps {
+            branch: branch.unwrap_or_default(),
+            about,
+            passing: passing
+                .filter(|_| aside.is_none())
+                .map_or(caption.text, |it| it.words.clone()),
+        };
         let embedded = self.model.browser.embedded;
         Deck { present, embedded }.view(&shown, self.model.playback.playing, &self.send.run)
     }
@@ -45,6 +56,8 @@ pub struct DeckProps {
     pub branch: String,
     /// The text below the title.
     pub about: String,
+    /// The text between two slides and in a what-if branch: the pane's caption, or else that of the slide before.
+    pub passing: String,
 }
 
 struct Deck<'a> {
@@ -111,6 +124,7 @@ impl Deck<'_> {
             html! {
                 <div class="aside">
                     <p class="small">{ &shown.branch }</p>
+                    <p class="passing" aria-hidden="true">{ &shown.passing }</p>
                     <button type="button" class="button primary"
                         onclick={run.reform(|_| Command::Present(PresentCommand::Return))}>{ "Back to the slide" }</button>
                 </div>
@@ -118,17 +132,11 @@ impl Deck<'_> {
         } else if self.present.is_title() {
             html! { <><h1>{ &slide.words }</h1><p>{ &shown.about }</p></> }
         } else if self.present.playing_to.is_some() {
-            // The text appears when the run has reached the slide's time.
-            html! {}
+            // The slide's text appears when the run has reached its time.
+            html! { <p class={classes!(size(&shown.passing), "passing")} aria-hidden="true">{ &shown.passing }</p> }
         } else {
-            let count = slide.words.chars().count();
-            let size = match LARGE {
-                [large, _] if count <= large => "large",
-                [_, middling] if count <= middling => "middling",
-                _ => "small",
-            };
             html! {
-                <p class={size}>
+                <p class={size(&slide.words)}>
                     if let Some(side) = slide.side {
                         <b class="of-side">{ word(side) }</b>
                     }
@@ -181,6 +189,15 @@ impl Deck<'_> {
                 </button>
             </div>
         }
+    }
+}
+
+/// The class for the size of a text's font.
+fn size(words: &str) -> &'static str {
+    match words.chars().count() {
+        count if count <= LARGE[0] => "large",
+        count if count <= LARGE[1] => "middling",
+        _ => "small",
     }
 }
 

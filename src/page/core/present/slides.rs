@@ -35,7 +35,8 @@ pub struct Slide {
 }
 
 impl Slide {
-    fn new(at: Time, node: Option<NodeId>, words: &str, labels: &Labels) -> Slide {
+    /// A slide with the labels of the nodes.
+    pub fn new(at: Time, node: Option<NodeId>, words: &str, labels: &Labels) -> Slide {
         let words = labels.substitute(words);
         let who = node.map(|id| labels.of(id).to_string()).filter(|it| !mentions(&words, it));
         Slide { at, side: None, who, nodes: [node, None], words }

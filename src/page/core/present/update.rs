@@ -8,6 +8,7 @@
 use crate::command::{Command, Selection};
 use crate::effect::Effect;
 use crate::model::Model;
+use crate::narration::capitalised;
 use crate::notices::Notice;
 use crate::present;
 use crate::present::command::PresentCommand;
@@ -31,6 +32,9 @@ const TRANSITION_S: (f64, f64) = (1.2, 6.0);
 
 /// A pointer that moves further than this between press and release, in pixels, has swiped.
 const SWIPE: f64 = 40.0;
+
+/// The height of the window from which the slides of a design have its charts, in pixels.
+const CHARTS_PAGE_HEIGHT: f64 = 700.0;
 
 impl Model {
     /// Carries out a command for presentations.
@@ -209,15 +213,36 @@ impl Model {
             if !was_aside && !self.browser.reduced_motion {
                 self.set_playing(true);
             }
-        } else {
-            let slides = self.slides();
-            if let Some(present) = &mut self.present {
-                present.at = present.at.min(slides.len() - 1);
-                present.slides = slides;
-                present.pictures = None;
+        }
+        self.renew_slides();
+        true
+    }
+
+    /// Makes the slides again, unless a what-if branch is shown.
+    pub fn renew_slides(&mut self) {
+        if self.present.as_ref().is_none_or(Present::is_aside) {
+            return;
+        }
+        let slides = self.slides();
+        if let Some(present) =
+            self.present.as_mut().filter(|it| it.slides != slides || !it.overview)
+        {
+            present.at = present.at.min(slides.len() - 1);
+            present.slides = slides;
+            present.pictures = None;
+        }
+    }
+
+    /// Gives slides a timeline without lanes. The charts of a design stay if there is room for them.
+    pub fn fit_timelines(&mut self) {
+        let is_presenting = self.present.is_some();
+        for pane in self.panes.iter_mut() {
+            let has_room = pane.timeline_state.page_height >= CHARTS_PAGE_HEIGHT;
+            let is_slim = is_presenting && !(pane.is_design() && has_room);
+            if std::mem::replace(&mut pane.timeline_state.is_slim, is_slim) != is_slim {
+                pane.draw_chart();
             }
         }
-        true
     }
 
     /// Limits the playback to the time of the next slide.
@@ -233,7 +258,8 @@ impl Model {
         })
     }
 
-    fn slides(&self) -> Vec<Slide> {
+    fn slides(&mut self) -> Vec<Slide> {
+        self.panes.iter_mut().for_each(|pane| _ = pane.read_script(&self.docs));
         let of = |side: Side| {
             let pane = self.panes.on(side).unwrap_or(self.panes.active());
             let session = &pane.session;
@@ -243,7 +269,17 @@ impl Model {
                 (title, false) => title.clone(),
             };
             let (outdated, timeline, names) = (&pane.outdated, &pane.timeline, &pane.names);
-            let slides = slides::slides(&title, scenario, outdated, timeline, frame, names);
+            let mut slides = slides::slides(&title, scenario, outdated, timeline, frame, names);
+            let beats = pane.narration.script.as_ref().map_or(&[][..], |it| it.trusted());
+            if let Some(lesson) = beats.last().filter(|it| it.note.is_none() && !it.text.is_empty())
+            {
+                let slide =
+                    Slide::new(lesson.at, None, lesson.text.trim_end_matches('.'), &frame.labels);
+                slides.insert(slides::nearest(&slides, lesson.at) + 1, slide);
+            }
+            for slide in slides.iter_mut().skip(1) {
+                slide.words = capitalised(std::mem::take(&mut slide.words), session.info());
+            }
             (slides, !scenario.notes.is_empty())
         };
         match self.panes.are_two() {

@@ -94,8 +94,10 @@ fn picture(node: &NodeFrame) -> impl PartialEq + '_ {
     (node.status, node.state, badges, &node.view.widgets)
 }
 
-/// The sizes of the stage on a desktop, on a tablet and on a phone.
-const STAGES: [(f64, f64); 3] = [(1_096.0, 560.0), (724.0, 420.0), (390.0, 450.0)];
+/// The sizes of the cluster on a desktop without a figure, and beside one on a desktop, on a tablet,
+/// on a phone and in a comparison.
+const STAGES: [(f64, f64); 5] =
+    [(1_096.0, 520.0), (548.0, 460.0), (362.0, 320.0), (390.0, 220.0), (540.0, 200.0)];
 
 pub(crate) fn nothing_overlaps(suite: &Conformance, failures: &mut Failures) {
     for story in suite.stories() {
@@ -137,8 +139,8 @@ fn overlaps(layout: &Layout, frame: &Frame) -> Option<String> {
         let (at, build) = (layout.at(id), layout.build(id));
         let parts = layout.measures.parts(at, build).into_iter();
         let badges = frame.nodes[id.index()].view.badges.iter().take(1);
-        let badges = badges.filter(|_| layout.measures.badges);
-        let badges = badges.map(|it| layout.measures.badge_of(at, build, &it.text));
+        let within = |text| layout.measures.badge_within(layout.clearance(id), build, text);
+        let badges = badges.filter_map(|it| Some(within(&it.text)?.moved(at)));
         all.extend(parts.chain(badges).map(|part| (id, part)));
     }
     let boxes = layout

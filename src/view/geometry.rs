@@ -291,7 +291,7 @@ pub fn blob(rects: &[Rect], pad: f64, key: u64) -> Vec<Point> {
     let soft = [0.6, 0.5, 0.4, 0.3, 0.2, 0.1].map(|round| (round, 24));
     let even = soft
         .into_iter()
-        .chain([(0.1, 40), (0.0, 40)])
+        .chain([(0.1, 40), (0.0, 40), (0.0, 120)])
         .map(|(round, count)| resample(&shape(round).collect::<Vec<_>>(), count))
         .find(|outline| corners.iter().all(|corner| inside(outline, *corner)))
         .unwrap_or_else(|| shape(0.0).collect());

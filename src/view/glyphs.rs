@@ -41,6 +41,10 @@ pub const fn is_round(glyph: Glyph) -> bool {
 /// The cross of a lost message.
 pub const CROSS: &str = "M-5 -5L5 5M5 -5L-5 5";
 
+/// The sign on a link that is cut in both directions.
+#[doc(hidden)]
+pub const BREAK: &str = "M-4 -8L-1 8M1 -8L4 8";
+
 /// The sign on a link that is cut in one direction: an arrow with a bar.
 pub const BARRED_ARROW: &str = "M-9 0H3M-2 -4L3 0L-2 4M7 -6V6";
 

@@ -33,6 +33,8 @@ pub mod shape;
 pub mod spacetime;
 pub mod stage;
 pub mod summary;
+#[doc(hidden)]
+pub mod symbol;
 #[cfg(test)]
 mod test_cluster;
 pub mod text;

@@ -7,13 +7,15 @@ use std::fmt::{self, Write};
 
 use super::shapes::Pen;
 use crate::geometry::{Point, point};
-use crate::glyphs::{CROSS, glyph, outline, ring};
+use crate::glyphs::{BARRED_ARROW, BREAK, CROSS, glyph, ring};
 use crate::layout::formation::{NodeShape, inner_name};
 use crate::layout::{Layout, node_group};
 use crate::stage::flight::{MessagePath, is_visible, progress};
-use crate::stage::links::{LinkState, bands, links};
+use crate::stage::impairments::impairments;
+use crate::stage::links::{Idle, LinkState, bands, busy, links};
 use crate::stage::sampling;
 use crate::stage::verdict::{Mark, Severity, Verdict, marks};
+use crate::symbol::Symbol;
 use crate::text::decimal::tenths;
 use crate::text::words;
 use crate::widgets;
@@ -183,6 +185,7 @@ impl Picture<'_> {
         )?;
         self.ground()?;
         self.links(frame)?;
+        self.busy_links(frame)?;
         self.faults()?;
         self.node_groups(frame)?;
         let marks = marks(verdicts, self.layout);
@@ -192,6 +195,7 @@ impl Picture<'_> {
                 self.node_body(node, self.layout.at(*id), Some(frame))?;
             }
         }
+        self.impairments(frame)?;
         self.signs(&marks)?;
         self.messages(frame)?;
         for at in lost {
@@ -228,20 +232,52 @@ impl Picture<'_> {
                 r#"<path d="{path}" stroke="{line}" fill="none" stroke-width="7" stroke-opacity=".6"/>"#
             )?;
         }
+        let idle = Idle::of(self.layout);
         for link in links(self.layout, frame) {
-            let (colour, style) = match link.state {
-                LinkState::Whole => (line, ""),
-                LinkState::Separated => (line, r#" stroke-dasharray="3 5""#),
-                LinkState::Cut | LinkState::CutOneWay(..) => (fault, r#" stroke-dasharray="3 5""#),
+            let is_cut = matches!(link.state, LinkState::Cut | LinkState::CutOneWay(..));
+            let (colour, strength) = match idle {
+                _ if is_cut => (*fault, ""),
+                _ if link.shaped => (self.palette.tone(Tone::Quiet), ""),
+                Idle::Absent => continue,
+                Idle::Thin if !link.client => (*line, ""),
+                Idle::Thin | Idle::Faint => (*line, r#" stroke-opacity=".55""#),
             };
-            let faint = if link.client { r#" stroke-opacity=".5""# } else { "" };
+            let dashes = match link.state {
+                LinkState::Whole if link.shaped => r#" stroke-dasharray="8 3""#,
+                LinkState::Whole => "",
+                LinkState::Separated | LinkState::Cut | LinkState::CutOneWay(..) => {
+                    r#" stroke-dasharray="3 5""#
+                }
+            };
             let path = &link.path;
             writeln!(
                 self.out,
-                r#"<path d="{path}" stroke="{colour}" fill="none"{style}{faint}/>"#
+                r#"<path d="{path}" stroke="{colour}" fill="none"{dashes}{strength}/>"#
             )?;
+            if is_cut {
+                let sign = if link.state == LinkState::Cut { BREAK } else { BARRED_ARROW };
+                let (at, angle) = (link.barrier(), tenths(link.angle()));
+                writeln!(
+                    self.out,
+                    r#"<path d="{sign}" transform="translate({at}) rotate({angle})" stroke="{fault}" stroke-width="1.8" fill="none"/>"#
+                )?;
+            }
         }
         Ok(())
+    }
+
+    /// The links that carry a message.
+    fn busy_links(&mut self, frame: &Frame) -> fmt::Result {
+        let passing = frame.flights.iter().filter(|it| it.doom.is_none());
+        let path = busy(self.layout, passing.map(|it| (it.id.from, it.id.to)));
+        if path.is_empty() {
+            return Ok(());
+        }
+        let colour = self.palette.tone(Tone::Quiet);
+        writeln!(
+            self.out,
+            r#"<path d="{path}" stroke="{colour}" stroke-opacity=".4" fill="none"/>"#
+        )
     }
 
     fn faults(&mut self) -> fmt::Result {
@@ -271,22 +307,30 @@ impl Picture<'_> {
         let leads = tone == Tone::Leading && node.status == Status::Up;
         let (fill, text) =
             if leads { (colour, palette.paper) } else { (palette.paper, palette.ink) };
-        let dashes = match (node.status, tone) {
-            (Status::Down, _) => r#" stroke-dasharray="2 5""#,
-            (_, Tone::Trying) => r#" stroke-dasharray="5 4""#,
+        let symbol = Symbol::of(role);
+        let dashes = match (node.status, symbol) {
+            (Status::Down, _) => r#" stroke-dasharray="2 4""#,
+            (_, Symbol::Outside) => r#" stroke-dasharray="7 4""#,
             _ => "",
         };
-        let shape = outline(role.outline, radius);
+        let shape = symbol.body(radius);
         writeln!(
             self.out,
             r#"<g transform="translate({at})"><path d="{shape}" fill="{fill}" stroke="{colour}" stroke-width="2"{dashes}/>"#
         )?;
-        if leads && role.outline == Outline::Circle {
+        if let Some(detail) = symbol.detail(radius) {
+            let colour = if leads { palette.paper } else { colour };
+            writeln!(
+                self.out,
+                r#"<path d="{detail}" fill="none" stroke="{colour}" stroke-width="1.2"/>"#
+            )?;
+        }
+        if leads && build.outline == Outline::Circle {
             let ring = tenths(layout.measures.ring(build));
             writeln!(self.out, r#"<circle r="{ring}" fill="none" stroke="{colour}"/>"#)?;
         }
         if let Some(frame) = moment {
-            let ring = ring(role.outline, layout.measures.ring(build));
+            let ring = ring(build.outline, layout.measures.ring(build));
             self.timer(node, frame, ring, colour)?;
         }
         let name = inner_name(&node.name, self.labels.of(node.id), build);
@@ -302,10 +346,13 @@ impl Picture<'_> {
         self.text(point(0.0, middle), layout.measures.name(), shade, name)?;
         if let Some(room) = layout.measures.label(Point::default(), build) {
             let size = layout.measures.label_letters();
-            let foot = room.centre() + point(0.0, 0.36 * size);
-            self.text(foot, size, palette.ink, self.labels.of(node.id))?;
+            let foot = room.centre() + point(0.0, 0.3 * size);
+            self.text_over_lines(foot, size, palette.ink, self.labels.of(node.id))?;
         }
-        self.text(foot, size, if leads && within { text } else { colour }, &word)?;
+        match within {
+            true => self.text(foot, size, if leads { text } else { colour }, &word)?,
+            false => self.text_over_lines(foot, size, colour, &word)?,
+        }
         self.out.push_str("</g>\n");
         self.extras(node, at, build, colour)
     }
@@ -338,8 +385,11 @@ impl Picture<'_> {
         colour: &str,
     ) -> fmt::Result {
         let measures = self.layout.measures;
-        if let Some(badge) = node.view.badges.first().filter(|_| measures.badges) {
-            let area = measures.badge_of(at, build, &badge.text);
+        if let Some(badge) = node.view.badges.first()
+            && let Some(area) =
+                measures.badge_within(self.layout.clearance(node.id), build, &badge.text)
+        {
+            let area = area.moved(at);
             let paper = self.palette.paper;
             self.pen().area(area, area.height() / 2.0, paper, colour, "")?;
             let centre = area.centre();
@@ -349,6 +399,32 @@ impl Picture<'_> {
         let Some(room) = measures.room(at, build) else { return Ok(()) };
         for piece in widgets::pieces(&node.view.widgets, room, measures) {
             self.pen().shapes(&piece.shapes)?;
+        }
+        Ok(())
+    }
+
+    /// The labels of nodes that are slow or clogged, or have a wrong clock.
+    fn impairments(&mut self, frame: &Frame) -> fmt::Result {
+        let (layout, Palette { paper, fault, .. }) = (self.layout, self.palette);
+        for node in layout.drawn.iter().filter_map(|id| frame.nodes.get(id.index())) {
+            for it in impairments(frame, node) {
+                let (free, build) = (layout.clearance(node.id), layout.build(node.id));
+                let (area, size, text) = layout.measures.mark_within(free, build, &it);
+                let area = area.moved(layout.at(node.id));
+                self.pen().area(area, 3.0, paper, fault, "")?;
+                let (corner, glyph) = (point(area.left + 3.0, area.top + 2.0), it.kind.glyph());
+                let scale = tenths((area.height() - 4.0) / 10.0);
+                writeln!(
+                    self.out,
+                    r#"<path d="{glyph}" transform="translate({corner}) scale({scale})" fill="none" stroke="{fault}"/>"#
+                )?;
+                self.text(
+                    area.centre() + point(area.height() / 2.0 - 1.0, 0.35 * size),
+                    size,
+                    fault,
+                    text,
+                )?;
+            }
         }
         Ok(())
     }
@@ -439,6 +515,17 @@ impl Picture<'_> {
         )
     }
 
+    /// A text that hides the lines behind its letters.
+    fn text_over_lines(&mut self, at: Point, size: f64, colour: &str, text: &str) -> fmt::Result {
+        let paper = self.palette.paper;
+        write!(
+            self.out,
+            r#"<g stroke="{paper}" stroke-width="3" stroke-linejoin="round" paint-order="stroke">"#
+        )?;
+        self.text(at, size, colour, text)?;
+        write!(self.out, "</g>")
+    }
+
     fn text(&mut self, at: Point, size: f64, colour: &str, text: &str) -> fmt::Result {
         let (x, y, size) = (tenths(at.x), tenths(at.y), tenths(size));
         let text = escape(text);
@@ -454,8 +541,8 @@ fn look(node: &NodeFrame, state: Option<&State>) -> (Tone, String) {
     let (tone, name) = state.map_or((Tone::Quiet, ""), |state| (state.tone, state.name));
     match node.status {
         Status::Up => (tone, words(name)),
-        Status::Paused => (tone, "paused".into()),
-        Status::Down => (Tone::Quiet, "down".into()),
+        Status::Paused => (Tone::Quiet, "paused".into()),
+        Status::Down => (Tone::Bad, "down".into()),
     }
 }
 

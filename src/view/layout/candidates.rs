@@ -2,14 +2,17 @@
 
 use super::formation::{Measures, Style};
 
+/// The smallest scale at which a name fits into its node.
+const SMALLEST: f64 = 0.4;
+
 /// The sizes to try, the best first: shorter logs before smaller nodes, and slightly smaller rings
-/// before larger grids. On upright stages, tiers go from top to bottom, and widgets are next to the
-/// nodes if there is enough space. `widest` is the largest number of columns or rows that a node
-/// asks for.
+/// before larger grids. If nothing fits, widgets are left out, and then badges. On upright stages,
+/// tiers go from top to bottom, and widgets are next to the nodes if there is enough space. `widest`
+/// is the largest number of columns or rows that a node asks for.
 pub fn in_order(stage: (f64, f64), widest: usize) -> impl Iterator<Item = (Measures, Style)> {
     let mut list = Vec::new();
-    for it in measures(widest) {
-        if stage.0 < stage.1 && it.cells > 0 {
+    for it in with_widgets(widest) {
+        if stage.0 < stage.1 && widest > 0 {
             list.push(Measures { beside: true, ..it });
         }
         list.push(it);
@@ -19,9 +22,9 @@ pub fn in_order(stage: (f64, f64), widest: usize) -> impl Iterator<Item = (Measu
     let steps = [
         (Style::Clear, 0.7..2.0),
         (Style::Turned, 0.8..2.0),
-        (Style::Staggered, 0.7..2.0),
-        (Style::Turned, 0.6..0.8),
-        (Style::Staggered, 0.3..0.7),
+        (Style::Clear, 0.55..0.7),
+        (Style::Turned, 0.55..0.8),
+        (Style::Staggered, 0.0..2.0),
     ];
     // Few nodes fill the stage.
     let mut tried = [1.7, 1.5, 1.3, 1.15].map(large).to_vec();
@@ -32,13 +35,23 @@ pub fn in_order(stage: (f64, f64), widest: usize) -> impl Iterator<Item = (Measu
         tried.extend(list.iter().filter(within).map(|it| (*it, style)));
     }
     tried.extend(list.iter().map(|it| (*it, Style::Any)));
+    for badges in [true, false].into_iter().filter(|badges| widest > 0 || !badges) {
+        for style in [Style::Staggered, Style::Any] {
+            tried.extend(bare(badges).map(|it| (it, style)));
+        }
+    }
     tried.into_iter()
 }
 
-fn measures(widest: usize) -> Vec<Measures> {
+/// The sizes without widgets.
+pub fn bare(badges: bool) -> [Measures; 4] {
+    [0.7, 0.6, 0.5, SMALLEST].map(|scale| Measures { scale, cells: 0, badges, beside: false })
+}
+
+fn with_widgets(widest: usize) -> Vec<Measures> {
     let mut list = Vec::new();
-    for step in 0..=17 {
-        let scale = 1.0 - 0.04 * f64::from(step);
+    for step in 0..=15 {
+        let scale = SMALLEST + 0.04 * f64::from(15 - step);
         let (most, least) = match step {
             0..=4 => (8, 4),
             5..=12 => (6, 3),
@@ -48,9 +61,6 @@ fn measures(widest: usize) -> Vec<Measures> {
         for cells in (least..=most).rev().filter(|it| *it == most || *it < widest) {
             list.push(Measures { scale, cells, badges: true, beside: false });
         }
-    }
-    for scale in [0.6, 0.5, 0.4, 0.3, 0.24] {
-        list.push(Measures { scale, cells: 0, badges: false, beside: false });
     }
     list
 }

@@ -1,291 +1,14 @@
-//! Formations of nodes: the space that a node needs, and how a group fits into an area.
+//! Formations of nodes: how a group fits into an area.
 //!
 //! Tries rings, pairs and grids at decreasing scales until nothing overlaps. [`crate::layout`]
 //! handles partitions.
 
 use std::f64::consts::{PI, TAU};
 
-use crate::geometry::{Point, Rect, clamp, passes, point, polar, rank};
-use crate::shape::{Ink, LETTERS, cut};
-use crate::text::words;
+use crate::geometry::{Point, Rect, passes, point, polar, rank};
 use kernel::order::by_key;
-use pattern::declare::{Outline, Role, Room};
 
-/// What determines the space of a node: its shape with the timer's ring and the badge, and the
-/// widgets below it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct NodeShape {
-    /// The shape; squares are smaller than the others.
-    pub outline: Outline,
-    /// The space that its role declares for widgets.
-    pub room: Room,
-    /// The length of the longest name among its states.
-    pub letters: u8,
-    /// The length of its label; 0 if it is only called by its name, which is inside.
-    pub label: u8,
-}
-
-impl NodeShape {
-    /// A typical server: a circle with a log.
-    pub const SERVER: NodeShape =
-        NodeShape { outline: Outline::Circle, room: Room::row(8), letters: 9, label: 0 };
-    /// A typical client: a square with a caption.
-    pub const CLIENT: NodeShape =
-        NodeShape { outline: Outline::Square, room: Room::NONE, letters: 7, label: 0 };
-
-    /// The shape of nodes with this role.
-    pub fn of(role: &Role) -> NodeShape {
-        let names = role.diagram.states.iter().map(|state| words(state.name).chars().count());
-        let letters = names.max().unwrap_or(0).min(24) as u8;
-        NodeShape { outline: role.outline, room: role.room, letters, label: 0 }
-    }
-
-    /// How many characters of a name fit into it. A longer one is below it.
-    pub fn longest_name(self) -> usize {
-        if self.is_client() { 4 } else { 7 }
-    }
-
-    /// Whether it is a client, which reaches all sides of a partition by default.
-    pub fn is_client(self) -> bool {
-        self.outline == Outline::Square
-    }
-}
-
-/// The name that is drawn inside a node: none if it is too long, and below the node instead.
-pub fn inner_name<'a>(name: &'a str, label: &str, build: NodeShape) -> &'a str {
-    if build.label > 0 && name == label { "" } else { name }
-}
-
-/// The smallest radius of the area in which a node can be pressed: 24 pixels across, as WCAG 2.5.8 asks.
-pub const TARGET: f64 = 12.0;
-
-/// The sizes of a drawing. All nodes of a stage share them.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Measures {
-    /// The scale: at 1, the radius of a server is 34 pixels.
-    pub scale: f64,
-    /// The maximum number of columns and rows of cells below a node; at 0, widgets are not drawn.
-    pub cells: usize,
-    /// Whether badges are drawn.
-    pub badges: bool,
-    /// Whether widgets are next to their nodes instead of below.
-    pub beside: bool,
-}
-
-impl Measures {
-    /// The radius of a circle, or half the side of a square.
-    pub fn radius(self, build: NodeShape) -> f64 {
-        match build.outline {
-            Outline::Circle | Outline::Hexagon => 34.0 * self.scale,
-            Outline::Square => 22.0 * self.scale,
-        }
-    }
-
-    /// The radius of a timer's ring.
-    pub fn ring(self, build: NodeShape) -> f64 {
-        self.radius(build) + 6.0 * self.scale
-    }
-
-    /// The radius of the area that belongs to a node alone, and in which it can be pressed.
-    pub fn target(self, build: NodeShape) -> f64 {
-        (self.ring(build) + 2.0 * self.scale).max(TARGET)
-    }
-
-    /// How much larger than usual the text is. It is never smaller: small nodes have less of it.
-    pub fn text_scale(self) -> f64 {
-        self.scale.max(1.0)
-    }
-
-    /// The width (with the space after it) and height of a cell.
-    pub fn cell(self) -> (f64, f64) {
-        // Small nodes have one line in each, without names.
-        let height = if self.scale < 0.7 { 18.0 } else { 27.0 * self.text_scale() };
-        (24.0 * self.text_scale(), height)
-    }
-
-    /// The badge of a node with a text of this length. It extends to the right if necessary.
-    pub fn badge_of(self, centre: Point, build: NodeShape, text: &str) -> Rect {
-        let badge = self.badge(centre, build);
-        let wanted = text.chars().count() as f64 * 0.62 * self.letters() + 8.0;
-        Rect { right: badge.right.max(badge.left + wanted), ..badge }
-    }
-
-    /// The badge of a node, at the top right.
-    pub fn badge(self, centre: Point, build: NodeShape) -> Rect {
-        let r = self.radius(build);
-        // Above the name, which is larger than a small node.
-        let at = centre + point(1.15 * r, -(1.26 * r).max(20.0));
-        Rect::around(at, (34.0 * self.scale).max(30.0), (18.0 * self.scale).max(16.0))
-    }
-
-    /// The font size of everything at a node except its name.
-    pub fn letters(self) -> f64 {
-        LETTERS * self.text_scale()
-    }
-
-    /// The font size of a node's name.
-    pub fn name(self) -> f64 {
-        14.0 * self.text_scale()
-    }
-
-    /// The baseline of a node's name: in the middle, unless the state is below it in the node.
-    pub fn name_foot(self, alone: bool) -> f64 {
-        if alone { 0.35 * self.name() } else { -2.0 * self.scale }
-    }
-
-    /// Whether the name of a state with this many characters fits into the node, below the node's name.
-    pub fn fits(self, build: NodeShape, characters: usize) -> bool {
-        self.radius(build) >= 1.45 * LETTERS
-            && characters as f64 * self.letters() * 0.56 <= self.inner(build)
-    }
-
-    /// The width for the name of a state in the node.
-    fn inner(self, build: NodeShape) -> f64 {
-        let share = if build.outline == Outline::Hexagon { 0.866 } else { 1.0 };
-        2.0 * share * self.radius(build) - 4.0
-    }
-
-    /// The same, if there is no name in the node: a state that is inside is then in the middle.
-    pub fn state_alone(self, build: NodeShape, name: &str) -> (Point, f64, String) {
-        let (foot, size, word) = self.state(build, name);
-        let inside = foot.y < self.radius(build);
-        (if inside { point(0.0, 0.35 * size) } else { foot }, size, word)
-    }
-
-    /// The font size of a label.
-    pub fn label_letters(self) -> f64 {
-        (12.0 * self.scale).max(11.0)
-    }
-
-    /// The area of the label, directly below the node; `None` if it has none or everything is very
-    /// small.
-    pub fn label(self, centre: Point, build: NodeShape) -> Option<Rect> {
-        let width = f64::from(build.label) * self.label_letters() * 0.6;
-        let middle = centre + point(0.0, self.ring(build) + 9.5 * self.text_scale());
-        let height = 13.0 * self.text_scale();
-        (self.badges && build.label > 0).then(|| Rect::around(middle, width, height))
-    }
-
-    /// How much the label moves down what is below the node.
-    fn lowered(self, build: NodeShape) -> f64 {
-        if self.badges && build.label > 0 { 16.0 * self.text_scale() } else { 0.0 }
-    }
-
-    /// The area for the name of a state that does not fit into the node; `None` if everything is
-    /// very small. Squares without widgets always have space for it.
-    pub fn caption(self, centre: Point, build: NodeShape) -> Option<Rect> {
-        if !self.badges {
-            return None;
-        }
-        let width = f64::from(build.letters) * self.letters() * 0.6;
-        let fits = self.fits(build, usize::from(build.letters));
-        match build.outline {
-            Outline::Square if build.room == Room::NONE => {
-                let least = (96.0 * self.scale).max(56.0);
-                let width = if fits { least } else { least.max(width) };
-                let middle = centre + point(0.0, self.underside(build) + 0.5 * self.line());
-                Some(Rect::around(middle, width, self.line()))
-            }
-            Outline::Square | Outline::Circle | Outline::Hexagon => {
-                // Not wider than the node and its widgets, because of its neighbours.
-                let node = 2.0 * self.ring(build);
-                let widgets = f64::from(build.room.columns) * self.cell().0;
-                let width = width.min(if self.beside { node } else { widgets.max(node) + 12.0 });
-                let foot = self.ring(build) + 0.5 * self.line() + self.lowered(build);
-                let middle = centre + point(0.0, foot);
-                let small = self.scale < 0.55;
-                (!fits && !small).then(|| Rect::around(middle, width, self.letters()))
-            }
-        }
-    }
-
-    /// How to write the name of a state at a node at the origin: the centre of its baseline, the
-    /// font size, and as much of the name as fits.
-    pub fn state(self, build: NodeShape, name: &str) -> (Point, f64, String) {
-        let inside = point(0.0, 13.0 * self.scale.max(0.8));
-        if self.fits(build, name.chars().count()) {
-            let least = LETTERS.min(self.letters());
-            let size = self.inner(build) / (name.chars().count().max(1) as f64 * 0.56);
-            return (inside, clamp(size, least, self.letters()), name.into());
-        }
-        match self.caption(Point::default(), build) {
-            Some(room) => {
-                let size = self.letters();
-                let foot = point(0.0, room.centre().y + 0.36 * size);
-                (foot, size, cut(name, room.width(), size, Ink::Label))
-            }
-            // The colour has to do; the node's menu has the name.
-            None => (inside, self.letters(), String::new()),
-        }
-    }
-
-    /// The area for widgets, if the node has any.
-    pub fn room(self, centre: Point, build: NodeShape) -> Option<Rect> {
-        let columns = usize::from(build.room.columns).min(self.cells);
-        let rows = usize::from(build.room.rows).min(self.cells);
-        if columns == 0 || rows == 0 {
-            return None;
-        }
-        let (cell_width, cell_height) = self.cell();
-        let more = (18.0 * self.scale).max(self.line()) * (rows - 1) as f64;
-        let asked = f64::from(build.room.columns) * cell_width;
-        // A row of cells can be shortened, but text in several rows needs the declared width.
-        let whole = if rows > 1 { asked } else { 0.0 };
-        let (width, height) = ((columns as f64 * cell_width).max(whole), cell_height + more);
-        if self.beside {
-            // Below the badge, if it extends so far down.
-            let badge = self.badge(centre, build).bottom + 3.0;
-            let top = if self.badges {
-                (centre.y - height / 2.0).max(badge)
-            } else {
-                centre.y - height / 2.0
-            };
-            // The label may be wider than the node.
-            let label = self.label(centre, build).map_or(0.0, |it| it.width() / 2.0);
-            let left = centre.x + self.ring(build).max(label) + (8.0 * self.scale).max(5.0);
-            return Some(Rect { left, top, right: left + width, bottom: top + height });
-        }
-        let caption = self.caption(centre, build).map_or(centre.y, |it| it.bottom + 1.5);
-        let top = caption.max(centre.y + self.underside(build));
-        let left = centre.x - width / 2.0;
-        Some(Rect { left, top, right: left + width, bottom: top + height })
-    }
-
-    /// The height of a line of text.
-    fn line(self) -> f64 {
-        1.3 * self.letters()
-    }
-
-    /// The distance from the centre of a node to its lower edge, where the widgets begin.
-    fn underside(self, build: NodeShape) -> f64 {
-        self.ring(build) + (12.0 * self.scale).max(5.0 + self.lowered(build))
-    }
-
-    /// The areas of everything at a node; the first is the node itself.
-    pub fn parts(self, centre: Point, build: NodeShape) -> Vec<Rect> {
-        let side = 2.0 * self.target(build);
-        let mut parts = vec![Rect::around(centre, side, side)];
-        if self.badges {
-            parts.push(self.badge(centre, build));
-        }
-        parts.extend(self.label(centre, build));
-        parts.extend(self.caption(centre, build));
-        parts.extend(self.room(centre, build));
-        parts
-    }
-
-    /// The bounding box of everything at a node.
-    pub fn footprint(self, centre: Point, build: NodeShape) -> Rect {
-        let disc = Rect::around(centre, 0.0, 0.0);
-        self.parts(centre, build).into_iter().fold(disc, Rect::union)
-    }
-
-    /// An area that is large enough for any of these nodes.
-    pub fn footprints(self, builds: &[NodeShape]) -> Rect {
-        let feet = builds.iter().map(|build| self.footprint(Point::default(), *build));
-        feet.fold(Rect::default(), Rect::union)
-    }
-}
+pub use super::measures::{Measures, NodeShape, TARGET, inner_name};
 
 /// The formations that may be tried.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -407,6 +130,50 @@ fn rows_of(count: usize, width: f64, foot: Rect) -> (usize, usize) {
     (count.div_ceil(rows).max(1), rows)
 }
 
+/// Fills rows with items of any size, in their order, and spreads them over the area. Returns their
+/// centres; `None` if they do not fit.
+pub(super) fn packed(feet: &[Rect], region: Rect) -> Option<Vec<Point>> {
+    // Rows of equal length look better than full ones and a remainder.
+    let mut limits = (1..=feet.len()).map(|most| rows(feet, most, region.width()));
+    let height = |row: &[Rect]| row.iter().copied().fold(Rect::default(), Rect::union);
+    let spare = |rows: &[&[Rect]]| {
+        region.height() - rows.iter().map(|row| height(row).height()).sum::<f64>()
+    };
+    let rows = limits.find(|rows| spare(rows) >= 0.0)?;
+    let between_rows = spare(&rows) / rows.len() as f64;
+    let (mut top, mut positions) = (region.top + between_rows / 2.0, Vec::new());
+    for row in rows {
+        let spare = region.width() - row.iter().map(|it| it.width()).sum::<f64>();
+        if spare < 0.0 {
+            return None;
+        }
+        let gap = spare / row.len() as f64;
+        let mut left = region.left + gap / 2.0;
+        for foot in row {
+            positions.push(point(left - foot.left, top - height(row).top));
+            left += foot.width() + gap;
+        }
+        top += height(row).height() + between_rows;
+    }
+    Some(positions)
+}
+
+/// Breaks items into rows of at most so many, and of at most this width.
+fn rows(mut feet: &[Rect], most: usize, width: f64) -> Vec<&[Rect]> {
+    let mut rows = Vec::new();
+    while !feet.is_empty() {
+        let mut taken = 0.0;
+        let fitting = feet.iter().take(most).take_while(|foot| {
+            taken += foot.width();
+            taken <= width
+        });
+        let (row, rest) = feet.split_at(fitting.count().max(1));
+        rows.push(row);
+        feet = rest;
+    }
+    rows
+}
+
 /// The last resort: circles on a grid. Returns the centres, the largest scale without overlaps, and
 /// the size of a cell.
 pub fn grid(count: usize, region: Rect) -> (Vec<Point>, f64, Point) {
@@ -454,7 +221,10 @@ fn formations(
         list.truncate(1);
     }
     if style == Style::Any {
-        list.extend((1..=count.min(4)).map(|columns| lattice(count, columns, free)));
+        // Nodes can be dragged to the space beside them.
+        let aside = 0.12 * free.width();
+        let area = Rect { left: free.left + aside, right: free.right - aside, ..free };
+        list.extend((1..=count.min(4)).map(|columns| lattice(count, columns, area)));
     }
     Some(list)
 }

@@ -8,6 +8,7 @@
 
 mod candidates;
 pub mod formation;
+mod measures;
 pub mod node_group;
 pub mod partition_line;
 pub mod planner;
@@ -70,6 +71,16 @@ pub struct Island {
     pub centre: Point,
 }
 
+/// The free space beside a node, as x coordinates relative to its centre.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Clearance {
+    /// Where it ends on the left.
+    pub left: f64,
+    /// Where it ends on the right.
+    pub right: f64,
+}
+
 /// The maximum number of islands. With more groups, nodes are placed as without a partition, and only
 /// their links show it.
 const ISLANDS: usize = 16;
@@ -106,14 +117,9 @@ impl Layout {
         let islands = if groups.len() > ISLANDS { &[] } else { groups };
         // Thousands of nodes are drawn as groups, which need no labels.
         let labels = if roles.len() > LABELLED { &Labels::default() } else { labels };
-        let plan =
-            |labels: &Labels| Planner::new(info, labels, roles, islands, size, preferred).layout();
-        // On a very small stage, badges and widgets are more important than labels.
-        let labelled = |it: &Layout| it.builds.iter().any(|build| build.label > 0);
-        let layout = match plan(labels) {
-            it if !it.measures.badges && labelled(&it) => plan(&Labels::default()),
-            it => it,
-        };
+        let plan = |labels: &Labels| Planner::new(info, labels, roles, islands, size, preferred);
+        // On a very small stage, states are more important than labels.
+        let layout = plan(labels).fitted().unwrap_or_else(|| plan(&Labels::default()).layout());
         if groups.len() == islands.len() {
             return layout;
         }
@@ -237,6 +243,29 @@ impl Layout {
     /// The node's radius.
     pub fn radius(&self, node: NodeId) -> f64 {
         self.measures.radius(self.build(node))
+    }
+
+    /// How far the badge and the impairments of a node can extend to its left and to its right,
+    /// relative to its centre, without leaving the stage or meeting anything of another node.
+    #[doc(hidden)]
+    pub fn clearance(&self, node: NodeId) -> Clearance {
+        let (at, build, measures) = (self.at(node), self.build(node), self.measures);
+        let badge = measures.badge(at, build);
+        let others = self.drawn.iter().filter(|id| **id != node);
+        let parts = others.clone().flat_map(|id| measures.parts(self.at(*id), self.build(*id)));
+        let boxes = self.node_groups.iter().map(|it| it.area).filter(|it| !it.contains(at));
+        let parts: Vec<Rect> = parts.chain(boxes).collect();
+        let beside =
+            |it: &&Rect| it.top < badge.bottom && it.bottom > badge.top && it.right > badge.left;
+        let right = parts.iter().filter(beside).map(|it| it.left).fold(self.size.0, f64::min);
+        // Badges have priority over impairments.
+        let badges = others.map(|id| measures.badge_of(self.at(*id), self.build(*id), "longest"));
+        let reach = measures.ring(build) + measures.letters();
+        let beside =
+            |it: &Rect| it.top < at.y + reach && it.bottom > at.y - reach && it.left < at.x;
+        let left =
+            parts.into_iter().chain(badges).filter(beside).map(|it| it.right).fold(0.0, f64::max);
+        Clearance { left: left - at.x, right: right.max(badge.right) - at.x }
     }
 
     /// The index of the node's group; `None` if it reaches all groups.
@@ -378,6 +407,9 @@ pub(super) fn partition_lines(
 fn gap(outline: &[Point], at: Point) -> f64 {
     nearest_in(outline, at).map_or(f64::MAX, |near| near.distance(at))
 }
+
+#[cfg(test)]
+mod legibility;
 
 #[cfg(test)]
 mod tests;

@@ -8,6 +8,7 @@
 use super::formation::{Measures, NodeShape};
 use crate::geometry::{Point, Rect, point};
 use crate::shape::{Anchor, Ink, LETTERS, Shape, line};
+use crate::text;
 use crate::widgets::Piece;
 use kernel::host::Status;
 use kernel::ids::NodeId;
@@ -81,15 +82,19 @@ pub fn grouped_roles(info: &Info, roles: &[u8], (width, height): (f64, f64)) -> 
             *count += 1;
         }
     }
-    let roomy = width * height > 500_000.0;
-    let each = if roomy { DETAILED } else { DETAILED - 3 };
+    // A whole stage, the half that a figure leaves on a desktop, or less.
+    let (each, all) = match width * height {
+        area if area > 500_000.0 => (DETAILED, DRAWN),
+        area if area > 220_000.0 => (DETAILED, DRAWN * 2 / 3),
+        _ => (DETAILED - 3, DRAWN / 2),
+    };
     let mut node_groups: Vec<u8> =
         (0..counts.len()).filter(|role| counts[*role] > each).map(|role| role as u8).collect();
     let drawn = |node_groups: &[u8]| {
         let others = (0..counts.len()).filter(|role| !node_groups.contains(&(*role as u8)));
         others.map(|role| counts[role]).sum::<usize>()
     };
-    while drawn(&node_groups) > if roomy { DRAWN } else { DRAWN / 2 } {
+    while drawn(&node_groups) > all {
         let others = (0..counts.len()).filter(|role| !node_groups.contains(&(*role as u8)));
         let Some(largest) = others.max_by_key(|role| counts[*role]) else { break };
         if counts[largest] <= FEW {
@@ -303,29 +308,17 @@ pub fn name_of(role: &Role, count: &Count) -> (String, Tone) {
         Status::Paused => ("paused".into(), Tone::Quiet),
         Status::Down => ("down".into(), Tone::Bad),
         Status::Up => match role.diagram.states.get(usize::from(count.state)) {
-            Some(state) => (spaced(state.name), state.tone),
+            Some(state) => (text::words(state.name), state.tone),
             None => (String::new(), Tone::Quiet),
         },
     }
 }
 
-/// A state's name as words: `BackingOff` becomes `backing off`.
-fn spaced(name: &str) -> String {
-    let mut words = String::with_capacity(name.len() + 2);
-    for letter in name.chars() {
-        if letter.is_ascii_uppercase() && words.ends_with(|it: char| it.is_ascii_lowercase()) {
-            words.push(' ');
-        }
-        words.push(letter.to_ascii_lowercase());
-    }
-    words
-}
-
 /// The maximum number of characters of a state's name.
-const NAME_MAX: usize = 16;
+const NAME_MAX: usize = 32;
 
 fn name_width(role: &Role) -> f64 {
-    let names = role.diagram.states.iter().map(|state| spaced(state.name).chars().count());
+    let names = role.diagram.states.iter().map(|state| text::words(state.name).chars().count());
     names.max().unwrap_or(0).clamp(6, NAME_MAX) as f64 * LETTER
 }
 

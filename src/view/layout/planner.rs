@@ -18,6 +18,7 @@ use pattern::declare::{Arrangement, Info, Role};
 use pattern::labels::Labels;
 
 /// The data from which a layout is computed.
+#[derive(Clone)]
 pub struct Planner<'a> {
     info: &'a Info,
     builds: Vec<NodeShape>,
@@ -39,6 +40,7 @@ pub struct Planner<'a> {
 }
 
 /// An item with its own position: a node or a node group.
+#[derive(Clone)]
 enum Unit {
     Node(NodeId),
     /// The members have one role, and there are at least [`FEW`].
@@ -81,12 +83,13 @@ impl Planner<'_> {
             passed += u32::from(!build.is_client());
         }
         let (width, height) = size;
-        // Leaves space for the label of the partition above.
+        // Leaves space above for the label of the partition, or on a low stage at least for the settings.
+        let head = if groups.is_empty() && height < 320.0 { 20.0 } else { 30.0 };
         let bounds = Rect {
             left: clamp(width * 0.02, 6.0, 24.0),
-            top: clamp(height * 0.06, 30.0, 36.0),
+            top: clamp(height * 0.06, head, 36.0),
             right: width - clamp(width * 0.02, 6.0, 24.0),
-            bottom: height - clamp(height * 0.02, 8.0, 12.0),
+            bottom: height - clamp(height * 0.02, 4.0, 12.0),
         };
         let known = |id: &NodeId| id.index() < builds.len();
         let groups = groups.iter().map(|group| group.iter().copied().filter(known).collect());
@@ -117,18 +120,27 @@ impl Planner<'_> {
         plan
     }
 
-    /// The largest layout that fits.
+    /// The largest layout that fits, or else the last resort.
     pub fn layout(&self) -> Layout {
-        let rooms = self.builds.iter().map(|it| it.room.columns.max(it.room.rows));
-        candidates::in_order(self.size, rooms.max().unwrap_or(0).into())
-            .find_map(|(measures, style)| {
-                self.place(measures, style).map(|positions| self.finish(measures, positions))
-            })
-            .unwrap_or_else(|| self.squeezed())
+        self.fitted().unwrap_or_else(|| self.squeezed())
     }
 
-    /// The positions for these sizes; `None` if something does not fit.
-    fn place(&self, measures: Measures, style: Style) -> Option<Positions> {
+    /// The largest layout that fits. If no ring or tiers do, the nodes fill rows.
+    pub(super) fn fitted(&self) -> Option<Layout> {
+        let rooms = self.builds.iter().map(|it| it.room.columns.max(it.room.rows));
+        let ordered = candidates::in_order(self.size, rooms.max().unwrap_or(0).into());
+        // A box is mostly text, which gains nothing from being larger.
+        let ordered = ordered.filter(|it| self.grouped_roles.is_empty() || it.0.scale <= 1.0);
+        let packed = [true, false].into_iter().flat_map(candidates::bare).map(|it| (it, None));
+        ordered.map(|(measures, style)| (measures, Some(style))).chain(packed).find_map(
+            |(measures, style)| {
+                self.place(measures, style).map(|positions| self.finish(measures, positions))
+            },
+        )
+    }
+
+    /// The positions for these sizes; `None` if something does not fit. Without a style, nodes fill rows.
+    fn place(&self, measures: Measures, style: Option<Style>) -> Option<Positions> {
         let mut positions = self.nowhere();
         let common_area = self.common_area(measures);
         let foot = self.common_foot(measures);
@@ -136,13 +148,38 @@ impl Planner<'_> {
         for (unit, spot) in self.common.iter().zip(spots) {
             self.put(unit, spot, measures, &mut positions);
         }
-        let shore = if self.groups.is_empty() { 0.0 } else { (15.0 * measures.scale).max(5.0) };
-        for (units, column) in
-            self.grouped.iter().zip(self.columns(common_area.top, measures.scale))
-        {
-            self.place_group(units, column.grown(-shore), (measures, style), &mut positions)?;
+        for (units, column) in self.grouped.iter().zip(self.columns(common_area.top, measures)) {
+            let region = column.grown(-self.shore(measures));
+            match style {
+                Some(style) => self.place_group(units, region, (measures, style), &mut positions),
+                None => self.place_packed(units, region, measures, &mut positions),
+            }?;
         }
         Some(positions)
+    }
+
+    /// The least distance between the nodes of an island and the edge of its column.
+    fn shore(&self, measures: Measures) -> f64 {
+        let is_tight = self.groups.is_empty() || !measures.badges;
+        if is_tight { 0.0 } else { (24.0 * measures.scale - 9.0).max(4.0) }
+    }
+
+    fn place_packed(
+        &self,
+        units: &[Unit],
+        region: Rect,
+        measures: Measures,
+        positions: &mut Positions,
+    ) -> Option<()> {
+        let mut units: Vec<&Unit> = units.iter().collect();
+        let tier = |unit: &&Unit| self.tiers.get(unit.representative().index()).copied();
+        by_key(&mut units, |unit| tier(unit).map_or(0, u64::from));
+        let feet: Vec<Rect> =
+            units.iter().map(|unit| self.foot(unit, measures).grown(1.0)).collect();
+        for (unit, at) in units.iter().zip(formation::packed(&feet, region)?) {
+            self.put(unit, at, measures, positions);
+        }
+        Some(())
     }
 
     fn nowhere(&self) -> Positions {
@@ -184,13 +221,16 @@ impl Planner<'_> {
         }
         // A ring has no columns, so turning it changes nothing.
         let turned = style == Style::Turned;
-        if measures.beside || turned || (style == Style::Staggered && measures.scale < 0.6) {
+        if measures.beside || turned {
             return None;
         }
         // Rings are only used without node groups.
         let group: Vec<NodeId> = units.iter().map(Unit::representative).collect();
+        let is_client = |id: &NodeId| self.builds[id.index()].is_client();
+        // Clients without servers are not below anything.
+        let are_alone = group.iter().all(is_client);
         let (servers, clients): (Vec<NodeId>, Vec<NodeId>) =
-            group.iter().partition(|id| !self.builds[id.index()].is_client());
+            group.iter().partition(|id| are_alone || !is_client(id));
         let bearings: Vec<f64> = servers.iter().map(|id| self.bearings[id.index()]).collect();
         let built = |ids: &[NodeId]| -> Vec<NodeShape> {
             ids.iter().map(|id| self.builds[id.index()]).collect()
@@ -291,7 +331,7 @@ impl Planner<'_> {
             bounds: self.bounds,
             common_area,
         };
-        let columns = self.columns(common_area.top, measures.scale);
+        let columns = self.columns(common_area.top, measures);
         let ground = |(group, column): (&Vec<NodeId>, Rect)| {
             // Islands are as large as their column allows, up to a limit.
             let pad = |parts: Rect| {
@@ -340,10 +380,12 @@ impl Planner<'_> {
         };
         fill(&self.common, common_area);
         let shore = if self.groups.is_empty() { 0.0 } else { 8.0 };
-        for (units, column) in self.grouped.iter().zip(self.columns(common_area.top, rough.scale)) {
+        for (units, column) in self.grouped.iter().zip(self.columns(common_area.top, rough)) {
             fill(units, column.grown(-shore));
         }
-        self.finish(Measures { scale, ..rough }, positions)
+        let wordless = |build: &NodeShape| NodeShape { letters: 0, label: 0, ..*build };
+        let builds = self.builds.iter().map(wordless).collect();
+        Planner { builds, ..self.clone() }.finish(Measures { scale, ..rough }, positions)
     }
 
     /// The area at the bottom for nodes that reach all groups: at most half of the stage.
@@ -355,23 +397,33 @@ impl Planner<'_> {
 
     /// A column for each group, wider for larger groups, with gaps for the partition lines. The
     /// whole stage if there is no partition.
-    fn columns(&self, bottom: f64, scale: f64) -> Vec<Rect> {
+    fn columns(&self, bottom: f64, measures: Measures) -> Vec<Rect> {
         if self.groups.is_empty() {
             return vec![self.bounds];
         }
-        let size = |units: &Vec<Unit>| units.iter().map(Unit::weight).sum::<f64>();
-        let weights: Vec<f64> = self.grouped.iter().map(|it| size(it).sqrt()).collect();
-        let total: f64 = weights.iter().sum();
-        let gap = (44.0 * scale).max(14.0);
-        let room = self.bounds.width() - gap * (weights.len() as f64 - 1.0);
+        let gap = (44.0 * measures.scale).max(14.0);
+        let room = self.bounds.width() - gap * (self.grouped.len() as f64 - 1.0);
+        // Each is wide enough for its widest item, and gets a share of what is left.
+        let least = |units: &Vec<Unit>| {
+            let widths = units.iter().map(|unit| self.foot(unit, measures).width());
+            widths.fold(0.0, f64::max) + 2.0 * (self.shore(measures) + tiers::AIR)
+        };
+        let least: Vec<f64> = self.grouped.iter().map(least).collect();
+        let needed: f64 = least.iter().sum();
+        let weight = |units: &Vec<Unit>| units.iter().map(Unit::weight).sum::<f64>() - 0.8;
+        let total: f64 = self.grouped.iter().map(weight).sum();
         let mut left = self.bounds.left;
-        let column = |weight: &f64| {
-            let right = left + room * weight / total;
-            let column = Rect { left, top: self.bounds.top, right, bottom: bottom - 4.0 };
-            left = right + gap;
+        let column = |(units, least): (&Vec<Unit>, f64)| {
+            let width = match room > needed {
+                true => least + (room - needed) * weight(units) / total,
+                false => least * room / needed,
+            };
+            let column =
+                Rect { left, top: self.bounds.top, right: left + width, bottom: bottom - 4.0 };
+            left += width + gap;
             column
         };
-        weights.iter().map(column).collect()
+        self.grouped.iter().zip(least).map(column).collect()
     }
 
     fn all_nodes(&self) -> Vec<NodeId> {

@@ -166,8 +166,8 @@ fn columns(
         if forms.is_empty() {
             return None;
         }
-        // The first tier is curved in the other direction.
-        if index == 0 && tiers.len() > 1 {
+        // The first tier is curved in the other direction. Rows keep their order.
+        if index == 0 && tiers.len() > 1 && (adjacent || style != Style::Any) {
             forms.iter_mut().for_each(TierShape::mirror);
         }
         let items = first..first + tier.len();

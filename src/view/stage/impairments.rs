@@ -4,6 +4,7 @@
 //! A label is in the area of the timer's ring, and extends to the side if it is too long.
 
 use crate::geometry::{Point, Rect};
+use crate::layout::Clearance;
 use crate::layout::formation::{Measures, NodeShape};
 use kernel::clock::{Drift, Offset};
 use kernel::flights::Flight;
@@ -99,6 +100,22 @@ fn rate(drift: Drift) -> String {
 }
 
 impl Measures {
+    /// The area of an impairment's label at a node at the origin, its font size, and its text, which is
+    /// left out if it has no space.
+    #[doc(hidden)]
+    pub fn mark_within(
+        self,
+        free: Clearance,
+        build: NodeShape,
+        impairment: &Impairment,
+    ) -> (Rect, f64, &str) {
+        let (area, size) = self.mark(build, impairment.kind, impairment.text.chars().count());
+        if self.badges && area.left >= free.left {
+            return (area, size, &impairment.text);
+        }
+        (self.mark(build, impairment.kind, 0).0, size, "")
+    }
+
     /// The area of a label with this many characters, and its font size.
     pub fn mark(self, build: NodeShape, kind: ImpairmentKind, characters: usize) -> (Rect, f64) {
         let edge = self.ring(build) + 2.0;

@@ -75,6 +75,47 @@ impl LinkShape {
     }
 }
 
+/// How links are drawn while nothing is wrong with them and they carry no message. The more there
+/// are, the less each of them says.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Idle {
+    /// As thin lines: they show who talks to whom.
+    Thin,
+    /// As faint lines.
+    Faint,
+    /// Not at all, because they would be a web. They can still be pressed and cut.
+    Absent,
+}
+
+impl Idle {
+    /// How the idle links of a layout are drawn.
+    pub fn of(layout: &Layout) -> Idle {
+        match layout.adjacency.among(&layout.drawn).len() {
+            links if links <= layout.drawn.len() + 1 => Idle::Thin,
+            0..=20 => Idle::Faint,
+            _ => Idle::Absent,
+        }
+    }
+}
+
+/// SVG path data of the links that carry these messages, which are given by their ends. Empty if so many
+/// carry one that they would be a web again.
+#[doc(hidden)]
+pub fn busy(layout: &Layout, ends: impl Iterator<Item = (NodeId, NodeId)>) -> String {
+    let is_drawn = |id: NodeId| layout.hidden_in.get(id.index()) == Some(&None);
+    let mut links: Vec<(NodeId, NodeId)> = Vec::new();
+    for (a, b) in ends.filter(|(a, b)| a != b && is_drawn(*a) && is_drawn(*b)) {
+        if !layout.separated(a, b) && !links.contains(&(a.min(b), a.max(b))) {
+            links.push((a.min(b), a.max(b)));
+        }
+        if links.len() > 12 {
+            return String::new();
+        }
+    }
+    links.iter().map(|(a, b)| shape(layout, *a, *b, LinkState::Whole, false, false).path).collect()
+}
+
 /// If there are more links than this, only unusual ones are drawn.
 pub const LINKS_MAX: usize = 150;
 
@@ -243,6 +284,20 @@ mod tests {
         assert_eq!(find(&list, N[0], N[2]).state, LinkState::Whole);
         assert_eq!(find(&list, N[0], N[3]).state, LinkState::CutOneWay(N[3], N[0]));
         assert_eq!(find(&list, N[1], N[2]).state, LinkState::Separated);
+    }
+
+    #[test]
+    fn a_web_shows_only_the_links_that_carry_a_message() {
+        let idle = [(3, 0), (5, 1), (9, 0)]
+            .map(|(servers, clients)| Idle::of(&stage(servers, clients, &[])));
+        assert_eq!(idle, [Idle::Thin, Idle::Faint, Idle::Absent]);
+        let messages = [(N[0], N[1]), (N[1], N[0]), (N[0], N[2]), (N[3], N[4])];
+        let path = busy(&stage(9, 0, &groups(&[2, 7])), messages.into_iter());
+        assert_eq!(
+            path.matches('M').count(),
+            2,
+            "one for both directions, and none through the partition"
+        );
     }
 
     #[test]

@@ -10,6 +10,7 @@ use run::frame::Frame;
 use std::rc::Rc;
 use view::geometry::{Point, point};
 use view::layout::Layout;
+use view::stage::links;
 use view::stage::zoom::Zoom;
 use view::text;
 use view::text::decimal::decimal;
@@ -51,6 +52,8 @@ pub struct Elements {
     pub flights: Element,
     pub crosses: Element,
     pub words: Element,
+    /// The links that carry a message, and their path data.
+    pub busy_links: Option<(Element, String)>,
     /// The content of the stage, which is zoomed and scrolled.
     pub world: Element,
     pub looked: Zoom,
@@ -78,6 +81,20 @@ pub struct Cross {
 }
 
 impl Elements {
+    /// Draws the links that carry a message. They would flicker while time passes quickly.
+    pub fn draw_busy_links(&mut self, moment: &Moment) {
+        let Some((element, drawn)) = &mut self.busy_links else { return };
+        let mut path = String::new();
+        if !moment.playing || moment.slow {
+            let passing = moment.frame.flights.iter().filter(|it| it.doom.is_none());
+            path = links::busy(moment.layout, passing.map(|it| (it.id.from, it.id.to)));
+        }
+        if path != *drawn {
+            let _ = element.set_attribute("d", &path);
+            *drawn = path;
+        }
+    }
+
     pub fn draw_look(&mut self, zoom: Zoom) {
         if self.looked != zoom {
             self.looked = zoom;

@@ -121,6 +121,8 @@ impl Motion {
             passed: transform("passed"),
             timeline: find("timeline"),
             sampled: find("sampled"),
+            // Its path data is unknown, so that it is written again.
+            busy_links: svg.query_selector(".busy-links").ok().flatten().map(|it| (it, " ".into())),
             root: half.unwrap_or_else(|| root.clone()),
             label,
             written: None,
@@ -182,6 +184,7 @@ impl Motion {
         }
         self.offer_stops(moment);
         if let Some(elements) = &mut self.elements {
+            elements.draw_busy_links(moment);
             elements.draw_look(moment.zoom);
             elements.draw_clock(moment, self.played.is_multiple_of(4));
         }

@@ -7,10 +7,10 @@ use page_core::pane::looks::ground_looks_same;
 use page_core::shared::{ByAddress, px};
 use run::frame::Frame;
 use view::geometry::Point;
-use view::glyphs::BARRED_ARROW;
+use view::glyphs::{BARRED_ARROW, BREAK};
 use view::layout::Layout;
 use view::stage::links;
-use view::stage::links::{LinkShape, LinkState};
+use view::stage::links::{Idle, LinkShape, LinkState};
 use view::text;
 use view::text::decimal::tenths;
 use yew::prelude::*;
@@ -39,6 +39,11 @@ impl MemoView for Ground {
     fn view(&self) -> Html {
         let islands = self.layout.islands.iter().enumerate();
         let shapes = links::links(&self.layout, &self.frame);
+        let idle = match Idle::of(&self.layout) {
+            Idle::Thin => None,
+            Idle::Faint => Some("faint"),
+            Idle::Absent => Some("absent"),
+        };
         html! {
             <g>
                 <g>{ for islands.map(|(index, island)| html! {
@@ -48,7 +53,9 @@ impl MemoView for Ground {
                     <path key={index.to_string()} d={it.path}
                         class={classes!("band", it.separated.then_some("parted"))} />
                 }) }</g>
-                <g>{ for shapes.iter().map(|it| link(it, self)) }</g>
+                <g class={classes!("links", idle)}>{ for shapes.iter().map(|it| link(it, self)) }</g>
+                // The motion layer draws it.
+                <path class="busy-links" />
                 { faults(self) }
             </g>
         }
@@ -72,6 +79,7 @@ fn link(shape: &LinkShape, props: &Ground) -> Html {
         shape.shaped.then_some("shaped"),
         shape.client.then_some("client"),
         selected.then_some("selected"),
+        [a, b].map(Selection::Node).contains(&props.selection).then_some("of-selected"),
     );
     let (from, to) = shape.ends;
     html! {
@@ -89,7 +97,7 @@ fn mark(shape: &LinkShape) -> Html {
     let at = shape.barrier();
     let transform = format!("translate({at}) rotate({})", tenths(shape.angle()));
     match shape.state {
-        LinkState::Cut => html! { <path class="cut-mark" {transform} d="M-4 -8L-1 8M1 -8L4 8" /> },
+        LinkState::Cut => html! { <path class="cut-mark" {transform} d={BREAK} /> },
         LinkState::CutOneWay(..) => {
             html! {
                 <g {transform}>

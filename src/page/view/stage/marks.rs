@@ -3,27 +3,26 @@
 
 use page_core::shared::px;
 use view::geometry::point;
+use view::layout::Clearance;
 use view::layout::formation::{Measures, NodeShape};
 use view::stage::impairments::{Impairment, ImpairmentKind};
 use yew::prelude::*;
 
 /// The impairments of a node whose centre is the origin.
-pub fn marks(marks: &[Impairment], measures: Measures, build: NodeShape) -> Html {
+pub fn marks(marks: &[Impairment], measures: Measures, build: NodeShape, free: Clearance) -> Html {
     let clogged = marks.iter().any(|mark| mark.kind == ImpairmentKind::Clogged);
     html! {
         <>
             if clogged {
                 <circle class="barrier" r={px(measures.ring(build) + 5.0)} />
             }
-            { for marks.iter().map(|it| pill(it, measures, build)) }
+            { for marks.iter().map(|it| pill(it, measures, build, free)) }
         </>
     }
 }
 
-fn pill(mark: &Impairment, measures: Measures, build: NodeShape) -> Html {
-    // Small nodes have neither badges nor text.
-    let text = if measures.badges { mark.text.as_str() } else { "" };
-    let (rect, letters) = measures.mark(build, mark.kind, text.chars().count());
+fn pill(mark: &Impairment, measures: Measures, build: NodeShape, free: Clearance) -> Html {
+    let (rect, letters, text) = measures.mark_within(free, build, mark);
     let scale = (rect.height() - 4.0) / 10.0;
     let corner = point(rect.left + 3.0, rect.top + 2.0);
     html! {

@@ -180,6 +180,7 @@ fn placed_node(props: &Stage, index: usize) -> Html {
         at: props.layout.at(node.id),
         measures: props.layout.measures,
         build: props.layout.build(node.id),
+        clearance: props.layout.clearance(node.id),
         selected: props.selection == Selection::Node(node.id),
         marked: props.marked.contains(&node.id),
         dragged: props.dragged == Some(DragTarget::Node(node.id)),

@@ -15,8 +15,10 @@ use pattern::view::Badge;
 use run::frame::{Frame, NodeFrame};
 use std::sync::Arc;
 use view::geometry::{Point, Rect};
-use view::layout::formation::{Measures, NodeShape, TARGET, inner_name};
+use view::layout::Clearance;
+use view::layout::formation::{Measures, NodeShape, inner_name};
 use view::stage::impairments::{Impairment, impairments};
+use view::symbol::Symbol;
 use view::text::decimal::tenths;
 use view::{glyphs, text, widgets};
 use web_sys::Element;
@@ -33,6 +35,8 @@ pub struct Node {
     pub measures: Measures,
     /// The elements that need space around it.
     pub build: NodeShape,
+    /// The free space for its badge and its impairments.
+    pub clearance: Clearance,
     pub selected: bool,
     /// Whether the pointer is over a row that mentions it.
     pub marked: bool,
@@ -49,6 +53,7 @@ impl PartialEq for Node {
             && self.at == other.at
             && self.measures == other.measures
             && self.build == other.build
+            && self.clearance == other.clearance
             && flags(self) == flags(other)
             && node_looks_same(self.shown(), other.shown())
     }
@@ -125,9 +130,9 @@ fn node_body(
                 selected: props.selected,
                 marked: props.marked,
             }) }
-            <g>{ for node.view.badges.iter().take(1).map(|it| badge(it, measures, build)) }</g>
+            <g>{ for node.view.badges.iter().take(1).map(|it| badge(it, props)) }</g>
             <g>{ widgets(node, measures, build) }</g>
-            <g>{ crate::view::stage::marks::marks(wrong, measures, build) }</g>
+            <g>{ crate::view::stage::marks::marks(wrong, measures, build, props.clearance) }</g>
         </g>
     }
 }
@@ -157,12 +162,10 @@ impl MemoView for Body {
             <>
                 <g>{ halos(self, ring) }</g>
                 <circle class="focus" r={px(ring + 4.0)} />
-                if radius < TARGET {
-                    <circle class="hit" r={px(TARGET)} />
-                }
-                { outline(role.outline, "body", radius) }
-                <g>{ second_line(self.status, role, state, ring) }</g>
-                <path class="ring" d={glyphs::ring(role.outline, ring).0} pathLength="200"
+                <circle class="hit" r={px(measures.target(build))} />
+                { symbol(Symbol::of(role), radius) }
+                <g>{ second_line(self.status, build.outline, state, ring) }</g>
+                <path class="ring" d={glyphs::ring(build.outline, ring).0} pathLength="200"
                     stroke-dasharray="1 200" />
                 <g>{ words(self, label, state) }</g>
                 <g>{ called(label, measures, build) }</g>
@@ -201,20 +204,21 @@ fn halos(props: &Body, ring: f64) -> Html {
     }
 }
 
-fn outline(outline: Outline, class: &'static str, radius: f64) -> Html {
-    match outline {
-        Outline::Circle => html! { <circle {class} r={px(radius)} /> },
-        Outline::Square => html! {
-            <rect {class} x={px(-radius)} y={px(-radius)} width={px(2.0 * radius)}
-                height={px(2.0 * radius)} rx={px(radius * 0.2)} />
-        },
-        Outline::Hexagon => html! { <path {class} d={glyphs::outline(outline, radius)} /> },
+fn symbol(symbol: Symbol, radius: f64) -> Html {
+    let class = classes!("body", (symbol == Symbol::Outside).then_some("outside"));
+    html! {
+        <>
+            <path {class} d={symbol.body(radius)} />
+            if let Some(d) = symbol.detail(radius) {
+                <path class="detail" {d} />
+            }
+        </>
     }
 }
 
 /// The line that distinguishes states without colour: the second circle of a leader, the cross of a
 /// crashed node, the bars of a paused one.
-fn second_line(status: Status, role: &Role, state: &State, ring: f64) -> Html {
+fn second_line(status: Status, outline: Outline, state: &State, ring: f64) -> Html {
     let (r, s) = (ring * 0.5, ring * 0.16);
     match status {
         Status::Down => html! {
@@ -224,7 +228,9 @@ fn second_line(status: Status, role: &Role, state: &State, ring: f64) -> Html {
         Status::Paused => html! {
             <path class="bars" d={format!("M-{0} -{1}V-{2}M{0} -{1}V-{2}", tenths(s), tenths(ring * 0.72), tenths(ring * 0.5))} />
         },
-        Status::Up if state.tone == Tone::Leading => outline(role.outline, "second", ring),
+        Status::Up if state.tone == Tone::Leading && outline != Outline::Hexagon => {
+            html! { <path class="second" d={glyphs::outline(outline, ring)} /> }
+        }
         Status::Up => html! {},
     }
 }
@@ -259,17 +265,17 @@ fn called(label: &str, measures: Measures, build: NodeShape) -> Html {
     let Some(room) = measures.label(Point::default(), build) else { return html! {} };
     let letters = measures.label_letters();
     html! {
-        <text class="called" font-size={px(letters)} y={px(room.centre().y + 0.36 * letters)}>
+        <text class="called" font-size={px(letters)} y={px(room.centre().y + 0.3 * letters)}>
             { label }
         </text>
     }
 }
 
-fn badge(badge: &Badge, measures: Measures, build: NodeShape) -> Html {
-    if !measures.badges {
+fn badge(badge: &Badge, node: &Node) -> Html {
+    let measures = node.measures;
+    let Some(rect) = measures.badge_within(node.clearance, node.build, &badge.text) else {
         return html! {};
-    }
-    let rect = measures.badge_of(Point::default(), build, &badge.text);
+    };
     let (centre, size) = (rect.centre(), measures.letters());
     html! {
         <g class="badge">

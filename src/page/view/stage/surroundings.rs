@@ -14,6 +14,7 @@ use run::frame::Frame;
 use view::layout::partition_line::LABEL;
 use view::stage::verdict::Verdict;
 use view::stage::zoom::Zoom;
+use view::symbol::Symbol;
 use view::timeline::message_kinds::MessageKinds;
 use view::{glyphs, icons, text};
 use yew::prelude::*;
@@ -100,10 +101,12 @@ impl MemoView for Legend {
         let roles = self.info.0.roles.iter().zip(0..);
         let roles =
             roles.filter(|(_, at)| self.roles.unbounded_shr(*at) & 1 == 1).map(|(role, _)| {
+                let symbol = Symbol::of(role);
                 html! {
                     <li key={role.name}>
                         <svg viewBox="-11 -9 22 18" aria-hidden="true">
-                            <path class="role" d={glyphs::outline(role.outline, 8.0)} />
+                            <path class={classes!("role", (symbol == Symbol::Outside).then_some("outside"))}
+                                d={symbol.body(8.0) + &symbol.detail(8.0).unwrap_or_default()} />
                             <text y="3.5">{ role.prefix.get(..1) }</text>
                         </svg>
                         { role.name }

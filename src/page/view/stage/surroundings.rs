@@ -116,9 +116,9 @@ impl MemoView for Legend {
         html! {
             <>
                 if self.roles > 0 {
-                    <ul class="legend roles" aria-label="Kinds of nodes" tabindex="0">{ for roles }</ul>
+                    <ul class="legend roles" aria-label="Kinds of nodes">{ for roles }</ul>
                 }
-                <ul class="legend" aria-label="Kinds of messages" tabindex="0">
+                <ul class="legend" aria-label="Kinds of messages">
                     { for occurring }
                     if self.kinds.any_lost() {
                         <li key="lost">

@@ -20,7 +20,7 @@ pub fn legend() -> Html {
         }
     };
     html! {
-        <ul class="legend" aria-label="Legend" tabindex="0">
+        <ul class="legend" aria-label="Legend">
             { line("stroke-quiet", None, "calls") }
             { line("stroke-quiet", Some("5 4"), "events") }
             { line("stroke-fault", None, "failing or saturated") }

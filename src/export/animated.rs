@@ -16,8 +16,10 @@ use kernel::time::{Duration, Time};
 use pattern::declare::Outline;
 use run::Sim;
 use view::drawing::svg::elements;
+use view::geometry::point;
 use view::image::animation::keyframes::{PlaybackTime, changes, jumps, moves};
 use view::image::animation::{Animation, layout};
+use view::image::legend::legend;
 use view::image::svg::{Palette, escape};
 use view::stage::verdict::verdicts_of;
 use view::text::{clock, count, speed};
@@ -71,7 +73,12 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     let mut animation = Animation::new(info, excerpt.sim.roles().len(), &palette, from, to);
     roll(excerpt.sim, &mut animation, (from, to)).map_err(io::Error::other)?;
     let figures = figures(excerpt, &animation.clock).map_err(io::Error::other)?;
-    let size = (f64::from(STAGE.0), f64::from(STAGE.1 + HEAD + FOOT));
+    let (width, bottom) = (f64::from(STAGE.0), f64::from(STAGE.1 + HEAD + FOOT));
+    let range = excerpt.range();
+    let records = excerpt.sim.records().range(range.start as usize..range.end as usize);
+    let row = (point(sheet::MARGIN, bottom + 4.0), width - 2.0 * sheet::MARGIN);
+    let (legend, height) = legend(records, info, row, &palette);
+    let size = (width, bottom + height + 12.0);
     sheet::begin(excerpt, size, &format!("from {} to {}", clock(from), clock(to)), out)?;
     let [title, _] = sheet::heading(excerpt, size.0);
     out.write_all(elements(&[title], &palette).as_bytes())?;
@@ -85,7 +92,7 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     moving.push_str(&figures);
     draw_events(&mut moving, &lines, &animation.clock, &palette);
     bar(&mut moving, &animation.clock, &palette);
-    writeln!(out, "{}</svg>", film_or_still(&moving, &last_moment(excerpt, &lines)))
+    writeln!(out, "{}{legend}</svg>", film_or_still(&moving, &last_moment(excerpt, &lines)))
 }
 
 /// An animation, and the picture that replaces it for users who prefer reduced motion.

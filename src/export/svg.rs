@@ -13,6 +13,7 @@ use run::Sim;
 use view::drawing::svg::elements;
 use view::drawing::{Colour, Font};
 use view::geometry::{Rect, point};
+use view::image::legend::legend;
 use view::image::svg::{Palette, picture};
 use view::layout::Layout;
 use view::layout::node_group;
@@ -42,7 +43,10 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     let settings = fitting(&excerpt.scenario.settings(), SETTINGS.1);
     drawn.push(Font::plain(11.5).write(&settings, point(MARGIN, top - 8.0), Colour::Quiet).into());
     let (beats, omitted) = sheet::beats(excerpt, verdicts.first());
-    let below = top + STAGE.1 + 12.0;
+    let (records, row) =
+        (sim.records().range(0..sim.position() as usize), point(MARGIN, top + STAGE.1 + 6.0));
+    let (legend, height) = legend(records, sim.info(), (row, width - 2.0 * MARGIN), palette);
+    let below = row.y + height + 6.0;
     let bottom = below + timeline::picture::height(sim);
     let moments: Vec<_> = beats.iter().map(|it| (it.at, it.colour)).collect();
     let area = Rect { left: MARGIN, top: below, right: width - MARGIN, bottom };
@@ -55,7 +59,12 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
         drawn.push(Font::plain(12.0).write(&more, point(MARGIN, end), Colour::Quiet).into());
     }
     sheet::begin(excerpt, (width, end + MARGIN), &format!("at {}", clock(sim.now())), out)?;
-    writeln!(out, "{}{}</svg>", stage(sim, &verdicts, top, palette), elements(&drawn, palette))
+    writeln!(
+        out,
+        "{}{legend}{}</svg>",
+        stage(sim, &verdicts, top, palette),
+        elements(&drawn, palette)
+    )
 }
 
 /// The size of the cluster on a stage that begins at a height, and the area of the figure beside it.

@@ -2,6 +2,8 @@
 
 pub mod animation;
 #[doc(hidden)]
+pub mod legend;
+#[doc(hidden)]
 pub mod shapes;
 pub mod svg;
 pub mod thumbnail;

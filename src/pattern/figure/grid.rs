@@ -114,6 +114,16 @@ impl Grid {
         }
     }
 
+    /// Outlines a violation, and says of the empty slots in it that something is missing there.
+    pub fn violation(&mut self, column: u64, rows: Vec<usize>, text: impl Into<String>) {
+        for row in &rows {
+            if let Some(slot @ None) = self.slot(*row, column) {
+                *slot = Some(Cell::new("missing|none|–", Hue::Violation, Fill::Dashed));
+            }
+        }
+        self.outline(column, rows, text, Hue::Violation);
+    }
+
     /// The cell or slot of a row in the column with a key.
     pub fn slot(&mut self, row: usize, column: u64) -> Option<&mut Option<Cell>> {
         let index = self.columns.iter().position(|it| it.key == column)?;

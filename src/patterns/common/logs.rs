@@ -112,6 +112,11 @@ fn window(last: u64) -> u64 {
     last.saturating_sub(WINDOW) + 1
 }
 
+/// The longest form of an entry's text, if that is one word.
+fn word(text: String) -> String {
+    text.split('|').next().filter(|it| !it.contains(' ')).unwrap_or("entry").into()
+}
+
 fn hue(term: u64) -> Hue {
     term.checked_sub(1).map_or(Hue::Quiet, |it| Hue::Series(it as u32))
 }
@@ -267,9 +272,12 @@ impl<C: Clone + PartialEq> Logs<C> {
         };
         let (voters, replica) = (supporters(all, contender), contender.1);
         if replica.part == Part::Candidate {
-            let text = format!("{} of {} needed", voters.len(), replica.needed);
+            let text =
+                format!("{} of {}, needs {}", voters.len(), replica.voters.len(), replica.needed);
             grid.outline(VOTE, voters, text, Hue::Trying);
-        } else if self.committed.back().is_none_or(|it| it.term < replica.term) {
+        } else if self.conflict.is_none()
+            && self.committed.back().is_none_or(|it| it.term < replica.term)
+        {
             let text = format!("elected by {} of {}|elected", voters.len(), replica.voters.len());
             grid.outline(VOTE, voters, text, hue(replica.term));
         }
@@ -296,20 +304,16 @@ impl<C: Clone + PartialEq> Logs<C> {
                 Hue::Bad,
             );
         };
-        let (text, committed) = (it.text(&first.content), P::WORDS.committed);
-        let text = text.split('|').next().unwrap_or_default();
+        let (text, committed) = (word(it.text(&first.content)), P::WORDS.committed);
         let held = |id| P::entry(cluster.disk(id), first.index).map(|it| it.1 == first.content);
         let others = rows(&|id, replica| {
             held(id) == Some(false) || contradicts(cluster, id, replica, first)
         });
         let label = match self.rival(cluster, all).map(|rival| it.text(&rival)) {
-            Some(rival) => format!(
-                "{text} and {} both {committed}|two {committed}",
-                rival.split('|').next().unwrap_or_default()
-            ),
+            Some(rival) => format!("{text} and {} both {committed}|two {committed}", word(rival)),
             None => format!("{committed} {text} lost|entry lost"),
         };
-        grid.outline(first.index, others, label, Hue::Violation);
+        grid.violation(first.index, others, label);
         grid.outline(first.index, rows(&|id, _| held(id) == Some(true)), "", Hue::Quiet);
     }
 
@@ -433,13 +437,10 @@ pub(crate) fn leadership<P: Replicated>(
             _ if !all.iter().any(has_quorum) => format!(
                 "No majority is connected: no leader can be elected, and nothing can be {committed}"
             ),
-            Some(candidate @ (id, replica)) => format!(
-                "{} is a candidate for {term} {}, and has {} of the {} {}s it needs",
+            Some((id, Replica { term: number, needed, .. })) => format!(
+                "{} is a candidate for {term} {number}, and needs {needed} {}s to become the leader",
                 cluster.name(*id),
-                replica.term,
-                supporters(&all, candidate).len().min(replica.needed.into()),
-                replica.needed,
-                vote.split('|').next().unwrap_or_default()
+                word(vote.into())
             ),
             None => "There is no leader: the first node to time out will start an election".into(),
         };
@@ -449,9 +450,7 @@ pub(crate) fn leadership<P: Replicated>(
     if let Some(client) = clients.find(|it| cluster.is_cut(*it, *id) || cluster.is_cut(*id, *it)) {
         format!("{leads} and can {commit}, but {} cannot reach it", cluster.name(client))
     } else if missing.is_empty() {
-        format!(
-            "{leads}, and can {commit} an entry as soon as a quorum of the {voters} has stored it"
-        )
+        format!("{leads}, and {commit}s each entry once a quorum has stored it")
     } else {
         let (names, count) =
             (join(missing.iter().map(|it| cluster.name(it)), ", "), voters - missing.len());

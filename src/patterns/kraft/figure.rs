@@ -4,8 +4,8 @@ use super::metadata::{self, Entry, Metadata, Record};
 use super::{Disk, Epoch, Kraft, Message, Node, quorum};
 use crate::common::logs::{Logs, Part, Replica, Replicated, Words, leadership};
 use crate::common::quorum::majority;
-use pattern::figure::grid::{Column, Grid, Row};
-use pattern::figure::{Content, Figure, Hue, Illustrator, Step};
+use pattern::figure::grid::{Cell, Column, Grid, Row};
+use pattern::figure::{Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
 
 #[derive(Clone, Default)]
@@ -124,14 +124,14 @@ impl MetadataLogs {
         let offset = fenced.filter(|_| state.state == metadata::State::Leader)?;
         let (text, hue, sentence) = match (is_served, own < known) {
             (true, true) => (
-                format!("fenced, but {consumer} went back to it|stale leader serves"),
+                format!("fenced broker serves: epoch {own} after {known}|fenced, still serves"),
                 Hue::Violation,
                 format!(
                     "{name} is fenced, yet serves {consumer} in leader epoch {own}, although {consumer} has seen epoch {known}"
                 ),
             ),
             (true, false) => (
-                format!("fenced, but still serves {consumer}|fenced, still serves"),
+                "fenced broker still serves|fenced, still serves".into(),
                 Hue::Violation,
                 format!(
                     "{name} has not fetched the record that fences it, so it still serves {consumer}"
@@ -145,6 +145,9 @@ impl MetadataLogs {
                 ),
             ),
         };
+        if let Some(slot @ None) = grid.slot(broker.index(), u64::from(offset) + 1) {
+            *slot = Some(Cell::new("missing|none", hue, Fill::Dashed));
+        }
         grid.outline(u64::from(offset) + 1, vec![broker.index()], text, hue);
         Some(sentence)
     }

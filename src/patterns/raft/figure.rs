@@ -78,7 +78,7 @@ impl Replicated for Raft {
             Op::Get(key) => format!("get {key}|{key}?"),
             Op::Blank => "no-op|nop".into(),
             Op::Reconfigure(config) if config.is_joint() => "joint|C→".into(),
-            Op::Reconfigure(_) => "config|Cnew|C".into(),
+            Op::Reconfigure(_) => "config|C".into(),
         }
     }
 
@@ -132,7 +132,7 @@ impl Illustrator<Raft> for AlignedLogs {
         }
         let clients = cluster.ids().skip(it.nodes.into());
         let sentence = sentence.unwrap_or_else(|| leadership(it, cluster, clients));
-        Figure::new("Replicated log", Content::Grid(grid), sentence)
+        Figure::new("Logs, aligned by index", Content::Grid(grid), sentence)
     }
 }
 

@@ -155,16 +155,10 @@ impl Shards {
                     Some(_) | None => {}
                 }
                 self.appends.drain(..self.appends.len().saturating_sub(WINDOW));
-                Cell::new(format!("{}+{value}|{0}+", key(shard)), hue(group), Fill::Light)
+                Cell::new(format!("{}+={value}|+{value}", key(shard)), hue(group), Fill::Light)
             }
-            Some((_, Command::Freeze(_, shard))) => {
-                Cell::new(format!("freeze|F{}", key(*shard)), Hue::Trying, Fill::Light)
-                    .with(key(*shard).to_string())
-            }
-            Some((_, Command::Delete(_, shard))) => {
-                Cell::new(format!("delete|D{}", key(*shard)), Hue::Trying, Fill::Light)
-                    .with(key(*shard).to_string())
-            }
+            Some((_, Command::Freeze(_, shard))) => move_cell("freeze", *shard),
+            Some((_, Command::Delete(_, shard))) => move_cell("delete", *shard),
             Some((_, Command::Install(number, shard, _))) => {
                 let holding = self.groups[usize::from(group)].shards.get(usize::from(*shard));
                 if it.numbers && holding.is_some_and(|it| it.number >= *number) {
@@ -174,8 +168,7 @@ impl Shards {
                         "late install, because its configuration number is not new",
                     ));
                 }
-                Cell::new(format!("install|I{}", key(*shard)), Hue::Trying, Fill::Light)
-                    .with(key(*shard).to_string())
+                move_cell("install", *shard)
             }
         };
         if let Some((shard, label, what)) = ignored {
@@ -321,6 +314,12 @@ impl Shards {
             )
         }
     }
+}
+
+/// The entry of a step of a move.
+fn move_cell(step: &str, shard: Shard) -> Cell {
+    let text = format!("{step}|{}.", &step[..3]);
+    Cell::new(text, Hue::Trying, Fill::Light).with(key(shard).to_string())
 }
 
 fn count(list: &[u32], value: u32) -> usize {

@@ -182,11 +182,7 @@ impl Session {
             _ if self.has_given_up => Some(("read failed".into(), Hue::Bad)),
             server => server.map(|it| (format!("last read from {it}|from {it}"), Hue::Quiet)),
         };
-        Row {
-            status: Some(("client".into(), Hue::Quiet)),
-            note,
-            ..Row::of(id, cluster.name(id), cells)
-        }
+        Row { note, ..Row::of(id, cluster.name(id), cells) }
     }
 
     /// Marks what a read has missed, or the servers that were too stale for it, and says so.
@@ -203,15 +199,10 @@ impl Session {
                 *slot =
                     Some(Cell::new(text(key, value), Hue::Violation, Fill::Dashed).with("missed"));
                 let rows = collect(server.into_iter().chain([id]).map(NodeId::index));
-                grid.outline(
-                    lsn.into(),
-                    rows,
-                    format!("stale read: {label}|{label}"),
-                    Hue::Violation,
-                );
+                grid.violation(lsn.into(), rows, format!("stale read: {label}|{label}"));
             } else if is_last {
                 grid.rows[id.index()].note =
-                    Some((format!("{label}: {key}+{value}|{label}"), Hue::Violation));
+                    Some((format!("{label}: {key}+={value}|{label}"), Hue::Violation));
             }
             if is_last {
                 return Some((
@@ -246,7 +237,7 @@ impl Session {
 }
 
 fn text(key: Key, value: u32) -> String {
-    format!("{key}+{value}|{value}")
+    format!("{key}+={value}|{value}")
 }
 
 /// A value, in the colour of its list.
@@ -256,11 +247,9 @@ fn cell(key: Key, value: u32, fill: Fill) -> Cell {
 
 fn server_row(cluster: &Cluster, id: NodeId, positions: impl Iterator<Item = Lsn>) -> Row {
     let (disk, is_primary) = (cluster.disk(id), id == THE_PRIMARY);
-    let (status, hue, at) = match is_primary {
-        true => ("primary", Hue::Leading, Cell::new(disk.log.gapless(), Hue::Leading, Fill::Solid)),
-        false => {
-            ("replica", Hue::Quiet, Cell::new(replica::position(disk), Hue::Quiet, Fill::Light))
-        }
+    let at = match is_primary {
+        true => Cell::new(disk.log.gapless(), Hue::Leading, Fill::Solid),
+        false => Cell::new(replica::position(disk), Hue::Quiet, Fill::Light),
     };
     let mut cells = vec![Some(at)];
     cells.extend(positions.map(|lsn| {
@@ -276,10 +265,10 @@ fn server_row(cluster: &Cluster, id: NodeId, positions: impl Iterator<Item = Lsn
         Some(Node::Replica(it)) => it
             .unstored
             .last()
-            .map(|it| (format!("{}+{} only in memory", it.key, it.value), Hue::Trying)),
+            .map(|it| (format!("{}+={} only in memory", it.key, it.value), Hue::Trying)),
         _ => None,
     };
-    Row { status: Some((status.into(), hue)), note, ..Row::of(id, cluster.name(id), cells) }
+    Row { note, ..Row::of(id, cluster.name(id), cells) }
 }
 
 /// Marks an entry that a replica has skipped, and says so.
@@ -288,7 +277,7 @@ fn mark_gap(grid: &mut Grid, cluster: &Cluster, id: NodeId) -> Option<(Hue, Stri
     let position = replica::position(disk);
     let mut skipped = (1..position).rev().filter(|_| position as usize > disk.replayed.len());
     let lsn = skipped.find(|it| !disk.replayed.contains(it))?;
-    grid.outline(lsn.into(), vec![id.index()], "entry skipped", Hue::Violation);
+    grid.violation(lsn.into(), vec![id.index()], "entry skipped");
     Some((
         Hue::Violation,
         format!("{} has replayed entry {position} without entry {lsn}", cluster.name(id)),

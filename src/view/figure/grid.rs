@@ -289,7 +289,7 @@ impl<'a> Plot<'a> {
                 canvas.add(key, row.node, "", elements).at = at;
             } else if note.as_ref().is_none_or(|it| !it.area().overlaps(area.moved(at))) {
                 elements
-                    .push(Path::rounded(area.moved(at), radius).stroked(Colour::Track, 1.2).into());
+                    .push(Path::rounded(area.moved(at), radius).stroked(Colour::Line, 0.8).into());
             }
         }
         elements.extend(note.map(Element::from));
@@ -304,7 +304,7 @@ impl<'a> Plot<'a> {
         let status = row.status.as_ref().map(|(text, hue)| (text.as_str(), colour(*hue)));
         let trouble = row.node.and_then(|it| canvas.trouble(it)).map(|it| (it, Colour::Fault));
         let mut remarks: Vec<_> = status.into_iter().chain(trouble).collect();
-        if self.pitch < 44.0 && remarks.len() > 1 {
+        if self.pitch < 49.0 && remarks.len() > 1 {
             remarks.remove(0);
         }
         let (indent, step) = self.beside.map_or((0.0, 13.5), |it| (it, 0.0));
@@ -323,8 +323,12 @@ impl<'a> Plot<'a> {
         let shape = Path::rounded(area, radius);
         let mut elements =
             vec![shape.clone().filled(Colour::Card).into(), paint(shape, &cell.chip).into()];
-        let fit = |font: Font| Some((font, canvas.fit(font, &cell.chip.text, area.width() - 2.0)?));
-        let text = fit(self.font).or_else(|| fit(Font::mono(11.0))).or_else(|| fit(Font::SMALL));
+        let fonts = [self.font, Font::mono(self.font.size.min(12.0)), Font::SMALL];
+        let text = cell.chip.text.split('|').find_map(|form| {
+            fonts
+                .iter()
+                .find_map(|font| Some((*font, canvas.fit(*font, form, area.width() - 3.0)?)))
+        });
         let detail = canvas.fit(Font::SMALL, &cell.detail, area.width() - 2.0);
         let detail = detail.filter(|it| !it.is_empty() && area.height() >= 29.0);
         let shift = if detail.is_some() { (area.height() / 5.0).max(6.5) } else { 0.0 };

@@ -5,12 +5,11 @@
 //!
 //! # How it works
 //!
-//! A node that hears nothing from its leader for a while **stands** for election: it sends ELECTION
-//! to every node with a higher number. Each of them answers, which tells the lower node to wait, and
-//! stands itself. A node without an answer has no running node above it: it leads, and informs all
-//! lower nodes with COORDINATOR. A node that waits for a new leader, but hears of none, stands again.
+//! A node that hears nothing from its leader for a while starts an **election**: it sends ELECTION
+//! to every node with a higher number. Each of them answers, which tells the lower node to wait, and starts its own election. A node without an answer has no running node above it: it leads, and informs all
+//! lower nodes with COORDINATOR. A node that waits for a new leader, but hears of none, starts another election.
 //!
-//! A node that comes back stands at once. If its number is the highest it takes over from a leader
+//! A node that comes back starts an election immediately. If its number is the highest it takes over from a leader
 //! that did nothing wrong, which gave the algorithm its name.
 //!
 //! # What it rests on
@@ -33,19 +32,19 @@ params! {
     pub struct Bully {
         /// How many nodes there are; the one with the highest number leads.
         nodes: u16 = 5, "Nodes", in 2..=12;
-        /// How often the leader tells all lower nodes that it is there.
+        /// How often the leader sends a heartbeat to all lower nodes.
         heartbeat: Duration = ms(500), "Heartbeat", in ms(10)..=secs(60);
-        /// How long a node waits for a heartbeat before it takes the leader for failed.
+        /// How long a node waits for a heartbeat before it assumes that the leader has failed.
         leader_timeout: Duration = ms(1_200), "Leader timeout", in ms(20)..=secs(60);
-        /// How long a node that stands waits for a higher one to answer before it leads; it has to
-        /// be longer than a message there and one back.
+        /// How long a candidate waits for an ANSWER from a higher node before it becomes the leader; it must
+        /// be longer than a round trip.
         answer_timeout: Duration = ms(200), "Answer timeout", in ms(1)..=secs(60);
-        /// How long a node that was answered waits for a new leader before it stands again.
+        /// How long a node that was answered waits for a new leader before it starts another election.
         coordinator_timeout: Duration = ms(500), "Coordinator timeout", in ms(1)..=secs(60);
     }
     safeguards {
-        /// Without it a leader goes on beside a higher one, after a partition for ever.
-        yields = "yield", "Giving way", breaks "gives-way";
+        /// Without it, both leaders remain forever after a partition heals.
+        yields = "yield", "Stepping down", breaks "gives-way";
     }
 }
 
@@ -53,9 +52,9 @@ messages! {
     /// A message between nodes. It has no content except its kind.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
     pub enum Message as Kind {
-        /// A node that stands asks every node with a higher number whether it runs.
+        /// A candidate asks every higher-numbered node whether it is alive.
         Election = "ELECTION", Wedge, Trying;
-        /// A higher node tells one that stands to wait: it runs, and stands itself.
+        /// A higher node tells the candidate to wait, and takes over the election.
         Answer = "ANSWER", BarredRing, Bad;
         /// A node that got no answer leads from now on, and informs every lower node.
         Coordinator = "COORDINATOR", Diamond, Leading;
@@ -78,16 +77,16 @@ states! {
         /// Follows a leader, or waits to hear from one.
         Follower: Quiet at (12, 60);
         /// Has asked all higher nodes whether they run.
-        Standing: Trying at (50, 14);
+        Standing = "Candidate": Trying at (50, 14);
         /// Was answered, and waits for a new leader.
         Waiting: Quiet at (50, 62);
         Leader: Leading at (88, 60);
     }
     moves {
         Follower -> Standing: "no heartbeat";
-        Standing -> Waiting: "answer"; Standing -> Leader: "no answer"; Standing -> Follower: "beaten";
-        Waiting -> Follower: "told"; Waiting -> Standing: "not told";
-        Leader -> Follower: "gives way"; Leader -> Standing: "asked";
+        Standing -> Waiting: "answer"; Standing -> Leader: "no answer"; Standing -> Follower: "higher leader";
+        Waiting -> Follower: "COORDINATOR"; Waiting -> Standing: "timeout";
+        Leader -> Follower: "steps down"; Leader -> Standing: "ELECTION";
     }
 }
 
@@ -97,7 +96,7 @@ metrics! { enum Metric { Leaders = "leaders"; } }
 
 inputs! {
     pub enum Input {
-        /// Lets the node hold an election at once, as if it had missed its leader.
+        /// Makes the node start an election immediately, as if its leader had timed out.
         Stand = "stand", for NODE;
     }
 }
@@ -108,7 +107,7 @@ const INFO: Info = Info {
     family: "Leader election and coordination",
     summary: "The running node with the highest number leads, and takes over again after a restart.",
     question: "Who leads after a crash?",
-    terms: "leader election, failover, coordinator, highest id, primary",
+    terms: "leader election, failover, coordinator, highest id, primary, split brain, two leaders, leader flapping, Garcia-Molina",
     doc: pattern::doc!("doc.md"),
     trial: "pattern bully",
     miniature: "pattern bully nodes=3",
@@ -120,13 +119,13 @@ const INFO: Info = Info {
     metrics: Metric::ALL,
     charts: charts! {
         /// What does an election cost? It grows with the square of the number of nodes.
-        "Messages about elections per 100 ms": Bars, every ms(100) => {
+        "Election messages per 100 ms": Bars, every ms(100) => {
             "ELECTION", Trying, sent Kind::Election;
             "ANSWER", Bad, sent Kind::Answer;
             "COORDINATOR", Leading, sent Kind::Coordinator;
         }
         /// Is there one leader? None is an outage, and two are a split brain.
-        "Nodes that lead": Lines, every ms(100) => {
+        "Nodes that believe they are the leader": Lines, every ms(100) => {
             "leaders", Leading, level Metric::Leaders;
         }
     },
@@ -229,7 +228,7 @@ impl Pattern for Bully {
     fn on_timer(&self, node: &mut Node, _: &mut Disk, timer: Timer, cx: &mut Cx<Bully>) {
         match timer {
             Timer::Leader => {
-                cx.note("misses its leader");
+                cx.note("suspects that its leader has failed");
                 self.start_election(node, cx);
             }
             Timer::Coordinator => self.start_election(node, cx),
@@ -267,7 +266,7 @@ impl Pattern for Bully {
             None if node.state == State::Follower => view.field("follows", "nobody"),
             None => {}
         }
-        view.field("messages about elections sent", node.sent);
+        view.field("election messages sent", node.sent);
         view
     }
 }

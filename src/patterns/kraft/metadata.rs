@@ -199,7 +199,7 @@ states! {
     }
     moves {
         Searching -> Served: "records";
-        Served -> Searching: "no answer";
+        Served -> Searching: "no response";
     }
 }
 

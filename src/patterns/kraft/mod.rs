@@ -42,20 +42,20 @@ params! {
         /// How many brokers there are. All of them keep the partition.
         brokers: u16 = 3, "Brokers", in 1..=5;
         /// How often controllers and brokers fetch the metadata log from the leader.
-        fetch_every: Duration = ms(50), "A fetch every", in ms(1)..=secs(60);
-        /// How long a controller fetches nothing before it asks for pre-votes; drawn anew from this
-        /// range each time. Brokers look for another leader after the shortest time.
+        fetch_every: Duration = ms(50), "Fetch interval", in ms(1)..=secs(60);
+        /// How long a controller goes without a successful fetch before it asks for pre-votes; picked at
+        /// random from this range each time. Brokers look for another leader after the shortest time.
         fetch_timeout: (Duration, Duration) = (ms(300), ms(600)), "Fetch timeout", in ms(5)..=secs(60);
-        /// How long a broker fetches nothing before it is fenced.
+        /// How long a broker may go without fetching before it is fenced.
         session_timeout: Duration = ms(900), "Session timeout", in ms(5)..=secs(600);
         /// How often the consumer asks for new records of the partition.
-        read_every: Duration = ms(150), "A read every", in ms(1)..=secs(60);
+        read_every: Duration = ms(150), "Read interval", in ms(1)..=secs(60);
     }
     safeguards {
-        /// Without it, an old leader has records committed that the new leader does not have.
-        epoch_check = "epoch-check", "Epochs of controllers", breaks "committed-kept";
-        /// A broker that does not know that it is fenced serves consumers that know the next leader.
-        consumer_epochs = "consumer-epoch", "Epochs of consumers", breaks "newest-leader";
+        /// Without it, a deposed leader commits records that the new leader does not have.
+        epoch_check = "epoch-check", "Controller epoch check", breaks "committed-kept";
+        /// A fenced broker that is cut off serves consumers that have already seen the next leader.
+        consumer_epochs = "consumer-epoch", "Leader epoch in reads", breaks "newest-leader";
     }
 }
 
@@ -70,13 +70,13 @@ messages! {
     #[derive(Clone, Debug, Hash)]
     #[allow(missing_docs)]
     pub enum Message as Kind {
-        /// A controller that has won a pre-vote asks the others for their votes, and tells where its log
+        /// A controller that has won a pre-vote asks the others for their votes, and reports where its log
         /// ends.
         Vote { epoch: Epoch, end: End }, Wedge, Trying;
         /// A controller gives its only vote of this epoch.
         VoteGranted(Epoch), Ring, Trying;
-        /// A controller or a broker asks for the records after the end of its log. A broker tells the
-        /// number of its start.
+        /// A controller or a broker asks for the records after the end of its log. A broker includes its
+        /// incarnation number.
         Fetch { epoch: Epoch, end: End, start: u32 }, Dot, Quiet;
         /// The leader sends what follows, and how many records are committed.
         FetchResponse { epoch: Epoch, after: End, records: Vec<Entry>, high_watermark: Offset },
@@ -86,7 +86,7 @@ messages! {
         /// A controller was asked although it does not lead, or in an older epoch, and names the
         /// leader.
         NotLeader { epoch: Epoch, leader: Option<NodeId> }, BarredRing, Bad;
-        /// The consumer asks for records of the partition, and tells the newest epoch that it knows.
+        /// The consumer asks for records of the partition, with the newest leader epoch that it knows.
         Read(Epoch), Square, Quiet;
         /// The broker leads the partition, and sends its records.
         Records { known: Epoch, epoch: Epoch }, HollowSquare, Good;
@@ -153,7 +153,7 @@ const INFO: Info = Info {
     family: "Consensus",
     summary: "Kafka's controllers agree on the metadata, and brokers fetch it from their leader.",
     question: "Does a fenced broker still serve?",
-    terms: "Kafka, controller, broker, metadata quorum, Raft, pull, ISR, high watermark, ZooKeeper, pre-vote, check quorum",
+    terms: "Kafka, controller, broker, metadata quorum, Raft, pull, ISR, high watermark, ZooKeeper, pre-vote, check quorum, zombie broker, leader epoch, fenced broker, KIP-500",
     doc: pattern::doc!("doc.md"),
     trial: "pattern kraft",
     miniature: "pattern kraft brokers=1",

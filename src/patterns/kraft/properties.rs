@@ -51,7 +51,7 @@ properties! {
         .despite(|it, audit, cluster| working_brokers(it, audit, cluster).is_some())
         .assumes(stable_leaders);
 
-    /// The consumer is served again and again
+    /// The consumer keeps being served
     "consumer-served" from "KIP-320": eventually(unserved, awaited_records, |it| {
             within(it) + it.read_every * (2 * it.brokers).into()
         })

@@ -13,7 +13,7 @@ states! {
     }
     moves {
         Idle -> Waiting: "command";
-        Waiting -> Idle: "answer";
+        Waiting -> Idle: "response";
     }
 }
 
@@ -98,7 +98,7 @@ impl Client {
     pub(super) fn view(&self, rules: &MultiPaxos) -> NodeView {
         let mut view = NodeView::default();
         if let Some((command, _)) = self.requests.waiting() {
-            view.badge(command.short(), format_args!("waits for the answer to {command}"));
+            view.badge(command.short(), format_args!("waits for the response to {command}"));
             view.field("waits for", command);
         }
         view.field("asks", rules.name(self.server));

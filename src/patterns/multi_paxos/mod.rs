@@ -41,14 +41,14 @@ params! {
         servers: u16 = 3, "Servers", in 3..=9;
         /// How many clients send commands.
         clients: u16 = 2, "Clients", in 0..=4;
-        /// How long a server hears no leader before it wants to lead; drawn anew from this range each
-        /// time.
+        /// How long a server waits to hear from a leader before it starts phase 1; picked at random from
+        /// this range each time.
         leader_timeout: (Duration, Duration) = (ms(150), ms(300)), "Leader timeout", in ms(5)..=secs(60);
-        /// How often the leader tells the others that it leads, and repeats lost proposals.
+        /// How often the leader sends heartbeats, and resends lost proposals.
         heartbeat: Duration = ms(50), "Heartbeat", in ms(1)..=secs(60);
         /// How often each client sends a command by itself; with 0ms, never.
-        request_every: Duration = ms(400), "A command every", in Duration::ZERO..=secs(60);
-        /// How long a client waits for an answer before it asks another server.
+        request_every: Duration = ms(400), "Command interval", in Duration::ZERO..=secs(60);
+        /// How long a client waits for a response before it tries another server.
         request_timeout: Duration = ms(250), "Request timeout", in ms(5)..=secs(60);
     }
     safeguards {
@@ -59,7 +59,7 @@ params! {
         durable_promise = "durable-promise", "Promises on disk", breaks "one-command";
         /// A leader that decides a command before a majority has accepted it may be the only one to have
         /// it. The next leader decides another command for the same slot.
-        majorities = "majority", "Majorities", breaks "one-command";
+        majorities = "majority", "Majority quorums", breaks "one-command";
         /// An empty slot that no leader fills keeps all later commands from being executed.
         fills_gaps = "no-ops", "No-ops for empty slots", breaks "commands-answered";
     }
@@ -96,8 +96,8 @@ messages! {
         /// Phase 1: a server that hears no leader asks the others to accept nothing with a lower
         /// ballot, in any slot.
         Prepare { ballot: Ballot, first: Slot }, Wedge, Trying;
-        /// A server promises that, and tells what it has accepted from the first slot on that the
-        /// other one does not know to be decided.
+        /// A server promises that, and reports what it has accepted from the candidate's first undecided
+        /// slot on.
         Promise { ballot: Ballot, accepted: Vec<Option<Proposal>> }, Ring, Trying;
         /// Phase 2: the leader asks the others to accept a command for a slot.
         Accept { ballot: Ballot, slot: Slot, command: Command }, Dart, Leading;
@@ -105,13 +105,13 @@ messages! {
         Accepted { ballot: Ballot, slot: Slot }, Ring, Leading;
         /// A server has promised a higher ballot to another one.
         Refused(Ballot), BarredRing, Bad;
-        /// The leader keeps the others from wanting to lead, and tells how many slots are decided.
+        /// The leader keeps the others from timing out, and reports how many slots are decided.
         Heartbeat { ballot: Ballot, decided: Slot }, Dot, Leading;
         /// A server lacks decided commands from this slot on, and asks the leader for them.
         Missing(Slot), Dot, Bad;
         /// A client sends a command. Only the leader handles it.
         Request(Command), Square, Quiet;
-        /// The leader has executed the command with this number, and answers its client.
+        /// The leader has executed the command with this number, and responds to its client.
         Response(u32, Answer), HollowSquare, Good;
     }
 }
@@ -153,7 +153,7 @@ const INFO: Info = Info {
     family: "Consensus",
     summary: "One leader decides the commands of a replicated log, each with one round trip.",
     question: "What if a new leader finds a gap?",
-    terms: "consensus, replicated log, state machine, stable leader, ballot, no-op, Chubby, Spanner",
+    terms: "consensus, replicated log, state machine, stable leader, ballot, no-op, Chubby, Spanner, log gap, hole, state machine replication, partial connectivity",
     doc: pattern::doc!("doc.md"),
     trial: "pattern multi-paxos request_every=60ms",
     trials: &[
@@ -191,7 +191,7 @@ at 1s input c1 put x=2",
     messages: Kind::ALL,
     timers: Timer::ALL,
     charts: charts! {
-        /// Does one server lead? Then there are no Prepare messages, and nobody refuses anything.
+        /// Does one server lead? Then there are no Prepare messages, and no rejections.
         "Messages per 100 ms": Bars, every ms(100) => {
             "Prepare", Trying, sent Kind::Prepare;
             "Accept", Leading, sent Kind::Accept;

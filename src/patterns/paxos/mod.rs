@@ -9,7 +9,7 @@
 //! proposal. That takes two phases:
 //!
 //! 1. The proposer sends its number to the acceptors. Each of them promises to accept no proposal with
-//!    a lower number, and tells the proposal that it has accepted last.
+//!    a lower number, and reports the proposal that it accepted last.
 //! 2. When a majority has promised, the proposer sends a value. If some of them have accepted proposals,
 //!    it is the value of the one with the highest number, and otherwise its own.
 //!
@@ -35,28 +35,28 @@ use pattern::prelude::*;
 params! {
     /// The parameters.
     pub struct Paxos {
-        /// How many proposers there are. Each wants another value: `A`, `B`, and so on.
+        /// How many proposers there are. Each wants a different value: `A`, `B`, and so on.
         proposers: u16 = 2, "Proposers", in 1..=5;
         /// How many acceptors there are.
         acceptors: u16 = 5, "Acceptors", in 1..=9;
         /// How much later than the previous one each proposer begins.
-        stagger: Duration = ms(100), "Begin apart by", in Duration::ZERO..=secs(10);
-        /// How long a proposer waits for the answers of a majority before it tries again.
-        answer_timeout: Duration = ms(200), "Answer timeout", in ms(1)..=secs(60);
-        /// After a refusal, or if answers are missing, a proposer waits for a random time up to this.
-        back_off: Duration = ms(200), "Longest back-off", in ms(1)..=secs(60);
+        stagger: Duration = ms(100), "Start offset", in Duration::ZERO..=secs(10);
+        /// How long a proposer waits for responses from a majority before it retries.
+        answer_timeout: Duration = ms(200), "Response timeout", in ms(1)..=secs(60);
+        /// After a rejection or a timeout, a proposer waits for a random time up to this.
+        back_off: Duration = ms(200), "Maximum back-off", in ms(1)..=secs(60);
     }
     safeguards {
-        /// A proposer that ignores what was accepted before has its own value chosen beside another.
+        /// A proposer that ignores what was accepted before gets a second value chosen.
         adopts = "adoption", "Adopting accepted values", breaks "one-value";
-        /// If an acceptor tells the highest number that it has seen, and not that of the proposal that
-        /// it has accepted, proposers may adopt an old value that was never chosen.
-        tells_accepted = "accepted-number", "Numbers of accepted proposals", breaks "one-value";
+        /// If an acceptor reports the highest ballot that it has seen, rather than the one in which it
+        /// accepted its value, proposers may adopt a stale value that was never chosen.
+        tells_accepted = "accepted-number", "Reporting the accepted ballot", breaks "one-value";
         /// An acceptor that forgets its promise in a crash accepts an older proposal.
         durable_promise = "durable-promise", "Promises on disk", breaks "one-value";
         /// Without a majority, a single acceptor is enough for a proposer.
-        majorities = "majority", "Majorities", breaks "learned-chosen";
-        /// Proposers that try again at once refuse each other's proposals for ever.
+        majorities = "majority", "Majority quorums", breaks "learned-chosen";
+        /// Proposers that retry immediately can pre-empt each other forever.
         backs_off = "random-back-off", "Random back-off", breaks "value-learned";
     }
 }
@@ -75,15 +75,15 @@ messages! {
     /// A message between a proposer and an acceptor, or two proposers.
     #[derive(Clone, Copy, Debug, Hash)]
     pub enum Message as Kind {
-        /// Phase 1: a proposer asks all acceptors to accept nothing with a lower number.
+        /// Phase 1: a proposer asks all acceptors to accept nothing with a lower ballot.
         Prepare(Ballot) = "Prepare", Wedge, Trying;
-        /// An acceptor promises that, and tells the proposal that it has accepted last.
+        /// An acceptor promises that, and reports the proposal that it accepted last.
         Promise(Ballot, Option<Proposal>) = "Promise", Ring, Trying;
         /// Phase 2: a proposer with the promises of a majority asks all acceptors to accept a value.
         Accept(Proposal) = "Accept", Dart, Leading;
         /// An acceptor has accepted the proposal.
         Accepted(Ballot) = "Accepted", Ring, Good;
-        /// An acceptor has promised a higher number to another proposer, and tells it.
+        /// An acceptor rejects the request, and reports the higher ballot that it has promised.
         Refused(Ballot, Ballot) = "Refused", BarredRing, Bad;
         /// A proposer whose proposal was accepted by a majority informs the other proposers.
         Chosen(Value) = "Chosen", Diamond, Good;
@@ -109,13 +109,13 @@ states! {
         /// Phase 2: waits until a majority has accepted its proposal.
         Proposing: Leading at (50, 86);
         /// Knows which value is chosen.
-        Informed: Good at (88, 50);
+        Informed = "Learned": Good at (88, 50);
     }
     moves {
-        Waiting -> Preparing: "number"; Waiting -> Informed: "told";
-        Preparing -> Proposing: "promises"; Preparing -> Waiting: "refused";
-        Preparing -> Informed: "told";
-        Proposing -> Informed: "accepted"; Proposing -> Waiting: "refused";
+        Waiting -> Preparing: "new ballot"; Waiting -> Informed: "notified";
+        Preparing -> Proposing: "promises"; Preparing -> Waiting: "rejected";
+        Preparing -> Informed: "notified";
+        Proposing -> Informed: "accepted"; Proposing -> Waiting: "rejected";
     }
 }
 
@@ -123,7 +123,7 @@ states! {
     /// The state of an acceptor.
     pub enum Accepting {
         Free: Quiet at (15, 50);
-        /// Has promised to accept nothing with a lower number.
+        /// Has promised to accept nothing with a lower ballot.
         Promised: Trying at (50, 14);
         /// Has accepted the proposal with the highest number that it knows.
         Accepted: Good at (85, 50);
@@ -138,7 +138,7 @@ metrics! { enum Metric { Informed = "informed"; } }
 
 inputs! {
     pub enum Input {
-        /// Lets a proposer that waits begin at once, with a new number.
+        /// Makes a waiting proposer start a new ballot immediately.
         Propose = "propose", for PROPOSER;
     }
 }
@@ -159,10 +159,10 @@ const INFO: Info = Info {
     id: "paxos",
     name: "Paxos",
     family: "Consensus",
-    summary: "Proposers with different values agree on one of them, which a majority of acceptors has \
-              accepted.",
+    summary: "Competing proposers agree on a single value: the one that a majority of acceptors accepts in \
+              the same ballot.",
     question: "Can two values be chosen?",
-    terms: "consensus, quorum, ballot, single decree, Chubby, Spanner, dueling proposers",
+    terms: "consensus, quorum, ballot, single decree, Chubby, Spanner, dueling proposers, duelling proposers, livelock, proposal number, prepare, promise, Synod",
     doc: pattern::doc!("doc.md"),
     trial: "pattern paxos proposers=3 acceptors=3 stagger=20ms",
     trials: &[
@@ -186,7 +186,7 @@ at 510ms restart a1",
     timers: Timer::ALL,
     metrics: Metric::ALL,
     charts: charts! {
-        /// Do proposers get in each other's way? Then acceptors refuse most proposals.
+        /// Do proposers get in each other's way? Then acceptors reject most proposals.
         "Proposals per 100 ms": Bars, every ms(100) => {
             "Prepare", Trying, sent Kind::Prepare;
             "Accept", Leading, sent Kind::Accept;
@@ -318,39 +318,39 @@ impl Pattern for Paxos {
         };
         view.badge(value, format_args!("{value}, {meaning}"));
         view.field("value", format_args!("{value}, {meaning}"));
-        view.field("highest number", disk.ballot);
+        view.field("highest ballot", disk.ballot);
         view
     }
 
     fn view_disk(&self, disk: &Disk) -> NodeView {
         let mut view = NodeView::default();
         if let Some(Proposal { ballot, value }) = disk.accepted {
-            let accepted = format_args!("{value}, with number {ballot}");
+            let accepted = format_args!("{value}, in ballot {ballot}");
             view.badge(format_args!("{value} #{ballot}"), format_args!("has accepted {accepted}"));
             view.field("accepted", accepted);
         } else if disk.ballot > 0 {
-            let promised = format_args!("has promised number {}", disk.ballot);
+            let promised = format_args!("has promised ballot {}", disk.ballot);
             view.badge(format_args!("#{}", disk.ballot), promised);
         }
-        view.field("highest number", disk.ballot);
+        view.field("highest ballot", disk.ballot);
         view
     }
 
     fn describe(&self, message: &Message) -> MessageView {
-        let proposal = |it: Proposal| format!("{}, number {}", it.value, it.ballot);
+        let proposal = |it: Proposal| format!("{}, ballot {}", it.value, it.ballot);
         match *message {
             Message::Prepare(ballot)
             | Message::Accepted(ballot)
             | Message::Promise(ballot, None) => {
-                MessageView::labelled(format_args!("number {ballot}"))
+                MessageView::labelled(format_args!("ballot {ballot}"))
             }
             Message::Promise(ballot, Some(accepted)) => {
                 let accepted = proposal(accepted);
-                MessageView::labelled(format_args!("number {ballot}; has accepted {accepted}"))
+                MessageView::labelled(format_args!("ballot {ballot}; has accepted {accepted}"))
             }
             Message::Accept(it) => MessageView::labelled(proposal(it)),
             Message::Refused(ballot, promised) => {
-                MessageView::labelled(format_args!("number {ballot}; has promised {promised}"))
+                MessageView::labelled(format_args!("ballot {ballot}; has promised {promised}"))
             }
             Message::Chosen(value) => MessageView::labelled(value),
         }

@@ -31,7 +31,7 @@ properties! {
 /// A proposal in words, with the proposer that made it.
 fn in_words(p: &Paxos, cluster: &Cluster<Paxos>, Proposal { ballot, value }: Proposal) -> String {
     let proposer = NodeId(ballot::owner(ballot, p.proposers));
-    format!("{value}, proposal {ballot} of {}", cluster.name(proposer))
+    format!("{value} (ballot {ballot} of {})", cluster.name(proposer))
 }
 
 /// The proposals that a majority has accepted. First remembers what the node of this event has.
@@ -57,7 +57,7 @@ fn one_value(p: &Paxos, audit: &mut Audit, cluster: &Cluster<Paxos>, id: NodeId)
     let both = first.and_then(|first| Some((first, chosen.find(|it| it.value != first.value)?)));
     cluster.violation_if(both, |(first, second)| {
         let [first, second] = [first, second].map(|it| in_words(p, cluster, it));
-        format!("majorities have accepted both {first}, and {second}")
+        format!("majorities have accepted both {first} and {second}")
     })
 }
 

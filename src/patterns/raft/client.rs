@@ -18,7 +18,7 @@ states! {
     }
     moves {
         Idle -> Waiting: "command";
-        Waiting -> Idle: "answer";
+        Waiting -> Idle: "response";
     }
 }
 
@@ -103,7 +103,7 @@ impl Client {
             Input::Put(key, value) => self.issue(ctx, Op::Put(key, value)),
             Input::Get(key) => self.issue(ctx, Op::Get(key)),
             Input::Timeout => ctx.cx.note("a client has no election timeout"),
-            Input::Transfer(_) | Input::Reconfigure(_) => ctx.cx.note("a client leads nobody"),
+            Input::Transfer(_) | Input::Reconfigure(_) => ctx.cx.note("a client is not a leader"),
         }
     }
 

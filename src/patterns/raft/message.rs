@@ -51,7 +51,7 @@ kinds! {
         /// A server votes for the candidate: its first vote in this term, for a log at least as up to
         /// date as its own.
         Message::RequestVoteResponse { granted: true, .. } => VoteGranted, Ring, Trying;
-        /// A server refuses its vote: it has voted for another, knows a higher term, or has the more
+        /// A server denies its vote: it has voted for another, knows a higher term, or has the more
         /// up-to-date log.
         Message::RequestVoteResponse { granted: false, .. } => VoteDenied, BarredRing, Bad;
         /// The leader sends entries for a follower's log, with the index and term of the entry before
@@ -65,21 +65,21 @@ kinds! {
         Message::AppendEntriesResponse {
             result: AppendResult::Rejected { .. } | AppendResult::Deposed, ..
         } => EntriesRejected, BarredRing, Bad;
-        /// An AppendEntries without entries: the leader keeps its followers from standing for election,
+        /// An AppendEntries without entries: the leader keeps its followers from starting an election,
         /// and tells them what is committed.
         Message::AppendEntries { .. } => Heartbeat, Dot, Leading;
-        /// A follower answers a heartbeat.
+        /// A follower acknowledges a heartbeat.
         Message::AppendEntriesResponse { result: AppendResult::Matched { .. }, .. } =>
             HeartbeatResponse, Dot, Quiet;
-        /// A client sends a command to the server that it believes to lead, and again until it is
-        /// answered.
+        /// A client sends a command to the server that it believes is the leader, and retries until it gets
+        /// a response.
         Message::ClientRequest(_) => ClientRequest, Square, Quiet;
-        /// The leader has committed and applied the command, and answers the client.
+        /// The leader has committed and applied the command, and responds to the client.
         Message::ClientResponse { reply: Reply::Done(_), .. } => ClientResponse, HollowSquare, Good;
-        /// A server that does not lead sends the client on to the one it believes to.
+        /// A server that is not the leader redirects the client to the leader that it knows.
         Message::ClientResponse { reply: Reply::NotLeader(_), .. } => NotLeader, HollowSquare, Bad;
         /// A server that has heard from no leader asks all others whether they would vote for it,
-        /// before it stands for election.
+        /// before it starts an election.
         Message::PreVote { .. } => PreVote, Wedge, Quiet;
         /// A server would vote for the one that asks: it has not heard from a leader for the minimum
         /// election timeout either.
@@ -87,13 +87,12 @@ kinds! {
         /// A server would not vote for the one that asks: it hears a leader, knows a higher term, or
         /// has the more up-to-date log.
         Message::PreVoteResponse { granted: false, .. } => PreVoteDenied, BarredRing, Bad;
-        /// The leader sends a follower that lacks entries which the leader has dropped what they have
-        /// led to.
+        /// The leader sends its snapshot to a follower that needs entries which are already compacted.
         Message::InstallSnapshot { .. } => InstallSnapshot, Diamond, Leading;
-        /// A follower has taken over the leader's snapshot.
+        /// A follower has installed the leader's snapshot.
         Message::AppendEntriesResponse { result: AppendResult::Installed { .. }, .. } =>
             SnapshotInstalled, Ring, Leading;
-        /// The leader asks its successor, which has all that it has, to stand for election at once.
+        /// The leader tells its up-to-date successor to start an election immediately.
         Message::TimeoutNow { .. } => TimeoutNow, Wedge, Leading;
     }
 }

@@ -6,7 +6,7 @@
 //! # How it works
 //!
 //! Time is divided into **terms**, each with at most one leader. A follower that hears nothing
-//! for its election timeout stands as candidate for the next term; it leads when a majority
+//! for its election timeout becomes a candidate for the next term; it leads when a majority
 //! votes for it. Servers vote once a term, and only for a log at least as up to date as their
 //! own ([`election`]).
 //!
@@ -80,73 +80,71 @@ params! {
         nodes: u16 = 5, "Servers", in 3..=MAX_SERVERS as u64;
         /// How many clients send commands.
         clients: u16 = 1, "Clients", in 0..=4;
-        /// How long a server waits for a leader before it stands for election; drawn anew from this
-        /// range each time.
+        /// How long a server waits to hear from a leader before it starts an election; picked at random
+        /// from this range each time.
         election_timeout: (Duration, Duration) = (ms(150), ms(300)), "Election timeout",
             in ms(5)..=secs(60);
-        /// How often the leader speaks to its followers, and sends again what they lack.
+        /// How often the leader sends heartbeats, and resends entries that followers lack.
         heartbeat: Duration = ms(50), "Heartbeat", in ms(1)..=secs(60);
         /// How often each client issues a command of its own; with 0ms, only those that it is given.
-        request_every: Duration = ms(400), "A command every", in Duration::ZERO..=secs(60);
-        /// How long a client waits for an answer before it asks another server.
+        request_every: Duration = ms(400), "Command interval", in Duration::ZERO..=secs(60);
+        /// How long a client waits for a response before it tries another server.
         request_timeout: Duration = ms(250), "Request timeout", in ms(5)..=secs(60);
-        /// Whether a server that hears no leader asks whether it could win before it stands for
-        /// election: one that was cut off then comes back without a higher term.
-        pre_vote: Switch = Switch::Off, "Pre-vote";
-        /// Whether a leader steps down that has not heard from a majority for an election timeout, and
-        /// servers that hear a leader disregard candidates.
-        check_quorum: Switch = Switch::Off, "Check of the quorum";
+        /// Whether a server checks that it could win before it starts an election. One that was cut off
+        /// then rejoins without a higher term.
+        pre_vote: Switch = Switch::Off, "PreVote";
+        /// Whether a leader steps down when it has not heard from a majority for an election timeout, and
+        /// servers that hear from a leader ignore candidates.
+        check_quorum: Switch = Switch::Off, "CheckQuorum";
         /// After how many entries a server takes a snapshot of its state and drops them; with 0,
         /// never.
-        snapshot_every: u16 = 0, "A snapshot every", in 0..=1_000;
+        snapshot_every: u16 = 0, "Entries per snapshot", in 0..=1_000;
         /// Whether followers tune their election timeouts to the round trips and the losses that they
         /// measure (Dynatune).
         dynatune: Switch = Switch::Off, "Tuned timeouts";
-        /// With how many failures commitment has to go on, if servers that answer fast weigh more
-        /// (Cabinet): at most a minority. With 0, majorities decide.
+        /// How many failures weighted quorums must tolerate, at most a minority; faster servers then weigh
+        /// more (Cabinet). With 0, majorities decide.
         cabinet: u16 = 0, "Weighted quorums", in 0..=4;
-        /// How many of the servers are members at the start; the others wait to be made members. With
+        /// How many of the servers are members at the start; the others can be added later. With
         /// 0, all are.
-        voters: u16 = 0, "Members at the start", in 0..=MAX_SERVERS as u64;
-        /// How reads are answered: through the log, by the leader after it has asked a majority whether
-        /// it still leads, or by the leader while a majority has promised to elect nobody else.
+        voters: u16 = 0, "Initial voters", in 0..=MAX_SERVERS as u64;
+        /// How reads are served: through the log, by ReadIndex (a majority confirms the leader first), or
+        /// under a leader lease (a majority has promised to elect nobody else).
         reads: Reads = Reads::Log, "Reads";
         /// By how much clocks may run fast or slow with reads=lease. A clock that drifts by more can
         /// cause stale reads.
-        max_drift: Ppm = percent(20), "Drift of clocks";
+        max_drift: Ppm = percent(20), "Maximum clock drift";
     }
     safeguards {
         /// With half of the servers as a quorum, both halves elect a leader: two quorums need not have
         /// a server in common.
-        majority = "majority", "Majorities", breaks "election-safety";
+        majority = "majority", "Majority quorums", breaks "election-safety";
         /// A server that forgets its term and its vote in a crash votes again in the same term, and two
         /// candidates win.
         durable_vote = "durable-vote", "Term and vote on disk", breaks "election-safety";
         /// A candidate that lacks committed entries wins, and overwrites them.
-        up_to_date_check = "up-to-date-check", "Votes only for up-to-date logs",
+        up_to_date_check = "up-to-date-check", "Election restriction",
             breaks "leader-completeness";
-        /// A follower that does not compare the entry before keeps what differs, and the logs never
+        /// A follower that does not check the preceding entry keeps conflicting entries, and the logs never
         /// agree again.
-        log_matching = "log-matching", "Consistency check of AppendEntries", breaks "log-matching";
+        log_matching = "log-matching", "AppendEntries consistency check", breaks "log-matching";
         /// An entry of an earlier term counts as committed once a majority stores it, and is
-        /// overwritten all the same (Figure 8).
+        /// still overwritten (Figure 8).
         current_term_commit = "current-term-commit", "Commit only entries of the current term",
             breaks "leader-completeness";
-        /// A server that was cut off comes back with a higher term, and a leader steps down that
-        /// everybody else has heard all the while.
-        asks_first = "pre-vote", "A pre-vote before a server stands, with pre_vote=on",
+        /// A server that was cut off rejoins with a higher term, and forces a healthy leader to step down.
+        asks_first = "pre-vote", "PreVote before each election, with pre_vote=on",
             breaks "undisturbed";
-        /// A leader that was replaced and does not know it answers from memory, and tells what has long
-        /// been overwritten.
-        confirms_reads = "read-index", "Reads only by a leader that still leads",
+        /// A deposed leader serves reads from its own state, and returns stale values.
+        confirms_reads = "read-index", "Leadership check before reads",
             breaks "linearizable";
-        /// By a slow clock the leader's lease lasts longer than the promise of those whose clocks are
-        /// fast, and a new leader is elected within it.
+        /// On a slow clock the leader's lease outlasts the followers' promises, and a new leader is elected
+        /// before it expires.
         drift_margin = "drift-margin", "Leases that allow for drift, with reads=lease",
             breaks "linearizable";
-        /// Servers that go from the old members to the new at different moments elect two leaders: a
-        /// majority of the old and one of the new need not meet.
-        joint_consensus = "joint-consensus", "Old and new members together",
+        /// Servers switch to the new configuration at different moments and elect two leaders, because
+        /// majorities of the old and the new members need not overlap.
+        joint_consensus = "joint-consensus", "Joint consensus",
             breaks "election-safety";
     }
 }
@@ -189,13 +187,13 @@ roles! {
 
 inputs! {
     pub enum Input {
-        /// Sets a key. A client retries until it is answered; a server does not.
+        /// Sets a key. A client retries until it gets a response; a server does not.
         Put(Key, u32) = "put x=1", for CLIENT, SERVER;
         /// Reads the value of a key.
         Get(Key) = "get x", for CLIENT, SERVER;
-        /// Lets the election timeout expire now: the server stands for election.
+        /// Expires the election timeout now, so that the server starts an election.
         Timeout = "timeout", for SERVER;
-        /// Asks the leader to hand over: it brings n2 up to date and asks it to stand.
+        /// Transfers the leadership: the leader brings n2 up to date and tells it to start an election.
         Transfer(NodeId) = "transfer n2", for SERVER;
         /// Makes these the members: the leader brings the new ones up to date, then old and new decide
         /// together, then the new alone.
@@ -207,10 +205,10 @@ const INFO: Info = Info {
     id: "raft",
     name: "Raft",
     family: "Consensus",
-    summary: "A majority of servers agree on one log, with one leader a term, and lose nothing \
-              that was committed.",
+    summary: "Servers elect one leader per term and replicate its log. Once a majority has stored an entry, \
+              it is committed and never lost.",
     question: "Can a committed write get lost?",
-    terms: "consensus, Paxos, etcd, Consul, Kafka, KRaft, replicated log, quorum, leader election, stale read, linearizable",
+    terms: "consensus, Paxos, etcd, Consul, Kafka, KRaft, replicated log, quorum, leader election, stale read, linearizable, split brain, failover, PreVote, CheckQuorum, ReadIndex, leader lease, joint consensus, membership change, snapshot, log compaction, leader flapping, lost write",
     doc: pattern::doc!("doc.md"),
     trial: "pattern raft clients=2 request_every=100ms",
     trials: &[
@@ -329,8 +327,7 @@ impl Pattern for Raft {
 
     fn validate(&self) -> Result<(), String> {
         if self.reads == Reads::Lease && self.tunes() {
-            let reason = "A lease rests on election timeouts that stay as they are: reads=lease and \
-                       dynatune=on do not go together";
+            let reason = "A lease needs fixed election timeouts, so reads=lease cannot be combined with dynatune=on";
             return Err(reason.into());
         }
         Ok(())

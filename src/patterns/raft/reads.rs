@@ -17,7 +17,7 @@ choices! {
         Log = "log";
         /// The leader asks a majority whether it still leads (dissertation 6.4).
         ReadIndex = "read-index";
-        /// The leader rests on a majority's promise to elect nobody else (dissertation 6.4.1).
+        /// The leader relies on a majority's promise to elect nobody else (dissertation 6.4.1).
         Lease = "lease";
     }
 }

@@ -22,7 +22,7 @@ use pattern::value::Value;
 
 states! {
     pub enum State {
-        /// Answers leaders and candidates.
+        /// Responds to leaders and candidates.
         Follower: Quiet at (12, 50);
         /// Collects votes.
         Candidate: Trying at (86, 50);
@@ -239,7 +239,7 @@ impl Server {
             Input::Put(key, value) => self.propose(ctx, Op::Put(key, value)),
             Input::Get(key) => self.propose(ctx, Op::Get(key)),
             Input::Timeout if self.leads() => {
-                ctx.cx.note("leads: it waits for no election timeout");
+                ctx.cx.note("is the leader, and has no election timeout");
             }
             Input::Timeout => self.campaign(ctx),
             Input::Transfer(to) => self.transfer_leadership(ctx, to),
@@ -270,7 +270,7 @@ impl Server {
     /// are switched off and its term has another leader.
     pub(super) fn become_follower(&mut self, ctx: &mut Context, leader: NodeId) {
         if self.leads() {
-            ctx.cx.note("gives way to another leader of its own term");
+            ctx.cx.note("steps down: its term has another leader");
             cancel_timers(ctx);
             self.on_deposed(ctx);
         }

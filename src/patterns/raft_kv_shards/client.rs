@@ -15,7 +15,7 @@ states! {
     }
     moves {
         Idle -> Waiting: "request";
-        Waiting -> Idle: "answer";
+        Waiting -> Idle: "response";
     }
 }
 

@@ -41,25 +41,25 @@ params! {
         /// How many groups there are: x, y and z. The third one has no shards at first.
         groups: u16 = 2, "Groups", in 2..=3;
         /// How many servers each group has. It works as long as a majority of them is connected.
-        servers: u16 = 3, "Servers of a group", in 1..=5;
+        servers: u16 = 3, "Servers per group", in 1..=5;
         /// How many shards there are: a, b, c and so on. Each has one key, with its name.
         shards: u16 = 4, "Shards", in 1..=8;
         /// How many clients there are.
         clients: u16 = 2, "Clients", in 1..=4;
         /// How often the leader of a group sends a heartbeat.
         heartbeat: Duration = ms(100), "Heartbeat", in ms(10)..=secs(2);
-        /// How long clients and the controller wait for an answer before they ask the next server.
+        /// How long clients and the controller wait for a response before they try the next server.
         request_timeout: Duration = ms(250), "Request timeout", in ms(5)..=secs(60);
         /// How often each client appends or reads; with 0ms, only on request.
-        every: Duration = ms(500), "A request every", in Duration::ZERO..=secs(60);
+        every: Duration = ms(500), "Request interval", in Duration::ZERO..=secs(60);
     }
     safeguards {
-        /// The new owner does not know what the old one has executed, and executes a repeated request again.
+        /// The new owner does not know what the old one has executed, and executes a retry again.
         sessions_move = "sessions-move", "Sessions move with their shard", breaks "linearizable";
         /// The old owner still accepts requests after it has sent its copy, and deletes them with the shard.
-        freezes = "freeze", "Old owner stops first", breaks "one-owner";
-        /// A late copy of an earlier step overwrites what has changed since.
-        numbers = "config-number", "Late steps are ignored", breaks "linearizable";
+        freezes = "freeze", "Freeze before copying", breaks "one-owner";
+        /// A delayed duplicate of an earlier step overwrites newer data.
+        numbers = "config-number", "Configuration numbers", breaks "linearizable";
     }
 }
 
@@ -136,7 +136,7 @@ kinds! {
         Message::Server(replicated::Message::RequestVote { .. }) => RequestVote, Wedge, Trying;
         /// A server votes for another one, and for no second one in this term.
         Message::Server(replicated::Message::Vote { .. }) => Vote, Ring, Good;
-        /// The leader has no new entries for a server, and tells it that it is there.
+        /// The leader has no new entries for a server, and sends a heartbeat.
         Message::Server(replicated::Message::Append { log, .. }) if log.is_empty() =>
             Heartbeat, Dot, Quiet;
         /// The leader sends its log to the others. Entries count once a majority has them.
@@ -218,7 +218,7 @@ const INFO: Info = Info {
     family: "Scalability and discovery",
     summary: "Several Raft groups share the keys of a store, and shards move between them while clients continue.",
     question: "How does data leave a Raft group?",
-    terms: "multi-raft, TiKV, CockroachDB, Spanner, MIT 6.5840, 6.824, shardkv, region, range, rebalancing, exactly once",
+    terms: "multi-raft, TiKV, CockroachDB, Spanner, MIT 6.5840, 6.824, shardkv, region, range, rebalancing, exactly once, shard migration, resharding, duplicate write, lost write",
     doc: pattern::doc!("doc.md"),
     trial: "\
 pattern raft-kv-shards shards=2 heartbeat=50ms request_timeout=100ms every=100ms

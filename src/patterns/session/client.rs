@@ -15,16 +15,16 @@ use pattern::prelude::*;
 states! {
     pub enum State {
         Idle: Quiet at (15, 60);
-        Asking: Trying at (55, 25);
+        Asking = "Waiting": Trying at (55, 25);
         /// A replica was too old, and the client looks for a newer one.
         HeldBack = "Held back": Bad at (85, 70);
     }
     moves {
-        Idle -> Asking: "question";
-        Asking -> Idle: "answer";
-        Asking -> HeldBack: "replica too old";
-        HeldBack -> Idle: "answer, or none";
-        HeldBack -> Asking: "next question";
+        Idle -> Asking: "request";
+        Asking -> Idle: "response";
+        Asking -> HeldBack: "stale replica";
+        HeldBack -> Idle: "response or deadline";
+        HeldBack -> Asking: "next request";
     }
 }
 
@@ -226,11 +226,11 @@ impl Client {
 
     pub(super) fn show(&self, rules: &SessionGuarantees, disk: &Disk, view: &mut NodeView) {
         disk.memory.show(rules, view);
-        view.field("last question", disk.serial);
+        view.field("last request", disk.serial);
         if let Some(waiting) = self.requests.waiting() {
             view.field("asks", waiting.request.call());
             view.field("of", rules.name(waiting.target));
-            view.field("asked others before", waiting.retries);
+            view.field("retries", waiting.retries);
         }
         if let Some((key, values)) = &self.shown {
             view.field("last read", format_args!("{key}: {}", join(values, " ")));

@@ -10,9 +10,9 @@ use pattern::prelude::*;
 choices! {
     /// How a session gets its guarantees.
     pub enum Mechanism {
-        /// The session sends a token: the log position that a server must have reached to answer.
+        /// The session sends a token: the log position that a server must have reached to serve a read.
         Token = "token";
-        /// The client stores what it has written and read, and adds it to the answers of servers.
+        /// The client stores what it has written and read, and adds it to the servers' responses.
         Cache = "cache";
         /// The session uses the same replica for all reads and writes.
         Sticky = "sticky";
@@ -92,7 +92,7 @@ impl Memory {
             Some(Mechanism::Sticky) => {
                 if let Some(replica) = self.replica.map(|it| rules.name(it)) {
                     view.badge(&replica, format_args!("the session uses {replica}"));
-                    view.field("keeps to", replica);
+                    view.field("pinned to", replica);
                 }
             }
             None => {}

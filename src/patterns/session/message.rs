@@ -14,12 +14,12 @@ messages! {
         /// A client asks the primary to append a value to a list; with sticky sessions, it asks
         /// through its replica.
         Write(Entry), Diamond, Trying;
-        /// The primary answers that the write is in its log, and at which position. A replica
-        /// passes the answer on when it has replayed the write itself.
+        /// The primary confirms that the write is in its log, and at which position. A replica
+        /// forwards the response when it has replayed the write itself.
         WriteResponse(Written), HollowSquare, Good;
         /// A client reads a list. The server must have reached the position of the client's token.
         Read { serial: u32, key: Key, token: Lsn }, Square, Quiet;
-        /// A server answers with its version of the list.
+        /// A server responds with its version of the list.
         ReadResponse { serial: u32, lsn: Lsn, posts: Vec<Post> }, Ring, Good;
         /// The server does not have what this session has seen or written: the client asks another one.
         TooOld { serial: u32, lsn: Lsn }, BarredRing, Bad;

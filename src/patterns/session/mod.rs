@@ -52,35 +52,34 @@ params! {
         /// What a session remembers: a token with the log position that servers must have reached,
         /// a cache of what it has written and read, or the one replica that it always uses.
         mechanism: Mechanism = Mechanism::Token, "Mechanism";
-        /// How many replicas answer reads.
+        /// How many replicas serve reads.
         replicas: u16 = 2, "Replicas", in 1..=5;
         /// How many clients there are, each with one session.
         clients: u16 = 2, "Clients", in 1..=4;
         /// How long a replica takes to replay what it has received; a new random value each time.
-        lag: (Duration, Duration) = (ms(50), ms(200)), "Lag", in Duration::ZERO..=secs(60);
+        lag: (Duration, Duration) = (ms(50), ms(200)), "Replication lag", in Duration::ZERO..=secs(60);
         /// How often each client reads or writes by itself; with 0ms, only on request.
-        request_every: Duration = ms(300), "A request every", in Duration::ZERO..=secs(60);
+        request_every: Duration = ms(300), "Request interval", in Duration::ZERO..=secs(60);
         /// How long a client waits for a server before it asks the next one.
         request_timeout: Duration = ms(150), "Request timeout", in ms(5)..=secs(60);
-        /// How long a client looks for a server that is new enough before it gives up a read.
-        patience: Duration = secs(1), "Patience", in ms(5)..=secs(60);
+        /// How long a client looks for a server that has caught up before it gives up a read.
+        patience: Duration = secs(1), "Read deadline", in ms(5)..=secs(60);
         /// How long the primary waits for acknowledgements before it sends entries again.
         resend: Duration = ms(200), "Retransmission timeout", in ms(5)..=secs(60);
     }
     safeguards {
-        /// Reads go to any replica, whatever the session has written or seen: users do not find
-        /// their own edits when they look again.
+        /// Reads go to any replica, whatever the session has written or seen: users do not see their own edits after a
+        /// refresh.
         sessions = "mechanism", "Sessions", breaks "read-your-writes";
         /// A session that only remembers its writes finds those again, but the writes of others
         /// appear and disappear.
         read_set = "read-set", "Sessions remember reads", breaks "monotonic-reads";
-        /// A replica that replays entries in the order of arrival shows an answer without its
-        /// question, and reports a higher log position than it has reached.
-        ordered_replay = "ordered-replay", "Replay in the order of the log",
+        /// A replica that replays entries in the order of arrival shows a reply without its question, and reports a higher log position than it has reached.
+        ordered_replay = "ordered-replay", "Replay in log order",
             breaks "consistent-prefix";
-        /// What a session has in its cache replaces the answers of servers, and hides what others have
+        /// What a session has in its cache replaces the servers' responses, and hides what others have
         /// written since.
-        merged_cache = "merged-cache", "Cache and answers are merged", breaks "nothing-hidden";
+        merged_cache = "merged-cache", "Cache merged with responses", breaks "nothing-hidden";
         /// The replica of a sticky session keeps its writes in memory, and loses them when it crashes.
         stored_writes = "stored-writes", "Writes of sticky sessions are stored",
             breaks "read-your-writes";
@@ -139,7 +138,7 @@ inputs! {
     pub enum Input {
         /// Appends a value to a list: a comment to a thread, or a new revision to a profile.
         Append(Request) = "append 1 to t", for CLIENT;
-        /// Reads a list from any server that may answer.
+        /// Reads a list from any server that the session may use.
         Get(Request) = "get t", for CLIENT;
         /// Lets a primary that has lost its disk take over the log of a replica.
         TakeOver(NodeId) = "take over from r0", for PRIMARY;
@@ -159,9 +158,9 @@ const INFO: Info = Info {
     id: "session",
     name: "Session guarantees",
     family: "Consistency and replication",
-    summary: "Replicas lag behind their primary, but no users see their own edits or the latest messages disappear.",
+    summary: "Replicas lag behind their primary, yet users never see their own edits or the latest messages disappear.",
     question: "Can users miss their own edits?",
-    terms: "read your writes, monotonic reads, stale read, replication lag, eventual consistency, sticky session, read replica",
+    terms: "read your writes, monotonic reads, stale read, replication lag, eventual consistency, sticky session, read replica, read-after-write, edit disappears after refresh, single-leader replication, primary replica, postgres replica, MySQL, MongoDB, LSN",
     doc: pattern::doc!("doc.md"),
     trial: "pattern session clients=3 request_every=60ms",
     trials: &[
@@ -183,14 +182,14 @@ at 1s input c0 append 2 to t",
         "Entries that replicas have yet to replay": Lines, every ms(100) => {
             "behind", Trying, level Metric::Behind;
         }
-        /// Whether replicas answer the reads, or sessions use the primary or get no answer.
-        "Reads per 500 ms, by who answered": Bars, every ms(500) => {
+        /// Whether replicas serve the reads, or they fall back to the primary or fail.
+        "Reads per 500 ms, by server": Bars, every ms(500) => {
             "replica", Good, count Metric::ByReplica;
             "primary", Leading, count Metric::ByPrimary;
             "nobody", Bad, count Metric::TurnedAway;
         }
-        /// How long clients wait for a server that is new enough, including the reads that they give up.
-        "Latency of reads, in ms": Lines, every ms(500) => {
+        /// How long clients wait for a server that has caught up, including the reads that they give up.
+        "Read latency, in ms": Lines, every ms(500) => {
             "median", Quiet, quantile Metric::ReadLatency, 500;
             "p99", Trying, quantile Metric::ReadLatency, 990;
         }
@@ -366,7 +365,7 @@ impl Pattern for SessionGuarantees {
     fn view_disk(&self, disk: &Disk) -> NodeView {
         let mut view = NodeView::default();
         if disk.serial > 0 {
-            view.field("last question", disk.serial);
+            view.field("last request", disk.serial);
         } else if disk.replayed.is_empty() {
             disk.log.show(&mut view);
         } else {

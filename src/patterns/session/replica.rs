@@ -156,7 +156,7 @@ impl Replica {
         let unstored = self.unstored.iter().map(|it| format!("{} + {}", it.key, it.value));
         view.list("only in memory", unstored);
         if !self.answers.is_empty() {
-            view.field("answers held", self.answers.len());
+            view.field("responses held", self.answers.len());
         }
     }
 }

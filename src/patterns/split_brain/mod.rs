@@ -30,18 +30,18 @@ params! {
     pub struct SplitBrain {
         /// How many nodes hold the register.
         nodes: u16 = 5, "Nodes", in 2..=9;
-        /// How often every node tells every other that it runs.
-        beat: Duration = ms(100), "Beat", in ms(10)..=secs(10);
-        /// How long a node that is not heard from counts as reachable.
+        /// How often each node sends a heartbeat to all others.
+        beat: Duration = ms(100), "Heartbeat", in ms(10)..=secs(10);
+        /// How long a silent node still counts as reachable.
         timeout: Duration = ms(350), "Timeout", in ms(20)..=secs(60);
         /// How often a primary writes something of its own; with 0ms, only when it is asked.
-        every: Duration = ms(400), "A write every", in Duration::ZERO..=secs(60);
+        every: Duration = ms(400), "Write interval", in Duration::ZERO..=secs(60);
     }
     safeguards {
-        /// Without a majority of all nodes, each side of a partition goes on and commits.
+        /// Without a majority of all nodes, both sides of a partition keep committing.
         quorum = "quorum", "Quorum", breaks "one-side";
-        /// A primary that does not look for which version a node has voted takes old votes for new ones, and
-        /// believes to have a majority.
+        /// A primary that ignores which version a vote is for counts stale votes, and wrongly believes it
+        /// has a majority.
         own_votes = "votes-by-version", "Votes counted by version", breaks "one-side";
     }
 }
@@ -50,7 +50,7 @@ messages! {
     /// What goes from node to node.
     #[derive(Clone, Copy, Debug, Hash)]
     pub enum Message as Kind {
-        /// Every node tells every other that it runs, and what it knows to be committed.
+        /// A node's heartbeat, with the latest write that it knows is committed.
         Beat(Write) = "Beat", Dot, Quiet;
         /// A primary asks another node to store a version of the register.
         Store(Write) = "Store", Dart, Leading;
@@ -81,12 +81,12 @@ states! {
         Stalled: Bad at (50, 15);
     }
     moves {
-        Standby -> Primary: "no node before it";
-        Primary -> Standby: "a node before it";
-        Standby -> Stalled: "too few";
-        Stalled -> Standby: "enough again";
-        Primary -> Stalled: "too few";
-        Stalled -> Primary: "first again";
+        Standby -> Primary: "lowest reachable";
+        Primary -> Standby: "hears a lower node";
+        Standby -> Stalled: "no quorum";
+        Stalled -> Standby: "quorum";
+        Primary -> Stalled: "no quorum";
+        Stalled -> Primary: "quorum, and lowest";
     }
 }
 
@@ -101,7 +101,7 @@ roles! { NODE = Role { diagram: State::DIAGRAM, ..Role::NODE }; }
 
 inputs! {
     pub enum Input {
-        /// Lets the node write something now, if it takes itself for the primary.
+        /// Makes the node write now, if it believes it is the primary.
         Write = "write", for NODE;
     }
 }
@@ -112,7 +112,7 @@ const INFO: Info = Info {
     family: "Leader election and coordination",
     summary: "The network is cut in two: with a quorum, one side continues; without it, both do, and their data diverges.",
     question: "Can both halves accept writes?",
-    terms: "quorum, network partition, CAP theorem, two primaries, failover, diverging data, stale read",
+    terms: "quorum, network partition, CAP theorem, two primaries, failover, diverging data, stale read, lost writes, two masters, postgres failover, Patroni, MySQL failover, Elasticsearch, witness",
     doc: pattern::doc!("doc.md"),
     trial: "pattern split-brain every=150ms",
     // One late vote is a majority of three.
@@ -126,8 +126,8 @@ const INFO: Info = Info {
     metrics: Metric::ALL,
     telling: StoryPanel::Chart(0),
     charts: charts! {
-        /// Is there one who writes? Two are a split brain, with or without harm.
-        "Nodes that believe to be the primary": Lines, every ms(100) => {
+        /// Is there exactly one primary? Two are a split brain, harmful or not.
+        "Nodes that believe they are the primary": Lines, every ms(100) => {
             "primaries", Leading, level Metric::Primaries;
         }
     },
@@ -241,7 +241,7 @@ impl Pattern for SplitBrain {
             Message::Refused(other) => {
                 let beaten = |(pending, _): &mut (Write, _)| pending.version <= other.version;
                 if node.pending.take_if(beaten).is_some() {
-                    cx.note(format_args!("gives up: somebody has written {other}"));
+                    cx.note(format_args!("gives up: another primary has written {other}"));
                 }
                 disk.stored.version = disk.stored.version.max(other.version);
             }
@@ -283,7 +283,7 @@ impl Pattern for SplitBrain {
     fn view(&self, node: &Node, disk: &Disk) -> NodeView {
         let mut view = self.view_disk(disk);
         let reachable = node.reachable;
-        view.field("reaches", format_args!("{reachable} of {}, itself among them", self.nodes));
+        view.field("reaches", format_args!("{reachable} of {}, including itself", self.nodes));
         if let Some((write, stored)) = node.pending {
             view.field("writes", format_args!("{write}, stored by {}", stored.len()));
         }

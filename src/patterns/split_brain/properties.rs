@@ -56,11 +56,11 @@ properties! {
         limitation "a node that hears from no majority cannot know what the others commit, so it has to stop",
         until always_writable;
 
-    /// No two nodes both believe they are the primary for longer than the timeout and two beats
+    /// No two nodes both believe they are the primary for longer than the timeout and two heartbeats
     "one-primary" from "Davidson, Garcia-Molina and Skeen 1985, section 1":
         always(one_primary)
         .subject("no node has been the primary", |_, audit, _, _| !audit.primaries.is_empty()),
-        limitation "any node that hears from no node before it can become the primary; a quorum only \
+        limitation "any node that hears from no lower-numbered node can become the primary; a quorum only \
                     ensures that no version is committed with two values",
         until one_primary;
 

@@ -120,7 +120,7 @@ pub fn answer_awaited(
         return match (reader, leaders.first()) {
             (Some((id, _)), _) => {
                 let name = cluster.name(*id);
-                format!("{name} does not know whether it still leads, and cannot answer {op}")
+                format!("{name} cannot confirm that it is still the leader, and cannot serve {op}")
             }
             (None, Some((id, _))) => {
                 format!("{op} of {} has not reached {}", cluster.name(client), cluster.name(*id))

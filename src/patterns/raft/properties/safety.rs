@@ -87,8 +87,7 @@ pub fn leader_append_only(_: &Raft, audit: &mut Audit, cluster: &Cluster, id: No
     if seen.term == *term && !gone && log.chain(seen.last) != Some(seen.chain) {
         let (name, last) = (cluster.name(id), seen.last);
         let reason = format!(
-            "{name} has led term {term} with a log of {last} entries, and in the same term gave some \
-             of them up"
+            "{name} has led term {term} with a log of {last} entries, and removed some of them in the same term"
         );
         return cluster.violation_since(reason, seen.record);
     }

@@ -129,7 +129,7 @@ impl<'a> Plot<'a> {
         let left = canvas.column(canvas.font(), &labels, 0.27).max(48.0) + 10.0;
         let bottom = MARGINS.0 + height * plain + tall * charts + LABELS;
         let area = Rect { left, top: MARGINS.0, right: canvas.width - 2.0, bottom };
-        let bar = clamp(height * 0.42, 14.0, 24.0);
+        let bar = clamp(height * 0.42, (height - 2.0).min(17.0), 24.0);
         let scale = Scale { from, to, left, right: area.right };
         Plot { scale, lanes, area, heights: (height, bar), tall, now: canvas.frame.now }
     }
@@ -326,6 +326,9 @@ impl<'a> Plot<'a> {
                     );
                     canvas.take(place);
                 }
+                None if area.width() < 3.0
+                    && area.right < self.x(self.now)
+                    && urgency(chip.hue) > 1 => {}
                 None => unlabelled.push((chip.clone(), part.centre())),
             }
         }
@@ -363,6 +366,7 @@ impl<'a> Plot<'a> {
         canvas: &mut Canvas,
     ) {
         let (mut elements, mut drawn, mut shafts) = (Vec::new(), Vec::new(), Vec::new());
+        let mut dots = Vec::new();
         let (half, bars) = (self.heights.1 / 2.0, labels.len());
         for Entry { shape, from, to, chip } in entries {
             let (start, end) = match *shape {
@@ -406,7 +410,10 @@ impl<'a> Plot<'a> {
                 elements
                     .push(Path { stroke: dot.stroke.or(Some((Colour::Card, 1.0))), ..dot }.into());
             }
-            canvas.take(Rect::around(head, 8.0, 8.0));
+            match chip.text.is_empty() {
+                true => dots.push(Rect::around(head, 8.0, 8.0)),
+                false => canvas.take(Rect::around(head, 8.0, 8.0)),
+            }
             labels.push((chip.clone(), head));
         }
         labels[..bars].reverse();
@@ -415,6 +422,10 @@ impl<'a> Plot<'a> {
         by_key(&mut labels, |it| urgency(it.0.hue));
         let mut shown: Vec<(&str, Point)> = Vec::new();
         for (chip, at) in labels.iter().take(40) {
+            // Only a violation may hide marks that have no text.
+            if chip.hue != Hue::Violation {
+                dots.drain(..).for_each(|it| canvas.take(it));
+            }
             let repeats = |it: &(&str, Point)| {
                 it.0 == chip.text && it.1.y == at.y && (it.1.x - at.x).abs() < 110.0
             };
@@ -446,10 +457,12 @@ impl<'a> Plot<'a> {
             let (across, down) = (width / 2.0 + 9.0, self.heights.1 / 2.0 + 7.5);
             let below = [0.0, across - 14.0, 14.0 - across, across - 3.0, 3.0 - across]
                 .map(|x| point(x, down));
-            let beside = [across, -across].map(|x| point(x, 0.0));
+            let beside = [across, across + 14.0, -across].map(|x| point(x, 0.0));
             let above = [0.0, 3.0 - across, across - 3.0].map(|x| point(x, -down));
             let (least, most) = (self.area.left + width / 2.0, self.area.right - width / 2.0);
-            let shifts = below.into_iter().chain(beside).chain(above);
+            // Where lanes are close, a label below would seem to belong to the next one.
+            let first = beside.into_iter().filter(|_| self.heights.0 < 2.0 * down);
+            let shifts = first.chain(below).chain(beside).chain(above);
             let centres = shifts.map(|it| point((at.x + it.x).min(most).max(least), at.y + it.y));
             let is_clear = |centre: &Point| {
                 let area = Rect::around(*centre, width + 4.0, size);

@@ -13,8 +13,8 @@ pub(crate) struct Tenures {
     pub(crate) timeline: Timeline,
     /// The clients that believe they hold it, in the order in which they began to.
     pub(crate) holders: Vec<NodeId>,
-    /// To whom each server has granted it, and when that is due to end.
-    grants: VecMap<NodeId, (NodeId, Option<Time>)>,
+    /// To whom each server has granted it.
+    grants: VecMap<NodeId, NodeId>,
 }
 
 /// What the figure of a pattern calls things.
@@ -37,22 +37,22 @@ impl Terms {
 
 impl Tenures {
     /// Says to whom a server has granted the lock now, by id and name, and when that is due to end. If this ends
-    /// another grant, returns its holder and when it was due to end.
+    /// another grant, returns its holder.
     pub(crate) fn grant(
         &mut self,
         terms: Terms,
         (server, now): (NodeId, Time),
         holder: Option<(NodeId, &str)>,
         due: Option<Time>,
-    ) -> Option<(NodeId, Option<Time>)> {
+    ) -> Option<NodeId> {
         let chip =
             holder.map(|(id, name)| terms.chip(id, format!("{} of {name}|{name}", terms.grant)));
         self.timeline.hold(server.into(), now, chip, due);
         let before = match holder {
-            Some((id, _)) => self.grants.insert(server, (id, due)),
+            Some((id, _)) => self.grants.insert(server, id),
             None => self.grants.remove(&server),
         };
-        before.filter(|before| Some(before.0) != holder.map(|it| it.0))
+        before.filter(|before| Some(*before) != holder.map(|it| it.0))
     }
 
     /// Says whether a client believes it holds the lock now, with the text of its bar, and until when.
@@ -124,6 +124,14 @@ pub(crate) fn silence<P: Pattern>(
 pub(crate) fn outage<P: Pattern>(cluster: &Cluster<P>, server: NodeId) -> Option<String> {
     let state = silence(cluster, server, server)?;
     Some(format!("{} {state}, so nothing is granted, renewed or released", cluster.name(server)))
+}
+
+/// The title of a panel, and how many of the first `servers` nodes are up unless all are.
+pub(crate) fn title<P: Pattern>(cluster: &Cluster<P>, servers: u16, title: &str) -> String {
+    match (0..servers).filter(|id| cluster.node(NodeId(*id)).is_some()).count() {
+        up if up < servers.into() => format!("{title} ({up} of {servers} servers up)|{title}"),
+        _ => title.into(),
+    }
 }
 
 /// What faults mean for a service on the first `servers` nodes, and for the `owner` of its lock, who has to renew
@@ -241,6 +249,6 @@ mod tests {
             tenures.grant(TERMS, (NodeId(0), Time(at)), holder, Some(Time(at + 5)))
         };
         assert_eq!([grant(1, Some(1)), grant(2, Some(1))], [None, None]);
-        assert_eq!(grant(3, None), Some((NodeId(1), Some(Time(7)))));
+        assert_eq!(grant(3, None), Some(NodeId(1)));
     }
 }

@@ -15,6 +15,8 @@ const RESULTS: LaneId = LaneId(THE_DATABASE, 1);
 #[derive(Clone, Default)]
 pub(super) struct Row {
     tenures: Tenures,
+    /// When the lease is due to end.
+    due: Option<Time>,
     /// The last job that each instance has started.
     jobs: VecMap<NodeId, Job>,
     /// The number of stored results.
@@ -30,8 +32,8 @@ impl Illustrator<DbLockElection> for Row {
         cluster: &Cluster<DbLockElection>,
         step: &Step<DbLockElection>,
     ) {
+        self.observe_row(cluster);
         if step.node == THE_DATABASE {
-            self.observe_row(cluster);
             self.observe_result(cluster, step);
         } else {
             self.observe_instance(cluster, step);
@@ -54,15 +56,17 @@ impl Illustrator<DbLockElection> for Row {
 }
 
 impl Row {
-    /// The database has no timer, so a lease is seen to end with its next statement.
+    /// The database has no timer, so the end of a lease is noticed at the next event of any node.
     fn observe_row(&mut self, cluster: &Cluster<DbLockElection>) {
-        let here = (THE_DATABASE, cluster.now);
         let row =
             cluster.disk(THE_DATABASE).row.filter(|it| !it.is_over(cluster.clock(THE_DATABASE)));
         let holder = row.map(|it| (it.holder, cluster.name(it.holder)));
         let due = row.map(|it| cluster.when(THE_DATABASE, it.until));
-        let ended = self.tenures.grant(TERMS, here, holder, due).and_then(|it| it.1);
-        if holder.is_some() && ended.is_some_and(|due| due > cluster.now) {
+        let before = std::mem::replace(&mut self.due, due);
+        let at = before.filter(|_| row.is_none()).map_or(cluster.now, |due| due.min(cluster.now));
+        let here = (THE_DATABASE, at);
+        let ended = self.tenures.grant(TERMS, here, holder, due);
+        if holder.is_some() && ended.is_some() && before > Some(cluster.now) {
             self.tenures.mark(here, "taken before expiry|taken early", Hue::Violation);
         }
     }

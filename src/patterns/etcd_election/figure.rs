@@ -2,7 +2,7 @@
 
 use super::{Candidate, Electing, EtcdElection, Message, Node, Revision};
 use crate::common::service::Answer;
-use crate::common::tenure::{Tenures, Terms, quorum_trouble};
+use crate::common::tenure::{Tenures, Terms, quorum_trouble, title};
 use pattern::figure::timeline::{Lane, LaneId};
 use pattern::figure::tree::{Row, Tree};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
@@ -57,11 +57,11 @@ impl Illustrator<EtcdElection> for Election {
         let candidates = || cluster.ids().skip(it.servers.into());
         let lanes = candidates().map(|id| Lane::new(id, cluster.name(id)));
         let lanes = collect([Lane::new(KEY, "etcd")].into_iter().chain(lanes));
-        let timeline = self.tenures.timeline.show(lanes, (it.ttl * 2).max(secs(2)) + it.ttl);
+        let timeline = self.tenures.timeline.show(lanes, it.ttl * 3);
         let rows = self.keys(it, cluster).chain(candidates().map(|id| self.row(cluster, id)));
         let tree = Tree { root: "/election".into(), rows: collect(rows) };
         Figure::new("Who has the key, and who leads", timeline, self.sentence(it, cluster))
-            .and("The key and its watchers", Content::Tree(tree))
+            .and(&title(cluster, it.servers, "The key and its watchers"), Content::Tree(tree))
     }
 }
 
@@ -142,7 +142,7 @@ impl Election {
         cluster: &Cluster<EtcdElection>,
     ) -> impl Iterator<Item = Row> {
         let row = |node, created, remark: (String, Hue), fill| {
-            let text = format!("key of {0}|key", cluster.name(node));
+            let text = format!("key of {}", cluster.name(node));
             let hue = if fill == Fill::Solid { terms(it).chip(node, "").hue } else { remark.1 };
             Row {
                 child: Some(created),
@@ -177,7 +177,7 @@ impl Election {
             (_, Some(Electing::Waiting)) => ("waits", Hue::Quiet),
             (_, Some(Electing::Campaigning)) => ("campaigns", Hue::Trying),
             (_, Some(Electing::Joining)) => ("no lease yet|no lease", Hue::Quiet),
-            (_, None) => ("not running|gone", Hue::Quiet),
+            (_, None) => ("no process|gone", Hue::Quiet),
         };
         let watched = self.key.filter(|_| state == Some(Electing::Waiting));
         let watches =

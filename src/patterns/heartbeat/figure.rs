@@ -69,7 +69,10 @@ impl Illustrator<Heartbeat> for Verdicts {
         let chart =
             Chart::curves(vec![(Chip::new("", Hue::Trying, Fill::Light), self.load.clone())]);
         let (label, chart) = match it.sending {
-            Duration::ZERO => ("queue", chart.threshold(it.line.into(), "queue full|full")),
+            Duration::ZERO => ("queue", {
+                let full = u32::from(it.line);
+                chart.threshold(full, format!("full at {full}|full")).up_to(full + full / 4 + 1, "")
+            }),
             _ => ("busy", chart.threshold(100, "100%: saturated|100%").up_to(125, "")),
         };
         let is_loaded =

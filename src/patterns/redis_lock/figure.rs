@@ -55,16 +55,14 @@ impl Locks {
         if cluster.node(step.node).is_none() && stored.is_some() {
             return;
         }
-        let ended = self.tenures.grant(terms(it), here, holder, due).map(|it| it.0);
+        let ended = self.tenures.grant(terms(it), here, holder, due);
         let is_deleted = step.sent().any(|it| matches!(it.1, Message::ReleaseResponse(_, true)));
         match (step.received(), ended) {
             (Some((by, _)), Some(owner)) if is_deleted && by != owner => {
                 let text = "wrong lock deleted|wrong DEL";
                 self.tenures.arrow((by, step.sent_at), here, text, Hue::Violation);
                 let (by, owner) = (cluster.name(by), cluster.name(owner));
-                self.incident = Some(format!(
-                    "{by} deleted the lock of {owner}, so it is free for a third worker"
-                ));
+                self.incident = Some(format!("{by} released a lock that belonged to {owner}"));
             }
             _ if is_deleted => {}
             (None, Some(_)) if step.event.is_none() => {

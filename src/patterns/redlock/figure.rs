@@ -4,15 +4,14 @@ use super::properties::stage;
 use super::{Node, Redlock, Stage};
 use crate::common::quorum::{NodeSet, majority};
 use crate::common::tenure::{Tenures, Terms, silence};
-use kernel::vec_map::VecMap;
 use pattern::figure::{Chip, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
 
 #[derive(Clone, Default)]
 pub(super) struct Keys {
     tenures: Tenures,
-    /// The masters that have agreed to the open attempt of each client.
-    attempts: VecMap<NodeId, NodeSet>,
+    /// The clients that are waiting for responses.
+    acquiring: NodeSet,
 }
 
 fn terms(it: &Redlock) -> Terms {
@@ -63,7 +62,7 @@ impl Keys {
             return self.tenures.timeline.hold(node.into(), now, Some(chip), due);
         }
         let holder = owner(cluster, node).map(|id| (id, cluster.name(id)));
-        let Some((client, _)) = self.tenures.grant(terms(it), (node, now), holder, due) else {
+        let Some(client) = self.tenures.grant(terms(it), (node, now), holder, due) else {
             return;
         };
         let Some(Stage::Holder(until, _)) = stage(cluster, client) else { return };
@@ -75,18 +74,17 @@ impl Keys {
     }
 
     fn observe_client(&mut self, it: &Redlock, cluster: &Cluster<Redlock>, step: &Step<Redlock>) {
-        let (node, here, all) = (step.node, (step.node, cluster.now), it.masters);
+        let (node, here) = (step.node, (step.node, cluster.now));
         let stage = stage(cluster, node);
-        let attempt = match stage {
-            Some(Stage::Acquiring(_, agreed, _)) => self.attempts.insert(node, agreed),
-            _ => self.attempts.remove(&node),
+        let was_acquiring = self.acquiring.contains(node);
+        self.acquiring = match stage {
+            Some(Stage::Acquiring(..)) => self.acquiring.or(NodeSet::of(node)),
+            _ => self.acquiring.without(NodeSet::of(node)),
         };
-        if let (Some(agreed), Some(Stage::Delayed)) = (attempt, stage) {
-            let text = match step.received() {
-                Some((_, super::Message::Agreed(_))) => "too late: gives up|too late".into(),
-                _ => format!("only {} of {all}", agreed.len()),
-            };
-            self.tenures.mark(here, &text, Hue::Bad);
+        if was_acquiring && matches!(stage, Some(Stage::Delayed)) {
+            let is_late = matches!(step.received(), Some((_, super::Message::Agreed(_))));
+            let text = if is_late { "too late: gives up|too late" } else { "no majority" };
+            self.tenures.mark(here, text, Hue::Bad);
         }
         let (text, due) = match stage {
             Some(Stage::Holder(until, _)) => {

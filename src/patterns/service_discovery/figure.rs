@@ -53,7 +53,11 @@ impl Illustrator<ServiceDiscovery> for Lists {
             self.timeline.hold(id.into(), now, chip, None);
         }
         for id in keepers(it) {
-            let chip = list(cluster, id).map(|list| self.chip(it, cluster, list));
+            // A copy that is empty at the start, or until its next query, is no trouble.
+            let is_stranded = !cluster.are_connected(id, THE_REGISTRY)
+                || listed.is_empty() && !self.known.is_empty();
+            let list = list(cluster, id).filter(|it| !it.is_empty() || is_stranded);
+            let chip = list.map(|list| chip(it, cluster, list));
             self.timeline.hold(id.into(), now, chip, None);
         }
         for (to, _) in step.sent().filter(|it| matches!(it.1, Message::Request(_))) {
@@ -77,27 +81,24 @@ impl Illustrator<ServiceDiscovery> for Lists {
     }
 }
 
-impl Lists {
-    /// What a list says, and whether that is stale.
-    fn chip(&self, it: &ServiceDiscovery, cluster: &Nodes, list: NodeSet) -> Chip {
-        let (some, all) = (list.len(), it.instances);
-        let missing = instances(it).find(|id| !list.contains(*id)).filter(|_| some + 1 == all);
-        match (list.iter().find(|id| is_gone(cluster, *id)), missing) {
-            (Some(gone), _) => {
-                let text =
-                    format!("stale: still lists {0}|still lists {0}|stale", cluster.name(gone));
-                Chip::new(text, Hue::Trying, Fill::Solid)
-            }
-            _ if some == 0 => Chip::new("no instances|none", Hue::Bad, Fill::Light),
-            (None, Some(missing)) => {
-                let text = format!("without {}|{some} of {all}", cluster.name(missing));
-                Chip::new(text, Hue::Leading, Fill::Light)
-            }
-            (None, None) => Chip::new(
-                format!("lists {some} of {all}|{some} of {all}"),
-                Hue::Leading,
-                Fill::Light,
-            ),
+/// What a list says, and whether that is stale.
+fn chip(it: &ServiceDiscovery, cluster: &Nodes, list: NodeSet) -> Chip {
+    let (some, all) = (list.len(), it.instances);
+    let missing = instances(it).find(|id| !list.contains(*id)).filter(|_| some + 1 == all);
+    match (list.iter().find(|id| is_gone(cluster, *id)), missing) {
+        (Some(gone), _) => {
+            let text = format!("stale: still lists {0}|still lists {0}|stale", cluster.name(gone));
+            Chip::new(text, Hue::Trying, Fill::Solid)
+        }
+        _ if some == 0 => {
+            Chip::new("no instances to call|no instances|no list", Hue::Bad, Fill::Light)
+        }
+        (None, Some(missing)) => {
+            let text = format!("without {}|{some} of {all}", cluster.name(missing));
+            Chip::new(text, Hue::Leading, Fill::Light)
+        }
+        (None, None) => {
+            Chip::new(format!("lists {some} of {all}|{some} of {all}"), Hue::Leading, Fill::Light)
         }
     }
 }

@@ -20,6 +20,8 @@ pub(super) struct Gossip {
     /// How many suspect it, and how many consider it dead.
     curves: [Curve; 2],
     timeline: Timeline,
+    /// Until when the subject stays, although nobody doubts it any more.
+    kept_until: Time,
     /// The last ack that was relayed: to whom, of whom, and until when it is shown.
     relayed: Option<(NodeId, NodeId, Time)>,
 }
@@ -43,7 +45,8 @@ impl Illustrator<Swim> for Gossip {
         let doubts = cluster.node(node).filter(|it| it.state != MemberState::AllAlive);
         if is_free && is_stopped(cluster, node) || self.subject.is_none() {
             self.follow(cluster, node);
-        } else if let Some(member) = doubts.filter(|_| is_free && self.counts[1..] == [0, 0])
+        } else if let Some(member) =
+            doubts.filter(|_| is_free && self.counts[1..] == [0, 0] && now >= self.kept_until)
             && let Some((about, _)) = member.known.iter().find(|it| it.1.0.status != Status::Alive)
         {
             self.follow(cluster, *about);
@@ -54,6 +57,9 @@ impl Illustrator<Swim> for Gossip {
         self.counts[status as usize] += 1;
         for (curve, count) in self.curves.iter_mut().zip(&self.counts[1..]) {
             curve.step_to(now, *count, span(it));
+        }
+        if status != Status::Alive {
+            self.kept_until = now + it.period * 4;
         }
         if node == subject {
             let incarnation = cluster.node(node).map(|it| it.incarnation);
@@ -170,10 +176,24 @@ impl Gossip {
         };
         match (self.counts, self.relayed(cluster)) {
             ([_, _, dead @ (1..)], _) => {
-                format!("{name} {state}, and is dead according to {dead} of {others} members")
+                format!("{name} {state}, and is considered dead by {dead} of the {others} others")
             }
             ([_, suspecting @ (1..), _], _) => {
-                format!("{name} {state}, and is suspected by {suspecting} of {others} members")
+                format!("{name} {state}, and is suspected by {suspecting} of the {others} others")
+            }
+            _ if cluster
+                .ids()
+                .filter_map(|id| cluster.node(id))
+                .any(|it| it.state != MemberState::AllAlive) =>
+            {
+                "Some members are suspected or considered dead, and the news is spreading".into()
+            }
+            _ if cluster.now < self.kept_until
+                && cluster.node(subject).is_some_and(|it| it.incarnation > 0) =>
+            {
+                format!(
+                    "{name} has refuted the rumour of its failure with a higher incarnation number"
+                )
             }
             (_, Some((asker, target))) => {
                 format!(

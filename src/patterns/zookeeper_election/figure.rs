@@ -2,7 +2,7 @@
 
 use super::{Candidate, Electing, Message, Node, Reply, ZookeeperElection};
 use crate::common::service::{Answer, Session};
-use crate::common::tenure::{Tenures, Terms, quorum_trouble};
+use crate::common::tenure::{Tenures, Terms, quorum_trouble, title};
 use kernel::vec_map::VecMap;
 use pattern::figure::timeline::{Lane, LaneId};
 use pattern::figure::tree::{Row, Tree};
@@ -85,8 +85,12 @@ impl Illustrator<ZookeeperElection> for Election {
         let lanes = candidates().map(|id| Lane::new(id, cluster.name(id)));
         let lanes = collect([Lane::new(LOWEST, "lowest znode|lowest")].into_iter().chain(lanes));
         let tree = Content::Tree(Tree { root: "/election".into(), rows });
-        Figure::new("Znodes and watches", tree, self.sentence(it, cluster))
-            .and("Who leads", self.tenures.timeline.show(lanes, it.session_timeout * 3))
+        Figure::new(
+            &title(cluster, it.servers, "Znodes and watches"),
+            tree,
+            self.sentence(it, cluster),
+        )
+        .and("Who leads", self.tenures.timeline.show(lanes, it.session_timeout * 3))
     }
 }
 

@@ -311,9 +311,8 @@ impl<'a> Plot<'a> {
                 widest_part(*area, covers().chain(arrows.iter().copied())),
                 widest_part(*area, covers()),
             );
-            let rest = due
-                .filter(|it| it.1 == chip && area.right >= it.0.left)
-                .map(|it| (it.0, Colour::Ink));
+            let is_latest = layers[index + 1..].iter().all(|it| it.1 != *chip);
+            let rest = due.filter(|it| it.1 == chip && is_latest).map(|it| (it.0, Colour::Ink));
             let places = [Some((clear, ink(chip))), rest, Some((part, ink(chip)))];
             let forms = places.into_iter().flatten().filter_map(|(place, ink)| {
                 Some((canvas.fit(font, &chip.text, place.width() - 9.0)?, place, ink))

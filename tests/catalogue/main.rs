@@ -9,6 +9,7 @@ mod conformance;
 mod designs;
 mod gallery;
 mod limits;
+mod lock_figures;
 mod template;
 
 use std::path::{Path, PathBuf};

@@ -117,7 +117,7 @@ pub enum Message {
     SetResponse(Token, Option<Fence>),
     /// A worker releases the lock: a script that deletes the key if it has the token.
     Release(Token),
-    /// The lock server answers whether it has deleted the key.
+    /// The lock server responds whether it has deleted the key.
     ReleaseResponse(Token, bool),
     /// A worker that holds the lock reads the counter.
     Read(Token, Fence),
@@ -150,20 +150,20 @@ kinds! {
         Message::SetResponse(_, None) => Held = "nil", BarredRing, Bad;
         /// A worker releases the lock: deletes the key if it still has the worker's token.
         Message::Release(_) => Release = "DEL if mine", Wedge, Quiet;
-        /// The lock server answers whether it has deleted the worker's lock.
+        /// The lock server responds whether it has deleted the worker's lock.
         Message::ReleaseResponse(..) => Deleted, Ring, Quiet;
         /// A worker that holds the lock reads the counter.
         Message::Read(..) => Read, Square, Quiet;
         /// A worker writes the counter that it has read and incremented.
         Message::Write(..) => Write, Dart, Leading;
-        /// The storage has answered a read, or accepted a write.
+        /// The storage has served a read, or accepted a write.
         Message::ReadResponse(_, Some(_)) | Message::WriteResponse(_, true) =>
             Response, HollowSquare, Good;
         /// The storage rejects a request, because it has seen a higher fencing token.
         Message::ReadResponse(_, None) | Message::WriteResponse(_, false) => Stale, BarredRing, Bad;
         /// A worker reads whose lock it is, before it deletes the key.
         Message::Get(_) => Get = "GET", Wedge, Quiet;
-        /// The lock server answers whose lock it is.
+        /// The lock server responds whose lock it is.
         Message::GetResponse(..) => Value, Ring, Quiet;
         /// A worker deletes the key, because it has read that the lock is its own.
         Message::Delete(_) => Delete = "DEL", Wedge, Quiet;

@@ -95,7 +95,7 @@ timers! {
     pub enum Timer {
         /// The key of a master expires.
         Expiry = "time to live", ring;
-        /// Too few masters have answered.
+        /// Too few masters have responded in time.
         Answers = "answer timeout";
         /// The client tries again.
         Retry = "retry";

@@ -8,7 +8,7 @@ states! {
     /// What an instance is doing.
     pub enum Phase {
         Serving: Good at (15, 30);
-        /// Has asked to be taken off the list, and still answers calls.
+        /// Has asked to be taken off the list, and still serves calls.
         Draining: Trying at (50, 80);
         Stopped: Bad at (85, 30);
     }

@@ -126,7 +126,7 @@ timers! {
     pub enum Timer {
         /// The registry checks all instances.
         Round = "next checks";
-        /// The registry lacks answers to its checks.
+        /// Health checks that got no response time out.
         Check = "check timeout", ring;
         /// An instance was not checked for long, or the registry has not deregistered it yet.
         Registration = "registration timeout";
@@ -136,7 +136,7 @@ timers! {
         Refresh = "refresh";
         /// The copy of the list is too old.
         Expiry = "expiry of the list";
-        /// A call was not answered.
+        /// A call has timed out.
         Call = "call timeout", ring;
         /// The next call is due.
         Workload = "next call";

@@ -146,7 +146,7 @@ kinds! {
 
 timers! {
     pub enum Timer {
-        /// The pinged member has not answered.
+        /// The pinged member has sent no ack.
         Ping = "ping timeout", ring;
         /// A suspected member has not refuted.
         Suspicion(NodeId) = "suspicion timeout", ring;

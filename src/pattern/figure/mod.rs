@@ -11,7 +11,9 @@ pub mod grid;
 mod illustrator;
 pub mod offsets;
 pub mod steps;
+pub mod pools;
 pub mod timeline;
+pub mod waterfall;
 pub mod tree;
 
 use kernel::host::Status;
@@ -48,6 +50,10 @@ pub enum Content {
     Grid(grid::Grid),
     /// Lanes on one time axis.
     Timeline(timeline::Timeline),
+    /// Workers and their queues.
+    Pools(pools::Pools),
+    /// The spans of one request.
+    Waterfall(waterfall::Waterfall),
     /// Znodes or keys, and watches.
     Tree(tree::Tree),
     /// Votes and decisions, or steps and compensations.

@@ -4,6 +4,7 @@ use super::canvas::{Canvas, DASHES, colour, cross, line, paint};
 use crate::drawing::{Colour, Element, Font, Path};
 use crate::geometry::{Point, Rect, clamp, point, polyline};
 use crate::timeline::scale::Scale;
+use kernel::order::by_key;
 use kernel::time::Time;
 use pattern::figure::chart::{Arrivals, Chart, Curve, Series};
 use pattern::figure::{Chip, Fill, Hue};
@@ -27,7 +28,7 @@ pub(super) fn draw(
     lane: Rect,
     canvas: &mut Canvas,
 ) -> (Vec<Element>, String) {
-    let mut names: Vec<Chip> = Vec::new();
+    let (mut names, mut spike): (Vec<Chip>, _) = (Vec::new(), None);
     let (peak, words): (u32, Vec<String>) = match &chart.series {
         Series::Curves(curves) => {
             names.extend(curves.iter().map(|it| it.0.clone()));
@@ -51,7 +52,16 @@ pub(super) fn draw(
                 Chip { text: forms.join("|"), ..chip.clone() }
             }));
             let shown = arrivals.bins.iter().filter(|it| it.0 + arrivals.width > scale.from);
-            let peak = shown.map(|it| it.1.iter().sum()).max().unwrap_or(0);
+            let mut counts: Vec<u32> = shown.map(|it| it.1.iter().sum()).collect();
+            by_key(&mut counts, |it| (*it).into());
+            let peak = match counts[..] {
+                // One spike is cut off, because it would flatten a long series.
+                [.., second, first] if counts.len() > 20 && first > 3 * second.max(5) => {
+                    spike = Some(first);
+                    2 * second
+                }
+                _ => counts.last().copied().unwrap_or(0),
+            };
             (peak, names.iter().map(|it| canvas.words(&it.text)).collect())
         }
     };
@@ -65,7 +75,9 @@ pub(super) fn draw(
     let mut plane = Plane { scale, area, top: chart.top.unwrap_or(round_up(highest)).max(1) };
     let base = [point(area.left, area.bottom), point(area.right, area.bottom)];
     let mut elements = vec![line(&base, Colour::Line, 1.5).into()];
-    let mut top_label = chart.top_label.clone().unwrap_or_else(|| plane.top.to_string());
+    // A threshold gives the scale already.
+    let number = chart.threshold.is_none().then(|| plane.top.to_string());
+    let mut top_label = chart.top_label.clone().or(number).unwrap_or_default();
     match &chart.series {
         Series::Curves(curves) => {
             curves.iter().for_each(|it| plane.curve(it, canvas.frame.now, &mut elements));
@@ -73,14 +85,14 @@ pub(super) fn draw(
         Series::Arrivals(classes, arrivals) => {
             let pitch = scale.x(scale.from + arrivals.width) - scale.x(scale.from);
             let body = pitch.min(area.height() / f64::from(highest.max(1))).min(BODY.1);
-            let body = (body >= BODY.0 && chart.top.is_none()).then_some(body);
+            let body = (body >= BODY.0 && chart.top.or(spike).is_none()).then_some(body);
             if let Some(body) = body {
                 plane.area.top = area.bottom - body * f64::from(plane.top);
             }
             if body.is_some() || peak == 0 {
                 top_label.clear();
             } else if chart.top_label.is_none() {
-                top_label = format!("{0} per {1}|{0}", plane.top, arrivals.width);
+                top_label = format!("peak {0} per {1}|peak {0}", spike.unwrap_or(peak), arrivals.width);
             }
             plane.arrivals(classes, arrivals, body, &mut elements);
         }
@@ -88,21 +100,17 @@ pub(super) fn draw(
     if has_legend {
         legend(&names, Rect { top: top - LEGEND, bottom: top, ..lane }, &mut elements, canvas);
     }
-    let mut write = |text: &str, y: f64, colour: Colour, is_right: bool| {
-        let centres = |_| {
-            let (near, far) = if is_right { (lane.right, 0.0) } else { (0.0, lane.right) };
-            vec![point(near, y - 7.5), point(near, y + 7.5), point(far, y - 7.5)]
-        };
-        canvas.place((Font::SMALL, colour), text, lane, &centres).map(Element::from)
-    };
     if let Some((value, label)) = &chart.threshold {
         let y = plane.y(*value);
         let rule = line(&[point(area.left, y), point(area.right, y)], Colour::Ink, 1.0);
         elements.push(rule.dashed(Some(DASHES)).into());
-        elements.extend(write(label, y, Colour::Ink, true));
+        let centres = |_| vec![point(lane.right, y - 7.5), point(lane.right, y + 7.5), point(0.0, y - 7.5)];
+        elements.extend(canvas.place((Font::SMALL, Colour::Ink), label, lane, &centres).map(Element::from));
     }
     if has_legend || area.height() >= 40.0 {
-        elements.extend(write(&top_label, area.top + 14.0, Colour::Quiet, false));
+        let at = if is_arrivals { point(lane.right, top - 8.5) } else { point(0.0, top + 6.5) };
+        let label = canvas.place((Font::SMALL, Colour::Quiet), &top_label, lane, &|_| vec![at]);
+        elements.extend(label.map(Element::from));
     }
     let threshold = chart.threshold.iter().map(|it| canvas.words(&it.1));
     (elements, words.into_iter().chain(threshold).collect::<Vec<_>>().join(", "))

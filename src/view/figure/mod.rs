@@ -9,7 +9,9 @@ pub mod defects;
 mod grid;
 mod offsets;
 mod steps;
+mod pools;
 mod timeline;
+mod waterfall;
 mod tree;
 
 use crate::drawing::{Colour, Element, Font, svg};
@@ -51,6 +53,8 @@ pub fn draw(figure: &Figure, frame: &Frame, size: (f64, f64)) -> Vec<Item> {
         let used = match &panel.content {
             Content::Grid(it) => grid::draw(it, &mut canvas),
             Content::Tree(it) => tree::draw(it, &mut canvas),
+            Content::Pools(it) => pools::draw(it, &mut canvas),
+            Content::Waterfall(it) => waterfall::draw(it, &mut canvas),
             Content::Timeline(it) => timeline::draw(it, &figure.outages, &mut canvas),
             Content::Steps(it) => steps::draw(it, &mut canvas),
             Content::Offsets(it) => offsets::draw(it, &mut canvas),

@@ -12,17 +12,17 @@ choices! {
     pub enum Strategy {
         /// Gives up.
         None = "none";
-        /// Tries again at once.
+        /// Retries immediately.
         Immediate = "immediate";
         /// Waits for the base each time.
         Fixed = "fixed";
         /// Waits twice as long each time, up to the cap.
         Exponential = "exponential";
-        /// Waits for anything between nothing and what [`Strategy::Exponential`] would wait.
+        /// Waits for a random time of up to what [`Strategy::Exponential`] would wait.
         Full = "full";
-        /// Waits for half of that, and for anything up to the other half.
+        /// Waits for half of that, plus a random time of up to the other half.
         Equal = "equal";
-        /// Waits for anything between the base and three times the wait before, up to the cap.
+        /// Waits for a random time between the base and three times the previous wait, up to the cap.
         Decorrelated = "decorrelated";
     }
 }

@@ -53,11 +53,11 @@ pub struct Breaker {
 states! {
     /// The state of a circuit.
     pub enum State {
-        /// Calls pass.
+        /// Calls go through.
         Closed: Good at (15, 30);
-        /// Calls fail without being made.
+        /// Calls fail fast, without being made.
         Open: Bad at (85, 30);
-        /// Some calls pass, to find out whether the dependency is well again.
+        /// A few probe calls test whether the dependency has recovered.
         HalfOpen: Trying at (50, 80);
     }
     moves {

@@ -7,6 +7,7 @@
 //! | [`spans`] | the trace of a call: attempts and waits, and the server's work below them |
 //! | [`queue`] | a queue |
 //! | [`pool`] | workers with a queue |
+//! | `pool_figure` | for figures: pools as rows, and a time axis that grows |
 //! | [`balance`] | which of several servers gets a request |
 //! | [`placement`] | which server a key belongs to, by its hash |
 //! | [`blocking`] | services whose threads wait for other services, and their users |
@@ -59,6 +60,7 @@ pub mod lock;
 pub(crate) mod logs;
 pub mod placement;
 pub mod pool;
+pub(crate) mod pool_figure;
 pub mod queue;
 pub mod quorum;
 pub mod replicated;

@@ -112,6 +112,11 @@ impl<J> Pool<J> {
         self.queue.len() * 2 <= usize::from(self.room)
     }
 
+    /// How many workers there are.
+    pub(crate) fn size(&self) -> u16 {
+        self.workers.len() as u16
+    }
+
     /// How many jobs can wait.
     pub fn room(&self) -> u16 {
         self.room

@@ -7,6 +7,7 @@
 //! A pattern says how its services handle requests, by implementing [`Blocking`]: who calls whom, which pools of
 //! threads there are, how long a request may take, and whether a circuit breaker stands before the next service.
 
+pub(crate) mod figure;
 mod handlers;
 pub(crate) mod liveness;
 mod user;
@@ -27,7 +28,6 @@ use super::window;
 pub use crate::compat::blocking::*;
 use kernel::ids::OpId;
 use pattern::prelude::*;
-use pattern::widget::{Cell, PoolView, Row, TableView};
 
 /// A pattern whose nodes are such services and their users. The first node is the service that users ask.
 pub trait Blocking: Pattern<Node = Node, Disk = Disk, Msg = Message, Timer = Timer> {
@@ -71,11 +71,11 @@ messages! {
     /// A message between users and services.
     #[derive(Clone, Copy, Debug, Hash)]
     pub enum Message as Kind {
-        /// A user or a service asks a service for something, and waits for the answer.
+        /// A user or a service calls a service, and waits for the response.
         Request(Request), Dart, Leading;
-        /// The service has done what it was asked for.
+        /// The service has completed the request.
         Response(u32), Ring, Good;
-        /// The service has no thread or no time for the request, or another service has failed (503, 504).
+        /// The request was rejected or timed out, or a dependency has failed (503, 504).
         Error(u32), BarredRing, Bad;
     }
 }
@@ -84,7 +84,7 @@ messages! {
 #[derive(Clone, Copy, Debug, Hash)]
 pub struct Request {
     /// Its number at the sender.
-    id: u32,
+    pub(crate) id: u32,
     /// What the user wants: an index into [`Blocking::WANTED`].
     wanted: u8,
     /// How much longer the sender waits.
@@ -118,12 +118,12 @@ timers! {
 states! {
     /// Whether a service has threads for further requests.
     pub enum Threads {
-        Available: Good at (20, 50);
+        Available: Quiet at (20, 50);
         Exhausted: Bad at (80, 50);
     }
     moves {
-        Available -> Exhausted: "no thread left";
-        Exhausted -> Available: "a thread is free";
+        Available -> Exhausted: "all threads busy";
+        Exhausted -> Available: "a thread is released";
     }
 }
 
@@ -131,7 +131,7 @@ states! {
     /// What came of a user's last request.
     pub enum Outcome {
         Served: Good at (20, 50);
-        /// An error, or no answer.
+        /// An error, or no response.
         Failed: Bad at (80, 50);
     }
     moves {
@@ -513,7 +513,7 @@ impl Service {
 
     fn show(&self, view: &mut NodeView) {
         if self.slow {
-            view.badge("slow", "works slowly");
+            view.badge("hangs", "hangs: every request takes its slow service time");
         }
         if let Some(breaker) = &self.breaker {
             view.field(
@@ -525,22 +525,10 @@ impl Service {
                 },
             );
         }
-        let named = || self.names.iter().zip(&self.pools);
-        for (name, pool) in named() {
-            let PoolView { size, busy, waiting, .. } = pool.view(name, Job::cell);
-            view.field(name, format_args!("{busy} of {size} busy, {waiting} wait"));
+        for (name, pool) in self.names.iter().zip(&self.pools) {
+            let (size, busy, waiting) = (pool.size(), pool.busy().count(), pool.waiting().len());
+            view.field(name, format_args!("{busy} of {size} busy, {waiting} queued"));
         }
-        if let [pool] = self.pools.as_slice() {
-            return view.widget(pool.view(self.names[0], Job::cell));
-        }
-        let rows = named().map(|(name, pool)| {
-            let PoolView { size, busy, waiting, .. } = pool.view(name, Job::cell);
-            let tone = if busy < size { Tone::Good } else { Tone::Bad };
-            Row::new(&[name, &format_args!("{busy}/{size}"), &waiting], tone)
-        });
-        let columns = &["threads", "busy", "wait"];
-        let length = self.pools.len() as u32;
-        view.widget(TableView { name: "threads", columns, rows: rows.collect(), length });
     }
 }
 
@@ -549,16 +537,6 @@ impl Job {
     fn origin(&self, now: Time) -> Origin {
         let origin = self.request.origin.0;
         Origin { spent: origin.spent + now.since(self.arrived.0), ..origin }
-    }
-
-    fn cell(&self) -> Cell {
-        let Job { id, waits, answered, .. } = self;
-        let (words, tone) = match (answered, waits) {
-            (true, _) => ("nobody waits for it any more", Tone::Bad),
-            (false, true) => ("waits for the next service", Tone::Trying),
-            (false, false) => ("in work", Tone::Quiet),
-        };
-        Cell::new(id % 10_000, format_args!("request {id}: {words}"), tone)
     }
 
     /// Answers the caller, unless it has an answer.

@@ -16,7 +16,7 @@ pub struct User {
     /// The open requests, and when they were made.
     open: VecMap<u32, (Unhashed<Time>, Unhashed<OpId>, SpanContext)>,
     pub(super) served: u32,
-    failed: u32,
+    pub(super) failed: u32,
     pub(super) failing: bool,
 }
 
@@ -27,7 +27,7 @@ impl User {
     pub(super) fn show(&self, view: &mut NodeView) {
         view.field("served", self.served);
         view.field("failed", self.failed);
-        view.field("waits for", self.open.len());
+        view.field("open requests", self.open.len());
     }
 
     pub(super) fn ask<P: Blocking>(&mut self, ctx: &mut Context<P>) {

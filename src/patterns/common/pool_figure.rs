@@ -1,0 +1,69 @@
+//! What the figures of patterns about load share: pools as rows, and a time axis that grows with a run.
+
+use super::pool::Pool;
+use pattern::figure::pools::{Body, Row};
+use pattern::figure::{Chip, Fill, Hue};
+use pattern::prelude::*;
+
+/// The most requests of a queue that a figure has room for.
+const QUEUED_MAX: usize = 24;
+/// The shorter lengths of an axis.
+const AXES: [Duration; 4] = [ms(2_500), secs(4), secs(6), secs(9)];
+/// The interval in which arrivals are counted.
+pub(crate) const BIN: Duration = ms(100);
+/// The greatest length of an axis.
+pub(crate) const AXIS_MAX: Duration = secs(14);
+/// For how long a figure counts what has gone wrong.
+pub(crate) const RECENT: Duration = secs(2);
+
+/// A pool as a row.
+pub(crate) fn row<J>(node: NodeId, label: &str, pool: &Pool<J>, body: &dyn Fn(&J) -> Body) -> Row {
+    let (mut row, mut busy) = (idle(node, label, pool.size()), 0);
+    for (worker, job) in pool.busy() {
+        row.workers[usize::from(worker)] = Some(body(job));
+        busy += 1;
+    }
+    let (size, waiting) = (pool.size(), pool.waiting().len() as u32);
+    row.status = format!("{busy}/{size} busy, {waiting} queued|{busy}/{size} busy|{busy}/{size}");
+    row.queue = Some((collect(pool.waiting().iter().take(QUEUED_MAX).map(body)), waiting));
+    row
+}
+
+/// The row of a pool whose node is down.
+pub(crate) fn idle(node: NodeId, label: &str, size: u16) -> Row {
+    let (workers, queue) = (vec![None; size.into()], Some((Vec::new(), 0)));
+    Row { node, label: label.into(), state: None, workers, queue, status: String::new(), notice: None }
+}
+
+/// A solid chip.
+pub(crate) fn solid(text: impl Into<String>, hue: Hue) -> Chip {
+    Chip::new(text, hue, Fill::Solid)
+}
+
+/// The length of an axis: it shows the whole run while that is short.
+pub(crate) fn axis(now: Time) -> Duration {
+    AXES.into_iter().find(|it| now.0 < it.0 / 10 * 9).unwrap_or(AXIS_MAX)
+}
+
+/// Why a node does not respond to a caller, as the rest of a sentence about it.
+pub(crate) fn silence<P: Pattern>(cluster: &Cluster<P>, caller: NodeId, id: NodeId) -> Option<&'static str> {
+    match cluster.node(id) {
+        None => Some("is down"),
+        Some(_) if cluster.is_paused(id) => Some("is paused"),
+        Some(_) => (cluster.is_cut(caller, id) || cluster.is_cut(id, caller)).then_some("is unreachable"),
+    }
+}
+
+/// A sentence about a node that serves clients, if it is silent or cut off from some. Clients are the last nodes.
+pub(crate) fn outage<P: Pattern>(cluster: &Cluster<P>, id: NodeId, clients: u16) -> Option<String> {
+    let name = cluster.name(id);
+    if let Some(why) = silence(cluster, id, id) {
+        return Some(format!("{name} {why}, so no request gets a response"));
+    }
+    let mut cut = cluster.ids().rev().take(clients.into()).filter(|it| silence(cluster, id, *it) == Some("is unreachable"));
+    let first = cluster.name(cut.next()?);
+    Some(match cut.count() {
+        0 => format!("{first} is cut off from {name}, so its requests get no response"),
+        others => format!("{} clients are cut off from {name}, so their requests get no response", others + 1),
+    })
+}

@@ -13,7 +13,7 @@ use kernel::history;
 use kernel::history::Key;
 use kernel::ids::OpId;
 use pattern::prelude::*;
-use pattern::widget::{BucketView, Cell};
+use pattern::widget::BucketView;
 
 /// A running caller. The number of its last call is on its [`Disk`].
 #[derive(Clone, Debug, Hash)]
@@ -29,11 +29,11 @@ pub struct Caller {
 /// A user's request that has a thread, or waits for one.
 #[derive(Clone, Debug, Hash)]
 pub struct Job {
-    user: NodeId,
+    pub(super) user: NodeId,
     /// The request's number at its user.
-    number: u32,
+    pub(super) number: u32,
     /// Whether it needs a call to the dependency.
-    order: bool,
+    pub(super) order: bool,
     context: SpanContext,
     /// The call that the thread waits for.
     pub(super) call: Option<Call>,
@@ -48,7 +48,7 @@ pub struct Call {
     op: OpId,
     /// The permit of the breaker; `None` if the breaker was ignored.
     pub(super) permit: Option<Permit>,
-    began: Time,
+    pub(super) began: Time,
     context: SpanContext,
 }
 
@@ -229,14 +229,7 @@ impl Caller {
 
     /// Shows its circuit and its threads.
     pub(super) fn show(&self, it: &CircuitBreaker, disk: &Disk, view: &mut NodeView) {
-        let pool = self.pool.view("threads", |job| match job.call {
-            Some(call) => {
-                let full = format!("order {}: waits for call {}", job.number, call.number);
-                Cell::new(call.number % 10_000, full, Tone::Trying)
-            }
-            None => Cell::new("·", format!("page {}", job.number), Tone::Quiet),
-        });
-        let waiting = pool.waiting;
+        let waiting = self.pool.waiting().len();
         if waiting > 0 {
             let meaning = format_args!("{waiting} requests wait for a thread");
             view.badge(format_args!("q {waiting}"), meaning);
@@ -247,9 +240,8 @@ impl Caller {
         view.field("successes", counts.successes);
         view.field("failures", counts.failures);
         view.field("failures in a row", counts.consecutive_failures);
-        view.field("threads busy", format_args!("{} of {}", pool.busy, pool.size));
+        view.field("threads busy", format_args!("{} of {}", self.pool.busy().count(), it.threads));
         view.field("requests waiting", format_args!("{waiting} of {}", it.queue));
-        view.widget(pool);
         view.widget(self.gauge(it));
     }
 

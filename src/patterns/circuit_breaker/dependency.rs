@@ -5,7 +5,6 @@ use super::message::Message;
 use super::{CircuitBreaker, Context, Timer};
 use crate::common::pool::{Admission, Pool};
 use pattern::prelude::*;
-use pattern::widget::Cell;
 
 states! {
     /// The health of a dependency.
@@ -14,7 +13,7 @@ states! {
         Healthy: Good at (15, 30);
         /// It takes very long: a lost index, a full disk, a lock.
         Slow: Trying at (85, 30);
-        /// It answers every call with an error, at once.
+        /// It fails every call immediately.
         Failing: Bad at (50, 80);
     }
     moves {
@@ -102,12 +101,7 @@ impl Dependency {
     }
 
     pub(super) fn show(&self, view: &mut NodeView) {
-        let cell =
-            |job: &Job| Cell::new(job.call % 10_000, format!("call {}", job.call), Tone::Quiet);
-        let pool = self.pool.view("workers", cell);
-        view.field("workers busy", pool.busy);
-        view.field("calls waiting", pool.waiting);
-        view.widget(pool);
-        view.widget(self.pool.view_queue("calls", cell));
+        view.field("workers busy", self.pool.busy().count());
+        view.field("calls waiting", self.pool.waiting().len());
     }
 }

@@ -39,27 +39,26 @@ pub enum Answer {
 kinds! {
     /// The kinds of message.
     pub enum Kind of Message {
-        /// A user asks for something that takes a call to the dependency.
+        /// A user places an order, which needs a call to the dependency.
         Message::Request { order: true, .. } => Order = "Order", Square, Leading;
-        /// A user asks for something that the caller can do by itself.
+        /// A user requests a page, which the caller serves by itself.
         Message::Request { order: false, .. } => Page = "Page", Dot, Quiet;
-        /// The caller gives a user what was asked for.
+        /// The caller has completed a user's request.
         Message::Response(_, Answer::Served) => Served = "Served", HollowSquare, Good;
-        /// The caller gives a user the next best thing, because the dependency fails or is left
-        /// alone.
+        /// The caller gives a user a substitute, because the call has failed or the circuit is open.
         Message::Response(_, Answer::Fallback) => Fallback = "Fallback", HollowSquare, Trying;
-        /// The caller tells a user that the dependency fails, or is left alone.
+        /// The caller reports that the call has failed or the circuit is open.
         Message::Response(_, Answer::Failed) => Failed = "Failed", HollowSquare, Bad;
-        /// The caller has no thread for the request, and no place in its queue (503).
+        /// The caller rejects the request, because its threads and its queue are full (503).
         Message::Response(_, Answer::TurnedAway) => TurnedAway = "TurnedAway", BarredRing, Bad;
         /// The caller calls the dependency through a closed circuit.
         Message::Call { probe: false, .. } => Call = "Call", Dart, Leading;
-        /// The caller calls the dependency through a half-open circuit, to see whether it is well
-        /// again.
+        /// The caller calls the dependency through a half-open circuit, to test whether it has
+        /// recovered.
         Message::Call { probe: true, .. } => Probe = "Probe", Diamond, Trying;
-        /// The dependency has done what it was called for.
+        /// The dependency has completed the call.
         Message::CallResponse(_, true) => Reply = "Reply", Ring, Good;
-        /// The dependency says that it cannot do what it was called for.
+        /// The dependency reports that the call has failed.
         Message::CallResponse(_, false) => Error = "Error", BarredRing, Bad;
     }
 }

@@ -7,7 +7,7 @@
 //!
 //! **Users** ask the **caller** for pages, which it makes by itself, and for orders, which take a call
 //! to the **dependency**. The caller has a pool of threads, and a thread is blocked while it waits. A
-//! dependency that hangs blocks one thread after the other, until there is none left for anybody: its
+//! dependency that hangs blocks one thread after the other, until none is left for anybody: its
 //! failure has become the caller's, and that of whoever calls the caller.
 //!
 //! The **breaker** ([`common::breaker`](crate::common::breaker)) stands before the calls. *Closed*, it
@@ -25,6 +25,7 @@
 mod bugs;
 pub mod caller;
 pub mod dependency;
+mod figure;
 pub mod message;
 pub mod properties;
 pub mod user;
@@ -41,58 +42,58 @@ use pattern::prelude::*;
 params! {
     /// The parameters.
     pub struct CircuitBreaker {
-        /// How many users ask for something.
+        /// How many users send requests.
         users: u16 = 4, "Users", in 1..=1_000;
-        /// How often each user asks for something; with 0ms, only on request.
-        every: Duration = ms(100), "A request every", in Duration::ZERO..=secs(60);
-        /// How many of the requests take a call to the dependency.
+        /// How often each user sends a request; 0ms turns automatic requests off.
+        every: Duration = ms(100), "Request interval", in Duration::ZERO..=secs(60);
+        /// The share of requests that are orders, which call the dependency. The rest are pages.
         orders: Ppm = percent(50), "Orders";
-        /// How long a user waits for an answer.
-        patience: Duration = secs(10), "Patience", in ms(1)..=secs(60);
-        /// How many requests the caller works on at a time.
+        /// How long a user waits for a response.
+        patience: Duration = secs(10), "User timeout", in ms(1)..=secs(60);
+        /// How many requests the caller can process concurrently.
         threads: u16 = 10, "Threads", in 1..=200;
-        /// How many requests can wait for a thread; what comes then is turned away.
-        queue: u16 = 20, "Queue", in 0..=1_000;
+        /// How many requests can wait for a thread; any more are rejected.
+        queue: u16 = 20, "Queue size", in 0..=1_000;
         /// How long a thread takes for a request that needs no dependency.
-        page: Duration = ms(10), "A page takes", in ms(1)..=secs(10);
+        page: Duration = ms(10), "Page service time", in ms(1)..=secs(10);
         /// How long a thread waits for the dependency.
         timeout: Duration = secs(3), "Call timeout", in ms(1)..=secs(60);
-        /// What opens the circuit: failures in a row, or the rate of failures or slow calls over a
+        /// What opens the circuit: consecutive failures, or the rate of failures or slow calls over a
         /// window.
-        trip: Policy = Policy::Consecutive, "Opens by";
-        /// How many failures in a row open the circuit.
+        trip: Policy = Policy::Consecutive, "Trip policy";
+        /// How many consecutive failures open the circuit.
         failures: u16 = 5, "Failure threshold", in 1..=100;
-        /// How many calls a rate is taken over; there have to be as many for a rate to count.
+        /// Over how many calls a rate is measured. It does not count until there have been that many.
         window: u16 = 10, "Window", in 1..=100;
         /// The rate of failures, or of slow calls, that opens the circuit.
         rate: Ppm = percent(50), "Rate threshold";
-        /// How long a call takes that counts as slow. None does if the call timeout is shorter.
+        /// The latency at which a call counts as slow. No call reaches it if the call timeout is shorter.
         slow_call: Duration = secs(2), "Slow-call threshold", in ms(1)..=secs(60);
-        /// How long the circuit stays open before it lets probes pass.
+        /// How long the circuit stays open before it lets probes through.
         reset: Duration = secs(30), "Reset timeout", in ms(1)..=secs(300);
-        /// How many calls a half-open circuit lets pass; if all of them succeed it closes.
+        /// How many calls a half-open circuit lets through; it closes if all of them succeed.
         probes: u16 = 2, "Probes", in 1..=20;
-        /// What users get where the dependency cannot serve them: an error, or the next best thing.
+        /// Whether users get a substitute response instead of an error when the dependency is unavailable.
         fallback: Fallback = Fallback::Yes, "Fallback";
-        /// How many calls the dependency works on at a time.
-        workers: u16 = 8, "Workers of the dependency", in 1..=64;
-        /// How many calls can wait there; what comes then is answered with an error.
-        backlog: u16 = 100, "Backlog of the dependency", in 0..=10_000;
-        /// How long a call takes in good health; drawn from this range.
+        /// How many calls the dependency can process concurrently.
+        workers: u16 = 8, "Dependency workers", in 1..=64;
+        /// How many calls can wait at the dependency; any more get an error.
+        backlog: u16 = 100, "Dependency backlog", in 0..=10_000;
+        /// How long a call takes while the dependency is healthy; drawn from this range.
         service: (Duration, Duration) = (ms(20), ms(60)), "Service time", in ms(1)..=secs(10);
         /// How long a call takes while the dependency is slow.
         slow_service: Duration = secs(10), "Service time when slow", in ms(1)..=secs(300);
     }
     safeguards {
-        /// Every order goes on to wait for a dependency that is known not to answer; threads pile up,
+        /// Every order still waits for a dependency that is known to be unresponsive; threads pile up,
         /// and pages fail with the orders: a cascading failure.
-        breaker = "breaker", "Respect the breaker", breaks "open-lets-nothing-pass";
-        /// A half-open circuit lets the whole load pass, onto a dependency that has hardly recovered.
-        probe_limit = "probe-limit", "Limit of probes", breaks "probes-limited";
+        breaker = "breaker", "Circuit breaker", breaks "open-lets-nothing-pass";
+        /// A half-open circuit sends the full load to a dependency that has barely recovered.
+        probe_limit = "probe-limit", "Probe limit", breaks "probes-limited";
         /// A call from before the outage that fails late opens a circuit that was about to close; one
         /// that succeeds late closes it too early.
         generations = "generations", "Generations", breaks "generations-apart";
-        /// A call whose answer is lost never ends: its thread is gone, and the breaker never learns
+        /// A call whose response is lost never ends: its thread stays blocked, and the breaker never learns
         /// of the failure.
         timeouts = "call-timeout", "Call timeout", breaks "calls-end";
     }
@@ -153,7 +154,7 @@ roles! {
         name: "caller",
         prefix: "a",
         tier: 1,
-        room: Room { columns: 5, rows: 3 },
+        room: Room::row(5),
         diagram: breaker::State::DIAGRAM,
         ..Role::NODE
     };
@@ -161,7 +162,6 @@ roles! {
         name: "dependency",
         prefix: "d",
         tier: 2,
-        room: Room { columns: 5, rows: 3 },
         diagram: Health::DIAGRAM,
         ..Role::NODE
     };
@@ -175,15 +175,15 @@ const THE_DEPENDENCY: NodeId = NodeId(1);
 
 inputs! {
     pub enum Input {
-        /// Asks for something that takes a call to the dependency.
+        /// Places an order, which needs a call to the dependency.
         Order = "order", for USER;
-        /// Asks for something that the caller can do by itself.
+        /// Requests a page, which the caller serves by itself.
         Page = "page", for USER;
-        /// Lets every call take very long from now on, those under way included.
+        /// Makes every call slow, including those in progress.
         Slow = "slow", for DEPENDENCY;
-        /// Lets every call fail at once from now on.
+        /// Makes every call fail immediately.
         Fail = "fail", for DEPENDENCY;
-        /// Lets calls take their usual time again.
+        /// Makes the dependency healthy again.
         Recover = "recover", for DEPENDENCY;
     }
 }
@@ -192,9 +192,10 @@ const INFO: Info = Info {
     id: "circuit-breaker",
     name: "Circuit breaker",
     family: "Fault tolerance",
-    summary: "A caller stops calling a dependency that fails, so that its threads stay free, and probes now and then whether it works again.",
+    summary: "A caller stops calling a failing dependency to keep its threads free, and probes occasionally to detect its recovery.",
     question: "Can one slow service stop all others?",
-    terms: "cascading failure, fail fast, bulkhead, Hystrix, resilience4j, half open, overload, timeout",
+    terms: "cascading failure, fail fast, bulkhead, Hystrix, resilience4j, half open, overload, timeout, \
+            fallback, Polly, Envoy, slow dependency, thread pool exhaustion, dependency is down",
     doc: pattern::doc!("doc.md"),
     trial: "\
 pattern circuit-breaker users=4 every=80ms orders=60% patience=1s threads=8 queue=8 \
@@ -217,11 +218,11 @@ at 1s input u1 order",
             "served", Good, count Metric::Served;
             "fallback", Trying, count Metric::Fallback;
             "failed", Bad, count Metric::Failed;
-            "turned away", Bad, count Metric::TurnedAway;
-            "no answer", Quiet, count Metric::Lost;
+            "rejected", Bad, count Metric::TurnedAway;
+            "no response", Quiet, count Metric::Lost;
         }
-        /// Whether threads pile up behind the dependency, until there is none left.
-        "Threads of the caller": Lines, every ms(100) => {
+        /// Whether threads pile up behind the dependency, until none is left.
+        "The caller's threads": Lines, every ms(100) => {
             "busy", Leading, level Metric::Busy;
             "waiting", Trying, level Metric::Waiting;
         }
@@ -229,7 +230,7 @@ at 1s input u1 order",
         "Calls at the breaker": Lanes, every ms(100) => {
             "passed", Good, sent Kind::Call;
             "failed", Bad, count Metric::CallsFailed;
-            "refused", Quiet, count Metric::CallsRefused;
+            "failed fast", Quiet, count Metric::CallsRefused;
             "probes", Trying, sent Kind::Probe;
         }
     },
@@ -265,6 +266,7 @@ impl Pattern for CircuitBreaker {
     const PROPERTIES: &'static [Property<CircuitBreaker>] = properties::ALL;
     const SCOPES: &'static [Scope<CircuitBreaker>] = CircuitBreaker::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<CircuitBreaker>> = Illustration::by::<figure::Circuit>();
 
     type Node = Node;
     type Disk = Disk;

@@ -17,12 +17,12 @@ type Cluster<'a> = pattern::declare::Cluster<'a, CircuitBreaker>;
 properties! {
     pub const ALL: [Property<CircuitBreaker>];
 
-    /// An open circuit lets no call pass until the reset timeout
+    /// Fail fast: an open circuit lets no call through until the reset timeout
     "open-lets-nothing-pass" from "Nygard 2018, chapter 5: Circuit Breaker":
         always(open_lets_nothing_pass)
         .subject("the circuit has not opened", |_, audit, _, _| audit.state == Some(State::Open));
 
-    /// A half-open circuit lets no more than the probes pass
+    /// Probe limit: a half-open circuit lets only its probes through
     "probes-limited" from "Nygard 2018, chapter 5: Circuit Breaker": always(probes_limited)
         .subject("no half-open circuit has used up its probes", |it, audit, _, _| {
             audit.probes() >= it.probes.into()
@@ -143,8 +143,9 @@ fn probes_limited(
         return Ok(());
     }
     let name = cluster.name(id);
-    let reason =
-        format!("the half-open circuit of {name} lets {passed} calls pass; the limit is {probes}");
+    let reason = format!(
+        "the half-open circuit of {name} lets {passed} calls through; the limit is {probes}"
+    );
     cluster.violation_since(reason, audit.entered.0)
 }
 

@@ -10,11 +10,11 @@ use pattern::prelude::*;
 states! {
     pub enum State {
         Idle: Quiet at (25, 50);
-        Asking: Leading at (75, 50);
+        Asking = "Waiting": Leading at (75, 50);
     }
     moves {
         Idle -> Asking: "request";
-        Asking -> Idle: "answer or timeout";
+        Asking -> Idle: "response or timeout";
     }
 }
 
@@ -101,11 +101,11 @@ impl User {
     pub(super) fn show(&self, disk: &Disk, view: &mut NodeView) {
         let [served, fallback, failed, turned_away] = self.answers;
         view.field("requests", disk.counter);
-        view.field("waits for", self.open.len());
+        view.field("open requests", self.open.len());
         view.field("served", served);
         view.field("served a fallback", fallback);
         view.field("failed", failed);
-        view.field("turned away", turned_away);
-        view.field("not answered in time", self.lost);
+        view.field("rejected", turned_away);
+        view.field("timed out", self.lost);
     }
 }

@@ -30,7 +30,7 @@ states! {
     }
     moves {
         Idle -> Waiting: "call";
-        Waiting -> Idle: "answer, or given up";
+        Waiting -> Idle: "response, or gives up";
         Waiting -> BackingOff: "transient failure";
         BackingOff -> Waiting: "next attempt";
     }
@@ -68,7 +68,7 @@ pub struct Call {
     /// The operation in the history.
     pub op: OpId,
     /// The wait before the last retry; the base before the first.
-    previous: Duration,
+    pub(super) previous: Duration,
     /// Whether the server can carry out the request.
     valid: bool,
     /// Whether an attempt had no answer, so that it may have been carried out.
@@ -241,15 +241,15 @@ impl Client {
             view.badge(format_args!("×{nth}"), meaning);
         }
         view.field("calls made", disk.counter);
-        view.field("running calls", self.calls.len());
+        view.field("open calls", self.calls.len());
         view.field("retries since start", self.retries);
         for call in self.calls.iter().take(8) {
             let stage = match call.stage {
                 Stage::Reading => "reads the row",
-                Stage::Requesting => "waits for an answer",
+                Stage::Requesting => "waits for a response",
                 Stage::BackingOff => "backs off",
             };
-            view.field("under way", format_args!("{}: {stage}", call.attempt));
+            view.field("in progress", format_args!("{}: {stage}", call.attempt));
         }
         if it.budget {
             let (level, capacity) = self.budget.thousandths();

@@ -22,11 +22,11 @@ impl std::fmt::Display for Attempt {
 /// A message between a client and the server.
 #[derive(Clone, Debug, Hash)]
 pub enum Message {
-    /// A client asks for its call to be carried out.
+    /// A client asks for its call to be executed.
     Request {
         /// Which attempt this is.
         attempt: Attempt,
-        /// Whether the request is one that the server can carry out.
+        /// Whether the request is one that the server can execute.
         valid: bool,
         /// The version of the row that it rests on, where clients contend for versions.
         version: Option<u32>,
@@ -47,15 +47,15 @@ pub enum Message {
         /// The row's version.
         version: u32,
     },
-    /// The server has carried out the call.
+    /// The server has executed the call.
     Response(Attempt),
-    /// The server has not carried out the call, and says why.
+    /// The server has not executed the call, and says why.
     Failure(Attempt, Error),
     /// The server's process has died, and its machine resets every connection.
     Reset,
 }
 
-/// Why a server has not carried out a call. It did nothing of it.
+/// Why a server has not executed a call. It did nothing of it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Error {
     /// Its queue is full, or something it needs has failed for the moment (503).
@@ -64,7 +64,7 @@ pub enum Error {
     Refused,
     /// The row has changed since it was read (409, or 412).
     Conflict,
-    /// The request is one that it will never carry out (400).
+    /// The request is one that it will never execute (400).
     BadRequest,
 }
 
@@ -73,24 +73,24 @@ kinds! {
     pub enum Kind of Message {
         /// A client's first attempt at a call.
         Message::Request { attempt: Attempt { nth: 1, .. }, .. } => Request, Square, Quiet;
-        /// A client tries again what failed, or what was not answered in time.
+        /// A client retries a call that has failed or timed out.
         Message::Request { .. } => Retry, Wedge, Trying;
         /// A client reads the row that it is going to write.
         Message::Read { .. } => Read, Dot, Quiet;
         /// The server answers a reader with the row and its version.
         Message::Row { .. } => Row, Ring, Quiet;
-        /// The server has carried out the call.
+        /// The server has executed the call.
         Message::Response(_) => Response, HollowSquare, Good;
-        /// The server's queue is full, or it fails for the moment (503). This may pass.
+        /// The server's queue is full, or it has a temporary fault (503). The error is transient.
         Message::Failure(_, Error::Unavailable) => Unavailable, BarredRing, Trying;
-        /// The server's machine answers that no process listens. This may pass.
+        /// The server's machine reports that no process is listening. The error is transient.
         Message::Failure(_, Error::Refused) => Refused = "ConnectionRefused", BarredRing, Quiet;
-        /// The server's process has died; its machine resets every connection at once. What was
-        /// under way may have been carried out, or not.
+        /// The server's process has died; its machine resets every connection at once. Calls in
+        /// progress may or may not have been executed.
         Message::Reset => Reset = "ConnectionReset", Diamond, Bad;
-        /// The server will never carry out this request (400). Retries are useless.
+        /// The server will never execute this request (400). Retries are useless.
         Message::Failure(_, Error::BadRequest) => BadRequest, BarredRing, Bad;
-        /// The row has changed since the client read it: another was faster.
+        /// The row has changed since the client read it: another client was faster.
         Message::Failure(_, Error::Conflict) => Conflict, Ring, Bad;
     }
 }

@@ -30,6 +30,7 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 pub mod client;
+mod figure;
 mod herd;
 pub mod message;
 pub mod properties;
@@ -48,57 +49,57 @@ params! {
     pub struct Retry {
         /// How many clients make calls.
         clients: u16 = 10, "Clients", in 1..=1_000;
-        /// The server's capacity; or the version of one row, which they read and then write unless
-        /// it has changed.
+        /// The server's capacity, or the version of one row, which they read and then write if
+        /// it is unchanged.
         contend: Contention = Contention::Capacity, "Clients compete for";
-        /// How long a client waits before it tries again.
+        /// How long a client waits before it retries.
         strategy: Strategy = Strategy::Full, "Strategy";
-        /// The step from which waits grow.
-        base: Duration = secs(1), "Base", in ms(1)..=secs(60);
+        /// The delay from which the back-off grows.
+        base: Duration = secs(1), "Base delay", in ms(1)..=secs(60);
         /// The longest wait.
-        cap: Duration = secs(30), "Cap", in ms(1)..=secs(600);
-        /// How often a call is attempted, the first time included.
-        max_attempts: u16 = 4, "Attempts at most", in 1..=1_000;
-        /// How long an attempt is waited for.
+        cap: Duration = secs(30), "Maximum delay", in ms(1)..=secs(600);
+        /// How many attempts a call gets, including the first.
+        max_attempts: u16 = 4, "Maximum attempts", in 1..=1_000;
+        /// How long a client waits for the response to an attempt.
         timeout: Duration = secs(1), "Attempt timeout", in ms(1)..=secs(60);
-        /// How much of a retry every call adds to its client's budget.
-        share: Ppm = percent(20), "Budget: retries a call";
+        /// What fraction of a retry each call adds to its client's budget.
+        share: Ppm = percent(20), "Budget: retries per call";
         /// How many retries fit into a client's budget, which is full at first. With 0 it never retries.
         reserve: u16 = 10, "Budget: reserve", in 0..=1_000;
-        /// When a client makes its first call of its own; drawn from this range.
+        /// When a client makes its first automatic call; drawn from this range.
         start: (Duration, Duration) = (Duration::ZERO, ms(500)), "First call", in Duration::ZERO..=secs(60);
-        /// How often a client makes a call by itself; with 0ms, only on request.
-        every: Duration = ms(500), "A call every", in Duration::ZERO..=secs(60);
-        /// How many calls of its own a client makes; with 0 there is no end.
-        calls: u16 = 0, "Calls in all", in 0..=10_000;
-        /// How many of the clients' own requests are such that the server never carries them out.
+        /// How often each client makes a call; 0ms turns automatic calls off.
+        every: Duration = ms(500), "Call interval", in Duration::ZERO..=secs(60);
+        /// How many automatic calls each client makes; 0 means no limit.
+        calls: u16 = 0, "Calls per client", in 0..=10_000;
+        /// The share of automatic calls that the server always rejects (400).
         invalid: Ppm = percent(0), "Invalid requests";
-        /// How many requests the server works on at a time.
+        /// How many requests the server can process concurrently.
         workers: u16 = 4, "Workers", in 1..=64;
-        /// How many more requests can wait; what comes then is turned away.
-        queue: u16 = 50, "Queue", in 0..=10_000;
+        /// How many requests can wait for a worker; any more are rejected.
+        queue: u16 = 50, "Queue size", in 0..=10_000;
         /// How long a worker takes for a request; drawn from this range.
         service: (Duration, Duration) = (ms(20), ms(60)), "Service time", in Duration::ZERO..=secs(10);
-        /// How many requests fail at the server, each by itself, for no reason that lasts.
+        /// The share of requests that fail at the server, independently of each other (503).
         errors: Ppm = percent(0), "Transient errors";
-        /// How long it takes until a new process listens.
-        restart: Duration = secs(1), "Restart takes", in ms(1)..=secs(60);
+        /// How long it takes until a restarted process accepts connections.
+        restart: Duration = secs(1), "Restart time", in ms(1)..=secs(60);
     }
     safeguards {
         /// Clients that failed at the same moment wait equally long, and come back at the same
-        /// moment, as a herd.
+        /// moment: a thundering herd.
         jitter = "jitter", "Jitter", breaks "retries-spread";
-        /// When everything fails, retries multiply the load on a server that cannot bear the load it
-        /// has: a retry storm.
+        /// When everything fails, retries multiply the load on a server that is already
+        /// overloaded: a retry storm.
         budget = "budget", "Retry budget", breaks "retries-budgeted";
         /// A request that can never succeed is sent again and again.
-        classification = "classification", "Only transient failures are retried",
+        classification = "classification", "Retry only transient errors",
             breaks "transient-only";
-        /// Waits go on doubling, and a client sleeps long after the server has recovered.
-        capped = "cap", "Cap on waits", breaks "waits-in-bounds";
+        /// Waits keep doubling, and a client sleeps long after the server has recovered.
+        capped = "cap", "Back-off cap", breaks "waits-in-bounds";
         /// A client never gives up, and its user never learns that something is wrong.
-        attempt_limit = "attempt-limit", "Limit of attempts", breaks "attempts-limited";
-        /// When a message is lost, a client waits for the answer for ever.
+        attempt_limit = "attempt-limit", "Attempt limit", breaks "attempts-limited";
+        /// When a message is lost, a client waits for the response forever.
         timeouts = "attempt-timeout", "Attempt timeout", breaks "calls-end";
     }
 }
@@ -157,9 +158,9 @@ const THE_SERVER: NodeId = NodeId(0);
 
 inputs! {
     pub enum Input {
-        /// Makes a call, and sees it through.
+        /// Makes a call, with retries if it fails.
         Call = "call", for CLIENT;
-        /// Makes a call that the server will never carry out.
+        /// Makes a call that the server will always reject.
         CallInvalid = "call invalid", for CLIENT;
         /// The server's process dies and is started again; all connections are reset.
         Restart = "restart", for SERVER;
@@ -170,9 +171,10 @@ const INFO: Info = Info {
     id: "retry",
     name: "Retry with back-off",
     family: "Fault tolerance",
-    summary: "Clients retry after transient failures, with increasing random delays, and with a limit that protects the server.",
+    summary: "Clients retry transient failures with exponential back-off and jitter, within a budget that protects the server.",
     question: "Can retries keep a server down?",
-    terms: "retry storm, thundering herd, exponential backoff, jitter, metastable failure, overload, retry budget",
+    terms: "retry storm, thundering herd, exponential backoff, jitter, metastable failure, overload, retry budget, \
+            backoff, goodput, retry amplification, executed twice, duplicate request, never recovers, transient error",
     doc: pattern::doc!("doc.md"),
     trial: "\
 pattern retry clients=20 base=1s cap=1.5s max_attempts=3 timeout=200ms reserve=4 \
@@ -188,16 +190,16 @@ at 1s input c1 call",
     metrics: Metric::ALL,
     telling: StoryPanel::Chart(1),
     charts: charts! {
-        /// How much comes, and how much of it comes again? Clients in step show as spikes.
+        /// How much of the load is retries? Clients that retry in step show as spikes.
         "Requests at the server per 100 ms": Bars, every ms(100) => {
             "first attempts", Quiet, delivered Kind::Request;
             "retries", Trying, delivered Kind::Retry;
         }
-        /// How much of the work is useful? The goodput is the number of answers in time.
-        "Calls that end per 100 ms": Lines, every ms(100) => {
+        /// How much of the work is useful? Goodput counts the responses that arrive in time.
+        "Goodput per 100 ms": Lines, every ms(100) => {
             "goodput", Good, count Metric::Done;
             "given up", Bad, count Metric::GivenUp;
-            "answered too late", Trying, count Metric::Late;
+            "too late", Trying, count Metric::Late;
         }
         /// Does the queue drain? If it stays full, the server works for clients that have given up.
         "Requests waiting at the server": Lines, every ms(100) => {
@@ -233,6 +235,7 @@ impl Pattern for Retry {
     const PROPERTIES: &'static [Property<Retry>] = properties::ALL;
     const SCOPES: &'static [Scope<Retry>] = Retry::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Retry>> = Illustration::by::<figure::Attempts>();
 
     type Node = Node;
     type Disk = Disk;

@@ -20,7 +20,7 @@ use pattern::prelude::*;
 properties! {
     pub const ALL: [Property<Retry>];
 
-    /// No call is attempted more often than the limit
+    /// Attempt limit: no call gets more attempts than allowed
     "attempts-limited" from "Beyer et al. 2016, chapter 21: per-request retry budget":
         always(attempts_limited)
         .only_if(WITH_RETRIES, retries)
@@ -28,7 +28,7 @@ properties! {
             decisions(cluster, id).iter().any(|decision| decision.failed.nth >= it.max_attempts)
         });
 
-    /// Every wait lies within the bounds of the strategy
+    /// Back-off: every wait lies within the bounds of the strategy
     "waits-in-bounds" from "Brooker 2015": always(waits_in_bounds)
         .only_if(WITH_RETRIES, retries)
         .subject("no call has been retried", |_, _, cluster, id| waits(cluster, id).next().is_some());

@@ -16,7 +16,7 @@ type Context<'a, 'w> = super::Context<'a, 'w, Retry>;
 states! {
     /// The state of the server.
     pub enum State {
-        /// Takes what comes.
+        /// Accepts requests.
         Serving: Good at (15, 30);
         /// The queue was full, and is not yet half empty.
         Overloaded: Bad at (85, 30);
@@ -37,14 +37,14 @@ states! {
 pub struct Server {
     pub(super) state: State,
     /// Its workers, and what waits for them.
-    pool: Pool<Job>,
+    pub(super) pool: Pool<Job>,
     /// The calls that were carried out in the current event, for the checks.
     pub(super) executed: Vec<(NodeId, u32)>,
 }
 
 /// A job of a worker.
 #[derive(Clone, Debug, Hash)]
-struct Job {
+pub(super) struct Job {
     client: NodeId,
     attempt: Attempt,
     task: Task,
@@ -125,7 +125,7 @@ impl Server {
         self.executed.clear();
         match input {
             Input::Restart if self.state == State::Restarting => {
-                ctx.cx.note("is restarting already");
+                ctx.cx.note("is already restarting");
             }
             Input::Restart => self.restart(ctx),
             Input::Call | Input::CallInvalid => ctx.cx.note("a server makes no calls"),
@@ -208,7 +208,7 @@ impl Server {
         };
         let pool = self.pool.view("workers", cell);
         let queue = self.pool.view_queue("requests", cell);
-        view.field("calls carried out", disk.counter);
+        view.field("calls executed", disk.counter);
         if it.contend == Contention::Versions {
             let version = disk.counter;
             view.badge(format_args!("v {version}"), format_args!("version {version} of the row"));
@@ -217,7 +217,7 @@ impl Server {
             "condition",
             match self.state {
                 State::Serving => "serving",
-                State::Overloaded => "overloaded: turns requests away while its queue is full",
+                State::Overloaded => "overloaded: rejects requests while its queue is full",
                 State::Restarting => "restarting",
             },
         );

@@ -7,7 +7,7 @@ use pattern::prelude::*;
 
 states! {
     pub enum State {
-        Asking: Quiet at (50, 50);
+        Asking = "Sending": Quiet at (50, 50);
     }
     moves {}
 }
@@ -30,7 +30,7 @@ impl Client {
     pub(super) fn show(&self, disk: &Disk, view: &mut NodeView) {
         view.field("requests", disk.counter);
         view.field("admitted", self.admitted);
-        view.field("turned away", self.rejected);
+        view.field("rejected", self.rejected);
     }
 }
 

@@ -103,8 +103,8 @@ impl Gateway {
     }
 
     pub(super) fn show(&self, disk: &Disk, view: &mut NodeView) {
-        view.field("questions asked", disk.counter);
-        view.field("waits for the store", self.asking.len());
+        view.field("store queries", disk.counter);
+        view.field("waiting for the store", self.asking.len());
         view.field("last request", self.state.in_words());
     }
 }

@@ -26,7 +26,7 @@ states! {
     }
     moves {
         Admitting -> Limiting: "over the limit";
-        Limiting -> Admitting: "within it again";
+        Limiting -> Admitting: "within the limit";
     }
 }
 
@@ -192,6 +192,14 @@ impl Limiter {
         ctx.cx.send(from, Message::Admitted(id));
     }
 
+    /// The thousandths of tokens that it has at a time, if it is a token bucket.
+    pub(super) fn tokens(&self, it: &RateLimiter, now: Time) -> Option<u64> {
+        let Algorithm::TokenBucket(bucket) = &self.algorithm else { return None };
+        let mut bucket = bucket.clone();
+        bucket.tokens(&it.bucket(), now);
+        Some(bucket.thousandths(&it.bucket()))
+    }
+
     /// Shows how much of the limit is left or used.
     pub(super) fn show(&self, it: &RateLimiter, view: &mut NodeView) {
         let thousand = |count: u32| u64::from(count) * 1_000;
@@ -216,7 +224,7 @@ impl Limiter {
             view.badge(format_args!("{count}{per}"), meaning);
         }
         view.field("admitted", self.admitted);
-        view.field("turned away", self.rejected);
+        view.field("rejected", self.rejected);
         view.field("last request", self.state.in_words());
         view.widget(BucketView::new(name, level, thousand(most.into()), tone));
     }
@@ -226,7 +234,7 @@ impl State {
     pub(super) fn in_words(self) -> &'static str {
         match self {
             State::Admitting => "admitted",
-            State::Limiting => "turned away",
+            State::Limiting => "rejected",
         }
     }
 }

@@ -8,20 +8,20 @@ messages! {
     #[derive(Clone, Debug, Hash)]
     #[allow(missing_docs)]
     pub enum Message as Kind {
-        /// A client asks for something that is limited: a copy goes to every limiter, and one to a
+        /// A client sends a request: a copy goes to every limiter, and one to a
         /// gateway.
         Request { number: u32, sent: Time } = "Request", Square, Quiet;
-        /// The request passes.
+        /// The limiter admits the request.
         Admitted(u32) = "Admitted", HollowSquare, Good;
-        /// The request is turned away: too many requests (429).
+        /// The limiter rejects the request: too many requests (429).
         Rejected(u32) = "Rejected", BarredRing, Bad;
-        /// A gateway counts a request in the shared store, in one step.
+        /// A gateway counts a request in the shared store, atomically.
         Increment(u32) = "Increment", Diamond, Leading;
         /// A gateway reads the count in the shared store, to write it back later.
         Get(u32) = "Get", Wedge, Trying;
-        /// A gateway writes the count that it has read, and one.
+        /// A gateway writes the count that it has read, plus one.
         Set { window: u64, count: u32 } = "Set", Dart, Trying;
-        /// The store tells a gateway the count of the present window.
+        /// The store tells a gateway the count of the current window.
         Count { question: u32, window: u64, count: u32 } = "Count", Ring, Leading;
     }
 }

@@ -21,6 +21,7 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 pub mod client;
+mod figure;
 pub mod gateway;
 pub mod limiter;
 pub mod message;
@@ -45,9 +46,9 @@ params! {
     pub struct RateLimiter {
         /// How many clients make requests.
         clients: u16 = 4, "Clients", in 1..=1_000;
-        /// How often each client makes a request; with 0ms, only on request.
-        every: Duration = ms(250), "A request every", in Duration::ZERO..=secs(60);
-        /// How many requests pass in a window; also the rate at which buckets fill or leak.
+        /// How often each client sends a request; 0ms turns automatic requests off.
+        every: Duration = ms(250), "Request interval", in Duration::ZERO..=secs(60);
+        /// How many requests are admitted per window; also the rate at which buckets fill or drain.
         limit: u16 = 10, "Limit", in 1..=1_000;
         /// How long a window is.
         window: Duration = secs(1), "Window", in ms(10)..=secs(600);
@@ -62,18 +63,18 @@ params! {
         store_timeout: Duration = ms(200), "Store timeout", in ms(1)..=secs(10);
     }
     safeguards {
-        /// Time that was not used is saved up without end, and a client that was silent for an hour
-        /// sends an hour's requests at once.
-        burst_cap = "burst-cap", "Cap on saved tokens", breaks "buckets-bound";
-        /// A limiter that believes the time in the request admits at once what has piled up, because
-        /// it says that it was sent over a long time.
-        arrival_time = "arrival-time", "Time of arrival by the limiter's clock",
+        /// Unused tokens accumulate without limit, so a client that was idle for an hour can
+        /// send an hour's requests at once.
+        burst_cap = "burst-cap", "Burst cap", breaks "buckets-bound";
+        /// A limiter that trusts the sender's timestamp admits a whole backlog at once, because it
+        /// was sent over a long time.
+        arrival_time = "arrival-time", "Count at arrival time",
             breaks "windows-bound";
-        /// Gateways that read the count, and write it back increased, overwrite each other's
-        /// increments, and more passes than the limit.
-        atomic = "atomic-increment", "Increment in one step", breaks "shared-limit";
-        /// While the store is away everything passes, which may be just what brought it down.
-        fail_closed = "fail-closed", "No requests pass without the store", breaks "shared-limit";
+        /// Gateways that read the count and then write it back overwrite each other's
+        /// increments, and exceed the limit.
+        atomic = "atomic-increment", "Atomic increment", breaks "shared-limit";
+        /// While the store is down the gateways admit everything, perhaps the very load that brought it down.
+        fail_closed = "fail-closed", "Fail closed", breaks "shared-limit";
     }
 }
 
@@ -138,9 +139,9 @@ const LIMITER: Role =
 
 inputs! {
     pub enum Input {
-        /// Makes so many requests at the same moment, up to 200.
+        /// Sends this many requests at the same moment, up to 200.
         Burst(u16) = "burst 20", for CLIENT;
-        /// Makes one request now.
+        /// Sends one request now.
         Request = "request", for CLIENT;
     }
 }
@@ -151,7 +152,8 @@ const INFO: Info = Info {
     family: "Fault tolerance",
     summary: "Six algorithms handle the same requests, and several gateways share one limit through a store.",
     question: "Can clients get twice their limit?",
-    terms: "throttling, token bucket, leaky bucket, sliding window, quota, 429, burst, thundering herd, API gateway, Redis",
+    terms: "throttling, token bucket, leaky bucket, sliding window, quota, 429, burst, thundering herd, API gateway, Redis, \
+            fixed window, GCRA, too many requests, backpressure, load shedding, fail open",
     doc: pattern::doc!("doc.md"),
     trial: "pattern rate-limiter clients=2 every=400ms limit=5 window=500ms burst=5 gateways=2",
     workload: "every=0ms",
@@ -190,8 +192,8 @@ at 0.1s input c0 request",
             "GCRA", Good, count Metric::Gcra;
             "gateways", Good, count Metric::Gateways;
         }
-        /// How even is what passes, and how much more than the rate passes at a boundary or after a
-        /// pause? Compare with what arrives.
+        /// How smooth the admitted traffic is, and how far it exceeds the rate at a boundary or after
+        /// a pause.
         "Requests admitted per 500 ms": Lines, every ms(500) => {
             "arrivals", Quiet, count Metric::Arrivals;
             "token bucket", Good, count Metric::TokenBucket;
@@ -199,7 +201,7 @@ at 0.1s input c0 request",
             "fixed window", Bad, count Metric::FixedWindow;
             "sliding log", Trying, count Metric::SlidingLog;
         }
-        /// How long evenness makes requests wait.
+        /// The price of smooth traffic: how many requests have to wait.
         "Requests in the leaky bucket": Lines, every ms(100) => {
             "waiting", Leading, level Metric::Waiting;
         }
@@ -250,6 +252,7 @@ impl Pattern for RateLimiter {
     const PROPERTIES: &'static [Property<RateLimiter>] = properties::ALL;
     const SCOPES: &'static [Scope<RateLimiter>] = RateLimiter::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<RateLimiter>> = Illustration::by::<figure::Decisions>();
 
     type Node = Node;
     type Disk = Disk;

@@ -8,7 +8,6 @@ use crate::common::placement::hash;
 use crate::common::unhashed::Unhashed;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-use pattern::widget::{Row, TableView};
 
 /// What the balancer keeps in memory.
 #[derive(Clone, Debug, Hash)]
@@ -213,18 +212,15 @@ impl Balancer {
         );
         view.field("servers that get requests", format_args!("{alive} of {all}"));
         view.field("open requests", self.open.len());
-        let row = |(server, it): (u16, &Backend)| {
-            let (word, tone) = match (it.alive, it.fresh) {
-                (false, _) => ("dead", Tone::Bad),
-                (true, true) => ("fresh", Tone::Trying),
-                (true, false) => ("alive", Tone::Good),
+        let describe = |(server, it): (u16, &Backend)| {
+            let state = match (it.alive, it.fresh) {
+                (false, _) => "ejected",
+                (true, true) => "slow start",
+                (true, false) => "healthy",
             };
-            Row::new(&[&format_args!("s{server}"), &word, &it.open], tone)
+            format!("s{server} {state} {}", it.open)
         };
-        let rows: Vec<Row> = (0..).zip(&self.backends).take(8).map(row).collect();
-        view.list("open at each", rows.iter().map(|row| row.values.join(" ")));
-        let columns = &["server", "is", "open"];
-        view.widget(TableView { name: "servers", columns, rows, length: all.into() });
+        view.list("open at each", (0..).zip(&self.backends).take(8).map(describe));
     }
 }
 

@@ -17,6 +17,7 @@
 mod balancer;
 #[cfg(feature = "planted-bugs")]
 mod bugs;
+mod figure;
 mod properties;
 
 use crate::common::client::Workload;
@@ -26,7 +27,6 @@ use crate::common::unhashed::Unhashed;
 use balancer::Balancer;
 use kernel::action::Action;
 use pattern::prelude::*;
-use pattern::widget::Cell;
 use properties::{Audit, PROPERTIES};
 
 params! {
@@ -34,43 +34,43 @@ params! {
     pub struct LoadBalancer {
         /// How many clients make requests.
         clients: u16 = 4, "Clients", in 1..=1_000;
-        /// How often each client makes a request; with 0ms, only on request.
-        every: Duration = ms(100), "A request every", in Duration::ZERO..=secs(60);
+        /// How often each client sends a request; 0ms turns automatic requests off.
+        every: Duration = ms(100), "Request interval", in Duration::ZERO..=secs(60);
         /// How the balancer chooses the server of a request.
-        balancing: Balancing = Balancing::Least, "Balancing";
+        balancing: Balancing = Balancing::Least, "Algorithm";
         /// How many servers there are behind the balancer.
         servers: u16 = 6, "Servers", in 1..=100;
         /// How many of them are slow; they are the last ones.
         slow: u16 = 0, "Slow servers", in 0..=100;
-        /// How many times as long a slow server takes, or one that was restarted. With weights, another
-        /// server gets as many times the requests of a slow one.
-        factor: u16 = 4, "Slow by a factor of", in 1..=100;
+        /// How many times longer a slow or cold server takes. With weights, a normal server also gets
+        /// that many times more requests than a slow one.
+        factor: u16 = 4, "Slowdown factor", in 1..=100;
         /// How long a server is slow after a restart, until its caches are warm.
         warm_up: Duration = secs(3), "Warm-up", in ms(1)..=secs(600);
-        /// How many requests a server works on at a time.
-        workers: u16 = 2, "Workers of a server", in 1..=1_000;
-        /// How many more requests can wait at a server; what comes then is turned away.
-        queue: u16 = 20, "Queue of a server", in 0..=1_000;
+        /// How many requests a server can process concurrently.
+        workers: u16 = 2, "Workers per server", in 1..=1_000;
+        /// How many requests can wait at each server; any more are rejected.
+        queue: u16 = 20, "Queue size", in 0..=1_000;
         /// How long a worker takes for a request; drawn from this range.
         service: (Duration, Duration) = (ms(100), ms(200)), "Service time", in ms(1)..=secs(10);
-        /// How long the balancer waits for a server before it answers with an error.
+        /// How long the balancer waits for a server before it returns an error.
         timeout: Duration = secs(2), "Request timeout", in ms(1)..=secs(60);
         /// How often the balancer checks the health of each server.
-        check: Duration = ms(500), "A health check every", in ms(50)..=secs(60);
-        /// How many requests ask for the same, such as the video of the day. The others ask for anything.
-        popular: Ppm = percent(0), "Requests for one key";
-        /// With hashing: by how much a server may have more open requests than the average.
-        excess: Ppm = percent(25), "Bound above the average";
+        check: Duration = ms(500), "Health check interval", in ms(50)..=secs(60);
+        /// The share of requests for one hot key, such as the video of the day. The rest have random keys.
+        popular: Ppm = percent(0), "Hot key share";
+        /// With hashing: how far a server's open requests may exceed the average.
+        excess: Ppm = percent(25), "Load bound";
     }
     safeguards {
-        /// The balancer goes on sending requests to a dead server, where they vanish as in a black hole.
+        /// The balancer keeps sending requests to a dead server, which becomes a black hole.
         health_check = "health-check", "Health checks", breaks "dead-left-alone";
         /// A slow server gets as many requests as a fast one, and its queue grows.
         weights = "weights", "Weights", breaks "shares-by-weight";
         /// A server that was restarted has no open requests, so it gets all new ones while its caches are
         /// cold.
         slow_start = "slow-start", "Slow start", breaks "newcomers-spared";
-        /// All requests for a popular key go to the same server, which is overloaded while others are idle.
+        /// All requests for a hot key go to the same server, which is overloaded while others are idle.
         bounded = "bounded-load", "Bounded load", breaks "loads-bounded";
     }
 }
@@ -80,13 +80,13 @@ choices! {
     pub enum Balancing {
         /// Each in turn.
         RoundRobin = "round-robin";
-        /// Any.
+        /// A random server.
         Random = "random";
         /// Each in turn, but fast servers more often.
         Weighted = "weighted";
         /// The one with the fewest open requests.
         Least = "least";
-        /// The better one of two random servers.
+        /// The less busy of two random servers.
         TwoChoices = "two-choices";
         /// The one to which the request's key belongs, unless that has too many open requests.
         Hashing = "hashing";
@@ -97,16 +97,16 @@ messages! {
     /// A message between clients, the balancer and the servers.
     #[derive(Clone, Debug, Hash)]
     pub enum Message as Kind {
-        /// A client asks for what has this key.
+        /// A client sends a request with this key.
         Request(u16, Sent), Square, Leading;
-        /// The balancer gives the client the answer of a server.
+        /// The balancer returns a server's response to the client.
         Response(Sent), HollowSquare, Good;
-        /// The balancer has no answer for the client, because the server has failed or not answered, or because
-        /// none is left.
+        /// The balancer returns an error, because the server has failed or timed out, or because
+        /// every server is ejected.
         Error(Sent), BarredRing, Bad;
-        /// The balancer passes a request on to the server that it has chosen.
+        /// The balancer forwards a request to the server that it has chosen.
         Forward(u32), Dart, Leading;
-        /// The server has done what it was asked for.
+        /// The server has completed the request.
         Done(u32), Ring, Good;
         /// The server has an error, or its queue is full.
         Failed(u32), BarredRing, Bad;
@@ -145,8 +145,8 @@ states! {
         Degraded: Trying at (80, 50);
     }
     moves {
-        Complete -> Degraded: "a check fails";
-        Degraded -> Complete: "all answer";
+        Complete -> Degraded: "a health check fails";
+        Degraded -> Complete: "all servers healthy";
     }
 }
 
@@ -156,7 +156,7 @@ states! {
         Serving: Good at (15, 30);
         /// More than half of the queue is taken.
         Overloaded: Bad at (85, 30);
-        /// Answers every request with an error, at once.
+        /// Fails every request immediately.
         Failing: Bad at (50, 80);
     }
     moves {
@@ -172,7 +172,7 @@ states! {
     /// What came of a client's last request.
     pub enum Outcome {
         Served: Good at (20, 50);
-        Refused: Bad at (80, 50);
+        Refused = "Failed": Bad at (80, 50);
     }
     moves {
         Served -> Refused: "error";
@@ -193,11 +193,10 @@ roles! {
         name: "balancer",
         prefix: "b",
         tier: 1,
-        room: Room { columns: 5, rows: 7 },
         diagram: Coverage::DIAGRAM,
         ..Role::NODE
     };
-    SERVER = Role { name: "server", prefix: "s", tier: 2, room: Room::row(4), diagram: Condition::DIAGRAM, ..Role::NODE };
+    SERVER = Role { name: "server", prefix: "s", tier: 2, diagram: Condition::DIAGRAM, ..Role::NODE };
     CLIENT = Role { diagram: Outcome::DIAGRAM, ..Role::CLIENT };
 }
 
@@ -206,11 +205,11 @@ const THE_BALANCER: NodeId = NodeId(0);
 
 inputs! {
     pub enum Input {
-        /// Asks for something.
+        /// Sends one request.
         Request = "request", for CLIENT;
-        /// Lets the server answer every request with an error, at once.
+        /// Makes the server fail every request immediately.
         Fail = "fail", for SERVER;
-        /// Lets the server work again.
+        /// Makes the server healthy again.
         Recover = "recover", for SERVER;
     }
 }
@@ -219,10 +218,11 @@ const INFO: Info = Info {
     id: "load-balancer",
     name: "Load balancer",
     family: "Fault tolerance",
-    summary: "A balancer chooses a server for each request, and leaves out those that do not answer its health checks.",
+    summary: "A balancer chooses a server for each request, and ejects those that fail their health checks.",
     question: "Which server gets the next request?",
     terms: "round robin, least connections, power of two choices, consistent hashing, bounded load, health check, \
-            slow start, reverse proxy, nginx, HAProxy, Envoy, hot key, tail latency, black hole",
+            slow start, reverse proxy, nginx, HAProxy, Envoy, hot key, tail latency, black hole, \
+            uneven load, slow server, cold start, p99, 502, outlier ejection",
     doc: pattern::doc!("doc.md"),
     trial: "\
 pattern load-balancer clients=3 every=50ms servers=3 warm_up=1s queue=4 service=20..60ms timeout=500ms check=100ms",
@@ -251,7 +251,7 @@ at 1s input c0 request",
             "median", Good, quantile Metric::Took, 500;
             "p99", Bad, quantile Metric::Took, 990;
         }
-        /// How many requests are answered with an error.
+        /// How many requests end with an error.
         "Requests per 500 ms": Bars, every ms(500) => {
             "served", Good, count Metric::Served;
             "errors", Bad, count Metric::Refused;
@@ -304,6 +304,7 @@ impl Pattern for LoadBalancer {
     const PROPERTIES: &'static [Property<LoadBalancer>] = PROPERTIES;
     const SCOPES: &'static [Scope<LoadBalancer>] = LoadBalancer::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<LoadBalancer>> = Illustration::by::<figure::Servers>();
 
     type Node = Node;
     type Disk = Disk;
@@ -430,12 +431,10 @@ impl Pattern for LoadBalancer {
         match node {
             Node::Balancer(it) => it.show(self, &mut view),
             Node::Server(it) => {
-                let pool = it.pool.view("workers", |id| Cell::new(id % 10_000, id, Tone::Quiet));
-                view.field("busy workers", pool.busy);
-                view.field("requests waiting", pool.waiting);
+                view.field("busy workers", it.pool.busy().count());
+                view.field("requests waiting", it.pool.waiting().len());
                 view.field("caches", if it.cold { "cold" } else { "warm" });
                 view.field("starts", disk.counter);
-                view.widget(pool);
             }
             Node::Client(it) => {
                 view.field("served", it.served);

@@ -11,13 +11,13 @@ type Cluster<'a> = pattern::declare::Cluster<'a, LoadBalancer>;
 properties! {
     pub const PROPERTIES: [Property<LoadBalancer>];
 
-    /// A server that has missed two health checks gets no requests
+    /// Health checks: a server that has missed two health checks gets no requests
     "dead-left-alone" from "Bourke 2001, chapter 3": always(dead_left_alone)
         .subject("no request has arrived while a server was missing its checks", |_, audit, cluster, id| {
             choice(cluster, id).is_some() && audit.servers.iter().any(ServerAudit::is_dead)
         });
 
-    /// No server gets more than its weight's share, rounded up
+    /// Weighted round robin: no server gets more than its weight's share, rounded up
     "shares-by-weight" from "nginx: smooth weighted round-robin": always(shares_by_weight)
         .only_if("only with balancing=weighted", |it| it.balancing == Balancing::Weighted)
         .subject(NO_CHOICE, has_chosen);
@@ -114,7 +114,7 @@ impl Audit {
     }
 }
 
-fn balancer<'a>(cluster: &'a Cluster) -> Option<&'a Balancer> {
+pub(super) fn balancer<'a>(cluster: &'a Cluster) -> Option<&'a Balancer> {
     match cluster.node(THE_BALANCER)? {
         Node::Balancer(balancer) => Some(balancer),
         Node::Server(_) | Node::Client(_) => None,
@@ -152,7 +152,7 @@ fn dead_left_alone(_: &LoadBalancer, audit: &mut Audit, cluster: &Cluster, id: N
         return Ok(());
     };
     let [name, dead] = [id, node(server)].map(|it| cluster.name(it));
-    let reason = format!("{name} gives a request to {dead}, which has missed two health checks");
+    let reason = format!("{name} sends a request to {dead}, which has missed two health checks");
     cluster.violation_since(reason, audit.servers[server].unanswered.1)
 }
 
@@ -172,7 +172,7 @@ fn shares_by_weight(
     let most = (requests * it.weight(chosen as u16) + weights - 1) / weights.max(1);
     cluster.violation_if((given > most).then_some(node(chosen)), |server| {
         format!(
-            "{} got {given} of {requests} requests, and its share is {most}",
+            "{} got {given} of {requests} requests, but its share is {most}",
             cluster.name(server)
         )
     })
@@ -194,8 +194,10 @@ fn newcomer(audit: &Audit, cluster: &Cluster, id: NodeId) -> Option<(NodeId, u32
 
 fn newcomers_spared(_: &LoadBalancer, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     let Some((server, open @ 2.., since)) = newcomer(audit, cluster, id) else { return Ok(()) };
-    let reason =
-        format!("{} has just come back, and has {open} requests already", cluster.name(server));
+    let reason = format!(
+        "{} has just been readmitted, and already has {open} open requests",
+        cluster.name(server)
+    );
     cluster.violation_since(reason, Some(since))
 }
 
@@ -206,7 +208,7 @@ fn loads_bounded(it: &LoadBalancer, _: &mut Audit, cluster: &Cluster, id: NodeId
     let (one, open) = (u64::from(Ppm::ONE.0), u64::from(backends[chosen].open));
     let most = (all * (one + u64::from(it.excess.0))).div_ceil(one * alive().count().max(1) as u64);
     cluster.violation_if((open > most).then_some(node(chosen)), |server| {
-        format!("{} has {open} of {all} open requests, and may have {most}", cluster.name(server))
+        format!("{} has {open} of {all} open requests; its bound is {most}", cluster.name(server))
     })
 }
 
@@ -225,7 +227,7 @@ fn left_out(
 }
 
 fn awaited<T>(_: &LoadBalancer, cluster: &Cluster, (server, _): (NodeId, T)) -> String {
-    format!("{} works, and gets no requests", cluster.name(server))
+    format!("{} is healthy, but gets no requests", cluster.name(server))
 }
 
 fn readmitted_within(it: &LoadBalancer, cluster: &Cluster) -> Duration {

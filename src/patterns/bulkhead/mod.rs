@@ -17,6 +17,7 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 
+use crate::common::blocking::figure::{Shown, ThreadPools};
 use crate::common::blocking::liveness::{
     can_serve, has_workload, next_responses, response_awaited, served, served_within,
     users_connected,
@@ -30,37 +31,37 @@ use pattern::prelude::*;
 params! {
     /// The parameters.
     pub struct Bulkhead {
-        /// How many users there are. The first wants to pay, the second to reserve, the third to be notified, and
+        /// How many users there are. The first needs payment, the second inventory, the third notification, and
         /// so on.
         users: u16 = 6, "Users", in 1..=999;
-        /// How often each user makes a request; with 0ms, only on request.
-        every: Duration = ms(100), "A request every", in Duration::ZERO..=secs(60);
-        /// Whether a request can wait for a thread: a semaphore has no queue.
+        /// How often each user sends a request; 0ms turns automatic requests off.
+        every: Duration = ms(100), "Request interval", in Duration::ZERO..=secs(60);
+        /// What limits the calls to a dependency: a thread pool has a queue, and a semaphore has none.
         kind: Compartment = Compartment::Threads, "Kind";
-        /// How many threads can wait for the payment service.
+        /// How many calls to the payment service can be in progress.
         payment: u16 = 10, "Threads for payment", in 1..=200;
-        /// How many threads can wait for the inventory.
+        /// How many calls to the inventory service can be in progress.
         inventory: u16 = 10, "Threads for inventory", in 1..=200;
-        /// How many threads can wait for the notification service.
+        /// How many calls to the notification service can be in progress.
         notification: u16 = 5, "Threads for notification", in 1..=200;
         /// How many requests can wait for a thread of each pool.
-        queue: u16 = 5, "Queue", in 0..=1_000;
-        /// How long the shop lets a request take before it answers with an error.
+        queue: u16 = 5, "Queue size", in 0..=1_000;
+        /// How long the shop lets a request take before it returns an error.
         timeout: Duration = secs(2), "Timeout", in ms(1)..=secs(60);
-        /// How many requests a dependency works on at a time.
-        workers: u16 = 50, "Workers of a dependency", in 1..=200;
+        /// How many requests a dependency can process concurrently.
+        workers: u16 = 50, "Workers per dependency", in 1..=200;
         /// How long a dependency takes; drawn from this range.
         service: (Duration, Duration) = (ms(20), ms(60)), "Service time", in ms(1)..=secs(10);
         /// How long a dependency takes while it hangs.
         hang: Duration = secs(60), "Service time when slow", in ms(1)..=secs(600);
     }
     safeguards {
-        /// All requests share the threads, and those for a dependency that hangs take them all.
-        isolation = "isolation", "Separate threads", breaks "compartments-kept";
-        /// Threads are limited, but not what waits for them: the queue grows until memory is full.
+        /// All requests share one pool, so a dependency that hangs takes every thread.
+        isolation = "isolation", "Separate pools", breaks "compartments-kept";
+        /// The threads are limited but the queue is not, so it grows until memory runs out.
         bounded_queue = "bounded-queue", "Bounded queue", breaks "queue-bounded";
-        /// A timeout answers the user, and cancels nothing: the thread stays blocked, and what waits is done for
-        /// users who have left.
+        /// A timeout returns an error but cancels nothing: the thread stays blocked, and queued requests are
+        /// processed for users who have left.
         cancellation = "cancellation", "Timeouts cancel the work", breaks "nothing-in-vain";
     }
 }
@@ -70,7 +71,7 @@ choices! {
     pub enum Compartment {
         /// A pool of threads with a queue.
         Threads = "threads";
-        /// A number of permits. Requests that get none are refused at once.
+        /// A number of permits. Requests that get none are rejected immediately.
         Semaphore = "semaphore";
     }
 }
@@ -80,11 +81,10 @@ roles! {
         name: "shop",
         prefix: "a",
         tier: 1,
-        room: Room { columns: 5, rows: 4 },
         diagram: Threads::DIAGRAM,
         ..Role::NODE
     };
-    DEPENDENCY = Role { name: "dependency", prefix: "d", tier: 2, room: Room::row(5), diagram: Threads::DIAGRAM, ..Role::NODE };
+    DEPENDENCY = Role { name: "dependency", prefix: "d", tier: 2, diagram: Threads::DIAGRAM, ..Role::NODE };
     USER = Role { name: "user", prefix: "u", diagram: Outcome::DIAGRAM, ..Role::CLIENT };
 }
 
@@ -93,11 +93,11 @@ const USERS: &[&str] = &["payment user", "inventory user", "notification user"];
 
 inputs! {
     pub enum Input {
-        /// Asks for what this user wants.
+        /// Sends a request for this user's dependency.
         Request = "request", for USER;
-        /// Lets the dependency hang, also with what it works on.
+        /// Makes the dependency hang, including the calls in progress.
         Slow = "slow", for DEPENDENCY;
-        /// Lets the dependency take its usual time again.
+        /// Restores the dependency's usual latency.
         Recover = "recover", for DEPENDENCY;
     }
 }
@@ -106,9 +106,10 @@ const INFO: Info = Info {
     id: "bulkhead",
     name: "Bulkhead",
     family: "Fault tolerance",
-    summary: "A service has separate threads for each dependency, so that one that hangs cannot take them all.",
+    summary: "A service has a separate thread pool for each dependency, so that one that hangs cannot take every thread.",
     question: "Can a slow service take all your threads?",
-    terms: "thread pool, semaphore, isolation, resilience4j, Hystrix, queue, timeout, starvation, compartment",
+    terms: "thread pool, semaphore, isolation, resilience4j, Hystrix, queue, timeout, starvation, compartment, \
+            thread pool exhaustion, connection pool exhausted, backpressure, unbounded queue, noisy neighbour, load shedding",
     doc: pattern::doc!("doc.md"),
     trial: "\
 pattern bulkhead every=100ms payment=3 inventory=3 notification=3 queue=2 timeout=300ms hang=1s",
@@ -131,7 +132,7 @@ at 1s input u1 request",
             "errors", Bad, count Metric::Failed;
         }
         /// Which dependency the threads of the shop wait for.
-        "Busy threads of the shop": Lines, every ms(100) => {
+        "Busy threads in the shop": Lines, every ms(100) => {
             "payment", Good, level Metric::Busy0;
             "inventory", Leading, level Metric::Busy1;
             "notification", Quiet, level Metric::Busy2;
@@ -145,20 +146,20 @@ at 1s input u1 request",
 properties! {
     const PROPERTIES: [Property<Bulkhead>];
 
-    /// No dependency occupies more threads than it is given
+    /// Isolation: no dependency occupies more than its share of the threads
     "compartments-kept" from "Nygard 2018, chapter 5: Bulkheads": always(compartments_kept)
         .subject("no dependency has occupied all its threads", |it, _, cluster, id| {
             let is_full = |shop: &Service| (0..).zip(it.threads()).any(|(wanted, most)| shop.busy_with(wanted) >= most.into());
             shop(cluster, id).is_some_and(is_full)
         });
 
-    /// No more requests wait than there are places in the queue
+    /// Bounded queue: no more requests wait than the queue has room for
     "queue-bounded" from "Goetz 2006, section 8.3.2": always(queue_bounded)
         .subject("no request has found its queue full", |_, _, cluster, id| {
             shop(cluster, id).is_some_and(|shop| shop.rejected.0.is_some())
         });
 
-    /// No thread begins a request that has timed out
+    /// Cancellation: no thread starts on a request that has timed out
     "nothing-in-vain" from "Goetz 2006, section 6.3.7": always(nothing_in_vain)
         .only_if("only if requests can wait in a queue", |it| it.room() > 0 || !it.bounded_queue)
         .subject("no request has timed out at the shop", |_, _, cluster, id| {
@@ -181,6 +182,7 @@ impl Pattern for Bulkhead {
     const PROPERTIES: &'static [Property<Bulkhead>] = PROPERTIES;
     const SCOPES: &'static [Scope<Bulkhead>] = Bulkhead::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Bulkhead>> = Illustration::by::<ThreadPools>();
 
     type Audit = ();
 
@@ -244,6 +246,14 @@ impl Blocking for Bulkhead {
     }
 }
 
+impl Shown for Bulkhead {
+    const LETTERS: &'static [&'static str] = &["P", "I", "N"];
+
+    fn shown(&self) -> (u16, u16) {
+        (1, self.users)
+    }
+}
+
 impl Bulkhead {
     /// The threads for each dependency.
     fn threads(&self) -> [u16; 3] {
@@ -277,7 +287,7 @@ fn compartments_kept(
     let mut crowded = busy.filter(|(_, busy, threads)| *busy > usize::from(*threads));
     cluster.violation_if(crowded.next(), |(dependency, busy, threads)| {
         let [shop, dependency] = [id, NodeId(dependency)].map(|id| cluster.name(id));
-        format!("{busy} threads of {shop} are busy with {dependency}, which has {threads}")
+        format!("{busy} threads of {shop} are busy with {dependency}, whose share is {threads}")
     })
 }
 
@@ -288,13 +298,13 @@ fn queue_bounded(it: &Bulkhead, (): &mut (), cluster: &Cluster<Bulkhead>, id: No
         .max()
         .filter(|it_waits| *it_waits > usize::from(it.room()));
     cluster.violation_if(longest, |waiting| {
-        format!("{waiting} requests wait at {}, where {} have a place", cluster.name(id), it.room())
+        format!("{waiting} requests are queued at {}; the limit is {}", cluster.name(id), it.room())
     })
 }
 
 fn nothing_in_vain(_: &Bulkhead, (): &mut (), cluster: &Cluster<Bulkhead>, id: NodeId) -> Verdict {
     let vain = shop(cluster, id).filter(|shop| shop.trail.0.in_vain);
     cluster.violation_if(vain, |_| {
-        format!("a thread of {} begins a request that has timed out", cluster.name(id))
+        format!("a thread of {} starts on a request that has timed out", cluster.name(id))
     })
 }

@@ -20,6 +20,7 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 
+use crate::common::blocking::figure::{Shown, ThreadPools};
 use crate::common::blocking::liveness::{
     busy_threads, can_serve, has_workload, next_responses, response_awaited, served, served_within,
     timers_work, users_connected,
@@ -36,53 +37,53 @@ params! {
     pub struct CascadingFailure {
         /// How many users there are. The first reads pages, the second buys, and so on.
         users: u16 = 4, "Users", in 1..=1_000;
-        /// How often each user makes a request; with 0ms, only on request.
-        every: Duration = ms(100), "A request every", in Duration::ZERO..=secs(60);
-        /// How long a user waits for the answer.
-        patience: Duration = secs(2), "Patience", in ms(1)..=secs(60);
-        /// How many threads the stock has. The orders have twice as many, and the shop four times as many.
+        /// How often each user sends a request; 0ms turns automatic requests off.
+        every: Duration = ms(100), "Request interval", in Duration::ZERO..=secs(60);
+        /// How long a user waits for a response.
+        patience: Duration = secs(2), "User timeout", in ms(1)..=secs(60);
+        /// How many threads the stock service has. The orders service has twice as many, and the shop four times.
         threads: u16 = 3, "Threads", in 1..=100;
-        /// How many more requests can wait for the threads.
-        queue: u16 = 8, "Queue", in 0..=1_000;
-        /// How many threads of the shop are for orders, with a bulkhead, rounded down. The others are for pages.
+        /// How many requests can wait for a thread of each pool.
+        queue: u16 = 8, "Queue size", in 0..=1_000;
+        /// The share of the shop's threads that the bulkhead gives to orders, rounded down. The rest serve pages.
         share: Ppm = percent(50), "Threads for orders";
         /// How long a service lets a request take.
         timeout: Duration = secs(1), "Timeout", in ms(1)..=secs(60);
-        /// How many failures in a row open a circuit.
+        /// How many consecutive failures open a circuit.
         failures: u16 = 5, "Failure threshold", in 1..=100;
-        /// How long a circuit stays open before it lets a probe pass.
+        /// How long a circuit stays open before it lets a probe through.
         reset: Duration = secs(2), "Reset timeout", in ms(1)..=secs(300);
-        /// How long a thread itself works on a request; drawn from this range.
-        work: (Duration, Duration) = (ms(5), ms(20)), "Own work", in ms(1)..=secs(10);
-        /// How long it works while the service is slow.
-        slow: Duration = secs(60), "Own work when slow", in ms(1)..=secs(600);
+        /// How long a thread works on a request, not counting calls; drawn from this range.
+        work: (Duration, Duration) = (ms(5), ms(20)), "Service time", in ms(1)..=secs(10);
+        /// How long a thread works on a request while its service hangs.
+        slow: Duration = secs(60), "Service time when slow", in ms(1)..=secs(600);
     }
     safeguards {
-        /// Threads wait as long as it takes, and no circuit opens, because nothing fails.
+        /// Threads wait indefinitely, and no circuit opens, because no call ever fails.
         timeouts = "timeouts", "Timeouts", breaks "threads-come-back";
-        /// Every order waits for a service that is known not to answer.
+        /// Every order waits for a service that is known to be unresponsive.
         breaker = "breaker", "Circuit breakers", breaks "left-alone";
-        /// Until the circuit opens, orders take all threads of the shop, and pages are refused.
+        /// Until the circuit opens, orders take every thread of the shop, and pages are rejected.
         bulkhead = "bulkhead", "Bulkhead", breaks "pages-served";
     }
 }
 
 roles! {
-    SHOP = Role { name: "shop", prefix: "a", tier: 1, room: Room { columns: 5, rows: 3 }, ..SERVICE };
+    SHOP = Role { name: "shop", prefix: "a", tier: 1, ..SERVICE };
     ORDERS = Role { name: "orders", prefix: "b", tier: 2, ..SERVICE };
     STOCK = Role { name: "stock", prefix: "c", tier: 3, ..SERVICE };
     USER = Role { name: "user", prefix: "u", diagram: Outcome::DIAGRAM, ..Role::CLIENT };
 }
 
-const SERVICE: Role = Role { room: Room::row(5), diagram: Threads::DIAGRAM, ..Role::NODE };
+const SERVICE: Role = Role { diagram: Threads::DIAGRAM, ..Role::NODE };
 
 inputs! {
     pub enum Input {
-        /// Asks for what this user wants.
+        /// Requests a page as a reader, or places an order as a buyer.
         Request = "request", for USER;
-        /// Lets the service work slowly, also on what it has begun.
+        /// Makes the service hang, including the requests in progress.
         Slow = "slow", for ORDERS, STOCK;
-        /// Lets the service take its usual time again.
+        /// Restores the service's usual latency.
         Recover = "recover", for ORDERS, STOCK;
     }
 }
@@ -91,9 +92,10 @@ const INFO: Info = Info {
     id: "cascading-failure",
     name: "Cascading failure",
     family: "Fault tolerance",
-    summary: "A service hangs and takes the services before it down, unless timeouts, breakers and bulkheads stop it.",
-    question: "How does one slow service stop all others?",
-    terms: "thread pool exhaustion, domino effect, timeout, circuit breaker, bulkhead, outage, blocked threads, overload",
+    summary: "A service hangs and takes its callers down with it, unless timeouts, circuit breakers and bulkheads stop the cascade.",
+    question: "How does one slow service take down the rest?",
+    terms: "thread pool exhaustion, domino effect, timeout, circuit breaker, bulkhead, outage, blocked threads, overload, \
+            slow dependency, everything is down, blast radius, backpressure, graceful degradation",
     doc: pattern::doc!("doc.md"),
     trial: "\
 pattern cascading-failure every=200ms patience=1s threads=1 queue=2 timeout=800ms failures=3 reset=300ms work=5..10ms slow=2s",
@@ -108,7 +110,7 @@ at 1s input u1 request",
     metrics: Metric::ALL,
     telling: StoryPanel::Chart(0),
     charts: charts! {
-        /// How the failure goes from one service to the next.
+        /// How the failure spreads from one service to the next.
         "Busy threads": Lines, every ms(100) => {
             "shop", Leading, level Metric::Busy0;
             "orders", Trying, level Metric::Busy1;
@@ -119,7 +121,7 @@ at 1s input u1 request",
             "pages", Good, count Metric::Served0;
             "orders", Leading, count Metric::Served1;
             "errors", Bad, count Metric::Failed;
-            "no answer", Quiet, count Metric::Lost;
+            "no response", Quiet, count Metric::Lost;
         }
     },
     arrangement: Arrangement::Tiers,
@@ -133,7 +135,7 @@ properties! {
     /// Bulkhead: no page is rejected while orders occupy threads that are meant for pages
     "pages-served" from "Nygard 2018, chapter 5: Bulkheads": always(pages_served)
         .only_if(WITH_BUYERS, |it| it.users > 1)
-        .subject("no page has come while orders occupied all their threads", |it, _, cluster, id| {
+        .subject("no page request has arrived while orders occupied all their threads", |it, _, cluster, id| {
             let is_contended = |shop: &Service| shop.busy_with(ORDER) >= it.order_threads().into() && shop.busy_with(PAGE) > 0;
             Service::of(cluster, id).is_some_and(is_contended)
         });
@@ -166,6 +168,7 @@ impl Pattern for CascadingFailure {
     const PROPERTIES: &'static [Property<CascadingFailure>] = PROPERTIES;
     const SCOPES: &'static [Scope<CascadingFailure>] = CascadingFailure::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<CascadingFailure>> = Illustration::by::<ThreadPools>();
 
     type Audit = Audit;
 
@@ -235,6 +238,14 @@ impl Blocking for CascadingFailure {
             breaker: next.map(|_| (config, self.breaker)),
             gauge: service.index(),
         }
+    }
+}
+
+impl Shown for CascadingFailure {
+    const LETTERS: &'static [&'static str] = &["P", "O"];
+
+    fn shown(&self) -> (u16, u16) {
+        (3, self.users)
     }
 }
 

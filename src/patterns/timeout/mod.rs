@@ -17,6 +17,7 @@
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
+mod figure;
 
 use crate::common::blocking::liveness::{
     busy_threads, can_serve, has_workload, next_responses, response_awaited, served, served_within,
@@ -34,29 +35,29 @@ params! {
     pub struct Timeout {
         /// How many users make requests.
         users: u16 = 4, "Users", in 1..=1_000;
-        /// How often each user makes a request; with 0ms, only on request.
-        every: Duration = ms(400), "A request every", in Duration::ZERO..=secs(60);
-        /// How long a user waits for the answer. This is the deadline.
-        patience: Duration = secs(1), "Patience", in ms(1)..=secs(60);
+        /// How often each user sends a request; 0ms turns automatic requests off.
+        every: Duration = ms(400), "Request interval", in Duration::ZERO..=secs(60);
+        /// How long a user waits for a response, which sets the deadline.
+        patience: Duration = secs(1), "User timeout", in ms(1)..=secs(60);
         /// How many services there are in the chain.
         services: u16 = 4, "Services", in 2..=4;
         /// How long each service lets a request take if it does not know the deadline.
-        timeout: Duration = secs(1), "Timeout of a service", in ms(1)..=secs(60);
-        /// How many requests a service works on, or waits for, at a time.
+        timeout: Duration = secs(1), "Service timeout", in ms(1)..=secs(60);
+        /// How many requests a service can have in progress, including those that wait for the next service.
         threads: u16 = 12, "Threads", in 1..=200;
-        /// How many more requests can wait at a service.
-        queue: u16 = 20, "Queue", in 0..=1_000;
-        /// How long a thread itself works on a request; drawn from this range.
-        work: (Duration, Duration) = (ms(10), ms(30)), "Own work", in ms(1)..=secs(10);
-        /// How long it works while the service is slow.
-        slow: Duration = secs(60), "Own work when slow", in ms(1)..=secs(600);
+        /// How many requests can wait for a thread at each service.
+        queue: u16 = 20, "Queue size", in 0..=1_000;
+        /// How long a thread works on a request, not counting calls; drawn from this range.
+        work: (Duration, Duration) = (ms(10), ms(30)), "Service time", in ms(1)..=secs(10);
+        /// How long a thread works on a request while its service hangs.
+        slow: Duration = secs(60), "Service time when slow", in ms(1)..=secs(600);
     }
     safeguards {
-        /// A thread waits as long as it takes. If an answer is lost, that is for ever, and each service before it
-        /// loses a thread too.
+        /// A thread waits indefinitely. If a response is lost, it is blocked forever, and so is a thread in each
+        /// of its callers.
         timeouts = "timeouts", "Timeouts", breaks "threads-come-back";
-        /// Each service has a timeout of its own, and begins with requests of users who have given up.
-        deadlines = "deadlines", "Deadlines are passed on", breaks "nothing-too-late";
+        /// Each service knows only its own timeout, and starts on requests whose users have given up.
+        deadlines = "deadlines", "Deadline propagation", breaks "nothing-too-late";
     }
 }
 
@@ -68,15 +69,15 @@ roles! {
     USER = Role { name: "user", prefix: "u", diagram: Outcome::DIAGRAM, ..Role::CLIENT };
 }
 
-const SERVICE: Role = Role { room: Room::row(5), diagram: Threads::DIAGRAM, ..Role::NODE };
+const SERVICE: Role = Role { diagram: Threads::DIAGRAM, ..Role::NODE };
 
 inputs! {
     pub enum Input {
-        /// Asks for something that takes all services.
+        /// Sends a request through the whole chain of services.
         Request = "request", for USER;
-        /// Lets the service work slowly, also on what it has begun.
+        /// Makes the service hang, including the requests in progress.
         Slow = "slow", for GATEWAY, ORDERS, PAYMENTS, BANK;
-        /// Lets the service take its usual time again.
+        /// Restores the service's usual latency.
         Recover = "recover", for GATEWAY, ORDERS, PAYMENTS, BANK;
     }
 }
@@ -85,9 +86,10 @@ const INFO: Info = Info {
     id: "timeout",
     name: "Timeouts and deadlines",
     family: "Fault tolerance",
-    summary: "Each service of a chain stops when the user has stopped waiting, because requests say how much time is left.",
+    summary: "Each request carries its deadline, so every service in a chain stops when the user stops waiting.",
     question: "Who still works for a user who left?",
-    terms: "deadline propagation, cancellation, gRPC, context, hung request, blocked threads, call chain, latency budget",
+    terms: "deadline propagation, cancellation, gRPC, context, hung request, blocked threads, call chain, latency budget, \
+            deadline exceeded, 504, request hangs, waits forever, wasted work",
     doc: pattern::doc!("doc.md"),
     trial: "\
 pattern timeout users=3 every=200ms patience=400ms threads=6 queue=5 work=5..10ms slow=1s",
@@ -101,18 +103,18 @@ at 1s input u0 request",
     metrics: Metric::ALL,
     telling: StoryPanel::Chart(0),
     charts: charts! {
-        /// Whose threads wait for the slow service, and whether they come back.
+        /// Whose threads wait for the slow service, and whether they are released.
         "Busy threads": Lines, every ms(100) => {
             "gateway", Leading, level Metric::Busy0;
             "orders", Good, level Metric::Busy1;
             "payments", Trying, level Metric::Busy2;
             "bank", Bad, level Metric::Busy3;
         }
-        /// What users get, and how many leave without an answer.
+        /// What users get, and how many leave without a response.
         "Requests per 500 ms": Bars, every ms(500) => {
             "served", Good, count Metric::Served0;
             "errors", Bad, count Metric::Failed;
-            "no answer", Quiet, count Metric::Lost;
+            "no response", Quiet, count Metric::Lost;
         }
     },
     arrangement: Arrangement::Tiers,
@@ -123,7 +125,7 @@ at 1s input u0 request",
 properties! {
     const PROPERTIES: [Property<Timeout>];
 
-    /// Deadline propagation: no service begins a request after its deadline, not counting time in transit
+    /// Deadline propagation: no service starts on a request after its deadline, not counting time in transit
     "nothing-too-late" from "Beyer et al. 2016, chapter 22": always(nothing_too_late)
         .subject(NO_DEADLINE, has_timed_out);
 
@@ -140,7 +142,7 @@ properties! {
         .assumes(can_serve)
         .despite(users_connected);
 
-    /// No service begins a request after its user has timed out
+    /// No service starts on a request after its user has timed out
     "user-still-waits" from "gRPC documentation: Deadlines": always(user_still_waits)
         .subject(NO_DEADLINE, has_timed_out),
         limitation "a service knows at best how much time was left when the request was sent to it";
@@ -153,6 +155,7 @@ impl Pattern for Timeout {
     const PROPERTIES: &'static [Property<Timeout>] = PROPERTIES;
     const SCOPES: &'static [Scope<Timeout>] = Timeout::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Timeout>> = Illustration::by::<figure::Deadlines>();
 
     type Audit = ();
 
@@ -201,7 +204,7 @@ fn nothing_too_late(it: &Timeout, (): &mut (), cluster: &Cluster<Timeout>, id: N
     let begun = Service::of(cluster, id).and_then(|service| service.begun.0);
     cluster.violation_if(begun.filter(|request| request.spent > it.patience), |Origin { user, spent, .. }| {
         let ([name, user], patience) = ([id, user].map(|id| cluster.name(id)), it.patience);
-        format!("{name} begins a request that is at least {spent} old; {user} has given up after {patience}")
+        format!("{name} starts on a request that is at least {spent} old; {user} gave up after {patience}")
     })
 }
 
@@ -211,7 +214,7 @@ fn user_still_waits(_: &Timeout, (): &mut (), cluster: &Cluster<Timeout>, id: No
         begun.map(|request| (request.user, cluster.monotonic(request.user).since(request.due)));
     cluster.violation_if(late.filter(|(_, by)| *by > Duration::ZERO), |(user, by)| {
         format!(
-            "{} begins a request {by} after {} has timed out",
+            "{} starts on a request {by} after {} timed out",
             cluster.name(id),
             cluster.name(user)
         )

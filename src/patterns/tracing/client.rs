@@ -14,7 +14,7 @@ states! {
     }
     moves {
         Idle -> Waiting: "request";
-        Waiting -> Idle: "answer";
+        Waiting -> Idle: "response";
     }
 }
 
@@ -100,9 +100,9 @@ impl Client {
     /// Adds to what is shown of its disk.
     pub(super) fn view(&self, mut view: NodeView) -> NodeView {
         if let Some(took) = self.took {
-            let meaning = format_args!("the last answer took {took}");
+            let meaning = format_args!("the last request took {took}");
             view.badge(format_args!("{}ms", took.0 / 1_000), meaning);
-            view.field("last answer took", took);
+            view.field("last latency", took);
         }
         view
     }

@@ -23,6 +23,7 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 pub mod client;
+mod figure;
 pub mod properties;
 pub mod service;
 
@@ -42,8 +43,8 @@ params! {
     pub struct Tracing {
         /// How many clients ask for profiles.
         clients: u16 = 1, "Clients", in 1..=4;
-        /// How often each client sends a request; with 0ms, only on request.
-        every: Duration = ms(300), "A request every", in Duration::ZERO..=secs(60);
+        /// How often each client sends a request; 0ms turns automatic requests off.
+        every: Duration = ms(300), "Request interval", in Duration::ZERO..=secs(60);
         /// How long the gateway works on a request itself.
         gateway: Duration = ms(5), "Gateway", in Duration::ZERO..=secs(10);
         /// How long the authentication service works on a call itself.
@@ -56,21 +57,21 @@ params! {
         cache: Duration = ms(1), "Cache", in Duration::ZERO..=secs(10);
         /// How long a query takes.
         database: Duration = ms(14), "Database", in Duration::ZERO..=secs(10);
-        /// How often the cache knows the answer, so that the database is not asked.
-        cache_hits: Ppm = percent(50), "Cache hits";
-        /// How long a caller waits for an answer before it gives up.
+        /// The share of lookups that the cache can answer, so that the database is not queried.
+        cache_hits: Ppm = percent(50), "Cache hit rate";
+        /// How long a caller waits for a response before it gives up.
         timeout: Duration = secs(1), "Call timeout", in ms(1)..=secs(60);
-        /// How many requests are traced.
-        sample: Ppm = percent(100), "Sampled";
+        /// The share of requests that are traced.
+        sample: Ppm = percent(100), "Sampling rate";
     }
     safeguards {
-        /// Without the context in its calls, each service begins a trace of its own, and nobody can
-        /// tell what belongs together.
+        /// Without the context in its calls, each service starts its own trace, and nobody can
+        /// tell which spans belong together.
         propagates = "propagation", "Context propagation", breaks "one-trace";
-        /// Where every service decides for itself, nearly every trace has holes.
-        samples_at_head = "head-sampling", "One decision to sample", breaks "whole-traces";
-        /// Without waiting for all calls, work goes on that the request's time does not tell.
-        awaits_calls = "await-calls", "Waiting for calls", breaks "nested";
+        /// Every service samples independently, so almost every trace has gaps.
+        samples_at_head = "head-sampling", "Head sampling", breaks "whole-traces";
+        /// A service responds before its last call has ended, so a child span outlives its parent.
+        awaits_calls = "await-calls", "Wait for all calls", breaks "nested";
     }
 }
 
@@ -118,7 +119,7 @@ messages! {
     /// A message. All carry the number that the caller has for the job.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
     pub enum Message as Kind {
-        /// A client or a service asks a service for something, with the context of its trace.
+        /// A client or a service calls a service, and passes on the trace context.
         Call {
             /// The caller's number.
             job: u32,
@@ -129,14 +130,14 @@ messages! {
             /// In which trace, if the caller says so.
             context: Option<TraceContext>,
         }, Square, Leading;
-        /// A service has done what it was asked for.
+        /// A service has completed the call.
         Response {
             /// The caller's number.
             job: u32,
             /// Whether the cache knew the answer; true for all others.
             hit: bool,
         }, HollowSquare, Good;
-        /// A service gives up, because a call that it made was not answered in time.
+        /// A service gives up, because one of its own calls has timed out.
         Failure {
             /// The caller's number.
             job: u32,
@@ -177,7 +178,7 @@ roles! {
 
 const fn service(name: &'static str, prefix: &'static str, tier: u8) -> Role {
     let diagram = service::State::DIAGRAM;
-    Role { name, prefix, tier, room: Room::row(5), diagram, ..Role::NODE }
+    Role { name, prefix, tier, diagram, ..Role::NODE }
 }
 
 const fn store(name: &'static str, prefix: &'static str) -> Role {
@@ -186,7 +187,7 @@ const fn store(name: &'static str, prefix: &'static str) -> Role {
 
 inputs! {
     pub enum Input {
-        /// Sends a request, unless one is on its way.
+        /// Sends a request, unless one is in flight.
         Get = "get", for CLIENT;
     }
 }
@@ -195,9 +196,10 @@ const INFO: Info = Info {
     id: "tracing",
     name: "Distributed tracing",
     family: "Scalability and discovery",
-    summary: "What one request does in six services, shown as a tree of spans, if each call contains the trace's context.",
+    summary: "Each call carries the trace context, so the work of one request in six services forms one tree of spans.",
     question: "Where did the time go?",
-    terms: "OpenTelemetry, Jaeger, Zipkin, span, trace id, observability, slow request, latency",
+    terms: "OpenTelemetry, Jaeger, Zipkin, span, trace id, observability, slow request, latency, \
+            traceparent, context propagation, sampling, waterfall, broken trace, clock skew, why is it slow",
     doc: pattern::doc!("doc.md"),
     trial: "pattern tracing clients=2 every=100ms sample=50%",
     workload: "every=0ms",
@@ -225,9 +227,9 @@ const INFO: Info = Info {
             "median", Leading, quantile Metric::ResponseTime, 500;
             "p99", Bad, quantile Metric::ResponseTime, 990;
         }
-        /// How many are answered, and how many fail, because a call ended without an answer.
+        /// How many requests succeed, and how many fail because a call timed out.
         "Requests per 500 ms": Bars, every ms(500) => {
-            "answered", Good, count Metric::Answered;
+            "succeeded", Good, count Metric::Answered;
             "failed", Bad, count Metric::Failed;
         }
     },
@@ -266,6 +268,7 @@ impl Pattern for Tracing {
     const PROPERTIES: &'static [Property<Tracing>] = properties::ALL;
     const SCOPES: &'static [Scope<Tracing>] = Tracing::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Tracing>> = Illustration::by::<figure::Traces>();
 
     type Node = Node;
     type Disk = Disk;

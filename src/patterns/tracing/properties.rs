@@ -11,7 +11,7 @@ use pattern::prelude::*;
 properties! {
     pub const ALL: [Property<Tracing>];
 
-    /// All spans of a request belong to one trace
+    /// Context propagation: all spans of a request belong to one trace
     "one-trace" from "Sigelman et al. 2010, 2.1; W3C Trace Context, 2.2": always(one_trace)
         .only_if(WITH_SAMPLES, has_samples)
         .subject(NO_CHILD, has_child);
@@ -28,7 +28,7 @@ properties! {
             cluster.received(Kind::Response) && service(cluster, id).is_some_and(|it| !it.ended.is_empty())
         });
 
-    /// A request is traced everywhere or nowhere
+    /// Head sampling: a request is traced everywhere or nowhere
     "whole-traces" from "W3C Trace Context, 3.2.2.5.1: Sampled flag": always(whole_traces)
         .subject("no request has passed the gateway", |_, _, cluster, id| callee(cluster, id).is_some());
 
@@ -36,7 +36,7 @@ properties! {
     "answered" from "Nygard 2018, Timeouts: every call ends": each(waiting, awaited, |_| PATIENCE + secs(1))
         .despite(|it, _, cluster| cluster.ids().rev().take(it.clients.into()).all(|id| cluster.is_healthy(id)));
 
-    /// By the machines' own clocks no child begins before its parent
+    /// No clock skew: by the machines' own clocks, no child span starts before its parent
     "clocks-agree" from "Sigelman et al. 2010, 2.1: clock skew":
         always(clocks_agree)
         .only_if(WITH_SAMPLES, has_samples)
@@ -122,7 +122,7 @@ fn nested(_: &Tracing, _: &mut Audit, cluster: &Cluster<Tracing>, id: NodeId) ->
     });
     cluster.violation_if(found, |(parent, child, at)| {
         let (child, parent, at) = (span(child), span(parent), cluster.name(at));
-        format!("span {parent} has ended, and its child, span {child} at {at}, goes on")
+        format!("span {parent} has ended, but its child, span {child} at {at}, is still open")
     })
 }
 
@@ -140,8 +140,8 @@ fn whole_traces(_: &Tracing, audit: &mut Audit, cluster: &Cluster<Tracing>, id: 
     cluster.violation_if(audit.known(id, job).filter(otherwise), |known| {
         let (work, name) = (job.work.name(), cluster.name(id));
         match known.sampled {
-            true => format!("the request is traced, and “{work}” at {name} is not"),
-            false => format!("the request is not traced, and “{work}” at {name} is"),
+            true => format!("the request is traced, but “{work}” at {name} is not"),
+            false => format!("the request is not traced, but “{work}” at {name} is"),
         }
     })
 }
@@ -154,7 +154,7 @@ fn clocks_agree(_: &Tracing, _: &mut Audit, cluster: &Cluster<Tracing>, id: Node
     let theirs = service_jobs(cluster, caller).find(|it| it.number == number && it.call.is_some());
     cluster.violation_if(theirs.map(|it| it.called).filter(|parent| *parent > began), |parent| {
         let (early, name, caller) = (parent.since(began), cluster.name(id), cluster.name(caller));
-        format!("{name} began {early} before {caller} called it, by their own clocks")
+        format!("{name} started {early} before {caller} called it, by their own clocks")
     })
 }
 

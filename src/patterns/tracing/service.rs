@@ -4,22 +4,19 @@ use super::{
     AUTH, CACHE, DATABASE, GATEWAY, Message, REDIS, Request, Timer, TraceContext, Tracing, USER,
     Work, baggage, span,
 };
-use crate::common::queue::Queue;
-use crate::common::unhashed::Unhashed;
 use kernel::ids::SpanId;
 use pattern::prelude::*;
-use pattern::widget::{Cell, QueueView};
 
 type Context<'a, 'w> = crate::common::context::Context<'a, 'w, Tracing>;
 
 states! {
     pub enum State {
         Idle: Quiet at (20, 50);
-        AtWork = "At work": Leading at (80, 50);
+        AtWork = "Working": Leading at (80, 50);
     }
     moves {
         Idle -> AtWork: "call";
-        AtWork -> Idle: "last answer";
+        AtWork -> Idle: "last response";
     }
 }
 
@@ -57,20 +54,9 @@ pub struct Service {
     pub(super) jobs: Vec<Job>,
     /// The spans that ended well in its last event.
     pub(super) ended: Vec<SpanId>,
-    /// Its part in the latest traces.
-    latest: Unhashed<Queue<Part>>,
 }
 
-/// What a service has recorded of a call.
-#[derive(Clone, Copy, Debug)]
-struct Part {
-    trace: u32,
-    is_recorded: bool,
-    /// Whether its caller has recorded the call in the same trace, or neither has.
-    fits: bool,
-}
-
-/// The number of traces that are shown.
+/// The number of jobs that are shown.
 const SHOWN: usize = 3;
 
 /// A call that a service is handling.
@@ -93,7 +79,7 @@ pub struct Job {
     /// When it made its last call, by this machine's clock.
     pub(super) called: Time,
     /// Whether it waits for a call.
-    waits: bool,
+    pub(super) waits: bool,
     /// Whether the last call was a miss of the cache.
     missed: bool,
     /// Whether it was answered already, so that the rest does not delay the caller.
@@ -102,7 +88,7 @@ pub struct Job {
 
 impl Service {
     pub(super) fn new(role: u8) -> Service {
-        Service { role, jobs: Vec::new(), ended: Vec::new(), latest: Unhashed::default() }
+        Service { role, jobs: Vec::new(), ended: Vec::new() }
     }
 
     /// A call or an answer arrives.
@@ -156,11 +142,6 @@ impl Service {
         let context = self.context(ctx, request, given);
         let TraceContext { trace, parent, sampled, .. } = context;
         let span = sampled.then(|| (ctx.cx.open(trace, parent, work.name()), ctx.cx.now()));
-        let fits = given.map_or(self.role == GATEWAY, |it| it.sampled == sampled);
-        if self.latest.0.len() == SHOWN {
-            self.latest.0.pop();
-        }
-        self.latest.0.push(Part { trace, is_recorded: sampled, fits });
         ctx.disk.requests += 1;
         let number = ctx.disk.requests;
         self.jobs.push(Job {
@@ -277,7 +258,7 @@ impl Service {
         }
     }
 
-    /// Shows the oldest jobs one by one, and what was recorded of the latest.
+    /// Shows the oldest jobs one by one.
     pub(super) fn view(&self) -> NodeView {
         let mut view = NodeView::default();
         for job in self.jobs.iter().take(SHOWN) {
@@ -286,24 +267,6 @@ impl Service {
             let carries = baggage(user);
             view.field(job.work.name(), format_args!("trace {trace:08x}, {span}, {carries}"));
         }
-        // Where there is little room, only the first ones are drawn.
-        let cells: Vec<Cell> = self.latest.0.iter().rev().map(cell).collect();
-        let length = cells.len() as u32;
-        view.widget(QueueView { name: "traces", cells, length, capacity: None });
         view
     }
-}
-
-/// A part by the end of its trace's id, so that the same trace reads the same everywhere. Where a trace
-/// breaks, it is marked.
-fn cell(part: &Part) -> Cell {
-    let Part { trace, is_recorded, fits } = *part;
-    let (is, tone) = match (is_recorded, fits) {
-        (true, true) => ("recorded", Tone::Good),
-        (false, true) => ("not recorded, like its caller's part", Tone::Quiet),
-        (true, false) => ("recorded, unlike its caller's part", Tone::Bad),
-        (false, false) => ("missing, unlike its caller's part", Tone::Bad),
-    };
-    let text = if is_recorded || fits { format!("{:04x}", trace as u16) } else { "gap".into() };
-    Cell::new(text, format_args!("trace {trace:08x}: {is}"), tone)
 }

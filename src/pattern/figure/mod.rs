@@ -10,11 +10,11 @@ pub mod chart;
 pub mod grid;
 mod illustrator;
 pub mod offsets;
-pub mod steps;
 pub mod pools;
+pub mod steps;
 pub mod timeline;
-pub mod waterfall;
 pub mod tree;
+pub mod waterfall;
 
 use kernel::host::Status;
 use kernel::ids::NodeId;

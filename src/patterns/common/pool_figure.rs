@@ -32,7 +32,15 @@ pub(crate) fn row<J>(node: NodeId, label: &str, pool: &Pool<J>, body: &dyn Fn(&J
 /// The row of a pool whose node is down.
 pub(crate) fn idle(node: NodeId, label: &str, size: u16) -> Row {
     let (workers, queue) = (vec![None; size.into()], Some((Vec::new(), 0)));
-    Row { node, label: label.into(), state: None, workers, queue, status: String::new(), notice: None }
+    Row {
+        node,
+        label: label.into(),
+        state: None,
+        workers,
+        queue,
+        status: String::new(),
+        notice: None,
+    }
 }
 
 /// A solid chip.
@@ -46,11 +54,17 @@ pub(crate) fn axis(now: Time) -> Duration {
 }
 
 /// Why a node does not respond to a caller, as the rest of a sentence about it.
-pub(crate) fn silence<P: Pattern>(cluster: &Cluster<P>, caller: NodeId, id: NodeId) -> Option<&'static str> {
+pub(crate) fn silence<P: Pattern>(
+    cluster: &Cluster<P>,
+    caller: NodeId,
+    id: NodeId,
+) -> Option<&'static str> {
     match cluster.node(id) {
         None => Some("is down"),
         Some(_) if cluster.is_paused(id) => Some("is paused"),
-        Some(_) => (cluster.is_cut(caller, id) || cluster.is_cut(id, caller)).then_some("is unreachable"),
+        Some(_) => {
+            (cluster.is_cut(caller, id) || cluster.is_cut(id, caller)).then_some("is unreachable")
+        }
     }
 }
 
@@ -60,10 +74,17 @@ pub(crate) fn outage<P: Pattern>(cluster: &Cluster<P>, id: NodeId, clients: u16)
     if let Some(why) = silence(cluster, id, id) {
         return Some(format!("{name} {why}, so no request gets a response"));
     }
-    let mut cut = cluster.ids().rev().take(clients.into()).filter(|it| silence(cluster, id, *it) == Some("is unreachable"));
+    let mut cut = cluster
+        .ids()
+        .rev()
+        .take(clients.into())
+        .filter(|it| silence(cluster, id, *it) == Some("is unreachable"));
     let first = cluster.name(cut.next()?);
     Some(match cut.count() {
         0 => format!("{first} is cut off from {name}, so its requests get no response"),
-        others => format!("{} clients are cut off from {name}, so their requests get no response", others + 1),
+        others => format!(
+            "{} clients are cut off from {name}, so their requests get no response",
+            others + 1
+        ),
     })
 }

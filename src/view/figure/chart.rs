@@ -92,7 +92,8 @@ pub(super) fn draw(
             if body.is_some() || peak == 0 {
                 top_label.clear();
             } else if chart.top_label.is_none() {
-                top_label = format!("peak {0} per {1}|peak {0}", spike.unwrap_or(peak), arrivals.width);
+                top_label =
+                    format!("peak {0} per {1}|peak {0}", spike.unwrap_or(peak), arrivals.width);
             }
             plane.arrivals(classes, arrivals, body, &mut elements);
         }
@@ -104,8 +105,11 @@ pub(super) fn draw(
         let y = plane.y(*value);
         let rule = line(&[point(area.left, y), point(area.right, y)], Colour::Ink, 1.0);
         elements.push(rule.dashed(Some(DASHES)).into());
-        let centres = |_| vec![point(lane.right, y - 7.5), point(lane.right, y + 7.5), point(0.0, y - 7.5)];
-        elements.extend(canvas.place((Font::SMALL, Colour::Ink), label, lane, &centres).map(Element::from));
+        let centres =
+            |_| vec![point(lane.right, y - 7.5), point(lane.right, y + 7.5), point(0.0, y - 7.5)];
+        elements.extend(
+            canvas.place((Font::SMALL, Colour::Ink), label, lane, &centres).map(Element::from),
+        );
     }
     if has_legend || area.height() >= 40.0 {
         let at = if is_arrivals { point(lane.right, top - 8.5) } else { point(0.0, top + 6.5) };

@@ -8,11 +8,11 @@ mod chart;
 pub mod defects;
 mod grid;
 mod offsets;
-mod steps;
 mod pools;
+mod steps;
 mod timeline;
-mod waterfall;
 mod tree;
+mod waterfall;
 
 use crate::drawing::{Colour, Element, Font, svg};
 use crate::geometry::{Point, Rect, point};

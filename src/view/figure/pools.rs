@@ -40,7 +40,8 @@ pub(super) fn draw(pools: &Pools, canvas: &mut Canvas) -> f64 {
             false => beside(row, state, names, area, canvas),
         };
         let bodies = cells(row, most, inner, &mut elements);
-        let remarks = [state.map(|it| &it.text), Some(&row.status), row.notice.as_ref().map(|it| &it.text)];
+        let remarks =
+            [state.map(|it| &it.text), Some(&row.status), row.notice.as_ref().map(|it| &it.text)];
         let mut words: Vec<String> = remarks.iter().flatten().map(|it| canvas.words(it)).collect();
         words.extend(census(row, &pools.classes, canvas));
         words.retain(|it| !it.is_empty());
@@ -81,7 +82,8 @@ fn chosen(rows: &[Row], most: usize) -> Vec<&Row> {
 fn census(row: &Row, classes: &[Chip], canvas: &Canvas) -> Vec<String> {
     let words = |(class, chip): (u8, &Chip)| {
         let count = row.workers.iter().flatten().filter(|it| it.class == class).count();
-        (count > 0 && !chip.text.is_empty()).then(|| format!("{}: {count}", canvas.words(&chip.text)))
+        (count > 0 && !chip.text.is_empty())
+            .then(|| format!("{}: {count}", canvas.words(&chip.text)))
     };
     (0..).zip(classes).filter_map(words).collect()
 }
@@ -113,7 +115,13 @@ fn stacked(row: &Row, state: Option<&Chip>, area: Rect, canvas: &Canvas) -> (Vec
     let gap = clamp(area.height() / 9.0, 4.0, 14.0);
     let bottom = area.bottom - if has_line { LINE + gap - 4.0 } else { gap };
     if let Some(notice) = row.notice.as_ref().filter(|_| has_line) {
-        elements.extend(remark(notice, font.size, point(area.right, bottom + 14.0), area.width(), canvas));
+        elements.extend(remark(
+            notice,
+            font.size,
+            point(area.right, bottom + 14.0),
+            area.width(),
+            canvas,
+        ));
     }
     (elements, Rect { top: area.top + LINE, bottom, ..area })
 }
@@ -126,13 +134,15 @@ fn beside(
     area: Rect,
     canvas: &Canvas,
 ) -> (Vec<Element>, Rect) {
-    let (names, room) = (names.max(if area.height() >= 28.0 { 58.0 } else { 0.0 }), area.width() * 0.27);
+    let (names, room) =
+        (names.max(if area.height() >= 28.0 { 58.0 } else { 0.0 }), area.width() * 0.27);
     let below = state.map(|it| (it.text.as_str(), colour(it.hue)));
     let mut elements = canvas.row_label(&row.label, below, Rect { right: names - 7.9, ..area });
     let status = Chip::new(row.status.as_str(), Hue::Quiet, Fill::Solid);
     let choices = [row.notice.as_ref(), state.filter(|_| elements.len() == 1), Some(&status)];
     let end = point(area.right, area.centre().y + 4.0);
-    elements.extend(choices.iter().flatten().find_map(|it| remark(it, 11.0, end, room - 4.0, canvas)));
+    elements
+        .extend(choices.iter().flatten().find_map(|it| remark(it, 11.0, end, room - 4.0, canvas)));
     let margin = area.height() / 10.0;
     let (top, bottom) = (area.top + margin, area.bottom - margin);
     (elements, Rect { left: names, top, right: area.right - room, bottom })
@@ -155,7 +165,12 @@ fn grid(count: usize, area: Rect) -> (f64, usize, usize) {
 
 /// Draws the queue and the idle workers. Returns the bodies, each with its centre, size and corner radius.
 /// `most` is the size of the largest pool, so that all cells are alike.
-fn cells(row: &Row, most: usize, area: Rect, elements: &mut Vec<Element>) -> Vec<(Body, Point, f64, f64)> {
+fn cells(
+    row: &Row,
+    most: usize,
+    area: Rect,
+    elements: &mut Vec<Element>,
+) -> Vec<(Body, Point, f64, f64)> {
     let share = if most <= 4 { 0.66 } else { 0.34 };
     let left = area.left + if row.queue.is_some() { area.width() * share } else { 0.0 };
     let (pitch, columns, lines) = grid(most, Rect { left, ..area });
@@ -178,7 +193,8 @@ fn cells(row: &Row, most: usize, area: Rect, elements: &mut Vec<Element>) -> Vec
     let corners = [(area.left, -half), (end, -half), (end, half), (area.left, half)];
     elements.push(line(&corners.map(|it| point(it.0, y + it.1)), Colour::Quiet, 1.0).into());
     elements.extend(arrow(point(end + 2.0, y), point(left - 1.0, y), Colour::Quiet, false));
-    let (pitch, length) = ((2.0 * half - 2.0).min(if area.width() > 320.0 { 17.0 } else { 11.0 }), *length as usize);
+    let (pitch, length) =
+        ((2.0 * half - 2.0).min(if area.width() > 320.0 { 17.0 } else { 11.0 }), *length as usize);
     let places = |room: f64| ((room - 3.0) / pitch) as usize;
     let mut shown = length.min(places(end - area.left));
     if shown < length {
@@ -197,7 +213,8 @@ fn cells(row: &Row, most: usize, area: Rect, elements: &mut Vec<Element>) -> Vec
 fn shape(body: Body, chip: &Chip, at: Point, size: f64, radius: f64) -> Vec<Element> {
     let area = Rect::around(at, size, size);
     let font = Font::plain(clamp(size * 0.5, 11.0, 15.0));
-    let letter = (size >= LETTERED && !body.letter.is_empty()).then(|| font.centre(body.letter, area, ink(chip)).into());
+    let letter = (size >= LETTERED && !body.letter.is_empty())
+        .then(|| font.centre(body.letter, area, ink(chip)).into());
     [paint(Path::rounded(area, radius), chip).into()].into_iter().chain(letter).collect()
 }
 
@@ -212,8 +229,14 @@ pub(super) fn footer(classes: &[Chip], omitted: usize, y: f64, canvas: &mut Canv
     let is_short = x + needed > canvas.width + 10.0;
     for chip in named {
         let last = chip.text.rsplit('|').next().filter(|_| is_short);
-        let Some(text) = canvas.fit(font, last.unwrap_or(&chip.text), canvas.width - x - 14.0) else { break };
-        elements.push(paint(Path::rounded(Rect::around(point(x + 5.5, y - 4.0), 10.0, 10.0), 2.0), chip).into());
+        let Some(text) = canvas.fit(font, last.unwrap_or(&chip.text), canvas.width - x - 14.0)
+        else {
+            break;
+        };
+        elements.push(
+            paint(Path::rounded(Rect::around(point(x + 5.5, y - 4.0), 10.0, 10.0), 2.0), chip)
+                .into(),
+        );
         elements.push(font.write(&text, point(x + 14.0, y), Colour::Quiet).into());
         x += font.width(&text) + 24.0;
     }

@@ -27,7 +27,8 @@ pub(super) fn draw(waterfall: &Waterfall, canvas: &mut Canvas) -> f64 {
     let inset = |span: &Span| f64::from(span.depth) * indent;
     let width = |span: &Span| inset(span) + canvas.column(canvas.font(), &[&span.label], 0.3);
     let left = shown.iter().map(width).fold(canvas.width * 0.2, f64::max) + 10.0;
-    let area = Rect { left, top, right: canvas.width - 2.0, bottom: top + height * shown.len() as f64 };
+    let area =
+        Rect { left, top, right: canvas.width - 2.0, bottom: top + height * shown.len() as f64 };
     let scale = Scale { from: Time::ZERO, to: Time(length(waterfall).0), left, right: area.right };
     let x = |at: Time| scale.x(Time(at.since(*from).0));
     axis(&scale, area, spans.len() - shown.len(), canvas);
@@ -37,18 +38,35 @@ pub(super) fn draw(waterfall: &Waterfall, canvas: &mut Canvas) -> f64 {
         let heading = Rect { left: inset(span), right: left - 9.9, ..row };
         let trouble = canvas.trouble(span.node).map(|it| (it, Colour::Fault));
         let mut elements = canvas.row_label(&span.label, trouble, heading);
-        if let Some(parent) = shown[..index].iter().rposition(|it| it.depth < span.depth).filter(|_| span.depth > 0) {
+        if let Some(parent) =
+            shown[..index].iter().rposition(|it| it.depth < span.depth).filter(|_| span.depth > 0)
+        {
             let (stem, start) = (inset(&shown[parent]) + 2.0, top + (parent as f64 + 0.5) * height);
-            let branch = [point(stem, start + (height / 2.0).min(15.0)), point(stem, y), point(inset(span) - 2.0, y)];
+            let branch = [
+                point(stem, start + (height / 2.0).min(15.0)),
+                point(stem, y),
+                point(inset(span) - 2.0, y),
+            ];
             elements.push(line(&branch, Colour::Line, 1.2).into());
         }
         let half = clamp(height * 0.18, 5.5, 11.0);
-        let bar = |from, to| Rect { left: x(from), top: y - half, right: x(to).max(x(from) + 2.0), bottom: y + half };
+        let bar = |from, to| Rect {
+            left: x(from),
+            top: y - half,
+            right: x(to).max(x(from) + 2.0),
+            bottom: y + half,
+        };
         for &Part { from, to, hue, fill } in &span.parts {
-            elements.push(paint(Path::rounded(bar(from, to), 2.0), &Chip::new("", hue, fill)).into());
+            elements
+                .push(paint(Path::rounded(bar(from, to), 2.0), &Chip::new("", hue, fill)).into());
         }
-        let mut description = format!("{}: {}", canvas.words(&span.label), canvas.words(&span.note.text));
-        let (start, end) = span.parts.first().zip(span.parts.last()).map_or((*from, *from), |it| (it.0.from, it.1.to));
+        let mut description =
+            format!("{}: {}", canvas.words(&span.label), canvas.words(&span.note.text));
+        let (start, end) = span
+            .parts
+            .first()
+            .zip(span.parts.last())
+            .map_or((*from, *from), |it| (it.0.from, it.1.to));
         if !span.parts.is_empty() {
             let [start, end] = [start, end].map(|it| text::span(it.since(*from)));
             description += &format!(", from {start} to {end}");
@@ -59,8 +77,10 @@ pub(super) fn draw(waterfall: &Waterfall, canvas: &mut Canvas) -> f64 {
     if let Some((at, label)) = deadline {
         let rule = line(&[point(x(*at), top - 2.0), point(x(*at), area.bottom)], Colour::Ink, 1.4);
         let above = Rect { top: 0.0, bottom: top, ..area };
-        let text = canvas.place((Font::bold(11.0), Colour::Ink), label, above, &|_| vec![point(x(*at), 7.0)]);
-        let elements = [rule.dashed(Some(DASHES)).into()].into_iter().chain(text.map(Element::from));
+        let text = canvas
+            .place((Font::bold(11.0), Colour::Ink), label, above, &|_| vec![point(x(*at), 7.0)]);
+        let elements =
+            [rule.dashed(Some(DASHES)).into()].into_iter().chain(text.map(Element::from));
         let description = format!("{} after {}", canvas.words(label), text::span(at.since(*from)));
         canvas.add("deadline".into(), None, &description, elements.collect());
         // Notes cover the line, so it comes before the spans.
@@ -106,8 +126,10 @@ fn axis(scale: &Scale, area: Rect, omitted: usize, canvas: &mut Canvas) {
     for tick in scale.ticks(60.0) {
         let ends = [point(tick.x, area.top), point(tick.x, area.bottom + 3.0)];
         elements.push(line(&ends, Colour::Track, 1.0).into());
-        let label = if tick.at == Time::ZERO { "0".into() } else { text::span(Duration(tick.at.0)) };
-        let place = Rect::around(point(tick.x, area.bottom + 10.0), Font::SMALL.width(&label), 12.0);
+        let label =
+            if tick.at == Time::ZERO { "0".into() } else { text::span(Duration(tick.at.0)) };
+        let place =
+            Rect::around(point(tick.x, area.bottom + 10.0), Font::SMALL.width(&label), 12.0);
         if place.right <= canvas.width && place.width() < 58.0 {
             elements.push(Font::SMALL.centre(&label, place, Colour::Quiet).into());
         }

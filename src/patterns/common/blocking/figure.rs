@@ -41,15 +41,21 @@ impl<P: Shown> Illustrator<P> for ThreadPools {
                 let first = cluster.ids().next_back().map_or(0, |last| last.index() + 1 - users);
                 let index = step.node.index() - first;
                 self.counted.resize(users, (0, 0));
-                let before = std::mem::replace(&mut self.counted[index], (user.served, user.failed));
+                let before =
+                    std::mem::replace(&mut self.counted[index], (user.served, user.failed));
                 if user.served > before.0 || user.failed > before.1 {
-                    self.outcomes[index % P::WANTED.len()].count(cluster.now, user.failing.into(), BIN);
+                    self.outcomes[index % P::WANTED.len()].count(
+                        cluster.now,
+                        user.failing.into(),
+                        BIN,
+                    );
                 }
             }
             Some(Node::Service(service)) if step.node == FIRST => {
                 if let Some(wanted) = service.rejected.0 {
                     // A request is a victim if its own dependencies work.
-                    let is_victim = service.trail.0.crowded_out && culprit(it, cluster, FIRST, wanted).is_none();
+                    let is_victim = service.trail.0.crowded_out
+                        && culprit(it, cluster, FIRST, wanted).is_none();
                     self.rejections[usize::from(wanted)].count(cluster.now, is_victim.into(), BIN);
                 }
                 self.wasted = service.trail.0.in_vain.then_some(cluster.now).or(self.wasted);
@@ -76,16 +82,23 @@ impl ThreadPools {
         let mut classes = collect(P::WANTED.iter().zip(hues).map(|(name, hue)| solid(*name, hue)));
         classes.push(solid("blocked", Hue::Bad));
         let cancels = it.terms(FIRST, 0).cancels;
-        classes.push(Chip::new(if cancels { "" } else { "timed out" }, Hue::Violation, Fill::Dashed));
+        classes.push(Chip::new(
+            if cancels { "" } else { "timed out" },
+            Hue::Violation,
+            Fill::Dashed,
+        ));
         let mut rows = Vec::new();
         for id in (0..it.shown().0).map(NodeId) {
             let (declared, name) = (it.pools(id), cluster.name(id));
-            let is_blocked = collect(kinds::<P>().map(|wanted| culprit(it, cluster, id, wanted).is_some()));
+            let is_blocked =
+                collect(kinds::<P>().map(|wanted| culprit(it, cluster, id, wanted).is_some()));
             let body = |job: &Job| {
                 let (wanted, others) = (job.request.wanted, P::WANTED.len() as u8);
                 let class = match job.answered {
                     true => others + ABANDONED,
-                    false if is_blocked[usize::from(wanted)] || is_stuck(it, cluster, id, job) => others + BLOCKED,
+                    false if is_blocked[usize::from(wanted)] || is_stuck(it, cluster, id, job) => {
+                        others + BLOCKED
+                    }
                     false => wanted,
                 };
                 Body { key: job.id.into(), class, letter: P::LETTERS[usize::from(wanted)] }
@@ -98,11 +111,14 @@ impl ThreadPools {
                     (_, 1) => name.into(),
                     _ => format!("{name}: {pool}|{pool}"),
                 };
-                rows.push(Service::of(cluster, id).map_or_else(|| idle(id, &label, size), |service| Row {
-                    state: state(it, cluster, (id, service), &wanted),
-                    notice: self.notice(it, cluster, (id, service), (index, &wanted)),
-                    ..row(id, &label, &service.pools[index], &body)
-                }));
+                rows.push(Service::of(cluster, id).map_or_else(
+                    || idle(id, &label, size),
+                    |service| Row {
+                        state: state(it, cluster, (id, service), &wanted),
+                        notice: self.notice(it, cluster, (id, service), (index, &wanted)),
+                        ..row(id, &label, &service.pools[index], &body)
+                    },
+                ));
             }
         }
         Content::Pools(Pools { rows, classes })
@@ -119,15 +135,22 @@ impl ThreadPools {
         let pool = &service.pools[index];
         let recent = |kind: &u8| self.rejections[usize::from(*kind)].since(cluster.now - RECENT);
         let own = if id == FIRST { wanted } else { &[] };
-        let abandoned = pool.busy().map(|it| it.1).chain(pool.waiting()).filter(|it| it.answered).count();
+        let abandoned =
+            pool.busy().map(|it| it.1).chain(pool.waiting()).filter(|it| it.answered).count();
         let stuck = pool.busy().filter(|busy| is_stuck(it, cluster, id, busy.1)).count();
         let text = if let Some(kind) = own.iter().find(|it| recent(it)[1] > 0) {
             let (count, name) = (recent(kind)[1], P::WANTED[usize::from(*kind)]);
             let plural = if count == 1 { "" } else { "s" };
-            format!("no thread left: {count} {name}{plural} rejected|{count} {name}{plural} rejected|{name}s fail|rejecting")
+            format!(
+                "no thread left: {count} {name}{plural} rejected|{count} {name}{plural} rejected|{name}s fail|rejecting"
+            )
         } else if abandoned > 0 {
             format!("{abandoned} timed out, not cancelled|{abandoned} timed out")
-        } else if self.wasted.is_some_and(|at| cluster.now < at + ms(500)) && own.iter().any(|it| self.outcomes[usize::from(*it)].since(cluster.now - RECENT)[1] > 0) {
+        } else if self.wasted.is_some_and(|at| cluster.now < at + ms(500))
+            && own
+                .iter()
+                .any(|it| self.outcomes[usize::from(*it)].since(cluster.now - RECENT)[1] > 0)
+        {
             "worked for users who had left|wasted work".into()
         } else if stuck > 0 {
             format!("{stuck} stuck, no timeout|{stuck} stuck")
@@ -144,7 +167,9 @@ impl ThreadPools {
     /// What matters most about the services now.
     pub(crate) fn sentence<P: Shown>(&self, it: &P, cluster: &Cluster<P>) -> String {
         let (name, outage) = (cluster.name(FIRST), outage(cluster, FIRST, it.shown().1));
-        let (Some(first), None) = (Service::of(cluster, FIRST), &outage) else { return outage.unwrap_or_default() };
+        let (Some(first), None) = (Service::of(cluster, FIRST), &outage) else {
+            return outage.unwrap_or_default();
+        };
         let threads: u16 = first.pools.iter().map(|it| it.size()).sum();
         let busy: usize = kinds::<P>().map(|it| first.busy_with(it)).sum();
         let fault = kinds::<P>().find_map(|kind| Some((kind, culprit(it, cluster, FIRST, kind)?)));
@@ -153,28 +178,45 @@ impl ThreadPools {
             let jobs = || first.pools.iter().flat_map(|it| it.busy()).map(|it| it.1);
             let stuck = jobs().filter(|job| is_stuck(it, cluster, FIRST, job)).count();
             return match busy == usize::from(threads) {
-                _ if stuck > 0 => format!("All services are up, but {name} has no timeout, and {stuck} of its threads still wait for a response"),
-                _ if jobs().any(|it| it.answered) => format!("All services are up, but {name} is busy with requests that have already timed out"),
+                _ if stuck > 0 => format!(
+                    "All services are up, but {name} has no timeout, and {stuck} of its threads still wait for a response"
+                ),
+                _ if jobs().any(|it| it.answered) => format!(
+                    "All services are up, but {name} is busy with requests that have already timed out"
+                ),
                 true => format!("All services are up, but {name} has no free thread"),
-                false if is_open => format!("All services are up, but {name} keeps its circuit open until the reset timeout"),
-                false => format!("All services respond, and {name} has {} of its {threads} threads free", usize::from(threads) - busy),
+                false if is_open => format!(
+                    "All services are up, but {name} keeps its circuit open until the reset timeout"
+                ),
+                false => format!(
+                    "All services respond, and {name} has {} of its {threads} threads free",
+                    usize::from(threads) - busy
+                ),
             };
         };
         let (cause, blocked) = (format!("{} {why}", cluster.name(id)), first.busy_with(kind));
         let is_obeyed = it.terms(FIRST, kind).breaker.is_some_and(|it| it.1);
         if is_open && is_obeyed {
-            format!("{cause}; {name} has opened its circuit, so new calls fail fast and hold no thread")
+            format!(
+                "{cause}; {name} has opened its circuit, so new calls fail fast and hold no thread"
+            )
         } else if busy == usize::from(threads) {
-            format!("{cause}, and {name} has no thread left: {blocked} of its {threads} are blocked")
+            format!(
+                "{cause}, and {name} has no thread left: {blocked} of its {threads} are blocked"
+            )
         } else {
-            format!("{cause}, and {name} has {blocked} of its {threads} threads blocked; the rest are still available")
+            format!(
+                "{cause}, and {name} has {blocked} of its {threads} threads blocked; the rest are still available"
+            )
         }
     }
 }
 
 /// Whether a thread waits without a timeout, although its user has given up.
 fn is_stuck<P: Blocking>(it: &P, cluster: &Cluster<P>, id: NodeId, job: &Job) -> bool {
-    job.waits && job.until.0 < cluster.monotonic(id) && it.terms(id, job.request.wanted).timeout.is_none()
+    job.waits
+        && job.until.0 < cluster.monotonic(id)
+        && it.terms(id, job.request.wanted).timeout.is_none()
 }
 
 fn kinds<P: Blocking>() -> impl Iterator<Item = u8> {
@@ -182,8 +224,15 @@ fn kinds<P: Blocking>() -> impl Iterator<Item = u8> {
 }
 
 /// The first service that holds up a kind of request, from this one on, and what is wrong with it.
-fn culprit<P: Blocking>(it: &P, cluster: &Cluster<P>, first: NodeId, wanted: u8) -> Option<(NodeId, &'static str)> {
-    let mut calls = std::iter::successors(Some((first, first)), |(_, id)| Some((*id, it.terms(*id, wanted).next?)));
+fn culprit<P: Blocking>(
+    it: &P,
+    cluster: &Cluster<P>,
+    first: NodeId,
+    wanted: u8,
+) -> Option<(NodeId, &'static str)> {
+    let mut calls = std::iter::successors(Some((first, first)), |(_, id)| {
+        Some((*id, it.terms(*id, wanted).next?))
+    });
     calls.find_map(|(caller, id)| {
         let hangs = Service::of(cluster, id).is_some_and(|it| it.slow).then_some("hangs");
         Some((id, silence(cluster, caller, id).or(hangs)?))
@@ -191,13 +240,22 @@ fn culprit<P: Blocking>(it: &P, cluster: &Cluster<P>, first: NodeId, wanted: u8)
 }
 
 /// The state of a pool, which serves these kinds of request: that of its service, its circuit or its dependency.
-fn state<P: Shown>(it: &P, cluster: &Cluster<P>, (id, service): (NodeId, &Service), wanted: &[u8]) -> Option<Chip> {
+fn state<P: Shown>(
+    it: &P,
+    cluster: &Cluster<P>,
+    (id, service): (NodeId, &Service),
+    wanted: &[u8],
+) -> Option<Chip> {
     let breaker = wanted.iter().find_map(|kind| it.terms(id, *kind).breaker);
     match (breaker, service.breaker.as_ref().map(|it| it.last_state())) {
         _ if service.slow => Some(solid("hangs", Hue::Bad)),
         (Some((_, true)), Some(Circuit::Open)) => Some(solid("circuit open|open", Hue::Trying)),
-        (Some((_, true)), Some(Circuit::HalfOpen)) => Some(solid("circuit half-open|half-open", Hue::Trying)),
-        (Some((_, false)), Some(Circuit::Open)) => Some(solid("no circuit breaker|no breaker", Hue::Bad)),
+        (Some((_, true)), Some(Circuit::HalfOpen)) => {
+            Some(solid("circuit half-open|half-open", Hue::Trying))
+        }
+        (Some((_, false)), Some(Circuit::Open)) => {
+            Some(solid("no circuit breaker|no breaker", Hue::Bad))
+        }
         _ if it.shown().0 > 1 => None,
         _ => {
             let (id, why) = wanted.iter().find_map(|kind| culprit(it, cluster, id, *kind))?;

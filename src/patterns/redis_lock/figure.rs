@@ -142,7 +142,10 @@ impl Locks {
     }
 
     fn sentence(&self, it: &RedisLock, cluster: &Cluster<RedisLock>) -> String {
-        let is_master = |id: &NodeId| matches!(cluster.node(*id), Some(Node::Server(it)) if it.state != server::State::Replica);
+        let is_master = |id: &NodeId| match cluster.node(*id) {
+            Some(Node::Server(it)) => it.state != server::State::Replica,
+            _ => false,
+        };
         let masters = collect(cluster.ids().filter(is_master));
         let master = masters.last().copied().unwrap_or(NodeId(0));
         let owner = lock(cluster, master).map(|it| it.holder.client);

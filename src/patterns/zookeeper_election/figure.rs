@@ -159,21 +159,19 @@ impl Election {
     fn sentence(&self, it: &ZookeeperElection, cluster: &Cluster<ZookeeperElection>) -> String {
         let (name, owner) = (|id| cluster.name(id), self.znodes.first().map(|it| it.1.client));
         let herd = self.gone(cluster).map(|it| self.herd(it.0)).find(|it| *it > 1);
-        match (self.tenures.zombie(owner), owner, herd) {
-            (Some(zombie), Some(owner), _) => {
-                format!("{} believes it is the leader, but {} has the lowest znode", name(zombie), name(owner))
+        if let Some(zombie) = self.tenures.zombie(owner) {
+            let truth = owner.map(|id| format!("{} has the lowest znode", name(id)));
+            let truth = truth.as_deref().unwrap_or("its znode is gone");
+            return format!("{} believes it is the leader, but {truth}", name(zombie));
+        }
+        match (quorum_trouble(cluster, it.servers, owner, "session"), herd, owner) {
+            (Some(trouble), ..) => trouble,
+            (_, Some(herd), _) => format!("Herd effect: one deleted znode woke {herd} candidates"),
+            (.., Some(owner)) if self.tenures.holders.is_empty() => {
+                format!("{} has the lowest znode, but is not acting as the leader", name(owner))
             }
-            (Some(zombie), None, _) => {
-                format!("{} still believes it is the leader, but its znode is gone", name(zombie))
-            }
-            (None, owner, herd) => quorum_trouble(cluster, it.servers, owner, "session").unwrap_or_else(|| match (owner, herd) {
-                (_, Some(herd)) => format!("Herd effect: one deleted znode woke {herd} candidates, and only one can lead"),
-                (Some(owner), _) if self.tenures.holders.is_empty() => {
-                    format!("{} has the lowest znode, but is not acting as the leader", name(owner))
-                }
-                (Some(owner), _) => format!("{} has the lowest znode and leads", name(owner)),
-                (None, _) => "There is no znode, and the first candidate to create one will lead".into(),
-            }),
+            (.., Some(owner)) => format!("{} has the lowest znode and leads", name(owner)),
+            (.., None) => "There is no znode, and the first to create one will lead".into(),
         }
     }
 }

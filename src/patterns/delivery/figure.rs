@@ -80,7 +80,7 @@ impl Illustrator<Delivery> for Partitions {
             let ignored = row.cells.last().filter(|it| it.chip.fill == Fill::Dashed);
             if let Some((_, cell)) = row.violation() {
                 sentence = Some(format!("{database} has applied {} more than once", cell.name()));
-                row.say("applied twice|twice", Hue::Violation);
+                row.say("applied twice|duplicate", Hue::Violation);
             } else if let Some(cell) = ignored {
                 let text = format!(
                     "{database} already has the offset of {}, and ignored the duplicate",

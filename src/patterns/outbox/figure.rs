@@ -40,7 +40,7 @@ impl Illustrator<Outbox> for Pipeline {
                 reader.effects.push(match is_applied {
                     false => cell(*change, "ignored", Hue::Good, Fill::Dashed),
                     true if has_recently(effects[..reader.known].iter().copied(), *change) => {
-                        wrong(*change, "again")
+                        wrong(*change, "applied again|again")
                     }
                     true => cell(*change, "applied", Hue::Good, Fill::Light),
                 });
@@ -55,7 +55,14 @@ impl Illustrator<Outbox> for Pipeline {
         let mut findings = Vec::new();
         let mut rows = vec![commits(it, all, &mut findings)];
         rows.extend(waiting(it, all));
-        rows.push(topic(it, all, &mut findings));
+        let mut topic = topic(it, all, &mut findings);
+        if let Some((_, lost)) = rows[0].violation().filter(|_| topic.violation().is_none()) {
+            topic.say("an event is missing|missing", Hue::Violation);
+            if topic.first + topic.cells.len() as u32 == topic.end {
+                topic.push(Cell::new(&lost.chip.text, "missing", Hue::Violation, Fill::Dashed));
+            }
+        }
+        rows.push(topic);
         let mut ignored = None;
         for (id, Reader { effects, .. }) in self.0.iter() {
             let (mut row, name) = (effects.clone(), all.name(*id));
@@ -73,7 +80,7 @@ impl Illustrator<Outbox> for Pipeline {
             rows.push(row);
         }
         let sentence = findings.into_iter().next().or_else(|| held_up(it, all)).or(ignored);
-        let content = Content::Offsets(Offsets { sample: "out of order", rows });
+        let content = Content::Offsets(Offsets { sample: "order 7 placed", rows });
         Figure::new("From commit to effect", content, sentence.unwrap_or_else(|| flowing(it, all)))
     }
 }
@@ -106,7 +113,7 @@ fn commits(it: &Outbox, all: &All, findings: &mut Vec<String>) -> Row {
             "“{}” is committed in {name}, but nothing will publish its event",
             cell.name()
         ));
-        row.say("event never published|event lost", Hue::Violation);
+        row.say("committed without an event|event lost", Hue::Violation);
     }
     row
 }
@@ -199,7 +206,7 @@ fn relay_obstacle(it: &Outbox, all: &All) -> Option<String> {
 fn held_up(it: &Outbox, all: &All) -> Option<String> {
     let mut consumers = (0..it.consumers).map(|index| it.consumer(index));
     let needs_broker = it.path() != Path::Outbox;
-    let peers = [it.database(), NodeId(0)].into_iter().chain(needs_broker.then(|| it.broker()));
+    let peers = [it.database()].into_iter().chain(needs_broker.then(|| it.broker()));
     let relay = relay_obstacle(it, all)
         .map(|it| format!("Events wait in the outbox while {it}; none is lost"));
     let commands = { peers }.find_map(|id| obstacle(all, it.service(), id));
@@ -240,7 +247,7 @@ fn has_recently(changes: impl DoubleEndedIterator<Item = Change>, change: Change
 }
 
 fn cell(change: Change, note: &str, hue: Hue, fill: Fill) -> Cell {
-    Cell::new(&format!("{change}|{}", change.short()), note, hue, fill)
+    Cell::new(&format!("order {change}|{change}|{}", change.short()), note, hue, fill)
 }
 
 fn wrong(change: Change, note: &str) -> Cell {

@@ -105,15 +105,14 @@ impl Past {
                 None if is_recovering(all, id) => pending("recovering|asking|?"),
                 None => pending("undecided|waiting|?"),
             };
-            let without =
-                self.without.iter().flatten().find(|it| it.0 == id).map(|(_, missing)| {
-                    format!(
-                        "timed out on\n{}|{} others",
-                        join(names(all, *missing), ", "),
-                        missing.len()
-                    )
-                });
-            steps.add(third, id, name, state, &without.unwrap_or_default());
+            let timed_out = self.without.iter().flatten().any(|it| it.0 == id);
+            steps.add(
+                third,
+                id,
+                name,
+                state,
+                if timed_out { "after a timeout|on timeout" } else { "" },
+            );
             steps.link(vote, second, is_committable);
             steps.link(second, third, decision.is_some());
         }

@@ -14,7 +14,7 @@ const ROW_MIN: f64 = 22.0;
 /// From this height on, the name and the status of a row are above its cells.
 const ROW_TALL: f64 = 66.0;
 /// The largest height of a row.
-const ROW_MAX: f64 = 118.0;
+const ROW_MAX: f64 = 130.0;
 /// The space between two cells.
 const GAP: f64 = 4.0;
 
@@ -40,10 +40,10 @@ pub(super) fn draw(offsets: &Offsets, canvas: &mut Canvas) -> f64 {
         let whole = Rect { left: 0.0, top, right, bottom: top + height };
         let parts = if height >= ROW_TALL {
             let (label, below) = (Rect { bottom: top + 18.0, ..whole }, top + 21.0);
-            let bottom = below + (height - 44.0).min(52.0);
+            let bottom = below + (height - 44.0).min(60.0);
             let cells = Rect { left: 1.0, top: below, right, bottom };
             let markers = Some(Rect { top: bottom, ..whole });
-            let middle = right * 0.42;
+            let middle = right * 0.48;
             let status = Rect { left: middle + 6.0, ..label };
             Parts { label: Rect { right: middle, ..label }, status, cells, markers }
         } else {
@@ -89,15 +89,16 @@ fn window(row: &Row, most: u32) -> Range<u32> {
 fn draw_heading(index: usize, row: &Row, parts: &Parts, canvas: &mut Canvas) {
     let is_tall = parts.markers.is_some();
     let font = if is_tall { canvas.font() } else { Font::SMALL };
+    let strong = Font { is_bold: is_tall, ..font };
     let (trouble, room) = (canvas.trouble(row.node), parts.label.width());
     let troubled = trouble.and_then(|trouble| {
         let forms: Vec<_> = row.label.split('|').map(|it| format!("{it}: {trouble}")).collect();
-        canvas.fit(font, &forms.join("|"), room)
+        canvas.fit(strong, &forms.join("|"), room)
     });
-    let label = troubled.unwrap_or_else(|| canvas.fit_or_cut(font, &row.label, room));
+    let label = troubled.unwrap_or_else(|| canvas.fit_or_cut(strong, &row.label, room));
     let baseline = |x: f64| point(x, parts.label.centre().y + 0.36 * font.size);
     let tone = trouble.map_or(Colour::Ink, |_| Colour::Fault);
-    let mut elements = vec![font.write(&label, baseline(0.0), tone).into()];
+    let mut elements = vec![strong.write(&label, baseline(0.0), tone).into()];
     let fonts = [Font { is_bold: row.status.hue == Hue::Violation, ..font }, Font::SMALL];
     let fit = |font| Some((font, canvas.fit(font, &row.status.text, parts.status.width())?));
     if let Some((font, text)) = fonts.into_iter().find_map(fit).filter(|it| !it.1.is_empty()) {
@@ -123,9 +124,15 @@ fn draw_cells(index: usize, row: &Row, sample: &str, parts: &Parts, canvas: &mut
     let x = |offset: u32| left + f64::from(offset - shown.start) * (width + GAP);
 
     let mut rest: Vec<Element> = Vec::new();
-    if row.end == 0 {
-        let slot = Path::rounded(Rect { right: left + width, ..area }, 4.0);
-        rest.push(slot.stroked(Colour::Line, 1.0).dashed(Some("2 3")).into());
+    if shown.end == row.end {
+        let free = (shown.end..shown.start + CELLS_MAX).map(|it| Rect {
+            left: x(it),
+            right: x(it) + width,
+            ..area
+        });
+        for slot in free.filter(|it| it.right <= area.right + 1.0) {
+            rest.push(Path::rounded(slot, 4.0).filled(Colour::Region).into());
+        }
     }
     for (hidden, left) in [(shown.start, area.left), (row.end - shown.end, x(shown.end))] {
         let place = Rect { left, right: left + counter - GAP, ..area };

@@ -218,8 +218,8 @@ impl<M: Clone> Topic<M> {
         let cell = |(tries, message): (u16, &M)| {
             let (short, full) = words(message);
             let (tone, how) = match tries {
-                0 => (Tone::Quiet, "waits".into()),
-                1 => (Tone::Leading, "is delivered".into()),
+                0 => (Tone::Quiet, "is waiting".into()),
+                1 => (Tone::Leading, "is in flight".into()),
                 more => (Tone::Bad, format!("was delivered {more} times")),
             };
             Cell::new(short, format_args!("{full} {how}"), tone)

@@ -15,7 +15,7 @@ states! {
         Waiting: Trying at (80, 50);
     }
     moves {
-        Idle -> Waiting: "request"; Waiting -> Idle: "answer";
+        Idle -> Waiting: "request"; Waiting -> Idle: "response";
     }
 }
 
@@ -156,7 +156,7 @@ impl Client {
     pub(super) fn show(&self, view: &mut NodeView) {
         if let Some((product, left, last)) = self.shown {
             view.badge(format_args!("{product}: {left}"), format_args!("sees {left} of {product}"));
-            view.field("sees", format_args!("{left} of {product}, after {last} events"));
+            view.field("sees", format_args!("{left} of {product}, as of event {last}"));
         }
         view.list("own command", self.own.map(|(_, position)| format!("event {position}")));
         view.field("requests waiting", self.requests.queue().len());

@@ -42,29 +42,28 @@ const BATCH: usize = 8;
 params! {
     /// The parameters.
     pub struct Cqrs {
-        /// How many clients there are.
+        /// Number of clients.
         clients: u16 = 2, "Clients", in 1..=20;
-        /// How many read models answer queries; with 0, the write model does.
+        /// Number of read models that serve queries; with 0, the write model serves them.
         read_models: u16 = 1, "Read models", in 0..=4;
-        /// How many of the clients’ requests are queries.
+        /// The share of requests that are queries.
         queries: Ppm = percent(80), "Queries";
-        /// How long a read model waits before it asks for new events again.
+        /// How often a read model polls for new events.
         lag: Duration = ms(200), "Projection lag", in ms(5)..=secs(60);
-        /// How long a server works on a request; a new random value each time.
+        /// The range from which the service time of each request is drawn.
         work: (Duration, Duration) = (ms(2), ms(8)), "Service time", in ms(1)..=secs(1);
-        /// How long a client waits for an answer before it asks again.
+        /// How long a client waits for a response before it retries.
         timeout: Duration = secs(1), "Request timeout", in ms(5)..=secs(60);
-        /// How often each client makes a request; with 0ms, only if it is told to.
+        /// How often each client makes a request automatically; 0ms turns this off.
         every: Duration = ms(400), "A request every", in Duration::ZERO..=secs(60);
     }
     safeguards {
-        /// The write model commits, and publishes the event afterwards: a crash between the two, or a lost
-        /// message, and read models never hear of it.
+        /// A dual write: the write model commits and then publishes. After a crash in between, or a lost message,
+        /// read models never receive the event.
         follow = "follow-log", "Read models follow the log", breaks "converges";
-        /// A read model stores its position in the log later than its rows, and counts events again after a
-        /// crash.
-        position = "position-with-rows", "Rows and position in one step", breaks "once";
-        /// Customers see half of the shop while the rows are being made.
+        /// A read model that stores its log position later than its rows applies events twice after a crash.
+        position = "position-with-rows", "Rows and position in one transaction", breaks "once";
+        /// Queries return incomplete data while a read model is being rebuilt.
         beside = "rebuild-beside", "Rebuild beside the old rows", breaks "forward";
     }
 }
@@ -77,9 +76,9 @@ messages! {
         Request(Request), Square, Trying;
         /// The command has become the event at this position of the log.
         Accepted(u32, u32), HollowSquare, Good;
-        /// There are not enough products.
+        /// The command is rejected: there is not enough stock.
         Refused(u32), BarredRing, Bad;
-        /// The answer to a query: a row, and the position of the last event in it.
+        /// The response to a query: a row, and the position of the last event that it includes.
         Row(u32, u32, Product), HollowSquare, Quiet;
         /// A read model asks for the events after a position.
         Follow(u32), Dot, Quiet;
@@ -103,7 +102,7 @@ pub struct Request {
 
 timers! {
     pub enum Timer {
-        /// A server has not answered.
+        /// A client has had no response.
         Request = "request timeout";
         /// The next request is due.
         Workload = "next request";
@@ -137,13 +136,13 @@ roles! {
 
 inputs! {
     pub enum Input {
-        /// Tells the write model that products have arrived.
+        /// Adds items of a product to the stock.
         Deliver(Key, Event) = "deliver 5 of a", for CLIENT;
-        /// Buys products, if there are enough.
+        /// Sells items of a product, if enough are in stock.
         Sell(Key, Event) = "sell 1 of a", for CLIENT;
-        /// Asks a read model how many of a product there are.
+        /// Queries a read model for the stock of a product.
         Show(Key) = "show a", for CLIENT;
-        /// Lets a read model make its rows anew from all events.
+        /// Makes a read model rebuild its rows from the whole log.
         Rebuild = "rebuild", for READER;
     }
 }
@@ -162,9 +161,9 @@ const INFO: Info = Info {
     id: "cqrs",
     name: "CQRS",
     family: "Distributed transactions",
-    summary: "Commands change one model, and queries are answered by others, which follow its events.",
+    summary: "Commands change a write model; queries are served by read models that follow its events with some lag.",
     question: "Why does the shop still show what I bought?",
-    terms: "command query responsibility segregation, read model, write model, projection, materialized view, denormalization, event-driven, stale read, replay",
+    terms: "command query responsibility segregation, read model, write model, projection, materialized view, denormalization, event-driven, stale read, replay, read your writes, projection lag, eventual consistency, rebuild, checkpoint, search index out of date",
     doc: pattern::doc!("doc.md"),
     trial: "pattern cqrs read_models=2 queries=50% every=100ms",
     workload: "every=0ms",
@@ -186,8 +185,8 @@ at 1s input c0 show a",
             "query, p99", Trying, quantile Metric::Query, 990;
             "command, median", Leading, quantile Metric::Command, 500;
         }
-        /// How old is an event when a read model shows it? Clients may see older rows until then.
-        "Age of projected events, in ms": Lines, every ms(500) => {
+        /// How old is an event when a read model applies it? Until then, queries return stale rows.
+        "Projection lag, in ms": Lines, every ms(500) => {
             "median", Quiet, quantile Metric::Lag, 500;
             "oldest", Bad, quantile Metric::Lag, 1_000;
         }
@@ -318,7 +317,7 @@ impl Pattern for Cqrs {
             }
             (Node::Reader(server), Input::Rebuild) => server.rebuild(ctx),
             (Node::Client(_) | Node::Writer(_) | Node::Reader(_), _) => {
-                ctx.cx.note("cannot do this");
+                ctx.cx.note("ignores the input: it is for another role");
             }
         }
     }

@@ -18,18 +18,18 @@ const NO_EVENT: &str = "no read model has an event";
 properties! {
     pub const ALL: [Property<Cqrs>];
 
-    /// A read model counts no event twice
+    /// Exactly once: a read model applies no event twice
     "once" from "Young 2010, Synchronization": always(once)
         .only_if(READ_MODELS, has_read_models)
         .subject(NO_EVENT, has_event);
 
-    /// The rows of a read model never get older
+    /// Monotonic reads: the rows of a read model never go back in time
     "forward" from "Fowler 2011": always(forward)
         .only_if(READ_MODELS, has_read_models)
         .subject(NO_EVENT, has_event)
         .after_crashes();
 
-    /// Every event eventually counts in the rows of every read model
+    /// Convergence: every read model eventually applies every event
     "converges" from "Young 2010, Synchronization": each(behind, awaited, within, backlog)
         .only_if(READ_MODELS, has_read_models);
 
@@ -38,16 +38,16 @@ properties! {
         .subject("no client has queried the product of its last command", |_, _, cluster, id| {
             client(cluster, id).is_some_and(Client::has_queried_own)
         }),
-        limitation "a read model follows the write model a moment later";
+        limitation "a read model lags behind the write model";
 
     /// Durability: an accepted command is in the log, exactly once
     "durable" from "Young 2010, Event Storage": always(durable)
         .subject("no command has been accepted", |_, audit, _, _| audit.accepted.is_some())
         .after_crashes();
 
-    /// A command is rejected exactly if it would sell more than there is
+    /// A sale is rejected if and only if it exceeds the stock
     "valid-decisions" from "Young 2010, Command Handlers": always(valid_decisions)
-        .subject("no command has got a response", |_, _, cluster, id| response(cluster, id).is_some());
+        .subject("no command has received a response", |_, _, cluster, id| response(cluster, id).is_some());
 
     /// Every request gets a response
     "progress" from "Young 2010": each(requests, awaited_response, request_time, queued_requests)
@@ -137,7 +137,7 @@ fn once(it: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict 
         let (own, right) = (rows.product(product), audit.row(product, rows.last));
         let [own, right] = [own, right].map(|it| format!("{} left and {} sold", it.left, it.sold));
         format!(
-            "{} has {own} of {product}, and the events up to {} give {right}",
+            "{} has {own} of {product}, but the events up to {} give {right}",
             cluster.name(id),
             rows.last
         )
@@ -148,13 +148,13 @@ fn forward(it: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdi
     let last = cluster.disk(id).rows.last;
     let before = (id > it.writer()).then(|| audit.shown.insert(id, last)).flatten();
     cluster.violation_if(before.filter(|before| *before > last), |before| {
-        format!("{} has shown {before} events, and now shows only {last}", cluster.name(id))
+        format!("{} went back from event {before} to event {last}", cluster.name(id))
     })
 }
 
 fn own_commands(_: &Cqrs, _: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdict {
     cluster.violation_if(client(cluster, id).and_then(Client::misses), |position| {
-        format!("{} does not see its own command, which is event {position}", cluster.name(id))
+        format!("{} does not see its own command, event {position}: a stale read", cluster.name(id))
     })
 }
 
@@ -177,7 +177,7 @@ fn durable(it: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdi
     }
     let [client, writer] = [client, it.writer()].map(|it| cluster.name(it));
     let reason = format!(
-        "a command of {client} was accepted as event {position}, and is not in the log of {writer}"
+        "a command of {client} was accepted as event {position}, but is not in the log of {writer}"
     );
     cluster.violation_since(reason, Some(record).filter(|it| *it != cluster.record))
 }
@@ -198,13 +198,14 @@ fn valid_decisions(_: &Cqrs, audit: &mut Audit, cluster: &Cluster, id: NodeId) -
     let least = later.fold(audit.row(product, sent.1).left, i64::min);
     let verb = match (event, position) {
         (_, Some(position)) if audit.row(product, position).left < 0 => {
-            "accepted, although there are not"
+            "accepted, although there is not"
         }
         (_, Some(_)) => return Ok(()),
         (Event::Sold(count), None) if least < count.into() => return Ok(()),
-        (_, None) => "rejected, although there are",
+        (_, None) => "rejected, although there is",
     };
-    cluster.violation(format!("“{event} of {product}” of {} is {verb} enough", cluster.name(id)))
+    cluster
+        .violation(format!("“{event} of {product}” of {} is {verb} enough stock", cluster.name(id)))
 }
 
 /// Events that read models lack, by their positions; 0 for one that was skipped.
@@ -223,7 +224,7 @@ fn awaited(_: &Cqrs, cluster: &Cluster, (reader, position): (NodeId, u32)) -> St
     let name = cluster.name(reader);
     match position {
         0 => format!("{name} has skipped an event before event {}", cluster.disk(reader).rows.last),
-        _ => format!("{name} lacks event {position}"),
+        _ => format!("{name} has not applied event {position}"),
     }
 }
 

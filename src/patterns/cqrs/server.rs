@@ -19,16 +19,16 @@ states! {
         Busy: Leading at (80, 50);
     }
     moves {
-        Idle -> Busy: "request"; Busy -> Idle: "nothing waits";
+        Idle -> Busy: "request"; Busy -> Idle: "queue empty";
     }
 }
 
 states! {
     /// What a read model is doing.
     pub enum Reading {
-        /// Counts new events, and answers queries.
+        /// Applies new events, and serves queries.
         Following: Good at (20, 50);
-        /// Also counts all events again, in new rows.
+        /// Also replays the whole log into new rows.
         Rebuilding: Trying at (80, 50);
     }
     moves {

@@ -17,8 +17,8 @@ states! {
     }
     moves {
         Idle -> Delivering: "message"; Delivering -> Idle: "acknowledged";
-        Delivering -> Redelivering: "timeout"; Redelivering -> Delivering: "others go on";
-        Redelivering -> Idle: "acknowledged"; Idle -> Redelivering: "asked again";
+        Delivering -> Redelivering: "timeout"; Redelivering -> Delivering: "next message";
+        Redelivering -> Idle: "acknowledged"; Idle -> Redelivering: "poll";
     }
 }
 
@@ -72,7 +72,7 @@ impl Broker {
         let most = ctx.rules.dead_letters.then_some(ctx.rules.attempts);
         if let Some(dead) = ctx.disk.topic.expire(of, most) {
             ctx.cx.measure(Metric::Dead, 1);
-            ctx.cx.note(format_args!("gives up {dead}: it is a dead letter"));
+            ctx.cx.note(format_args!("moves {dead} to the dead-letter queue"));
             count(ctx);
         }
         self.deliver(ctx);

@@ -51,33 +51,33 @@ params! {
     pub struct Delivery {
         /// How often a message takes effect: at most once, at least once, or effectively once.
         mode: Mode = Mode::EffectivelyOnce, "Guarantee";
-        /// How many groups of consumers there are; each group gets every message.
-        groups: u16 = 1, "Groups", in 1..=3;
-        /// How many consumers a group has.
-        consumers: u16 = 2, "Consumers of a group", in 1..=4;
-        /// How many partitions the topic has; a group processes one message of each at a time.
+        /// Number of consumer groups; each group receives every message.
+        groups: u16 = 1, "Consumer groups", in 1..=3;
+        /// Number of consumers in each group.
+        consumers: u16 = 2, "Consumers per group", in 1..=4;
+        /// Number of partitions; a group processes one message of each partition at a time.
         partitions: u16 = 2, "Partitions", in 1..=8;
         /// How long a consumer works on a message.
-        processing: Duration = ms(50), "Processing", in Duration::ZERO..=secs(60);
-        /// How long the broker waits for an acknowledgement before it delivers a message again.
+        processing: Duration = ms(50), "Processing time", in Duration::ZERO..=secs(60);
+        /// How long the broker waits for an acknowledgement before it redelivers a message.
         visibility: Duration = ms(500), "Visibility timeout", in ms(10)..=secs(600);
         /// How often a message is delivered before it becomes a dead letter.
-        attempts: u16 = 3, "Deliveries", in 1..=20;
-        /// How often consumers without work ask for messages.
-        poll: Duration = secs(1), "Consumers ask every", in ms(10)..=secs(60);
-        /// How long producer and consumers wait for an answer before they ask again.
-        timeout: Duration = ms(150), "Answer timeout", in ms(5)..=secs(60);
-        /// How often the producer publishes a message; with 0ms, only on request.
+        attempts: u16 = 3, "Maximum deliveries", in 1..=20;
+        /// How often idle consumers poll the broker.
+        poll: Duration = secs(1), "Poll interval", in ms(10)..=secs(60);
+        /// How long the producer and the consumers wait for a response before they retry.
+        timeout: Duration = ms(150), "Response timeout", in ms(5)..=secs(60);
+        /// How often the producer publishes a message automatically; 0ms turns this off.
         every: Duration = ms(500), "A message every", in Duration::ZERO..=secs(60);
     }
     safeguards {
-        /// A consumer that acknowledges first and crashes then takes the message with it.
+        /// A consumer that acknowledges first and then crashes loses the message.
         ack_after = "ack-after-processing", "Acknowledge after processing", breaks "effect-first";
-        /// The database cannot recognise a message that was delivered twice, and carries it out twice.
+        /// The database cannot recognise a redelivered message, and applies it twice.
         offsets = "dedup", "Offset in the same transaction", breaks "never-twice";
-        /// The broker takes a repeated message for a new one, and gives it another offset.
-        numbers = "idempotent-producer", "Producer’s numbers checked", breaks "never-twice";
-        /// A message that nobody can process is delivered for ever, and those behind it wait.
+        /// The broker mistakes a retried message for a new one, and stores it at a second offset.
+        numbers = "idempotent-producer", "Idempotent producer", breaks "never-twice";
+        /// A poison message is redelivered forever, and blocks the messages behind it.
         dead_letters = "dead-letters", "Dead-letter queue", breaks "never-lost";
     }
 }
@@ -102,21 +102,21 @@ messages! {
     /// What nodes send. The first number of a consumer's request is its own, and comes back with the answer.
     #[derive(Clone, Copy, Debug, Hash)]
     pub enum Message as Kind {
-        /// The producer has a message for the topic, and repeats it until it is stored.
+        /// The producer sends a message to the topic, and retries until it is stored.
         Publish(Item), Dart, Good;
         /// The broker has stored the message with this number.
         Published(u32), Ring, Good;
-        /// A consumer without work asks for the next message.
+        /// An idle consumer polls for the next message.
         Receive, Dot, Quiet;
-        /// The broker gives a message to a consumer, with its partition and its offset.
+        /// The broker delivers a message to a consumer, with its partition and offset.
         Deliver(Item, Subscription, u32), Dart, Leading;
-        /// A consumer tells the broker that the message at this offset need not be delivered again.
+        /// A consumer acknowledges the message at this offset, so that it is not redelivered.
         Ack(u32, Subscription, u32), Diamond, Good;
         /// This consumer was the first to acknowledge the message.
         Acked(u32), Ring, Leading;
         /// A consumer writes the effect of a message.
         Transaction(u32, Item, Subscription, u32), Wedge, Trying;
-        /// The database has the effect.
+        /// The database has committed the transaction.
         Committed(u32), Ring, Trying;
     }
 }
@@ -125,11 +125,11 @@ timers! {
     pub enum Timer {
         /// Nobody has acknowledged a message that was delivered.
         Visibility(Subscription) = "visibility timeout", ring;
-        /// A consumer has worked on a message for long enough.
+        /// A consumer finishes processing a message.
         Processing = "processing", ring;
-        /// The producer or a consumer lacks an answer.
+        /// The producer or a consumer has had no response.
         Answer = "answer timeout";
-        /// A consumer has had no work for a while.
+        /// An idle consumer's next poll is due.
         Poll = "next request";
         /// The producer's next message is due.
         Workload = "next message";
@@ -209,9 +209,9 @@ const INFO: Info = Info {
     id: "delivery",
     name: "Delivery guarantees",
     family: "Idempotency and delivery",
-    summary: "Whether a message takes effect at most once, at least once or effectively once depends on what is done first.",
+    summary: "When a consumer acknowledges decides whether a message takes effect at most once, at least once or effectively once.",
     question: "Can a message be delivered exactly once?",
-    terms: "exactly once, at least once, at most once, Kafka, SQS, RabbitMQ, queue, visibility timeout, dead-letter queue, DLQ, poison message, consumer group, offset",
+    terms: "exactly once, at least once, at most once, Kafka, SQS, RabbitMQ, queue, visibility timeout, dead-letter queue, DLQ, poison message, consumer group, offset, exactly-once semantics, redelivery, duplicate message, processed twice, lost message, consumer lag, committed offset, idempotent producer, idempotent consumer, acknowledgement",
     doc: pattern::doc!("doc.md"),
     trial: "pattern delivery visibility=300ms every=100ms",
     workload: "every=0ms",
@@ -222,17 +222,16 @@ const INFO: Info = Info {
     metrics: Metric::ALL,
     telling: StoryPanel::Chart(1),
     charts: charts! {
-        /// Do consumers keep up with the producer? A message that nobody can process holds up others.
-        "Messages that are not acknowledged": Lines, every ms(100) => {
-            "waiting", Trying, level Metric::Waiting;
+        /// Do consumers keep up with the producer? A poison message holds up those behind it.
+        "Consumer lag, in messages": Lines, every ms(100) => {
+            "unacknowledged", Trying, level Metric::Waiting;
         }
-        /// How much is done more than once, and what is given up? Each delivery after the first one
-        /// costs work.
+        /// How many messages are redelivered, ignored as duplicates or dead-lettered? Every redelivery costs work.
         "Messages per 100 ms": Lanes, every ms(100) => {
             "published", Quiet, count Metric::Published;
             "took effect", Good, count Metric::Effects;
-            "delivered again", Trying, count Metric::Again;
-            "recognised", Leading, count Metric::Recognised;
+            "redelivered", Trying, count Metric::Again;
+            "duplicates", Leading, count Metric::Recognised;
             "dead letters", Bad, count Metric::Dead;
         }
     },
@@ -377,7 +376,9 @@ impl Pattern for Delivery {
     }
 
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Delivery>) {
-        let Node::Producer(messages) = node else { return cx.note("only the producer publishes") };
+        let Node::Producer(messages) = node else {
+            return cx.note("ignores the input: it is for the producer");
+        };
         messages.push(*input == Input::Poison);
         publish_next(messages, &mut Context::new(self, disk, cx));
     }
@@ -471,7 +472,7 @@ fn write(ctx: &mut Context<Delivery>, from: NodeId, message: Message) -> Option<
         let next = ctx.disk.offsets.get_or_insert_with(of.partition, || 0);
         if offset < *next {
             ctx.cx.measure(Metric::Recognised, 1);
-            ctx.cx.note(format_args!("has {item} already"));
+            ctx.cx.note(format_args!("ignores a duplicate of {item}"));
             return None;
         }
         *next = offset + 1;

@@ -16,18 +16,18 @@ const NOT_AT_MOST_ONCE: &str = "only with mode=at-least-once or effectively-once
 properties! {
     pub const PROPERTIES: [Property<Delivery>];
 
-    /// No message takes effect twice
+    /// No duplicates: no message takes effect twice
     "never-twice" from "Apache Kafka: message delivery semantics": always(once)
         .only_if("only with mode=at-most-once or effectively-once", |it| it.mode != Mode::AtLeastOnce)
         .subject(NO_EFFECT, has_effect);
 
-    /// An acknowledged message has its effect in the database
+    /// No early acknowledgement: an acknowledged message has taken effect
     "effect-first" from "Apache Kafka: message delivery semantics": always(effect_first)
         .only_if(NOT_AT_MOST_ONCE, |it| it.mode != Mode::AtMostOnce)
         .subject("no message has been acknowledged", |_, _, all, _| all.received(Kind::Ack))
         .after_crashes();
 
-    /// Every message takes effect, or becomes a dead letter
+    /// No loss: every message takes effect or becomes a dead letter
     "never-lost" from "Apache Kafka: message delivery semantics":
         each(missing, awaited, within, backlog)
         .only_if(NOT_AT_MOST_ONCE, |it| it.mode != Mode::AtMostOnce)
@@ -43,7 +43,7 @@ properties! {
     "at-most-once-loses" from "Apache Kafka: message delivery semantics":
         each(missing, awaited, within, backlog)
         .only_if("only with mode=at-most-once", |it| it.mode == Mode::AtMostOnce),
-        limitation "a message is acknowledged before it is processed, and then never delivered again";
+        limitation "a message is acknowledged before it is processed, and is never redelivered";
 
     /// Durability: the broker keeps a confirmed message until every group has dealt with it
     "durable" from "Apache Kafka: message delivery semantics": always(durable)
@@ -170,7 +170,7 @@ fn effect_first(it: &Delivery, _: &mut Audit, all: &Cluster, id: NodeId) -> Verd
     });
     all.violation_if(early, |(item, group)| {
         let [broker, database] = [THE_BROKER, it.database(group)].map(|it| all.name(it));
-        format!("{item} is acknowledged at {broker}, and has no effect at {database}")
+        format!("{item} is acknowledged at {broker}, but has no effect at {database}")
     })
 }
 
@@ -190,7 +190,7 @@ fn durable(it: &Delivery, audit: &mut Audit, all: &Cluster, id: NodeId) -> Verdi
     };
     let Some(item) = lost else { return Ok(()) };
     let [producer, broker] = [THE_PRODUCER, THE_BROKER].map(|it| all.name(it));
-    let reason = format!("{item} was confirmed to {producer}, and {broker} has lost it");
+    let reason = format!("{item} was confirmed to {producer}, but {broker} has lost it");
     all.violation_since(reason, (id == THE_BROKER && item == last).then_some(record))
 }
 

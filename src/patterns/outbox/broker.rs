@@ -157,8 +157,8 @@ impl Topic {
         view.field("events", self.events.len());
         let progress = (0..).zip(&self.progress);
         let come = progress.map(|(consumer, it)| format!("consumer {consumer}: {}", it.offset));
-        view.field("acknowledged", join(come, ", "));
-        view.field("being delivered", join(self.progress.iter().map(|it| it.delivered), ", "));
+        view.field("committed offsets", join(come, ", "));
+        view.field("in flight", join(self.progress.iter().map(|it| it.delivered), ", "));
         if !self.half.is_empty() {
             let count = self.half.len();
             view.badge(format_args!("½ {count}"), format_args!("{count} half messages"));

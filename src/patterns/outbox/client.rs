@@ -15,7 +15,7 @@ states! {
     }
     moves {
         Idle -> Waiting: "command";
-        Waiting -> Idle: "answer";
+        Waiting -> Idle: "response";
     }
 }
 
@@ -105,7 +105,7 @@ impl Client {
             view.badge(change.short(), format_args!("waits for: {words}"));
             view.field("waits for", words);
         }
-        view.list("to do", self.requests.queue().iter().map(|change| change.command()));
+        view.list("queued", self.requests.queue().iter().map(|change| change.command()));
         if let Some(change) = self.confirmed {
             view.field("last confirmed", change);
         }

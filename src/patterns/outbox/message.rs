@@ -55,11 +55,11 @@ pub type Row = (u32, Event);
 kinds! {
     /// The kinds of message.
     pub enum Kind of Message {
-        /// A client asks for a change of an order, and again until it is answered.
+        /// A client requests a change to an order, and retries until it gets a response.
         Message::Command(_) => Command = "Command", Square, Quiet;
-        /// The service answers: the change is committed.
+        /// The service responds that the change is committed.
         Message::CommandResponse { accepted: true, .. } => Accepted = "Accepted", HollowSquare, Good;
-        /// The service answers: the order is not ready for this step.
+        /// The service rejects the command: the order is not ready for this step.
         Message::CommandResponse { accepted: false, .. } => Refused = "Refused", HollowSquare, Bad;
         /// The service commits a change of an order; with the outbox, its event in the same
         /// transaction.
@@ -70,7 +70,7 @@ kinds! {
         /// The database has rolled the transaction back.
         Message::TransactionResponse { outcome: Outcome::Refused, .. } =>
             RolledBack = "RolledBack", BarredRing, Bad;
-        /// The relay asks for rows of the outbox, or to be sent the log from a position on.
+        /// The relay polls the outbox, or subscribes to the log from a position.
         Message::Poll | Message::Follow { .. } => Poll = "Poll", Dot, Quiet;
         /// The database sends rows of the outbox, or records of its log.
         Message::OutboxRows(_) | Message::LogRecords { .. } => Rows = "OutboxRows", Dart, Quiet;
@@ -82,11 +82,11 @@ kinds! {
         Message::Publish(_) => Publish = "Publish", Dart, Good;
         /// The broker has appended the event to the topic.
         Message::PublishResponse(_) => Published = "Published", Ring, Good;
-        /// An event that the broker keeps back until it hears how the transaction ended.
+        /// An event that the broker hides until it learns the outcome of the transaction.
         Message::Half { .. } => Half = "HalfMessage", Dart, Trying;
         /// The broker has stored the half message: the transaction may begin.
         Message::HalfResponse(_) => HalfStored = "HalfStored", Ring, Trying;
-        /// The service tells the broker to show the half message, or to drop it.
+        /// The service tells the broker to deliver the half message, or to discard it.
         Message::EndTransaction { .. } => End = "EndTransaction", Diamond, Good;
         /// Check-back: the broker asks what became of a transaction, and the service asks the
         /// database.
@@ -94,7 +94,7 @@ kinds! {
             Check = "CheckTransaction", Wedge, Trying;
         /// The database says whether the transaction is committed; if not, it never will be.
         Message::TransactionStatus { .. } => Status = "TransactionStatus", BarredRing, Trying;
-        /// The broker delivers events to a consumer, and again until they are acknowledged.
+        /// The broker delivers events to a consumer, and redelivers them until they are acknowledged.
         Message::Deliver { .. } => Deliver = "Deliver", Dart, Leading;
         /// A consumer has processed all events before an offset.
         Message::Ack(_) => Ack = "Ack", Dot, Good;

@@ -57,46 +57,44 @@ const MAX_CONSUMERS: u64 = 3;
 params! {
     /// The parameters.
     pub struct Outbox {
-        /// How many clients send commands.
+        /// Number of clients that send commands.
         clients: u16 = 1, "Clients", in 1..=4;
-        /// How many consumers subscribe to the topic; each gets every event.
+        /// Number of consumers of the topic; each receives every event.
         consumers: u16 = 1, "Consumers", in 1..=MAX_CONSUMERS;
-        /// How events get to the broker: a relay polls the table, a relay tails the database's log
-        /// (change data capture), the broker keeps half messages until the transaction has ended, a queue
-        /// inside the database hands events to the relay, or a relay asks for rows above a number.
-        mode: Mode = Mode::Polling, "Events by";
+        /// How events reach the broker: a relay polls the outbox, a relay tails the database's log (change data
+        /// capture), the broker holds half messages until the transaction ends, a queue inside the database pushes
+        /// events to the relay, or a relay polls for rows above a sequence number.
+        mode: Mode = Mode::Polling, "Publishing";
         /// Without the outbox: what the service writes first, the database or the broker.
         dual_write: DualWrite = DualWrite::CommitFirst, "Dual write";
-        /// How often the relay asks for rows; one that tails the log only to be sure that it is still
-        /// connected.
+        /// How often the relay polls; with log tailing, it only checks that it is still connected.
         relay_interval: Duration = ms(200), "Relay interval", in ms(5)..=secs(10);
-        /// How long a consumer takes to process what it was delivered.
-        processing: Duration = ms(10), "Processing", in Duration::ZERO..=secs(10);
-        /// How long the broker waits for a consumer's acknowledgement before it delivers again.
-        redelivery: Duration = ms(250), "Redelivery after", in ms(5)..=secs(60);
-        /// How long the broker keeps a half message before it asks what became of its transaction.
+        /// How long a consumer takes to process a delivery.
+        processing: Duration = ms(10), "Processing time", in Duration::ZERO..=secs(10);
+        /// How long the broker waits for a consumer's acknowledgement before it redelivers.
+        redelivery: Duration = ms(250), "Redelivery timeout", in ms(5)..=secs(60);
+        /// How long the broker holds a half message before it asks for the outcome of its transaction.
         check_back: Duration = ms(500), "Check-back after", in ms(5)..=secs(60);
-        /// How often each client sends a command of its own; with 0ms, only those that it is given.
+        /// How often each client sends a command automatically; 0ms turns this off.
         request_every: Duration = ms(400), "A command every", in Duration::ZERO..=secs(60);
-        /// How long clients, service and relay wait for an answer before they ask again.
+        /// How long clients, the service and relays wait for a response before they retry.
         request_timeout: Duration = ms(150), "Request timeout", in ms(5)..=secs(60);
-        /// How long the transaction of an import takes, which other transactions overtake.
-        import: Duration = ms(500), "Import", in Duration::ZERO..=secs(60);
-        /// How many relays poll the table.
+        /// The duration of an import, a long transaction that others can overtake.
+        import: Duration = ms(500), "Import duration", in Duration::ZERO..=secs(60);
+        /// Number of relays that poll the outbox.
         relays: u16 = 1, "Relays", in 1..=3;
     }
     safeguards {
-        /// The service writes to the database and to the broker, one after the other: a crash between
-        /// the two leaves a change without its event, or an event without its change.
+        /// A dual write: the service writes to the database and to the broker separately. A crash in between leaves
+        /// a change without its event, or an event without its change.
         outbox = "outbox", "Event in the same transaction", breaks "committed-published";
-        /// What is published or delivered a second time takes effect a second time.
+        /// An event that is published or delivered twice takes effect twice.
         consumer_dedup = "consumer-dedup", "Consumers keep an inbox", breaks "effect-once";
-        /// A relay that publishes all rows at once lets them overtake each other: an order is paid
-        /// before it is placed.
+        /// A relay that publishes all rows in parallel can reorder them: an order is paid before it is placed.
         publish_in_order = "publish-in-order", "One event of an order at a time",
             breaks "aggregate-order";
-        /// A relay that asks for rows above a number skips one that got its number early and was committed late.
-        gap_check = "gap-check", "Open numbers are waited for", breaks "committed-published";
+        /// A relay that polls by sequence number skips a row that was numbered early but committed late.
+        gap_check = "gap-check", "The relay waits at sequence gaps", breaks "committed-published";
         /// A relay that skips the rows which another one has locked publishes a later event of the same order
         /// first.
         order_locks = "order-locks", "Relays lock whole orders", breaks "aggregate-order";
@@ -124,24 +122,23 @@ choices! {
 
 timers! {
     pub enum Timer {
-        /// A client's command was not answered.
+        /// A client has had no response to its command.
         Request = "request timeout";
-        /// A client's next command of its own is due.
+        /// A client's next automatic command is due.
         Workload = "next command";
-        /// The database has not answered the service.
+        /// The database has not responded to the service.
         Database = "database timeout";
-        /// The broker has not answered the service.
+        /// The broker has not responded to the service.
         Broker = "broker timeout";
-        /// The relay is to ask for rows again.
+        /// The relay's next poll is due.
         Poll = "relay interval", ring;
         /// The consumer of this number has not acknowledged what was delivered.
         Redelivery(u16) = "redelivery timeout";
-        /// Half messages have waited for long enough.
+        /// The broker asks for the outcome of its half messages.
         CheckBack = "check-back", ring;
         /// A consumer has processed what it was delivered.
         Processing = "processing", ring;
-        /// The row of this number was handed to the broker or is being deleted, and nobody has
-        /// answered the relay.
+        /// The relay has had no response to publishing or deleting the row with this number.
         Row(u32) = "row timeout";
         /// An import commits its transaction.
         Import = "import", ring;
@@ -207,11 +204,11 @@ inputs! {
     pub enum Input {
         /// Places an order.
         Place(Order) = "place 7", for CLIENT;
-        /// Pays for an order; refused before it is placed.
+        /// Pays for an order; rejected if it is not placed yet.
         Pay(Order) = "pay 7", for CLIENT;
-        /// Ships an order; refused before it is paid for.
+        /// Ships an order; rejected if it is not paid yet.
         Ship(Order) = "ship 7", for CLIENT;
-        /// Places an order in a transaction of its own, which takes long.
+        /// Places an order in a long transaction of its own.
         Import(Order) = "import 7", for DATABASE;
     }
 }
@@ -220,9 +217,9 @@ const INFO: Info = Info {
     id: "outbox",
     name: "Transactional outbox",
     family: "Distributed transactions",
-    summary: "A change and its event are committed together; the event is published at least once, and takes effect once.",
+    summary: "A change and its event are committed in one transaction; a relay publishes the event at least once, and it takes effect once.",
     question: "Can an order’s event get lost?",
-    terms: "dual write, Kafka, exactly once, at least once, change data capture, CDC, Debezium, message broker, inbox, duplicate",
+    terms: "dual write, Kafka, exactly once, at least once, change data capture, CDC, Debezium, message broker, inbox, duplicate, lost event, event never published, idempotent consumer, polling publisher, log tailing, transactional messaging, RocketMQ, SKIP LOCKED, events out of order",
     doc: pattern::doc!("doc.md"),
     trial: "pattern outbox clients=2 request_every=150ms",
     trials: &[
@@ -247,13 +244,13 @@ at 1s input c0 place 7",
             "in the outbox", Trying, level Metric::Rows;
             "in the topic", Leading, level Metric::Lag;
         }
-        /// Whether an event is published for every change, and how many come a second time.
-        "Committed, published and absorbed per 500 ms": Lanes, every ms(500) => {
+        /// Whether every change gets its event, and how many duplicates consumers ignore.
+        "Commits, events and duplicates per 500 ms": Lanes, every ms(500) => {
             "committed", Leading, count Metric::Committed;
             "published", Good, count Metric::Published;
-            "absorbed", Bad, count Metric::Absorbed;
+            "duplicates", Bad, count Metric::Absorbed;
         }
-        /// How stale what consumers know is; polling adds half an interval on average.
+        /// How stale the consumers' data is; polling adds half an interval on average.
         "Latency from commit to effect, in ms": Lines, every secs(1) => {
             "median", Good, quantile Metric::Delay, 500;
             "p99", Bad, quantile Metric::Delay, 990;
@@ -462,9 +459,9 @@ impl Pattern for Outbox {
         let (ctx, change) = (&mut Context::new(self, disk, cx), Change { order, step });
         match (node, input) {
             (Node::Database(database), Input::Import(_)) => database.import(ctx, change),
-            (_, Input::Import(_)) => ctx.cx.note("only the database has imports"),
+            (_, Input::Import(_)) => ctx.cx.note("ignores the input: it is for the database"),
             (Node::Client(client), _) => client.ask(ctx, change),
-            _ => ctx.cx.note("takes no commands by hand: give it to a client"),
+            _ => ctx.cx.note("ignores the input: it is for clients"),
         }
     }
 

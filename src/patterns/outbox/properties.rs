@@ -19,34 +19,34 @@ const ONE_EVENT: &str = "no order has more than one event in the topic";
 properties! {
     pub const ALL: [Property<Outbox>];
 
-    /// Nothing is published that is not committed
+    /// No phantom events: only committed changes are published
     "published-committed" from "Richardson 2018, 3.3: transactional messaging":
         always(published_is_committed)
         .subject("nothing has been published", |_, audit, _, _| !audit.appended.is_empty())
         .after_crashes();
 
-    /// A confirmed change has an event, which is kept until it has taken effect
+    /// No lost events: a confirmed change has an event that is kept until it takes effect
     "confirmed-published" from "Richardson 2018, 3.3: transactional messaging":
         always(confirmed_has_event)
         .subject("no change has been confirmed", |_, audit, _, _| !audit.confirmed.is_empty())
         .after_crashes();
 
-    /// Everything committed, and nothing else, is published and takes effect
+    /// At least once: every committed change, and nothing else, is published and takes effect
     "committed-published" from "Richardson 2018, 3.3: transactional messaging":
         each(unfinished, awaited, within, backlog)
         .assumes(|p, network| network.outlasts("request_timeout", p.request_timeout, 1))
         .despite(a_relay_works);
 
-    /// No event takes effect twice
+    /// Idempotent consumer: no event takes effect twice
     "effect-once" from "Richardson 2018, 3.3.6: idempotent consumer": always(effect_once)
         .subject("no event has taken effect", |_, audit, _, _| !audit.effects.is_empty());
 
-    /// The relay publishes an order's events in their order
+    /// Ordering: the relay publishes the events of an order in sequence
     "aggregate-order" from "Richardson 2018, 3.3.5: message ordering": always(in_order)
         .only_if("only with a relay", |p| p.path() == Path::Outbox)
         .subject(ONE_EVENT, has_later_step);
 
-    /// Transactional messages keep an order's events in their order
+    /// Ordering: transactional messages keep the events of an order in sequence
     "transaction-order" from "Apache RocketMQ, Transaction Message: usage limits":
         always(in_order)
         .only_if("only with mode=transactional-messages", |p| p.path() == Path::Transactional)
@@ -153,7 +153,7 @@ fn published_is_committed(p: &Outbox, audit: &mut Audit, all: &Cluster, id: Node
         changes.find(|change| !all.disk(p.database()).tables.has(**change)),
         |change| {
             let (broker, database) = names(p, all);
-            format!("“{change}” is in the topic of {broker}, and {database} has no such change")
+            format!("“{change}” is in the topic of {broker}, but {database} never committed it")
         },
     )
 }
@@ -178,7 +178,7 @@ fn confirmed_has_event(p: &Outbox, audit: &mut Audit, all: &Cluster, id: NodeId)
     let Some((change, client, earlier)) = lost else { return Ok(()) };
     let (client, (broker, database)) = (all.name(client), names(p, all));
     let reason = format!(
-        "“{change}” is confirmed to {client}, and neither {database} nor {broker} has its event"
+        "“{change}” was confirmed to {client}, but neither {database} nor {broker} has its event"
     );
     all.violation_since(reason, earlier)
 }
@@ -233,7 +233,8 @@ fn in_order(_: &Outbox, audit: &mut Audit, all: &Cluster, id: NodeId) -> Verdict
         if let Some(missed) = before.find(|it| audit.published.get(&it.id()).is_none()) {
             all.blame(id);
             let missed = missed.step.name();
-            return all.violation(format!("“{change}” is in the topic before it is {missed}"));
+            return all
+                .violation(format!("“{change}” reached the topic before the order was {missed}"));
         }
         audit.published.insert(change.id(), ());
     }
@@ -275,19 +276,19 @@ fn awaited(p: &Outbox, all: &Cluster, (change, lack): (Change, Outstanding)) -> 
         }
         Outstanding::Ghost => {
             let (broker, database) = names(p, all);
-            return format!("“{change}” is published at {broker}, and not committed at {database}");
+            return format!("“{change}” is published at {broker}, but not committed at {database}");
         }
     };
     let rest = match stage(p, all, change) {
         Stage::InTopic => {
             let consumer = all.name(consumer);
-            return format!("“{change}” is published, and {consumer} has not processed it");
+            return format!("“{change}” is published, but {consumer} has not processed it");
         }
         Stage::InOutbox => "its row waits in the outbox",
         Stage::HalfMessage => "its half message waits for a check-back",
         Stage::Lost => "it will never be published",
     };
-    format!("“{change}” is committed at {}, and {rest}", all.name(p.database()))
+    format!("“{change}” is committed at {}, but {rest}", all.name(p.database()))
 }
 
 /// Time for the relay's next poll, and a few repetitions.

@@ -204,8 +204,8 @@ impl Service {
     pub(super) fn show(&self, rules: &Outbox, view: &mut NodeView) {
         if let Some(Work { command, transaction, waits, .. }) = self.requests.waiting() {
             let words = command.change.command();
-            view.badge(command.change.short(), format_args!("carries out: {words}"));
-            view.field("carries out", words);
+            view.badge(command.change.short(), format_args!("is handling: {words}"));
+            view.field("handling", words);
             view.field("transaction", transaction);
             view.field(
                 "waits for",

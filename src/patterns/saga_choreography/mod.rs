@@ -42,41 +42,42 @@ use service::{Effect, Service};
 params! {
     /// The parameters.
     pub struct SagaChoreography {
-        /// What the sagas are about: a trip or an order.
+        /// The business process: a trip or an order.
         model: Model = Model::Trip, "Model";
-        /// How many services a saga needs.
+        /// Number of services in a saga.
         services: u16 = 3, "Services", in 3..=5;
-        /// How many clients ask for sagas, each for one at a time.
+        /// Number of clients; each runs one saga at a time.
         clients: u16 = 2, "Clients", in 1..=4;
-        /// The step that is always refused, counted from 1; with 0, none.
+        /// The step that always fails, counted from 1; 0 means none.
         failing_step: u16 = 0, "Failing step", in 0..=5;
-        /// How likely a service is to refuse a step.
-        refusals: Ppm = percent(0), "Refusals";
-        /// How often a saga is tried before it is cancelled for good; a refusal of the first service is final.
-        tries: u16 = 1, "Tries", in 1..=5;
+        /// The probability that a service rejects a step.
+        refusals: Ppm = percent(0), "Rejections";
+        /// How often a saga is attempted before it is cancelled for good; a rejection by the first service is
+        /// final.
+        tries: u16 = 1, "Attempts", in 1..=5;
         /// How long a service works on an event.
         service_time: Duration = ms(50), "Service time", in Duration::ZERO..=secs(60);
-        /// How long the bus waits for an acknowledgement before it delivers an event again.
-        redelivery: Duration = ms(500), "Redelivery after", in ms(5)..=secs(60);
+        /// How long the bus waits for an acknowledgement before it redelivers an event.
+        redelivery: Duration = ms(500), "Redelivery timeout", in ms(5)..=secs(60);
         /// How long services wait for the bus before they publish an event again.
-        timeout: Duration = ms(300), "Publish again after", in ms(5)..=secs(60);
-        /// How long clients wait for the end of their saga before they ask again.
-        patience: Duration = secs(1), "Clients ask again after", in ms(5)..=secs(60);
-        /// How often each client asks for a saga of its own; with 0ms, only on request.
+        timeout: Duration = ms(300), "Publish timeout", in ms(5)..=secs(60);
+        /// How long a client waits for its saga to end before it resends the request.
+        patience: Duration = secs(1), "Client timeout", in ms(5)..=secs(60);
+        /// How often each client begins a saga automatically; 0ms turns this off.
         every: Duration = secs(1), "A saga every", in Duration::ZERO..=secs(60);
     }
     safeguards {
-        /// An event is delivered twice, and the customer pays twice.
-        idempotence = "idempotence", "Repeated events recognised", breaks "exactly-once";
-        /// A service undoes the step of its latest saga, although the event is about another one.
+        /// An event is delivered twice, and the customer is charged twice.
+        idempotence = "idempotence", "Idempotent event handlers", breaks "exactly-once";
+        /// A service compensates its latest saga, although the event belongs to another one.
         correlation = "correlation-id", "Correlation ids checked", breaks "all-or-nothing";
-        /// The first service hears of a failure and cancels, but nobody listens to the cancellation: the
-        /// customer never gets the money back.
-        chain = "compensation-events", "Each listens to the next one’s failure",
+        /// The first service cancels the saga after a failure, but nobody subscribes to the cancellation, so the
+        /// customer is never refunded.
+        chain = "compensation-events", "Subscriptions to failure events",
             breaks "all-or-nothing";
         /// Each cancellation leads to a new attempt, which fails like the last one: a cycle of events that
         /// never ends.
-        limit = "retry-limit", "Attempts limited", breaks "ends";
+        limit = "retry-limit", "Retry limit", breaks "ends";
     }
 }
 
@@ -134,27 +135,27 @@ pub enum Message {
 kinds! {
     /// The kinds of message.
     pub enum Kind of Message {
-        /// A client asks the first service for a saga, and again until it has ended.
+        /// A client requests a saga from the first service, and retries until it has ended.
         Message::Begin(_) => Begin, Square, Quiet;
-        /// The first service has heard that all steps were taken.
+        /// The first service has received the events of all steps.
         Message::Ended { completed: true, .. } => SagaComplete, HollowSquare, Good;
-        /// The first service has undone its step, which is the last one to be undone.
+        /// The first service has compensated its step, which ends the saga.
         Message::Ended { completed: false, .. } => SagaCancelled, HollowSquare, Bad;
-        /// A service has taken its step. The bus passes that on to those who listen.
+        /// A service has committed its step. The bus delivers the event to its subscribers.
         Message::Publish(Event { what: What::Done, .. })
         | Message::Deliver(Event { what: What::Done, .. }, ..) => Done = "StepDone", Dart, Good;
-        /// A service has refused its step, so that the steps before it have to be undone.
+        /// A service has rejected its step, so the earlier steps must be compensated.
         Message::Publish(Event { what: What::Refused, .. })
         | Message::Deliver(Event { what: What::Refused, .. }, ..) => Refused = "StepRefused", Dart, Bad;
-        /// A service has undone its step, so that the one before it undoes its step, too.
+        /// A service has compensated its step, which triggers the compensation of the previous one.
         Message::Publish(_) | Message::Deliver(..) => Undone = "StepUndone", Diamond, Bad;
         /// The bus has stored an event.
         Message::Published(_) => Published, Ring, Quiet;
-        /// A service has dealt with an event, and need not get it again.
+        /// A service has handled an event, so the bus need not redeliver it.
         Message::Ack(..) => Ack, Dot, Quiet;
-        /// A client looks how far its saga has come.
+        /// A client reads the progress of its saga.
         Message::Look(_) => Look, Wedge, Quiet;
-        /// The first service tells what it has heard of the saga.
+        /// The first service reports the steps that it knows of.
         Message::Progress(..) => Progress, HollowSquare, Quiet;
     }
 }
@@ -163,7 +164,7 @@ timers! {
     pub enum Timer {
         /// A service has not acknowledged an event.
         Redelivery(Subscription) = "redelivery timeout";
-        /// A service has worked on an event for long enough.
+        /// A service finishes handling an event.
         Work = "work", ring;
         /// The bus has not confirmed an event, or a client’s saga has not ended.
         Answer = "answer timeout";
@@ -201,11 +202,11 @@ roles! {
 
 inputs! {
     pub enum Input {
-        /// Asks for a saga.
+        /// Begins a saga.
         Begin = "begin", for CLIENT;
-        /// Looks how far the latest saga has come.
+        /// Reads the progress of the client's latest saga.
         Look = "look", for CLIENT;
-        /// Lets the service refuse the next step.
+        /// Makes the service reject the next step.
         Refuse = "refuse", for FIRST, SERVICE;
     }
 }
@@ -214,9 +215,9 @@ const INFO: Info = Info {
     id: "saga-choreography",
     name: "Saga, choreographed",
     family: "Distributed transactions",
-    summary: "Services take the steps of a long transaction, and undo them, because they listen to each other’s events.",
+    summary: "Services run and compensate the steps of a long transaction by reacting to each other’s events, with no orchestrator.",
     question: "Who refunds an order that nobody can ship?",
-    terms: "event-driven, event bus, compensation, correlation id, Kafka, microservices, pub/sub, eventual consistency",
+    terms: "event-driven, event bus, compensation, correlation id, Kafka, microservices, pub/sub, eventual consistency, compensating transaction, missing refund, missing subscription, event cycle, RabbitMQ, SNS",
     doc: pattern::doc!("doc.md"),
     trial: "pattern saga-choreography model=order services=4 refusals=15% every=200ms",
     trials: &[(
@@ -233,21 +234,21 @@ at 1s input s1 refuse",
     timers: Timer::ALL,
     metrics: Metric::ALL,
     charts: charts! {
-        /// How many sagas can be seen in part right now? Somebody has paid, and has nothing yet.
+        /// How many sagas are partly visible right now, such as a payment without an item.
         "Sagas half done": Lines, every ms(50) => {
             "half done", Trying, level Metric::HalfDone;
         }
         /// How many events does a saga need? Each service learns from them what it has to do.
         "Events delivered per 100 ms": Bars, every ms(100) => {
             "done", Good, delivered Kind::Done;
-            "refused", Trying, delivered Kind::Refused;
-            "undone", Bad, delivered Kind::Undone;
+            "rejected", Trying, delivered Kind::Refused;
+            "compensated", Bad, delivered Kind::Undone;
         }
-        /// How many sagas succeed, and how many are undone? Events that come twice are recognised.
+        /// How many sagas complete, how many are cancelled, and how many duplicate events are ignored.
         "Sagas ended per second": Bars, every secs(1) => {
             "completed", Good, count Metric::Completed;
             "cancelled", Bad, count Metric::Cancelled;
-            "events recognised", Quiet, count Metric::Recognised;
+            "duplicates ignored", Quiet, count Metric::Recognised;
         }
     },
     arrangement: Arrangement::Tiers,
@@ -424,8 +425,8 @@ impl Pattern for SagaChoreography {
             (Node::Client(client), Input::Begin) => client.add(ctx),
             (Node::Client(_), Input::Look) => client::look(ctx),
             (Node::Service(service), Input::Refuse) => service.refuses = true,
-            (_, Input::Begin | Input::Look) => ctx.cx.note("only clients ask for sagas"),
-            (_, Input::Refuse) => ctx.cx.note("only services take steps"),
+            (_, Input::Begin | Input::Look) => ctx.cx.note("ignores the input: it is for clients"),
+            (_, Input::Refuse) => ctx.cx.note("ignores the input: it is for services"),
         }
     }
 
@@ -446,7 +447,7 @@ impl Pattern for SagaChoreography {
         match node {
             Node::Client(client) => {
                 client.show(&mut view);
-                view.field("sagas asked for", disk.serial);
+                view.field("sagas begun", disk.serial);
             }
             Node::Service(service) => service.show(self, disk, &mut view),
             Node::Bus(_) => self.view_bus(&disk.topic, &mut view),

@@ -43,7 +43,7 @@ const fn service(
     Service { name, titles, events, results }
 }
 
-const BOOKING: [&str; 3] = ["booked", "refused", "released"];
+const BOOKING: [&str; 3] = ["booked", "rejected", "released"];
 
 const TRIP: [Service; 5] = [
     service(
@@ -83,30 +83,30 @@ const ORDER: [Service; 5] = [
         "order",
         ["create order|order", "cancel order|cancel"],
         ["OrderCreated", "OrderRefused", "OrderCancelled"],
-        ["open", "refused", "void"],
+        ["open", "rejected", "cancelled"],
     ),
     service(
         "payment",
         ["charge card|charge", "refund card|refund"],
         ["PaymentCompleted", "PaymentFailed", "PaymentRefunded"],
-        ["paid", "refused", "refunded"],
+        ["paid", "rejected", "refunded"],
     ),
     service(
         "inventory",
         ["reserve item|reserve|stock", "release item|release|free"],
         ["InventoryReserved", "OutOfStock", "InventoryReleased"],
-        ["reserved", "refused", "released"],
+        ["reserved", "rejected", "released"],
     ),
     service(
         "shipping",
         ["ship parcel|ship", "recall parcel|recall"],
         ["OrderShipped", "ShippingFailed", "OrderReturned"],
-        ["shipped", "refused", "returned"],
+        ["shipped", "rejected", "returned"],
     ),
     service(
         "bonus",
         ["add points|points", "take points|undo"],
         ["PointsAdded", "PointsRefused", "PointsRemoved"],
-        ["added", "refused", "removed"],
+        ["added", "rejected", "removed"],
     ),
 ];

@@ -10,26 +10,26 @@ type Cluster<'a> = pattern::declare::Cluster<'a, SagaChoreography>;
 properties! {
     pub const PROPERTIES: [Property<SagaChoreography>];
 
-    /// A saga that has ended has all its steps or none
+    /// Atomicity: a finished saga is in effect at all of its steps or at none
     "all-or-nothing" from "Garcia-Molina and Salem 1987, section 2": always(all_or_nothing)
         .subject("no saga has ended", |_, audit, _, _| !audit.ended.is_empty())
         .after_crashes();
 
-    /// No step is taken or undone twice
+    /// Exactly once: no step is executed or compensated twice
     "exactly-once" from "Richardson 2018, 4.2.1; Helland 2007": always(exactly_once)
-        .subject("no step has been taken", |_, _, all, _| all.received(Kind::Done));
+        .subject("no step has committed", |_, _, all, _| all.received(Kind::Done));
 
-    /// Every saga ends
+    /// Termination: every saga ends
     "ends" from "Garcia-Molina and Salem 1987, section 5": each(open, awaited, within, backlog)
         .assumes(repetitions_are_rare);
 
     /// Isolation: no client sees a saga half done
     "isolation" from "Garcia-Molina and Salem 1987, section 1; Richardson 2018, 4.3":
         always(isolation)
-        .subject("no client has looked at a saga", |_, _, all, _| all.received(Kind::Progress)),
-        limitation "each step is visible as soon as it is taken, although it may be undone";
+        .subject("no client has read a saga", |_, _, all, _| all.received(Kind::Progress)),
+        limitation "each step is visible as soon as it commits, although it may be compensated later";
 
-    /// Sagas keep completing, unless services refuse them
+    /// Sagas keep completing, unless services reject them
     "progress" from "Garcia-Molina and Salem 1987, section 2":
         eventually(|_, audit: &Audit, _| audit.cancelled, awaited_success, sagas, further_sagas)
         .only_if("only with a workload, and without a failing step", |it| {
@@ -167,7 +167,7 @@ fn repetitions_are_rare(it: &SagaChoreography, network: Network) -> Result<(), S
 }
 
 fn awaited_success(it: &SagaChoreography, all: &Cluster, saga: u32) -> String {
-    format!("no saga completes: {} has cancelled S{saga}, its last", all.name(it.service(0)))
+    format!("no saga completes: {} cancelled the latest one, S{saga}", all.name(it.service(0)))
 }
 
 /// Each service may have been told to refuse one.

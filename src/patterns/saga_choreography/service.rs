@@ -18,7 +18,7 @@ states! {
         Undoing: Bad at (85, 60);
     }
     moves {
-        Idle -> Working: "step"; Working -> Idle: "done or refused";
+        Idle -> Working: "step"; Working -> Idle: "done or rejected";
         Idle -> Undoing: "failure"; Undoing -> Idle: "undone";
         Working -> Undoing: "failure"; Undoing -> Working: "next saga";
     }
@@ -220,7 +220,7 @@ impl Service {
             return;
         }
         if id.attempt < ctx.rules.tries || !ctx.rules.limit {
-            ctx.cx.note(format_args!("tries S{} again", id.saga));
+            ctx.cx.note(format_args!("retries S{}", id.saga));
             self.take(ctx, Id { attempt: id.attempt.saturating_add(1), ..id });
         } else {
             end(ctx, id, false);
@@ -249,10 +249,10 @@ impl Service {
     pub fn show(&self, rules: &SagaChoreography, disk: &Disk, view: &mut NodeView) {
         let results = &rules.model.services()[usize::from(self.step)].results;
         if let Some(job) = self.jobs.waiting() {
-            view.badge(job.id, format_args!("works on {}", job.id));
+            view.badge(job.id, format_args!("is working on {}", job.id));
         }
         if self.refuses {
-            view.badge("no", "refuses the next step");
+            view.badge("no", "will reject the next step");
         }
         let words = |(id, effect): &(Id, Effect)| {
             let what = match effect {
@@ -267,7 +267,7 @@ impl Service {
         if self.step == 0 {
             let heard = disk.heard.iter().rev().take(3);
             view.list(
-                "heard of",
+                "known steps",
                 heard.map(|(id, steps)| format!("{id}: {}", rules.steps(*steps))),
             );
         }
@@ -286,7 +286,7 @@ pub fn publish(ctx: &mut Context<SagaChoreography>) {
 /// A service has dealt with the event before.
 fn skip_duplicate(ctx: &mut Context<SagaChoreography>, id: Id) {
     ctx.cx.measure(Metric::Recognised, 1);
-    ctx.cx.note(format_args!("has dealt with {id} before"));
+    ctx.cx.note(format_args!("ignores a duplicate event of {id}"));
 }
 
 /// The first service ends a saga, and tells its client.

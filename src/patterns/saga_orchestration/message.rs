@@ -41,25 +41,25 @@ kinds! {
     pub enum Kind of Message {
         /// A client asks the orchestrator for a saga.
         Message::Begin { .. } => Begin, Square, Quiet;
-        /// The orchestrator tells the client that all steps were taken.
+        /// The orchestrator tells the client that every step has committed.
         Message::Outcome { completed: true, .. } => Completed, HollowSquare, Good;
-        /// The orchestrator tells the client that the steps taken were compensated.
+        /// The orchestrator tells the client that the saga failed and was compensated.
         Message::Outcome { completed: false, .. } => RolledBack, HollowSquare, Bad;
-        /// The orchestrator asks a service for its step, and again when it does not answer in time.
+        /// The orchestrator requests a step from a service, and retries after a timeout.
         Message::Execute(..) => Execute, Dart, Leading;
-        /// A service has committed its step, for everybody to see.
+        /// A service has committed its step, which is now visible to everyone.
         Message::Executed(_) => Executed, Ring, Good;
-        /// A service does not take its step: it cannot, or the saga was compensated before.
+        /// A service rejects its step: it cannot execute it, or the saga was already compensated.
         Message::Refused(_) => Refused, BarredRing, Bad;
-        /// The orchestrator asks a service to undo its step, and again until it has.
+        /// The orchestrator requests a compensation, and retries until it succeeds.
         Message::Compensate(..) => Compensate, Diamond, Bad;
-        /// A service has undone its step, or never took it and will not any more.
+        /// A service has compensated its step, or never executed it and no longer will.
         Message::Compensated(_) => Compensated, Ring, Quiet;
-        /// A service could not undo its step this time; it will be asked again.
+        /// A compensation has failed, and will be retried.
         Message::CompensationFailed(_) => CompensationFailed, BarredRing, Trying;
-        /// A client looks at what its saga has done so far.
+        /// A client reads the effect of its saga at a service.
         Message::Look(_) => Look, Wedge, Quiet;
-        /// A service shows what is there, with no regard to sagas under way.
+        /// A service reports its committed data, even if the saga is still running.
         Message::StepState { .. } => StepState, Dot, Quiet;
     }
 }
@@ -85,8 +85,8 @@ impl Message {
         let mut view = MessageView::labelled(saga);
         view.field("saga", saga);
         if let Message::StepState { there, .. } = self {
-            view.label += if *there { ", there" } else { ", not there" };
-            view.field("there", there);
+            view.label += if *there { ", visible" } else { ", not visible" };
+            view.field("visible", there);
         }
         view
     }

@@ -53,48 +53,44 @@ use pattern::prelude::*;
 params! {
     /// The parameters of a saga.
     pub struct SagaOrchestration {
-        /// What the sagas are about: a trip of three bookings, or an order of four steps, in one of two
-        /// sequences.
+        /// The business process: a trip of three bookings, or an order of four steps in one of two sequences.
         model: Model = Model::Trip, "Model";
-        /// How many clients ask for sagas, each for one at a time.
+        /// Number of clients; each runs one saga at a time.
         clients: u16 = 2, "Clients", in 1..=6;
-        /// The step that is always refused, counted from 1; with 0, none.
+        /// The step that always fails, counted from 1; 0 means none.
         failing_step: u16 = 0, "Failing step", in 0..=4;
-        /// The pivot, counted from 1: once this step is taken, the saga can only go forward. With 0, every
-        /// step can be undone.
+        /// The pivot, counted from 1: once this step has committed, the saga can only go forward. With 0, every
+        /// step can be compensated.
         pivot: u16 = 0, "Pivot", in 0..=4;
-        /// How likely a service is to refuse a step.
-        refusals: Ppm = percent(0), "Refusals";
-        /// How often a step is asked for again before it counts as failed; compensations are asked
-        /// for until they succeed.
+        /// The probability that a service rejects a step.
+        refusals: Ppm = percent(0), "Rejections";
+        /// How often a step is retried before it counts as failed; compensations are retried until they succeed.
         retries: u16 = 2, "Retries", in 0..=20;
-        /// How long the orchestrator waits for an answer before it asks again.
+        /// How long the orchestrator waits for a response before it retries.
         step_timeout: Duration = ms(200), "Step timeout", in ms(5)..=secs(60);
-        /// How long a service takes for a step or a compensation; drawn anew from this range.
+        /// The range from which the duration of each step and compensation is drawn.
         service_time: (Duration, Duration) = (ms(30), ms(60)), "Service time", in Duration::ZERO..=secs(60);
-        /// What the orchestrator does after a crash with a saga that went forward: it goes on, or it
-        /// compensates.
+        /// What the orchestrator does with an unfinished saga after a crash: continue it, or compensate it.
         recovery: Recovery = Recovery::Forward, "Recovery";
-        /// How often each client asks for a saga of its own; with 0ms, only for those that it is
-        /// given.
+        /// How often each client begins a saga automatically; 0ms turns this off.
         request_every: Duration = ms(500), "A saga every", in Duration::ZERO..=secs(60);
     }
     safeguards {
-        /// An orchestrator that crashes forgets its sagas, and leaves them half done for ever.
+        /// An orchestrator that crashes forgets its sagas, and leaves them half done forever.
         durable_log = "durable-log", "Saga log on disk", breaks "ends";
-        /// An answer is lost, the step is asked for again, and the customer pays twice.
+        /// A response is lost, the step is retried, and the customer is charged twice.
         idempotence = "idempotence", "Steps and compensations are idempotent",
             breaks "exactly-once";
-        /// The first step is undone while later ones that build on it still stand.
+        /// The first step is compensated while later steps that depend on it are still in effect.
         reverse_order = "reverse-order", "Compensations in reverse order", breaks "reverse-order";
-        /// A request that was given up arrives after its compensation, and its effect is never undone.
-        late_check = "late-check", "Steps are refused once compensated", breaks "no-late-step";
-        /// A mail that cannot be sent undoes an order that is paid and reserved.
-        retriable = "retriable-steps", "Steps after the pivot are repeated", breaks "pivot-stands";
-        /// An orchestrator that only expects refusals gives up after a timeout, and undoes nothing.
+        /// A request that has timed out arrives after its compensation, and its effect is never undone.
+        late_check = "late-check", "Steps are rejected once compensated", breaks "no-late-step";
+        /// A failed email undoes an order that is already paid and reserved.
+        retriable = "retriable-steps", "Steps after the pivot are retried", breaks "pivot-stands";
+        /// An orchestrator that only handles rejections gives up after a timeout, and compensates nothing.
         timeouts = "timeouts-compensate", "Timeouts lead to compensations", breaks "all-or-nothing";
-        /// A step that was asked for before a crash is taken for one that never happened, and is not undone.
-        in_doubt = "steps-in-doubt", "Steps without an answer are undone, too",
+        /// A step that was requested before a crash is presumed not to have run, and is never compensated.
+        in_doubt = "steps-in-doubt", "In-doubt steps are compensated too",
             breaks "all-or-nothing";
     }
 }
@@ -109,9 +105,9 @@ choices! {
 
 timers! {
     pub enum Timer {
-        /// The orchestrator has no answer to a step or a compensation.
+        /// The orchestrator has had no response to a step or a compensation.
         Step(Saga) = "step timeout", ring;
-        /// A service has worked long enough on the job of this number.
+        /// A service finishes the job with this number.
         Work(u32) = "work", ring;
         /// A client was not informed how its saga ended.
         Request(Saga) = "request timeout";
@@ -156,13 +152,13 @@ const THE_ORCHESTRATOR: NodeId = NodeId(0);
 
 inputs! {
     pub enum Input {
-        /// Asks for a saga of its own.
+        /// Begins a saga.
         Begin = "begin", for CLIENT;
-        /// Looks at every service for what its latest saga has done so far.
+        /// Reads the effects of the client's latest saga at every service.
         Look = "look", for CLIENT;
-        /// Lets the service refuse the next step.
+        /// Makes the service reject the next step.
         Refuse = "refuse", for SERVICE;
-        /// Lets the service fail at its next compensation, which is then asked for again.
+        /// Makes the service's next compensation fail, so that it is retried.
         Stumble = "stumble", for SERVICE;
     }
 }
@@ -171,9 +167,9 @@ const INFO: Info = Info {
     id: "saga-orchestration",
     name: "Saga, orchestrated",
     family: "Distributed transactions",
-    summary: "A long transaction as a sequence of short ones, each with a compensation that undoes it if a later one fails.",
+    summary: "An orchestrator runs a long transaction as a sequence of local ones, and compensates the finished steps if one fails.",
     question: "Who cancels the flight if the hotel is full?",
-    terms: "compensation, rollback, workflow, Temporal, Camunda, microservices, distributed transaction",
+    terms: "compensation, rollback, workflow, Temporal, Camunda, microservices, distributed transaction, compensating transaction, orchestrator, pivot, saga log, Step Functions, refund, paid but not shipped, dirty read",
     doc: pattern::doc!("doc.md"),
     trial: "pattern saga-orchestration refusals=15% request_every=150ms",
     trials: &[(
@@ -190,21 +186,21 @@ at 1s input c0 begin",
     metrics: Metric::ALL,
     telling: StoryPanel::Chart(0),
     charts: charts! {
-        /// How many sagas can be seen in part right now: money gone and no order.
+        /// How many sagas are partly visible right now, such as a payment without an item.
         "Sagas half done": Lines, every ms(50) => {
             "half done", Trying, level Metric::HalfDone;
         }
         /// The window in which others see a part of a saga: it grows with every retry, and with every
         /// step that is compensated.
-        "How long sagas were half done, in ms, when they end": Lines, every ms(250) => {
+        "Time spent half done, in ms": Lines, every ms(250) => {
             "median", Quiet, quantile Metric::Window, 500;
             "longest", Bad, quantile Metric::Window, 1_000;
         }
-        /// How many sagas succeed, how many are undone, and how often requests are repeated.
-        "Sagas ended, and answers too late, per 250 ms": Bars, every ms(250) => {
+        /// How many sagas complete, how many are compensated, and how many requests time out.
+        "Finished sagas and timeouts per 250 ms": Bars, every ms(250) => {
             "completed", Good, count Metric::Completed;
             "compensated", Bad, count Metric::Compensated;
-            "too late", Quiet, count Metric::Retries;
+            "timeouts", Quiet, count Metric::Retries;
         }
     },
     arrangement: Arrangement::Tiers,
@@ -342,7 +338,7 @@ impl Pattern for SagaOrchestration {
         if self.failing_step > self.pivot && self.pivot > 0 {
             let (failing, pivot) = (self.failing_step, self.pivot);
             return Err(format!(
-                "failing_step={failing} is after pivot={pivot}, and such a step succeeds in the end"
+                "failing_step={failing} is after pivot={pivot}, but a step after the pivot must eventually succeed"
             ));
         }
         Ok(())
@@ -423,10 +419,10 @@ impl Pattern for SagaOrchestration {
             (RoleState::Service(it), Input::Refuse) => it.refuses = true,
             (RoleState::Service(it), Input::Stumble) => it.stumbles = true,
             (RoleState::Orchestrator(_) | RoleState::Service(_), Input::Begin | Input::Look) => {
-                ctx.cx.note("only clients do that");
+                ctx.cx.note("ignores the input: it is for clients");
             }
             (RoleState::Orchestrator(_) | RoleState::Client(_), Input::Refuse | Input::Stumble) => {
-                ctx.cx.note("only services do that");
+                ctx.cx.note("ignores the input: it is for services");
             }
         }
     }
@@ -462,7 +458,7 @@ impl Pattern for SagaOrchestration {
             service::show_effects(disk, &mut view);
         }
         if disk.serial > 0 {
-            view.field("sagas asked for", disk.serial);
+            view.field("sagas begun", disk.serial);
         }
         view
     }

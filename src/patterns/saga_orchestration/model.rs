@@ -125,9 +125,9 @@ const RESERVE: Service = Service {
 
 const NOTIFY: Service = Service {
     word: "notify",
-    step: "confirm by mail",
-    undo: "revoke by mail",
-    ledger: "mails",
+    step: "send the email",
+    undo: "revoke the email",
+    ledger: "emails",
     amount: 1,
     start: 0,
     before: "",
@@ -137,7 +137,7 @@ const NOTIFY: Service = Service {
 const SHIP: Service = Service {
     word: "ship",
     step: "send the parcel",
-    undo: "call the parcel back",
+    undo: "recall the parcel",
     ledger: "parcels",
     amount: 1,
     start: 0,

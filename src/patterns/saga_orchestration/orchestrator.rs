@@ -22,7 +22,7 @@ states! {
         Idle -> Executing: "begin";
         Executing -> Idle: "completed";
         Executing -> Compensating: "a step fails";
-        Compensating -> Executing: "others go on";
+        Compensating -> Executing: "next saga";
         Compensating -> Idle: "all compensated";
     }
 }
@@ -153,7 +153,7 @@ impl Orchestrator {
                 self.abort(ctx, saga, step + u8::from(ctx.rules.in_doubt));
             }
             Phase::Forward(_) | Phase::Backward { .. } => {
-                ctx.cx.note(format_args!("recovers: goes on with {saga}"));
+                ctx.cx.note(format_args!("recovers: continues {saga}"));
                 self.next(ctx, saga);
             }
         }
@@ -204,7 +204,9 @@ impl Orchestrator {
                 if open.attempts > ctx.rules.retries && ctx.rules.can_abort(step) =>
             {
                 let name = ctx.rules.services()[usize::from(step)].step;
-                ctx.cx.note(format_args!("{saga}: no answer to “{name}”, which may have happened"));
+                ctx.cx.note(format_args!(
+                    "{saga}: no response to “{name}”, which may have been executed"
+                ));
                 let steps = step + u8::from(ctx.rules.in_doubt);
                 self.abort(ctx, saga, if ctx.rules.timeouts { steps } else { 0 });
             }
@@ -357,12 +359,12 @@ impl Orchestrator {
             match phase {
                 Phase::Forward(step) => {
                     let step = step + 1;
-                    let value = format_args!("{saga}: step {step}, asked {attempts} times");
+                    let value = format_args!("{saga}: step {step}, attempt {attempts}");
                     view.field("forward", value);
                 }
                 Phase::Backward { steps, done } => view.field(
                     "backward",
-                    format_args!("{saga}: {done} of {steps} compensated, asked {attempts} times"),
+                    format_args!("{saga}: {done} of {steps} compensated, attempt {attempts}"),
                 ),
             }
         }

@@ -37,17 +37,17 @@ const NO_COMPENSATION: &str = "no step has been compensated";
 properties! {
     pub const ALL: [Property<SagaOrchestration>];
 
-    /// A saga that has ended took effect in all of its steps or in none, as reported
+    /// Atomicity: a finished saga is in effect at all of its steps or at none, as reported
     "all-or-nothing" from "Garcia-Molina and Salem 1987, section 2": always(all_or_nothing)
         .subject("no saga has ended", |_, _, cluster, id| ended(cluster, id).next().is_some())
         .after_crashes();
 
-    /// No step takes effect twice, and none is compensated twice
+    /// Exactly once: no step takes effect twice, and none is compensated twice
     "exactly-once" from "Garcia-Molina and Salem 1987, section 5; Helland 2007":
         always(exactly_once)
         .subject("no step has taken effect", |_, audit, _, _| !audit.entries.is_empty());
 
-    /// A step is compensated only when all after it are
+    /// Reverse order: a step is compensated only after all later steps
     "reverse-order" from "Garcia-Molina and Salem 1987, section 2": always(reverse_order)
         .subject(NO_COMPENSATION, |_, audit, _, _| audit.entries.iter().any(|it| it.undoes));
 
@@ -55,22 +55,22 @@ properties! {
     "no-late-step" from "Garcia-Molina and Salem 1987, section 2": always(no_late_step)
         .subject(NO_COMPENSATION, |_, _, cluster, _| cluster.received(Kind::Compensated));
 
-    /// Every saga ends, completed or compensated
+    /// Termination: every saga is completed or compensated
     "ends" from "Garcia-Molina and Salem 1987, sections 5 and 6":
         each(open, awaited, within, repetitions);
 
     /// Isolation: no client sees a saga half done
     "isolation" from "Garcia-Molina and Salem 1987, section 1; Richardson 2018, 4.3":
         always(isolation)
-        .subject("no client has looked at a saga", |_, _, cluster, id| looked(cluster, id).is_some()),
-        limitation "every step commits by itself and is visible immediately: a saga gives up isolation, so that it needs no locks";
+        .subject("no client has read a saga", |_, _, cluster, id| looked(cluster, id).is_some()),
+        limitation "every step commits on its own and is visible immediately: a saga gives up isolation to avoid locks";
 
-    /// Once its pivot is taken, a saga is not undone
+    /// Pivot: once its pivot has committed, a saga is not compensated
     "pivot-stands" from "Richardson 2018, 4.3.2": always(pivot_stands)
         .only_if("only with a pivot", |p| p.pivot > 0)
-        .subject("no pivot has been taken", |p, audit, _, id| is_pivot(p, id) && !audit.entries.is_empty());
+        .subject("no pivot has committed", |p, audit, _, id| is_pivot(p, id) && !audit.entries.is_empty());
 
-    /// Sagas keep completing, unless services refuse them
+    /// Sagas keep completing, unless services reject them
     "progress" from "Garcia-Molina and Salem 1987, section 2":
         eventually(|_, audit: &Audit, _| audit.failed, awaited_success, sagas, further_sagas)
         .only_if("only with a workload, and without a failing step", |p| {
@@ -237,8 +237,8 @@ fn all_or_nothing(
         if wrong != 0 {
             let wrong = blamed(p, cluster, wrong);
             let reason = match completed {
-                true => format!("{saga} has ended as completed, and lacks: {wrong}"),
-                false => format!("{saga} has ended as compensated, and has not undone: {wrong}"),
+                true => format!("{saga} ended as completed, but is missing: {wrong}"),
+                false => format!("{saga} ended as compensated, but is still in effect at: {wrong}"),
             };
             return cluster.violation_since(reason, Some(record));
         }
@@ -258,7 +258,7 @@ fn exactly_once(
         |(entry, index)| {
             let service = &p.services()[usize::from(index)];
             let what = if entry.undoes { service.undo } else { service.step };
-            format!("{} had “{what}” of {} twice", cluster.name(id), entry.saga)
+            format!("{} executed “{what}” twice for {}", cluster.name(id), entry.saga)
         },
     )
 }
@@ -276,7 +276,7 @@ fn reverse_order(
         undone.map(|it| (it.saga, audit.of(it.saga).there >> (index + 1) << (index + 1)));
     cluster.violation_if(later.find(|(_, later)| *later != 0), |(saga, later)| {
         let (name, later) = (cluster.name(id), blamed(p, cluster, later));
-        format!("{name} has undone its step of {saga} before {later}")
+        format!("{name} compensated its step of {saga} before {later}")
     })
 }
 
@@ -293,7 +293,7 @@ fn no_late_step(
         return Ok(());
     };
     let reason =
-        format!("{} took its step of {saga}, which is being compensated", cluster.name(id));
+        format!("{} executed its step of {saga} after compensation had begun", cluster.name(id));
     cluster.violation_since(reason, Some(turned))
 }
 
@@ -305,7 +305,7 @@ fn pivot_stands(
     id: NodeId,
 ) -> Verdict {
     cluster.violation_if(audit.entries.iter().find(|it| it.undoes && is_pivot(p, id)), |entry| {
-        format!("{} has undone the pivot of {}", cluster.name(id), entry.saga)
+        format!("{} compensated the pivot of {}", cluster.name(id), entry.saga)
     })
 }
 

@@ -18,11 +18,11 @@ states! {
     }
     moves {
         Idle -> Working: "execute";
-        Working -> Idle: "done or refused";
+        Working -> Idle: "done or rejected";
         Idle -> Undoing: "compensate";
         Undoing -> Idle: "undone";
         Working -> Undoing: "compensate";
-        Undoing -> Working: "others go on";
+        Undoing -> Working: "next saga";
     }
 }
 
@@ -108,7 +108,7 @@ impl Service {
     fn on_execute(&mut self, ctx: &mut Context, saga: Saga, span: SpanContext) {
         let known = ctx.disk.effects.get(&saga).copied().unwrap_or_default();
         if known.closed && ctx.rules.late_check {
-            ctx.cx.note(format_args!("refuses {saga}, which was compensated before"));
+            ctx.cx.note(format_args!("rejects {saga}, which was already compensated"));
             return answer(ctx, Message::Refused(saga));
         }
         if ctx.rules.idempotence {
@@ -218,12 +218,12 @@ impl Service {
         view.field(service.ledger, balance(service, disk));
         for (_, job) in self.jobs.iter() {
             let what = if job.undo { undo } else { step };
-            view.field("works on", format_args!("{}: {what}", job.saga));
+            view.field("working on", format_args!("{}: {what}", job.saga));
         }
         if self.refuses {
-            view.badge("no", "refuses the next step");
+            view.badge("no", "will reject the next step");
         } else if self.stumbles {
-            view.badge("fails", "fails at the next compensation");
+            view.badge("fails", "will fail its next compensation");
         }
         show_effects(disk, view);
     }
@@ -247,7 +247,7 @@ pub fn show_effects(disk: &Disk, view: &mut NodeView) {
     let words = disk.effects.iter().skip(first).map(|(saga, it)| match it.is_visible() {
         true => format!("{saga} done"),
         false if it.done > 0 => format!("{saga} undone"),
-        false if it.refused => format!("{saga} refused"),
+        false if it.refused => format!("{saga} rejected"),
         false => format!("{saga} closed"),
     });
     view.field("sagas", if disk.effects.is_empty() { "none".into() } else { join(words, ", ") });

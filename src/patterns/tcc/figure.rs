@@ -125,7 +125,7 @@ impl Past {
                 self.rejected.contains(id),
                 self.late.contains(id),
             ) {
-                (true, _, true) => broken("reserved after Cancel|after Cancel|late"),
+                (true, _, true) => broken("reserved after Cancel|Try came late|late Try|late"),
                 (_, _, true) => settled("late Try rejected|rejected", Hue::Good),
                 (true, ..) => settled("reserved", Hue::Good),
                 (_, true, _) => settled("rejected", Hue::Bad),

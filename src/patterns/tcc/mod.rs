@@ -39,28 +39,26 @@ use properties::PROPERTIES;
 params! {
     /// The parameters.
     pub struct Tcc {
-        /// How many coordinators book trips, each one at a time.
+        /// Number of coordinators; each books one trip at a time.
         coordinators: u16 = 2, "Coordinators", in 1..=4;
-        /// How many services a trip needs.
+        /// Number of services that a trip needs.
         services: u16 = 3, "Services", in 2..=5;
-        /// How many units each service has, such as seats.
+        /// Units in stock at each service, such as seats.
         stock: u16 = 5, "Stock", in 1..=99;
         /// How long a service keeps a reservation that is neither confirmed nor cancelled.
-        hold: Duration = secs(5), "A reservation lasts", in ms(10)..=secs(600);
-        /// How long a coordinator waits for answers before it cancels, or repeats its requests.
-        timeout: Duration = ms(250), "Answer timeout", in ms(5)..=secs(60);
-        /// How often each coordinator books a trip; with 0ms, only on request.
+        hold: Duration = secs(5), "Reservation timeout", in ms(10)..=secs(600);
+        /// How long a coordinator waits for responses before it cancels a Try, or resends Confirm or Cancel.
+        timeout: Duration = ms(250), "Response timeout", in ms(5)..=secs(60);
+        /// How often each coordinator books a trip automatically; 0ms turns this off.
         every: Duration = secs(1), "A trip every", in Duration::ZERO..=secs(60);
     }
     safeguards {
-        /// A service that does not recognise a second Confirm takes another unit, and with a second
-        /// Cancel it gives a unit back that it does not have.
-        idempotence = "idempotence", "Repeated requests recognised", breaks "sum-constant";
-        /// A service that forgets what was cancelled reserves for a Try that comes late, and nobody will
-        /// cancel that.
+        /// A duplicate Confirm takes a second unit, and a duplicate Cancel releases a unit that was never taken.
+        idempotence = "idempotence", "Idempotent Confirm and Cancel", breaks "sum-constant";
+        /// A service that forgets a Cancel accepts a late Try, and nobody cancels that reservation.
         remembers = "anti-hanging", "Cancelled transactions remembered", breaks "none-left";
-        /// A coordinator that crashes after the first Confirm does not know what it has decided, and
-        /// cancels the rest.
+        /// A coordinator that crashes after the first Confirm forgets its decision, and cancels the remaining
+        /// reservations.
         decision_log = "decision-log", "Decision on disk before Confirm", breaks "one-outcome";
     }
 }
@@ -73,7 +71,7 @@ messages! {
         Try(Tid), Wedge, Trying;
         /// The service has reserved a unit.
         Reserved(Tid), Ring, Good;
-        /// The service has nothing left, or the transaction was cancelled before.
+        /// The service is out of stock, or the transaction was already cancelled.
         Refused(Tid), BarredRing, Bad;
         /// All services have reserved: the coordinator makes the reservations final.
         Confirm(Tid), Dart, Leading;
@@ -81,7 +79,7 @@ messages! {
         Confirmed(Tid), Ring, Good;
         /// The reservation has expired, so there is nothing to confirm.
         Expired(Tid), BarredRing, Bad;
-        /// A service has refused or not answered: the coordinator gives all units back.
+        /// A service has rejected Try or timed out: the coordinator releases all reservations.
         Cancel(Tid), Dart, Bad;
         /// Nothing is reserved for the transaction, and never will be.
         Cancelled(Tid), Ring, Quiet;
@@ -90,7 +88,7 @@ messages! {
 
 timers! {
     pub enum Timer {
-        /// A coordinator lacks answers.
+        /// A coordinator has not received all responses.
         Answer = "answer timeout", ring;
         /// A reservation was neither confirmed nor cancelled.
         Hold(Tid) = "reservation", ring;
@@ -105,15 +103,15 @@ states! {
         Idle: Quiet at (12, 50);
         /// Waits for reservations.
         Trying: Trying at (50, 50);
-        /// Has decided to confirm, and tells all services until they have answered.
+        /// Has decided to confirm, and resends Confirm until every service has responded.
         Confirming: Leading at (80, 14);
-        /// Has given up, and tells all services until they have answered.
+        /// Has decided to cancel, and resends Cancel until every service has responded.
         Cancelling: Bad at (80, 86);
     }
     moves {
         Idle -> Trying: "trip";
-        Trying -> Confirming: "all reserved"; Trying -> Cancelling: "refused or timeout";
-        Confirming -> Idle: "all answered"; Cancelling -> Idle: "all answered";
+        Trying -> Confirming: "all reserved"; Trying -> Cancelling: "rejection or timeout";
+        Confirming -> Idle: "all responded"; Cancelling -> Idle: "all responded";
     }
 }
 
@@ -157,9 +155,9 @@ const SERVICES: [&str; 5] = ["airline", "hotel", "bank", "car rental", "insurer"
 
 inputs! {
     pub enum Input {
-        /// Lets an idle coordinator book a trip.
+        /// Makes an idle coordinator book a trip.
         Book = "book", for COORDINATOR;
-        /// Lets the service refuse the next Try.
+        /// Makes the service reject the next Try.
         Refuse = "refuse", for SERVICE;
     }
 }
@@ -168,9 +166,9 @@ const INFO: Info = Info {
     id: "tcc",
     name: "Try, Confirm, Cancel",
     family: "Distributed transactions",
-    summary: "Services reserve first, and then all reservations are confirmed or all are cancelled.",
-    question: "Who frees a seat that nobody will pay?",
-    terms: "TCC, reservation, tentative operation, Seata, booking, hotel, flight, seat, hold, pending",
+    summary: "Each service first makes a reservation; then a coordinator confirms all reservations or cancels them all.",
+    question: "Who frees a seat that nobody pays for?",
+    terms: "TCC, reservation, tentative operation, Seata, booking, hotel, flight, seat, hold, pending, try-confirm-cancel, reservation expired, suspension, empty rollback, anti-hanging, escrow, inventory",
     doc: pattern::doc!("doc.md"),
     trial: "pattern tcc hold=500ms timeout=100ms every=200ms",
     workload: "every=0ms",
@@ -181,15 +179,15 @@ const INFO: Info = Info {
     timers: Timer::ALL,
     metrics: Metric::ALL,
     charts: charts! {
-        /// What is neither sold nor for sale? It stays so while a coordinator is away.
+        /// Units that are neither sold nor for sale. They stay reserved while a coordinator is down.
         "Open reservations": Lines, every ms(100) => {
             "reservations", Trying, level Metric::Reserved;
         }
-        /// How many trips take place? Cancelled ones have given all units back, and partial ones need repair.
+        /// How many trips are booked? Cancelled ones have released all units; partly booked ones need repair.
         "Trips per second": Bars, every secs(1) => {
             "confirmed", Good, count Metric::Confirmed;
             "cancelled", Bad, count Metric::Cancelled;
-            "booked in part", Trying, count Metric::Partial;
+            "partly booked", Trying, count Metric::Partial;
         }
     },
     ..Info::EMPTY
@@ -351,7 +349,7 @@ impl Pattern for Tcc {
         if let Some(Open { tid, .. }) = disk.open {
             view.badge(tid, format_args!("books trip {tid}"));
             view.field("transaction", tid);
-            view.list("answered", coordinator.answered.iter().map(|it| self.name(it)));
+            view.list("responses from", coordinator.answered.iter().map(|it| self.name(it)));
         }
         view.field("transactions begun", disk.begun);
         view
@@ -472,7 +470,6 @@ impl Disk {
 fn view_stock(disk: &Disk) -> NodeView {
     let mut view = NodeView::default();
     let Disk { free, bookings, .. } = disk;
-    view.badge(format_args!("{free} free"), format_args!("{free} units are free"));
     view.field("free units", free);
     view.field("taken units", disk.taken());
     let words = |(tid, booking): &(Tid, Booking)| match booking {

@@ -10,26 +10,26 @@ use pattern::prelude::*;
 type Cluster<'a> = pattern::declare::Cluster<'a, Tcc>;
 
 const NOT_ENDED: &str = "no transaction has ended";
-const NOT_CONFIRMED: &str = "no service has got Confirm";
+const NOT_CONFIRMED: &str = "no service has received Confirm";
 
 properties! {
     pub const PROPERTIES: [Property<Tcc>];
 
-    /// The free, reserved and sold units of a service add up to its stock
+    /// Conservation: a service's free, reserved and sold units add up to its stock
     "sum-constant" from "Pardon and Pautasso 2014": always(sum_constant)
-        .subject("no service has got Try", |_, _, cluster, _| cluster.received(Kind::Try));
+        .subject("no service has received Try", |_, _, cluster, _| cluster.received(Kind::Try));
 
-    /// A transaction that has ended leaves no reservation
+    /// No suspension: a finished transaction leaves no reservation behind
     "none-left" from "Apache Seata, TCC mode: suspension": always(none_left)
         .subject(NOT_ENDED, has_ended);
 
-    /// No transaction is confirmed by one service and cancelled by another
+    /// Agreement: no transaction is confirmed by one service and cancelled by another
     "one-outcome" from "Helland 2007": always(one_outcome).subject(NOT_CONFIRMED, has_confirm);
 
-    /// Every transaction ends
+    /// Termination: every transaction ends
     "ended" from "Pardon and Pautasso 2014": each(open, awaited, within, resends);
 
-    /// All services confirm a transaction, or none does
+    /// Atomicity: all services confirm a transaction, or none does
     "all-or-none" from "Pardon and Pautasso 2014": always(all_or_none)
         .subject(NOT_CONFIRMED, has_confirm),
         limitation "a reservation can expire after the coordinator has decided to confirm it";
@@ -117,7 +117,7 @@ fn sum_constant(it: &Tcc, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> V
     let (free, taken) = (disk.free, audit.sold_by(id) + disk.reserved().count() as i32);
     cluster.violation_if((free < 0 || free + taken != i32::from(it.stock)).then_some(id), |id| {
         let (name, stock) = (cluster.name(id), it.stock);
-        format!("{name} has {free} free units and {taken} taken ones, of {stock} in all")
+        format!("{name} has {free} free and {taken} taken units, but a stock of {stock}")
     })
 }
 
@@ -147,7 +147,7 @@ fn divided(it: &Tcc, audit: &Audit, cluster: &Cluster, id: NodeId, other: Bookin
     let Some((tid, (seller, record), dissenter)) = found else { return Ok(()) };
     let word = if other == Booking::Expired { "expired" } else { "been cancelled" };
     let [booked, other] = [seller, dissenter].map(|id| cluster.name(id));
-    let reason = format!("{tid} is confirmed at {booked}, and has {word} at {other}");
+    let reason = format!("{tid} is confirmed at {booked}, but has {word} at {other}");
     cluster.violation_since(reason, (seller != id).then_some(record))
 }
 
@@ -172,7 +172,7 @@ fn reported(it: &Tcc, audit: &mut Audit, cluster: &Cluster, id: NodeId) -> Verdi
     let [coordinator, service] = [coordinator, service].map(|id| cluster.name(id));
     let (report, fact) =
         if booked { ("booked", "has no booking for") } else { ("failed", "has booked") };
-    let reason = format!("{coordinator} has reported {tid} as {report}, and {service} {fact} it");
+    let reason = format!("{coordinator} has reported {tid} as {report}, but {service} {fact} it");
     cluster.violation_since(reason, earlier)
 }
 

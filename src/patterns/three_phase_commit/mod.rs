@@ -44,21 +44,20 @@ use properties::{Audit, PROPERTIES};
 params! {
     /// The parameters.
     pub struct ThreePhaseCommit {
-        /// How many participants there are.
+        /// Number of participants.
         participants: u16 = 3, "Participants", in 2..=6;
-        /// How long a process waits for answers before it takes the others for crashed.
-        timeout: Duration = ms(100), "Answer timeout", in ms(5)..=secs(60);
-        /// How often the coordinator begins a transaction; with 0ms, only on request.
+        /// How long a process waits for responses before it presumes that the others have crashed.
+        timeout: Duration = ms(100), "Response timeout", in ms(5)..=secs(60);
+        /// How often the coordinator begins a transaction automatically; 0ms turns this off.
         every: Duration = secs(1), "A transaction every", in Duration::ZERO..=secs(60);
     }
     safeguards {
-        /// A coordinator that commits as soon as it has all votes may be the only one that knows it, and the
-        /// others abort when it has crashed.
+        /// A coordinator that commits as soon as it has all votes can crash before the others know, and they abort.
         pre_commit = "pre-commit", "PreCommit before the first commit", breaks "agreement";
         /// Participants that can only wait for the coordinator keep their rows locked until it is back.
         termination = "termination", "Termination protocol", breaks "non-blocking";
-        /// A process that was down when the others decided does not learn it, and keeps its rows locked.
-        inquiry = "inquiry", "Recovered processes ask", breaks "decided";
+        /// A process that was down when the others decided never learns the decision, and keeps its rows locked.
+        inquiry = "inquiry", "Recovering processes ask for the decision", breaks "decided";
     }
 }
 
@@ -68,11 +67,11 @@ messages! {
     pub enum Message as Kind {
         /// The coordinator asks the participants for their votes.
         CanCommit(Tid, Unhashed<OpId>), Wedge, Trying;
-        /// A participant can commit, and will not abort by itself.
+        /// A participant can commit, and will not abort on its own.
         Yes(Tid), Ring, Good;
         /// A participant cannot commit, and has aborted.
         No(Tid), BarredRing, Bad;
-        /// All have voted Yes, says the process that leads this round.
+        /// The leader of this round announces that all have voted Yes.
         PreCommit(Tid, Round), Dart, Leading;
         /// The process knows that all have voted Yes.
         Ack(Tid, Round), Ring, Quiet;
@@ -80,22 +79,22 @@ messages! {
         DoCommit(Tid), Diamond, Good;
         /// The transaction is aborted.
         DoAbort(Tid), Diamond, Bad;
-        /// A process that has heard nothing for too long leads a new round, and asks for the states.
+        /// Termination protocol: after a timeout, a process leads a new round and asks the others for their states.
         StateRequest(Tid, Round), Wedge, Leading;
         /// Whether the process is committable.
         StateResponse(Tid, Round, bool), Ring, Trying;
-        /// A process that was down, or waits for the coordinator alone, asks how the transaction has ended.
+        /// A recovering or blocked process asks for the decision.
         DecisionRequest(Tid), Wedge, Quiet;
-        /// The process does not know either; and whether it was down too.
+        /// The process does not know the decision either, and says whether it is recovering too.
         Undecided(Tid, bool), BarredRing, Trying;
     }
 }
 
 timers! {
     pub enum Timer {
-        /// The process leads, and lacks answers.
+        /// The leader of a round has not received all responses.
         Answer = "answer timeout", ring;
-        /// The process has voted Yes, and hears nothing.
+        /// The process has voted Yes and has heard nothing from the leader since.
         Silence = "silence", ring;
         /// The next transaction is due.
         Workload = "next transaction";
@@ -152,9 +151,9 @@ const THE_COORDINATOR: NodeId = NodeId(0);
 
 inputs! {
     pub enum Input {
-        /// Begins a transaction, unless the coordinator has one.
+        /// Begins a transaction, unless one is in progress.
         Begin = "begin", for COORDINATOR;
-        /// Lets the participant vote No the next time.
+        /// Makes the participant vote No on the next transaction.
         Refuse = "refuse", for PARTICIPANT;
     }
 }
@@ -163,9 +162,9 @@ const INFO: Info = Info {
     id: "three-phase-commit",
     name: "Three-phase commit",
     family: "Distributed transactions",
-    summary: "Participants finish a transaction without its coordinator, as long as the network is not partitioned.",
+    summary: "An extra phase lets participants finish a transaction without the coordinator, unless the network is partitioned.",
     question: "Can we finish without the coordinator?",
-    terms: "3PC, non-blocking, atomic commit, pre-commit, termination protocol, Skeen, distributed transaction",
+    terms: "3PC, non-blocking, atomic commit, pre-commit, termination protocol, Skeen, distributed transaction, coordinator failure, CanCommit, DoCommit, network partition",
     doc: pattern::doc!("doc.md"),
     trial: "pattern three-phase-commit timeout=50ms every=200ms",
     workload: "every=0ms",
@@ -178,10 +177,10 @@ const INFO: Info = Info {
     metrics: Metric::ALL,
     charts: charts! {
         /// How long do processes wait for a decision? Their rows are locked for that long.
-        "Processes without a decision": Lines, every ms(50) => {
+        "Undecided processes": Lines, every ms(50) => {
             "undecided", Trying, level Metric::Undecided;
         }
-        /// How do transactions end? The coordinator counts them when it learns it.
+        /// How do transactions end? Each is counted when the coordinator learns its outcome.
         "Transactions per second": Bars, every secs(1) => {
             "committed", Good, count Metric::Committed;
             "aborted", Bad, count Metric::Aborted;
@@ -276,7 +275,7 @@ impl Pattern for ThreePhaseCommit {
         process.decided = Unhashed(None);
         match input {
             Input::Begin if process.is_idle() => process.begin(&mut Context::new(self, disk, cx)),
-            Input::Begin => cx.note("has another transaction"),
+            Input::Begin => cx.note("ignores the input: a transaction is in progress"),
             Input::Refuse => process.refuse(),
         }
     }

@@ -303,7 +303,7 @@ impl Process {
         view.field("undecided", open.tid);
         view.field("round", open.round);
         if let Some(lead) = self.lead {
-            view.list("has answers of", lead.answered.iter().map(|id| it.name(id)));
+            view.list("responses from", lead.answered.iter().map(|id| it.name(id)));
         }
     }
 }

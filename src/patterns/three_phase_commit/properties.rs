@@ -17,26 +17,26 @@ const ONE_DECISION: &str = "no two processes have decided on a transaction";
 properties! {
     pub const PROPERTIES: [Property<ThreePhaseCommit>];
 
-    /// AC1: processes decide alike, unless a timeout has mistaken a running one for crashed
+    /// Agreement (AC1): processes decide alike, unless a timeout mistakes a running one for crashed
     "agreement" from "Bernstein, Hadzilacos and Goodman 1987, section 7.5: AC1": always(agreement)
         .subject(ONE_DECISION, is_second_decision);
 
-    /// Non-blocking: a process that stays up does not keep waiting for others
+    /// Non-blocking: a process that stays up does not wait for others forever
     "non-blocking" from "Skeen 1981": always(non_blocking)
-        .subject("no process has waited in vain", |_, _, cluster, _| {
+        .subject("no process has timed out", |_, _, cluster, _| {
             cluster.expired(Timer::Silence) || cluster.expired(Timer::Answer)
         });
 
-    /// AC5: every running process that has voted Yes eventually decides
+    /// Termination (AC5): every running process that voted Yes eventually decides
     "decided" from "Bernstein, Hadzilacos and Goodman 1987, section 7.3: AC5":
         each(undecided, awaited, within, inquiries)
         .despite(only_crashes);
 
     /// Atomicity: no process commits a transaction that another one aborts
     "atomicity" from "Skeen 1981": always(atomicity).subject(ONE_DECISION, is_second_decision),
-        limitation "a process that does not respond in time is taken for crashed, and the others decide without it";
+        limitation "a process that does not respond in time is presumed to have crashed, and the others decide without it";
 
-    /// AC3: a transaction commits only if all processes have voted Yes
+    /// Commit validity (AC3): a transaction commits only if every process voted Yes
     "commit-validity" from "Bernstein, Hadzilacos and Goodman 1987, section 7.3: AC3":
         always(commit_validity)
         .subject("no transaction has committed", has_committed);
@@ -128,7 +128,7 @@ fn atomicity(_: &ThreePhaseCommit, audit: &mut Audit, cluster: &All, id: NodeId)
         return Ok(());
     };
     let [one, other] = if commit { [id, other] } else { [other, id] }.map(|it| cluster.name(it));
-    let reason = format!("{one} has committed {tid}, and {other} has aborted it");
+    let reason = format!("{one} committed {tid}, but {other} aborted it");
     cluster.violation_since(reason, Some(record))
 }
 
@@ -151,7 +151,7 @@ fn commit_validity(_: &ThreePhaseCommit, audit: &mut Audit, cluster: &All, id: N
 fn durable(_: &ThreePhaseCommit, audit: &mut Audit, cluster: &All, id: NodeId) -> Verdict {
     match audit.commits.get(&id) {
         Some((tid, record)) if cluster.disk(id).decisions.get(tid) != Some(&true) => {
-            let reason = format!("{} has committed {tid}, and has lost that", cluster.name(id));
+            let reason = format!("{} committed {tid} and then lost the commit", cluster.name(id));
             cluster.violation_since(reason, Some(*record))
         }
         _ => Ok(()),
@@ -169,7 +169,10 @@ fn non_blocking(_: &ThreePhaseCommit, audit: &mut Audit, cluster: &All, id: Node
     let times = audit.silences.get_or_insert_with(id, || 0);
     *times += u32::from(cluster.expired(Timer::Silence));
     cluster.violation_if(Some(*times).filter(|times| *times >= SILENCES), |times| {
-        format!("{} has waited {times} times in vain for the decision on {tid}", cluster.name(id))
+        format!(
+            "{} has timed out {times} times waiting for the decision on {tid}",
+            cluster.name(id)
+        )
     })
 }
 
@@ -178,7 +181,7 @@ fn undecided(_: &ThreePhaseCommit, _: &Audit, cluster: &All) -> Vec<(NodeId, Tid
 }
 
 fn awaited(_: &ThreePhaseCommit, cluster: &All, (id, tid): (NodeId, Tid)) -> String {
-    format!("{} has not learned how {tid} has ended", cluster.name(id))
+    format!("{} has not learned the decision on {tid}", cluster.name(id))
 }
 
 /// Any processes may be down, if the others are connected and have stayed up: one that was down may need all.
@@ -199,7 +202,10 @@ fn inquiries(it: &ThreePhaseCommit, cluster: &All) -> Duration {
 }
 
 fn awaited_commit(_: &ThreePhaseCommit, cluster: &All, tid: Tid) -> String {
-    format!("no transaction commits: {} has aborted {tid}, its last", cluster.name(THE_COORDINATOR))
+    format!(
+        "no transaction commits: {} aborted the latest one, {tid}",
+        cluster.name(THE_COORDINATOR)
+    )
 }
 
 /// Until processes have finished their last transaction they vote No, and then one may be told to.

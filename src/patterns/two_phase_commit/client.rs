@@ -78,7 +78,7 @@ impl Client {
 
     /// It has waited long enough.
     pub(super) fn give_up(&mut self, ctx: &mut Context, serial: u32) {
-        ctx.cx.note("gives up: the transaction may be committed or not");
+        ctx.cx.note("times out: the outcome of the transaction is unknown");
         self.end(ctx, serial, None);
     }
 
@@ -129,7 +129,7 @@ impl Client {
         }
         view.field("last request", disk.serial);
         if !self.requests.queue().is_empty() {
-            view.field("to do", join(self.requests.queue(), "; "));
+            view.field("queued", join(self.requests.queue(), "; "));
         }
     }
 }

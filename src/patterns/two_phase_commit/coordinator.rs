@@ -22,7 +22,7 @@ states! {
     moves {
         Idle -> Collecting: "begin";
         Collecting -> Committing: "all vote Yes";
-        Collecting -> Idle: "a No, or votes missing";
+        Collecting -> Idle: "No vote or timeout";
         Committing -> Idle: "all acknowledged";
         Committing -> Collecting: "begin another";
     }
@@ -82,7 +82,7 @@ impl Coordinator {
         }
         let promised: Vec<Tid> = coordinator.open.iter().map(|(tid, _)| *tid).collect();
         for tid in promised {
-            ctx.cx.note(format_args!("recovers: {tid} is committed, tells everybody again"));
+            ctx.cx.note(format_args!("recovers: {tid} is committed, so it resends the decision"));
             if let Some(open) = coordinator.open.get_mut(&tid) {
                 open.span = open.root.open(ctx.cx, "commit, recovered");
             }
@@ -178,7 +178,7 @@ impl Coordinator {
 
     /// Votes are missing, and it has waited long enough.
     pub(super) fn give_up(&mut self, ctx: &mut Context, tid: Tid) {
-        ctx.cx.note(format_args!("{tid}: votes are missing"));
+        ctx.cx.note(format_args!("{tid}: timed out waiting for votes"));
         self.steps.0.push(Step::GaveUp(tid));
         self.abort(ctx, tid, Members::default());
     }
@@ -270,17 +270,17 @@ impl Coordinator {
             match phase {
                 Phase::Collecting { yes, .. } => {
                     let yes = rules.names(*yes);
-                    view.field("collecting", format_args!("{tid}: Yes of [{yes}], of {all}"));
+                    view.field("collecting", format_args!("{tid}: Yes from [{yes}] out of {all}"));
                 }
                 Phase::Committing { acked } => {
                     let acked = rules.names(*acked);
-                    let words = format_args!("{tid}: acknowledged by [{acked}], of {all}");
+                    let words = format_args!("{tid}: acknowledged by [{acked}] out of {all}");
                     view.field("committing", words);
                 }
             }
         }
         if let Some((tid, _)) = self.open.iter().next() {
-            view.badge(tid, format_args!("the first unfinished transaction: {tid}"));
+            view.badge(tid, format_args!("oldest unfinished transaction: {tid}"));
         }
     }
 }

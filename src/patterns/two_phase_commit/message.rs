@@ -43,27 +43,27 @@ kinds! {
         Message::Begin { .. } => Begin = "Begin", Square, Quiet;
         /// The coordinator tells the client that its transaction is committed.
         Message::Outcome(_, Decision::Commit) => Committed = "Committed", HollowSquare, Good;
-        /// The coordinator tells the client that its transaction did not take place.
+        /// The coordinator tells the client that its transaction is aborted.
         Message::Outcome(_, Decision::Abort) => Aborted = "Aborted", HollowSquare, Bad;
         /// First phase: the coordinator sends a participant its writes and asks for its vote.
         Message::Prepare(..) => Prepare = "Prepare", Dart, Trying;
-        /// A participant has locked the rows and forced a prepared record: it can commit whatever
-        /// happens to it, and from now on may not abort alone.
+        /// A participant has locked the rows and forced a prepared record: it can commit even after a crash, and
+        /// may no longer abort on its own.
         Message::Vote(_, true) => VoteYes = "VoteYes", Ring, Trying;
         /// A participant cannot commit, or its transaction waited too long for a row. It has aborted.
         Message::Vote(_, false) => VoteNo = "VoteNo", BarredRing, Bad;
         /// Second phase: all have voted Yes and the commit record is in the coordinator's log.
         /// Repeated until it is acknowledged.
         Message::Decision(_, Decision::Commit) => Commit = "Commit", Diamond, Good;
-        /// The transaction is aborted everywhere: a participant voted No or did not vote in time, or the one that
-        /// is asked knows nothing of it.
+        /// The transaction is aborted: a participant voted No or too late, or the node that was asked has no record
+        /// of it.
         Message::Decision(_, Decision::Abort) => Abort = "Abort", Diamond, Bad;
         /// A participant has committed and will not ask again.
         Message::Ack(_) => Ack = "Ack", Dot, Good;
-        /// Termination: a participant that is in doubt for too long asks the coordinator, and if that
-        /// does not answer the other participants.
+        /// Termination protocol: an in-doubt participant asks the coordinator for the decision, and then the other
+        /// participants.
         Message::DecisionRequest(_) => DecisionRequest = "DecisionRequest", Wedge, Trying;
-        /// Whoever was asked is in doubt too, or still collects votes.
+        /// The node that was asked is in doubt too, or is still collecting votes.
         Message::Undecided(_) => Undecided = "Undecided", BarredRing, Quiet;
     }
 }

@@ -54,67 +54,62 @@ use pattern::prelude::*;
 params! {
     /// The parameters of two-phase commit.
     pub struct TwoPhaseCommit {
-        /// How many participants hold rows; a transaction writes to one row of each.
+        /// Number of participants; each automatic transaction writes one row at each of them.
         participants: u16 = 3, "Participants", in 2..=sets::MAX_PARTICIPANTS;
-        /// How many coordinators there are; each client has one of them.
+        /// Number of coordinators; each client uses one of them.
         coordinators: u16 = 2, "Coordinators", in 1..=3;
-        /// How many clients begin transactions, each one at a time.
+        /// Number of clients; each runs one transaction at a time.
         clients: u16 = 2, "Clients", in 1..=6;
-        /// How many rows each participant holds; with fewer, transactions meet more often.
+        /// Rows per participant; fewer rows mean more lock conflicts.
         rows: u16 = 2, "Rows", in 1..=sets::MAX_ROWS;
         /// How long a coordinator waits for votes before it aborts.
         vote_timeout: Duration = ms(300), "Vote timeout", in ms(5)..=secs(60);
-        /// How long a transaction waits for a row before its participant votes No.
+        /// How long a transaction waits for a row lock before its participant votes No.
         lock_timeout: Duration = ms(200), "Lock timeout", in ms(5)..=secs(60);
-        /// How long a participant is in doubt before it asks, and a coordinator lacks
-        /// acknowledgements before it repeats a commit.
+        /// How long an in-doubt participant waits before it asks for the decision, and a coordinator before it
+        /// resends an unacknowledged commit.
         decision_timeout: Duration = ms(250), "Decision timeout", in ms(5)..=secs(60);
-        /// How often each client begins a transaction of its own; with 0ms, only those that it is
-        /// given.
+        /// How often each client begins a transaction automatically; 0ms turns this off.
         request_every: Duration = ms(400), "A transaction every", in Duration::ZERO..=secs(60);
-        /// How likely a participant is to vote No for a reason of its own.
+        /// The probability that a participant votes No for a reason of its own.
         no_votes: Ppm = percent(0), "No votes";
     }
     safeguards {
-        /// A participant that crashes after its Yes has forgotten it, and cannot commit what the
-        /// others commit.
+        /// A participant that crashes after voting Yes forgets its vote, and cannot commit with the others.
         force_vote = "force-vote", "Prepared record forced before the vote", breaks "ac1-agreement";
-        /// A coordinator that crashes after the first commit is sent knows nothing of it, and tells
-        /// the others that it was aborted.
+        /// A coordinator that crashes after sending the first Commit forgets its decision, and reports an abort to
+        /// the other participants.
         force_decision = "force-decision", "Commit record forced before the decision is sent",
             breaks "ac1-agreement";
-        /// A participant that crashes after its acknowledgement is in doubt again, asks, and is told
-        /// that it was aborted by a coordinator that was allowed to forget.
+        /// A participant that crashes after acknowledging is in doubt again. The coordinator has forgotten the
+        /// transaction, and presumes an abort.
         force_ack = "force-ack", "Commit record forced before the acknowledgement",
             breaks "ac4-stability";
-        /// A majority is enough for consensus, where all do the same; here one that cannot commit is
-        /// overruled.
-        unanimity = "unanimity", "All have to vote Yes", breaks "ac2-commit-validity";
-        /// A participant that aborts when it has waited long enough, a heuristic decision, does so
-        /// while the others commit.
-        patience = "patience", "No decision by itself after a Yes", breaks "ac3-abort-validity";
-        /// Aborts are sent once. A participant that misses one and does not ask keeps its rows
-        /// locked for ever.
-        inquiry = "inquiry", "Participants in doubt ask", breaks "decided";
-        /// A coordinator that forgets in a crash which requests it has taken up begins a second
-        /// transaction when a copy of one comes late.
-        keep_requests = "keep-requests", "Requests on disk", breaks "begun-once";
+        /// A majority is enough for consensus, but here it overrules a participant that cannot commit.
+        unanimity = "unanimity", "Unanimous vote", breaks "ac2-commit-validity";
+        /// A participant that aborts on a timeout, which is a heuristic decision, can do so while the others
+        /// commit.
+        patience = "patience", "No heuristic decisions", breaks "ac3-abort-validity";
+        /// Abort is sent only once. A participant that misses it and never asks holds its locks forever.
+        inquiry = "inquiry", "In-doubt participants ask for the decision", breaks "decided";
+        /// A coordinator that forgets its requests in a crash begins a second transaction when a duplicate arrives.
+        keep_requests = "keep-requests", "Request ids on disk", breaks "begun-once";
     }
 }
 
 timers! {
     pub enum Timer {
-        /// A coordinator lacks votes.
+        /// A coordinator has not received all votes.
         Vote(Tid) = "vote timeout", ring;
         /// A participant is in doubt.
         Decision(Tid) = "decision timeout", ring;
         /// A participant's transaction waits for a row.
         Lock(Tid) = "lock timeout";
-        /// A coordinator lacks acknowledgements.
+        /// A coordinator has not received all acknowledgements.
         Ack(Tid) = "acknowledgement timeout";
-        /// A client has had no answer to its request with this number.
+        /// A client has had no response to the request with this number.
         Request(u32) = "request timeout";
-        /// A client's next transaction of its own is due.
+        /// A client's next automatic transaction is due.
         Workload = "next transaction";
     }
 }
@@ -154,7 +149,7 @@ inputs! {
     pub enum Input {
         /// Begins a transaction that writes these rows; a, b, c are the first rows of p0, p1, p2.
         Begin(Rows) = "begin a b", for CLIENT;
-        /// Lets the participant vote No the next time it is asked.
+        /// Makes the participant vote No on the next transaction.
         Refuse = "refuse", for PARTICIPANT;
     }
 }
@@ -163,9 +158,9 @@ const INFO: Info = Info {
     id: "two-phase-commit",
     name: "Two-phase commit",
     family: "Distributed transactions",
-    summary: "A transaction in several places happens in all of them or in none; if its coordinator fails at the wrong time, all participants wait.",
+    summary: "A transaction commits at every participant or at none, but they all block if the coordinator fails after the vote.",
     question: "What if the coordinator dies halfway?",
-    terms: "2PC, XA, atomic commit, distributed transaction, in doubt, prepared, blocking, deadlock",
+    terms: "2PC, XA, atomic commit, distributed transaction, in-doubt transaction, prepared transaction, blocking, deadlock, coordinator crashed, locks held, stuck transaction, heuristic decision, presumed abort, write-ahead log, JTA, MSDTC",
     doc: pattern::doc!("doc.md"),
     trial: "pattern two-phase-commit no_votes=10% request_every=150ms",
     // A copy of a request has to be on its way for longer than a crash takes.
@@ -183,18 +178,18 @@ at 1s input c0 begin a b",
     metrics: Metric::ALL,
     telling: StoryPanel::Chart(0),
     charts: charts! {
-        /// Who is held up: while participants are blocked, rows stay locked and others queue.
-        "Rows locked, and transactions that wait for them": Lines, every ms(100) => {
+        /// While participants are blocked, rows stay locked and other transactions queue.
+        "Locked rows and waiting transactions": Lines, every ms(100) => {
             "rows locked", Trying, level Metric::Locked;
             "waiting", Bad, level Metric::Waiting;
         }
-        /// How long a row was locked: two message delays when all goes well, as long as the
-        /// coordinator is away when not.
-        "Lock-hold time in ms, when locks are released": Lines, every ms(250) => {
+        /// How long a row was locked: normally two message delays, but as long as the outage if the coordinator
+        /// fails.
+        "Lock hold time, in ms": Lines, every ms(250) => {
             "median", Quiet, quantile Metric::Held, 500;
             "longest", Bad, quantile Metric::Held, 1_000;
         }
-        /// What gets through, and what is given up because rows or votes did not come in time.
+        /// How many transactions commit, and how many abort because of a No or a timeout.
         "Transactions decided per 250 ms": Bars, every ms(250) => {
             "committed", Good, count Metric::Committed;
             "aborted", Bad, count Metric::Aborted;
@@ -404,10 +399,10 @@ impl Pattern for TwoPhaseCommit {
             (RoleState::Client(it), Input::Begin(rows)) => it.ask(ctx, rows),
             (RoleState::Participant(it), Input::Refuse) => it.refuses = true,
             (RoleState::Coordinator(_) | RoleState::Participant(_), Input::Begin(_)) => {
-                ctx.cx.note("begins no transactions: clients do");
+                ctx.cx.note("ignores the input: only clients begin transactions");
             }
             (RoleState::Coordinator(_) | RoleState::Client(_), Input::Refuse) => {
-                ctx.cx.note("has no vote");
+                ctx.cx.note("ignores the input: only participants vote");
             }
         }
     }

@@ -38,26 +38,26 @@ const NO_COMMIT: &str = "no participant has committed";
 properties! {
     pub const ALL: [Property<TwoPhaseCommit>];
 
-    /// AC1: all who decide on a transaction decide the same
+    /// Agreement (AC1): all nodes that decide a transaction reach the same decision
     "ac1-agreement" from "Babaoglu and Toueg 1993, AC1; Bernstein et al. 1987, 7.3, AC1":
         always(agreement).subject(NO_DECISION, has_decided);
 
-    /// AC2: a transaction commits only if all participants have voted Yes
+    /// Commit validity (AC2): a transaction commits only if every participant voted Yes
     "ac2-commit-validity" from "Babaoglu and Toueg 1993, AC2; Bernstein et al. 1987, 7.3, AC3":
         always(commit_validity).subject(NO_DECISION, has_decided);
 
-    /// AC3: if all vote Yes in time and none crashes, none aborts
+    /// Abort validity (AC3): if all vote Yes in time and none crashes, none aborts
     "ac3-abort-validity" from "Babaoglu and Toueg 1993, AC3; Bernstein et al. 1987, 7.3, AC4":
         always(abort_validity).subject(NO_DECISION, has_decided);
 
-    /// AC4: no decision is reversed
+    /// Stability (AC4): no decision is reversed
     "ac4-stability" from "Babaoglu and Toueg 1993, AC4; Bernstein et al. 1987, 7.3, AC2":
         always(stability).subject(NO_DECISION, has_decided);
 
-    /// Once all failures are repaired, every transaction is decided
+    /// Termination: once all failures are repaired, every transaction is decided
     "decided" from "Bernstein et al. 1987, 7.3, AC5": each(undecided, awaited, within, inquiries);
 
-    /// AC5: a running participant decides, even if others have failed
+    /// Non-blocking (AC5): a running participant decides even if others have failed
     "ac5-non-blocking" from "Babaoglu and Toueg 1993, AC5; Skeen 1981":
         always(non_blocking)
         .subject("no participant has had to ask for a decision", |_, _, cluster, _| {
@@ -66,7 +66,7 @@ properties! {
         limitation "two-phase commit blocks: a participant that has voted Yes can neither commit nor abort until it learns the decision",
         until non_blocking;
 
-    /// A request begins one transaction, however often it comes
+    /// At most once: a duplicated request begins only one transaction
     "begun-once" from "Birrell and Nelson 1984: call identifiers, by which duplicates are known":
         always(begun_once)
         .subject("no request has arrived", |_, _, cluster, _| cluster.received(Kind::Begin));
@@ -78,9 +78,9 @@ properties! {
 
     /// A client is told what its coordinator has decided
     "reported" from "Gray 1978": always(reported)
-        .subject("no client has got an outcome", |_, _, cluster, id| outcome(cluster, id).is_some());
+        .subject("no client has received an outcome", |_, _, cluster, id| outcome(cluster, id).is_some());
 
-    /// Transactions keep committing, unless they wait for locks or are refused
+    /// Transactions keep committing, unless they wait for locks or get a No vote
     "progress" from "Bernstein et al. 1987, 7.3, AC4":
         eventually(|_, audit: &Audit, _| audit.failed, awaited_commit, requests, further_requests)
         .only_if("only with a workload", |p| p.request_every > Duration::ZERO)
@@ -223,7 +223,9 @@ fn unchanged(audit: &Audit, cluster: &Cluster, id: NodeId, of: Option<NodeId>) -
             let (name, other) = (cluster.name(id), cluster.name(first.node));
             let (now, then) = (now.decision.verb(), first.decision.verb());
             let reason = match of {
-                None => format!("{name} decided to {now} {tid}, {other} had decided to {then} it"),
+                None => {
+                    format!("{name} decided to {now} {tid}, but {other} had decided to {then} it")
+                }
                 Some(_) => {
                     format!("{name} decided to {now} {tid} after it had decided to {then} it")
                 }
@@ -277,7 +279,7 @@ fn begun_once(_: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: Node
         if tid != first {
             let (name, client) = (cluster.name(id), cluster.name(client));
             let reason = format!(
-                "{name} began {tid} for request {request} of {client}, which had begun {first}"
+                "{name} began {tid} for request {request} of {client}, which had already begun {first}"
             );
             return cluster.violation_since(reason, Some(record));
         }
@@ -294,8 +296,8 @@ fn non_blocking(p: &TwoPhaseCommit, _: &mut Audit, cluster: &Cluster, id: NodeId
     });
     cluster.violation_if({ blocked }.next(), |(tid, rows, undecided)| {
         let (name, coordinator) = (cluster.name(id), cluster.name(p.coordinator(tid)));
-        let others = if undecided.count() > 0 { ", and nobody else knows" } else { "" };
-        format!("{name} keeps {rows} locked for {tid}: {coordinator} does not answer{others}")
+        let others = if undecided.count() > 0 { ", and no peer knows the decision" } else { "" };
+        format!("{name} keeps {rows} locked for {tid}: {coordinator} does not respond{others}")
     })
 }
 
@@ -313,7 +315,7 @@ fn durable(p: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId)
         });
         if is_lost {
             let reason =
-                format!("{} has committed {value} to {row}, and has lost it", cluster.name(id));
+                format!("{} committed {value} to {row} and then lost it", cluster.name(id));
             return cluster
                 .violation_since(reason, Some(record).filter(|it| *it != cluster.record));
         }
@@ -339,7 +341,7 @@ fn reported(p: &TwoPhaseCommit, audit: &mut Audit, cluster: &Cluster, id: NodeId
     }
     let (name, told) =
         (cluster.name(id), if told == Decision::Commit { "committed" } else { "aborted" });
-    let reason = format!("{name} is told that request {request} is {told}, which it is not");
+    let reason = format!("{name} was wrongly told that request {request} is {told}");
     cluster.violation_since(reason, first.map(|it| it.record))
 }
 
@@ -376,7 +378,7 @@ fn inquiries(p: &TwoPhaseCommit, cluster: &Cluster) -> Duration {
 }
 
 fn awaited_commit(_: &TwoPhaseCommit, cluster: &Cluster, id: NodeId) -> String {
-    format!("no transaction commits: the last one was aborted or given up by {}", cluster.name(id))
+    format!("no transaction commits: the last one was aborted or timed out at {}", cluster.name(id))
 }
 
 /// The request under way may fail, and so may one that a participant is told to refuse.

@@ -185,7 +185,7 @@ until 0.1s
 #[test]
 fn the_event_that_decides_a_violation_is_found() {
     let text = out(&["when", "-"], HASTY);
-    assert!(text.starts_with("At 0.04362s: AC1: all who decide on a transaction decide"), "{text}");
+    assert!(text.starts_with("At 0.04362s: Agreement (AC1): all nodes that decide"), "{text}");
     let (chart, decided) = text.split_once("\n\nIt jumps most between ").expect("a jump");
     assert!(chart.ends_with(&format!(" 100 %  {}", "█".repeat(40))), "{text}");
     assert!(decided.contains("p2       cannot commit T1\n"), "{text}");

@@ -12,7 +12,6 @@ use kernel::ids::{NodeId, Seed};
 use kernel::order::{QuantileMethod::Nearest, by_key};
 use kernel::record::EventKind;
 use kernel::time::{Duration, Time};
-use pattern::widget::{LogView, Widget};
 use run::Sim;
 use run::entry::Entry;
 use scenario::Scenario;
@@ -28,6 +27,9 @@ const OUTAGE: Duration = Duration::secs(20);
 
 /// The text in the cells about clients, for a pattern whose log takes no commands.
 const NO_CLIENTS: &str = "no clients";
+
+/// What the protocols call the number of committed entries.
+const COMMITTED: [&str; 3] = ["commitIndex", "decided slots", "high watermark"];
 
 /// The table.
 pub const TABLE: ComparisonTable = ComparisonTable {
@@ -210,12 +212,8 @@ fn catch_up(pattern: &'static Entry, seed: Seed) -> Result<Measurement, String> 
 
 /// The number of entries that a server knows to be committed; `None` if it shows no log.
 fn committed(sim: &dyn Sim, server: NodeId) -> Option<u64> {
-    sim.node(server).view.widgets.iter().find_map(|widget| match widget {
-        Widget::Log(LogView { first, cells }) => {
-            Some(first - 1 + cells.iter().filter(|it| it.committed).count() as u64)
-        }
-        _ => None,
-    })
+    let fields = sim.node(server).view.fields;
+    fields.iter().find(|it| COMMITTED.contains(&it.name))?.value.parse().ok()
 }
 
 /// The invocation and response times of each completed request.

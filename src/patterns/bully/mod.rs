@@ -5,7 +5,8 @@
 //!
 //! # How it works
 //!
-//! A node that hears nothing from its leader for a while starts an **election**: it sends ELECTION
+//! A node that hears nothing from its leader for a while starts an **election**:
+//! it sends ELECTION
 //! to every node with a higher number. Each of them answers, which tells the lower node to wait, and starts its own election. A node without an answer has no running node above it: it leads, and informs all
 //! lower nodes with COORDINATOR. A node that waits for a new leader, but hears of none, starts another election.
 //!
@@ -107,7 +108,8 @@ const INFO: Info = Info {
     family: "Leader election and coordination",
     summary: "The running node with the highest number leads, and takes over again after a restart.",
     question: "Who leads after a crash?",
-    terms: "leader election, failover, coordinator, highest id, primary, split brain, two leaders, leader flapping, Garcia-Molina",
+    terms: "leader election, failover, coordinator, highest id, primary, split brain, two leaders, leader \
+            flapping, Garcia-Molina",
     doc: pattern::doc!("doc.md"),
     trial: "pattern bully",
     miniature: "pattern bully nodes=3",

@@ -5,6 +5,7 @@ use std::collections::VecDeque;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
 use super::quorum::NodeSet;
+use super::steps::listed;
 use pattern::figure::grid::{Cell, Column, Grid, Row};
 use pattern::figure::{Chip, Fill, Hue};
 use pattern::prelude::*;
@@ -300,7 +301,7 @@ impl<C: Clone + PartialEq> Logs<C> {
             return grid.outline(
                 index,
                 rows(&|id, _| self.lost(id, index).is_some()),
-                "overwritten",
+                format!("un{}, overwritten|overwritten", P::WORDS.committed),
                 Hue::Bad,
             );
         };
@@ -453,7 +454,7 @@ pub(crate) fn leadership<P: Replicated>(
         format!("{leads}, and {commit}s each entry once a quorum has stored it")
     } else {
         let (names, count) =
-            (join(missing.iter().map(|it| cluster.name(it)), ", "), voters - missing.len());
+            (listed(&collect(missing.iter().map(|it| cluster.name(it)))), voters - missing.len());
         format!("{leads} without {names}: {count} of {voters} are enough to {commit}")
     }
 }

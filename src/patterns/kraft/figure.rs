@@ -73,7 +73,7 @@ impl Replicated for Kraft {
     fn text(&self, entry: &Entry) -> String {
         match entry.record.in_words(|it| self.name(it)) {
             _ if entry.record == Record::LeaderChange => "leader change|leader|lead".into(),
-            (words, short) => format!("{words}|{short}"),
+            (words, short) => format!("record “{words}”|{short}"),
         }
     }
 }
@@ -146,6 +146,7 @@ impl MetadataLogs {
             ),
         };
         if let Some(slot @ None) = grid.slot(broker.index(), u64::from(offset) + 1) {
+            let hue = if is_served { hue } else { Hue::Quiet };
             *slot = Some(Cell::new("missing|none", hue, Fill::Dashed));
         }
         grid.outline(u64::from(offset) + 1, vec![broker.index()], text, hue);

@@ -153,7 +153,8 @@ const INFO: Info = Info {
     family: "Consensus",
     summary: "Kafka's controllers agree on the metadata, and brokers fetch it from their leader.",
     question: "Does a fenced broker still serve?",
-    terms: "Kafka, controller, broker, metadata quorum, Raft, pull, ISR, high watermark, ZooKeeper, pre-vote, check quorum, zombie broker, leader epoch, fenced broker, KIP-500",
+    terms: "Kafka, controller, broker, metadata quorum, Raft, pull, ISR, high watermark, ZooKeeper, \
+            pre-vote, check quorum, zombie broker, leader epoch, fenced broker, KIP-500",
     doc: pattern::doc!("doc.md"),
     trial: "pattern kraft",
     miniature: "pattern kraft brokers=1",

@@ -153,7 +153,8 @@ const INFO: Info = Info {
     family: "Consensus",
     summary: "One leader decides the commands of a replicated log, each with one round trip.",
     question: "What if a new leader finds a gap?",
-    terms: "consensus, replicated log, state machine, stable leader, ballot, no-op, Chubby, Spanner, log gap, hole, state machine replication, partial connectivity",
+    terms: "consensus, replicated log, state machine, stable leader, ballot, no-op, Chubby, Spanner, log \
+            gap, hole, state machine replication, partial connectivity",
     doc: pattern::doc!("doc.md"),
     trial: "pattern multi-paxos request_every=60ms",
     trials: &[

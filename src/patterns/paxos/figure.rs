@@ -36,7 +36,8 @@ impl Illustrator<Paxos> for Ballots {
         let (ballot, set): (_, fn(&mut Round) -> &mut NodeSet) = match *message {
             Message::Prepare(ballot) => return self.start(it, ballot),
             Message::Accept(Proposal { ballot, value }) => {
-                return self.round(ballot).value = Some(value);
+                self.round(ballot).value = Some(value);
+                return;
             }
             Message::Promise(ballot, _) => (ballot, |it| &mut it.promised),
             Message::Accepted(ballot) => (ballot, |it| &mut it.accepted),

@@ -162,7 +162,8 @@ const INFO: Info = Info {
     summary: "Competing proposers agree on a single value: the one that a majority of acceptors accepts in \
               the same ballot.",
     question: "Can two values be chosen?",
-    terms: "consensus, quorum, ballot, single decree, Chubby, Spanner, dueling proposers, duelling proposers, livelock, proposal number, prepare, promise, Synod",
+    terms: "consensus, quorum, ballot, single decree, Chubby, Spanner, dueling proposers, duelling \
+            proposers, livelock, proposal number, prepare, promise, Synod",
     doc: pattern::doc!("doc.md"),
     trial: "pattern paxos proposers=3 acceptors=3 stagger=20ms",
     trials: &[

@@ -74,7 +74,7 @@ impl Replicated for Raft {
 
     fn text(&self, entry: &Entry) -> String {
         match entry.command.op {
-            Op::Put(..) => format!("{}|{}", entry.command.op, entry.command.op.short()),
+            op @ Op::Put(key, value) => format!("{op}|{key}{value}|{}", op.short()),
             Op::Get(key) => format!("get {key}|{key}?"),
             Op::Blank => "no-op|nop".into(),
             Op::Reconfigure(config) if config.is_joint() => "joint|C→".into(),

@@ -208,7 +208,9 @@ const INFO: Info = Info {
     summary: "Servers elect one leader per term and replicate its log. Once a majority has stored an entry, \
               it is committed and never lost.",
     question: "Can a committed write get lost?",
-    terms: "consensus, Paxos, etcd, Consul, Kafka, KRaft, replicated log, quorum, leader election, stale read, linearizable, split brain, failover, PreVote, CheckQuorum, ReadIndex, leader lease, joint consensus, membership change, snapshot, log compaction, leader flapping, lost write",
+    terms: "consensus, Paxos, etcd, Consul, Kafka, KRaft, replicated log, quorum, leader election, stale \
+            read, linearizable, split brain, failover, PreVote, CheckQuorum, ReadIndex, leader lease, joint \
+            consensus, membership change, snapshot, log compaction, leader flapping, lost write",
     doc: pattern::doc!("doc.md"),
     trial: "pattern raft clients=2 request_every=100ms",
     trials: &[

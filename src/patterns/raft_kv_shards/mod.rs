@@ -218,7 +218,8 @@ const INFO: Info = Info {
     family: "Scalability and discovery",
     summary: "Several Raft groups share the keys of a store, and shards move between them while clients continue.",
     question: "How does data leave a Raft group?",
-    terms: "multi-raft, TiKV, CockroachDB, Spanner, MIT 6.5840, 6.824, shardkv, region, range, rebalancing, exactly once, shard migration, resharding, duplicate write, lost write",
+    terms: "multi-raft, TiKV, CockroachDB, Spanner, MIT 6.5840, 6.824, shardkv, region, range, rebalancing, \
+            exactly once, shard migration, resharding, duplicate write, lost write",
     doc: pattern::doc!("doc.md"),
     trial: "\
 pattern raft-kv-shards shards=2 heartbeat=50ms request_timeout=100ms every=100ms

@@ -207,7 +207,9 @@ impl Session {
             if is_last {
                 return Some((
                     Hue::Violation,
-                    format!("Stale read: {name} read {key} and did not see {value}, {reason}"),
+                    format!(
+                        "Stale read: {name} did not see the value {value} in list {key}, {reason}"
+                    ),
                 ));
             }
         }

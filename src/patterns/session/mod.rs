@@ -160,7 +160,9 @@ const INFO: Info = Info {
     family: "Consistency and replication",
     summary: "Replicas lag behind their primary, yet users never see their own edits or the latest messages disappear.",
     question: "Can users miss their own edits?",
-    terms: "read your writes, monotonic reads, stale read, replication lag, eventual consistency, sticky session, read replica, read-after-write, edit disappears after refresh, single-leader replication, primary replica, postgres replica, MySQL, MongoDB, LSN",
+    terms: "read your writes, monotonic reads, stale read, replication lag, eventual consistency, sticky \
+            session, read replica, read-after-write, edit disappears after refresh, single-leader \
+            replication, primary replica, postgres replica, MySQL, MongoDB, LSN",
     doc: pattern::doc!("doc.md"),
     trial: "pattern session clients=3 request_every=60ms",
     trials: &[

@@ -112,7 +112,8 @@ const INFO: Info = Info {
     family: "Leader election and coordination",
     summary: "The network is cut in two: with a quorum, one side continues; without it, both do, and their data diverges.",
     question: "Can both halves accept writes?",
-    terms: "quorum, network partition, CAP theorem, two primaries, failover, diverging data, stale read, lost writes, two masters, postgres failover, Patroni, MySQL failover, Elasticsearch, witness",
+    terms: "quorum, network partition, CAP theorem, two primaries, failover, diverging data, stale read, \
+            lost writes, two masters, postgres failover, Patroni, MySQL failover, Elasticsearch, witness",
     doc: pattern::doc!("doc.md"),
     trial: "pattern split-brain every=150ms",
     // One late vote is a majority of three.

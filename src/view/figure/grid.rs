@@ -13,6 +13,8 @@ const ROW: (f64, f64) = (14.0, 66.0);
 const COLUMN: (f64, f64) = (24.0, 110.0);
 /// The width of a row's status.
 const STATUS: f64 = 62.0;
+/// The same if rows only say what is wrong with their nodes.
+const TROUBLE: f64 = 42.0;
 /// The height of a line of labels.
 const LINE: f64 = 15.0;
 /// The space after the fixed columns.
@@ -104,13 +106,16 @@ impl<'a> Plot<'a> {
         let rows = keep(0..grid.rows.len(), (room / ROW.0) as usize, &|row| {
             let groups = grid.groups.iter().filter(|it| it.rows.contains(&row)).map(|it| it.hue);
             let note = grid.rows[row].note.as_ref().map(|it| it.1);
-            u64::from(!groups.chain(note).any(|it| it == Hue::Violation))
+            let leads = grid.rows[row].status.as_ref().is_some_and(|it| it.1 == Hue::Leading);
+            let is_wrong = groups.chain(note).any(|it| it == Hue::Violation);
+            2 * u64::from(!is_wrong) + u64::from(!leads)
         });
         let pitch = clamp(room / rows.len().max(1) as f64, ROW.0, ROW.1);
         let labels: Vec<&str> = rows.iter().map(|it| grid.rows[*it].label.as_str()).collect();
         let names = canvas.column(Font::bold(canvas.font().size), &labels, 0.24);
         let beside = (pitch < 29.0).then_some(names + 5.0);
-        let left = beside.map_or(names.max(STATUS), |it| it + STATUS) + 4.0;
+        let status = if grid.rows.iter().any(|it| it.status.is_some()) { STATUS } else { TROUBLE };
+        let left = beside.map_or(names.max(STATUS), |it| it + status) + 4.0;
         let (size, gap) = match pitch {
             44.0.. if canvas.width >= 420.0 => (14.0, 8.0),
             26.0.. => (12.0, 6.0),
@@ -186,8 +191,7 @@ impl<'a> Plot<'a> {
     fn groups(&self, canvas: &mut Canvas) {
         let mut groups: Vec<(usize, &Group)> = self.grid.groups.iter().enumerate().collect();
         by_key(&mut groups, |it| urgency(it.1.hue));
-        let urgent = groups.iter().take_while(|it| it.1.hue == Hue::Violation).count();
-        groups[..urgent].iter().for_each(|it| self.group(*it, canvas));
+        groups.into_iter().for_each(|it| self.group(it, canvas));
         if let Some((key, text)) = &self.grid.cursor
             && let Some((x, width)) = self.column(*key)
         {
@@ -197,7 +201,6 @@ impl<'a> Plot<'a> {
             elements.extend(self.label(text, x, Colour::Ink, canvas));
             canvas.add("cursor".into(), None, text, elements).at = point(x, 0.0);
         }
-        groups[urgent..].iter().for_each(|it| self.group(*it, canvas));
     }
 
     fn group(&self, (index, group): (usize, &Group), canvas: &mut Canvas) {

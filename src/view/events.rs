@@ -416,10 +416,10 @@ mod tests {
     fn what_is_looked_for_is_found_wherever_it_is() {
         let mut sim = run();
         let all = sim.lines(0..u32::MAX);
-        let mut search = TextSearch::of("STANDS for", Filter::default());
+        let mut search = TextSearch::of("STARTS an election", Filter::default());
         let late = std::cell::Cell::new(false);
         while !search.resume(&*sim, &|| late.replace(!late.get())) {}
-        let expected = all.iter().filter(|line| line.text.contains("stands for"));
+        let expected = all.iter().filter(|line| line.text.contains("starts an election"));
         let expected: Vec<u32> = expected.map(|line| line.record.0).collect();
         assert_eq!(search.found(), expected);
         assert!(!expected.is_empty());

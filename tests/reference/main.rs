@@ -8,6 +8,7 @@ mod common;
 mod corpora;
 mod explore;
 mod figures;
+mod logs;
 mod planted;
 mod raft;
 mod replication;

@@ -20,24 +20,21 @@ use proptest::prelude::*;
 
 /// The stories, and the properties that each of them violates, with known limitations.
 const ENDINGS: &[(&str, &[&str])] = &[
-    ("Session token: no replica has the edit yet, so the primary answers", &[]),
-    ("Session cache: the client adds its own edit to an old replica's answer", &[]),
-    ("Sticky session: an edit is confirmed when its own replica has it", &[]),
-    ("Without sessions: a profile edit vanishes on refresh", &["read-your-writes"]),
-    ("Without the read set: a comment thread goes back in time", &["monotonic-reads"]),
+    ("Session token: stale replicas reject the read", &[]),
+    ("Session cache: the client adds its own edit", &[]),
+    ("Sticky session: one replica serves the user", &[]),
+    ("Stale read: an edit vanishes on refresh", &["read-your-writes"]),
+    ("Monotonic reads: a thread goes back in time", &["monotonic-reads"]),
     (
-        "Out of order: an answer is seen without its question",
+        "Writes follow reads: a reply with no question",
         &["writes-follow-reads", "consistent-prefix"],
     ),
-    (
-        "Out of order: a second comment is seen without the first",
-        &["monotonic-writes", "consistent-prefix"],
-    ),
-    ("A cache that replaces the answer: others' comments never appear", &["nothing-hidden"]),
-    ("Sticky session: the shopping cart is lost when its node crashes", &["read-your-writes"]),
-    ("Sticky session: its replica is down, and it gets no answer", &["available"]),
-    ("Token: a client that only reaches an old replica gets no answer", &["available"]),
-    ("Failover: a token asks for a write that was lost with the old primary", &["available"]),
+    ("Monotonic writes: the first comment is missing", &["monotonic-writes", "consistent-prefix"]),
+    ("A cache hides other users' comments", &["nothing-hidden"]),
+    ("Sticky session: a crash empties the cart", &["read-your-writes"]),
+    ("Sticky session: no reads without its replica", &["available"]),
+    ("Token: no reads from a stale replica", &["available"]),
+    ("Failover: the token points to a lost write", &["available"]),
 ];
 
 /// All properties that a story violates, with known limitations, in the pattern's order.

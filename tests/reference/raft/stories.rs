@@ -23,7 +23,7 @@ fn end(story: &Scenario) -> Frame {
 /// The note at this time agrees with the page.
 #[test]
 fn in_the_split_brain_the_minority_waits_for_an_acknowledgement() {
-    let mut story = story("Split brain: the minority leader cannot commit");
+    let mut story = story("Partition: a minority leader cannot commit");
     story.until = Time(1_400_000);
     let frame = end(&story);
     let answered = frame.properties.iter().find(|it| it.id == "commands-answered");
@@ -50,7 +50,7 @@ fn elections(story: &mut Scenario, seed: u64, from: Time, to: Time) -> usize {
 
 #[test]
 fn disturbed_clusters_change_leaders_again_and_again() {
-    let mut back = story("A server that comes back deposes a healthy leader");
+    let mut back = story("A rejoining server deposes a healthy leader");
     let mut partial = story("Partial partition: leaders come and go");
     for seed in 0..100 {
         let during = elections(&mut back, seed, Time(500_000), Time(1_800_000));
@@ -65,12 +65,11 @@ fn disturbed_clusters_change_leaders_again_and_again() {
 /// another server can only take over because leaders check their quorum.
 #[test]
 fn pre_votes_and_quorum_checks_protect_reachable_leaders() {
-    let mut back = story("With a pre-vote a server comes back and disturbs nobody");
+    let mut back = story("PreVote: a server rejoins without disruption");
     let mut partial = story("Partial partition: leaders come and go");
     partial.set_param("pre_vote", "on").expect("there is such a parameter");
-    let mut alone = story("Partial partition: a pre-vote alone keeps a leader that can do nothing");
-    let mut both =
-        story("Partial partition: with a check of the quorum a leader that is heard takes over");
+    let mut alone = story("PreVote alone keeps a leader without a quorum");
+    let mut both = story("CheckQuorum: a connected server takes over");
     for seed in 0..100 {
         assert_eq!(elections(&mut back, seed, Time(500_000), Time(3_500_000)), 0, "seed {seed}");
         let kept = elections(&mut partial, seed, Time(1_000_000), Time(4_000_000));

@@ -25,7 +25,7 @@ pub(super) fn draw(pools: &Pools, canvas: &mut Canvas) -> f64 {
     let count = pools.rows.len() as f64;
     let has_footer = canvas.height < count * ROW.0 || canvas.height - LINE >= count * 19.0;
     let room = canvas.height - if has_footer { LINE } else { 0.0 };
-    let rows = chosen(&pools.rows, (room / ROW.0) as usize);
+    let rows = chosen(&pools.rows, (room / ROW.0) as usize, canvas);
     let height = clamp(room / rows.len().max(1) as f64, ROW.0, ROW.1);
     let labels: Vec<&str> = rows.iter().map(|it| it.label.as_str()).collect();
     let names = canvas.column(canvas.font(), &labels, 0.33) + 8.0;
@@ -67,10 +67,11 @@ pub(super) fn draw(pools: &Pools, canvas: &mut Canvas) -> f64 {
 }
 
 /// As many rows as have room, in their order.
-fn chosen(rows: &[Row], most: usize) -> Vec<&Row> {
+fn chosen<'a>(rows: &'a [Row], most: usize, canvas: &Canvas) -> Vec<&'a Row> {
     let mut indices: Vec<usize> = (0..rows.len()).collect();
     by_key(&mut indices, |it| match (&rows[*it].notice, &rows[*it].state) {
         (Some(notice), _) => u64::from(notice.hue != Hue::Violation),
+        _ if canvas.trouble(rows[*it].node).is_some() => 1,
         (None, state) => 2 + u64::from(state.is_none()),
     });
     indices.truncate(most);

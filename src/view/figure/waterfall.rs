@@ -111,11 +111,14 @@ fn note(chip: &Chip, bar: Rect, row: Rect, canvas: &mut Canvas) -> Vec<Element> 
             (right + width + 6.0 <= row.right).then_some(point(right + half + 6.0, y)),
             Some(point(right - half, above)),
             (left - width - 6.0 >= row.left).then_some(point(left - half - 6.0, y)),
-            Some(point(right - half - 8.0, y)),
         ];
         places.into_iter().flatten().collect()
     };
-    let Some(text) = canvas.place(style, &chip.text, row, &centres) else { return Vec::new() };
+    let inside = |width: f64| vec![point(right - width / 2.0 - 8.0, y)];
+    let beside = canvas.place(style, &chip.text, row, &centres);
+    let Some(text) = beside.or_else(|| canvas.place(style, &chip.text, row, &inside)) else {
+        return Vec::new();
+    };
     let area = Rect::around(text.area().centre(), text.area().width() + 6.0, size + 1.0);
     vec![Path::rounded(area, 3.0).filled(Colour::Card).into(), text.into()]
 }

@@ -13,7 +13,6 @@ use kernel::history;
 use kernel::history::Key;
 use kernel::ids::OpId;
 use pattern::prelude::*;
-use pattern::widget::BucketView;
 
 /// A running caller. The number of its last call is on its [`Disk`].
 #[derive(Clone, Debug, Hash)]
@@ -242,46 +241,11 @@ impl Caller {
         view.field("failures in a row", counts.consecutive_failures);
         view.field("threads busy", format_args!("{} of {}", self.pool.busy().count(), it.threads));
         view.field("requests waiting", format_args!("{waiting} of {}", it.queue));
-        view.widget(self.gauge(it));
-    }
-
-    /// How close the circuit is to its next state, according to its policy.
-    fn gauge(&self, it: &CircuitBreaker) -> BucketView {
-        let counts = self.breaker.counts();
-        let (name, level, most, tone) = match (self.breaker.last_state(), it.trip) {
-            (State::HalfOpen, _) => {
-                ("probes passed", counts.consecutive_successes, it.probes, Tone::Trying)
-            }
-            (State::Open, _) => ("open", 1, 1, Tone::Bad),
-            (State::Closed, Policy::Consecutive) => {
-                ("failures in a row", counts.consecutive_failures, it.failures, Tone::Good)
-            }
-            (State::Closed, Policy::Rate) => {
-                let window = self.breaker.window();
-                let share = |outcome| window.share(outcome, 1).unwrap_or_default();
-                let worst = share(Outcome::Failure).max(share(Outcome::Slow));
-                let capacity = u64::from(it.rate.0 / 1_000).max(1);
-                return BucketView {
-                    name: "failure rate",
-                    level: u64::from(worst.0 / 1_000).min(capacity),
-                    capacity,
-                    text: format!(
-                        "{} of {}/{}",
-                        Ppm(worst.0 / 10_000 * 10_000),
-                        window.len(),
-                        it.window
-                    ),
-                    tone: Tone::Good,
-                };
-            }
-        };
-        let level = level.min(most.into());
-        BucketView {
-            name,
-            level: u64::from(level) * 1_000,
-            capacity: u64::from(most) * 1_000,
-            text: format!("{level} of {most}"),
-            tone,
+        if it.trip == Policy::Rate {
+            let window = self.breaker.window();
+            let share = |outcome| window.share(outcome, 1).unwrap_or_default();
+            let worst = Ppm(share(Outcome::Failure).max(share(Outcome::Slow)).0 / 10_000 * 10_000);
+            view.field("failure rate", format_args!("{worst} of {} calls", window.len()));
         }
     }
 }

@@ -27,6 +27,8 @@ pub(super) struct Circuit {
     calls: Arrivals,
     /// The orders and the pages that found no thread.
     rejected: Arrivals,
+    /// When a page was last rejected because of the dependency.
+    starved: Option<Time>,
     /// The generation of the circuit, and the number of the last call before it.
     generation: (u32, u32),
     /// The open calls that should not have been made. They are counted already.
@@ -58,6 +60,8 @@ impl Illustrator<CircuitBreaker> for Circuit {
             Some(Node::User(_)) | None => return,
         };
         self.timeline.hold(node.into(), now, chip, due);
+        let is_starved = self.starved.is_some_and(|at| now < at + secs(1));
+        self.timeline.band(now, is_starved.then_some(("out of threads", Hue::Violation)));
     }
 
     fn figure(&self, it: &CircuitBreaker, cluster: &Cluster) -> Figure {
@@ -96,6 +100,7 @@ impl Circuit {
                     let is_page =
                         matches!(step.received(), Some((_, Message::Request { order: false, .. })));
                     self.rejected.count(now, is_page.into(), BIN);
+                    self.starved = fault(cluster).filter(|_| is_page).map(|_| now).or(self.starved);
                 }
                 Message::Call { number, .. } => made.push(number),
                 _ => {}

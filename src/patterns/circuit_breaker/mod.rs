@@ -154,7 +154,6 @@ roles! {
         name: "caller",
         prefix: "a",
         tier: 1,
-        room: Room::row(5),
         diagram: breaker::State::DIAGRAM,
         ..Role::NODE
     };

@@ -72,7 +72,7 @@ pub(crate) fn silence<P: Pattern>(
 pub(crate) fn outage<P: Pattern>(cluster: &Cluster<P>, id: NodeId, clients: u16) -> Option<String> {
     let name = cluster.name(id);
     if let Some(why) = silence(cluster, id, id) {
-        return Some(format!("{name} {why}, so no request gets a response"));
+        return Some(format!("{name} {why}, and cannot respond to requests"));
     }
     let mut cut = cluster
         .ids()

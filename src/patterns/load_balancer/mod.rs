@@ -140,7 +140,7 @@ timers! {
 states! {
     /// Whether all servers get requests.
     pub enum Coverage {
-        Complete: Good at (20, 50);
+        Complete = "Healthy": Good at (20, 50);
         /// At least one server has not answered its last health check.
         Degraded: Trying at (80, 50);
     }

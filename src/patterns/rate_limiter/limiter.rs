@@ -16,7 +16,6 @@ use crate::common::limiter::token_bucket::TokenBucket;
 use crate::common::queue::Queue;
 use crate::common::unhashed::Unhashed;
 use pattern::prelude::*;
-use pattern::widget::BucketView;
 
 states! {
     /// The decision about the last request, at a limiter or a gateway. A limiter without requests admits again.
@@ -215,7 +214,6 @@ impl Limiter {
             }
             Algorithm::Gcra(gcra) => ("ahead", gcra.thousandths(&it.quota(), self.seen), it.burst),
         };
-        let tone = if self.state == State::Limiting { Tone::Bad } else { Tone::Good };
         // All limiters have the same rate, and let different bursts through.
         if !self.latest.0.is_empty() {
             let (count, window) = (self.latest.0.len(), it.window);
@@ -226,7 +224,7 @@ impl Limiter {
         view.field("admitted", self.admitted);
         view.field("rejected", self.rejected);
         view.field("last request", self.state.in_words());
-        view.widget(BucketView::new(name, level, thousand(most.into()), tone));
+        view.field(name, format_args!("{} of {most}", level / 1_000));
     }
 }
 

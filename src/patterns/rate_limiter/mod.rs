@@ -121,21 +121,19 @@ roles! {
     SLIDING_LOG = Role { name: "sliding log", prefix: "s", ..LIMITER };
     SLIDING_COUNTER = Role { name: "sliding counter", prefix: "w", ..LIMITER };
     GCRA = Role { name: "GCRA", prefix: "g", ..LIMITER };
-    GATEWAY = Role { name: "gateway", prefix: "e", room: Room::NONE, ..LIMITER };
+    GATEWAY = Role { name: "gateway", prefix: "e", ..LIMITER };
     STORE = Role {
         name: "store",
         prefix: "r",
         outline: Outline::Hexagon,
         tier: 2,
-        room: Room::row(4),
         diagram: store::State::DIAGRAM,
         ..Role::NODE
     };
     CLIENT = Role { diagram: client::State::DIAGRAM, ..Role::CLIENT };
 }
 
-const LIMITER: Role =
-    Role { tier: 1, room: Room::row(4), diagram: limiter::State::DIAGRAM, ..Role::NODE };
+const LIMITER: Role = Role { tier: 1, diagram: limiter::State::DIAGRAM, ..Role::NODE };
 
 inputs! {
     pub enum Input {
@@ -362,7 +360,7 @@ impl Pattern for RateLimiter {
         match node {
             Node::Limiter(it) => it.show(self, &mut view),
             Node::Gateway(it) => it.show(disk, &mut view),
-            Node::Store(_) => store::show(self, disk, &mut view),
+            Node::Store(_) => store::show_count(disk, &mut view),
             Node::Client(it) => it.show(disk, &mut view),
         }
         view

@@ -4,7 +4,6 @@
 use super::message::Message;
 use super::{Context, Disk, RateLimiter};
 use pattern::prelude::*;
-use pattern::widget::BucketView;
 
 states! {
     pub enum State {
@@ -51,14 +50,6 @@ impl Store {
     pub(super) fn state(&self, it: &RateLimiter) -> State {
         if self.count < it.limit.into() { State::Counting } else { State::UsedUp }
     }
-}
-
-/// Shows the count, and how much of the limit it is.
-pub(super) fn show(it: &RateLimiter, disk: &Disk, view: &mut NodeView) {
-    show_count(disk, view);
-    let (level, capacity) = (u64::from(disk.counter) * 1_000, u64::from(it.limit) * 1_000);
-    let tone = if level < capacity { Tone::Good } else { Tone::Bad };
-    view.widget(BucketView::new("counted", level, capacity, tone));
 }
 
 /// Shows the content of a disk: the count and its window, or for other roles the number of the last

@@ -290,7 +290,7 @@ impl Stay {
             _ if is_overdue && begun > deadline && self.begun.is_some() => {
                 solid("started too late|too late", Hue::Violation)
             }
-            None if is_overdue => solid("still blocked|blocked", Hue::Violation),
+            None if is_overdue => solid("still blocked", Hue::Violation),
             Some(_) if is_overdue => solid("past the deadline|overdue", Hue::Violation),
             Some(End::TimedOut) if is_user => solid("gave up", Hue::Bad),
             Some(End::TimedOut) => solid("cancelled", Hue::Good),

@@ -1,7 +1,7 @@
 //! The figure of tracing: the latest request as a waterfall, with the times that its machines have recorded.
 
-use super::service::Job;
-use super::{GATEWAY, Message, Node, Request, Tracing, Work};
+use super::service::{self, Job};
+use super::{CLIENT, GATEWAY, Message, Node, Request, Tracing, Work};
 use crate::common::pool_figure::{outage, silence, solid};
 use pattern::figure::waterfall::{Part, Span, Waterfall};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
@@ -117,16 +117,19 @@ impl Illustrator<Tracing> for Traces {
             spans.push(Span { node: call.node, label: name.into(), depth, parts, note });
         }
         let worst = flaws.iter().find(|it| it.0 == Hue::Violation).or(flaws.last());
-        sentence = sentence.or(worst.map(|it| it.1.clone())).or_else(|| {
-            let slowest = calls.iter().max_by_key(|it| it.own_work(cluster))?;
-            let (own, all) =
-                (rounded(slowest.own_work(cluster)), rounded(calls[0].length(cluster)));
-            let verb = if calls[0].ended.is_some() { "took" } else { "has taken" };
-            Some(format!(
-                "The request {verb} {all}, and {} spent the most time on it: {own}",
-                cluster.name(slowest.node)
-            ))
-        });
+        sentence = sentence
+            .or_else(|| broken_call(cluster))
+            .or(worst.map(|it| it.1.clone()))
+            .or_else(|| {
+                let slowest = calls.iter().max_by_key(|it| it.own_work(cluster))?;
+                let (own, all) =
+                    (rounded(slowest.own_work(cluster)), rounded(calls[0].length(cluster)));
+                let verb = if calls[0].ended.is_some() { "took" } else { "has taken" };
+                Some(format!(
+                    "The request {verb} {all}, and {} spent the most time on it: {own}",
+                    cluster.name(slowest.node)
+                ))
+            });
         if spans.is_empty() {
             let (label, note) = (cluster.name(gateway).into(), solid("no request yet", Hue::Quiet));
             spans.push(Span { node: gateway, label, depth: 0, parts: Vec::new(), note });
@@ -151,12 +154,14 @@ impl Illustrator<Tracing> for Traces {
 }
 
 impl Traces {
-    /// The last request that has ended, if possible one with a span; or a later one while it takes much longer.
+    /// The last request that has ended, if possible one that has just failed or has a span; or a later one while it takes much longer.
     fn shown(&self, cluster: &Cluster<Tracing>) -> &[Call] {
         let all = || self.requests.iter().map(|it| &it.1[..]);
         let ended = || all().filter(|it| it[0].ended.is_some());
         let is_recorded = |calls: &&[Call]| calls.iter().any(|it| it.trace.is_some_and(|it| it.1));
-        let last = ended().rfind(is_recorded).or(ended().next_back());
+        let has_failed = |calls: &&[Call]| calls[0].ended.is_some_and(|it| !it.1);
+        let failed = ended().rev().take(3).find(has_failed);
+        let last = failed.or(ended().rfind(is_recorded)).or(ended().next_back());
         let is_slow = |it: &[Call]| {
             last.is_none_or(|last| it[0].length(cluster) > last[0].length(cluster) * 2)
         };
@@ -264,6 +269,25 @@ impl Call {
             .filter(|_| self.ended.is_some_and(|it| !it.1))
         }
     }
+}
+
+/// A sentence about a service that does not respond to its caller.
+fn broken_call(cluster: &Cluster<Tracing>) -> Option<String> {
+    let mut steps =
+        (GATEWAY..CLIENT).flat_map(|role| service::steps(role).iter().map(move |it| (role, it)));
+    steps.find_map(|(caller, step)| {
+        use service::Step::{Call, CallLast, CallOnMiss};
+        let (Call(callee, _) | CallLast(callee, _) | CallOnMiss(callee, _)) = *step else {
+            return None;
+        };
+        let [caller, callee] = [caller, callee].map(Tracing::service);
+        let why = silence(cluster, caller, callee)?;
+        Some(format!(
+            "{} {why}, so a trace that needs it ends at {}",
+            cluster.name(callee),
+            cluster.name(caller)
+        ))
+    })
 }
 
 /// A duration to the nearest millisecond, unless it is shorter.

@@ -118,7 +118,7 @@ timers! {
 states! {
     /// Whether a service has threads for further requests.
     pub enum Threads {
-        Available: Quiet at (20, 50);
+        Available = "Accepting": Quiet at (20, 50);
         Exhausted: Bad at (80, 50);
     }
     moves {

@@ -10,7 +10,7 @@ pub const CELLS_MAX: u32 = 12;
 /// Rows whose cells have the same width.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Offsets {
-    /// A text as wide as a cell should be, so that cells keep their size during a run.
+    /// A text as wide as a cell should be, so that cells keep their size during a run. A second form is for low rows.
     pub sample: &'static str,
     /// The rows, from the top. Without room, empty ones are left out first, and those with a violation last.
     pub rows: Vec<Row>,

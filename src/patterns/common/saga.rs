@@ -50,7 +50,7 @@ pub(crate) struct Driver {
 }
 
 impl Leg {
-    fn is_visible(&self) -> bool {
+    pub fn is_visible(&self) -> bool {
         self.times[0] > self.times[1]
     }
 }
@@ -110,8 +110,8 @@ impl Past {
         let is_undone = |index: usize| self.has(true, index) || legs[index].times[1] > 0;
         let is_aborted = (0..legs.len()).any(is_undone) || self.ended == Some(false);
         // The step at which the saga turns back. It has no compensation, unless it may have taken effect.
-        let failed = legs.iter().position(|it| it.times[0] == 0).filter(|_| is_aborted);
-        let turn = failed.unwrap_or(legs.len() - 1);
+        let reached = (0..legs.len()).rfind(|index| self.has(false, *index));
+        let turn = reached.filter(|_| is_aborted).unwrap_or(legs.len() - 1);
         let is_drawn = |index: usize| {
             let is_due = is_aborted && legs[index].times[0] > 0;
             is_undone(index) || is_due || index < turn && legs[index].is_compensatable

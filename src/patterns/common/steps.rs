@@ -45,13 +45,22 @@ impl<K: Copy + PartialEq + Display, T: Default> Recent<K, T> {
     }
 
     /// The figure of the transaction that matters most. Before any has begun, it is that of `first`.
-    pub fn show(&self, title: &str, first: K, draw: &dyn Fn(K, &T) -> Picture) -> Figure {
+    /// `stalled` is the sentence while nothing happens because a client cannot begin a transaction.
+    pub fn show(
+        &self,
+        title: &str,
+        first: K,
+        stalled: Option<String>,
+        draw: &dyn Fn(K, &T) -> Picture,
+    ) -> Figure {
         let mut pictures = collect(self.0.iter().map(|(key, past)| draw(*key, past)));
         let (key, picture) = match most_important(&pictures) {
             Some(index) => (self.0[index].0, pictures.swap_remove(index)),
             None => (first, draw(first, &T::default())),
         };
-        Figure::new(&format!("{title} {key}"), Content::Steps(picture.steps), picture.sentence)
+        let is_over = !picture.is_open && picture.steps.remark.hue != Hue::Violation;
+        let sentence = stalled.filter(|_| is_over).unwrap_or(picture.sentence);
+        Figure::new(&format!("{title} {key}"), Content::Steps(picture.steps), sentence)
     }
 }
 
@@ -97,6 +106,15 @@ pub(crate) fn obstacle<P: Pattern>(cluster: &Cluster<P>, a: NodeId, b: NodeId) -
     [a, b].into_iter().find_map(stopped).or_else(|| [(a, b), (b, a)].into_iter().find_map(cut))
 }
 
+/// A sentence about the first of some clients that cannot talk to its server.
+pub(crate) fn stalled<P: Pattern>(
+    cluster: &Cluster<P>,
+    pairs: impl IntoIterator<Item = (NodeId, NodeId)>,
+) -> Option<String> {
+    let found = pairs.into_iter().find_map(|(client, server)| obstacle(cluster, client, server));
+    found.map(|obstacle| format!("Requests get no response while {obstacle}"))
+}
+
 /// Names in a sentence: `p0, p1 and p2`.
 pub(crate) fn listed(names: &[&str]) -> String {
     match names {
@@ -124,7 +142,7 @@ mod tests {
             let steps = Steps::new(&[], 1, if *kind == 'x' { broken("") } else { idle("") });
             Picture { steps, sentence: key.to_string(), is_open: *kind == 'o' }
         };
-        recent.show("", 99, &draw).sentence
+        recent.show("", 99, None, &draw).sentence
     }
 
     #[test]

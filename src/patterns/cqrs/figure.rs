@@ -3,7 +3,7 @@
 
 use super::shop::{Event, Rows};
 use super::{Cqrs, Message, Node};
-use crate::common::steps::obstacle;
+use crate::common::steps::{obstacle, stalled};
 use kernel::history::Key;
 use kernel::vec_map::VecMap;
 use pattern::figure::offsets::{Cell, Offsets, Row};
@@ -202,12 +202,28 @@ fn queue(it: &Cqrs, all: &All, sentences: &mut Vec<String>) -> Row {
 
 fn sentence(it: &Cqrs, all: &All) -> String {
     let end = all.disk(it.writer()).log.position();
-    let cut = it.readers().find_map(|id| Some((id, obstacle(all, id, it.writer())?)));
+    let cut = it
+        .readers()
+        .filter(|id| all.node(*id).is_some() && !all.is_paused(*id))
+        .find_map(|id| Some((id, obstacle(all, id, it.writer())?)));
+    let stopped = it.readers().find_map(|id| obstacle(all, id, id)).filter(|_| it.follow);
     let behind = it.readers().find(|id| all.disk(*id).rows.last < end);
+    let clients = (0..it.clients).map(NodeId);
+    let is_alone = |id: &NodeId| it.readers().all(|reader| all.is_cut(*id, reader));
+    let alone = clients.clone().filter(is_alone).map(|id| (id, it.writer()));
+    if let Some(sentence) = stalled(all, alone) {
+        return sentence;
+    } else if let Some(obstacle) = { clients }.find_map(|id| obstacle(all, id, it.writer())) {
+        return format!("Commands wait while {obstacle}, but read models still serve queries");
+    }
     match (cut, it.readers().find(|id| all.disk(*id).rebuilt.is_some()), behind) {
         (Some((id, obstacle)), ..) => {
-            format!("The rows of {} cannot follow the log while {obstacle}", all.name(id))
+            format!("{obstacle}, so {} falls behind and serves stale rows", all.name(id))
         }
+        _ if stopped.is_some() => format!(
+            "{}, and will catch up from its position in the log",
+            stopped.unwrap_or_default()
+        ),
         (_, Some(id), _) => format!(
             "{} replays the log into new rows, and serves queries from the old ones",
             all.name(id)

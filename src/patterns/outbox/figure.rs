@@ -5,7 +5,7 @@ use super::event::{Change, Event};
 use super::properties::{Stage, stage};
 use super::service::State;
 use super::{Mode, Node, Outbox, Path, Timer};
-use crate::common::steps::obstacle;
+use crate::common::steps::{obstacle, stalled};
 use kernel::vec_map::VecMap;
 use pattern::figure::offsets::{Cell, Offsets, Row};
 use pattern::figure::{Content, Figure, Fill, Hue, Illustrator, Step};
@@ -80,7 +80,7 @@ impl Illustrator<Outbox> for Pipeline {
             rows.push(row);
         }
         let sentence = findings.into_iter().next().or_else(|| held_up(it, all)).or(ignored);
-        let content = Content::Offsets(Offsets { sample: "order 7 placed", rows });
+        let content = Content::Offsets(Offsets { sample: "order 7 placed|out of order", rows });
         Figure::new("From commit to effect", content, sentence.unwrap_or_else(|| flowing(it, all)))
     }
 }
@@ -114,6 +114,8 @@ fn commits(it: &Outbox, all: &All, findings: &mut Vec<String>) -> Row {
             cell.name()
         ));
         row.say("committed without an event|event lost", Hue::Violation);
+    } else if let Some(obstacle) = obstacle(all, it.service(), it.service()) {
+        row.say(&obstacle, Hue::Bad);
     }
     row
 }
@@ -212,6 +214,8 @@ fn held_up(it: &Outbox, all: &All) -> Option<String> {
     let commands = { peers }.find_map(|id| obstacle(all, it.service(), id));
     let topic = consumers.find_map(|id| obstacle(all, it.broker(), id));
     let commands = commands.map(|it| format!("No command can finish while {it}"));
+    let commands = commands
+        .or_else(|| stalled(all, (0..it.clients).map(|index| (NodeId(index), it.service()))));
     relay.or(commands).or(topic.map(|it| format!("Events wait in the topic while {it}")))
 }
 

@@ -3,7 +3,7 @@
 
 use super::{Event, Id, Message, Node, SagaChoreography, Timer, What};
 use crate::common::saga::{Driver, Leg, Past};
-use crate::common::steps::{Picture, Recent, broken, idle, obstacle, settled};
+use crate::common::steps::{Picture, Recent, broken, idle, obstacle, settled, stalled};
 use pattern::figure::{Figure, Hue, Illustrator, Step};
 use pattern::prelude::*;
 
@@ -57,7 +57,10 @@ impl Illustrator<SagaChoreography> for Sagas {
 
     fn figure(&self, it: &SagaChoreography, all: &All) -> Figure {
         let first = Id { saga: 1, attempt: 1 };
-        self.0.show("Steps and compensations of", first, &|id, trace| trace.draw(it, all, id))
+        let clients = (0..it.clients).map(|index| (NodeId(index), it.service(0)));
+        self.0.show("Steps and compensations of", first, stalled(all, clients), &|id, trace| {
+            trace.draw(it, all, id)
+        })
     }
 }
 
@@ -92,7 +95,12 @@ impl Trace {
             }
             None => (idle("no event yet"), String::new()),
         };
-        let obstacle = legs.iter().find_map(|leg| obstacle(all, it.bus(), leg.node));
+        let next = match legs.iter().any(|leg| leg.has_failed) {
+            true => legs.iter().rfind(|leg| leg.is_visible()),
+            false => legs.iter().find(|leg| !leg.is_visible()).or(legs.first()),
+        };
+        let publishing = legs.iter().filter(|leg| !all.disk(leg.node).outbox.is_empty());
+        let obstacle = publishing.chain(next).find_map(|leg| obstacle(all, it.bus(), leg.node));
         let driver =
             Driver { node: it.bus(), title: all.name(it.bus()).into(), state, detail, obstacle };
         let viewer = self.past.seen.map_or("", |(client, _)| all.name(client));

@@ -5,7 +5,7 @@ use super::orchestrator::Orchestrator;
 use super::service::Effect;
 use super::{RoleState, Saga, SagaOrchestration, THE_ORCHESTRATOR, properties};
 use crate::common::saga::{Driver, Leg, Past};
-use crate::common::steps::{Picture, Recent, broken, idle, obstacle, pending, settled};
+use crate::common::steps::{Picture, Recent, broken, idle, obstacle, pending, settled, stalled};
 use pattern::figure::{Figure, Hue, Illustrator, Step};
 use pattern::prelude::*;
 
@@ -80,7 +80,10 @@ impl Illustrator<SagaOrchestration> for Sagas {
     }
 
     fn figure(&self, it: &SagaOrchestration, all: &All) -> Figure {
-        self.0.show("Steps and compensations of", Saga(1), &|saga, trace| trace.draw(it, all, saga))
+        let clients = all.ids().skip(1 + usize::from(it.length())).map(|id| (id, THE_ORCHESTRATOR));
+        self.0.show("Steps and compensations of", Saga(1), stalled(all, clients), &|saga, trace| {
+            trace.draw(it, all, saga)
+        })
     }
 }
 

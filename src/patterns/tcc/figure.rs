@@ -66,9 +66,12 @@ impl Illustrator<Tcc> for Reservations {
     fn figure(&self, it: &Tcc, all: &All) -> Figure {
         let lanes = collect(services(it).map(|id| Lane::new(id, all.name(id))));
         let timeline = self.timeline.show(lanes, (it.hold * 2).min(it.timeout * 8));
-        let figure = self
-            .trips
-            .show("Try, then Confirm or Cancel:", Tid(1), &|tid, past| past.draw(it, all, tid));
+        let stopped = (0..it.coordinators).map(NodeId).find_map(|id| obstacle(all, id, id));
+        let stalled = stopped.map(|it| format!("{it}, but none of its reservations is open"));
+        let figure =
+            self.trips.show("Try, then Confirm or Cancel:", Tid(1), stalled, &|tid, past| {
+                past.draw(it, all, tid)
+            });
         figure.and("Reservations over time", timeline)
     }
 }

@@ -62,7 +62,7 @@ impl Illustrator<ThreePhaseCommit> for Phases {
     }
 
     fn figure(&self, it: &ThreePhaseCommit, all: &All) -> Figure {
-        self.0.show("The three phases of", Tid(1), &|tid, past| past.draw(it, all, tid))
+        self.0.show("The three phases of", Tid(1), None, &|tid, past| past.draw(it, all, tid))
     }
 }
 

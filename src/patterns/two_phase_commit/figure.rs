@@ -9,7 +9,7 @@ use super::wal::Record;
 use super::{Decision, RoleState, Tid, TwoPhaseCommit};
 use crate::common::row_locks::Rows as _;
 use crate::common::steps::{
-    Picture, Recent, broken, idle, listed, obstacle, pending, settled, subject,
+    Picture, Recent, broken, idle, listed, obstacle, pending, settled, stalled, subject,
 };
 use pattern::figure::steps::Steps;
 use pattern::figure::{Chip, Figure, Hue, Illustrator, Step};
@@ -92,7 +92,12 @@ impl Illustrator<TwoPhaseCommit> for Votes {
     }
 
     fn figure(&self, it: &TwoPhaseCommit, all: &All) -> Figure {
-        self.0.show("Votes and decision on", Tid(1), &|tid, past| past.draw(it, all, tid))
+        let first = it.coordinators + it.participants;
+        let clients =
+            (0..it.clients).map(|index| (NodeId(first + index), NodeId(index % it.coordinators)));
+        self.0.show("Votes and decision on", Tid(1), stalled(all, clients), &|tid, past| {
+            past.draw(it, all, tid)
+        })
     }
 }
 
@@ -212,8 +217,14 @@ impl Past {
         let (coordinator, aborted) = (it.coordinator(tid), names(&|it| self.aborted.has(it)));
         let name = all.name(coordinator);
         let unsettled = self.members.without(self.committed).without(self.aborted);
-        let obstacle =
-            unsettled.iter().find_map(|index| obstacle(all, coordinator, it.participant(index)));
+        // Once there is a decision, only its way to those in doubt matters.
+        let matters = |index: &u8| {
+            self.decision.is_none() || doubting.is_empty() || has(*index, Job::in_doubt)
+        };
+        let obstacle = unsettled
+            .iter()
+            .filter(matters)
+            .find_map(|index| obstacle(all, coordinator, it.participant(index)));
         let blockers =
             |tid| (0..it.participants as u8).filter_map(move |index| blocker(it, all, index, tid));
         let deadlock = blockers(tid).find(|other| blockers(*other).any(|it| it == tid));
@@ -274,10 +285,10 @@ impl Past {
             ),
             (.., obstacle) => {
                 let reason = match (names(&|it| self.no.has(it)), obstacle) {
+                    (no, _) if !no.is_empty() => format!("{} voted No", listed(&no)),
                     (_, Some(obstacle)) => obstacle,
                     _ if self.decision.is_none() => format!("{name} crashed before it decided"),
-                    (no, _) if no.is_empty() => "a vote did not arrive in time".into(),
-                    (no, _) => format!("{} voted No", listed(&no)),
+                    _ => "a vote did not arrive in time".into(),
                 };
                 let remark =
                     if doubting.is_empty() { idle("Aborted, no locks held") } else { locks };

@@ -34,7 +34,10 @@ pub(super) fn draw(offsets: &Offsets, canvas: &mut Canvas) -> f64 {
     let shown = chosen(&offsets.rows, (room / ROW_MIN) as usize);
     let height = (room / shown.len().max(1) as f64).min(ROW_MAX);
     let labels: Vec<&str> = offsets.rows.iter().map(|it| it.label.as_str()).collect();
-    let gutter = canvas.column(Font::SMALL, &labels, 0.26).max(44.0) + 6.0;
+    let gutter = canvas
+        .column(Font::SMALL, &labels, if canvas.width < 400.0 { 0.26 } else { 0.2 })
+        .max(44.0)
+        + 6.0;
     let (mut top, right) = (0.0, canvas.width - 1.0);
     for index in &shown {
         let whole = Rect { left: 0.0, top, right, bottom: top + height };
@@ -49,7 +52,7 @@ pub(super) fn draw(offsets: &Offsets, canvas: &mut Canvas) -> f64 {
         } else {
             let spare = clamp(height * 0.25, 6.0, 14.0);
             let band = Rect { bottom: whole.bottom - spare, ..whole };
-            let cells = Rect { left: gutter, right: right * 0.7, ..band };
+            let cells = Rect { left: gutter, right: (right * 0.7).max(right - 100.0), ..band };
             let status = Rect { left: cells.right + 4.0, ..band };
             Parts { label: Rect { right: gutter - 5.0, ..band }, status, cells, markers: None }
         };
@@ -112,13 +115,20 @@ fn draw_heading(index: usize, row: &Row, parts: &Parts, canvas: &mut Canvas) {
 
 fn draw_cells(index: usize, row: &Row, sample: &str, parts: &Parts, canvas: &mut Canvas) {
     let area = parts.cells;
-    let font = if area.height() >= 34.0 { canvas.font() } else { Font::SMALL };
+    let (full, short) = sample.split_once('|').unwrap_or((sample, sample));
+    let (font, sample) = match parts.markers {
+        Some(_) if area.height() >= 34.0 => (canvas.font(), full),
+        _ => (Font::SMALL, short),
+    };
     let width = (font.width(sample) + 12.0).min((area.width() + GAP) / 2.0 - GAP);
     let count = |room: f64| (((room + GAP) / (width + GAP) + 0.01) as u32).clamp(1, CELLS_MAX);
     let counter = Font::SMALL.width(&format!("+{}", row.end)) + GAP;
     let mut shown = window(row, count(area.width()));
-    if shown != (0..row.end) {
-        shown = window(row, count(area.width() - 2.0 * counter));
+    // Each end at which cells are hidden needs room for their number.
+    for ends in 1..=2 {
+        if u8::from(shown.start > 0) + u8::from(shown.end < row.end) >= ends {
+            shown = window(row, count(area.width() - f64::from(ends) * counter));
+        }
     }
     let left = area.left + if shown.start > 0 { counter } else { 0.0 };
     let x = |offset: u32| left + f64::from(offset - shown.start) * (width + GAP);

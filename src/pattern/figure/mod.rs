@@ -6,11 +6,15 @@
 //! In every text, the names of nodes are replaced by their labels. A text can have shorter alternatives after
 //! bars, such as `lease of w0|w0`: the first that fits is drawn.
 
+pub mod causality;
 pub mod chart;
 pub mod grid;
 mod illustrator;
+pub mod ledger;
 pub mod offsets;
 pub mod pools;
+pub mod quorums;
+pub mod ring;
 pub mod steps;
 pub mod timeline;
 pub mod tree;
@@ -48,6 +52,14 @@ pub struct Panel {
 pub enum Content {
     /// Chips in rows and columns.
     Grid(grid::Grid),
+    /// The events of replicas, and the messages between them.
+    Causality(causality::Causality),
+    /// A table with totals.
+    Ledger(ledger::Ledger),
+    /// Replicas with a write quorum and a read quorum.
+    Quorums(quorums::Quorums),
+    /// Keys and their owners.
+    Ring(ring::Ring),
     /// Lanes on one time axis.
     Timeline(timeline::Timeline),
     /// Workers and their queues.

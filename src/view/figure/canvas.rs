@@ -128,6 +128,16 @@ impl<'a> Canvas<'a> {
         [paint(Path::rounded(area, 4.0), chip).into()].into_iter().chain(text).collect()
     }
 
+    /// What follows from a figure, as a line of bold text in the middle, at a height.
+    pub fn result(&mut self, result: Option<&Chip>, y: f64) {
+        let Some(chip) = result else { return };
+        let font = Font::bold(self.font().size);
+        let text = self.fit_or_cut(font, &chip.text, self.width);
+        let area = Rect::around(point(self.width / 2.0, y), 0.0, 0.0);
+        let colour = if chip.hue == Hue::Quiet { Colour::Ink } else { colour(chip.hue) };
+        self.add("result".into(), None, &chip.text, vec![font.centre(&text, area, colour).into()]);
+    }
+
     /// Keeps the texts of [`Canvas::place`] away from an area.
     pub fn take(&mut self, area: Rect) {
         self.taken.push(area);

@@ -4,11 +4,15 @@
 //! Nothing is scaled, since text would become too small: a kind leaves out what has no room, and says so.
 
 mod canvas;
+mod causality;
 mod chart;
 pub mod defects;
 mod grid;
+mod ledger;
 mod offsets;
 mod pools;
+mod quorums;
+mod ring;
 mod steps;
 mod timeline;
 mod tree;
@@ -55,6 +59,10 @@ pub fn draw(figure: &Figure, frame: &Frame, size: (f64, f64)) -> Vec<Item> {
             Content::Tree(it) => tree::draw(it, &mut canvas),
             Content::Pools(it) => pools::draw(it, &mut canvas),
             Content::Waterfall(it) => waterfall::draw(it, &mut canvas),
+            Content::Causality(it) => causality::draw(it, &mut canvas),
+            Content::Ledger(it) => ledger::draw(it, &mut canvas),
+            Content::Quorums(it) => quorums::draw(it, &mut canvas),
+            Content::Ring(it) => ring::draw(it, &mut canvas),
             Content::Timeline(it) => timeline::draw(it, &figure.outages, &mut canvas),
             Content::Steps(it) => steps::draw(it, &mut canvas),
             Content::Offsets(it) => offsets::draw(it, &mut canvas),

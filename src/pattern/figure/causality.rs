@@ -28,6 +28,8 @@ pub struct Lane {
     pub label: String,
     /// What it shows now.
     pub state: Chip,
+    /// A word below that, which may be empty.
+    pub remark: &'static str,
 }
 
 /// Something that a replica has done or received.

@@ -37,7 +37,8 @@ pub(super) fn draw(causality: &Causality, canvas: &mut Canvas) -> f64 {
     let events: Vec<&Event> = events.iter().filter(|it| it.column >= plot.first).collect();
     lanes.iter().for_each(|lane| plot.lane(lane, canvas));
     events.iter().for_each(|event| plot.messages(event, canvas));
-    plot.events(events, canvas);
+    plot.events(&events, canvas);
+    plot.name_loss(&events, canvas);
     area.bottom
 }
 
@@ -49,11 +50,28 @@ impl Plot<'_> {
         point(clamp(x, self.area.left, self.area.right), (row as f64 + 0.5) * self.pitch.y)
     }
 
+    /// Where a lost message to a replica ends.
+    fn loss(&self, event: &Event, to: NodeId) -> Point {
+        self.at(event.node, event.column).towards(self.at(to, event.column + 1), 0.72)
+    }
+
+    /// Says once what a cross means.
+    fn name_loss(&self, events: &[&Event], canvas: &mut Canvas) {
+        let centres = |width: f64| {
+            let all =
+                events.iter().flat_map(|event| event.unreached.iter().map(move |it| (event, it)));
+            let crosses = all.filter(|it| it.1.1).map(|(event, (to, _))| self.loss(event, *to));
+            crosses.map(|at| at + point(width / 2.0 + 9.0, 0.0)).collect()
+        };
+        let label = canvas.place((canvas.font(), Colour::Fault), "lost", self.area, &centres);
+        canvas.add("loss".into(), None, "", label.into_iter().map(Element::from).collect());
+    }
+
     fn name(&self, node: NodeId) -> &str {
         self.lanes.iter().find(|it| it.node == node).map_or("", |it| &it.label)
     }
 
-    fn lane(&self, Lane { node, label, state }: &Lane, canvas: &mut Canvas) {
+    fn lane(&self, Lane { node, label, state, remark }: &Lane, canvas: &mut Canvas) {
         let (y, half) = (self.at(*node, 0).y, (self.pitch.y / 2.0 - 1.0).min(17.0));
         let Rect { left, right, .. } = self.area;
         let heading = Rect { left: 0.0, top: y - half, right: left - 4.0, bottom: y + half };
@@ -67,8 +85,16 @@ impl Plot<'_> {
             paint(Path::rounded(area, 5.0), state).into(),
             font.centre(&text, area, ink(state)).into(),
         ]);
-        let trouble = trouble.map_or(String::new(), |it| format!("; {it}"));
-        let description = format!("{label} shows {}{trouble}", canvas.words(&state.text));
+        if self.pitch.y >= 62.0
+            && let Some(text) = canvas.fit(Font::bold(11.0), remark, area.width())
+        {
+            let below = area.moved(point(0.0, half + 8.0));
+            elements.push(Font::bold(11.0).centre(&text, below, colour(state.hue)).into());
+        }
+        let remarks =
+            [*remark, trouble.unwrap_or_default()].into_iter().filter(|it| !it.is_empty());
+        let remarks: String = remarks.flat_map(|it| ["; ", it]).collect();
+        let description = format!("{label} shows {}{remarks}", canvas.words(&state.text));
         canvas.add(format!("lane {}", node.0), Some(*node), &description, elements);
     }
 
@@ -93,7 +119,7 @@ impl Plot<'_> {
         }
         for (node, is_lost) in &event.unreached {
             if *is_lost {
-                let end = at.towards(self.at(*node, event.column + 1), 0.72);
+                let end = self.loss(event, *node);
                 elements.push(line(&[at, end], Colour::Fault, 1.2).dashed(Some(DASHES)).into());
                 elements.push(cross(end, 4.0, Colour::Fault).into());
                 canvas.take(Rect::around(end, 8.0, 8.0));
@@ -106,9 +132,9 @@ impl Plot<'_> {
     }
 
     /// The events, with as many labels as have room: violations first, then writes, and the latest of each.
-    fn events(&self, events: Vec<&Event>, canvas: &mut Canvas) {
+    fn events(&self, events: &[&Event], canvas: &mut Canvas) {
         let first = canvas.items.len();
-        for event in &events {
+        for event in events {
             let Event { node, column, chip, value, .. } = event;
             let mut words = vec![canvas.words(&chip.text), canvas.words(value)];
             words.extend(event.cause.map(|it| format!("from {}", self.name(it.0))));
@@ -135,11 +161,22 @@ impl Plot<'_> {
         let bounds = Rect { left: self.area.left - 4.0, right: self.area.right + 4.0, ..self.area };
         for is_value in [false, true] {
             for index in &order {
-                let Event { node, column, chip, value, .. } = events[*index];
+                let Event { node, column, chip, value, cause, .. } = events[*index];
                 let (at, step) = (self.at(*node, *column), self.radius + size / 2.0 + 2.0);
+                // Where there is room, both texts are on the side without arrows.
+                let from = cause.map_or(self.area.centre().y, |it| self.at(it.0, 0).y);
+                let is_roomy = self.pitch.y / 2.0 > step + 1.5 * size + 2.0;
+                let (upper, lower) = match at.y - from {
+                    away if is_roomy && away > 1.0 => (step, step + size + 1.5),
+                    away if is_roomy && away < -1.0 => (-step - size - 1.5, -step),
+                    _ => (-step, step),
+                };
                 let (text, style, y) = match is_value {
-                    true => (value, (Font::mono(11.0), Colour::Quiet), step),
-                    false => (&chip.text, (Font::bold(size), colour(chip.hue)), -step),
+                    true if chip.text.is_empty() => {
+                        (value, (Font::mono(11.0), Colour::Quiet), step.copysign(lower))
+                    }
+                    true => (value, (Font::mono(11.0), Colour::Quiet), lower),
+                    false => (&chip.text, (Font::bold(size), colour(chip.hue)), upper),
                 };
                 let centres = |width: f64| {
                     let aside = (width / 2.0 - self.radius).max(0.0);

@@ -71,7 +71,7 @@ impl Plan {
         let whole = frames.iter().copied().reduce(Rect::union).unwrap_or(self.area);
         if let [first, .., last] = frames[..] {
             let ends = [point(first.centre().x, y), point(last.centre().x, y)];
-            elements.push(line(&ends, colour, 1.5).dashed(dashes).into());
+            elements.push(line(&ends, colour, 3.5).dashed(dashes).into());
         }
         let font = Font::bold(canvas.font().size);
         let text = canvas.fit_or_cut(font, &set.chip.text, canvas.width);

@@ -36,8 +36,10 @@
 //! | [`versions`] | vector clocks and version vectors |
 //! | [`gossip`] | anti-entropy: operations that replicas exchange until all have them |
 //! | `spread` | for checks: which replicas lack which writes |
+//! | `accesses`, `exchange` | for figures: the latest reads and writes of registers, and writes that spread |
 //! | [`unhashed`] | data that does not influence the protocol |
 
+pub(crate) mod accesses;
 pub mod allowance;
 pub mod backoff;
 pub mod balance;
@@ -52,6 +54,7 @@ pub mod connection;
 pub mod context;
 pub mod detector;
 pub mod event_store;
+pub(crate) mod exchange;
 pub(crate) mod goodput;
 pub mod gossip;
 pub mod lease;

@@ -12,13 +12,13 @@ use pattern::prelude::*;
 states! {
     pub enum State {
         Idle: Quiet at (12, 60);
-        Asking: Trying at (50, 20);
-        /// No node has answered in time: it reaches no quorum.
+        Asking = "Waiting": Trying at (50, 20);
+        /// No coordinator has responded in time.
         NoQuorum = "No quorum": Bad at (88, 60);
     }
     moves {
-        Idle -> Asking: "request"; Asking -> Idle: "answer";
-        Asking -> NoQuorum: "no answer"; NoQuorum -> Idle: "answer";
+        Idle -> Asking: "request"; Asking -> Idle: "response";
+        Asking -> NoQuorum: "timeout"; NoQuorum -> Idle: "response";
         NoQuorum -> Asking: "next request";
     }
 }
@@ -162,10 +162,10 @@ impl Client {
             view.field("last read", format_args!("{key}={found}"));
         }
         if let Some(Waiting { op, .. }) = self.requests.waiting() {
-            view.field("waits for", op.call());
+            view.field("waiting for", op.call());
         }
-        view.field("asks", rules.name(NodeId(self.node)));
-        view.list("to do", self.requests.queue().iter().map(|it| it.call()));
+        view.field("coordinator", rules.name(NodeId(self.node)));
+        view.list("queued", self.requests.queue().iter().map(|it| it.call()));
         view
     }
 }

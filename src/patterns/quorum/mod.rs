@@ -22,6 +22,7 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 pub mod client;
+mod figure;
 pub mod properties;
 pub mod replica;
 pub mod versions;
@@ -38,11 +39,11 @@ use kernel::vec_map::VecMap;
 use pattern::prelude::*;
 
 choices! {
-    /// Who may answer.
+    /// Which nodes count for a quorum.
     pub enum Quorums {
         /// Only replicas of the key.
         Strict = "strict";
-        /// The next nodes of the ring, too, if replicas do not answer.
+        /// The next nodes of the ring, too, if replicas do not respond.
         Sloppy = "sloppy";
     }
 }
@@ -53,33 +54,33 @@ params! {
         /// How many nodes the ring has.
         nodes: u16 = 5, "Nodes", in 1..=9;
         /// How many nodes store each key: `N`.
-        replicas: u16 = 3, "Replicas of a key", in 1..=5;
-        /// How many replicas have to answer a read: `R`. Reads see all acknowledged writes only if
+        replicas: u16 = 3, "Replicas per key", in 1..=5;
+        /// How many replicas must respond to a read: `R`. Reads see all acknowledged writes only if
         /// `R` + `W` > `N`.
         read_quorum: u16 = 2, "Read quorum", in 1..=5;
-        /// How many replicas have to store a write before it is acknowledged: `W`.
+        /// How many replicas must store a write before it is acknowledged: `W`.
         write_quorum: u16 = 2, "Write quorum", in 1..=5;
         /// Whether only replicas of the key count for a quorum, or other nodes can stand in for them.
         quorums: Quorums = Quorums::Strict, "Quorums";
         /// How many clients read and write.
         clients: u16 = 2, "Clients", in 1..=4;
         /// How long a coordinator waits for replicas before it asks other nodes, or gives up.
-        answer_timeout: Duration = ms(100), "Answer timeout", in ms(1)..=secs(60);
+        answer_timeout: Duration = ms(100), "Replica timeout", in ms(1)..=secs(60);
         /// How often a node tries to hand off its hints.
-        hand_off_every: Duration = ms(500), "Hand-off every", in ms(10)..=secs(60);
-        /// How often each client reads or writes by itself; with 0ms, only on request.
-        request_every: Duration = ms(400), "A request every", in Duration::ZERO..=secs(60);
+        hand_off_every: Duration = ms(500), "Handoff interval", in ms(10)..=secs(60);
+        /// How often each client reads or writes by itself; 0ms turns this off.
+        request_every: Duration = ms(400), "Request interval", in Duration::ZERO..=secs(60);
         /// How long a client waits for its coordinator before it asks another node.
         request_timeout: Duration = ms(300), "Request timeout", in ms(5)..=secs(60);
     }
     safeguards {
-        /// The quorums shrink until `R` + `W` is not more than `N`. Then a read can ask only replicas that
-        /// lack the last write.
+        /// The quorums shrink until `R` + `W` is not more than `N`. A read may then hear only from replicas
+        /// that lack the last write.
         overlap = "overlap", "Overlapping quorums", breaks "reads-see-writes";
-        /// If the latest write wins by its timestamp, one of two concurrent writes is lost, although it was
+        /// With last write wins, one of two concurrent writes is lost, although it was
         /// acknowledged.
         vectors = "version-vectors", "Version vectors", breaks "keeps-siblings";
-        /// A replica that missed a write keeps an old version until somebody reads the key.
+        /// A replica that missed a write stays stale until someone reads the key.
         hands_off = "hinted-handoff", "Hinted handoff", breaks "reaches-replicas";
     }
 }
@@ -115,30 +116,30 @@ messages! {
     /// A message between a client and its coordinator, or between nodes.
     #[derive(Clone, Debug, Hash)]
     pub enum Message as Kind {
-        /// A client asks a node to coordinate its read or write, which has a number.
+        /// A client asks a node to coordinate its numbered read or write.
         Request(u32, Op), Square, Trying;
-        /// The coordinator has heard from enough nodes, and answers with what they have.
+        /// The coordinator has heard from a quorum, and responds with its versions.
         Response(u32, Siblings), HollowSquare, Good;
-        /// A coordinator writes to a replica, hands off a hint, or repairs an old replica.
+        /// A coordinator writes to a replica, hands off a hint, or repairs a stale replica.
         Store(Copy), Dart, Leading;
-        /// A coordinator asks a node to keep a write for a replica that does not answer.
+        /// A coordinator asks a node to keep a write for a replica that does not respond.
         Hint(Copy), Diamond, Trying;
         /// A node confirms that it has stored versions, for itself or for another node.
         Stored(Copy), Ring, Good;
-        /// A coordinator asks a node for its versions of a key, because this client wants them.
+        /// A coordinator asks a node for its versions of a key on behalf of this client.
         Read(NodeId, u32, Key), Wedge, Trying;
-        /// A node answers a coordinator with its versions.
+        /// A node sends its versions to a coordinator.
         Found(NodeId, u32, Siblings), Ring, Quiet;
     }
 }
 
 timers! {
     pub enum Timer {
-        /// Some nodes have not answered the coordinator of this client's request.
+        /// Some nodes have not responded to the coordinator of this client's request.
         Answers(NodeId, u32) = "answer timeout", ring;
         /// Hints are due.
         HandOff = "next hand-off";
-        /// The coordinator has not answered the client.
+        /// The coordinator has not responded to the client.
         Request = "request timeout", ring;
         /// A client's next request of its own is due.
         Workload = "next request";
@@ -156,7 +157,7 @@ metrics! {
 }
 
 roles! {
-    NODE = Role { room: Room::row(3), diagram: replica::State::DIAGRAM, ..Role::NODE };
+    NODE = Role { diagram: replica::State::DIAGRAM, ..Role::NODE };
     CLIENT = Role { diagram: client::State::DIAGRAM, ..Role::CLIENT };
 }
 
@@ -173,9 +174,9 @@ const INFO: Info = Info {
     id: "quorum",
     name: "Quorum replication",
     family: "Consistency and replication",
-    summary: "Any node takes reads and writes, and asks so many replicas that a read meets the last write.",
+    summary: "Leaderless replication: read and write quorums overlap, so a read finds the last acknowledged write.",
     question: "Why can a read miss the last write?",
-    terms: "Dynamo, Cassandra, Riak, leaderless, stale read, siblings, read repair, hinted handoff, sloppy quorum, eventual consistency",
+    terms: "Dynamo, Cassandra, Riak, leaderless, stale read, siblings, read repair, hinted handoff, sloppy quorum, eventual consistency, R + W > N, version vector, last write wins, tunable consistency, ScyllaDB, read returns old data",
     doc: pattern::doc!("doc.md"),
     trial: "pattern quorum clients=3 request_every=60ms",
     trials: &[
@@ -193,12 +194,12 @@ at 1s input c0 get x",
     metrics: Metric::ALL,
     telling: StoryPanel::History,
     charts: charts! {
-        /// How many reads miss a write? The coordinator learns it when the slower replicas answer.
+        /// How many reads miss a write? The coordinator learns it when the slower replicas respond.
         "Reads per 500 ms": Bars, every ms(500) => {
-            "newest", Good, count Metric::Newest;
-            "old", Bad, count Metric::Old;
+            "fresh", Good, count Metric::Newest;
+            "stale", Bad, count Metric::Old;
         }
-        /// How long do clients wait? As long as the slowest node of a quorum takes.
+        /// How long do clients wait? As long as the slowest member of the quorum takes.
         "Request latency, in ms": Lines, every ms(500) => {
             "median", Quiet, quantile Metric::Latency, 500;
             "p99", Trying, quantile Metric::Latency, 990;
@@ -263,6 +264,7 @@ impl Pattern for Quorum {
     const PROPERTIES: &'static [Property<Quorum>] = properties::ALL;
     const SCOPES: &'static [Scope<Quorum>] = Quorum::SCOPES;
     const INPUTS: &'static [InputSpec] = Request::ALL;
+    const FIGURE: Option<Illustration<Quorum>> = Illustration::by::<figure::Overlap>();
 
     type Node = Node;
     type Disk = Disk;

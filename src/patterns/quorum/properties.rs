@@ -16,13 +16,13 @@ const NO_READ_AFTER_WRITE: &str = "no read has followed an acknowledged write";
 properties! {
     pub const ALL: [Property<Quorum>];
 
-    /// A read returns every write that was acknowledged before, or what has replaced it
+    /// Quorum overlap: a read returns every acknowledged write, or a newer one
     "reads-see-writes" from "DeCandia et al. 2007, 4.5; Gifford 1979: R + W > N": always(sees_writes)
         .only_if("only with quorums=strict", |it| it.quorums == Quorums::Strict)
         .subject(NO_READ_AFTER_WRITE, |_, audit, _, _| audit.has_read_after_write)
         .assumes(overlapping);
 
-    /// A version is only replaced by one whose writer had seen it
+    /// No lost writes: a version is replaced only by one whose writer had seen it
     "keeps-siblings" from "DeCandia et al. 2007, 4.4: data versioning": always(keeps_siblings)
         .subject("no replica has had two versions of a key", |_, audit, _, _| audit.has_second_version);
 
@@ -36,18 +36,18 @@ properties! {
         each(unanswered, awaited_response, response_time)
         .despite(quorums_are_reachable);
 
-    /// With sloppy quorums, too, a read returns every acknowledged write
+    /// Even with sloppy quorums, a read returns every acknowledged write
     "sloppy-reads-see-writes" from "DeCandia et al. 2007, 4.6": always(sees_writes)
         .only_if("only with quorums=sloppy", |it| it.quorums == Quorums::Sloppy)
         .subject(NO_READ_AFTER_WRITE, |_, audit, _, _| audit.has_read_after_write),
         limitation "sloppy quorums do not ensure that a read and a write have a node in common";
 
-    /// No read returns an older version than an earlier read, as linearizability requires
+    /// Linearizable reads: no read returns an older version than an earlier read did
     "reads-see-reads" from "Herlihy and Wing 1990; Attiya, Bar-Noy and Dolev 1995": always(sees_reads)
         .subject("no read has followed another that returned a value", |_, audit, _, _| {
             audit.has_read_after_read
         }),
-        limitation "quorums are not linearizable: a read responds without first storing its result where all later reads will find it";
+        limitation "quorums are not linearizable: a read responds without first writing its result back to a quorum";
 }
 
 /// What the checks remember.
@@ -155,7 +155,7 @@ impl Audit {
 
 /// Whether a read may return one version in place of another. A later timestamp only wins over a concurrent
 /// write, not over one that replaces it.
-fn supersedes(it: &Quorum, found: &Version, due: &Version) -> bool {
+pub(super) fn supersedes(it: &Quorum, found: &Version, due: &Version) -> bool {
     found.vector.covers(&due.vector) || found.replaces(due, it) && !due.vector.covers(&found.vector)
 }
 

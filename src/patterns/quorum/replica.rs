@@ -1,24 +1,23 @@
 //! A node of the ring. It stores the keys of which it is a replica, and coordinates the requests that
 //! clients send to it.
 
-use super::versions::{Siblings, Version};
+use super::versions::Siblings;
 use super::{Context, Copy, Disk, Message, Metric, Op, Quorum, Quorums, Timer};
 use kernel::history::Key;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-use pattern::widget::{Cell, QueueView};
 
 states! {
     /// What a node stores.
     pub enum State {
         Empty: Quiet at (12, 60);
         /// One version of each key.
-        Agreed: Good at (50, 20);
-        /// A key has several versions that were written at the same time.
+        Agreed = "One version": Good at (50, 20);
+        /// A key has several concurrent versions.
         Siblings: Trying at (88, 60);
     }
     moves {
-        Empty -> Agreed: "write"; Empty -> Siblings: "repaired";
+        Empty -> Agreed: "write"; Empty -> Siblings: "read repair";
         Agreed -> Siblings: "concurrent write"; Siblings -> Agreed: "merged";
     }
 }
@@ -27,21 +26,21 @@ states! {
 #[derive(Clone, Debug, Hash)]
 pub struct Replica {
     pub(super) state: State,
-    requests: Vec<Coordinated>,
+    pub(super) requests: Vec<Coordinated>,
 }
 
 /// A request that this node coordinates.
 #[derive(Clone, Debug, Hash)]
-struct Coordinated {
-    client: NodeId,
-    serial: u32,
+pub(super) struct Coordinated {
+    pub(super) client: NodeId,
+    pub(super) serial: u32,
     op: Op,
     /// What the nodes have answered.
-    answers: VecMap<NodeId, Siblings>,
+    pub(super) answers: VecMap<NodeId, Siblings>,
     /// How many nodes that are no replicas of the key were asked.
     others: u16,
     /// What the client was answered.
-    given: Option<Siblings>,
+    pub(super) given: Option<Siblings>,
 }
 
 impl Replica {
@@ -261,25 +260,15 @@ fn state(disk: &Disk) -> State {
 
 /// Shows what a node has on its disk, except the hints for some keys.
 pub(super) fn show(rules: &Quorum, disk: &Disk, hidden: impl Fn(Key) -> bool, view: &mut NodeView) {
-    let mut cells = Vec::new();
     for (key, siblings) in disk.versions.iter() {
-        let tone = if siblings.0.len() > 1 { Tone::Trying } else { Tone::Good };
-        for Version { vector, value, .. } in &siblings.0 {
-            let writes = vector.in_words(&|it| rules.name(it));
-            let full = format_args!("{key}={value}, version {writes}");
-            cells.push(Cell::new(format_args!("{key}{}", value % 1_000), full, tone));
-        }
         view.field("stores", format_args!("{key}={siblings}"));
-    }
-    let length = cells.len() as u32;
-    cells.truncate(8);
-    if length > 0 {
-        view.widget(QueueView { name: "versions", cells, length, capacity: None });
+        let vectors = siblings.0.iter().map(|it| it.vector.in_words(&|it| rules.name(it)));
+        view.field("version vectors", format_args!("{key}: {}", join(vectors, " | ")));
     }
     let hints = || disk.hints.iter().filter(|((_, key), _)| !hidden(*key));
     if let Some(((replica, _), _)) = hints().next() {
         let replica = rules.name(*replica);
-        view.badge(format_args!("→{replica}"), format_args!("has to hand writes off to {replica}"));
+        view.badge(format_args!("→{replica}"), format_args!("keeps hints for {replica}"));
     }
     view.list(
         "hints",

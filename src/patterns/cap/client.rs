@@ -12,17 +12,17 @@ states! {
     pub enum State {
         Idle: Quiet at (12, 50);
         Waiting: Trying at (50, 20);
-        /// Its node has refused its last request, or not answered it.
-        Refused: Bad at (88, 50);
+        /// Its node rejected its last request, or did not respond.
+        Refused = "Rejected": Bad at (88, 50);
     }
     moves {
-        Idle -> Waiting: "request"; Waiting -> Idle: "answer";
+        Idle -> Waiting: "request"; Waiting -> Idle: "response";
         Waiting -> Refused: "unavailable"; Refused -> Waiting: "request";
     }
 }
 
 /// Why a node refuses.
-pub const NO_MAJORITY: &str = "reaches no majority";
+pub const NO_MAJORITY: &str = "cannot reach a majority";
 
 /// What a client keeps in memory.
 #[derive(Clone, Debug, Default, Hash)]
@@ -131,7 +131,7 @@ impl Client {
     /// The node has not answered.
     pub(super) fn give_up(&mut self, ctx: &mut Context<Cap>) {
         if let Some(waiting) = self.requests.end() {
-            self.end(ctx, waiting, "does not answer");
+            self.end(ctx, waiting, "does not respond");
         }
     }
 
@@ -149,11 +149,11 @@ impl Client {
     pub(super) fn view(&self) -> NodeView {
         let mut view = NodeView::default();
         if let Some(last) = self.last {
-            view.badge(format_args!("x={last}"), format_args!("its last answer: x={last}"));
-            view.field("last answer", last);
+            view.badge(format_args!("x={last}"), format_args!("its last response: x={last}"));
+            view.field("last response", last);
         }
         view.list("its node", self.refused);
-        view.list("to do", self.requests.queue().iter().map(|it| call(*it)));
+        view.list("queued", self.requests.queue().iter().map(|it| call(*it)));
         view
     }
 }

@@ -24,6 +24,7 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod client;
+mod figure;
 mod properties;
 mod replica;
 
@@ -44,21 +45,21 @@ use replica::Acceptor;
 params! {
     /// The parameters.
     pub struct Cap {
-        /// How many nodes have a copy.
+        /// How many nodes hold a copy.
         nodes: u16 = 3, "Nodes", in 3..=7;
-        /// How many clients there are; the first one asks the first node, the last one the last.
+        /// How many clients there are; they are spread evenly over the nodes.
         clients: u16 = 2, "Clients", in 1..=4;
-        /// How long a node waits for a majority before it refuses.
+        /// How long a node waits for a majority before it rejects a request.
         timeout: Duration = ms(300), "Majority timeout", in ms(5)..=secs(60);
         /// How often a node sends its copy to the others.
-        gossip_every: Duration = ms(500), "Gossip every", in ms(10)..=secs(60);
-        /// How often each client writes or reads; with 0ms, only on request.
-        every: Duration = ms(500), "A request every", in Duration::ZERO..=secs(60);
+        gossip_every: Duration = ms(500), "Gossip interval", in ms(10)..=secs(60);
+        /// How often each client writes or reads by itself; 0ms turns this off.
+        every: Duration = ms(500), "Request interval", in Duration::ZERO..=secs(60);
     }
     safeguards {
-        /// Nodes that answer alone are always available, and contradict each other.
-        majority = "majority", "Majority for each answer", breaks "linearizable";
-        /// A node that has missed a write has an old copy until somebody writes again.
+        /// Nodes that respond alone are always available, but contradict each other.
+        majority = "majority", "Wait for a majority (CP)", breaks "linearizable";
+        /// A node that has missed a write stays stale until the next write.
         gossip = "gossip", "Gossip", breaks "converges";
     }
 }
@@ -106,9 +107,9 @@ messages! {
     pub enum Message as Kind {
         /// A client asks its node for the value, or writes a new one.
         Request(Serial, Option<u32>), Square, Trying;
-        /// The node has carried out the request.
+        /// The node has executed the request.
         Response(Serial, Option<u32>), HollowSquare, Good;
-        /// The node has reached no majority, and refuses.
+        /// The node could not reach a majority, and rejects the request.
         Unavailable(Serial), BarredRing, Bad;
         /// A node asks the others for their copies.
         Query(Question), Wedge, Trying;
@@ -135,11 +136,11 @@ messages! {
 
 timers! {
     pub enum Timer {
-        /// A node lacks answers.
+        /// A majority has not responded in time.
         Majority = "majority timeout", ring;
         /// A node sends its copy to the others.
         Gossip = "next gossip";
-        /// The node has not answered its client.
+        /// The node has not responded to its client.
         Request = "request timeout", ring;
         /// The client's next request is due.
         Workload = "next request";
@@ -153,8 +154,8 @@ states! {
     pub enum Serving {
         Ready: Quiet at (12, 50);
         /// Waits for a majority.
-        Asking: Trying at (50, 20);
-        /// Has refused its last request.
+        Asking = "Waiting": Trying at (50, 20);
+        /// Has rejected its last request.
         NoMajority = "No majority": Bad at (88, 50);
     }
     moves {
@@ -190,9 +191,9 @@ const INFO: Info = Info {
     id: "cap",
     name: "CAP theorem",
     family: "Consistency and replication",
-    summary: "In a partition, a register either refuses some requests or gives answers that contradict each other.",
-    question: "Refuse, or answer with old data?",
-    terms: "CP, AP, Brewer, consistency, availability, partition tolerance, ABD, linearizable register, PACELC, compare-and-set, CAS",
+    summary: "During a partition, a replicated register must either reject requests (CP) or serve stale data (AP).",
+    question: "Reject the request, or serve stale data?",
+    terms: "CP, AP, Brewer, consistency, availability, partition tolerance, ABD, linearizable register, PACELC, compare-and-set, CAS, stale read, network partition, double booking, sold twice",
     doc: pattern::doc!("doc.md"),
     trial: "pattern cap timeout=100ms gossip_every=200ms every=100ms",
     // Otherwise the next write would reach the node too.
@@ -215,10 +216,10 @@ at 1s input c1 get x",
     metrics: Metric::ALL,
     telling: StoryPanel::History,
     charts: charts! {
-        /// How many requests are refused? This is what consistency costs in a partition.
+        /// How many requests are rejected? This is the price of consistency during a partition.
         "Requests per 500 ms": Bars, every ms(500) => {
-            "answered", Good, count Metric::Answered;
-            "refused", Bad, count Metric::Refused;
+            "succeeded", Good, count Metric::Answered;
+            "rejected", Bad, count Metric::Refused;
         }
     },
     ..Info::EMPTY
@@ -255,6 +256,7 @@ impl Pattern for Cap {
     const PROPERTIES: &'static [Property<Cap>] = PROPERTIES;
     const SCOPES: &'static [Scope<Cap>] = Cap::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Cap>> = Illustration::by::<figure::Sides>();
 
     type Node = Node;
     type Disk = Disk;
@@ -325,7 +327,7 @@ impl Pattern for Cap {
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Cap>) {
         match node {
             Node::Client(client) => client.ask(&mut Context::new(self, disk, cx), *input),
-            Node::Replica(_) => cx.note("asks for nothing: clients do"),
+            Node::Replica(_) => cx.note("ignores the input: only clients make requests"),
         }
     }
 

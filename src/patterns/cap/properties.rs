@@ -17,7 +17,7 @@ properties! {
             client(cluster, id).is_some_and(|it| it.has_observed.0)
         });
 
-    /// Every write, or a newer one, reaches all nodes
+    /// Convergence: every write, or a newer one, reaches all nodes
     "converges" from "Vogels 2009": each(lacking, awaited_copy, gossip_time);
 
     /// Availability: a running node never rejects a request

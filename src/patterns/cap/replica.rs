@@ -43,11 +43,11 @@ pub(super) struct Acceptor {
 /// A request that waits for a majority.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Job {
-    asked: ClientRequest,
+    pub(super) asked: ClientRequest,
     phase: Phase,
     question: Question,
     /// The nodes that have responded in this phase, and this one.
-    answered: NodeSet,
+    pub(super) answered: NodeSet,
     /// The newest copy that was found, or the new one.
     newest: Option<Version>,
 }

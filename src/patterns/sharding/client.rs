@@ -17,7 +17,7 @@ states! {
     }
     moves {
         Idle -> Waiting: "request";
-        Waiting -> Idle: "answer";
+        Waiting -> Idle: "response";
     }
 }
 
@@ -137,15 +137,15 @@ impl Client {
 
     pub(super) fn show(&self, disk: &Disk, view: &mut NodeView) {
         if let Some(waiting) = self.requests.waiting() {
-            view.field("asks", waiting.request.op);
-            view.field("times sent", waiting.sent);
+            view.field("request", waiting.request.op);
+            view.field("attempts", waiting.sent);
         }
         view.field("router", format_args!("r{}", self.router));
-        view.field("last number", disk.serial);
+        view.field("last request number", disk.serial);
         if let Some((_, keys)) = &self.scanned {
             view.field("last scan", letters(keys));
         }
-        view.list("to do", self.requests.queue());
+        view.list("queued", self.requests.queue());
     }
 }
 

@@ -10,8 +10,8 @@ states! {
     pub enum State {
         /// Every shard has its keys.
         Settled: Leading at (25, 50);
-        /// Keys move.
-        Moving: Trying at (75, 50);
+        /// Keys are moving between shards.
+        Moving = "Rebalancing": Trying at (75, 50);
     }
     moves {
         Settled -> Moving: "change";
@@ -70,7 +70,7 @@ impl Controller {
     fn start_next(&mut self, ctx: &mut Context) {
         while let Some(change) = ctx.disk.changes.pop() {
             match ctx.disk.map.changed(ctx.rules, change) {
-                Err(reason) => ctx.cx.note(format_args!("does not {change}: {reason}")),
+                Err(reason) => ctx.cx.note(format_args!("cannot {change}: {reason}")),
                 Ok(next) => {
                     let before = ctx.disk.map.owned(ctx.rules);
                     let moving = moved(&before, &next.owned(ctx.rules)).count_ones();
@@ -105,6 +105,6 @@ impl Controller {
     pub(super) fn show(&self, disk: &Disk, view: &mut NodeView) {
         disk.map.show(view);
         view.field("settled", names(&self.settled));
-        view.list("to do", disk.changes.iter());
+        view.list("queued", disk.changes.iter());
     }
 }

@@ -45,7 +45,7 @@ choices! {
         Jump = "jump";
         /// In ranges of the keys' order.
         Range = "range";
-        /// By a directory with a line for every key.
+        /// By a directory with an entry for every key.
         Directory = "directory";
     }
 }
@@ -92,12 +92,12 @@ impl Map {
             Change::Move(..) if pattern.strategy != Strategy::Directory => {
                 return Err("only a directory can move a single key");
             }
-            Change::Add(shard) if is_member(shard) => return Err("it is a member already"),
+            Change::Add(shard) if is_member(shard) => return Err("it is already a member"),
             Change::Remove(shard) | Change::Move(_, shard) if !is_member(shard) => {
-                return Err("it is no member");
+                return Err("it is not a member");
             }
             Change::Remove(_) if self.members.len() == 1 => {
-                return Err("somebody has to have the keys");
+                return Err("it is the last shard");
             }
             Change::Add(shard) => next.add(pattern, shard),
             Change::Remove(shard) => next.remove(pattern, shard),

@@ -83,13 +83,13 @@ pub enum Message {
 kinds! {
     /// The kinds of message.
     pub enum Kind of Message {
-        /// A client asks a router to get or put a key or to scan all, and again until it is answered;
-        /// the router passes it on to the key's shard.
+        /// A client asks a router to get or put a key or to scan all, and retries until it gets a response;
+        /// the router forwards it to the key's shard.
         Message::Request(_) => Request = "Request", Square, Quiet;
-        /// A shard answers through the router.
+        /// A shard responds through the router.
         Message::Response(..) | Message::ScanResponse(..) =>
             Response = "Response", HollowSquare, Good;
-        /// The shard does not own the key any more: the router has to look for a newer map.
+        /// The shard no longer owns the key, so the router has to fetch a newer map.
         Message::WrongShard(..) => WrongShard = "WrongShard", BarredRing, Bad;
         /// A router asks a shard for its part of a scan.
         Message::Gather(_) => Gather = "Gather", Wedge, Trying;
@@ -101,9 +101,9 @@ kinds! {
         /// The controller announces which shard owns what from now on: to shards until they have moved
         /// their keys, to routers once, and when they ask.
         Message::NewMap(_) => NewMap = "NewMap", Diamond, Leading;
-        /// A shard has given and got all its keys.
+        /// A shard has sent and received all keys that move.
         Message::Settled(_) => Settled = "Settled", Dot, Leading;
-        /// A shard hands keys over to their new owner, and again until that has them.
+        /// A shard hands keys over to their new owner, and retries until they are acknowledged.
         Message::Transfer(..) => Transfer = "Transfer", Dart, Trying;
         /// The new owner has the keys on its disk.
         Message::TransferResponse(..) => TransferResponse = "TransferResponse", Ring, Good;
@@ -175,7 +175,7 @@ impl Request {
         let (client, Request { serial, op, .. }) = (it.name(self.client), self);
         MessageView::new(
             op,
-            &[("client", &client), ("serial", serial), ("asks", op), ("epoch", &epoch)],
+            &[("client", &client), ("serial", serial), ("request", op), ("epoch", &epoch)],
         )
     }
 }

@@ -32,6 +32,7 @@
 mod bugs;
 pub mod client;
 pub mod controller;
+mod figure;
 pub mod map;
 pub mod message;
 pub mod properties;
@@ -59,7 +60,7 @@ params! {
         strategy: Strategy = Strategy::Ring, "Strategy";
         /// How many shards own keys at the start.
         shards: u16 = 4, "Shards", in 1..=6;
-        /// How many more shards stand by, to be added.
+        /// How many more shards are on standby, ready to be added.
         spares: u16 = 1, "Spare shards", in 0..=2;
         /// How many routers there are, each with its own copy of the map.
         routers: u16 = 2, "Routers", in 1..=3;
@@ -67,29 +68,29 @@ params! {
         clients: u16 = 2, "Clients", in 1..=4;
         /// How many keys there are: a, b, c and so on.
         keys: u16 = 26, "Keys", in 1..=26;
-        /// How many places each shard has on the ring; the more, the more evenly the keys are spread.
+        /// How many positions each shard has on the ring. More positions spread the keys more evenly.
         virtual_nodes: u16 = 8, "Virtual nodes", in 1..=256;
         /// The share of a client's own requests that goes to the first three keys.
         skew: Ppm = percent(0), "Skew";
-        /// How often each client issues a request of its own; with 0ms, only those that it is given.
-        request_every: Duration = ms(200), "A request every", in Duration::ZERO..=secs(60);
-        /// How long a client waits for an answer before it asks another router.
+        /// How often each client sends a request by itself; 0ms turns this off.
+        request_every: Duration = ms(200), "Request interval", in Duration::ZERO..=secs(60);
+        /// How long a client waits for a response before it tries another router.
         request_timeout: Duration = ms(250), "Request timeout", in ms(5)..=secs(60);
-        /// How long transfers, announcements and questions for the map wait for their answer before
+        /// How long transfers, announcements and map requests wait for a response before
         /// they are sent again.
         resend: Duration = ms(200), "Retransmission timeout", in ms(5)..=secs(60);
     }
     safeguards {
-        /// A shard that answers for whatever is on its disk goes on to serve keys that it has handed
-        /// over, and what is put there is lost.
-        ownership_check = "ownership-check", "Shards check that they own a key", breaks "one-owner";
-        /// A shard that deletes what it has sent loses it with the message.
-        handover_ack = "handover-ack", "Keys are deleted when acknowledged", breaks "no-key-lost";
-        /// The new owner does not know which puts were carried out, and carries out a retry once more,
-        /// over what was put since.
-        puts_move = "puts-move", "The record of puts moves with the keys", breaks "linearizable";
-        /// If each process has a hash function of its own, routers and shards disagree about who owns a key.
-        same_hash = "same-hash", "All processes hash alike", breaks "one-owner";
+        /// A shard that serves whatever is on its disk keeps serving keys that it has handed
+        /// over, and writes to them are lost.
+        ownership_check = "ownership-check", "Ownership check", breaks "one-owner";
+        /// A shard that deletes keys as it sends them loses them if the message is lost.
+        handover_ack = "handover-ack", "Delete only after acknowledgement", breaks "no-key-lost";
+        /// The new owner does not know which puts were executed, so it executes a retry again
+        /// and overwrites a newer value.
+        puts_move = "puts-move", "Deduplication record moves with keys", breaks "linearizable";
+        /// If each process has its own hash function, routers and shards disagree about who owns a key.
+        same_hash = "same-hash", "Same hash in every process", breaks "one-owner";
     }
 }
 
@@ -100,11 +101,11 @@ timers! {
     pub enum Timer {
         /// Not all shards have settled: the controller announces the map again.
         Announcement = "announcement timeout", ring;
-        /// The controller has not answered: the router asks for the map again.
+        /// The controller has not responded: the router asks for the map again.
         Refresh = "map timeout", ring;
         /// Keys were not acknowledged: the shard sends them again.
         Handover = "handover timeout", ring;
-        /// A client's request with this number was not answered.
+        /// A client's request with this number has timed out.
         Request(u32) = "request timeout", ring;
         /// A client's next request of its own is due.
         Workload = "next request";
@@ -141,7 +142,6 @@ roles! {
         name: "router",
         prefix: "r",
         tier: 1,
-        room: Room { columns: 4, rows: 6 },
         diagram: router::State::DIAGRAM,
         ..Role::NODE
     };
@@ -149,7 +149,6 @@ roles! {
         name: "shard",
         prefix: "s",
         tier: 2,
-        room: Room { columns: 3, rows: 4 },
         diagram: shard::State::DIAGRAM,
         ..Role::NODE
     };
@@ -180,9 +179,9 @@ const INFO: Info = Info {
     id: "sharding",
     name: "Sharding",
     family: "Scalability and discovery",
-    summary: "Every key belongs to one of many shards, and keys move while clients continue when shards are added or removed.",
+    summary: "Keys are spread over shards, for example by consistent hashing, and migrate live as shards join and leave.",
     question: "Can a key get lost while it moves?",
-    terms: "consistent hashing, partitioning, rebalancing, hot key, Cassandra, DynamoDB, MongoDB, virtual nodes",
+    terms: "consistent hashing, partitioning, rebalancing, hot key, Cassandra, DynamoDB, MongoDB, virtual nodes, hash ring, hash mod N, resharding, shard key, hot shard, hot partition, scatter-gather, Vitess, Redis Cluster",
     doc: pattern::doc!("doc.md"),
     trial: "\
 pattern sharding request_every=50ms
@@ -213,9 +212,9 @@ at 1s input c0 get a",
     metrics: Metric::ALL,
     telling: StoryPanel::Chart(0),
     charts: charts! {
-        /// Whether the keys are spread evenly, and how many of them move when a shard comes or goes;
+        /// Whether the keys are spread evenly, and how many of them move when a shard joins or leaves;
         /// while they move they are on two disks.
-        "Keys on each shard": Lines, every ms(100) => {
+        "Keys per shard": Lines, every ms(100) => {
             "s0", Leading, level Metric::KeysOnS0; "s1", Trying, level Metric::KeysOnS1;
             "s2", Good, level Metric::KeysOnS2; "s3", Quiet, level Metric::KeysOnS3;
             "s4", Bad, level Metric::KeysOnS4; "s5", Leading, level Metric::KeysOnS5;
@@ -228,13 +227,13 @@ at 1s input c0 get a",
             "s4", Bad, count Metric::RequestsAtS4; "s5", Leading, count Metric::RequestsAtS5;
             "s6", Trying, count Metric::RequestsAtS6; "s7", Good, count Metric::RequestsAtS7;
         }
-        /// What a scan costs beside a single key: it takes as long as the slowest shard.
+        /// What a scan costs compared with a single key: it takes as long as the slowest shard.
         "Median latency, in ms": Lines, every ms(500) => {
-            "a key", Good, quantile Metric::Latency, 500;
-            "a scan", Bad, quantile Metric::ScanLatency, 500;
+            "single key", Good, quantile Metric::Latency, 500;
+            "scan", Bad, quantile Metric::ScanLatency, 500;
         }
         /// How much is moved by a change of the map: the fewer keys, the better the strategy.
-        "Keys taken over per 100 ms": Bars, every ms(100) => {
+        "Keys moved per 100 ms": Bars, every ms(100) => {
             "keys", Trying, count Metric::KeysMoved;
         }
     },
@@ -291,6 +290,7 @@ impl Pattern for Sharding {
     const PROPERTIES: &'static [Property<Sharding>] = properties::ALL;
     const SCOPES: &'static [Scope<Sharding>] = Sharding::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Sharding>> = Illustration::by::<figure::Placement>();
 
     type Node = Node;
     type Disk = Disk;
@@ -421,7 +421,7 @@ impl Pattern for Sharding {
         let mut view = NodeView::default();
         match node {
             Node::Controller(it) => it.show(disk, &mut view),
-            Node::Router(it) => it.show(self, &mut view),
+            Node::Router(it) => it.show(&mut view),
             Node::Shard(it) => it.show(disk, &mut view),
             Node::Client(it) => it.show(disk, &mut view),
         }
@@ -432,7 +432,7 @@ impl Pattern for Sharding {
     fn view_disk(&self, disk: &Disk) -> NodeView {
         let mut view = NodeView::default();
         if !disk.items.is_empty() {
-            shard::show_items(disk, &mut view, &|_| Tone::Quiet);
+            shard::show_items(disk, &mut view);
         } else if disk.map.epoch > 0 {
             disk.map.show(&mut view);
         }

@@ -16,11 +16,11 @@ type Cluster<'a> = pattern::declare::Cluster<'a, Sharding>;
 properties! {
     pub const ALL: [Property<Sharding>];
 
-    /// No two shards serve the same key
+    /// Single ownership: no two shards serve the same key
     "one-owner" from "Chang et al. 2006, Bigtable, 5.2: each tablet is assigned to one server at a time":
         always(one_owner).subject(NO_MOVE, has_moved);
 
-    /// No key ever disappears from all disks
+    /// Durability: no key ever disappears from all disks
     "no-key-lost" from "MIT 6.5840, Lab 5: a shard is kept until its new owner has it":
         always(no_key_lost).subject(NO_MOVE, has_moved).after_crashes();
 
@@ -37,13 +37,13 @@ properties! {
     /// Every request gets a response
     "requests-answered" from "MIT 6.5840, Lab 5": each(open, response_awaited, request_time, request_retries);
 
-    /// Monotonicity: keys move only to or from the shard that comes or goes
+    /// Monotonicity: keys move only to or from the shard that joins or leaves
     "few-keys-move" from "Karger et al. 1997, 4: monotonicity":
         always(few_keys_move)
-        .subject("no shard has come or gone", |it, audit, _, _| {
+        .subject("no shard has joined or left", |it, audit, _, _| {
             audit.map.0 > 1 && !audit.map.1.iter().copied().eq(0..it.shards)
         }),
-        limitation "hash modulo N and jump hash place keys by the number and order of the shards, which a change alters for those that stay";
+        limitation "hash modulo N and jump hash place keys by the number and order of the shards, so a change also moves keys between shards that stay";
 }
 
 const NO_MOVE: &str = "no key has moved to another shard";
@@ -88,7 +88,7 @@ fn one_owner(it: &Sharding, audit: &mut Audit, cluster: &Cluster, id: NodeId) ->
         if both != 0 && cluster.node(it.shard_node(other)).is_some() {
             let (name, rival) = (cluster.name(id), cluster.name(it.shard_node(other)));
             let key = letter(both.trailing_zeros() as KeyId);
-            let reason = format!("{name} and {rival} both answer for {key}");
+            let reason = format!("{name} and {rival} both serve {key}");
             let last = audit.serving[index].1.unwrap_or(cluster.record);
             return Err(CheckFailure::of(reason, since, last));
         }

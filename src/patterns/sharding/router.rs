@@ -1,20 +1,14 @@
 //! A router: sends each request to the shard that owns its key according to the router's map, and
 //! collects the parts of scans. Shards tell it when its map is outdated.
 
-use std::fmt::Display;
-
-use super::map::{Epoch, KeyId, Map, Owned, ShardId, Strategy, name, names, owner, words};
+use super::map::{Epoch, KeyId, Map, Owned, ShardId, names, owner};
 use super::message::{Message, Parked, Request};
-use super::{Context, Sharding, THE_CONTROLLER, Timer};
-use crate::common::placement::{hash, position, ring};
-use crate::common::queue::Queue;
-use crate::common::unhashed::Unhashed;
+use super::{Context, THE_CONTROLLER, Timer};
 use pattern::prelude::*;
-use pattern::widget::{RingPoint, RingView, Row, TableView};
 
 states! {
     pub enum State {
-        /// Its map does for all requests.
+        /// No shard has reported that its map is stale.
         Routing: Good at (25, 50);
         /// Requests wait for a newer map.
         Refreshing: Trying at (75, 50);
@@ -35,20 +29,15 @@ pub struct Router {
     /// Requests that wait for a newer map.
     parked: Parked,
     /// The scans that are not complete.
-    scans: Vec<Scan>,
-    /// The keys of its latest requests.
-    latest: Unhashed<Queue<KeyId>>,
+    pub(super) scans: Vec<Scan>,
 }
-
-/// The number of requests by which it tells the load of shards.
-const LATEST: usize = 16;
 
 /// A scan, put together from the answers of all members.
 #[derive(Clone, Debug, Hash)]
-struct Scan {
+pub(super) struct Scan {
     request: Request,
     /// The shards that have not answered.
-    missing: Vec<ShardId>,
+    pub(super) missing: Vec<ShardId>,
     /// The keys that others have answered with, in order.
     keys: Vec<KeyId>,
 }
@@ -59,13 +48,7 @@ impl Router {
         let map = Map::first(ctx.rules);
         let owned = map.owned_at(ctx.rules, ctx.cx.me());
         refresh(ctx);
-        Router {
-            map,
-            owned,
-            parked: Parked::default(),
-            scans: Vec::new(),
-            latest: Unhashed::default(),
-        }
+        Router { map, owned, parked: Parked::default(), scans: Vec::new() }
     }
 
     pub(super) fn state(&self) -> State {
@@ -78,10 +61,6 @@ impl Router {
         let Some(key) = request.op.key() else { return self.scatter(ctx, request) };
         if let Some(owner) = owner(&self.owned, key) {
             ctx.cx.send(ctx.rules.shard_node(owner), Message::Request(request));
-            self.latest.0.push(key);
-            if self.latest.0.len() > LATEST {
-                self.latest.0.pop();
-            }
         }
     }
 
@@ -152,58 +131,12 @@ impl Router {
         }
     }
 
-    pub(super) fn show(&self, it: &Sharding, view: &mut NodeView) {
+    pub(super) fn show(&self, view: &mut NodeView) {
         self.map.show(view);
-        match it.strategy {
-            Strategy::Ring => view.widget(self.ring(it)),
-            Strategy::Modulo | Strategy::Jump | Strategy::Range | Strategy::Directory => {
-                view.widget(self.table());
-            }
-        }
-        self.parked.show("waits for a map", view);
+        self.parked.show("waiting for a map", view);
         for scan in &self.scans {
             view.field("scan waits for", names(&scan.missing));
         }
-    }
-
-    /// The ring as it knows it: the virtual nodes, and the keys.
-    fn ring(&self, it: &Sharding) -> RingView {
-        let members = &self.map.members;
-        let point = |at, shard: ShardId| {
-            let owner = members.iter().position(|member| *member == shard).unwrap_or_default();
-            RingPoint { at, owner: owner as u8 }
-        };
-        let ends = ring(members, it.virtual_nodes).into_iter();
-        let keys = (0..it.keys as KeyId).filter_map(|key| Some((key, owner(&self.owned, key)?)));
-        RingView {
-            name: "hash ring",
-            ends: collect(ends.map(|(at, shard)| point(at, shard))),
-            keys: collect(keys.map(|(key, shard)| point(position(hash(key.into())), shard))),
-            owners: collect(members.iter().copied().map(name)),
-        }
-    }
-
-    /// The shards as it knows them, with their keys, and the share of each in the latest requests.
-    fn table(&self) -> TableView {
-        let (latest, members) = (&self.latest.0, self.map.members.len());
-        // A few requests say nothing.
-        let is_known = latest.len() == LATEST;
-        let columns: &[&str] = if is_known { &["at", "keys", "load"] } else { &["shard", "keys"] };
-        let row = |shard: &ShardId| {
-            let keys = self.owned[usize::from(*shard)];
-            let (most, mut words) = (if is_known { 6 } else { 8 }, words(keys));
-            if words.len() > most {
-                words.truncate(most - 1);
-                words.push('…');
-            }
-            let load = latest.iter().filter(|key| keys >> **key & 1 == 1).count();
-            let is_hot = is_known && members > 2 && load > LATEST / 2;
-            let load = format!("{}%", load * 100 / LATEST);
-            let values: [&dyn Display; 3] = [&name(*shard), &words, &load];
-            let tone = if is_hot { Tone::Bad } else { Tone::Quiet };
-            Row::new(&values[..columns.len()], tone)
-        };
-        TableView::new("map", columns, self.map.members.iter().map(row), members)
     }
 }
 

@@ -10,13 +10,12 @@ use super::message::{Message, Op, Parked, Request};
 use super::{Context, Disk, Metric, Sharding, THE_CONTROLLER, Timer};
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-use pattern::widget::{Row, TableView};
 
 states! {
     pub enum State {
-        /// It has what it owns and nothing else.
-        Steady: Good at (50, 20);
-        /// It has keys that another owns.
+        /// It stores exactly the keys that it owns.
+        Steady = "Serving": Good at (50, 20);
+        /// It stores keys that another shard now owns.
         HandingOver = "Handing over": Trying at (80, 75);
         /// It owns keys that it does not have.
         AwaitingKeys = "Awaiting keys": Trying at (20, 75);
@@ -241,33 +240,21 @@ impl Shard {
     }
 
     pub(super) fn show(&self, disk: &Disk, view: &mut NodeView) {
-        show_items(disk, view, &|key| if self.owns(key) { Tone::Good } else { Tone::Trying });
+        show_items(disk, view);
         view.list("hands over", Some(words(self.leaving(disk))));
         view.list("waits for", Some(words(self.awaited(disk))));
-        self.parked.show("unanswered", view);
+        self.parked.show("waiting requests", view);
     }
 }
 
-/// Shows a shard's keys, with their values: first those that it hands over, then those with a value.
-pub(super) fn show_items(disk: &Disk, view: &mut NodeView, tone: &dyn Fn(KeyId) -> Tone) {
+/// Shows a shard's keys, with their values.
+pub(super) fn show_items(disk: &Disk, view: &mut NodeView) {
     let count = disk.items.len();
     view.badge(count, format_args!("{count} keys on this shard"));
     disk.map.show(view);
     view.field("keys", words(disk.keys()));
-    let mut rows = Vec::new();
-    for (leaves, has_value) in [(true, true), (true, false), (false, true), (false, false)] {
-        for (key, item) in disk.items.iter() {
-            let tone = tone(*key);
-            let is_next = (tone == Tone::Trying, item.value.is_some()) == (leaves, has_value);
-            if is_next && rows.len() < 8 {
-                let mut value = join(item.value, "");
-                // Eight digits are enough to tell values apart.
-                value.truncate(8);
-                rows.push(Row::new(&[&letter(*key), &value], tone));
-            }
-        }
-    }
-    view.widget(TableView::new("keys", &["key", "value"], rows, count));
+    let values = disk.items.iter().filter_map(|(key, item)| Some((letter(*key), item.value?)));
+    view.list("values", values.map(|(key, value)| format!("{key}={value}")));
 }
 
 /// What a shard keeps of a key.

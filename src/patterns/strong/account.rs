@@ -5,7 +5,6 @@ use crate::common::context::Context;
 use crate::common::queue::Queue;
 use crate::common::transaction::Tid;
 use pattern::prelude::*;
-use pattern::widget::{Cell, QueueView};
 
 states! {
     pub enum State {
@@ -29,7 +28,7 @@ impl State {
 pub struct Account {
     pub(super) state: State,
     /// The transfers that wait for the lock, and their clients.
-    waiting: Queue<(Tid, NodeId)>,
+    pub(super) waiting: Queue<(Tid, NodeId)>,
 }
 
 impl Account {
@@ -79,12 +78,6 @@ impl Account {
     pub(super) fn show(&self, it: &Strong, view: &mut NodeView) {
         let name = |(_, client): &(Tid, NodeId)| it.name(*client);
         view.list("waiting", self.waiting.iter().map(name));
-        let cell = |asked: &(Tid, NodeId)| {
-            let name = name(asked);
-            Cell::new(&name, format_args!("{name} waits for the lock"), Tone::Trying)
-        };
-        let cells = self.waiting.iter().take(4).map(cell);
-        view.widget(QueueView::new("waiting", cells, self.waiting.len()));
     }
 }
 

@@ -21,6 +21,7 @@ mod account;
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod client;
+mod figure;
 
 use crate::common::client::{Workload, numbered};
 use crate::common::context::Context;
@@ -38,20 +39,20 @@ params! {
     pub struct Strong {
         /// How many accounts there are.
         accounts: u16 = 3, "Accounts", in 2..=6;
-        /// How much money each account has at the beginning.
+        /// How much money each account starts with.
         balance: u16 = 100, "Balance", in 0..=1000;
         /// How many clients move money.
         clients: u16 = 2, "Clients", in 1..=6;
-        /// How long a client waits for an answer before it asks again.
+        /// How long a client waits for a response before it retries.
         timeout: Duration = ms(250), "Request timeout", in ms(5)..=secs(60);
-        /// How often each client moves money; with 0ms, only on request.
-        every: Duration = ms(500), "A transfer every", in Duration::ZERO..=secs(60);
+        /// How often each client makes a transfer by itself; 0ms turns this off.
+        every: Duration = ms(500), "Transfer interval", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// Two transfers that read the same balance overwrite each other, and money appears or vanishes.
         locks = "locks", "Locks", breaks "total";
-        /// Two clients that lock the same accounts in opposite orders wait for each other for ever.
-        ordered = "lock-order", "Same order of locks for all", breaks "ended";
+        /// Two clients that lock the same accounts in opposite orders wait for each other forever.
+        ordered = "lock-order", "Lock ordering", breaks "ended";
     }
 }
 
@@ -63,7 +64,7 @@ messages! {
         Lock(Tid), Wedge, Trying;
         /// The account is locked for the transfer. Its balance stays the same until the client writes.
         Locked(Tid, u32), Diamond, Good;
-        /// The client writes the new balance, and gives the lock back.
+        /// The client writes the new balance, and releases the lock.
         Write(Tid, u32), Dart, Leading;
         /// The account has the new balance.
         Written(Tid), Ring, Good;
@@ -72,7 +73,7 @@ messages! {
 
 timers! {
     pub enum Timer {
-        /// An account has not answered.
+        /// An account has not responded.
         Request = "request timeout", ring;
         /// The next transfer is due.
         Workload = "next transfer";
@@ -85,7 +86,6 @@ roles! {
         prefix: "a",
         outline: Outline::Hexagon,
         tier: 1,
-        room: Room::row(4),
         diagram: account::State::DIAGRAM,
         ..Role::NODE
     };
@@ -121,9 +121,9 @@ const INFO: Info = Info {
     id: "strong",
     name: "Strong consistency",
     family: "Consistency and replication",
-    summary: "Transfers lock both accounts in the same order, so that money neither appears nor vanishes.",
+    summary: "Two-phase locking: transfers lock both accounts in a fixed order, so money neither appears nor vanishes.",
     question: "Can money vanish in a transfer?",
-    terms: "two-phase locking, deadlock, lost update, bank transfer, serializable, isolation, lock ordering, race",
+    terms: "two-phase locking, deadlock, lost update, bank transfer, serializable, isolation, lock ordering, race condition, 2PL, pessimistic locking, SELECT FOR UPDATE, wrong balance",
     doc: pattern::doc!("doc.md"),
     trial: "pattern strong timeout=100ms every=100ms",
     workload: "every=0ms",
@@ -137,7 +137,7 @@ at 1s input c1 move 20 a1 a0",
     timers: Timer::ALL,
     metrics: Metric::ALL,
     charts: charts! {
-        /// How much is moved? Transfers that need the same account wait for each other.
+        /// How many transfers finish? Transfers that need the same account wait for each other.
         "Transfers per 500 ms": Bars, every ms(500) => {
             "transfers", Good, count Metric::Done;
         }
@@ -194,6 +194,7 @@ impl Pattern for Strong {
     const PROPERTIES: &'static [Property<Strong>] = PROPERTIES;
     const SCOPES: &'static [Scope<Strong>] = Strong::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Strong>> = Illustration::by::<figure::Books>();
 
     type Node = Node;
     type Disk = Disk;
@@ -258,7 +259,7 @@ impl Pattern for Strong {
                 client.begin(&mut Context::new(self, disk, cx), *order);
             }
             (Node::Client(_), _) => cx.note("is busy with another transfer"),
-            (Node::Account(_), _) => cx.note("moves no money: clients do"),
+            (Node::Account(_), _) => cx.note("ignores the input: only clients make transfers"),
         }
     }
 
@@ -323,15 +324,16 @@ impl Transfer {
 properties! {
     const PROPERTIES: [Property<Strong>];
 
-    /// The balances and the money in transit always add up to the initial total
+    /// Conservation: the balances and the money in transit always add up to the initial total
     "total" from "Eswaran et al. 1976, section 1": always(total)
         .subject("no balance has been written", |_, _, cluster, id| !cluster.disk(id).written.is_empty());
 
-    /// Every transfer ends
+    /// Deadlock freedom: every transfer finishes
     "ended" from "Havender 1968": each(open, awaited, within, queueing);
 }
 
-fn total(it: &Strong, (): &mut (), cluster: &Cluster<Strong>, id: NodeId) -> Verdict {
+/// The balances and the money in transit, if every account has a balance.
+fn money(it: &Strong, cluster: &Cluster<Strong>) -> Option<i64> {
     let in_transit = cluster.ids().filter_map(|client| {
         let transfer = cluster.disk(client).open?;
         let has_written = |account| {
@@ -342,9 +344,12 @@ fn total(it: &Strong, (): &mut (), cluster: &Cluster<Strong>, id: NodeId) -> Ver
     });
     let accounts = cluster.ids().take(it.accounts.into());
     let balances: Option<i64> = accounts.map(|id| cluster.disk(id).balance.map(i64::from)).sum();
-    let sum = balances.map(|balances| balances + in_transit.sum::<i64>());
+    balances.map(|balances| balances + in_transit.sum::<i64>())
+}
+
+fn total(it: &Strong, (): &mut (), cluster: &Cluster<Strong>, id: NodeId) -> Verdict {
     let initial = i64::from(it.balance) * i64::from(it.accounts);
-    cluster.violation_if(sum.filter(|sum| *sum != initial), |sum| {
+    cluster.violation_if(money(it, cluster).filter(|sum| *sum != initial), |sum| {
         cluster.blame(id);
         format!("the money adds up to {sum} instead of {initial}")
     })

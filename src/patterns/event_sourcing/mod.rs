@@ -19,6 +19,7 @@
 mod account;
 #[cfg(feature = "planted-bugs")]
 mod bugs;
+mod figure;
 mod properties;
 mod service;
 
@@ -29,7 +30,6 @@ use account::{Account, Command, Event};
 use kernel::history::Key;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-use pattern::widget::{LedgerEntry, LedgerView};
 use properties::PROPERTIES;
 use service::{Service, State};
 
@@ -38,22 +38,22 @@ params! {
     pub struct EventSourcing {
         /// How many instances of the account service there are.
         services: u16 = 2, "Services", in 1..=6;
-        /// How many events of an account come between two snapshots; with 0, there are none.
-        snapshot_every: u16 = 5, "Snapshot every", in 0..=1000;
-        /// What services start with: 1 writes events in an old schema, 1 and 2 overlook fees, and 3 is correct.
+        /// How many events of an account come between two snapshots; 0 turns snapshots off.
+        snapshot_every: u16 = 5, "Events per snapshot", in 0..=1000;
+        /// The release that services start with: 1 writes events in an old schema, 1 and 2 ignore fees, and 3 is correct.
         release: u16 = 3, "Release", in 1..=3;
-        /// How long a service waits for the store before it asks again.
+        /// How long a service waits for the store before it retries.
         timeout: Duration = ms(250), "Request timeout", in ms(5)..=secs(60);
-        /// How often each service gets a command; with 0ms, only on request.
-        every: Duration = ms(400), "A command every", in Duration::ZERO..=secs(60);
+        /// How often each service gets a command by itself; 0ms turns this off.
+        every: Duration = ms(400), "Command interval", in Duration::ZERO..=secs(60);
     }
     safeguards {
-        /// Two services decide on the same version, and the second one overlooks what the first one did.
+        /// Two services decide on the same version, and the second misses what the first one did.
         expected_version = "expected-version", "Expected version", breaks "no-lost-update";
         /// A new release does not understand old events, and leaves them out of the balance.
         upcasting = "upcasting", "Upcasting of old events", breaks "fold";
-        /// A corrected program goes on from a balance that the wrong one has computed.
-        own_snapshots = "own-snapshots", "Snapshots of the same release only", breaks "fold";
+        /// Fixed code continues from a balance that the buggy code computed.
+        own_snapshots = "own-snapshots", "Discard snapshots of other releases", breaks "fold";
     }
 }
 
@@ -65,7 +65,7 @@ messages! {
         Load(u32, Query), Wedge, Trying;
         /// The last snapshot, and all events after it.
         Events(u32, Account, Vec<Event>), Diamond, Good;
-        /// A service has decided on a command, and says on which version.
+        /// A service has decided on a command, and sends the version that it expects.
         Append(u32, Key, Change), Dart, Leading;
         /// The event is stored, and the account has this version.
         Appended(u32, u32), Ring, Good;
@@ -113,7 +113,7 @@ pub struct Order {
 
 timers! {
     pub enum Timer {
-        /// The store has not answered.
+        /// The store has not responded.
         Request = "request timeout", ring;
         /// The next command is due.
         Workload = "next command";
@@ -129,7 +129,6 @@ roles! {
         prefix: "e",
         outline: Outline::Hexagon,
         tier: 1,
-        room: Room { columns: 6, rows: 6 },
         diagram: Storing::DIAGRAM,
         ..Role::NODE
     };
@@ -147,7 +146,7 @@ inputs! {
         Charge(Order) = "charge 5 to a", for SERVICE;
         /// Asks for a balance; without a time, for the present one.
         Balance(Order) = "balance of a at 1.2s", for SERVICE;
-        /// Replaces the program of the service by the next release.
+        /// Deploys the next release to the service.
         Deploy = "deploy", for SERVICE;
     }
 }
@@ -175,9 +174,9 @@ const INFO: Info = Info {
     id: "event-sourcing",
     name: "Event sourcing",
     family: "Distributed transactions",
-    summary: "An account is stored as all events that have happened to it, and its balance follows from them.",
-    question: "Which balance did we have at 12:03?",
-    terms: "event store, append-only, aggregate, snapshot, replay, temporal query, audit log, optimistic concurrency, upcasting, EventStoreDB, Axon",
+    summary: "An account is stored as an append-only stream of events, and its balance is computed by replaying them.",
+    question: "What was the balance at 12:03?",
+    terms: "event store, append-only, aggregate, snapshot, replay, temporal query, audit log, optimistic concurrency, upcasting, expected version, lost update, schema evolution, EventStoreDB, Axon",
     doc: pattern::doc!("doc.md"),
     trial: "pattern event-sourcing every=100ms",
     trials: &[
@@ -207,11 +206,11 @@ at 1s input s1 open a",
             "balances alone", Quiet, level Metric::Balances;
         }
         /// How much has to be loaded for a command? Snapshots keep it short.
-        "Events replayed for a command": Lines, every ms(250) => {
+        "Events replayed per command": Lines, every ms(250) => {
             "median", Quiet, quantile Metric::Replayed, 500;
-            "most", Trying, quantile Metric::Replayed, 1_000;
+            "maximum", Trying, quantile Metric::Replayed, 1_000;
         }
-        /// How much gets done? At a conflict, a service has to decide again, because another one was faster.
+        /// How many commands succeed? After a conflict, a service has to decide again, because another one was faster.
         "Events and conflicts per 500 ms": Bars, every ms(500) => {
             "appended", Good, count Metric::Done;
             "conflicts", Bad, count Metric::Conflicts;
@@ -279,7 +278,6 @@ impl Disk {
             view.field("events", self.events.position());
             view.field("last event", last.event.change.event);
             view.list("snapshot", snapshot);
-            view.widget(ledger(self, last.stream));
         }
     }
 }
@@ -291,6 +289,7 @@ impl Pattern for EventSourcing {
     const PROPERTIES: &'static [Property<EventSourcing>] = PROPERTIES;
     const SCOPES: &'static [Scope<EventSourcing>] = EventSourcing::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<EventSourcing>> = Illustration::by::<figure::Stream>();
 
     type Node = Node;
     type Disk = Disk;
@@ -390,7 +389,7 @@ impl Pattern for EventSourcing {
                 | Input::Charge(order)
                 | Input::Balance(order),
             ) => service.handle(ctx, *order),
-            (Node::Store, _) => ctx.cx.note("only stores events: services handle commands"),
+            (Node::Store, _) => ctx.cx.note("ignores the input: only services handle commands"),
         }
     }
 
@@ -494,29 +493,4 @@ fn store(ctx: &mut Context<EventSourcing>, from: NodeId, message: Message) -> Op
     cx.measure(Metric::Stored, rows);
     cx.measure(Metric::Balances, events.streams() * BALANCE_SIZE);
     answer
-}
-
-/// The last events of an account, and the balance that follows from all.
-fn ledger(disk: &Disk, account: Key) -> LedgerView {
-    let all: Vec<Event> = disk.events.stream(account, 0).map(|it| it.event.change.event).collect();
-    let balance: i64 = all.iter().map(|event| event.change()).sum();
-    let entry = |event: &Event| LedgerEntry {
-        what: match event {
-            Event::AccountCreated => "created",
-            Event::MoneyDeposited(_) => "deposit",
-            Event::MoneyWithdrawn(_) => "withdraw",
-            Event::FeeCharged(_) => "fee",
-            Event::BalanceChanged(_) => "changed",
-        }
-        .into(),
-        amount: if event.change() == 0 { String::new() } else { format!("{:+}", event.change()) },
-        tone: Tone::Quiet,
-    };
-    LedgerView {
-        name: format!("account {account}"),
-        entries: all[all.len().saturating_sub(8)..].iter().map(entry).collect(),
-        length: all.len() as u32,
-        balance: balance.to_string(),
-        wrong: balance < 0,
-    }
 }

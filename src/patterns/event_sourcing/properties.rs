@@ -17,20 +17,20 @@ const NO_STATE: &str = "no service has computed a state from events";
 properties! {
     pub const PROPERTIES: [Property<EventSourcing>];
 
-    /// Nobody decides without having seen all earlier events of the account
+    /// No lost update: every command is decided on all earlier events of its account
     "no-lost-update" from "Young 2010, Event Storage": always(no_lost_update)
         .subject("no event has followed another", |_, _, cluster, id| {
             cluster.disk(id).events.after(0).next_back().is_some_and(|it| it.version > 1)
         });
 
-    /// The state of a service is what its release computes from all events
+    /// Replay: the state of a service is what its release computes from all events
     "fold" from "Fowler 2005": always(fold).subject(NO_STATE, has_state);
 
     /// The balance of a service includes every event
     "true-balance" from "Fowler 2005": always(true_balance)
         .only_if("only with release=1 or 2", |it| it.release < 3)
         .subject(NO_STATE, has_state),
-        limitation "releases 1 and 2 overlook fees, and only a corrected release computes the right balance from the same events",
+        limitation "releases 1 and 2 ignore fees, and only a corrected release computes the right balance from the same events",
         until true_balance;
 
     /// Durability: a command that has succeeded is in the store, exactly once
@@ -38,7 +38,7 @@ properties! {
         .subject("no command has succeeded", |_, audit, _, _| audit.succeeded.is_some())
         .after_crashes();
 
-    /// A command is rejected exactly if the state of its account rules it out
+    /// A command is rejected if and only if the state of its account rules it out
     "valid-decisions" from "Young 2010, Command Handlers": always(valid_decisions)
         .subject("no command has ended", |_, _, cluster, id| ended(cluster, id).is_some());
 
@@ -104,7 +104,7 @@ fn balances(it: &EventSourcing, cluster: &Cluster, id: NodeId) -> Option<(Key, A
 fn has_balance(cluster: &Cluster, id: NodeId, account: Key, state: Account, right: i64) -> Verdict {
     cluster.violation_if((state.balance != right).then_some(state.balance), |balance| {
         format!(
-            "{} has {balance} in account {account}, and its events give {right}",
+            "{} computes {balance} for account {account}, but its events add up to {right}",
             cluster.name(id)
         )
     })

@@ -16,12 +16,12 @@ states! {
         Idle: Quiet at (12, 50);
         /// Waits for the events of the account.
         Loading: Trying at (50, 20);
-        /// Has decided, and waits for the store to take the event.
+        /// Has decided, and waits for the store to append the event.
         Appending: Leading at (88, 50);
     }
     moves {
         Idle -> Loading: "command"; Loading -> Appending: "decided";
-        Loading -> Idle: "refused, or balance known"; Appending -> Idle: "appended";
+        Loading -> Idle: "rejected, or query done"; Appending -> Idle: "appended";
         Appending -> Loading: "conflict";
     }
 }

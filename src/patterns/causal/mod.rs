@@ -19,6 +19,7 @@
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
+mod figure;
 mod properties;
 
 pub use properties::Audit;
@@ -28,17 +29,16 @@ use crate::common::gossip::{self, Operation, OperationId, Operations};
 use crate::common::unhashed::Unhashed;
 use crate::common::versions::VersionVector;
 use pattern::prelude::*;
-use pattern::widget::{Cell, QueueView};
 
 params! {
     /// The parameters.
     pub struct Causal {
         /// How many replicas show the comments.
         replicas: u16 = 3, "Replicas", in 2..=6;
-        /// How often each replica asks another one for comments that it lacks.
-        gossip_every: Duration = ms(500), "Gossip every", in ms(10)..=secs(60);
-        /// How often a user of each replica writes something; with 0ms, only on request.
-        comment_every: Duration = secs(1), "A comment every", in Duration::ZERO..=secs(60);
+        /// How often each replica asks another one for comments that it is missing.
+        gossip_every: Duration = ms(500), "Gossip interval", in ms(10)..=secs(60);
+        /// How often a user of each replica writes a comment; 0ms turns this off.
+        comment_every: Duration = secs(1), "Comment interval", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// A replica that shows each comment as soon as it arrives can show a reply whose parent is still
@@ -67,7 +67,7 @@ messages! {
         Comment(Comment), Dart, Leading;
         /// A replica asks another one for comments, and says which ones it has.
         Ask(VersionVector), Dot, Quiet;
-        /// A replica answers with the comments that the other one lacks.
+        /// A replica responds with the comments that the other one lacks.
         Missed(Vec<Comment>), Diamond, Good;
     }
 }
@@ -85,22 +85,21 @@ states! {
     /// What a replica shows.
     pub enum State {
         /// Everything that it has received.
-        Complete: Good at (15, 60);
+        Complete = "In order": Good at (15, 60);
         /// A comment waits for another one that its author had read.
-        Holding: Trying at (50, 15);
+        Holding = "Buffering": Trying at (50, 15);
         /// A comment is shown without one that its author had read.
-        Unordered: Bad at (85, 60);
+        Unordered = "Out of order": Bad at (85, 60);
     }
     moves {
-        Complete -> Holding: "came too early"; Holding -> Complete: "parent came";
-        Complete -> Unordered: "not checked"; Unordered -> Complete: "parent came";
+        Complete -> Holding: "arrived early"; Holding -> Complete: "parent arrived";
+        Complete -> Unordered: "not checked"; Unordered -> Complete: "parent arrived";
     }
 }
 
 roles! {
     REPLICA = Role {
         name: "replica",
-        room: Room { columns: 5, rows: 4 },
         diagram: State::DIAGRAM,
         ..Role::NODE
     };
@@ -125,9 +124,9 @@ const INFO: Info = Info {
     id: "causal",
     name: "Causal consistency",
     family: "Consistency and replication",
-    summary: "Replicas show comments as they come, but no reply before what its author had read.",
+    summary: "Vector clocks delay a reply until everything that its author had read has been shown.",
     question: "Can a reply appear before its question?",
-    terms: "vector clock, happens-before, causal broadcast, comments, COPS, MongoDB, Lamport",
+    terms: "vector clock, happens-before, causal broadcast, comments, COPS, MongoDB, Lamport, out of order, message ordering, reply before question, consistent prefix",
     doc: pattern::doc!("doc.md"),
     trial: "pattern causal comment_every=100ms",
     workload: "comment_every=0ms",
@@ -141,8 +140,8 @@ at 1s input n1 reply",
     metrics: Metric::ALL,
     charts: charts! {
         /// How much has to wait? Comments wait for all that their authors may have read.
-        "Comments that wait for others": Lines, every ms(100) => {
-            "held", Trying, level Metric::Held;
+        "Buffered comments": Lines, every ms(100) => {
+            "buffered", Trying, level Metric::Held;
         }
     },
     ..Info::EMPTY
@@ -170,6 +169,7 @@ impl Pattern for Causal {
     const PROPERTIES: &'static [Property<Causal>] = properties::ALL;
     const SCOPES: &'static [Scope<Causal>] = Causal::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Causal>> = Illustration::by::<figure::Clocks>();
 
     type Node = Node;
     type Disk = Disk;
@@ -251,11 +251,6 @@ impl Pattern for Causal {
 
     fn view(&self, node: &Node, shown: &Disk) -> NodeView {
         let mut view = self.view_disk(shown);
-        if !node.held.is_empty() {
-            let cells = node.held.iter().take(8);
-            let cells = cells.map(|it| Cell::new(title(it.id), told(it), Tone::Trying));
-            view.widget(QueueView::new("held back", cells, node.held.len()));
-        }
         view.list("holds", node.held.iter().map(told));
         view
     }
@@ -263,11 +258,9 @@ impl Pattern for Causal {
     fn view_disk(&self, shown: &Disk) -> NodeView {
         let mut view = NodeView::default();
         let all = shown.all();
-        let cells = all[all.len().saturating_sub(4)..].iter().map(|it| {
-            let orphan = it.what.parent.is_some_and(|parent| !shown.has(parent));
-            Cell::new(title(it.id), told(it), if orphan { Tone::Bad } else { Tone::Good })
-        });
-        view.widget(QueueView::new("comments", cells, all.len()));
+        if let Some(last) = all.last() {
+            view.badge(title(last.id), format_args!("its last comment is {}", told(last)));
+        }
         view.field("vector clock", shown.vector().in_words(&|it| self.name(it)));
         view.list("shows", all.iter().map(told));
         view

@@ -18,7 +18,7 @@ properties! {
             audit.has_delivered_dependent
         });
 
-    /// Every comment appears at every replica
+    /// Eventual delivery: every comment appears at every replica
     "all-shown" from "Demers et al. 1987":
         each(|_, audit: &Audit, _| collect(audit.spread.outstanding()), awaited, within);
 

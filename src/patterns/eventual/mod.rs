@@ -18,6 +18,7 @@
 
 #[cfg(feature = "planted-bugs")]
 mod bugs;
+mod figure;
 mod properties;
 
 pub use properties::Audit;
@@ -26,21 +27,19 @@ use crate::common::client::Workload;
 use crate::common::gossip::{self, Operation, OperationId, Operations, Shared};
 use crate::common::versions::VersionVector;
 use pattern::prelude::*;
-use pattern::widget::{Row, TableView};
 
 params! {
     /// The parameters.
     pub struct Eventual {
         /// How many replicas have the post.
         replicas: u16 = 3, "Replicas", in 2..=6;
-        /// How often each replica asks another one for operations that it lacks.
-        gossip_every: Duration = ms(500), "Gossip every", in ms(10)..=secs(60);
-        /// How often a user of each replica likes the post or changes its title; with 0ms, only on
-        /// request.
-        write_every: Duration = secs(1), "A write every", in Duration::ZERO..=secs(60);
+        /// How often each replica asks another one for writes that it is missing.
+        gossip_every: Duration = ms(500), "Gossip interval", in ms(10)..=secs(60);
+        /// How often a user of each replica likes the post or changes its title; 0ms turns this off.
+        write_every: Duration = secs(1), "Write interval", in Duration::ZERO..=secs(60);
     }
     safeguards {
-        /// An operation that was lost on the way never reaches the other replicas, and they stay apart.
+        /// An operation that was lost on the way never reaches the other replicas, so they never converge.
         anti_entropy = "anti-entropy", "Anti-entropy", breaks "converges";
         /// A like that is delivered twice counts twice.
         deduplicates = "deduplication", "Deduplication", breaks "counts-once";
@@ -60,13 +59,13 @@ messages! {
     /// A message between replicas.
     #[derive(Clone, Debug, Hash)]
     pub enum Message as Kind {
-        /// A replica sends a change of its users to all others, after it has answered the user.
+        /// A replica sends a change of its users to all others, after it has responded to the user.
         Change(Operation<Change>), Dart, Leading;
         /// A replica confirms a change, and says which ones it has.
         Applied(VersionVector), Ring, Good;
         /// A replica asks another one for changes, and says which ones it has.
         Ask(VersionVector), Dot, Quiet;
-        /// A replica answers with the changes that the other one lacks.
+        /// A replica responds with the changes that the other one lacks.
         Missed(Vec<Operation<Change>>), Diamond, Good;
     }
 }
@@ -83,9 +82,9 @@ timers! {
 states! {
     /// What a replica knows of the others.
     pub enum State {
-        /// They have all changes of its users.
-        Shared: Good at (25, 50);
-        /// Some may lack a change of its users.
+        /// The others have all its changes.
+        Shared = "In sync": Good at (25, 50);
+        /// Some of the others may be missing one of its changes.
         Ahead: Trying at (75, 50);
     }
     moves {
@@ -96,7 +95,6 @@ states! {
 roles! {
     REPLICA = Role {
         name: "replica",
-        room: Room { columns: 4, rows: 3 },
         diagram: State::DIAGRAM,
         ..Role::NODE
     };
@@ -121,9 +119,9 @@ const INFO: Info = Info {
     id: "eventual",
     name: "Eventual consistency",
     family: "Consistency and replication",
-    summary: "Replicas take writes without asking anybody, and agree when all writes have reached all of them.",
+    summary: "Replicas accept writes without coordination, and converge once every write has reached all of them.",
     question: "When do replicas agree again?",
-    terms: "anti-entropy, gossip, last writer wins, LWW, likes, counter, Cassandra, DNS, multi-leader, clock skew",
+    terms: "anti-entropy, gossip, last writer wins, LWW, likes, counter, Cassandra, DNS, multi-leader, clock skew, last write wins, convergence, replicas diverge, replication lag, lost write",
     doc: pattern::doc!("doc.md"),
     trial: "pattern eventual write_every=200ms",
     trials: &[
@@ -144,7 +142,7 @@ at 1s input n1 title A",
     metrics: Metric::ALL,
     charts: charts! {
         /// How long do replicas differ? Each change makes its replica ahead of the others for a while.
-        "Replicas with a change that others may lack": Lines, every ms(100) => {
+        "Replicas with unconfirmed changes": Lines, every ms(100) => {
             "ahead", Trying, level Metric::Ahead;
         }
     },
@@ -180,6 +178,7 @@ impl Pattern for Eventual {
     const PROPERTIES: &'static [Property<Eventual>] = properties::ALL;
     const SCOPES: &'static [Scope<Eventual>] = Eventual::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Eventual>> = Illustration::by::<figure::Spreading>();
 
     type Node = Node;
     type Disk = Disk;
@@ -289,9 +288,7 @@ impl Pattern for Eventual {
     fn view_disk(&self, disk: &Disk) -> NodeView {
         let mut view = NodeView::default();
         let title = disk.title.map_or('–', |it| it.2);
-        let columns = &["likes", "title"];
-        let row = Row::new(&[&disk.likes, &title], Tone::Quiet);
-        view.widget(TableView { name: "post", columns, rows: vec![row], length: 1 });
+        view.badge(disk.likes, format_args!("its like count is {}", disk.likes));
         view.field("likes", disk.likes);
         view.field("title", title);
         if let Some((at, ..)) = disk.title {

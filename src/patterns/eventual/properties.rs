@@ -19,7 +19,7 @@ properties! {
             audit.replicas.get(&id).is_some_and(|it| it.has_remote_like)
         });
 
-    /// A title is only replaced by one whose author had seen it
+    /// No lost writes: a title is replaced only by one whose author had seen it
     "no-lost-title" from "Vogels 2009; Kleppmann 2017, Designing Data-Intensive Applications, chapter 5":
         always(no_lost_title)
         .subject("no replica has had two titles", |_, audit, _, id| {

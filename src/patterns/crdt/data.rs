@@ -17,7 +17,7 @@ pub struct Contents {
     /// PN-counter: the decrements of each replica.
     subtracted: VersionVector,
     /// OR-set: the items, each with the operation that added it.
-    items: VecMap<OperationId, char>,
+    pub(super) items: VecMap<OperationId, char>,
     /// LWW-register: the value with the latest time. Of two with the same time, all take the same.
     written: Option<(Time, NodeId, char)>,
     /// RGA: all characters that were typed.
@@ -135,7 +135,7 @@ impl Contents {
     }
 
     /// The value of a counter.
-    fn total(&self) -> i64 {
+    pub(super) fn total(&self) -> i64 {
         let sum = |it: &VersionVector| it.iter().map(|(_, count)| i64::from(count)).sum::<i64>();
         sum(&self.added) - sum(&self.subtracted)
     }
@@ -151,25 +151,10 @@ impl Contents {
         letters.into_iter().collect()
     }
 
-    /// The value in parts: what each replica has counted, each item, or each letter, and who it is from.
-    pub(super) fn parts(&self, rules: &Crdt) -> Vec<(String, NodeId)> {
-        match rules.data_type {
-            Type::GCounter | Type::PnCounter => (0..rules.replicas)
-                .map(NodeId)
-                .map(|it| (i64::from(self.added.get(it)) - i64::from(self.subtracted.get(it)), it))
-                .map(|(count, node)| (count.to_string(), node))
-                .collect(),
-            Type::OrSet => {
-                let mut items: Vec<_> = self.items.iter().map(|(id, it)| (*it, id.node)).collect();
-                kernel::order::by_key(&mut items, |it| it.0.into());
-                items.dedup_by_key(|it| it.0);
-                items.into_iter().map(|(item, node)| (item.to_string(), node)).collect()
-            }
-            Type::LwwRegister => {
-                self.written.iter().map(|(_, node, letter)| (letter.to_string(), *node)).collect()
-            }
-            Type::Rga => self.visible().map(|it| (it.letter.to_string(), it.stamp.1)).collect(),
-        }
+    /// What each replica has counted.
+    pub(super) fn entries(&self, rules: &Crdt) -> impl Iterator<Item = i64> {
+        let entry = |it| i64::from(self.added.get(it)) - i64::from(self.subtracted.get(it));
+        (0..rules.replicas).map(NodeId).map(entry)
     }
 }
 

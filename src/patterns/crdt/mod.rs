@@ -22,6 +22,7 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 pub mod data;
+mod figure;
 mod properties;
 
 use data::Contents;
@@ -29,7 +30,6 @@ use data::Contents;
 use crate::common::client::Workload;
 use crate::common::gossip;
 use pattern::prelude::*;
-use pattern::widget::{Cell, QueueView};
 
 choices! {
     /// The data types.
@@ -56,18 +56,18 @@ params! {
         /// How many replicas have a copy.
         replicas: u16 = 3, "Replicas", in 2..=6;
         /// How often each replica sends its state to another one, even if nothing has changed.
-        gossip_every: Duration = ms(500), "Gossip every", in ms(10)..=secs(60);
-        /// How often a user of each replica changes something; with 0ms, only on request.
-        change_every: Duration = secs(1), "A change every", in Duration::ZERO..=secs(60);
+        gossip_every: Duration = ms(500), "Gossip interval", in ms(10)..=secs(60);
+        /// How often a user of each replica changes something; 0ms turns this off.
+        change_every: Duration = secs(1), "Change interval", in Duration::ZERO..=secs(60);
     }
     safeguards {
         /// If all replicas count in one entry, a merge takes the higher number, and the other increments are
         /// lost.
-        own_entries = "own-entries", "An entry for each replica", breaks "nothing-lost";
-        /// A merge that does not know what was removed takes it over again from another replica.
-        remembers = "removals", "Remembering removals", breaks "nothing-lost";
+        own_entries = "own-entries", "One entry per replica", breaks "nothing-lost";
+        /// A merge that does not know what was removed brings it back from another replica.
+        remembers = "removals", "Remember removals", breaks "nothing-lost";
         /// Replicas that place characters in the order of their arrival end up with different texts.
-        stamps = "stamps", "Order by stamps", breaks "converges";
+        stamps = "stamps", "Order by logical timestamps", breaks "converges";
     }
 }
 
@@ -77,7 +77,7 @@ messages! {
     pub enum Message as Kind {
         /// A replica sends its state after each change, and from time to time.
         State(Contents), Dart, Leading;
-        /// The other one has merged it, and answers with the result.
+        /// The other one has merged it, and responds with the result.
         Merged(Contents), Ring, Good;
     }
 }
@@ -94,9 +94,9 @@ timers! {
 states! {
     /// What a replica knows of the others.
     pub enum State {
-        /// They have all changes of its users.
-        Shared: Good at (25, 50);
-        /// Some may lack a change of its users.
+        /// The others have all its changes.
+        Shared = "In sync": Good at (25, 50);
+        /// Some of the others may be missing one of its changes.
         Ahead: Trying at (75, 50);
     }
     moves {
@@ -106,7 +106,7 @@ states! {
 
 roles! {
     REPLICA =
-        Role { name: "replica", room: Room::row(6), diagram: State::DIAGRAM, ..Role::NODE };
+        Role { name: "replica", diagram: State::DIAGRAM, ..Role::NODE };
 }
 
 metrics! {
@@ -138,9 +138,9 @@ const INFO: Info = Info {
     id: "crdt",
     name: "Conflict-free data types",
     family: "Consistency and replication",
-    summary: "Replicas change counters, sets and texts on their own, and merge them without conflicts.",
+    summary: "CRDTs let replicas change counters, sets and texts independently, and merge them without conflicts.",
     question: "How can two people edit one text offline?",
-    terms: "CRDT, G-counter, PN-counter, OR-set, RGA, LWW, shopping cart, collaborative editing, local-first, Riak, Automerge, Yjs",
+    terms: "CRDT, G-counter, PN-counter, OR-set, RGA, LWW, shopping cart, collaborative editing, local-first, Riak, Automerge, Yjs, offline sync, merge conflict, tombstone, deleted item comes back, strong eventual consistency",
     doc: pattern::doc!("doc.md"),
     trial: "pattern crdt change_every=300ms",
     trials: &[
@@ -158,7 +158,7 @@ at 1s input n1 remove A",
     metrics: Metric::ALL,
     charts: charts! {
         /// How long do replicas differ? Each change makes its replica ahead of the others for a while.
-        "Replicas with a change that others may lack": Lines, every ms(100) => {
+        "Replicas with unconfirmed changes": Lines, every ms(100) => {
             "ahead", Trying, level Metric::Ahead;
         }
     },
@@ -190,6 +190,7 @@ impl Pattern for Crdt {
     const PROPERTIES: &'static [Property<Crdt>] = properties::ALL;
     const SCOPES: &'static [Scope<Crdt>] = Crdt::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Crdt>> = Illustration::by::<figure::Merges>();
 
     type Node = Node;
     type Disk = Disk;
@@ -274,7 +275,7 @@ impl Pattern for Crdt {
             (Type::Rga, Input::Type(letter)) => contents.type_letter(self, me, letter),
             (Type::Rga, Input::Erase) => contents.erase(),
             (kind, input) => {
-                return cx.note(format_args!("cannot {input}: it has a {}", kind.word()));
+                return cx.note(format_args!("cannot {input}: its data type is {}", kind.word()));
             }
         }
         contents.known.increment(me);
@@ -299,21 +300,11 @@ impl Pattern for Crdt {
 
     fn view_disk(&self, disk: &Disk) -> NodeView {
         let mut view = NodeView::default();
-        let (parts, value) = (disk.contents.parts(self), disk.contents.value(self.data_type));
-        let (name, tone) = match self.data_type {
-            Type::GCounter | Type::PnCounter => ("counted by each", Tone::Quiet),
-            Type::OrSet => ("set", Tone::Good),
-            Type::LwwRegister => ("register", Tone::Good),
-            Type::Rga => ("text", Tone::Good),
-        };
+        let value = disk.contents.value(self.data_type);
         if matches!(self.data_type, Type::GCounter | Type::PnCounter) {
             view.badge(format_args!("= {value}"), format_args!("the counter is {value}"));
+            view.list("entries", disk.contents.entries(self));
         }
-        let length = parts.len() as u32;
-        let cells = parts.into_iter().take(8).map(|(text, by)| {
-            Cell::new(&text, format_args!("{text}, from {}", self.name(by)), tone)
-        });
-        view.widget(QueueView { name, cells: cells.collect(), length, capacity: None });
         view.field("value", if value.is_empty() { "–" } else { &value });
         view.field("changes", disk.contents.known.in_words(&|it| self.name(it)));
         view

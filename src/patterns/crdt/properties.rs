@@ -18,7 +18,7 @@ properties! {
     "converges" from "Shapiro et al. 2011, section 2.2: eventual convergence":
         each(divergences, awaited, within);
 
-    /// Every replica shows the effect of every increment, decrement, addition and removal
+    /// No lost updates: every replica shows the effect of every increment, decrement, addition and removal
     "nothing-lost" from "Shapiro et al. 2011, sections 3.1 and 3.3": each(losses, awaited, within)
         .only_if("only for counters and sets", |it| {
             !matches!(it.data_type, Type::LwwRegister | Type::Rga)

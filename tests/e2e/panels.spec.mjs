@@ -208,7 +208,7 @@ for (const colorScheme of ["light", "dark"]) {
 test("long times are shown and typed in hours", async ({ page }) => {
   await open(page, written("faultline 1\npattern idempotency\nseed 1\nuntil 1s\n"));
   await show(page, "Setup");
-  const field = page.getByLabel("Keys are kept for");
+  const field = page.getByLabel("Key TTL");
   await expect(field).toHaveValue("24h");
   await write(field, "2h");
   await field.press("Tab");

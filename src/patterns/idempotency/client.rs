@@ -13,15 +13,15 @@ states! {
     pub enum State {
         Idle: Quiet at (15, 50);
         Waiting: Leading at (70, 20);
-        /// Waits to ask again.
+        /// Waits before it retries.
         Resting = "Backing off": Trying at (70, 80);
     }
     moves {
         Idle -> Waiting: "pay";
-        Waiting -> Idle: "answer";
+        Waiting -> Idle: "response";
         Waiting -> Resting: "timeout, 409 or 503";
         Resting -> Waiting: "retry";
-        Resting -> Idle: "late answer";
+        Resting -> Idle: "late response";
     }
 }
 
@@ -49,7 +49,7 @@ pub struct Waiting {
     /// How often it was asked for.
     pub(super) attempt: u32,
     /// The version of the account to be charged, once it was read.
-    version: Option<u32>,
+    pub(super) version: Option<u32>,
     /// Whether it waits before the next attempt, instead of for an answer.
     backing_off: bool,
     began: Time,
@@ -225,14 +225,14 @@ impl Client {
         }
         if let Some(Receipt { payment, charge, .. }) = self.last {
             if self.requests.waiting().is_none() {
-                let meaning = format_args!("it knows that payment {payment} is made");
+                let meaning = format_args!("has a receipt for payment {payment}");
                 view.badge("paid", meaning);
             }
             view.field("last receipt", format_args!("payment {payment}, charge {charge}"));
         }
         view.field("receipts", self.receipts);
-        view.field("paid, as it knows", dollars(self.paid));
-        view.field("last number", disk.serial);
+        view.field("confirmed total", dollars(self.paid));
+        view.field("last request number", disk.serial);
     }
 }
 

@@ -121,7 +121,7 @@ pub enum Reply {
 kinds! {
     /// The kinds of message.
     pub enum Kind of Message {
-        /// A client asks a server for a payment, and the next server again until it is answered.
+        /// A client asks a server for a payment, and retries at the next server until it gets a final response.
         Message::Request(_) => Request = "Request", Square, Leading;
         /// The payment is made (201). A retry gets the response that is stored.
         Message::Response(Response { status: Status::Paid(_), .. }) =>
@@ -129,33 +129,33 @@ kinds! {
         /// The account as it is, with its version (200).
         Message::Response(Response { status: Status::Account(..), .. }) =>
             Account = "Account", HollowSquare, Quiet;
-        /// A request with this key is being handled (409). The client comes back later.
+        /// A request with this key is being handled (409). The client retries later.
         Message::Response(Response { status: Status::InProgress, .. }) =>
             InProgress = "Conflict", HollowSquare, Trying;
-        /// The account has another version than the client has seen (412).
+        /// The account has changed since the client read it (412).
         Message::Response(Response { status: Status::Stale, .. }) =>
             Stale = "PreconditionFailed", BarredRing, Trying;
-        /// The key belongs to a request with another body (422).
+        /// The key belongs to a request with a different body (422).
         Message::Response(Response { status: Status::Mismatch, .. }) =>
             Mismatch = "Unprocessable", BarredRing, Bad;
-        /// The server has failed, or does not know (503). The client comes back later.
+        /// The server has failed, or does not know (503). The client retries later.
         Message::Response(Response { status: Status::Failed, .. }) =>
             Failed = "Unavailable", HollowSquare, Bad;
-        /// A server asks what there is of a payment.
+        /// A server looks up the key and the charge of a payment.
         Message::Query(Query { ask: Ask::Lookup, .. }) => Lookup = "Lookup", Wedge, Quiet;
-        /// The store says what there is of a payment at this moment.
+        /// The store returns what it has for a payment at this moment.
         Message::Answer(Answer(_, Reply::Found { .. })) => Found = "Found", Ring, Quiet;
-        /// A server inserts the key if it is absent: one step, of which one of two wins.
+        /// A server inserts the key if it is absent. This is atomic, so only one of two attempts wins.
         Message::Query(Query { ask: Ask::Claim, .. }) => Claim = "ClaimKey", Wedge, Trying;
-        /// The key was absent, or its claim has run out: it is this server's now.
+        /// The key was absent, or its claim has expired, so this server now holds it.
         Message::Answer(Answer(_, Reply::Claimed)) => Claimed = "KeyClaimed", Ring, Trying;
         /// A server makes the charge, on a condition that the store checks as it writes.
         Message::Query(Query { ask: Ask::Charge(_), .. }) => Charge = "Charge", Diamond, Leading;
         /// The charge is in the ledger.
         Message::Answer(Answer(_, Reply::Charged(_))) => Charged = "Charged", Ring, Good;
-        /// The key is there already, or the condition does not hold: nothing was written.
+        /// The key already exists, or the condition does not hold: nothing was written.
         Message::Answer(Answer(_, Reply::Refused(_))) => Refused = "Refused", BarredRing, Quiet;
-        /// A server stores a response for a key, or lets go of the key after a failure.
+        /// A server stores a response for a key, or releases the key after a failure.
         Message::Query(Query { ask: Ask::Save(_) | Ask::Release, .. }) =>
             Settle = "SettleKey", Dot, Quiet;
     }
@@ -167,7 +167,7 @@ impl Message {
             Message::Request(request) => ("request", request.in_words()),
             Message::Response(response) => ("status", response.status.in_words()),
             Message::Query(query) => ("query", query.in_words()),
-            Message::Answer(Answer(_, reply)) => ("answer", reply.in_words()),
+            Message::Answer(Answer(_, reply)) => ("reply", reply.in_words()),
         };
         let mut view = MessageView::labelled(&words);
         view.field(name, words);

@@ -27,6 +27,7 @@
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 pub mod client;
+mod figure;
 pub mod message;
 pub mod properties;
 pub mod server;
@@ -50,40 +51,39 @@ params! {
         clients: u16 = 1, "Clients", in 1..=4;
         /// How many app servers there are; a retry goes to the next.
         servers: u16 = 2, "App servers", in 1..=4;
-        /// What keeps a retry from taking effect again: nothing, a key that the client makes up, the
-        /// number of what is paid for, the version of the account, or the id of the message.
+        /// What keeps a retry from taking effect again: nothing, a key that the client generates, an
+        /// invoice number, the version of the account, or the id of the message.
         strategy: Strategy = Strategy::IdempotencyKey, "Strategy";
-        /// Without a strategy: the method of requests. GET, PUT and DELETE are idempotent by
+        /// The HTTP method, if there is no strategy. GET, PUT and DELETE are idempotent by
         /// themselves, POST and PATCH are not.
         method: Method = Method::Post, "Method";
-        /// How long idempotency keys and message ids are remembered; natural keys are for ever.
-        key_ttl: Duration = secs(86_400), "Keys are kept for", in ms(10)..=secs(604_800);
-        /// How long a key stays claimed by a server that is not heard from.
-        lock_timeout: Duration = ms(800), "A claim holds for", in ms(10)..=secs(600);
+        /// How long idempotency keys and message ids are remembered; natural keys never expire.
+        key_ttl: Duration = secs(86_400), "Key TTL", in ms(10)..=secs(604_800);
+        /// How long a key stays claimed by a server that has gone silent.
+        lock_timeout: Duration = ms(800), "Claim timeout", in ms(10)..=secs(600);
         /// How long a server works on a request between the check and the charge.
-        processing: Duration = ms(30), "Processing", in Duration::ZERO..=secs(60);
-        /// How long a client waits for an answer.
+        processing: Duration = ms(30), "Processing time", in Duration::ZERO..=secs(60);
+        /// How long a client waits for a response.
         request_timeout: Duration = ms(250), "Request timeout", in ms(5)..=secs(60);
-        /// How long a client waits before it asks again.
+        /// How long a client waits before it retries.
         retry_after: Duration = ms(100), "Retry after", in ms(1)..=secs(60);
-        /// How long a server waits for the store before it answers 503.
+        /// How long a server waits for the store before it responds with 503.
         store_timeout: Duration = ms(150), "Store timeout", in ms(5)..=secs(60);
-        /// How often each client makes a payment of its own; with 0ms, only those that it is given.
-        request_every: Duration = ms(500), "A payment every", in Duration::ZERO..=secs(60);
+        /// How often each client makes a payment by itself; 0ms turns this off.
+        request_every: Duration = ms(500), "Payment interval", in Duration::ZERO..=secs(60);
     }
     safeguards {
-        /// Two servers look for the key, find nothing, and both charge: between a check and an act
-        /// there is time for another check.
-        atomic = "atomic-check-and-set", "Check and write in one step", breaks "effect-once";
+        /// Two servers look for the key, find nothing, and both charge: a check-then-act race.
+        atomic = "atomic-check-and-set", "Atomic check-and-set", breaks "effect-once";
         /// A key that is not stored has no effect: every retry is a new payment.
         store_key = "store-key", "Keys are stored", breaks "effect-once";
-        /// Whoever uses a key again for another request is told that it was carried out, and it was
-        /// not.
-        fingerprint = "request-fingerprint", "A key is compared with its request",
+        /// A client that reuses a key for another request is told that it succeeded, although it was
+        /// never executed.
+        fingerprint = "request-fingerprint", "Request fingerprint",
             breaks "one-request";
-        /// A failure that would have passed is repeated to every retry, for as long as the key is
+        /// A transient error is replayed to every retry, for as long as the key is
         /// kept.
-        errors_not_stored = "errors-not-stored", "Failures of the server are not stored",
+        errors_not_stored = "errors-not-stored", "Server errors are not stored",
             breaks "payments-answered";
         /// The response is stored before the charge: if the server fails in between, a retry is told
         /// that it has paid.
@@ -99,9 +99,9 @@ choices! {
     pub enum Strategy {
         /// Nothing but the method.
         None = "none";
-        /// A key that the client makes up and sends with every attempt.
+        /// A key that the client generates and sends with every attempt.
         IdempotencyKey = "idempotency-key";
-        /// What the payment is for has a number, and can be paid once.
+        /// An invoice number, which can be paid only once.
         NaturalKey = "natural-key";
         /// The account has a version, and a charge names the one it is meant for.
         Version = "version";
@@ -115,7 +115,7 @@ choices! {
     pub enum Method {
         /// Makes a new charge.
         Post = "post";
-        /// Lets there be a charge of that number.
+        /// Creates the charge with that number, unless it exists.
         Put = "put";
         /// Takes an amount off the balance, whatever it is.
         Patch = "patch";
@@ -135,13 +135,13 @@ impl Method {
 
 timers! {
     pub enum Timer {
-        /// A client's request was not answered.
+        /// A client's request has timed out.
         Request = "request timeout", ring;
-        /// A client has waited for long enough to ask again.
+        /// A client has waited for long enough to retry.
         Retry = "retry", ring;
         /// A client's next payment of its own is due.
         Workload = "next payment";
-        /// The store has not answered a server.
+        /// The store has not responded to a server.
         Store = "store timeout";
         /// A server has done its work on a request.
         Processing = "processing", ring;
@@ -166,7 +166,6 @@ roles! {
         name: "app server",
         prefix: "a",
         tier: 1,
-        room: Room::row(4),
         diagram: server::State::DIAGRAM,
         ..Role::NODE
     };
@@ -175,7 +174,6 @@ roles! {
         prefix: "d",
         outline: Outline::Hexagon,
         tier: 2,
-        room: Room { columns: 6, rows: 8 },
         diagram: store::State::DIAGRAM,
         ..Role::NODE
     };
@@ -183,7 +181,7 @@ roles! {
 
 inputs! {
     pub enum Input {
-        /// Makes payment 7, of $100, and asks until it is answered.
+        /// Makes payment 7, of $100, and retries until it gets a final response.
         Pay(Payment) = "pay 7", for CLIENT;
         /// Another amount under the same key.
         PayAmount(Payment, Amount) = "pay 7 250", for CLIENT;
@@ -196,9 +194,9 @@ const INFO: Info = Info {
     id: "idempotency",
     name: "Idempotency",
     family: "Idempotency and delivery",
-    summary: "A request that was not answered is sent again, and takes effect once.",
+    summary: "A request that timed out is retried with the same idempotency key, and takes effect only once.",
     question: "Can this charge twice?",
-    terms: "exactly once, at least once, double charge, duplicate request, payment, idempotency key, Stripe, deduplication",
+    terms: "exactly-once, at-least-once, charged twice, charge twice, double charge, double click, safe retry, ETag, duplicate request, payment, idempotency key, Stripe, deduplication",
     doc: pattern::doc!("doc.md"),
     trial: "pattern idempotency clients=2 request_every=150ms",
     workload: "request_every=0ms",
@@ -213,12 +211,12 @@ at 1s input c1 pay 7",
     telling: StoryPanel::Chart(0),
     charts: charts! {
         /// Whether more was charged than clients have receipts for.
-        "Charged, and known to be paid, in dollars": Lines, every ms(100) => {
+        "Charges and receipts, in dollars": Lines, every ms(100) => {
             "charged", Bad, level Metric::Charged;
             "receipts", Good, level Metric::Receipts;
         }
-        /// How many requests met one that was being handled, a used key, or a failure.
-        "Answers per 500 ms": Bars, every ms(500) => {
+        /// How many requests ran into one in progress, a reused key, or an error.
+        "Responses per 500 ms": Bars, every ms(500) => {
             "201", Good, sent Kind::Paid;
             "409", Trying, sent Kind::InProgress;
             "412", Quiet, sent Kind::Stale;
@@ -226,7 +224,7 @@ at 1s input c1 pay 7",
             "503", Bad, sent Kind::Failed;
         }
         /// What retrying costs the client in time.
-        "Latency of a payment with all its attempts, in ms": Lines, every secs(1) => {
+        "Payment latency including retries, in ms": Lines, every secs(1) => {
             "median", Good, quantile Metric::Delay, 500;
             "p99", Bad, quantile Metric::Delay, 990;
         }
@@ -311,6 +309,7 @@ impl Pattern for Idempotency {
     const PROPERTIES: &'static [Property<Idempotency>] = properties::ALL;
     const SCOPES: &'static [Scope<Idempotency>] = Idempotency::SCOPES;
     const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Idempotency>> = Illustration::by::<figure::Attempts>();
 
     type Node = Node;
     type Disk = Disk;
@@ -404,10 +403,10 @@ impl Pattern for Idempotency {
             (Node::Client(it), Input::PayAmount(payment, amount)) => it.pay(ctx, payment, amount),
             (Node::Server(it), Input::Fail) => it.failing = true,
             (Node::Client(_) | Node::Store(_), Input::Fail) => {
-                ctx.cx.note("works on no requests: only a server can fail at one");
+                ctx.cx.note("ignores the input: only a server can fail a request");
             }
             (Node::Server(_) | Node::Store(_), Input::Pay(_) | Input::PayAmount(..)) => {
-                ctx.cx.note("makes no payments: ask a client");
+                ctx.cx.note("ignores the input: only clients make payments");
             }
         }
     }
@@ -429,7 +428,7 @@ impl Pattern for Idempotency {
         match node {
             Node::Client(it) => it.show(disk, &mut view),
             Node::Server(it) => it.show(self, disk, &mut view),
-            Node::Store(_) => disk.books.show(self, &mut view),
+            Node::Store(_) => disk.books.show(&mut view),
         }
         view
     }
@@ -438,9 +437,9 @@ impl Pattern for Idempotency {
     fn view_disk(&self, disk: &Disk) -> NodeView {
         let mut view = NodeView::default();
         if disk.books.are_unused() {
-            view.field("last number", disk.serial);
+            view.field("last request number", disk.serial);
         } else {
-            disk.books.show(self, &mut view);
+            disk.books.show(&mut view);
         }
         view
     }
@@ -451,5 +450,5 @@ impl Pattern for Idempotency {
 }
 
 fn dollars(amount: u32) -> String {
-    format!("$ {amount}")
+    format!("${amount}")
 }

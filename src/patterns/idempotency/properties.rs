@@ -18,7 +18,7 @@ const NO_RECEIPT: &str = "no client has a receipt";
 properties! {
     pub const ALL: [Property<Idempotency>];
 
-    /// A payment takes effect at most once, unless its key has expired
+    /// Idempotence: a payment takes effect at most once, unless its key has expired
     "effect-once" from "RFC 9110, 9.2.2; Leach 2017": always(charged_once)
         .only_if("only with a strategy, or with method=put or delete", |p| {
             p.keyed() || matches!(p.method, Method::Put | Method::Delete)
@@ -190,7 +190,7 @@ fn once_forever(_: &Idempotency, audit: &mut Audit, all: &Cluster, id: NodeId) -
         return Ok(());
     };
     all.blame(id);
-    let reason = format!("payment {payment} was charged again: its key was forgotten");
+    let reason = format!("payment {payment} was charged again: its key had expired");
     all.violation_since(reason, Some(earlier.record))
 }
 
@@ -221,8 +221,7 @@ fn one_request(_: &Idempotency, audit: &mut Audit, all: &Cluster, id: NodeId) ->
     match meant.clone().next() {
         Some(other) if !meant.any(|it| it.amount == amount) => {
             let (name, charged) = (all.name(id), other.amount);
-            let reason =
-                format!("{name} gets a receipt for ${amount}, but ${charged} were charged");
+            let reason = format!("{name} gets a receipt for ${amount}, but ${charged} was charged");
             all.violation_since(reason, Some(other.record))
         }
         _ => Ok(()),

@@ -9,11 +9,10 @@ use super::{Context, Disk, Idempotency, Method, Strategy, Timer};
 use crate::common::client::Requests;
 use crate::common::spans::SpanContext;
 use pattern::prelude::*;
-use pattern::widget::{Cell, QueueView};
 
 states! {
     pub enum State {
-        Free: Quiet at (15, 50);
+        Free = "Idle": Quiet at (15, 50);
         Checking: Trying at (50, 15);
         Working: Leading at (85, 50);
         Recording: Good at (50, 85);
@@ -21,8 +20,8 @@ states! {
     moves {
         Free -> Checking: "request";
         Free -> Working: "no check";
-        Checking -> Working: "it is new";
-        Checking -> Free: "it is not";
+        Checking -> Working: "new request";
+        Checking -> Free: "duplicate";
         Working -> Recording: "done";
         Working -> Free: "failed";
         Recording -> Free: "recorded";
@@ -33,20 +32,20 @@ states! {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Server {
     /// The queued requests with their clients, and the current one.
-    requests: Requests<(NodeId, Request), Work>,
+    pub(super) requests: Requests<(NodeId, Request), Work>,
     /// Whether its next request fails.
     pub(super) failing: bool,
 }
 
 /// A request being handled.
 #[derive(Clone, Copy, Debug, Hash)]
-struct Work {
+pub(super) struct Work {
     /// The client to answer.
-    client: NodeId,
-    request: Request,
+    pub(super) client: NodeId,
+    pub(super) request: Request,
     stage: Stage,
     /// The number by which the store identifies this attempt to handle the request.
-    token: Token,
+    pub(super) token: Token,
     span: SpanContext,
 }
 
@@ -231,9 +230,9 @@ impl Server {
     pub(super) fn show(&self, rules: &Idempotency, disk: &Disk, view: &mut NodeView) {
         if let Some(Work { request, stage, token, .. }) = self.requests.waiting() {
             let stage = match stage {
-                Stage::Checking => "asks the store whether it is new",
-                Stage::Working => "works on it",
-                Stage::Recording => "has the charge made",
+                Stage::Checking => "checking for a duplicate",
+                Stage::Working => "processing",
+                Stage::Recording => "recording the charge",
             };
             let payment = request.payment;
             view.badge(payment, format_args!("payment {payment}: {stage}"));
@@ -245,12 +244,10 @@ impl Server {
             view.field("next request", "will fail");
         }
         view.field("last token", disk.serial);
-        let queue = self.requests.queue();
-        let cells = queue.iter().take(8).map(|(from, request)| {
-            let full = format!("{} of {}", request.in_words(), rules.name(*from));
-            Cell::new(request.payment, full, Tone::Trying)
-        });
-        view.widget(QueueView::new("requests", cells, queue.len()));
+        let words = |(from, request): &(NodeId, Request)| {
+            format!("{} from {}", request.in_words(), rules.name(*from))
+        };
+        view.list("queued", self.requests.queue().iter().map(words));
     }
 }
 

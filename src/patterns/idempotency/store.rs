@@ -6,10 +6,8 @@ use super::message::{
     Amount, Answer, Ask, ChargeNumber, Condition, Message, Payment, Query, Reply, Token,
 };
 use super::{Context, Idempotency, Metric, Strategy, dollars};
-use kernel::order;
 use kernel::vec_map::VecMap;
 use pattern::prelude::*;
-use pattern::widget::{LedgerEntry, LedgerView, Row, TableView};
 
 states! {
     pub enum State {
@@ -29,7 +27,7 @@ pub struct Books {
     /// The charges, in the order in which they were made; the first is number 1.
     pub(super) ledger: Vec<Charge>,
     /// The record of each key.
-    keys: VecMap<Payment, Record>,
+    pub(super) keys: VecMap<Payment, Record>,
 }
 
 /// An entry of the ledger.
@@ -101,7 +99,7 @@ impl Record {
 
     /// Whether it is older than the retention time. Keys in progress and natural keys are never
     /// forgotten.
-    fn is_forgotten(&self, rules: &Idempotency, now: Time) -> bool {
+    pub(super) fn is_forgotten(&self, rules: &Idempotency, now: Time) -> bool {
         let forgets = matches!(rules.strategy(), Strategy::IdempotencyKey | Strategy::MessageDedup);
         let settled = matches!(self.progress, Progress::Settled(_));
         forgets && settled && now.since(self.since) >= rules.key_ttl
@@ -155,54 +153,12 @@ impl Books {
         self.ledger.is_empty() && self.keys.is_empty()
     }
 
-    pub(super) fn show(&self, it: &Idempotency, view: &mut NodeView) {
+    pub(super) fn show(&self, view: &mut NodeView) {
         view.field("charges", self.ledger.len());
         view.field("charged", dollars(self.total()));
         view.field("keys", self.keys.len());
         view.field("version", self.version());
-        let ledger = self.ledger_view();
-        // With versions there are no keys.
-        if it.strategy == Strategy::Version {
-            let name = format!("account v{}", self.version());
-            return view.widget(LedgerView { name, ..ledger });
-        }
-        view.widget(ledger);
-        view.widget(self.keys_view());
-    }
-
-    fn ledger_view(&self) -> LedgerView {
-        let all = &self.ledger;
-        let again = |at: usize| all[..at].iter().any(|it| it.payment == all[at].payment);
-        let latest = all.len().saturating_sub(8)..all.len();
-        let entries = latest.clone().map(|at| LedgerEntry {
-            what: format!("pay {}", all[at].payment),
-            amount: format!("-{}", all[at].amount),
-            tone: if again(at) { Tone::Bad } else { Tone::Quiet },
-        });
-        LedgerView {
-            name: "account".into(),
-            entries: entries.collect(),
-            length: all.len() as u32,
-            balance: dollars(self.total()),
-            wrong: latest.clone().any(again),
-        }
-    }
-
-    /// The newest keys, beginning with those in progress, which matter for retries.
-    fn keys_view(&self) -> TableView {
-        let open = |record: &Record| record.progress == Progress::InProgress;
-        let mut newest: Vec<_> = self.keys.iter().rev().collect();
-        order::by_key(&mut newest, |(_, record)| u64::from(!open(record)));
-        let rows = newest.into_iter().take(3).map(|(key, record)| {
-            let (reply, tone) = match record.progress {
-                Progress::Released => ("released".into(), Tone::Quiet),
-                Progress::InProgress => ("working".into(), Tone::Trying),
-                Progress::Settled(Settled::Paid(charge)) => (format!("201 #{charge}"), Tone::Good),
-                Progress::Settled(Settled::Failed) => ("503".into(), Tone::Bad),
-            };
-            Row::new(&[key, &reply], tone)
-        });
-        TableView::new("keys", &["key", "response"], rows, self.keys.len())
+        view.badge(dollars(self.total()), format_args!("has charged {}", dollars(self.total())));
     }
 }
 
@@ -245,7 +201,7 @@ fn claim(ctx: &mut Context, query: Query) -> Reply {
         if !open || holds {
             return Reply::Refused(Some(record));
         }
-        ctx.cx.note(format_args!("gives key {} to another: its claim has run out", query.payment));
+        ctx.cx.note(format_args!("reassigns key {}: its claim has expired", query.payment));
     }
     put(ctx, query, Progress::InProgress);
     Reply::Claimed
@@ -272,7 +228,7 @@ fn charge(ctx: &mut Context, query: Query, condition: Condition) -> Reply {
         Condition::Claimed => {
             let record = books.keys.get(&payment).copied();
             let Some(record) = record.filter(|record| record.is_of(token)) else {
-                ctx.cx.note(format_args!("refuses a charge: key {payment} is another's"));
+                ctx.cx.note(format_args!("rejects a charge: the claim on key {payment} is gone"));
                 return Reply::Refused(record);
             };
             if let Progress::Settled(Settled::Paid(number)) = record.progress {

@@ -1,8 +1,8 @@
 //! Draws the events of replicas in columns, the messages between them, and what each replica shows now.
 
-use super::canvas::{Canvas, DASHES, arrow, colour, cross, ink, line, paint};
+use super::canvas::{Canvas, DASHES, arrow, arrowhead, colour, cross, ink, line, paint};
 use crate::drawing::{Colour, Element, Font, Path};
-use crate::geometry::{Point, Rect, clamp, point};
+use crate::geometry::{Point, Rect, clamp, passes, point};
 use kernel::ids::NodeId;
 use kernel::order::by_key;
 use pattern::figure::Hue;
@@ -36,7 +36,7 @@ pub(super) fn draw(causality: &Causality, canvas: &mut Canvas) -> f64 {
     let plot = Plot { lanes, area, first: used.saturating_sub(columns), pitch, radius };
     let events: Vec<&Event> = events.iter().filter(|it| it.column >= plot.first).collect();
     lanes.iter().for_each(|lane| plot.lane(lane, canvas));
-    events.iter().for_each(|event| plot.messages(event, canvas));
+    events.iter().for_each(|event| plot.messages(event, &events, canvas));
     plot.events(&events, canvas);
     plot.name_loss(&events, canvas);
     area.bottom
@@ -99,7 +99,7 @@ impl Plot<'_> {
     }
 
     /// The message that an event has received, its time in a buffer, and those that it has sent in vain so far.
-    fn messages(&self, event: &Event, canvas: &mut Canvas) {
+    fn messages(&self, event: &Event, events: &[&Event], canvas: &mut Canvas) {
         let (at, colour) = (self.at(event.node, event.column), colour(event.chip.hue));
         let mut elements: Vec<Element> = Vec::new();
         if let Some(until) = event.buffered_until {
@@ -110,12 +110,16 @@ impl Plot<'_> {
         }
         if let Some((node, column)) = event.cause {
             let from = self.at(node, column);
-            elements.extend(arrow(
-                from,
-                at - (at - from).unit() * (self.radius + 1.0),
-                colour,
-                false,
-            ));
+            // A straight line through another event would look like two messages.
+            let mut others = events.iter().map(|it| self.at(it.node, it.column));
+            let is_in_way = |it| it != from && it != at && passes(from, at, it, self.radius + 2.0);
+            let bend = if others.any(is_in_way) { -0.22 * (at.y - from.y).signum() } else { 0.0 };
+            let via = from.towards(at, 0.5) + (at - from).turned() * bend;
+            let along = (at - via).unit();
+            let head = at - along * (self.radius + 1.0);
+            let shaft = Path::new(format!("M{from}Q{via} {}", head - along * 6.0));
+            elements
+                .extend([shaft.stroked(colour, 1.5).into(), arrowhead(via, head, colour).into()]);
         }
         for (node, is_lost) in &event.unreached {
             if *is_lost {

@@ -80,7 +80,9 @@ impl Illustrator<Idempotency> for Attempts {
             self.attempts.show(columns, vec![Row::new(0, Some(it.store()), "total", cells)]);
         let figure = Figure::new("Attempts and charges", attempts, self.sentence(it, cluster));
         match it.strategy {
-            Strategy::None | Strategy::Version => figure,
+            Strategy::None | Strategy::Version => {
+                figure.and("Ledger of the store", charges(it, cluster))
+            }
             _ => figure.and("Stored keys", keys(it, cluster)),
         }
     }
@@ -225,6 +227,22 @@ impl Attempts {
             _ => "No payment has been charged more than once".into(),
         }
     }
+}
+
+/// The latest charges, for strategies that store no keys.
+fn charges(it: &Idempotency, cluster: &Cluster) -> Content {
+    let all = &cluster.disk(it.store()).books.ledger;
+    let earlier = all.len().saturating_sub(ROWS_MAX);
+    let rows = all.iter().enumerate().skip(earlier).map(|(index, charge)| {
+        let amount = match all[..index].iter().rev().any(|it| it.payment == charge.payment) {
+            true => marked(format!("${}, duplicate", charge.amount), Hue::Violation),
+            false => marked(format!("${}", charge.amount), Hue::Leading),
+        };
+        let cells = vec![plain(charge.payment.to_string()), amount];
+        Row::new(index as u64, Some(it.store()), format!("charge {0}|{0}", index + 1), cells)
+    });
+    Ledger { rows: collect(rows), earlier, ..Ledger::default() }
+        .show(&[("payment", 1), ("amount", 2)], Vec::new())
 }
 
 /// The latest keys of the store.

@@ -101,8 +101,7 @@ impl Illustrator<Sharding> for Placement {
         }
         let share = |shard| Bar {
             label: name(shard),
-            percent: cluster.disk(it.shard_node(shard)).items.len() as u32 * 100
-                / u32::from(it.keys),
+            percent: percentage(it, cluster.disk(it.shard_node(shard)).keys()),
             hue: hue(shard),
         };
         if bars.len() < 2 {
@@ -221,7 +220,7 @@ impl Placement {
         let bar = |strategy: Strategy, keys: KeySet, hue| {
             let label =
                 if strategy == Strategy::Modulo { "hash mod N|mod N" } else { strategy.word() };
-            Bar { label: label.into(), percent: keys.count_ones() * 100 / u32::from(it.keys), hue }
+            Bar { label: label.into(), percent: percentage(it, keys), hue }
         };
         let hue = if marks.astray == 0 { Hue::Leading } else { Hue::Violation };
         let strategy =
@@ -349,6 +348,11 @@ impl Placement {
         };
         (Some(marked(text, hue)), sentence)
     }
+}
+
+/// The share of all keys, rounded.
+fn percentage(it: &Sharding, keys: KeySet) -> u32 {
+    (keys.count_ones() * 200 / u32::from(it.keys)).div_ceil(2)
 }
 
 fn hue(shard: ShardId) -> Hue {

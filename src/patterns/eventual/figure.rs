@@ -72,7 +72,7 @@ impl Illustrator<Eventual> for Spreading {
             if message.is_none() {
                 self.titles.push((operation.id, disk.operations.vector().clone()));
                 self.titles.drain(..self.titles.len().saturating_sub(TITLES_MAX));
-                (self.lost, value) = (None, format!("stamp {at}|{at}"));
+                (self.lost, value) = (None, format!("stamp {0}|{0}", Time(at.0 - at.0 % 1_000)));
             }
             let Some(old) = before.title else { continue };
             let (loser, winner) =

@@ -95,7 +95,7 @@ states! {
     /// What a replica knows of the others.
     pub enum State {
         /// The others have all its changes.
-        Shared = "In sync": Good at (25, 50);
+        Shared: Good at (25, 50);
         /// Some of the others may be missing one of its changes.
         Ahead: Trying at (75, 50);
     }

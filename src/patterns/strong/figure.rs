@@ -19,7 +19,7 @@ pub(super) struct Books {
 }
 
 impl Illustrator<Strong> for Books {
-    fn observe(&mut self, it: &Strong, cluster: &Cluster, step: &Step<Strong>) {
+    fn observe(&mut self, _: &Strong, cluster: &Cluster, step: &Step<Strong>) {
         let (node, disk) = (step.node, cluster.disk(step.node));
         if let Some(Transfer { tid, order: Order { amount, from, to }, balances, .. }) = disk.open {
             let [from, to] = [from, to].map(|id| cluster.name(NodeId(id)));
@@ -30,12 +30,16 @@ impl Illustrator<Strong> for Books {
             let read = balances.map(|it| it.map_or("?".into(), |it| it.to_string()));
             self.transfers.set(tid.0.into(), 1, plain(join(read, ", ")));
         } else if let Some((_, Message::Written(tid))) = step.received()
-            && !self.transfers.rows.iter().any(|it| it.key == u64::from(tid.0) && it.is_evidence())
+            && let Some(row) = self.transfers.rows.iter_mut().find(|it| it.key == u64::from(tid.0))
+            && row.cells[2].hue == Hue::Trying
         {
-            self.transfers.set(tid.0.into(), 2, marked("done", Hue::Good));
+            let has_waited = row.cells[2].fill == Fill::Light;
+            row.cells[2] =
+                marked(if has_waited { "waited, done|waited" } else { "done" }, Hue::Good);
         }
-        if node.0 >= it.accounts {
-            return;
+        let Some(Node::Account(account)) = cluster.node(node) else { return };
+        for (tid, _) in account.waiting.iter() {
+            self.transfers.set(tid.0.into(), 2, marked("waits for lock|waits", Hue::Trying));
         }
         let last = self.balances.get_or_insert_with(node, || (disk.balance, node));
         if let Some((client, Message::Write(tid, balance))) = step.received()

@@ -14,8 +14,8 @@ use pattern::prelude::*;
 
 type Cluster<'a> = pattern::declare::Cluster<'a, Sharding>;
 
-/// The number of requests over which the load is measured; fewer than a third of them say nothing.
-const LATEST: usize = 48;
+/// The number of requests over which the load is measured; fewer than half of them say nothing.
+const LATEST: usize = 32;
 
 #[derive(Clone, Default)]
 pub(super) struct Placement {
@@ -92,7 +92,7 @@ impl Illustrator<Sharding> for Placement {
             hue: hue(shard),
         });
         let mut bars = vec![("Share of requests|Requests".to_string(), self.load(it))];
-        bars.retain(|_| self.served.len() >= LATEST / 3);
+        bars.retain(|_| self.served.len() >= LATEST / 2);
         if marks.moved != 0 {
             bars.insert(
                 if self.hot(it).is_some() { 1 } else { 0 },
@@ -203,7 +203,7 @@ impl Placement {
     fn hot(&self, it: &Sharding) -> Option<ShardId> {
         let least = (200 / self.maps.1.members.len().max(1) as u32).max(60);
         (0..it.all_shards())
-            .find(|shard| self.served.len() >= LATEST / 3 && self.share(*shard) > least)
+            .find(|shard| self.served.len() >= LATEST / 2 && self.share(*shard) > least)
     }
 
     fn load(&self, it: &Sharding) -> Vec<Bar> {

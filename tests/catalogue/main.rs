@@ -7,6 +7,7 @@
 mod common;
 mod conformance;
 mod designs;
+mod flow_figures;
 mod gallery;
 mod limits;
 mod lock_figures;

@@ -50,7 +50,7 @@ impl Illustrator<Retry> for Attempts {
             }
             Some(Node::Client(_)) => {}
             None => {
-                self.clients.hold(node.into(), now, None, None);
+                (0..2).for_each(|lane| self.clients.hold(LaneId(node, lane), now, None, None));
                 self.server.hold(node.into(), now, None, None);
                 if node == THE_SERVER {
                     self.queue.step_to(now, 0, AXIS_MAX);
@@ -74,8 +74,9 @@ impl Illustrator<Retry> for Attempts {
                 bar.chip = solid("no timeout: still waiting|still waiting", Hue::Violation);
             }
         }
-        let clients =
-            clients.show(collect(cluster.ids().take(usize::from(LANES) + 1).map(lane)), span);
+        let mut lanes = collect(cluster.ids().take(usize::from(LANES) + 1).map(lane));
+        lanes.extend((it.clients == 1).then(|| Lane::new(LaneId(NodeId(1), 1), "back-off")));
+        let clients = clients.show(lanes, span);
         if it.clients <= LANES {
             return Figure::new("Attempts and back-off", clients, sentence);
         }
@@ -158,12 +159,14 @@ impl Attempts {
             (Stage::BackingOff, _) => {
                 let wait = ms(call.previous.0 / 1_000);
                 match wait > it.cap {
-                    true => Chip::new(
-                        format!("back-off {wait}, no cap|{wait}"),
-                        Hue::Violation,
+                    true => {
+                        Chip::new(format!("{wait}, no cap|{wait}"), Hue::Violation, Fill::Light)
+                    }
+                    false => Chip::new(
+                        if is_alone { wait.to_string() } else { format!("back-off {wait}|{wait}") },
+                        Hue::Trying,
                         Fill::Light,
                     ),
-                    false => Chip::new(format!("back-off {wait}|{wait}"), Hue::Trying, Fill::Light),
                 }
             }
             (_, nth) if nth > it.max_attempts => {
@@ -174,7 +177,10 @@ impl Attempts {
                 Hue::Leading,
             ),
         });
-        self.clients.hold(lane, now, chip, None);
+        // A single client has room for its waits in a lane of their own.
+        let waits = is_alone && oldest.is_some_and(|it| it.stage == Stage::BackingOff);
+        self.clients.hold(LaneId(step.node, (!waits).into()), now, None, None);
+        self.clients.hold(LaneId(step.node, waits.into()), now, chip, None);
         let is_shown = |call: u32| oldest.is_none_or(|it| call <= it.attempt.call);
         if let Some((_, Message::Response(attempt))) = step.received()
             && has_succeeded

@@ -151,6 +151,9 @@ impl Servers {
         row.status =
             format!("{length} queued, {share}% of the traffic|{share}% of traffic|{share}%");
         row.state = match server {
+            Some(_) if silence(cluster, THE_BALANCER, id).is_some() => {
+                Some(solid("cut off", Hue::Bad))
+            }
             Some(server) if server.failing => Some(solid("failing", Hue::Bad)),
             _ if it.slow_start && backend.is_some_and(|it| it.fresh) => {
                 Some(solid("slow start|cold", Hue::Trying))

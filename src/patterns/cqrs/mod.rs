@@ -317,7 +317,7 @@ impl Pattern for Cqrs {
             }
             (Node::Reader(server), Input::Rebuild) => server.rebuild(ctx),
             (Node::Client(_) | Node::Writer(_) | Node::Reader(_), _) => {
-                ctx.cx.note("ignores the input: it is for another role");
+                ctx.cx.note("cannot do this");
             }
         }
     }

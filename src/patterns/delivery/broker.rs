@@ -72,7 +72,7 @@ impl Broker {
         let most = ctx.rules.dead_letters.then_some(ctx.rules.attempts);
         if let Some(dead) = ctx.disk.topic.expire(of, most) {
             ctx.cx.measure(Metric::Dead, 1);
-            ctx.cx.note(format_args!("moves {dead} to the dead-letter queue"));
+            ctx.cx.note(format_args!("gives up {dead}: it is a dead letter"));
             count(ctx);
         }
         self.deliver(ctx);

@@ -377,7 +377,7 @@ impl Pattern for Delivery {
 
     fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Delivery>) {
         let Node::Producer(messages) = node else {
-            return cx.note("ignores the input: it is for the producer");
+            return cx.note("only the producer publishes");
         };
         messages.push(*input == Input::Poison);
         publish_next(messages, &mut Context::new(self, disk, cx));
@@ -472,7 +472,7 @@ fn write(ctx: &mut Context<Delivery>, from: NodeId, message: Message) -> Option<
         let next = ctx.disk.offsets.get_or_insert_with(of.partition, || 0);
         if offset < *next {
             ctx.cx.measure(Metric::Recognised, 1);
-            ctx.cx.note(format_args!("ignores a duplicate of {item}"));
+            ctx.cx.note(format_args!("has {item} already"));
             return None;
         }
         *next = offset + 1;

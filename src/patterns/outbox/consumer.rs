@@ -78,14 +78,14 @@ fn apply(ctx: &mut Context, event: &Event) {
     let inbox = &mut ctx.disk.inbox;
     if ctx.rules.consumer_dedup && inbox.has(*change) {
         ctx.cx.measure(Metric::Absorbed, 1);
-        ctx.cx.note(format_args!("ignores a duplicate of {change}"));
+        ctx.cx.note(format_args!("knows {change} already"));
         return;
     }
     inbox.seen.insert(change.id(), *event);
     inbox.effects.push(*change);
     let took = ctx.cx.now().since(*at).0 / 1_000;
     ctx.cx.measure(Metric::Delay, took as u32);
-    ctx.cx.note(format_args!("applies {change}"));
+    ctx.cx.note(format_args!("takes note: {change}"));
 }
 
 impl Inbox {

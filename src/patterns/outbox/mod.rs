@@ -459,9 +459,9 @@ impl Pattern for Outbox {
         let (ctx, change) = (&mut Context::new(self, disk, cx), Change { order, step });
         match (node, input) {
             (Node::Database(database), Input::Import(_)) => database.import(ctx, change),
-            (_, Input::Import(_)) => ctx.cx.note("ignores the input: it is for the database"),
+            (_, Input::Import(_)) => ctx.cx.note("only the database has imports"),
             (Node::Client(client), _) => client.ask(ctx, change),
-            _ => ctx.cx.note("ignores the input: it is for clients"),
+            _ => ctx.cx.note("takes no commands by hand: give it to a client"),
         }
     }
 

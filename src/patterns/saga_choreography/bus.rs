@@ -23,7 +23,7 @@ pub fn on_message(ctx: &mut Context<SagaChoreography>, from: NodeId, message: Me
             ctx.cx.send(from, Message::Published(event));
             let mut steps = 0..ctx.rules.services;
             if !steps.any(|step| ctx.rules.listens(step, event)) {
-                ctx.cx.note(format_args!("has no subscriber for {}", ctx.rules.event(event)));
+                ctx.cx.note(format_args!("nobody listens to {}", ctx.rules.event(event)));
             }
         }
         Message::Ack(of, offset) => {

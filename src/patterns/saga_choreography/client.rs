@@ -46,7 +46,7 @@ impl Client {
             }
             Message::Progress(saga, steps) => {
                 let names = ctx.rules.steps(steps);
-                ctx.cx.note(format_args!("reads S{saga} and sees: {names}"));
+                ctx.cx.note(format_args!("sees of S{saga}: {names}"));
                 self.seen = Unhashed(Some((saga, steps)));
             }
             // These are for the other roles.
@@ -97,7 +97,7 @@ impl Client {
 /// Asks how far the latest saga has come.
 pub fn look(ctx: &mut Context<SagaChoreography>) {
     match ctx.disk.serial {
-        0 => ctx.cx.note("has not begun a saga yet"),
+        0 => ctx.cx.note("has asked for nothing yet"),
         _ => ctx.cx.send(ctx.rules.service(0), Message::Look(latest(ctx))),
     }
 }

@@ -425,8 +425,8 @@ impl Pattern for SagaChoreography {
             (Node::Client(client), Input::Begin) => client.add(ctx),
             (Node::Client(_), Input::Look) => client::look(ctx),
             (Node::Service(service), Input::Refuse) => service.refuses = true,
-            (_, Input::Begin | Input::Look) => ctx.cx.note("ignores the input: it is for clients"),
-            (_, Input::Refuse) => ctx.cx.note("ignores the input: it is for services"),
+            (_, Input::Begin | Input::Look) => ctx.cx.note("only clients ask for sagas"),
+            (_, Input::Refuse) => ctx.cx.note("only services take steps"),
         }
     }
 

@@ -220,7 +220,7 @@ impl Service {
             return;
         }
         if id.attempt < ctx.rules.tries || !ctx.rules.limit {
-            ctx.cx.note(format_args!("retries S{}", id.saga));
+            ctx.cx.note(format_args!("tries S{} again", id.saga));
             self.take(ctx, Id { attempt: id.attempt.saturating_add(1), ..id });
         } else {
             end(ctx, id, false);
@@ -286,7 +286,7 @@ pub fn publish(ctx: &mut Context<SagaChoreography>) {
 /// A service has dealt with the event before.
 fn skip_duplicate(ctx: &mut Context<SagaChoreography>, id: Id) {
     ctx.cx.measure(Metric::Recognised, 1);
-    ctx.cx.note(format_args!("ignores a duplicate event of {id}"));
+    ctx.cx.note(format_args!("has dealt with {id} before"));
 }
 
 /// The first service ends a saga, and tells its client.

@@ -85,7 +85,7 @@ impl Client {
 
     /// The client gives up waiting.
     pub(super) fn give_up(&mut self, ctx: &mut Context, saga: Saga) {
-        ctx.cx.note(format_args!("times out: the outcome of {saga} is unknown"));
+        ctx.cx.note(format_args!("gives up waiting for {saga}, which may be completed or not"));
         self.given_up = Unhashed(Some(saga));
         self.end(ctx, saga, Outcome::Unknown);
     }
@@ -118,7 +118,7 @@ impl Client {
     /// Asks every service for the effects of its latest saga.
     pub(super) fn look(&mut self, ctx: &mut Context) {
         let Some(serial) = ctx.disk.serial.checked_sub(1) else {
-            return ctx.cx.note("has not begun a saga yet");
+            return ctx.cx.note("has asked for nothing yet");
         };
         let saga = saga(ctx, serial);
         self.look = Some(Look { saga, answered: 0, there: 0 });
@@ -138,7 +138,7 @@ impl Client {
         look.there |= u8::from(there) << step;
         let look = *look;
         if look.answered.count_ones() == u32::from(ctx.rules.length()) {
-            ctx.cx.note(format_args!("reads {saga} and sees: {}", in_words(ctx.rules, look.there)));
+            ctx.cx.note(format_args!("sees of {saga}: {}", in_words(ctx.rules, look.there)));
             self.steps.0.push(Step::Looked(saga, look.there));
             self.look = None;
         }

@@ -419,10 +419,10 @@ impl Pattern for SagaOrchestration {
             (RoleState::Service(it), Input::Refuse) => it.refuses = true,
             (RoleState::Service(it), Input::Stumble) => it.stumbles = true,
             (RoleState::Orchestrator(_) | RoleState::Service(_), Input::Begin | Input::Look) => {
-                ctx.cx.note("ignores the input: it is for clients");
+                ctx.cx.note("only clients do that");
             }
             (RoleState::Orchestrator(_) | RoleState::Client(_), Input::Refuse | Input::Stumble) => {
-                ctx.cx.note("ignores the input: it is for services");
+                ctx.cx.note("only services do that");
             }
         }
     }

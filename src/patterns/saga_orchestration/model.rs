@@ -125,8 +125,8 @@ const RESERVE: Service = Service {
 
 const NOTIFY: Service = Service {
     word: "notify",
-    step: "send the email",
-    undo: "revoke the email",
+    step: "confirm by mail",
+    undo: "revoke by mail",
     ledger: "emails",
     amount: 1,
     start: 0,
@@ -137,7 +137,7 @@ const NOTIFY: Service = Service {
 const SHIP: Service = Service {
     word: "ship",
     step: "send the parcel",
-    undo: "recall the parcel",
+    undo: "call the parcel back",
     ledger: "parcels",
     amount: 1,
     start: 0,

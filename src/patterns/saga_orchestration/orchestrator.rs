@@ -153,7 +153,7 @@ impl Orchestrator {
                 self.abort(ctx, saga, step + u8::from(ctx.rules.in_doubt));
             }
             Phase::Forward(_) | Phase::Backward { .. } => {
-                ctx.cx.note(format_args!("recovers: continues {saga}"));
+                ctx.cx.note(format_args!("recovers: goes on with {saga}"));
                 self.next(ctx, saga);
             }
         }
@@ -204,9 +204,7 @@ impl Orchestrator {
                 if open.attempts > ctx.rules.retries && ctx.rules.can_abort(step) =>
             {
                 let name = ctx.rules.services()[usize::from(step)].step;
-                ctx.cx.note(format_args!(
-                    "{saga}: no response to “{name}”, which may have been executed"
-                ));
+                ctx.cx.note(format_args!("{saga}: no answer to “{name}”, which may have happened"));
                 let steps = step + u8::from(ctx.rules.in_doubt);
                 self.abort(ctx, saga, if ctx.rules.timeouts { steps } else { 0 });
             }

@@ -108,7 +108,7 @@ impl Service {
     fn on_execute(&mut self, ctx: &mut Context, saga: Saga, span: SpanContext) {
         let known = ctx.disk.effects.get(&saga).copied().unwrap_or_default();
         if known.closed && ctx.rules.late_check {
-            ctx.cx.note(format_args!("rejects {saga}, which was already compensated"));
+            ctx.cx.note(format_args!("refuses {saga}, which was compensated before"));
             return answer(ctx, Message::Refused(saga));
         }
         if ctx.rules.idempotence {

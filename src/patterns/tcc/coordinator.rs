@@ -121,7 +121,7 @@ impl Coordinator {
                 (Some(true), Outcome::Done(None), Metric::Confirmed)
             }
             _ => {
-                ctx.cx.note(format_args!("{tid} is partly booked and needs repair"));
+                ctx.cx.note(format_args!("{tid} is booked in part, and needs repair"));
                 (None, Outcome::Unknown, Metric::Partial)
             }
         };

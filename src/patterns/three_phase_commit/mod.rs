@@ -275,7 +275,7 @@ impl Pattern for ThreePhaseCommit {
         process.decided = Unhashed(None);
         match input {
             Input::Begin if process.is_idle() => process.begin(&mut Context::new(self, disk, cx)),
-            Input::Begin => cx.note("ignores the input: a transaction is in progress"),
+            Input::Begin => cx.note("has another transaction"),
             Input::Refuse => process.refuse(),
         }
     }

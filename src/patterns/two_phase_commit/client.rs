@@ -78,7 +78,7 @@ impl Client {
 
     /// It has waited long enough.
     pub(super) fn give_up(&mut self, ctx: &mut Context, serial: u32) {
-        ctx.cx.note("times out: the outcome of the transaction is unknown");
+        ctx.cx.note("gives up: the transaction may be committed or not");
         self.end(ctx, serial, None);
     }
 

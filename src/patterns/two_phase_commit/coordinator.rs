@@ -82,7 +82,7 @@ impl Coordinator {
         }
         let promised: Vec<Tid> = coordinator.open.iter().map(|(tid, _)| *tid).collect();
         for tid in promised {
-            ctx.cx.note(format_args!("recovers: {tid} is committed, so it resends the decision"));
+            ctx.cx.note(format_args!("recovers: {tid} is committed, tells everybody again"));
             if let Some(open) = coordinator.open.get_mut(&tid) {
                 open.span = open.root.open(ctx.cx, "commit, recovered");
             }
@@ -178,7 +178,7 @@ impl Coordinator {
 
     /// Votes are missing, and it has waited long enough.
     pub(super) fn give_up(&mut self, ctx: &mut Context, tid: Tid) {
-        ctx.cx.note(format_args!("{tid}: timed out waiting for votes"));
+        ctx.cx.note(format_args!("{tid}: votes are missing"));
         self.steps.0.push(Step::GaveUp(tid));
         self.abort(ctx, tid, Members::default());
     }

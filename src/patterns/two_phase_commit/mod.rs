@@ -399,10 +399,10 @@ impl Pattern for TwoPhaseCommit {
             (RoleState::Client(it), Input::Begin(rows)) => it.ask(ctx, rows),
             (RoleState::Participant(it), Input::Refuse) => it.refuses = true,
             (RoleState::Coordinator(_) | RoleState::Participant(_), Input::Begin(_)) => {
-                ctx.cx.note("ignores the input: only clients begin transactions");
+                ctx.cx.note("begins no transactions: clients do");
             }
             (RoleState::Coordinator(_) | RoleState::Client(_), Input::Refuse) => {
-                ctx.cx.note("ignores the input: only participants vote");
+                ctx.cx.note("has no vote");
             }
         }
     }

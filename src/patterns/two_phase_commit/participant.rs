@@ -216,7 +216,7 @@ impl Participant {
 
     /// A transaction does not get its rows in time.
     pub(super) fn give_up(&mut self, ctx: &mut Context, tid: Tid) {
-        ctx.cx.note(format_args!("{tid} timed out waiting for its locks"));
+        ctx.cx.note(format_args!("{tid} has waited too long for its rows"));
         self.vote_no(ctx, tid);
     }
 
@@ -243,7 +243,7 @@ impl Participant {
             (None, _, Decision::Abort) => self.decide(ctx, tid, Decision::Abort),
             // It has voted, and a crash has taken its vote and its writes: it cannot commit.
             (None, None, Decision::Commit) => {
-                ctx.cx.note(format_args!("has no record of {tid}: its writes are lost"));
+                ctx.cx.note(format_args!("knows nothing of {tid}: its writes are lost"));
                 self.decide(ctx, tid, Decision::Abort);
                 ctx.cx.send(coordinator, Message::Ack(tid));
             }
@@ -282,7 +282,7 @@ impl Participant {
             return ctx.cx.bug("the transaction is not open");
         };
         if !ctx.rules.patience {
-            ctx.cx.note(format_args!("times out and aborts {tid}: a heuristic decision"));
+            ctx.cx.note(format_args!("is tired of waiting and aborts {tid}: a heuristic decision"));
             self.decide(ctx, tid, Decision::Abort);
             return ctx.disk.log.append(&mut self.unforced);
         }

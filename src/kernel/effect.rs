@@ -17,6 +17,10 @@ use crate::span::SpanStatus;
 use crate::time::Duration;
 use crate::world::{Env, NO_WORDS, World};
 
+/// Separates the text of a note from the earlier wording that the digest has instead.
+#[doc(hidden)]
+pub const REWORDED: char = '\0';
+
 /// An effect of a handler. Each event has a few, so they are small, and need no memory of their own.
 #[derive(Clone, Copy, Debug)]
 #[repr(u8)]
@@ -125,8 +129,14 @@ impl World {
         let recorder = &mut env.scribe;
         match take(&mut self.effects.reports[index]) {
             Report::Made => {}
-            Report::Note(text) => {
-                text.hash(&mut self.digest);
+            Report::Note(mut text) => {
+                match text.find(REWORDED) {
+                    Some(end) => {
+                        text[end + 1..].hash(&mut self.digest);
+                        text.truncate(end);
+                    }
+                    None => text.hash(&mut self.digest),
+                }
                 self.note(recorder, id, cause, text);
             }
             Report::Workload(input) => self.workload(recorder, id, cause, input),

@@ -22,7 +22,7 @@ use kernel::action::{Action, Timed};
 use kernel::clock::Clock;
 use kernel::config::{Config, PropertyInfo};
 use kernel::digest::Digest;
-use kernel::effect::{Effect, Effects, Report};
+use kernel::effect::{Effect, Effects, REWORDED, Report};
 use kernel::geography::Geography;
 use kernel::history::{Call, Outcome};
 use kernel::ids::{NodeId, Numbers, OpId, SpanId};
@@ -373,6 +373,13 @@ impl<'a, P: Pattern> Cx<'a, P> {
     pub fn note(&mut self, text: impl Display) {
         let config = self.config;
         self.effects().note(config, &text);
+    }
+
+    /// The same for a text that was released in other words. Digests include the texts of notes, so they keep the
+    /// released one, and published links still give the same run.
+    #[doc(hidden)]
+    pub fn note_reworded(&mut self, text: impl Display, released: impl Display) {
+        self.note(format_args!("{text}{REWORDED}{released}"));
     }
 
     /// Reports a broken internal invariant: a state that the pattern's code rules out under any fault and

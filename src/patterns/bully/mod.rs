@@ -230,7 +230,7 @@ impl Pattern for Bully {
     fn on_timer(&self, node: &mut Node, _: &mut Disk, timer: Timer, cx: &mut Cx<Bully>) {
         match timer {
             Timer::Leader => {
-                cx.note("suspects that its leader has failed");
+                cx.note_reworded("suspects that its leader has failed", "misses its leader");
                 self.start_election(node, cx);
             }
             Timer::Coordinator => self.start_election(node, cx),

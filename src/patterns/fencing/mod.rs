@@ -498,7 +498,10 @@ impl Fencing {
             (Stage::Writing(token, number), Message::Rejected(t, n))
                 if (t, n) == (token, number) =>
             {
-                cx.note("is fenced off: a later holder has written");
+                cx.note_reworded(
+                    "is fenced off: a later holder has written",
+                    "is refused: a later holder has written",
+                );
                 stop(stage, cx);
             }
             // A late or duplicated answer.

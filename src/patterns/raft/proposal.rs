@@ -32,7 +32,10 @@ impl Server {
         let hands_over = self.leading().is_some_and(|leader| leader.transferee.is_some());
         let Some(leader) = self.leader(me).filter(|_| !hands_over) else {
             let reason = if hands_over { "hands over its leadership" } else { "knows no leader" };
-            ctx.cx.note(format_args!("{reason}: {op} rejected"));
+            ctx.cx.note_reworded(
+                format_args!("{reason}: {op} rejected"),
+                format_args!("{reason}: {op} refused"),
+            );
             return ctx.cx.complete(id, Outcome::Failed);
         };
         let logged = leader == me && !ctx.rules.bypasses_log(op);
@@ -79,7 +82,10 @@ impl Server {
     pub(super) fn give_up(&mut self, ctx: &mut Context, session: u32) {
         if let Some(proposal) = self.proposals.get(&session) {
             let op = proposal.command.op;
-            ctx.cx.note(format_args!("no response to {op}: its outcome is unknown"));
+            ctx.cx.note_reworded(
+                format_args!("no response to {op}: its outcome is unknown"),
+                format_args!("no answer to {op}: nobody knows whether it took effect"),
+            );
         }
         self.complete_proposal(ctx, session, Outcome::Unknown);
     }

@@ -302,7 +302,10 @@ impl Pattern for Redlock {
                 if let Stage::Holder(until, _) = *stage
                     && until <= cx.monotonic()
                 {
-                    cx.note("stops: its validity time is over");
+                    cx.note_reworded(
+                        "stops: its validity time is over",
+                        "stops: its lock is not valid any more",
+                    );
                 }
                 *stage = Stage::Idle;
                 cx.measure(Metric::Holders, 0);
@@ -450,7 +453,10 @@ impl Redlock {
         let now = cx.monotonic();
         let until = if self.validity { since } else { now } + self.ttl - self.margin();
         if until <= now {
-            cx.note("gives up: the responses came too late");
+            cx.note_reworded(
+                "gives up: the responses came too late",
+                "gives up: the answers have taken too long",
+            );
             return self.fail(stage, attempts, cx);
         }
         *stage = Stage::Holder(until, agreed);

@@ -125,7 +125,7 @@ impl Server {
         self.executed.clear();
         match input {
             Input::Restart if self.state == State::Restarting => {
-                ctx.cx.note("is already restarting");
+                ctx.cx.note_reworded("is already restarting", "is restarting already");
             }
             Input::Restart => self.restart(ctx),
             Input::Call | Input::CallInvalid => ctx.cx.note("a server makes no calls"),

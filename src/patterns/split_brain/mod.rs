@@ -242,7 +242,10 @@ impl Pattern for SplitBrain {
             Message::Refused(other) => {
                 let beaten = |(pending, _): &mut (Write, _)| pending.version <= other.version;
                 if node.pending.take_if(beaten).is_some() {
-                    cx.note(format_args!("gives up: another primary has written {other}"));
+                    cx.note_reworded(
+                        format_args!("gives up: another primary has written {other}"),
+                        format_args!("gives up: somebody has written {other}"),
+                    );
                 }
                 disk.stored.version = disk.stored.version.max(other.version);
             }

@@ -18,17 +18,17 @@ states! {
     /// How a node that is called is doing.
     pub enum ServerState {
         /// Few requests wait.
-        Steady: Quiet at (12, 50);
+        Steady = "Healthy": Quiet at (12, 50);
         /// More requests wait than all workers can handle at once.
-        Behind: Trying at (50, 14);
+        Behind = "Saturated": Trying at (50, 14);
         /// No more requests can wait.
-        Refusing: Bad at (88, 50);
+        Refusing = "Rejecting": Bad at (88, 50);
         /// Its process does not run, or is not ready.
         Stopped: Bad at (50, 86);
     }
     moves {
         Steady -> Behind: "queue grows"; Behind -> Steady: "queue is empty";
-        Behind -> Refusing: "queue is full"; Refusing -> Behind: "room again";
+        Behind -> Refusing: "queue is full"; Refusing -> Behind: "queue has room";
         Steady -> Refusing: "no room"; Refusing -> Steady: "idle again";
         Steady -> Stopped: "stops"; Behind -> Stopped: "stops"; Refusing -> Stopped: "stops";
         Stopped -> Steady: "ready";

@@ -154,7 +154,7 @@ states! {
     pub enum Serving {
         Ready: Quiet at (12, 50);
         /// Waits for a majority.
-        Asking = "Waiting": Trying at (50, 20);
+        Asking = "Querying": Trying at (50, 20);
         /// Has rejected its last request.
         NoMajority = "No majority": Bad at (88, 50);
     }

@@ -12,7 +12,7 @@ use pattern::prelude::*;
 
 states! {
     pub enum State {
-        Free = "Idle": Quiet at (15, 50);
+        Free: Quiet at (15, 50);
         Checking: Trying at (50, 15);
         Working: Leading at (85, 50);
         Recording: Good at (50, 85);

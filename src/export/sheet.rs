@@ -45,7 +45,7 @@ pub(crate) fn begin(
     )?;
     let mut description = format!("{} {when}.", sim.info().name);
     if let Some(it) = sim.figure() {
-        description += &format!(" {}.", sim.labels().substitute(&it.sentence));
+        description += &format!(" {}.", sim.labels().sentence(&it.sentence));
         let items = figure::draw(&it, &sim.frame(), (500.0, 500.0));
         figure::describe(&items).for_each(|line| description += &format!(" {line}."));
     }
@@ -120,7 +120,7 @@ pub(crate) fn notes(excerpt: &Excerpt) -> Vec<Beat> {
     let notes = excerpt.scenario.notes.iter().filter(|it| it.at <= excerpt.to());
     let labels = excerpt.sim.labels();
     let mut notes: Vec<Beat> = notes
-        .map(|it| Beat { at: it.at, colour: Colour::Ink, text: labels.substitute(&it.text) })
+        .map(|it| Beat { at: it.at, colour: Colour::Ink, text: labels.sentence(&it.text) })
         .collect();
     notes.split_off(notes.len().saturating_sub(BEATS_MAX))
 }

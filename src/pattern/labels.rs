@@ -4,6 +4,8 @@
 //! several nodes. Records and scenarios have names such as `p0`, which labels replace when they are
 //! shown.
 
+use std::ops::Range;
+
 use kernel::ids::{Names, NodeId};
 use kernel::narrate::Line;
 
@@ -15,19 +17,22 @@ use crate::dyn_pattern::DynPattern;
 pub struct Labels {
     names: Names,
     labels: Names,
+    /// The roles by which nodes are called, each after the indexes of its nodes.
+    by_role: Vec<(Range<usize>, &'static str)>,
 }
 
 impl Labels {
     /// The labels of these nodes. `given` has the names that the user gave, each after the name of the
     /// node.
     pub fn new(roles: &[Role], names: &Names, given: &[(String, String)]) -> Labels {
-        let mut labels = names.clone();
+        let (mut labels, mut by_role) = (names.clone(), Vec::new());
         // Nodes that a scenario declares have names that say enough.
         let numbered = |role: &&Role| role.prefix.len() == 1 && role.prefix != Role::NODE.prefix;
         for role in roles.iter().filter(numbered) {
             let mine = |name: &str| role.has(name) && roles.iter().all(|it| it.prefix != name);
             let first = names.0.iter().position(|name| mine(name)).unwrap_or(names.0.len());
             let count = names.0[first..].iter().take_while(|name| mine(name)).count();
+            by_role.push((first..first + count, role.name));
             for (number, label) in labels.0[first..first + count].iter_mut().enumerate() {
                 *label = match count {
                     1 => role.name.into(),
@@ -40,7 +45,7 @@ impl Labels {
                 labels.0[id.index()] = label.as_str().into();
             }
         }
-        Labels { names: names.clone(), labels }
+        Labels { names: names.clone(), labels, by_role }
     }
 
     /// The label of a node.
@@ -63,6 +68,30 @@ impl Labels {
 
     /// A text with labels instead of names.
     pub fn substitute(&self, text: &str) -> String {
+        self.replace(text, &|id, out| out.push_str(self.of(id)))
+    }
+
+    /// The same for a sentence. The only node of a role has an article, and a role at the beginning a capital.
+    #[doc(hidden)]
+    pub fn sentence(&self, text: &str) -> String {
+        self.replace(text, &|id, out| {
+            let (label, is_first) = (self.of(id), out.is_empty());
+            let is_own =
+                |it: &&(Range<usize>, &str)| it.0.contains(&id.index()) && label.starts_with(it.1);
+            let role = self.by_role.iter().find(is_own);
+            let has_article = out.ends_with(" the ") || out == "The ";
+            if role.is_some_and(|it| it.1 == label) && !has_article {
+                out.push_str("the ");
+            }
+            out.push_str(label);
+            if let Some(initial) = out.get_mut(..1).filter(|_| is_first && role.is_some()) {
+                initial.make_ascii_uppercase();
+            }
+        })
+    }
+
+    /// A text in which a function writes something for each name of a node.
+    fn replace(&self, text: &str, write: &dyn Fn(NodeId, &mut String)) -> String {
         let mut labelled = String::with_capacity(text.len());
         let mut rest = text;
         while let Some(start) = rest.find(char::is_alphanumeric) {
@@ -71,7 +100,10 @@ impl Labels {
             let node = self.node_at(from);
             let length = node.map_or_else(word, |id| self.names.of(id).len());
             labelled.push_str(before);
-            labelled.push_str(node.map_or(&from[..length], |id| self.of(id)));
+            match node {
+                Some(id) => write(id, &mut labelled),
+                None => labelled.push_str(&from[..length]),
+            }
             rest = &from[length..];
         }
         labelled + rest
@@ -135,6 +167,21 @@ mod tests {
         let all: Vec<&str> = (0..6).map(|id| labels.of(NodeId(id))).collect();
         assert_eq!(all, ["coordinator", "participant 0", "participant 1", "n0", "n1", "client"]);
         assert_eq!(labels.other_than_name(NodeId(3)), None);
+    }
+
+    #[test]
+    fn a_sentence_has_articles_and_a_capital() {
+        let given = [("p1".to_string(), "payments".to_string())];
+        let labels = Labels::new(ROLES, &names(ROLES, &[1, 2, 2, 1]), &given);
+        assert_eq!(
+            labels.sentence("k0 asks p0 for c0"),
+            "The coordinator asks participant 0 for the client"
+        );
+        assert_eq!(
+            labels.sentence("p0 waits for the k0"),
+            "Participant 0 waits for the coordinator"
+        );
+        assert_eq!(labels.sentence("p1 and n0 wait"), "payments and n0 wait");
     }
 
     #[test]

@@ -11,6 +11,7 @@ mod flow_figures;
 mod gallery;
 mod limits;
 mod lock_figures;
+mod states;
 mod template;
 
 use std::path::{Path, PathBuf};

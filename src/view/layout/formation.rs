@@ -130,11 +130,14 @@ fn rows_of(count: usize, width: f64, foot: Rect) -> (usize, usize) {
     (count.div_ceil(rows).max(1), rows)
 }
 
-/// Fills rows with items of any size, in their order, and spreads them over the area. Returns their
-/// centres; `None` if they do not fit.
-pub(super) fn packed(feet: &[Rect], region: Rect) -> Option<Vec<Point>> {
+/// Fills rows with items of any size, in their order, and spreads them over the area. Each tier
+/// begins a row. Returns their centres; `None` if they do not fit.
+pub(super) fn packed(tiers: &[Vec<Rect>], region: Rect) -> Option<Vec<Point>> {
     // Rows of equal length look better than full ones and a remainder.
-    let mut limits = (1..=feet.len()).map(|most| rows(feet, most, region.width()));
+    let largest = tiers.iter().map(Vec::len).max().unwrap_or(0);
+    let mut limits = (1..=largest).map(|most| -> Vec<&[Rect]> {
+        tiers.iter().flat_map(|feet| rows(feet, most, region.width())).collect()
+    });
     let height = |row: &[Rect]| row.iter().copied().fold(Rect::default(), Rect::union);
     let spare = |rows: &[&[Rect]]| {
         region.height() - rows.iter().map(|row| height(row).height()).sum::<f64>()
@@ -216,8 +219,9 @@ fn formations(
     }
     let mut list: Vec<Vec<Point>> =
         turns(bearings).into_iter().map(|turn| ring(count, free, measures.scale, turn)).collect();
-    if measures.scale > 1.0 {
-        // Turning the ring is worse than smaller nodes.
+    let is_whole = (bearings[count - 1] * count as f64 - TAU * (count - 1) as f64).abs() < 1e-6;
+    if measures.scale > 1.0 || is_whole && count % 2 == 1 && style != Style::Any {
+        // Turning the ring is worse than smaller nodes, and makes an odd one lopsided.
         list.truncate(1);
     }
     if style == Style::Any {

@@ -47,6 +47,17 @@ enum Unit {
     NodeGroup(Vec<NodeId>),
 }
 
+/// How the items of a group are placed.
+#[derive(Clone, Copy, PartialEq)]
+enum Method {
+    /// On a ring or in tiers.
+    Formation(Style),
+    /// In rows, of which each tier has its own.
+    RowsByTier,
+    /// In as few rows as necessary.
+    Rows,
+}
+
 /// The computed positions.
 struct Positions {
     nodes: Vec<Point>,
@@ -131,16 +142,17 @@ impl Planner<'_> {
         let ordered = candidates::in_order(self.size, rooms.max().unwrap_or(0).into());
         // A box is mostly text, which gains nothing from being larger.
         let ordered = ordered.filter(|it| self.grouped_roles.is_empty() || it.0.scale <= 1.0);
-        let packed = [true, false].into_iter().flat_map(candidates::bare).map(|it| (it, None));
-        ordered.map(|(measures, style)| (measures, Some(style))).chain(packed).find_map(
-            |(measures, style)| {
-                self.place(measures, style).map(|positions| self.finish(measures, positions))
-            },
-        )
+        let packed = [Method::RowsByTier, Method::Rows].into_iter().flat_map(|method| {
+            [true, false].into_iter().flat_map(candidates::bare).map(move |it| (it, method))
+        });
+        let mut tried = ordered.map(|(it, style)| (it, Method::Formation(style))).chain(packed);
+        tried.find_map(|(measures, method)| {
+            self.place(measures, method).map(|positions| self.finish(measures, positions))
+        })
     }
 
-    /// The positions for these sizes; `None` if something does not fit. Without a style, nodes fill rows.
-    fn place(&self, measures: Measures, style: Option<Style>) -> Option<Positions> {
+    /// The positions for these sizes; `None` if something does not fit.
+    fn place(&self, measures: Measures, method: Method) -> Option<Positions> {
         let mut positions = self.nowhere();
         let common_area = self.common_area(measures);
         let foot = self.common_foot(measures);
@@ -150,9 +162,13 @@ impl Planner<'_> {
         }
         for (units, column) in self.grouped.iter().zip(self.columns(common_area.top, measures)) {
             let region = column.grown(-self.shore(measures));
-            match style {
-                Some(style) => self.place_group(units, region, (measures, style), &mut positions),
-                None => self.place_packed(units, region, measures, &mut positions),
+            match method {
+                Method::Formation(style) => {
+                    self.place_group(units, region, (measures, style), &mut positions)
+                }
+                Method::RowsByTier | Method::Rows => {
+                    self.place_packed(units, region, (measures, method), &mut positions)
+                }
             }?;
         }
         Some(positions)
@@ -168,15 +184,17 @@ impl Planner<'_> {
         &self,
         units: &[Unit],
         region: Rect,
-        measures: Measures,
+        (measures, method): (Measures, Method),
         positions: &mut Positions,
     ) -> Option<()> {
         let mut units: Vec<&Unit> = units.iter().collect();
-        let tier = |unit: &&Unit| self.tiers.get(unit.representative().index()).copied();
+        let tier = |unit: &Unit| self.tiers.get(unit.representative().index()).copied();
         by_key(&mut units, |unit| tier(unit).map_or(0, u64::from));
-        let feet: Vec<Rect> =
-            units.iter().map(|unit| self.foot(unit, measures).grown(1.0)).collect();
-        for (unit, at) in units.iter().zip(formation::packed(&feet, region)?) {
+        let tiers = units.chunk_by(|a, b| method == Method::Rows || tier(a) == tier(b));
+        let feet =
+            |tier: &[&Unit]| tier.iter().map(|it| self.foot(it, measures).grown(1.0)).collect();
+        let tiers: Vec<Vec<Rect>> = tiers.map(feet).collect();
+        for (unit, at) in units.iter().zip(formation::packed(&tiers, region)?) {
             self.put(unit, at, measures, positions);
         }
         Some(())

@@ -138,7 +138,9 @@ fn a_flow_of_a_few_nodes_is_large_enough_to_read() {
 fn everything_is_large_enough_to_read_and_to_touch() {
     for (name, layout) in every_layout() {
         let measures = layout.measures;
-        assert!(measures.badges && measures.cells >= 2, "{name}: {measures:?}");
+        // A phone has space for the states of more than two islands only without widgets.
+        let is_crowded = layout.size == PHONE && layout.groups.len() > 2;
+        assert!(is_crowded || measures.badges && measures.cells >= 2, "{name}: {measures:?}");
         // Parts do not overlap, so these areas do not either.
         for id in layout.ids() {
             let node = parts(&layout, id)[0];

@@ -69,7 +69,9 @@ pub fn fit(
             clear(false).or_else(|| folded(items, edges, region, scale, style))
         }
         Style::Clear => clear(narrow),
-        Style::Turned | Style::Staggered => clear(narrow).or_else(|| clear(!narrow)),
+        Style::Turned | Style::Staggered => clear(narrow)
+            .or_else(|| clear(!narrow))
+            .or_else(|| folded(items, edges, region, scale, style)),
         Style::Any => across(narrow)
             .or_else(|| folded(items, edges, region, scale, style).filter(|_| !narrow))
             .or_else(|| across(!narrow)),

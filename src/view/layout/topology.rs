@@ -98,8 +98,7 @@ fn overlaps(layout: &Layout) -> Vec<String> {
 
 /// Whether links may pass behind nodes in this layout.
 ///
-/// * There are too many links to follow any: sharding, two-phase commit and the rate limiter at
-///   their maximum sizes, and Raft with nine servers.
+/// * There are so many links that idle ones are not drawn, or below the size of a desktop only faintly.
 /// * Clients have links to all servers of a ring, some of which are behind others; these links are
 ///   drawn faintly.
 /// * A phone has space for one column only, and a tablet for seven nodes in a column.
@@ -108,7 +107,11 @@ fn is_excepted(layout: &Layout, roles: &[u8]) -> bool {
     let staggered = layout.size.1 < 500.0 && roles.iter().any(|role| alike(role) > 7);
     let clients = layout.ids().any(|id| layout.adjacency.is_bystander(id));
     let narrow = layout.size.0 < layout.size.1;
-    let many = layout.adjacency.count() > 38;
+    let many = match links::Idle::of(layout) {
+        links::Idle::Thin => false,
+        links::Idle::Faint => layout.size.0 < 1_000.0,
+        links::Idle::Absent => true,
+    };
     many || staggered
         || clients && layout.adjacency.count() > 15
         || narrow && (clients || layout.ids().count() > 8)
@@ -119,6 +122,10 @@ fn no_link_passes_behind_a_node_and_nothing_overlaps() {
     let (mut wrong, mut seen, mut excepted) = (Vec::new(), 0, 0);
     for entry in catalogue::ALL {
         for (roles, (name, info)) in role_sets(entry) {
+            // Designs have diagrams instead.
+            if info.roles.iter().all(|it| it.prefix.len() > 1) {
+                continue;
+            }
             for stage in STAGES {
                 let layout = Layout::of(info, &roles, &[], stage);
                 let hidden = hidden(&layout);

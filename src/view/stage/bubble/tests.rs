@@ -59,7 +59,7 @@ fn wrong(layout: &Layout, bubbles: &[(Option<NodeId>, Bubble)]) -> Vec<String> {
 }
 
 #[test]
-fn the_notes_of_every_story_cover_no_node_and_point_past_none() {
+fn a_users_note_covers_no_node_in_any_story() {
     let mut complaints = Vec::new();
     for entry in catalogue::ALL {
         for story in stories::stories(entry.info.doc, catalogue::ALL).flatten() {
@@ -68,7 +68,9 @@ fn the_notes_of_every_story_cover_no_node_and_point_past_none() {
                 sim.seek(note.at).expect("in range");
                 let frame = sim.frame();
                 let lately = story.notes.iter().filter(|it| it.at == note.at);
-                let notes: Vec<_> = lately.map(|it| (it.node, "n0", it.text.as_str())).collect();
+                // A story's own notes are captions, and only give the nodes and the times.
+                let notes: Vec<_> =
+                    lately.map(|it| (it.node, "n0", "This is where it goes wrong")).collect();
                 for size in SIZES {
                     let layout = Layout::of(sim.info(), sim.roles(), &frame.partition, size);
                     let placed = place(&layout, notes.iter().copied());

@@ -8,6 +8,7 @@ use super::{Context, Errors, Failure, stamp};
 use catalogue::Catalogue;
 use run::entry::Entry;
 use run::syntax::shown;
+use scenario::address::{self, Address};
 use scenario::link::{Link, LinkTarget, fragment};
 use scenario::{BranchId, Scenario, ScriptError, limits};
 
@@ -73,6 +74,9 @@ pub fn read(argument: &str, cx: &mut Context) -> Result<Source, Failure> {
     if is_link(argument) {
         return open(argument, cx);
     }
+    if is_story(argument, cx.catalogue) {
+        return Ok(Source { name: shown(argument), ..open(argument, cx)? });
+    }
     let scenario = read_file(argument, cx.input, cx.catalogue)?;
     Ok(Source { name: shown(argument), scenario, moment: None, differs: false })
 }
@@ -125,7 +129,7 @@ pub fn subject(
 
 /// Opens a link, and warns of each of its runs that differs from the one that it was made with.
 pub fn open(address: &str, cx: &mut Context) -> Result<Source, Failure> {
-    let fragment = fragment(address).unwrap_or(address);
+    let fragment = &*address::expand(fragment(address).unwrap_or(address), cx.catalogue.entries())?;
     let Link { text, moment } = Link::decode(fragment).map_err(|error| error.to_string())?;
     let scenario = parse(&text, "link", 0, cx.catalogue)?;
     let _task = cx.progress.spinner("verifying the link");
@@ -221,6 +225,12 @@ fn read_text(
 /// What messages call the scenario in an argument.
 pub fn name(argument: &str) -> String {
     if is_link(argument) { "link".into() } else { shown(argument) }
+}
+
+/// Whether the argument names a story, as `raft/split-brain` does, and no file.
+pub fn is_story(argument: &str, catalogue: &Catalogue) -> bool {
+    let is_known = |it: Address| it.story.is_some() && catalogue.get(&it.pattern).is_some();
+    Address::read(argument).is_some_and(is_known) && fs::metadata(argument).is_err()
 }
 
 /// Whether the argument is an address or its fragment. For a file whose name looks like one, write

@@ -38,6 +38,8 @@
 //! column. This crate reads no files and draws nothing.
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
+#[doc(hidden)]
+pub mod address;
 mod blocks;
 mod branch;
 #[doc(hidden)]

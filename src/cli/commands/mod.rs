@@ -58,8 +58,9 @@ pub enum Command {
 }
 
 const NOTES: &str = "
-A scenario is given as a FILE, as a LINK of the page (put it in quotation marks), or as - to
-read its text from the standard input. The shortest one is two lines:
+A scenario is given as a FILE, as a LINK of the page (put it in quotation marks), as the address
+of a story, such as raft/split-brain, or as - to read its text from the standard input.
+The shortest one is two lines:
 
     faultline 1
     pattern raft

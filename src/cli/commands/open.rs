@@ -46,6 +46,10 @@ pub fn open(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
             source::open(link, cx)?;
             serve(Content::Link(fragment(link).unwrap_or(link)), cx)
         }
+        Some(story) if source::is_story(story, catalogue) => {
+            source::open(story, cx)?;
+            serve(Content::Link(&format!("#{story}")), cx)
+        }
         Some(file) => {
             let link =
                 &mut || link_of(file, &mut io::empty(), catalogue).map_err(|it| it.to_string());

@@ -136,6 +136,18 @@ fn links_are_made_opened_and_run() {
 }
 
 #[test]
+fn a_story_is_opened_by_its_short_address() {
+    let text = out(&["unlink", "#github-2018/regional-failover"], "");
+    assert!(text.contains("\ntitle Regional failover"), "{text}");
+    let digest = out(&["digest", "-"], &text);
+    for address in ["github-2018/regional-failover", "https://example.org/#github-2018/regional-failover"] {
+        assert_eq!(out(&["digest", address], ""), digest);
+    }
+    let sentence = "There is no github-2018 story “lost-write”; did you mean “lost-writes”?";
+    assert_eq!(refusal(&["run", "github-2018/lost-write"], ""), sentence);
+}
+
+#[test]
 fn a_link_can_have_a_second_scenario_with_its_digest() {
     let alone = out(&["link", "-", "--at", "0.7s"], &fixed());
     let link = out(&["link", "-", "--at", "0.7s", "--with", alone.trim_end()], BROKEN);

@@ -7,7 +7,9 @@ use super::svg::{self, Palette};
 use crate::architecture::plan::{Folding, Plan};
 use crate::architecture::readings::Readings;
 use crate::architecture::scene::{Overlay, scene};
-use crate::architecture::svg::document;
+use crate::architecture::svg::{document, framed};
+use crate::figure;
+use crate::geometry::point;
 use crate::layout::Layout;
 use crate::stage::verdict::verdicts_of;
 use kernel::time::Time;
@@ -15,8 +17,11 @@ use pattern::architecture::Architecture;
 use run::Sim;
 use scenario::Scenario;
 
-/// The size of the layout, at which thumbnails are shown in the gallery.
+/// The size of a thumbnail. Those of the gallery's cards have this height, and the card's width.
 pub const SIZE: (f64, f64) = (336.0, 210.0);
+
+/// The space around a figure.
+const MARGIN: f64 = 12.0;
 
 /// A thumbnail that is being created.
 pub struct Thumbnail {
@@ -24,6 +29,7 @@ pub struct Thumbnail {
     at: Time,
     /// The blocks and edges, if it is a design.
     architecture: Option<Architecture>,
+    size: (f64, f64),
 }
 
 impl Thumbnail {
@@ -33,7 +39,17 @@ impl Thumbnail {
         if architecture.is_some() {
             sim.monitor()?;
         }
-        Ok(Thumbnail { sim, at: representative_moment(scenario), architecture })
+        Ok(Thumbnail { sim, at: representative_moment(scenario), architecture, size: SIZE })
+    }
+
+    /// Begins the picture for a card of this width: the pattern's figure at the scenario's last note.
+    #[doc(hidden)]
+    pub fn for_card(scenario: &Scenario, width: f64) -> Result<Thumbnail, String> {
+        let mut thumbnail = Thumbnail::of(scenario)?;
+        thumbnail.sim.illustrate()?;
+        thumbnail.at = scenario.notes.last().map_or(thumbnail.at, |note| note.at);
+        thumbnail.size.0 = width.max(figure::SMALLEST.0 + 2.0 * MARGIN);
+        Ok(thumbnail)
     }
 
     /// Continues to a later moment, for another picture.
@@ -48,16 +64,27 @@ impl Thumbnail {
 
     /// Draws the moment that has been reached.
     pub fn draw(&self, palette: &Palette) -> String {
-        let (info, frame) = (self.sim.info(), self.sim.frame());
+        let (info, frame, size) = (self.sim.info(), self.sim.frame(), self.size);
         let verdicts = verdicts_of(&self.sim.assess(), &frame.labels);
         if let Some(architecture) = &self.architecture {
-            let plan = Plan::of(architecture, &Folding::default(), (2.0 * SIZE.0, 2.0 * SIZE.1));
+            let plan = Plan::of(architecture, &Folding::default(), (2.0 * size.0, 2.0 * size.1));
             let readings = Readings::of(architecture, &*self.sim, &frame);
             let items =
                 scene(&plan, &readings, &Overlay { verdicts: &verdicts, ..Overlay::default() });
-            return document(&items, plan.size, SIZE, palette);
+            return document(&items, plan.size, size, palette);
         }
-        let layout = Layout::of(info, self.sim.roles(), &frame.partition, SIZE);
+        if let Some(figure) = self.sim.figure() {
+            let items =
+                figure::draw(&figure, &frame, (size.0 - 2.0 * MARGIN, size.1 - 2.0 * MARGIN));
+            let (corner, body) = (point(MARGIN, MARGIN), figure::to_svg(&items, palette));
+            return framed(
+                &format!("<g transform=\"translate({corner})\">{body}</g>"),
+                size,
+                size,
+                palette,
+            );
+        }
+        let layout = Layout::of(info, self.sim.roles(), &frame.partition, size);
         svg::picture(&layout, (&frame, &verdicts), &[], info, palette)
     }
 }
@@ -99,6 +126,21 @@ mod tests {
             assert_eq!(thumbnail.sim.now(), representative_moment(&story));
             let drawn = thumbnail.draw(&svg::LIGHT);
             assert!(drawn.matches("<text").count() >= 3, "{}: {drawn}", entry.info.id);
+        }
+    }
+
+    #[test]
+    fn a_card_shows_the_figure_at_the_last_note_in_its_own_width() {
+        let fencing = catalogue::ALL.iter().find(|it| it.info.id == "fencing").expect("a pattern");
+        let story = stories(fencing.info.doc, catalogue::ALL).flatten().nth(1).expect("a story");
+        for (asked, width) in [(400.0, 400), (100.0, 304)] {
+            let mut thumbnail = Thumbnail::for_card(&story, asked).expect("the story starts");
+            while !thumbnail.resume(1_000).expect("the story runs") {}
+            assert_eq!(Some(thumbnail.sim.now()), story.notes.last().map(|it| it.at));
+            let (drawn, figure) =
+                (thumbnail.draw(&svg::LIGHT), thumbnail.sim.figure().expect("a figure"));
+            assert!(drawn.contains(&format!("width=\"{width}")), "{drawn}");
+            assert!(drawn.contains(&figure.panels[0].title[..5]), "{drawn}");
         }
     }
 

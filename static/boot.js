@@ -17,7 +17,7 @@
     message.hidden = false;
   };
 
-  // Once a scenario is changed, its link is removed from the address, and the browser stores it.
+  // A scenario that is too large for a link is only stored by the browser.
   const kept = () => `${location.hash ? "The link in the address bar" : "This browser"} keeps your scenario.`;
 
   // While the page works, its scenario is in the storage, under a key that a timer removes again. If the tab hangs,
@@ -209,6 +209,8 @@
 
   // The scenario in the address, as far as it can be read here.
   const scenario = async () => {
+    const story = /^#([\w-]+)(\/|&|$)/.exec(location.hash)?.[1];
+    if (story && !/^\d/.test(story)) return `pattern ${story}`;
     const packed = /^#1([\w-]+)z/.exec(location.hash)?.[1];
     if (!packed) return decodeURIComponent(location.hash);
     const bytes = atob(packed.replaceAll("-", "+").replaceAll("_", "/"));

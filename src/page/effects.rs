@@ -8,10 +8,9 @@ use crate::app::App;
 use crate::dom::focus::FocusKeeper;
 use crate::dom::workers::web_workers::WebWorkers;
 use crate::dom::{
-    browser, crash_guard, docs, embed, focus, hint, listen, perfetto, storage, table, theme,
-    transfer,
+    browser, crash_guard, docs, embed, focus, hint, history, listen, perfetto, storage, table,
+    theme, transfer,
 };
-use crate::view::gallery;
 use crate::view::panels::edge;
 use page_core::charts::command::ChartsCommand;
 use page_core::command::Command;
@@ -142,7 +141,8 @@ impl App {
                 }
             }
             Effect::SetField(id, text) => browser::set_field(id, &text),
-            Effect::SetFragment(fragment) => browser::set_fragment(fragment.as_deref()),
+            Effect::SetFragment(fragment) => history::set_fragment(fragment),
+            Effect::SetTitle(title) => browser::set_title(&title),
             Effect::OpenTab(address) => browser::open_tab(&address),
             Effect::Copy(text, of) => browser::copy(&text, self.copied(of)),
             Effect::CopyPicture => {
@@ -178,10 +178,10 @@ impl App {
             Effect::RemoveStored(key) => storage::forget(&key),
             Effect::RememberTab(text) => {
                 storage::set_of_tab(&text);
-                browser::set_visit(&text);
+                history::set_visit(&text);
             }
             Effect::Showing(file) => crash_guard::showing(&file),
-            Effect::PushHistory => browser::push_history(),
+            Effect::PushHistory => history::push(),
 
             Effect::AskBeforeLeaving(on) => {
                 self.services.asking = on.then(transfer::ask_before_leaving).flatten();

@@ -131,7 +131,7 @@ test.describe("if the page cannot run", () => {
     await page.close();
     const next = await context.newPage();
     await open(next, link);
-    await expect(next).toHaveURL(/\/$/);
+    await expect(next).not.toHaveURL(/Fatal/);
     await notice(next).getByRole("button", { name: "Show" }).click();
     await expect(listed(next)).toContainText("Fatal");
   });

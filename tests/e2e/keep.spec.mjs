@@ -114,13 +114,14 @@ for (const [what, opens] of Object.entries(OPENINGS)) {
     await seek(page, 1);
     await name(page, "Mine");
     const before = await moment(page);
+    const address = page.url();
     await opens(page);
     await expect(title(page)).not.toHaveValue("Mine");
     await page.evaluate(() => document.activeElement.blur());
     await page.keyboard.press("Control+z");
     await expect(title(page)).toHaveValue("Mine");
     expect(await moment(page)).toEqual(before);
-    expect(await page.evaluate(() => location.hash)).toBe("");
+    await expect(page).toHaveURL(address);
     // There is nothing to return to.
     await expect(banner(page)).toHaveCount(0);
     await page.keyboard.press("Control+Shift+Z");

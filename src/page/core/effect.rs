@@ -32,6 +32,8 @@ pub enum Effect {
     SetField(&'static str, String),
     /// Set or remove the fragment in the address bar.
     SetFragment(Option<String>),
+    /// Set the title of the tab.
+    SetTitle(String),
     /// Open an address in a new tab.
     OpenTab(String),
     /// Copy a text to the clipboard.

@@ -7,6 +7,7 @@
 //! handlers in `update.rs`. Imports never form a cycle: commands and state do not use the
 //! [`model::Model`], which only handlers change.
 
+pub mod address;
 pub mod announcements;
 pub mod architecture;
 pub mod charts;

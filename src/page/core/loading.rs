@@ -10,6 +10,7 @@ use crate::tables::command::TablesCommand;
 use crate::timeline::command::TimelineCommand;
 use catalogue::Card;
 use scenario::Scenario;
+use scenario::address::{self, Address};
 use scenario::link::{self, Link};
 
 /// A chunk that is loaded after the page can be used.
@@ -134,7 +135,8 @@ pub fn to_import(command: &Command) -> Option<&str> {
 pub fn missing_in(text: &str) -> Vec<&'static Card> {
     let mut scenarios = text.to_string();
     for fragment in text.split_whitespace().filter_map(link::fragment) {
-        let left = Link::decode(fragment).ok().map(|link| link.text);
+        let story = Address::read(fragment).map(|it| format!("\npattern {}\n", it.pattern));
+        let left = story.or_else(|| Link::decode(fragment).ok().map(|link| link.text));
         let right = link::ComparedScenario::read(fragment).ok().flatten().map(|with| with.text);
         scenarios.extend(left.into_iter().chain(right));
     }
@@ -145,6 +147,7 @@ pub fn missing_in(text: &str) -> Vec<&'static Card> {
 pub fn read(text: &str) -> Option<SavedScenario> {
     let pane =
         |text, branch: Option<String>| SavedPane::new(text, branch.as_deref().unwrap_or("trunk"));
+    let text = &*address::expand(text, catalogue::loaded()).unwrap_or(text.into());
     let linked = Link::decode(text).map(|link| {
         let (at, branch) = link.moment.map(|it| (it.at, it.branch)).unwrap_or_default();
         let mut saved = SavedScenario::new(pane(link.text, branch));

@@ -92,7 +92,7 @@ pub struct Model {
     pub help: bool,
     /// The patterns' documentation.
     pub docs: Docs,
-    /// Whether the address bar has a link to the current scenario.
+    /// Whether the address bar has the link that was opened or shared, and the scenario is still the same.
     pub linked: bool,
     /// The data that the side panel shows.
     pub snapshot: ByAddress<Snapshot>,

@@ -393,7 +393,7 @@ impl Model {
         }
     }
 
-    /// Saves the scenario after a change, and removes the outdated link from the address bar.
+    /// Saves the scenario after a change, and updates the address bar.
     pub fn changed(&mut self) {
         self.panes.active_mut().follow();
         // An offer to undo was about the change before this one.
@@ -402,10 +402,7 @@ impl Model {
         self.sharing.reset();
         self.emit(Effect::WithdrawFile);
         self.save_work();
-        if self.linked {
-            self.linked = false;
-            self.emit(Effect::SetFragment(None));
-        }
+        self.show_address();
         let known = self
             .panes
             .active_mut()
@@ -478,9 +475,6 @@ impl Model {
         // Offers of earlier work remain valid.
         self.notices.retain(|it| it.offered().is_some());
         self.notices.extend(startup.notices);
-        if self.linked && !startup.linked {
-            self.emit(Effect::SetFragment(None));
-        }
         self.linked = startup.linked;
         self.menu.open = None;
         self.sharing.reset();
@@ -491,6 +485,11 @@ impl Model {
         self.suit_speed();
         if let Some(entry) = startup.entry {
             self.saved.know(self.documents(), entry);
+        }
+        if self.linked {
+            self.show_title()
+        } else {
+            self.show_address()
         }
         self.remember_tab();
         self.drop_offer();

@@ -192,8 +192,9 @@ pub fn set_dialog(id: &str, open: bool) {
 
 /// Focuses an element, and selects the text of a field.
 pub fn select(id: &str) {
-    let Some(target) = element::<HtmlElement>(id) else { return };
-    let _ = target.focus();
+    let Some(target) = element::<Element>(id) else { return };
+    let _ = target.dyn_ref::<HtmlElement>().map(HtmlElement::focus);
+    let _ = target.dyn_ref::<web_sys::SvgElement>().map(web_sys::SvgElement::focus);
     if let Some(input) = target.dyn_ref::<HtmlInputElement>() {
         input.select();
     }
@@ -224,34 +225,10 @@ pub fn address() -> String {
     href.split('#').next().unwrap_or_default().into()
 }
 
-/// Sets or removes the fragment in the address bar. Browsers can refuse, for example after too many
-/// changes; then the old one stays.
-pub fn set_fragment(fragment: Option<&str>) {
-    let Some(window) = window() else { return };
-    let Ok(history) = window.history() else { return };
-    let url = format!("{}{}", address(), fragment.unwrap_or_default());
-    let state = history.state().unwrap_or_default();
-    let _ = history.replace_state_with_url(&state, "", Some(&url));
-}
-
-/// What the page showed at the current entry of the browser's history; `None` if it was not open then, as
-/// for an address that the user has just entered.
-pub fn visit() -> Option<String> {
-    window()?.history().ok()?.state().ok()?.as_string()
-}
-
-/// Stores what the page shows at the current entry of the browser's history.
-pub fn set_visit(text: &str) {
-    if let Some(history) = window().and_then(|window| window.history().ok()) {
-        // If this fails, only the browser's buttons are affected.
-        let _ = history.replace_state(&text.into(), "");
-    }
-}
-
-/// Adds an entry to the browser's history, without a link in its address.
-pub fn push_history() {
-    if let Some(history) = window().and_then(|window| window.history().ok()) {
-        let _ = history.push_state_with_url(&JsValue::NULL, "", Some(&address()));
+/// Sets the title of the tab.
+pub fn set_title(title: &str) {
+    if let Some(document) = window().and_then(|window| window.document()) {
+        document.set_title(title);
     }
 }
 

@@ -1,7 +1,7 @@
 //! Listens to global events: keys, presses and the address bar.
 
 use crate::dom::browser::Listener;
-use crate::dom::{browser, storage};
+use crate::dom::{browser, history, storage};
 use page_core::command::Command;
 use page_core::present::command::PresentCommand;
 use page_core::stage::command::StageCommand;
@@ -56,11 +56,11 @@ pub fn listeners(run: &Callback<Command>) -> Vec<Listener> {
         Listener::on(&window, "pointerdown", move |_| pointed.set(true)),
         Listener::on(&window, "hashchange", move |_| crate::dom::embed::follow_address()),
         Listener::on(&window, "hashchange", move |_| {
-            let link = browser::fragment().filter(|_| browser::visit().is_none());
+            let link = browser::fragment().filter(|_| history::visit().is_none());
             link.into_iter().for_each(|link| arrived.emit(Command::FragmentChanged(link)));
         }),
         Listener::on(&window, "popstate", move |_| {
-            let shown = browser::visit().into_iter();
+            let shown = history::visit().into_iter();
             shown.for_each(|it| returned.emit(Command::Storage(StorageCommand::Return(it))));
         }),
         Listener::on(&window, "fullscreenchange", move |_| {

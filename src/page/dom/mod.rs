@@ -8,6 +8,7 @@ pub mod embed;
 pub mod files;
 pub mod focus;
 pub mod hint;
+pub mod history;
 pub mod listen;
 pub mod motion;
 pub mod perfetto;

@@ -133,6 +133,7 @@ pub fn reach(address: &str) -> String {
 
 /// Opens the fragment of an address; the error says why that is impossible.
 pub fn open(fragment: &str) -> Result<Opened, String> {
+    let fragment = &*scenario::address::expand(fragment, catalogue::loaded())?;
     let link = Link::decode(fragment).map_err(|error| format!("{error}."))?;
     let scenario = Scenario::parse(&link.text, catalogue::loaded())
         .map_err(|error| format!("This link does not contain a scenario: {error}."))?;

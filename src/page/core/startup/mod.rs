@@ -63,6 +63,8 @@ pub struct PendingStartup {
     pub entry: Option<Entry>,
     /// The fragment of the link with which the page was opened.
     pub link: Option<String>,
+    /// Whether the address bar has a link that cannot be opened. It stays, so that the user can correct it.
+    pub has_bad_link: bool,
     /// The saved scenarios of earlier visits.
     pub saved: Vec<Entry>,
     /// What this tab showed before it was reloaded.

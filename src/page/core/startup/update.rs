@@ -19,6 +19,7 @@ use crate::storage::format;
 use crate::storage::saved::SavedScenario;
 use crate::storage::settings;
 use catalogue::Card;
+use scenario::address::Address;
 
 /// The keys under which the first versions of the page saved the current scenario and the one
 /// before it.
@@ -89,12 +90,12 @@ impl Model {
         let first = sources.fragment.as_deref().into_iter().chain(first).next();
         let passes_over = first.is_some_and(|it| would_crash(&crashed, it));
         let fragment = sources.fragment.as_deref().filter(|_| !passes_over);
-        if fragment != sources.fragment.as_deref() {
-            effects.push(Effect::SetFragment(None));
-        }
         let tab = tab.filter(|it| !crashed.is_in_value(&it.value));
         saved.retain(|it| !crashed.is_in_value(&it.value));
         let mut notices = Vec::new();
+        let reloaded = tab.clone().filter(|tab| fragment.is_some_and(|it| only_names(it, tab)));
+        let reloaded = reloaded.and_then(|tab| from_tab(tab, &saved));
+        let fragment = fragment.filter(|_| reloaded.is_none());
         let linked = match fragment.map(link::open) {
             Some(Ok(opened)) => Some(Startup { linked: true, ..startup::from(opened) }),
             Some(Err(sentence)) => {
@@ -104,6 +105,7 @@ impl Model {
             None => None,
         };
         let mut startup = linked
+            .or(reloaded)
             .or_else(|| from_tab(tab.clone()?, &saved))
             .or_else(|| latest(&saved, &mut notices))
             .unwrap_or_else(|| Startup::first(!browser.reduced_motion));
@@ -113,6 +115,7 @@ impl Model {
             beside: startup.beside.take(),
             entry: startup.entry.take(),
             link: sources.fragment.clone().filter(|_| startup.linked),
+            has_bad_link: fragment.is_some() && !startup.linked,
             offered: entry::find(&stored, settings::OFFERED).map(str::to_string),
             saved,
             tab,
@@ -141,7 +144,12 @@ impl Model {
         if opening.link.is_some() {
             self.suit_speed();
         }
-        opening.link.iter().for_each(|it| self.present_linked(it));
+        opening.link.iter().for_each(|it| self.start_linked(it));
+        if self.linked || opening.has_bad_link {
+            self.show_title()
+        } else {
+            self.show_address()
+        }
         self.remember_tab();
     }
 
@@ -171,11 +179,29 @@ impl Model {
         match link::open(fragment) {
             Ok(opened) => {
                 self.replace_scenario(Startup { linked: true, ..startup::from(opened) });
-                self.present_linked(fragment);
+                // The page may have written another address while the pattern was loaded.
+                self.emit(Effect::SetFragment(Some(fragment.into())));
+                self.start_linked(fragment);
             }
             Err(sentence) => self.notify(Notice::alert(sentence)),
         }
     }
+
+    /// Plays the story of a bare short address, or starts the presentation that a link asks for.
+    fn start_linked(&mut self, fragment: &str) {
+        if Address::read(fragment).is_some_and(|it| it.parameters.is_empty()) {
+            self.begin_story();
+        }
+        self.present_linked(fragment);
+    }
+}
+
+/// Whether a fragment says no more than which scenario the tab showed. Then a reload continues where the tab was.
+fn only_names(fragment: &str, tab: &Entry) -> bool {
+    let (Some(linked), Ok(shown)) = (loading::read(fragment), format::decode(&tab.value)) else {
+        return false;
+    };
+    linked.at_us == 0 && linked.is_same_work(&shown) && !scenario::link::is_presented(fragment)
 }
 
 /// Whether a stored value is a scenario, of any version of the page.

@@ -6,6 +6,7 @@
 
 use super::{convert, file, format};
 use crate::share::link::{self as share, Opened};
+use scenario::address::Address;
 use scenario::{limits, link};
 
 /// The maximum size of a file in bytes.
@@ -47,7 +48,9 @@ pub fn is_of_another_tool(text: &str) -> bool {
 /// The fragment of a link, if the text is a link and nothing else.
 fn link_in(text: &str) -> Option<&str> {
     let fragment = link::fragment(text).filter(|_| !text.contains(char::is_whitespace))?;
-    let begins = fragment.starts_with("#faultline");
+    let is_story = |it: Address| catalogue::CARDS.iter().any(|card| card.id == it.pattern);
+    let begins =
+        fragment.starts_with("#faultline") || Address::read(fragment).is_some_and(is_story);
     (begins || fragment[1..].starts_with(|c: char| c.is_ascii_digit())).then_some(fragment)
 }
 

@@ -145,6 +145,7 @@ impl Model {
             StorageCommand::Return(_) if self.gallery.is_some() => {
                 self.show_gallery(false);
                 self.emit(Effect::PushHistory);
+                self.show_address();
                 self.remember_tab();
             }
             StorageCommand::Return(text) => {

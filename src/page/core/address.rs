@@ -1,0 +1,150 @@
+//! The address bar and the tab's title, which describe what is open.
+//!
+//! An unchanged story has its short address, the opening scenario has none, and anything else has a link to
+//! its start. A link that was opened or shared stays in the address bar until the scenario changes.
+
+use crate::effect::Effect;
+use crate::model::Model;
+use crate::pane::Pane;
+use crate::share::{link, stamp};
+use crate::startup::opening;
+use compare::Side;
+use scenario::link::ComparedScenario;
+use scenario::{BranchId, Scenario, address};
+
+/// The name of the program.
+const NAME: &str = "Faultline";
+
+impl Model {
+    /// Replaces the address, because the scenario is no longer the one in its link.
+    pub fn show_address(&mut self) {
+        self.linked = false;
+        if !self.browser.embedded {
+            self.emit(Effect::SetFragment(self.fragment()));
+        }
+        self.show_title();
+    }
+
+    /// Sets the title of the tab.
+    pub fn show_title(&mut self) {
+        let session = &self.left_pane().session;
+        let title = match session.document().title.as_str() {
+            opening::TITLE => NAME.into(),
+            "" => format!("{} · {NAME}", session.info().name),
+            title => format!("{title} · {} · {NAME}", session.info().name),
+        };
+        self.emit(Effect::SetTitle(title));
+    }
+
+    fn left_pane(&self) -> &Pane {
+        self.panes.on(Side::A).unwrap_or(self.panes.active())
+    }
+
+    /// The fragment for what is open; `None` for the opening scenario, and if it is too large for a link.
+    fn fragment(&self) -> Option<String> {
+        let (left, right) = (self.left_pane(), self.panes.on(Side::B));
+        let own = match unchanged_story(left) {
+            Some(story) if story.title == opening::TITLE && right.is_none() => return None,
+            story => story.and_then(|it| short_address(left, it)),
+        };
+        let own = own.or_else(|| link::to_the_start(&left.session).ok())?;
+        let Some(Pane { session, .. }) = right else { return Some(own) };
+        let (text, branch) =
+            (session.document().to_text(), stamp::branch_parameter(session.branch()));
+        ComparedScenario { text, branch, digest: None }.add_to(&own).ok()
+    }
+}
+
+/// The story that a pane shows as it is written. Its end is ignored, because that moves while it is watched.
+fn unchanged_story(pane: &Pane) -> Option<&Scenario> {
+    let shown = pane.session.document();
+    let story = pane.stories.iter().find(|it| it.title == shown.title)?;
+    let is_same = Scenario { until: story.until, ..Scenario::clone(shown) } == **story;
+    (is_same && pane.session.branch() == BranchId::Trunk).then_some(story)
+}
+
+fn short_address(pane: &Pane, story: &Scenario) -> Option<String> {
+    let mut documented = pane.stories.iter().filter(|it| it.title != opening::TITLE);
+    let index = documented.position(|it| it.title == story.title)?;
+    let info = story.pattern.info;
+    Some(format!("#{}/{}", info.id, address::ids(info.doc).get(index)?))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::command::{Command, Edit};
+    use crate::model::Browser;
+    use crate::startup::update::StartupSources;
+    use crate::update::update;
+    use kernel::time::Time;
+
+    fn open(fragment: Option<&str>, tab: Option<String>) -> Model {
+        let sources =
+            StartupSources { fragment: fragment.map(Into::into), stored: Vec::new(), tab };
+        let mut model = Model::open(&sources, Browser::still());
+        model.finish_opening();
+        model
+    }
+
+    fn shown(model: &Model) -> &Scenario {
+        model.panes.active().session.document()
+    }
+
+    #[test]
+    fn a_story_of_each_pattern_has_a_short_address_that_opens_it() {
+        let mut model = open(None, None);
+        assert_eq!(model.fragment(), None);
+        for entry in catalogue::loaded() {
+            let effects = update(&mut model, Command::OpenPattern(entry.info.id, 1));
+            let fragment = format!("#{}/{}", entry.info.id, address::ids(entry.info.doc)[1]);
+            assert!(effects.contains(&Effect::SetFragment(Some(fragment.clone()))), "{fragment}");
+            let title = format!("{} · {} · Faultline", shown(&model).title, entry.info.name);
+            assert!(effects.contains(&Effect::SetTitle(title)), "{fragment}");
+            assert_eq!(shown(&open(Some(&fragment), None)), shown(&model));
+        }
+    }
+
+    #[test]
+    fn an_edited_story_has_a_link_until_the_edit_is_undone() {
+        let mut model = open(Some("#github-2018"), None);
+        update(&mut model, Command::Edit(Edit::Seed("77".into())));
+        assert_eq!(shown(&open(model.fragment().as_deref(), None)), shown(&model));
+        update(&mut model, Command::Undo);
+        assert_eq!(model.fragment().as_deref(), Some("#github-2018/lost-writes"));
+    }
+
+    #[test]
+    fn a_reload_keeps_the_time_unless_the_address_has_one() {
+        let mut model = open(Some("#fencing"), None);
+        update(&mut model, Command::Seek(Time(300_000)));
+        model.remember_tab();
+        let tab = model.effects.iter().find_map(|it| match it {
+            Effect::RememberTab(text) => Some(text.clone()),
+            _ => None,
+        });
+        for (fragment, at) in [("#fencing", 300_000), ("#fencing&t=0.1s", 100_000), ("#lease", 0)] {
+            assert_eq!(open(Some(fragment), tab.clone()).panes.active().session.now(), Time(at));
+        }
+    }
+
+    #[test]
+    fn an_unknown_address_gets_a_sentence_and_stays() {
+        for (fragment, sentence) in [
+            (
+                "#github-2018/lost-write",
+                "There is no github-2018 story “lost-write”; did you mean “lost-writes”?",
+            ),
+            (
+                "#github-2018/x",
+                "There is no github-2018 story “x”; expected one of lost-writes, regional-failover.",
+            ),
+            ("#rafft/x", "There is no pattern “rafft”; did you mean “raft”?"),
+            ("#nothing/x", "There is no pattern “nothing”."),
+        ] {
+            let model = open(Some(fragment), None);
+            assert_eq!(model.notices[0].text, sentence);
+            assert!(!model.effects.iter().any(|it| matches!(it, Effect::SetFragment(_))));
+        }
+    }
+}

@@ -1,0 +1,81 @@
+//! The browser's history: the address of the current entry, and what the page showed there.
+//!
+//! Browsers ignore changes beyond a rate, Safari after 100 in 30 seconds, and a slider makes more. So after a burst,
+//! changes are merged and written a little later.
+
+use crate::dom::browser;
+use gloo_timers::callback::Timeout;
+use js_sys::Date;
+use std::cell::{Cell, RefCell};
+use wasm_bindgen::JsValue;
+use web_sys::History;
+
+/// The number of changes that are written without delay.
+const BURST: f64 = 20.0;
+/// The time between later ones.
+const INTERVAL_MS: u32 = 400;
+
+/// A change of the current entry.
+struct Change {
+    /// The fragment that the entry had. If it has another one now, the user has left it.
+    from: Option<String>,
+    fragment: Option<String>,
+    state: JsValue,
+}
+
+thread_local! {
+    static PENDING: RefCell<Option<Change>> = const { RefCell::new(None) };
+    /// When the changes so far would have been written at one per interval.
+    static DUE_MS: Cell<f64> = const { Cell::new(0.0) };
+}
+
+/// Sets or removes the fragment in the address bar.
+pub fn set_fragment(fragment: Option<String>) {
+    change(|it| it.fragment = fragment);
+}
+
+/// What the page showed at the current entry; `None` if it was not open then, as for an address that the user has
+/// just entered.
+pub fn visit() -> Option<String> {
+    history()?.state().ok()?.as_string()
+}
+
+/// Stores what the page shows at the current entry.
+pub fn set_visit(text: &str) {
+    change(|it| it.state = text.into());
+}
+
+/// Adds an entry, without a fragment.
+pub fn push() {
+    flush();
+    DUE_MS.set(0.0);
+    let _ =
+        history().map(|it| it.push_state_with_url(&JsValue::NULL, "", Some(&browser::address())));
+}
+
+fn change(edit: impl FnOnce(&mut Change)) {
+    let from = browser::fragment();
+    let pending = PENDING.take().filter(|it| it.from == from);
+    let is_scheduled = pending.is_some();
+    let state = history().and_then(|it| it.state().ok()).unwrap_or_default();
+    let mut change = pending.unwrap_or(Change { fragment: from.clone(), from, state });
+    edit(&mut change);
+    PENDING.set(Some(change));
+    if DUE_MS.get() - Date::now() < BURST * f64::from(INTERVAL_MS) {
+        flush();
+    } else if !is_scheduled {
+        Timeout::new(INTERVAL_MS, flush).forget();
+    }
+}
+
+/// Writes the pending change. If that fails, only the address bar and the browser's buttons are affected.
+fn flush() {
+    let Some(change) = PENDING.take().filter(|it| it.from == browser::fragment()) else { return };
+    DUE_MS.set(DUE_MS.get().max(Date::now()) + f64::from(INTERVAL_MS));
+    let address = browser::address() + &change.fragment.unwrap_or_default();
+    let _ = history().map(|it| it.replace_state_with_url(&change.state, "", Some(&address)));
+}
+
+fn history() -> Option<History> {
+    browser::window()?.history().ok()
+}

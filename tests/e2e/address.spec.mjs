@@ -1,0 +1,69 @@
+// The address bar and the title of the tab describe what is open, and stories have short addresses.
+
+import { test, expect, open, running } from "./fixtures.mjs";
+import { moment, openPattern } from "./page.mjs";
+
+const STORY = "github-2018/regional-failover";
+const title = (page) => page.getByLabel("Title", { exact: true });
+
+test("the address and the tab follow the story, also with Back and Forward", { tag: "@main" }, async ({ page }) => {
+  await open(page);
+  const start = page.url();
+  await openPattern(page, "github-2018");
+  await expect(page).toHaveURL(/#github-2018\/lost-writes$/);
+  await expect(page).toHaveTitle(/^Cross-region failover.* · GitHub, 2018 · Faultline$/);
+  await page.getByRole("button", { name: "Stories" }).click();
+  await page.getByRole("menuitem", { name: /^Regional failover/ }).click();
+  await expect(page).toHaveURL(`${start}#${STORY}`);
+  await page.goBack();
+  await expect(title(page)).toHaveValue(/^Cross-region failover/);
+  await expect(page).toHaveURL(/#github-2018\/lost-writes$/);
+  await page.goBack();
+  await expect(page).toHaveTitle("Faultline");
+  await expect(page).toHaveURL(start);
+  await page.goForward();
+  await expect(page).toHaveTitle(/^Cross-region failover/);
+  await page.goForward();
+  await expect(title(page)).toHaveValue(/^Regional failover/);
+});
+
+test("a short address takes the parameters of a link", async ({ page }) => {
+  await open(page, `${STORY}&t=2s&embed=1`);
+  await expect(page.locator(".app.embed")).toContainText("Regional failover");
+  await expect.poll(async () => (await moment(page)).now).toBe(2e6);
+});
+
+test("after an edit, the address opens the edited scenario in another browser", async ({ page, browser }) => {
+  await open(page, STORY);
+  await title(page).fill("Our failover");
+  await title(page).press("Enter");
+  await expect(page).toHaveURL(/#1[\w-]+z/);
+  await expect(page).toHaveTitle(/^Our failover/);
+  const other = await browser.newPage();
+  await other.goto(page.url());
+  await running(other);
+  await expect(title(other)).toHaveValue("Our failover");
+  await other.close();
+  await page.getByRole("button", { name: "Undo" }).click();
+  await expect(page).toHaveURL(new RegExp(`#${STORY}$`));
+});
+
+test("an unknown story gets one sentence, and the address can be corrected", async ({ page }) => {
+  await open(page, "github-2018/lost-write");
+  await expect(page.locator(".banner")).toContainText("did you mean “lost-writes”?");
+  await page.evaluate(() => (location.hash += "s"));
+  await expect(title(page)).toHaveValue(/^Cross-region failover/);
+  await expect(page.locator(".banner")).toHaveCount(0);
+});
+
+test("after more edits than a browser lets the address follow, it has the last one", async ({ page }) => {
+  await open(page, "fencing");
+  await title(page).evaluate(async (field) => {
+    for (let edit = 1; edit <= 150; edit++) {
+      field.value = `Edit ${edit}`;
+      field.dispatchEvent(new Event("change", { bubbles: true }));
+      await new Promise((resolve) => setTimeout(resolve));
+    }
+  });
+  await expect.poll(() => page.evaluate(() => window.faultline.unlink(location.hash))).toContain("title Edit 150");
+});

@@ -11,6 +11,8 @@
   const embedded = /[&]embed=1/.test(location.hash);
   document.getElementById("starting").classList.toggle("embed", embedded);
 
+  if (location.hash) document.querySelector("#starting .welcome").remove();
+
   const say = (sentence) => {
     if (!message.hidden) return;
     message.textContent = sentence;

@@ -1,6 +1,7 @@
 //! The first view of the page: the stage of the opening run. Meanwhile the interactive chunk is
 //! loaded, which then renders the whole page.
 
+use crate::view::bar::welcome;
 use crate::view::props::Page;
 use crate::view::stage::{self, Stage};
 use compare::Side;
@@ -53,6 +54,7 @@ impl Page<'_> {
                 <header class="bar">
                     <svg class="logo" viewBox="0 0 18 24" aria-hidden="true"><path d="M5 2l7 9-5 3 8 8" /></svg>
                     <h1>{ "Faultline" }</h1>
+                    if first_visit::welcomes(self.model) { { welcome::line(html! {}) } }
                 </header>
                 // A pane has a row for its name, which is empty here.
                 <div class="stages"><div class="half"><div />{ for stage }</div></div>

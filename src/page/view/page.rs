@@ -16,6 +16,7 @@ use crate::view::until::{self, UntilProps};
 use compare::Side;
 use page_core::panels::tab::MainTab;
 use page_core::shared::{ByAddress, Declared};
+use page_core::startup::first_visit;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -36,6 +37,7 @@ impl Page<'_> {
             undo,
             redo,
             dark: self.model.browser.dark,
+            welcomes: first_visit::welcomes(self.model),
             stories: self.pane().stories.clone(),
             run: self.send.run.clone(),
         };

@@ -5,7 +5,7 @@ use crate::command::{Command, Measures};
 use crate::model::{Browser, Model};
 use crate::pane::Pane;
 use crate::startup::update::StartupSources;
-use crate::startup::{PendingStartup, Startup};
+use crate::startup::{PendingStartup, Startup, opening};
 use std::rc::Rc;
 
 /// Opens the page with the opening scenario.
@@ -32,6 +32,13 @@ pub fn has_usual_layout(model: &Model) -> bool {
     let PendingStartup { beside, link, .. } = &model.opening;
     let presents = link.as_deref().is_some_and(scenario::link::is_presented);
     beside.is_none() && !presents && !model.panes.active().timeline_state.diagram
+}
+
+/// Whether the page says what Faultline is. It does until another scenario is opened, so that the stage keeps its
+/// size during the first gestures.
+pub fn welcomes(model: &Model) -> bool {
+    !model.browser.embedded
+        && model.panes.iter().any(|pane| pane.session.opened().title == opening::TITLE)
 }
 
 /// Whether something has to be drawn with each frame.

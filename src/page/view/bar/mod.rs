@@ -5,6 +5,7 @@
 
 pub mod menu;
 pub mod more;
+pub mod welcome;
 use crate::view::bar::menu::{Menu, Row, menu};
 use crate::view::controls::{icon, typed, value_of};
 use crate::view::memo::MemoView;
@@ -55,6 +56,8 @@ pub struct Bar {
     pub undo: Option<String>,
     pub redo: Option<String>,
     pub dark: bool,
+    /// Whether the opening scenario is shown.
+    pub welcomes: bool,
     /// The stories of the pattern.
     pub stories: ByAddress<Vec<Rc<Scenario>>>,
     pub run: Callback<Command>,
@@ -94,6 +97,7 @@ impl MemoView for Bar {
                     onclick={do_it(Command::Share)}>
                     <span>{ "Share" }<span class="long">{ " this moment" }</span></span>
                 </button>
+                if self.welcomes { { welcome::welcome(run) } }
             </header>
         }
     }

@@ -215,9 +215,17 @@ impl App {
             }
             Effect::DismissWorkers(job) => self.services.web_workers[job as usize] = None,
             Effect::PictureNextCard => {
-                let cards = gallery::in_sight();
+                let Some((cards, width)) = self.chunks.tools.and_then(|it| (it.cards_in_sight)())
+                else {
+                    return false;
+                };
+                self.model.thumbnails.match_card_width(width);
                 let next = cards.into_iter().find(|id| self.model.thumbnails.lacks(id));
                 return next.is_some_and(|id| self.picture_card(id));
+            }
+            Effect::OpenBestMatch(query) => {
+                let command = self.chunks.tools.and_then(|it| (it.best_match)(&query));
+                return command.is_some_and(|it| self.run(it));
             }
             Effect::Theme(dark) => theme::set(dark),
             Effect::FullScreen(on) => browser::full_screen(on),

@@ -54,7 +54,7 @@ for (const look of LOOKS) {
       await page.locator(".bar .pattern").click();
       await expect(page.locator("[data-pattern] img").first()).toBeVisible();
       expect(await complaints(page)).toBe("");
-      await page.getByLabel("Search patterns").fill("forgets");
+      await page.getByLabel("Search patterns").fill("debezium");
       await expect(page.locator(".why").first()).toBeVisible();
       expect(await complaints(page)).toBe("");
     });

@@ -16,10 +16,10 @@ async function enter(page) {
 test("the pattern's name opens all patterns by family, each with a thumbnail", async ({ page }) => {
   await open(page);
   await enter(page);
-  const families = gallery(page).locator("section");
+  const families = gallery(page).locator("section.family");
   expect(await families.count()).toBeGreaterThan(1);
   await expect(families.first()).toHaveAccessibleName("Leader election and coordination");
-  await expect(card(page, "raft")).toBeFocused();
+  await expect(page.getByLabel("Search patterns")).toBeFocused();
   await expect(card(page, "raft")).toHaveAttribute("aria-current", "true");
   for (const one of await each(page.locator("[data-pattern]"))) {
     await one.scrollIntoViewIfNeeded();
@@ -50,19 +50,88 @@ test("Escape and the button return to the run, which was paused meanwhile", asyn
   expect(await actions(page)).toEqual([]);
 });
 
-test("a card asks a question, lists its stories, and opens the one that the search has found", async ({ page }) => {
+test("the first screen says what Faultline is, and leads to the patterns and to a design", async ({ page }) => {
+  await open(page);
+  await expect(page.getByText("Simulate a distributed system")).toBeInViewport();
+  await page.getByRole("button", { name: "Browse all patterns" }).click();
+  await expect(gallery(page)).toBeVisible();
+  await page.keyboard.press("Escape");
+  await page.getByRole("button", { name: "Design a system" }).click();
+  await expect(page).toHaveURL(/#design\//);
+  await expect(page.getByText("Simulate a distributed system")).toHaveCount(0);
+});
+
+test("the gallery begins with problems and a path for beginners, which open their stories", async ({ page }) => {
   await open(page);
   await enter(page);
-  await expect(card(page, "idempotency")).toContainText("Can this charge twice?");
-  const stories = gallery(page).getByRole("list", { name: "Stories of Idempotency" }).getByRole("button");
-  const title = await stories.nth(1).textContent();
-  await page.getByLabel("Search patterns").fill(title);
-  await card(page, "idempotency").click();
-  await expect(gallery(page)).toBeHidden();
-  await expect(page.getByLabel("Title")).toHaveValue(title);
+  await gallery(page).getByRole("button", { name: /^Customers are charged twice/ }).click();
+  await expect(page).toHaveURL(/#idempotency\//);
   await enter(page);
-  await stories.first().click();
-  await expect(page.getByLabel("Title")).not.toHaveValue(title);
+  await page.getByRole("region", { name: "New to distributed systems?" }).getByRole("button").last().click();
+  await expect(page).toHaveURL(/#raft\//);
+  await enter(page);
+  await page.getByRole("navigation", { name: "Families" }).getByRole("button", { name: "Incidents" }).click();
+  await expect(card(page, "dynamodb-2015")).toBeInViewport();
+  await page.getByRole("button", { name: "All problems" }).click();
+  await page.getByRole("button", { name: /^Redlock/ }).click();
+  await expect(page).toHaveURL(/#redlock\//);
+});
+
+test("a card has three stories, and the others are one press away", async ({ page }) => {
+  await open(page);
+  await enter(page);
+  const whole = page.locator(".card", { has: card(page, "design") });
+  await expect(whole.locator("ol button:visible .kind")).toHaveText(["Works", "Breaks", "Fixed"]);
+  await whole.getByText(/^\d+ more stories$/).click();
+  await whole.getByRole("button", { name: /Cache stampede/ }).click();
+  await expect(page).toHaveURL(/#design\/cache-stampede$/);
+});
+
+for (const width of [1440, 1024, 390]) {
+  test(`no text of a card is cut, and pictures have their real size, at ${width} pixels`, async ({ page }) => {
+    await page.setViewportSize({ width, height: 800 });
+    await open(page);
+    await enter(page);
+    await expect(page.locator(".card .awaited")).toHaveCount(0);
+    const cut = await page.locator(".gallery").evaluate((dialog) => {
+      for (const details of dialog.querySelectorAll("details")) details.open = true;
+      const parts = [...dialog.querySelectorAll(".families, .card, .card button, .card span")];
+      return parts.filter((it) => it.scrollWidth > it.clientWidth + 1).map((it) => it.textContent);
+    });
+    expect(cut).toEqual([]);
+    await card(page, "fencing").scrollIntoViewIfNeeded();
+    const spare = ([img]) => img && Math.floor(img.getBoundingClientRect().width) - img.naturalWidth;
+    await expect.poll(() => card(page, "fencing").locator("img").evaluateAll(spare)).toBe(0);
+  });
+}
+
+test("Space plays a story that was opened from the gallery", async ({ page }) => {
+  await open(page);
+  await page.locator(".bar .pattern").press("Enter");
+  await card(page, "fencing").press("Enter");
+  await expect(page.locator("#stage")).toBeFocused();
+  await page.keyboard.press("Space");
+  await expect(page.locator(".app")).toHaveAttribute("data-state", "playing");
+  await expect(gallery(page)).toBeHidden();
+});
+
+test("Enter opens the best match of what was typed, even before it is shown or loaded", async ({ page }) => {
+  let arrive;
+  const arrival = new Promise((resolve) => (arrive = resolve));
+  await page.route("**/parts/outbox-*", async (route) => {
+    await arrival;
+    await route.continue();
+  });
+  await open(page);
+  await enter(page);
+  await page.getByLabel("Search patterns").evaluate((field) => {
+    field.value = "debezium";
+    field.dispatchEvent(new InputEvent("input", { bubbles: true }));
+    field.dispatchEvent(new KeyboardEvent("keydown", { key: "Enter", bubbles: true }));
+  });
+  await expect(page.locator(".app.waiting")).toBeAttached();
+  arrive();
+  await expect(page).toHaveURL(/#outbox\//);
 });
 
 test("an open gallery shows the stories of a pattern as soon as it is loaded", async ({ page }) => {
@@ -76,7 +145,8 @@ test("an open gallery shows the stories of a pattern as soon as it is loaded", a
   await enter(page);
   const stories = gallery(page).getByRole("list", { name: "Stories of Distributed tracing" });
   await expect(card(page, "tracing")).toBeVisible();
-  await expect(stories).toBeHidden();
+  await expect(card(page, "tracing")).toContainText("Loading");
+  await expect(stories.getByRole("button")).toHaveCount(0);
   arrive();
   await expect(stories.getByRole("button").first()).toBeVisible();
 });
@@ -103,30 +173,22 @@ test("a table compares elections by measurements, and each value opens its run",
   await expect(card(page, "raft")).toBeVisible();
 });
 
-test("all cards are in one grid, and only its last row has gaps", async ({ page }) => {
+test("the search ranks patterns, stories and guides, and says what it has found", async ({ page }) => {
   await open(page);
   await enter(page);
-  const boxes = await page.locator(".gallery .card").evaluateAll((cards) => cards.map((it) => it.getBoundingClientRect().toJSON()));
-  const rows = [...new Set(boxes.map(({ y }) => y))].map((y) => boxes.filter((it) => it.y === y));
-  expect(rows.length).toBeGreaterThan(2);
-  for (const row of rows.slice(0, -1)) expect(row.length).toBe(rows[0].length);
-  for (const row of rows) expect(new Set(row.map(({ height }) => height)).size).toBe(1);
-});
-
-test("the search finds patterns by their properties, and says where the words are", async ({ page }) => {
-  await open(page);
-  await enter(page);
-  await page.getByLabel("Search patterns").fill("forgets its vote");
-  await expect(page.locator("[data-pattern]")).toHaveCount(1);
-  await expect(card(page, "raft").locator(".why")).toHaveText(/its term and its vote/);
-  await page.getByLabel("Search patterns").fill("qqqq");
-  await expect(page.locator("[data-pattern]")).toHaveCount(0);
-  await expect(gallery(page).getByRole("status")).toHaveText("No pattern matches “qqqq”.");
-  await page.getByLabel("Search patterns").fill("raft");
-  await expect(card(page, "raft")).toBeVisible();
+  const field = page.getByLabel("Search patterns");
+  const first = page.locator(".card").first();
+  await field.fill("debezium");
+  await expect(first.locator(".why")).toHaveText("Debezium");
+  await field.fill("which consistency");
+  await expect(first.locator(".name")).toHaveText("Which consistency?");
+  await field.fill("qqqq");
+  await expect(gallery(page).getByRole("status")).toHaveText("Nothing matches “qqqq”.");
+  await field.fill("cache stampeed");
+  await expect(first.locator(".story").first()).toHaveText(/^Cache stampede/);
+  await page.keyboard.press("ArrowDown");
   await page.keyboard.press("Enter");
-  await expect(gallery(page)).toBeHidden();
-  await expect(page.locator(".bar .pattern")).toHaveText("Raft");
+  await expect(page).toHaveURL(/#design\/cache-stampede$/);
 });
 
 test("another pattern is chosen with keys only, and undo restores the work", { tag: "@main" }, async ({ page }) => {
@@ -138,9 +200,10 @@ test("another pattern is chosen with keys only, and undo restores the work", { t
   await page.keyboard.press("Escape");
   const work = await moment(page);
   await page.keyboard.press("g");
-  await expect(card(page, "raft")).toBeFocused();
-  await page.keyboard.press("ArrowLeft");
-  await expect(card(page, "raft")).not.toBeFocused();
+  await expect(page.getByLabel("Search patterns")).toBeFocused();
+  await page.keyboard.press("ArrowDown");
+  await page.keyboard.press("ArrowRight");
+  await expect(card(page, "heartbeat")).toBeFocused();
   const name = await page.locator("[data-pattern]:focus .name").textContent();
   await page.keyboard.press("Enter");
   await expect(gallery(page)).toBeHidden();

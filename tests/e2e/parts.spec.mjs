@@ -121,7 +121,8 @@ test.describe("without its host", () => {
     await open(page);
     await page.locator(".bar .pattern").click();
     const picture = (id) => page.locator(".card", { has: page.locator(`[data-pattern="${id}"]`) }).locator("img[src]");
-    await expect(picture("lease")).toBeVisible();
+    await page.locator('[data-pattern="heartbeat"]').scrollIntoViewIfNeeded();
+    await expect(picture("heartbeat")).toBeVisible();
     await expect(picture("bully")).toHaveCount(0);
     await page.locator('[data-pattern="lease"]').click();
     await expect(page.locator(".bar .pattern")).toHaveText("Lease");

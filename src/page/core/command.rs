@@ -170,6 +170,10 @@ pub enum Command {
     PictureCard(&'static str),
     /// Opens a story of a pattern, by the pattern's id and the story's number.
     OpenPattern(&'static str, usize),
+    /// Opens a story by the ids of its pattern and of itself.
+    OpenStoryById(&'static str, &'static str),
+    /// Opens what the gallery's search finds first for a query.
+    OpenBestMatch(String),
     /// Draws a new random seed.
     Reroll,
     /// Writes, opens or removes notes.

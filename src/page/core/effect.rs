@@ -78,6 +78,8 @@ pub enum Effect {
     DismissWorkers(Job),
     /// Have the next picture made for a visible card of the gallery.
     PictureNextCard,
+    /// Open what the gallery's search finds first for a query. Its code is among the tools.
+    OpenBestMatch(String),
     /// Switch to the dark (`true`) or light theme.
     Theme(bool),
     /// Enter or leave full screen.

@@ -2,6 +2,7 @@
 
 use crate::command::Command;
 use crate::comparison::command::{CompareWith, ComparisonCommand};
+use crate::gallery::listing;
 use crate::storage::command::StorageCommand;
 use crate::storage::entry::PREFIX;
 use crate::storage::saved::{SavedPane, SavedScenario};
@@ -58,6 +59,7 @@ pub fn replaces(command: &Command, waiting: &Command) -> bool {
         Command::Escape
             | Command::ReportError(_)
             | Command::Gallery(false)
+            | Command::FindPattern(_)
             | Command::Tables(TablesCommand::Close)
             | Command::Comparison(ComparisonCommand::Choose(false))
             | Command::Storage(StorageCommand::Recent(false))
@@ -71,6 +73,8 @@ fn opens(command: &Command) -> bool {
         || matches!(
             command,
             Command::OpenPattern(..)
+                | Command::OpenStoryById(..)
+                | Command::OpenBestMatch(_)
                 | Command::OpenStory(_)
                 | Command::NewDesign
                 | Command::Comparison(ComparisonCommand::Open(_))
@@ -91,7 +95,11 @@ fn brings_scenario(command: &Command) -> bool {
 /// The patterns that a command needs and that are not loaded yet.
 pub fn missing(command: &Command) -> Vec<&'static Card> {
     match command {
-        Command::OpenPattern(id, _) => catalogue::missing_pattern(id),
+        Command::OpenPattern(id, _) | Command::OpenStoryById(id, _) => {
+            catalogue::missing_pattern(id)
+        }
+        // Any pattern may be the best match.
+        Command::OpenBestMatch(query) if listing::named(query).is_none() => catalogue::missing(""),
         // A table has a row for each pattern that fits.
         Command::Tables(TablesCommand::Open(_)) => catalogue::missing(""),
         Command::FragmentChanged(fragment) => missing_in(fragment),

@@ -193,6 +193,8 @@ impl Model {
                 return false;
             }
             Command::OpenPattern(id, index) => self.open_pattern(id, index),
+            Command::OpenStoryById(pattern, story) => self.open_story_by_id(pattern, story),
+            Command::OpenBestMatch(query) => self.emit(Effect::OpenBestMatch(query)),
             Command::Search(command) => return self.execute_search(command),
             Command::Reruns(command) => return self.execute_reruns(command),
             Command::Review(command) => {

@@ -13,6 +13,9 @@ const FILE: &str = "docs.md";
 /// The delay after the page has started.
 const IDLE_MS: u32 = 1_000;
 
+/// The number of patterns that are fetched at the same time.
+const LANES: usize = 3;
+
 /// Loads the documentation after the delay, and reports the result.
 pub fn fetch(done: Callback<Docs>) {
     Timeout::new(IDLE_MS, move || {
@@ -30,13 +33,17 @@ pub fn load_patterns_later(loaded: Callback<()>) {
     }
 }
 
-/// Loads all patterns, one after the other, and reports each. If one fails, it is loaded when it is
+/// Loads all patterns, a few at a time, and reports each. If one fails, it is loaded when it is
 /// needed.
 pub fn load_patterns(loaded: Callback<()>) {
-    spawn_local(async move {
-        for card in catalogue::CARDS.iter().filter(|card| card.entry().is_none()) {
-            let _ = catalogue::load(vec![card]).await;
-            loaded.emit(());
-        }
-    });
+    for lane in 0..LANES {
+        let loaded = loaded.clone();
+        spawn_local(async move {
+            let cards = catalogue::CARDS.iter().skip(lane).step_by(LANES);
+            for card in cards.filter(|card| card.entry().is_none()) {
+                let _ = catalogue::load(vec![card]).await;
+                loaded.emit(());
+            }
+        });
+    }
 }

@@ -34,6 +34,11 @@ pub fn reduced_motion() -> bool {
     prefers("(prefers-reduced-motion: reduce)")
 }
 
+/// Whether the user points with a finger.
+pub fn is_touched() -> bool {
+    prefers("(pointer: coarse)")
+}
+
 fn prefers(query: &str) -> bool {
     let list = web_sys::window().and_then(|window| window.match_media(query).ok().flatten());
     list.is_some_and(|list| list.matches())

@@ -40,7 +40,13 @@ pub struct Tools {
     pub spacetime: View,
     pub panels: &'static Details,
     pub reviewer: &'static Reviewer,
+    /// The command that opens what the gallery's search finds first.
+    pub best_match: fn(&str) -> Option<Command>,
+    pub cards_in_sight: fn() -> Option<CardsInSight>,
 }
+
+/// The patterns whose cards need a picture, the most urgent first, and the width of the pictures.
+pub type CardsInSight = (Vec<&'static str>, f64);
 
 /// The dialog for sharing, and the formats that it exports.
 pub struct Share {

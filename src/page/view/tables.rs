@@ -2,43 +2,42 @@
 //! of the cards in the gallery.
 
 use crate::view::controls::icon;
-use compare::measured::{RUNS, TABLES};
+use compare::measured::RUNS;
 use page_core::command::Command;
-use page_core::gallery::advice::{Answer, GUIDES, Guide};
+use page_core::gallery::advice::{Answer, Guide};
 use page_core::tables::command::TablesCommand;
 use page_core::tables::{Cell, MeasuredTable};
 use view::icons;
 use yew::prelude::*;
 
-/// The buttons that open the tables and the guides.
-pub fn buttons(run: &Callback<Command>) -> Html {
-    let tables = TABLES.iter().map(|table| (table.name, table.summary));
-    let all = tables.chain(GUIDES.iter().map(|guide| (guide.name, guide.summary))).enumerate();
-    html! {
-        <nav class="tables" aria-label="Comparisons and guides">
-            { for all.map(|(index, (name, summary))| html! {
-                <button type="button" class="button" title={summary}
-                    onclick={run.reform(move |_: MouseEvent| Command::Tables(TablesCommand::Open(index)))}>{ name }</button>
-            }) }
-        </nav>
-    }
-}
-
 /// The gallery while a guide is open.
 pub fn guide(guide: &'static Guide, run: &Callback<Command>) -> Html {
-    let story = |answer: &'static Answer| {
-        let open =
-            run.reform(|_: MouseEvent| Command::OpenPattern(answer.pattern, answer.number()));
-        html! { <button type="button" class="button" onclick={open}>{ answer.story }</button> }
+    let row = |answer: &'static Answer| {
+        let (name, title) = answer.names();
+        html! {
+            <div>
+                <dt>{ answer.question }</dt>
+                <dd>
+                    <p>{ answer.answer }</p>
+                    <button type="button" onclick={run.reform(|_: MouseEvent| answer.command())}>
+                        { icon(icons::PLAY) }<span><b>{ name }</b>{ " " }{ title }</span>
+                    </button>
+                </dd>
+            </div>
+        }
     };
+    let families: Vec<_> = guide.answers.chunk_by(|a, b| a.family() == b.family()).collect();
     html! {
         <>
             { header(guide.name, run) }
             <div class="measured">
                 <p>{ guide.summary }</p>
-                <dl class="guide">{ for guide.answers.iter().map(|it| html! {
-                    <><dt>{ it.question }</dt><dd>{ it.answer }{ " " }{ story(it) }</dd></>
-                }) }</dl>
+                { for families.iter().map(|answers| html! {
+                    <>
+                        if families.len() > 1 { <h3>{ answers[0].family() }</h3> }
+                        <dl class="guide">{ for answers.iter().map(row) }</dl>
+                    </>
+                }) }
             </div>
         </>
     }

@@ -14,6 +14,8 @@ pub static TOOLS: Tools = Tools {
     spacetime: |page| spacetime::spacetime(&page.pane().timeline_state, &page.send.run),
     panels: &panels::DETAILS,
     reviewer: &page_core::review::update::REVIEWER,
+    best_match: |query| page_core::gallery::find::find(query).first().map(|it| it.command()),
+    cards_in_sight: gallery::card::in_sight,
 };
 
 fn dialogs(page: &Page) -> Html {

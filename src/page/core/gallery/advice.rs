@@ -1,8 +1,10 @@
-//! Guides: from a problem to the pattern that solves it, and from a need to a consistency model. Each answer
-//! names the story that shows it.
+//! Guides: from a problem to the pattern that solves it, from a need to a consistency model, and a path for
+//! beginners. Each answer names the story that shows it.
 
-use crate::gallery::find::titles;
-use catalogue::CARDS;
+use crate::command::Command;
+use crate::gallery::listing::stories_of;
+use catalogue::{CARDS, Card};
+use compare::measured::TABLES;
 
 /// A list of questions with answers.
 #[derive(Debug)]
@@ -24,16 +26,73 @@ pub struct Answer {
     pub answer: &'static str,
     /// The id of the pattern.
     pub pattern: &'static str,
-    /// The title of the story.
+    /// The id of the story.
     pub story: &'static str,
 }
 
 impl Answer {
-    /// The number of the story among those of its pattern; the first one until the pattern is loaded.
-    pub fn number(&self) -> usize {
-        let card = CARDS.iter().find(|card| card.id == self.pattern);
-        let index = |card| titles(card).iter().position(|title| *title == self.story);
-        card.and_then(index).unwrap_or(0)
+    /// The command that opens its story.
+    pub fn command(&self) -> Command {
+        Command::OpenStoryById(self.pattern, self.story)
+    }
+
+    /// The name of its pattern, and the title of its story, which is empty until the pattern is loaded.
+    pub fn names(&self) -> (&'static str, &'static str) {
+        let story =
+            self.card().and_then(|card| stories_of(card).iter().find(|it| it.id == self.story));
+        (self.card().map_or("", |it| it.name), story.map_or("", |it| &it.title))
+    }
+
+    /// The family of its pattern.
+    pub fn family(&self) -> &'static str {
+        self.card().map_or("", |it| it.text().family)
+    }
+
+    fn card(&self) -> Option<&'static Card> {
+        CARDS.iter().find(|card| card.id == self.pattern)
+    }
+}
+
+/// The names and summaries of the gallery's other pages: the tables, then the guides.
+pub fn pages() -> impl Iterator<Item = (&'static str, &'static str)> {
+    let tables = TABLES.iter().map(|table| (table.name, table.summary));
+    tables.chain(GUIDES.iter().map(|guide| (guide.name, guide.summary)))
+}
+
+/// The problems with which the gallery begins.
+pub fn common_problems() -> impl Iterator<Item = &'static Answer> {
+    const PATTERNS: [&str; 8] = [
+        "idempotency",
+        "circuit-breaker",
+        "outbox",
+        "retry",
+        "session",
+        "fencing",
+        "saga-orchestration",
+        "sharding",
+    ];
+    PATTERNS.iter().filter_map(|id| PROBLEMS.iter().find(|it| it.pattern == *id))
+}
+
+/// What the patterns of a family are about.
+pub fn family_summary(family: &str) -> &'static str {
+    match family {
+        "Leader election and coordination" => {
+            "Detect failures, and let only one node act at a time."
+        }
+        "Consensus" => "Agree on a value or a log although nodes crash and messages are lost.",
+        "Distributed transactions" => {
+            "Change data in several services without leaving it half done."
+        }
+        "Fault tolerance" => "Keep a slow or failing service from taking the others down.",
+        "Idempotency and delivery" => "Make retries and redelivered messages harmless.",
+        "Consistency and replication" => "What a read may return when data has several copies.",
+        "Scalability and discovery" => {
+            "Spread data and requests over many servers, and find them again."
+        }
+        "Combinations" => "Whole systems in which several patterns work together.",
+        "Incidents" => "Models of real outages, each with its fix.",
+        _ => "",
     }
 }
 
@@ -51,160 +110,361 @@ pub const GUIDES: &[Guide] = &[
     Guide {
         name: "Patterns by problem",
         summary: "Find your problem. The story next to it shows the failure or its fix.",
-        answers: &[
-            answer(
-                "Customers are charged twice when a response is lost.",
-                "Idempotency key: give each payment a key, and store the response with the charge.",
-                "idempotency",
-                "With a key: the response is lost, and the retry gets the stored one",
-            ),
-            answer(
-                "A change is committed, but other services never hear about it.",
-                "Transactional outbox: write the event in the same transaction, and publish it from there.",
-                "outbox",
-                "Dual write: a crash after the commit loses the event",
-            ),
-            answer(
-                "One message that cannot be processed blocks the whole queue.",
-                "Dead-letter queue: move the poison message aside after a few attempts.",
-                "delivery",
-                "A poison message becomes a dead letter, and the next one goes on",
-            ),
-            answer(
-                "An order is paid, but there is nothing to ship.",
-                "Saga: give each step a compensating action, and let an orchestrator run them.",
-                "saga-orchestration",
-                "No car: the hotel and the flight are cancelled in reverse order",
-            ),
-            answer(
-                "Several databases must all commit, or all abort.",
-                "Two-phase commit: all of them vote first. Rows stay locked until the coordinator decides.",
-                "two-phase-commit",
-                "Blocked: the coordinator fails after the votes were asked for",
-            ),
-            answer(
-                "A slow dependency makes everything slow.",
-                "Circuit breaker: fail fast while it is unhealthy, so threads stay free for other requests.",
-                "circuit-breaker",
-                "Cascading failure: threads pile up behind a slow dependency",
-            ),
-            answer(
-                "A short outage becomes a long one.",
-                "Retry budget: cap retries at a fraction of all calls to prevent a retry storm.",
-                "retry",
-                "A budget ends the storm: the server recovers in seconds",
-            ),
-            answer(
-                "One client takes all the capacity.",
-                "Rate limiter: cap each client’s request rate. The algorithms differ in the bursts they allow.",
-                "rate-limiter",
-                "The same burst, six answers",
-            ),
-            answer(
-                "Two workers hold the same lock.",
-                "Fencing token: each grant of the lock has a higher number, and storage rejects older ones.",
-                "fencing",
-                "The holder is paused past its lease, and its late write is refused",
-            ),
-            answer(
-                "After a partition there were two primaries.",
-                "Majority quorum: only one side can have a majority, which prevents split brain.",
-                "split-brain",
-                "With a quorum the smaller side stops, and nothing is lost",
-            ),
-            answer(
-                "Servers must agree on the order of changes, even after crashes.",
-                "Consensus with Raft: replicate a log, and commit what a majority has stored.",
-                "raft",
-                "Leader election: the leader crashes and another takes over",
-            ),
-            answer(
-                "Healthy servers are declared dead.",
-                "Heartbeats: wait for several misses, and declare nobody dead while the registry is overloaded.",
-                "heartbeat",
-                "An overloaded registry declares live workers dead",
-            ),
-            answer(
-                "Calls fail whenever a new version is released.",
-                "Graceful shutdown: deregister the instance first, and stop it once cached lists have expired.",
-                "service-discovery",
-                "An instance stops, and no call is lost",
-            ),
-            answer(
-                "The data no longer fits on one server.",
-                "Sharding with consistent hashing: a new server takes a share of the keys from each existing one.",
-                "sharding",
-                "Growing from four shards to five: the new one takes its share of the ring",
-            ),
-            answer(
-                "Reporting queries slow down order processing.",
-                "CQRS: serve queries from a read model that is updated from the events.",
-                "cqrs",
-                "A read model answers the same queries, and the queue is gone",
-            ),
-            answer(
-                "Nobody knows why an account has this balance.",
-                "Event sourcing: store every change as an event, and derive the balance from the events.",
-                "event-sourcing",
-                "What was the balance at 0.5 s?",
-            ),
-            answer(
-                "A request is slow, and nobody knows where.",
-                "Distributed tracing: propagate the trace context with every call.",
-                "tracing",
-                "The slow span: the database is found to be the cause",
-            ),
-        ],
+        answers: PROBLEMS,
     },
     Guide {
         name: "Which consistency?",
         summary: "Read from the top and stop at your first yes. Models further down are cheaper \
                   and guarantee less.",
-        answers: &[
-            answer(
-                "Do several values have to change together, such as two balances?",
-                "Strong consistency with transactions. Transactions wait for each other’s locks.",
-                "strong",
-                "Without locks, one transfer overwrites the other, and money appears",
-            ),
-            answer(
-                "Would it cost money if somebody read a stale value, such as a seat that is already sold?",
-                "Linearizable reads and writes. In a partition, the minority side rejects requests.",
-                "cap",
-                "Both sides sell the last seat",
-            ),
-            answer(
-                "Do users have to see their own changes immediately?",
-                "Session guarantees, such as read-your-writes. Other users may see a change later.",
-                "session",
-                "Without sessions: a profile edit vanishes on refresh",
-            ),
-            answer(
-                "Would it be confusing to see a reply before the message it replies to?",
-                "Causal consistency. Replicas hold a write back until they have its dependencies.",
-                "causal",
-                "Without the dependency check a reply appears before its parent",
-            ),
-            answer(
-                "Do people change the same thing at the same time, or offline?",
-                "Conflict-free replicated data types (CRDTs). All replicas merge changes in the same way.",
-                "crdt",
-                "Two people type into one text on both sides of a partition",
-            ),
-            answer(
-                "Is a stale read acceptable, but not a lost write?",
-                "Leaderless quorums. The quorum sizes R and W determine how often a read is stale.",
-                "quorum",
-                "R + W > N: a read meets the last write at a replica",
-            ),
-            answer(
-                "Is it enough that all replicas eventually agree?",
-                "Eventual consistency. It is always available, and needs no coordination.",
-                "eventual",
-                "Likes on both sides of a partition are added up",
-            ),
-        ],
+        answers: CONSISTENCY,
     },
+];
+
+/// Stories for beginners. Each builds on those before it.
+pub const FIRST_STEPS: &[Answer] = &[
+    answer(
+        "A silent node may be dead, or only slow.",
+        "A failure detector can only guess.",
+        "heartbeat",
+        "flapping",
+    ),
+    answer(
+        "A request that timed out may have succeeded.",
+        "Retries are only safe if they are idempotent.",
+        "idempotency",
+        "charged-twice",
+    ),
+    answer(
+        "A replica may be behind.",
+        "Replication lag makes reads stale.",
+        "session",
+        "vanishing-edit",
+    ),
+    answer(
+        "A partition can make two leaders.",
+        "Only a majority may accept writes.",
+        "split-brain",
+        "no-quorum",
+    ),
+    answer(
+        "A majority can still agree.",
+        "Consensus keeps one log despite crashes and partitions.",
+        "raft",
+        "election",
+    ),
+];
+
+/// A problem for each pattern, by family.
+const PROBLEMS: &[Answer] = &[
+    answer(
+        "Customers are charged twice when a response is lost.",
+        "Idempotency key: give each payment a key, and store the response with the charge.",
+        "idempotency",
+        "charged-twice",
+    ),
+    answer(
+        "One message that cannot be processed blocks the whole queue.",
+        "Dead-letter queue: move the poison message aside after a few attempts.",
+        "delivery",
+        "dead-letter",
+    ),
+    answer(
+        "A slow dependency makes everything slow.",
+        "Circuit breaker: fail fast while it is unhealthy, so threads stay free for other requests.",
+        "circuit-breaker",
+        "no-breaker",
+    ),
+    answer(
+        "A short outage becomes a long one.",
+        "Retry budget: cap retries at a fraction of all calls to prevent a retry storm.",
+        "retry",
+        "retry-storm",
+    ),
+    answer(
+        "One client takes all the capacity.",
+        "Rate limiter: cap each client’s request rate. The algorithms differ in the bursts they allow.",
+        "rate-limiter",
+        "six-algorithms",
+    ),
+    answer(
+        "One server is overloaded while others are idle.",
+        "Load balancer: choose servers by their load, and eject those that fail health checks.",
+        "load-balancer",
+        "slow-server",
+    ),
+    answer(
+        "One slow endpoint takes every thread.",
+        "Bulkhead: give each dependency its own bounded pool and queue, so that overload becomes backpressure.",
+        "bulkhead",
+        "shared-pool",
+    ),
+    answer(
+        "Servers keep working on requests that the user has abandoned.",
+        "Deadlines: set a timeout on every call, and propagate the remaining time downstream.",
+        "timeout",
+        "no-deadlines",
+    ),
+    answer(
+        "One failing service takes down all of its callers.",
+        "Cascading failure: contain it with timeouts, circuit breakers and bulkheads.",
+        "cascading-failure",
+        "cascade",
+    ),
+    answer(
+        "A change is committed, but other services never hear about it.",
+        "Transactional outbox: write the event in the same transaction, and publish it from there.",
+        "outbox",
+        "dual-write",
+    ),
+    answer(
+        "An order is paid, but there is nothing to ship.",
+        "Saga: give each step a compensating action, and let an orchestrator run them.",
+        "saga-orchestration",
+        "compensation",
+    ),
+    answer(
+        "Several databases must all commit, or all abort.",
+        "Two-phase commit: all of them vote first. Rows stay locked until the coordinator decides.",
+        "two-phase-commit",
+        "all-vote-yes",
+    ),
+    answer(
+        "Reporting queries slow down order processing.",
+        "CQRS: serve queries from a read model that is updated from the events.",
+        "cqrs",
+        "read-model",
+    ),
+    answer(
+        "Nobody knows why an account has this balance.",
+        "Event sourcing: store every change as an event, and derive the balance from the events.",
+        "event-sourcing",
+        "temporal-query",
+    ),
+    answer(
+        "Participants stay blocked while the coordinator is down.",
+        "Three-phase commit: a pre-commit lets them finish alone, but a partition can split the decision.",
+        "three-phase-commit",
+        "crash-after-precommit",
+    ),
+    answer(
+        "A booking must hold resources in several services without long locks.",
+        "Try, Confirm, Cancel: reserve everything with an expiry, then confirm or cancel all of it.",
+        "tcc",
+        "confirm",
+    ),
+    answer(
+        "Services must complete a workflow without a central coordinator.",
+        "Choreographed saga: each service reacts to events, and compensates its own step on failure.",
+        "saga-choreography",
+        "compensation",
+    ),
+    answer(
+        "During a partition, requests must either fail or see stale data.",
+        "CAP theorem: choose consistency or availability for the side that has no majority.",
+        "cap",
+        "cp",
+    ),
+    answer(
+        "Concurrent transactions overwrite each other’s updates.",
+        "Two-phase locking: hold locks until the commit, and take them in a fixed order.",
+        "strong",
+        "lost-update",
+    ),
+    answer(
+        "Users do not see their own changes after a refresh.",
+        "Session guarantees: read from a replica that has caught up with the session’s writes.",
+        "session",
+        "vanishing-edit",
+    ),
+    answer(
+        "Reads and writes must go on while a replica is down.",
+        "Quorum replication: with R + W > N, every read overlaps the last write.",
+        "quorum",
+        "overlap",
+    ),
+    answer(
+        "A reply appears before the message that it answers.",
+        "Causal consistency: track dependencies with vector clocks, and buffer writes that arrive early.",
+        "causal",
+        "reply-first",
+    ),
+    answer(
+        "Every region must accept writes, even when it is cut off.",
+        "Eventual consistency: replicate in the background, and repair differences with anti-entropy.",
+        "eventual",
+        "converge",
+    ),
+    answer(
+        "Concurrent edits conflict, and one of them is lost.",
+        "CRDTs: use data types whose replicas merge to the same state in any order.",
+        "crdt",
+        "shared-text",
+    ),
+    answer(
+        "Two workers hold the same lock after a process pause.",
+        "Fencing token: each grant of the lock has a higher number, and storage rejects older ones.",
+        "fencing",
+        "late-write",
+    ),
+    answer(
+        "After a failover or a partition there were two primaries.",
+        "Majority quorum: only one side can have a majority, which prevents split brain.",
+        "split-brain",
+        "no-quorum",
+    ),
+    answer(
+        "Healthy servers are declared dead.",
+        "Heartbeats: wait for several misses, and declare nobody dead while the registry is overloaded.",
+        "heartbeat",
+        "overload",
+    ),
+    answer(
+        "A small cluster needs a coordinator, with as little machinery as possible.",
+        "Bully election: the live node with the highest id wins. A partition gives each side its own leader.",
+        "bully",
+        "leader-crash",
+    ),
+    answer(
+        "No fixed timeout suits both a quiet and a busy network.",
+        "φ accrual: learn the intervals between heartbeats, and turn silence into a level of suspicion.",
+        "phi-accrual",
+        "jitter",
+    ),
+    answer(
+        "The cluster is too large for every node to watch every other.",
+        "SWIM: probe one random member at a time, and spread the news by gossip.",
+        "swim",
+        "crash-detected",
+    ),
+    answer(
+        "A lock in Redis expires while its holder is still working.",
+        "Redis lock: release only your own lock, and protect the storage with a fencing token.",
+        "redis-lock",
+        "lost-update",
+    ),
+    answer(
+        "A lock must survive the failure of a Redis server.",
+        "Redlock: take the lock on a majority of masters. It still depends on clocks and on short pauses.",
+        "redlock",
+        "minority-down",
+    ),
+    answer(
+        "A crashed process keeps its lock forever.",
+        "Lease: grant the lock for a limited time, and have the holder renew it.",
+        "lease",
+        "handover",
+    ),
+    answer(
+        "A scheduled job runs on two servers at the same time.",
+        "Database lock: elect one runner through a row in the database that you already have.",
+        "db-lock-election",
+        "job-runs-twice",
+    ),
+    answer(
+        "Every standby wakes up when the leader fails.",
+        "ZooKeeper election: each candidate watches only its predecessor, which avoids the herd effect.",
+        "zookeeper-election",
+        "herd-effect",
+    ),
+    answer(
+        "Only one replica of a controller may be active.",
+        "etcd election: the oldest key with a live lease leads, and its revision fences its writes.",
+        "etcd-election",
+        "failover",
+    ),
+    answer(
+        "Servers must agree on the order of changes, even after crashes.",
+        "Consensus with Raft: replicate a log, and commit what a majority has stored.",
+        "raft",
+        "election",
+    ),
+    answer(
+        "Several nodes must decide on one value, once and for all.",
+        "Paxos: a proposer needs promises from a majority, and adopts any value that they have accepted.",
+        "paxos",
+        "adoption",
+    ),
+    answer(
+        "Running consensus for each command takes too many round trips.",
+        "Multi-Paxos: a stable leader prepares once, and then needs one round trip per command.",
+        "multi-paxos",
+        "stable-leader",
+    ),
+    answer(
+        "Kafka needs consistent metadata without ZooKeeper.",
+        "KRaft: controllers keep the metadata in a Raft log, and brokers fetch it.",
+        "kraft",
+        "controller-failover",
+    ),
+    answer(
+        "Calls fail whenever a new version is released.",
+        "Graceful shutdown: deregister the instance first, and stop it once cached lists have expired.",
+        "service-discovery",
+        "graceful-shutdown",
+    ),
+    answer(
+        "The data no longer fits on one server.",
+        "Sharding with consistent hashing: a new server takes a share of the keys from each existing one.",
+        "sharding",
+        "consistent-hashing",
+    ),
+    answer(
+        "A request is slow, and nobody knows where.",
+        "Distributed tracing: propagate the trace context with every call.",
+        "tracing",
+        "slow-span",
+    ),
+    answer(
+        "Data must be both sharded and linearizable.",
+        "Sharded store on Raft: run one Raft group per shard, and hand shards over through their logs.",
+        "raft-kv-shards",
+        "shard-move",
+    ),
+];
+
+const CONSISTENCY: &[Answer] = &[
+    answer(
+        "Do several values have to change together, such as two balances?",
+        "Strong consistency with transactions. Transactions wait for each other’s locks.",
+        "strong",
+        "lost-update",
+    ),
+    answer(
+        "Would it cost money if somebody read a stale value, such as a seat that is already sold?",
+        "Linearizable reads and writes. In a partition, the minority side rejects requests.",
+        "cap",
+        "both-sell",
+    ),
+    answer(
+        "Do users have to see their own changes immediately?",
+        "Session guarantees, such as read-your-writes. Other users may see a change later.",
+        "session",
+        "vanishing-edit",
+    ),
+    answer(
+        "Would it be confusing to see a reply before the message it replies to?",
+        "Causal consistency. Replicas hold a write back until they have its dependencies.",
+        "causal",
+        "reply-first",
+    ),
+    answer(
+        "Do people change the same thing at the same time, or offline?",
+        "Conflict-free replicated data types (CRDTs). All replicas merge changes in the same way.",
+        "crdt",
+        "shared-text",
+    ),
+    answer(
+        "Is a stale read acceptable, but not a lost write?",
+        "Leaderless quorums. The quorum sizes R and W determine how often a read is stale.",
+        "quorum",
+        "overlap",
+    ),
+    answer(
+        "Is it enough that all replicas eventually agree?",
+        "Eventual consistency. It is always available, and needs no coordination.",
+        "eventual",
+        "converge",
+    ),
 ];
 
 #[cfg(test)]
@@ -213,10 +473,20 @@ mod tests {
 
     #[test]
     fn every_answer_has_its_story() {
-        for answer in GUIDES.iter().flat_map(|guide| guide.answers) {
-            let card = CARDS.iter().find(|card| card.id == answer.pattern);
-            let titles = titles(card.unwrap_or_else(|| panic!("there is no {}", answer.pattern)));
-            assert!(titles.contains(&answer.story), "{} has no “{}”", answer.pattern, answer.story);
+        for answer in GUIDES.iter().flat_map(|guide| guide.answers).chain(FIRST_STEPS) {
+            let has_title = !answer.story.is_empty() && !answer.names().1.is_empty();
+            assert!(has_title, "there is no {}/{}", answer.pattern, answer.story);
+        }
+        assert_eq!(common_problems().count(), 8);
+    }
+
+    #[test]
+    fn the_problems_of_a_family_are_together_and_it_has_a_summary() {
+        let groups = PROBLEMS.chunk_by(|a, b| a.family() == b.family());
+        let families: Vec<&str> = groups.map(|it| it[0].family()).collect();
+        for family in catalogue::FAMILIES {
+            assert!(families.iter().filter(|it| *it == family).count() <= 1, "{family}");
+            assert_ne!(family_summary(family), "", "{family}");
         }
     }
 }

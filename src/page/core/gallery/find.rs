@@ -1,134 +1,307 @@
-//! Searches the patterns by words, in their names, descriptions, properties, safeguards and
-//! stories.
+//! The gallery's search: ranks patterns, incidents, tables and guides, and the stories within each pattern.
 //!
-//! Upper and lower case are the same for ASCII letters only, because all patterns are described in
-//! English.
+//! A word counts more the rarer it is and the more prominent its [passage](Passage). Words count again if they are
+//! in the same passage, and once more next to each other. A word that occurs nowhere is taken for a typo.
 
-use catalogue::Card;
-use run::entry::Setup;
-use scenario::stories;
+use crate::command::Command;
+use crate::gallery::index::{self, Passage};
+use crate::gallery::listing;
+use crate::gallery::words::{self, Word};
+use crate::tables::command::TablesCommand;
+use catalogue::{CARDS, Card};
+use kernel::order::by_key;
 
-/// A pattern that was found.
-#[derive(Debug, PartialEq, Eq)]
-pub struct SearchHit {
-    /// Its index in the list.
-    pub index: usize,
-    /// The sentence with the match, if the card does not show it anyway.
-    pub snippet: Option<String>,
-    /// The number of the story that the card opens: the one with the match, or the first.
-    pub story: usize,
+/// The number of words of a query that are read.
+const MOST_WORDS: usize = 16;
+/// The number of stories that a hit lists.
+const MOST_STORIES: usize = 3;
+/// The share of the best score that a hit needs.
+const LEAST_SCORE: f64 = 0.3;
+
+/// Something that was found.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum SearchHit {
+    /// A pattern or an incident.
+    Pattern {
+        /// Its card.
+        card: &'static Card,
+        /// The numbers of the stories that match, the best first; none if the pattern matches as a whole.
+        stories: Vec<usize>,
+        /// The text that matches best, if the card does not show it anyway.
+        quotation: Option<&'static str>,
+    },
+    /// A table or a guide, by its index in [`pages`](super::advice::pages).
+    Page(usize),
 }
 
-/// The titles of a pattern's stories, in order; empty until the pattern is loaded.
-pub fn titles(card: &Card) -> Vec<&'static str> {
-    let doc = card.entry().map_or("", |entry| entry.info.doc);
-    doc.lines().filter_map(|line| line.strip_prefix("title ")).collect()
-}
-
-/// The patterns that contain all words, in the order of the list. Without words, all patterns.
-pub fn find(patterns: &'static [Card], words: &str) -> Vec<SearchHit> {
-    let words = words.to_ascii_lowercase();
-    let words: Vec<&str> = words.split_whitespace().collect();
-    let looked = patterns.iter().enumerate().filter_map(|(index, card)| {
-        let snippet = look(card, &words)?;
-        Some(SearchHit { index, snippet, story: story(card, &words) })
-    });
-    looked.collect()
-}
-
-/// The number of the first story that contains all words; the first story if there is none.
-fn story(card: &Card, words: &[&str]) -> usize {
-    let doc = card.entry().filter(|_| !words.is_empty()).map_or("", |entry| entry.info.doc);
-    let pieces = stories::pieces(doc);
-    let mut texts = pieces.iter().filter(|piece| piece.is_story()).map(|piece| &piece.text);
-    texts.position(|text| words.iter().all(|word| has(text, word))).unwrap_or(0)
-}
-
-/// The sentence with the first word that the card does not show. The outer `None` means that a word
-/// is missing.
-fn look(card: &Card, words: &[&str]) -> Option<Option<String>> {
-    let visible = [card.name, card.text().question, card.text().family, card.id];
-    let hidden: Vec<&str> =
-        words.iter().copied().filter(|word| !visible.iter().any(|it| has(it, word))).collect();
-    if hidden.is_empty() {
-        return Some(None);
+impl SearchHit {
+    /// A pattern as a whole.
+    pub fn of(card: &'static Card) -> SearchHit {
+        SearchHit::Pattern { card, stories: Vec::new(), quotation: None }
     }
-    let entry = card.entry()?;
-    let guards = (entry.safeguards)();
-    let declared = (entry.properties)(&Setup::default());
-    let sentences: Vec<&str> = [entry.info.summary]
-        .into_iter()
-        .chain(declared.iter().map(|(_, sentence)| *sentence))
-        .chain(guards.iter().flat_map(|guard| [guard.name, guard.lesson]))
-        .chain(titles(card))
-        .chain(entry.info.terms.split(", "))
-        .collect();
-    let mut visible = hidden.iter().map(|word| sentences.iter().find(|it| has(it, word)));
-    let first = visible.next()??;
-    visible.all(|it| it.is_some()).then(|| Some((*first).into()))
+
+    /// The command that opens it.
+    pub fn command(&self) -> Command {
+        match self {
+            SearchHit::Pattern { card, stories, .. } => {
+                Command::OpenPattern(card.id, stories.first().copied().unwrap_or(0))
+            }
+            SearchHit::Page(index) => Command::Tables(TablesCommand::Open(*index)),
+        }
+    }
 }
 
-fn has(text: &str, word: &str) -> bool {
-    text.to_ascii_lowercase().contains(word)
+/// A word of the query.
+struct Term {
+    word: Word,
+    synonyms: Vec<String>,
+    /// The stems of the word joined with its neighbours.
+    compounds: Vec<String>,
+    /// Whether it may be unfinished.
+    is_last: bool,
+    is_typo: bool,
+    /// The fewer patterns have it, the greater; 0 if none has.
+    rarity: f64,
+}
+
+impl Term {
+    /// How well a word matches, from 0 to 1.
+    fn fit(&self, word: &Word) -> f64 {
+        let typed = &self.word.text;
+        if word.stem == self.word.stem || self.compounds.contains(&word.stem) {
+            1.0
+        } else if self.is_typo && self.word.is_typo_of(word) {
+            0.8
+        } else if self.synonyms.contains(&word.stem) {
+            0.6
+        } else if (self.is_last || typed.len() > 4) && word.text.starts_with(typed) {
+            0.5
+        } else {
+            0.0
+        }
+    }
+
+    fn fit_in(&self, passage: &Passage) -> f64 {
+        let is_compound = passage.compounds.iter().any(|it| it.stem == self.word.stem);
+        if is_compound { 1.0 } else { greatest(passage.words.iter().map(|it| self.fit(it))) }
+    }
+}
+
+/// What matches a query, the best first.
+pub fn find(query: &str) -> Vec<SearchHit> {
+    let documents = index::passages();
+    let terms = terms(query, &documents);
+    let named = listing::named(query);
+    let scores: Vec<f64> =
+        documents.iter().map(|it| score(&terms, &it.iter().collect::<Vec<_>>())).collect();
+    let mut hits: Vec<SearchHit> = named.map(SearchHit::of).into_iter().collect();
+    hits.extend(ranked(&scores).into_iter().filter_map(|index| match CARDS.get(index) {
+        Some(card) => (Some(card) != named).then(|| hit(card, &terms, documents[index])),
+        None => Some(SearchHit::Page(index - CARDS.len())),
+    }));
+    hits
+}
+
+fn terms(query: &str, documents: &[&[Passage]]) -> Vec<Term> {
+    let all: Vec<Word> = words::all(query).into_iter().take(4 * MOST_WORDS).collect();
+    let mut words = words::significant(query);
+    if words.is_empty() {
+        // It may be the beginning of a word.
+        words.extend(all.last().cloned());
+    }
+    let count = |term: &Term| {
+        documents.iter().filter(|passages| passages.iter().any(|it| term.fit_in(it) > 0.0)).count()
+    };
+    let term = |word: Word| {
+        let pairs = all.windows(2).filter(|pair| pair.contains(&word));
+        let mut term = Term {
+            synonyms: word.synonyms(),
+            compounds: pairs.map(|pair| pair[0].join(&pair[1]).stem).collect(),
+            is_last: all.last() == Some(&word),
+            is_typo: false,
+            rarity: 0.0,
+            word,
+        };
+        let mut found = count(&term);
+        if found == 0 {
+            term.is_typo = true;
+            found = count(&term);
+        }
+        if found > 0 {
+            term.rarity = (documents.len() as f64 / (found + 2) as f64).sqrt();
+        }
+        term
+    };
+    words.into_iter().take(MOST_WORDS).map(term).filter(|it| it.rarity > 0.0).collect()
+}
+
+/// How well some passages match together.
+fn score(terms: &[Term], passages: &[&Passage]) -> f64 {
+    let (mut sum, mut covered) = (0.0, 0.0);
+    for term in terms {
+        let fits: Vec<f64> = passages.iter().map(|it| it.weight * term.fit_in(it)).collect();
+        let (best, total) = (greatest(fits.iter().copied()), fits.iter().sum::<f64>());
+        // Repetition counts, but at most as much as one good match.
+        sum += term.rarity * (best + 5.0 * total / (total + 20.0));
+        covered += if best > 0.0 { term.rarity } else { 0.0 };
+    }
+    if covered == 0.0 {
+        return 0.0;
+    }
+    (sum + greatest(passages.iter().map(|it| score_alone(terms, it)))) * covered / rarity(terms)
+}
+
+/// How well one passage matches the whole query. Of two that match equally, the shorter one is better.
+fn score_alone(terms: &[Term], passage: &Passage) -> f64 {
+    let matched: f64 = terms.iter().map(|it| it.rarity * it.fit_in(passage)).sum();
+    if matched == 0.0 {
+        return 0.0;
+    }
+    let is_phrase = |pair: &&[Term]| {
+        passage.words.windows(2).any(|it| pair[0].fit(&it[0]) > 0.0 && pair[1].fit(&it[1]) > 0.0)
+    };
+    let phrases = terms.windows(2).filter(is_phrase).count() as f64 / terms.len() as f64;
+    let brevity = 1.0 / passage.words.len().max(terms.len()) as f64;
+    passage.weight * matched * matched / rarity(terms) * (1.0 + phrases + brevity)
+}
+
+fn hit(card: &'static Card, terms: &[Term], passages: &[Passage]) -> SearchHit {
+    let alone: Vec<f64> = passages.iter().map(|it| score_alone(terms, it)).collect();
+    let best = ranked(&alone).first().map(|index| &passages[*index]);
+    // The first passage is the name.
+    if terms.iter().all(|it| it.fit_in(&passages[0]) > 0.0) {
+        return SearchHit::of(card);
+    }
+    let count = passages.iter().filter_map(|it| it.story).max().map_or(0, |last| last + 1);
+    let of_story = |story| {
+        score(terms, &passages.iter().filter(|it| it.story == Some(story)).collect::<Vec<_>>())
+    };
+    let mut stories = ranked(&(0..count).map(of_story).collect::<Vec<_>>());
+    stories.truncate(MOST_STORIES);
+    SearchHit::Pattern { card, stories, quotation: best.and_then(|it| it.quotation) }
+}
+
+/// The indexes of the scores that are good enough, the best first.
+fn ranked(scores: &[f64]) -> Vec<usize> {
+    let least = LEAST_SCORE * greatest(scores.iter().copied());
+    let mut indexes: Vec<usize> = (0..scores.len()).filter(|it| scores[*it] > least).collect();
+    // Positive floats have the order of their bits.
+    by_key(&mut indexes, |it| !scores[*it].to_bits());
+    indexes
+}
+
+fn rarity(terms: &[Term]) -> f64 {
+    terms.iter().map(|it| it.rarity).sum()
+}
+
+fn greatest(values: impl Iterator<Item = f64>) -> f64 {
+    values.fold(0.0, f64::max)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use catalogue::CARDS;
+    use crate::gallery::advice::pages;
+    use crate::gallery::listing::stories_of;
 
-    fn found(words: &str) -> Vec<(&'static str, Option<String>)> {
-        find(CARDS, words).into_iter().map(|it| (CARDS[it.index].id, it.snippet)).collect()
+    /// The ids of the patterns and the names of the pages that are found.
+    fn found(query: &str) -> Vec<&'static str> {
+        let name = |hit| match hit {
+            SearchHit::Pattern { card, .. } => card.id,
+            SearchHit::Page(index) => pages().nth(index).expect("a page").0,
+        };
+        find(query).into_iter().map(name).collect()
+    }
+
+    /// Checks that each query finds one of its patterns within the first few hits.
+    fn check(within: usize, queries: &[(&str, &str)]) {
+        let mut missed = Vec::new();
+        for (query, expected) in queries {
+            let found = found(query);
+            println!("{query}: {found:?}");
+            if !found.iter().take(within).any(|id| expected.split(", ").any(|it| it == *id)) {
+                missed.push(query);
+            }
+        }
+        assert!(missed.is_empty(), "{missed:?}");
     }
 
     #[test]
-    fn no_words_find_everything() {
-        assert_eq!(found("  ").len(), CARDS.len());
-    }
-
-    #[test]
-    fn what_the_card_says_needs_no_reason() {
-        assert!(found("RAFT").contains(&("raft", None)));
-        assert!(found("committed write").contains(&("raft", None)));
-    }
-
-    #[test]
-    fn a_property_or_a_safeguard_is_given_as_the_reason() {
-        let property = Some("Election Safety: at most one leader per term".to_string());
-        assert!(
-            found("per term").iter().any(|(id, snippet)| *id == "raft" && *snippet == property)
+    fn questions_hyphens_and_typos_are_forgiven() {
+        check(
+            1,
+            &[
+                ("why did we charge twice", "idempotency"),
+                ("what happens to my lock when the process pauses", "fencing, redis-lock, lease"),
+                ("exactly-once", "delivery"),
+                ("backpressure", "bulkhead, rate-limiter, api-resilience, realtime-analytics"),
+                ("back pressure", "bulkhead, rate-limiter, api-resilience, realtime-analytics"),
+                ("postgres failover", "split-brain, github-2018"),
+                ("zookeper", "zookeeper-election"),
+                ("Consistent hashing", "sharding"),
+                ("splitbrain", "split-brain"),
+                ("idemp", "idempotency"),
+                ("which consistency", "Which consistency?"),
+                ("compare elections", "Elections compared"),
+            ],
         );
-        let (_, snippet) =
-            found("forgets vote").into_iter().find(|it| it.0 == "raft").expect("Raft");
-        assert!(snippet.expect("a reason").contains("its term and its vote"));
     }
 
     #[test]
-    fn the_words_of_the_field_find_patterns() {
-        for (words, id) in [
-            ("exactly once", "outbox"),
-            ("exactly once", "idempotency"),
-            ("stale read", "session"),
-            ("zombie", "fencing"),
-            ("thundering herd", "retry"),
-            ("Kafka", "outbox"),
-        ] {
-            assert!(found(words).iter().any(|it| it.0 == id), "{words}: {:?}", found(words));
+    fn everyday_queries_find_their_pattern_among_the_first_three() {
+        check(
+            3,
+            &[
+                ("my kafka consumer reads the same message again", "delivery, rebalance-loop"),
+                ("users see old data after saving", "session"),
+                ("circut braker", "circuit-breaker"),
+                (
+                    "how do I undo a booking across microservices",
+                    "saga-orchestration, saga-choreography",
+                ),
+                ("thundering herd", "retry"),
+                ("cron job ran on two servers", "db-lock-election"),
+                ("429 too many requests", "rate-limiter"),
+                ("2pc coordinator crashed", "two-phase-commit"),
+                ("errors while deploying to k8s", "deploy-502s"),
+                ("merge offline edits", "crdt"),
+                ("aws outage", "dynamodb-2015"),
+                ("how does gossip detect failures", "swim"),
+            ],
+        );
+    }
+
+    #[test]
+    fn every_name_finds_its_pattern_first() {
+        for card in CARDS {
+            assert_eq!(find(&card.name.to_uppercase().replace('Φ', "φ"))[0], SearchHit::of(card));
+            assert_eq!(found(card.id).iter().filter(|it| **it == card.id).count(), 1);
         }
     }
 
     #[test]
-    fn a_card_opens_the_story_with_the_match() {
-        let index = CARDS.iter().position(|card| card.id == "outbox").expect("a card");
-        for (number, title) in titles(&CARDS[index]).into_iter().enumerate() {
-            let found = find(CARDS, title).into_iter().find(|it| it.index == index);
-            assert_eq!(found.map(|it| it.story), Some(number), "{title}");
+    fn the_title_of_a_story_finds_that_story() {
+        let outbox = CARDS.iter().find(|card| card.id == "outbox").expect("a card");
+        for (number, story) in stories_of(outbox).iter().enumerate() {
+            let commands: Vec<Command> =
+                find(&story.title).iter().map(SearchHit::command).collect();
+            assert!(commands.contains(&Command::OpenPattern("outbox", number)), "{}", story.title);
         }
     }
 
     #[test]
-    fn every_word_has_to_be_there() {
-        assert_eq!(found("raft qqqq"), []);
-        assert_eq!(found("qqqq forgets"), []);
+    fn a_hit_quotes_what_its_card_does_not_show() {
+        let SearchHit::Pattern { card, quotation, .. } = &find("debezium")[0] else {
+            panic!("a page")
+        };
+        assert_eq!((card.id, *quotation), ("outbox", Some("Debezium")));
+    }
+
+    #[test]
+    fn words_that_occur_nowhere_are_ignored() {
+        assert_eq!(found("raft qqqq")[0], "raft");
+        for query in ["qqqq", "", " ?! ", "日本語", &"qqqq ".repeat(10_000)] {
+            assert_eq!(find(query), []);
+        }
     }
 }

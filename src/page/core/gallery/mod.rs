@@ -1,10 +1,16 @@
-//! The gallery of patterns: its search, and navigation by arrow keys.
+//! The gallery of patterns: its guides, its search, its pictures, and navigation by arrow keys.
 
 pub mod advice;
 pub mod find;
+mod index;
+pub mod listing;
 pub mod thumbnails;
 pub mod update;
 pub mod walk;
+mod words;
 
 /// The id of its dialog.
 pub const GALLERY: &str = "gallery";
+
+/// The id of the stage, which gets the focus when the gallery opens a story.
+pub const STAGE: &str = "stage";

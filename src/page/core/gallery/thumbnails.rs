@@ -23,6 +23,8 @@ pub struct Thumbnails {
     /// next frame.
     making: Option<(String, Thumbnail, bool)>,
     dark: bool,
+    /// The width of the gallery's cards.
+    card_width: f64,
 }
 
 impl Thumbnails {
@@ -44,7 +46,14 @@ impl Thumbnails {
     /// Discards the pictures if the theme has changed.
     pub fn match_look(&mut self, dark: bool) {
         if self.dark != dark {
-            *self = Thumbnails { dark, ..Thumbnails::default() };
+            *self = Thumbnails { dark, card_width: self.card_width, ..Thumbnails::default() };
+        }
+    }
+
+    /// Discards the pictures if the width of the cards has changed.
+    pub fn match_card_width(&mut self, card_width: f64) {
+        if self.card_width != card_width {
+            *self = Thumbnails { dark: self.dark, card_width, ..Thumbnails::default() };
         }
     }
 
@@ -55,7 +64,16 @@ impl Thumbnails {
 
     /// Begins the picture for a key. Without a scenario, the picture is empty.
     pub fn begin(&mut self, what: &str, scenario: Option<&Scenario>) {
-        match scenario.and_then(|it| Thumbnail::of(it).ok()) {
+        self.start(what, scenario.and_then(|it| Thumbnail::of(it).ok()));
+    }
+
+    /// The same for the card of the pattern with this id.
+    pub fn begin_card(&mut self, id: &str, scenario: Option<&Scenario>) {
+        self.start(id, scenario.and_then(|it| Thumbnail::for_card(it, self.card_width).ok()));
+    }
+
+    fn start(&mut self, what: &str, drawing: Option<Thumbnail>) {
+        match drawing {
             Some(drawing) => self.making = Some((what.into(), drawing, false)),
             None => self.put(what.into(), AttrValue::default()),
         }

@@ -2,14 +2,20 @@
 
 use crate::design::DESIGN;
 use crate::effect::Effect;
+use crate::gallery::STAGE;
 use crate::gallery::thumbnails::MOST;
 use crate::model::{Gallery, Model};
 use crate::panels::tab::Tab;
 use crate::session::journal;
 use crate::startup::opening;
 use kernel::time::Time;
+use run::entry::Entry;
 use scenario::BranchId;
+use scenario::stories::{self, Attributes, StoryRole};
 use std::rc::Rc;
+
+/// The time for pictures within one frame, in milliseconds.
+const FRAME_MS: f64 = 8.0;
 
 impl Model {
     /// Opens the gallery and pauses the playback, or closes it and resumes the playback.
@@ -39,9 +45,10 @@ impl Model {
     /// Opens a story of a pattern.
     pub fn open_pattern(&mut self, id: &str, index: usize) {
         self.gallery = None;
-        let entry = catalogue::loaded().iter().copied().find(|entry| entry.info.id == id);
-        if let Some(story) = entry.and_then(|entry| opening::nth(entry, index)) {
+        if let Some(story) = loaded(id).and_then(|entry| opening::nth(entry, index)) {
             self.open_story(Rc::new(story));
+            // Otherwise the focus returns to the button that opens the gallery, and Space presses it.
+            self.emit(Effect::Focus(STAGE.into()));
             if id == DESIGN {
                 self.tab = Tab::Design;
             } else if self.tab == Tab::Design {
@@ -51,13 +58,19 @@ impl Model {
         }
     }
 
+    /// Opens the story with an id; the first one if the pattern has no such story.
+    pub fn open_story_by_id(&mut self, pattern: &str, story: &str) {
+        self.open_pattern(pattern, story_number(loaded(pattern), |it| it.id == story));
+    }
+
     /// Begins the picture of a card, unless another one is being made.
     pub fn picture_card(&mut self, id: &str) {
         if self.thumbnails.is_busy() || !self.thumbnails.lacks(id) {
             return;
         }
-        let entry = catalogue::loaded().iter().copied().find(|entry| entry.info.id == id);
-        self.thumbnails.begin(id, entry.and_then(|entry| opening::nth(entry, 0)).as_ref());
+        let index = story_number(loaded(id), |it| it.role == Some(StoryRole::Breaks));
+        self.thumbnails
+            .begin_card(id, loaded(id).and_then(|entry| opening::nth(entry, index)).as_ref());
         self.emit(Effect::Frame);
     }
 
@@ -73,7 +86,11 @@ impl Model {
         // If its run crashes, the list must still open the next time.
         scenario.into_iter().for_each(|it| journal::record(it, BranchId::Trunk, Time::ZERO));
         if self.thumbnails.is_busy() {
-            let done = self.thumbnails.resume();
+            let is_late = self.deadline_after(FRAME_MS);
+            let mut done = self.thumbnails.resume();
+            while !done && !is_late() {
+                done = self.thumbnails.resume();
+            }
             self.emit(Effect::Frame);
             return done;
         }
@@ -85,4 +102,13 @@ impl Model {
         }
         false
     }
+}
+
+fn loaded(id: &str) -> Option<&'static Entry> {
+    catalogue::loaded().iter().copied().find(|entry| entry.info.id == id)
+}
+
+/// The number of the first story with some attributes; 0 if there is none.
+fn story_number(entry: Option<&Entry>, is_wanted: impl Fn(&Attributes) -> bool) -> usize {
+    entry.and_then(|it| stories::attributes(it.info.doc).iter().position(is_wanted)).unwrap_or(0)
 }

@@ -1,6 +1,7 @@
 //! The tables that compare patterns: opens them in the gallery, and has their cells measured.
 
 use crate::effect::Effect;
+use crate::gallery::STAGE;
 use crate::model::Model;
 use crate::tables::Cell;
 use crate::tables::command::TablesCommand;
@@ -46,6 +47,7 @@ impl Model {
                 self.gallery = None;
                 let fault = scenario.setup.actions.first().map(|timed| timed.at);
                 self.open_story(Rc::new(scenario));
+                self.emit(Effect::Focus(STAGE.into()));
                 // Skips the uneventful time before the fault.
                 if let Some(at) = fault {
                     self.seek(at - BEFORE);

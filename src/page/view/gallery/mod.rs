@@ -1,0 +1,162 @@
+//! The gallery: a dialog with ways in for newcomers, all patterns by family, and a search that ranks them.
+//!
+//! [`page_core::gallery`] has the guides, the search and the navigation by arrow keys.
+
+pub mod card;
+mod entrance;
+mod keys;
+
+use crate::dom::theme;
+use crate::view::controls::{icon, typed, value_of};
+use crate::view::gallery::card::PatternCard;
+use crate::view::memo::{fresh, keyed, memo_of};
+use crate::view::tables;
+use catalogue::{CARDS, FAMILIES};
+use compare::measured::TABLES;
+use page_core::command::Command;
+use page_core::design::DESIGN;
+use page_core::gallery::GALLERY;
+use page_core::gallery::advice::{self, GUIDES};
+use page_core::gallery::find::{SearchHit, find};
+use page_core::gallery::thumbnails::Thumbnails;
+use page_core::model::Gallery;
+use page_core::tables::Tables;
+use view::icons;
+use web_sys::KeyboardEvent;
+use yew::prelude::*;
+
+pub struct GalleryProps<'a> {
+    /// The search text, while the gallery is open.
+    pub gallery: Option<&'a Gallery>,
+    /// The id of the running pattern.
+    pub current: &'static str,
+    pub thumbnails: &'a Thumbnails,
+    pub tables: &'a Tables,
+    pub run: &'a Callback<Command>,
+}
+
+/// The dialog; empty while it is closed.
+pub fn gallery(shown: &GalleryProps) -> Html {
+    let run = shown.run;
+    let table = shown.gallery.and_then(|it| shown.tables.get(it.table?));
+    let guide = shown.gallery.and_then(|it| GUIDES.get(it.table?.checked_sub(TABLES.len())?));
+    let open = shown.gallery.map(|gallery| {
+        if let Some(table) = table {
+            return tables::page(table, run);
+        }
+        if let Some(guide) = guide {
+            return tables::guide(guide, run);
+        }
+        let query = gallery.query.trim();
+        html! {
+            <>
+                { header(&gallery.query, run) }
+                // Another key makes another element, which is scrolled to its top.
+                <>
+                    <div key={if query.is_empty() { "all" } else { "found" }} class="families"
+                        onscroll={run.reform(|_| Command::GalleryScrolled)}>
+                        { if query.is_empty() { families(shown) } else { results(query, shown) } }
+                    </div>
+                </>
+            </>
+        }
+    });
+    let (pressed, has_cards) = (run.clone(), table.is_none() && guide.is_none());
+    html! {
+        <dialog id={GALLERY} class="gallery" aria-labelledby="gallery-title"
+            oncancel={run.reform(|_| Command::Gallery(false))}
+            onkeydown={Callback::from(move |event: KeyboardEvent| {
+                // The shortcuts of the page do not apply here.
+                event.stop_propagation();
+                if has_cards {
+                    keys::press(&event, &pressed);
+                }
+            })}>
+            { open.unwrap_or_default() }
+        </dialog>
+    }
+}
+
+fn header(query: &str, run: &Callback<Command>) -> Html {
+    let query = AttrValue::from(query.to_string());
+    let oninput = run.reform(|event: InputEvent| Command::FindPattern(value_of(&event)));
+    html! {
+        <header>
+            <button type="button" class="button" onclick={run.reform(|_: MouseEvent| Command::Gallery(false))}>
+                { icon(icons::BACK) }<span>{ "Back" }<span class="long">{ " to the run" }</span></span>
+            </button>
+            <h2 id="gallery-title">{ "Patterns" }</h2>
+            // On a touch screen, the keyboard would cover half of the gallery.
+            { fresh(move || html! {
+                <input id={keys::FIELD} class="field" type="text" spellcheck="false" aria-label="Search patterns"
+                    placeholder="Search, or ask: why did we charge twice?" autocomplete="off" maxlength="200"
+                    autofocus={!theme::is_touched()} value={typed(keys::FIELD, query.clone())} oninput={oninput.clone()} />
+            }) }
+            <button type="button" class="button" title="Draw your own design, and break it" aria-label="Draw your own"
+                onclick={run.reform(|_: MouseEvent| Command::OpenPattern(DESIGN, 0))}>
+                { icon(icons::PEN) }<span class="long">{ "Draw your own" }</span>
+            </button>
+        </header>
+    }
+}
+
+fn families(shown: &GalleryProps) -> Html {
+    let family = |family: &'static str| {
+        let cards = CARDS.iter().filter(|it| it.text().family == family);
+        html! {
+            <section class="family" aria-label={family}>
+                <h3 id={entrance::heading_id(family)} tabindex="-1">{ family }</h3>
+                <p>{ advice::family_summary(family) }</p>
+                <ul class="cards">{ for cards.map(|it| card(SearchHit::of(it), shown)) }</ul>
+            </section>
+        }
+    };
+    let run = shown.run.clone();
+    html! {
+        <>
+            { memo_of((), move || entrance::entrance(&run)) }
+            { for FAMILIES.iter().copied().map(family) }
+        </>
+    }
+}
+
+fn results(query: &str, shown: &GalleryProps) -> Html {
+    let hits = find(query);
+    let status = match hits.len() {
+        0 if CARDS.iter().any(|it| it.entry().is_none()) => {
+            format!("Nothing matches “{query}” in the patterns that have loaded so far.")
+        }
+        0 => format!("Nothing matches “{query}”."),
+        1 => "1 result. Enter opens it.".into(),
+        count => format!("{count} results, the best first. Enter opens the first one."),
+    };
+    html! {
+        <>
+            <p class="status" role="status">{ status }</p>
+            if hits.is_empty() {
+                { entrance::problems(shown.run) }
+            } else {
+                <ul class="cards" aria-label="Results">{ for hits.into_iter().map(|it| card(it, shown)) }</ul>
+            }
+        </>
+    }
+}
+
+fn card(hit: SearchHit, shown: &GalleryProps) -> Html {
+    let run = shown.run.clone();
+    match hit {
+        SearchHit::Page(index) => card::page(index, &run),
+        SearchHit::Pattern { card, stories, quotation } => keyed(
+            card.id,
+            PatternCard {
+                card,
+                found: stories,
+                quotation,
+                is_loaded: card.entry().is_some(),
+                is_current: shown.current == card.id,
+                picture: shown.thumbnails.of(card.id).cloned(),
+                run,
+            },
+        ),
+    }
+}

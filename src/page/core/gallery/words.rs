@@ -1,5 +1,7 @@
 //! Splits English text into words for the search, and compares them despite word forms and typos.
 
+use std::sync::LazyLock;
+
 /// Words that say nothing about a topic, such as those that make a question.
 const FILLERS: &str = "a about after all an and any are as at be been before but by can could did do does doesn \
     don during each for from get gets got had happen happened happens has have how i if in into is isn it its \
@@ -21,10 +23,8 @@ const SYNONYMS: &[&str] = &[
 ];
 
 /// Endings, each before those that it ends with.
-const ENDINGS: [&str; 14] = [
-    "ation", "ating", "ated", "ate", "ency", "ence", "ent", "ing", "ion", "ed", "er", "ly", "y",
-    "e",
-];
+const ENDINGS: [&str; 13] =
+    ["ation", "ating", "ated", "ate", "ency", "ence", "ent", "ing", "ion", "ed", "er", "ly", "e"];
 
 /// The shortest stem.
 const STEM: usize = 3;
@@ -76,19 +76,21 @@ pub fn all(text: &str) -> Vec<Word> {
 
 /// The words of a text that say what it is about.
 pub fn significant(text: &str) -> Vec<Word> {
+    static SPLIT: LazyLock<Vec<&str>> = LazyLock::new(|| FILLERS.split(' ').collect());
     let mut words = all(text);
-    words.retain(|word| !FILLERS.split(' ').any(|it| it == word.text));
+    words.retain(|word| !SPLIT.contains(&word.text.as_str()));
     words
 }
 
-/// Removes the plural, an ending, and a consonant that the ending has doubled.
+/// Removes the plural, an ending, and then a doubled consonant or a final i or y.
 fn stem(word: &str) -> String {
     let cut = |word: &str, ending: &str| {
         word.strip_suffix(ending).filter(|it| it.len() >= STEM).map(str::to_string)
     };
     let word = cut(word, "s").filter(|it| !it.ends_with('s')).unwrap_or_else(|| word.into());
     let mut stem = ENDINGS.iter().find_map(|ending| cut(&word, ending)).unwrap_or(word);
-    if matches!(stem.as_bytes(), [_, _, .., before, last] if before == last || *last == b'i') {
+    if matches!(stem.as_bytes(), [_, _, .., before, last] if before == last || b"iy".contains(last))
+    {
         stem.pop();
     }
     stem
@@ -101,7 +103,8 @@ mod tests {
     #[test]
     fn the_forms_of_a_word_have_one_stem() {
         for forms in [
-            "retry retries retried",
+            "retry retries retried retrying",
+            "deploy deploys deploying",
             "charge charges charged charging",
             "commit commits committed",
             "consistent consistency",

@@ -18,6 +18,9 @@ const RACE: usize = 24;
 const HEIGHT: f64 = 12.0;
 const GAP: f64 = 4.0;
 
+/// Messages of a broadcast that arrive further apart than this, in pixels, have a label each.
+const TOGETHER: f64 = 120.0;
+
 /// The text at an arrow.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Label {
@@ -46,31 +49,45 @@ pub fn fitted(records: &Records, info: &Info, range: Window) -> Window {
 }
 
 impl Diagram {
-    /// Labels for as many arrows as have room. `texts` gives those of an arrow, the longest first.
+    /// Labels for as many arrows as have room within a time range. `texts` gives those of an arrow, the longest first.
     #[doc(hidden)]
-    pub fn labels(&self, mut texts: impl FnMut(&Arrow) -> Vec<String>) -> Vec<Label> {
+    pub fn labels(
+        &self,
+        within: Window,
+        mut texts: impl FnMut(&Arrow) -> Vec<String>,
+    ) -> Vec<Label> {
         let named = || self.arrows.iter().enumerate().filter(|it| !it.1.quiet);
         if named().count() > MOST {
             return Vec::new();
         }
+        let (left, right) = (self.scale.x(within.from), self.scale.x(within.to));
         let mut labels: Vec<Label> = Vec::new();
         for (index, arrow) in named() {
             let texts = texts(arrow);
-            // The messages of a broadcast share one.
-            let is_twin =
-                |it: &Label| self.arrows[it.arrow].from == arrow.from && texts.contains(&it.text);
-            if labels.iter().any(is_twin) {
+            let twins = labels
+                .iter()
+                .filter(|it| texts.contains(&it.text))
+                .map(|it| &self.arrows[it.arrow]);
+            let twins = twins.filter(|it| it.from == arrow.from);
+            let apart = twins.map(|it| (it.to.x - arrow.to.x).abs()).reduce(f64::min);
+            if apart.is_some_and(|it| it < TOGETHER) {
                 continue;
             }
             let is_free = |area: &Rect| {
-                area.left >= self.scale.left
+                area.left >= left
+                    && area.right <= right
                     && !labels.iter().any(|it| it.area.grown(1.0).overlaps(*area))
             };
             let is_clear = |area: &Rect| !named().any(|(_, it)| area.meets(it.from, it.to));
             let label = |may_cross: bool| {
                 texts.iter().find_map(|text| {
-                    let mut areas = self.areas(arrow, Font::SMALL.width(text));
-                    let area = areas.find(|it| is_free(it) && (may_cross || is_clear(it)))?;
+                    let mut areas: Vec<Rect> = self.areas(arrow, Font::SMALL.width(text)).collect();
+                    if apart.is_some() {
+                        // A straggler is named where it arrives.
+                        areas.reverse();
+                    }
+                    let area =
+                        areas.into_iter().find(|it| is_free(it) && (may_cross || is_clear(it)))?;
                     Some(Label { arrow: index, area, text: text.clone() })
                 })
             };

@@ -221,7 +221,11 @@ fn labels(pane: &mut Pane, diagram: &Diagram) -> Vec<Label> {
     let (kinds, frame) = (pane.session.info().messages, Rc::clone(pane.session.frame()));
     let range = if pane.timeline_state.race.is_some() { diagram.range.clone() } else { 0..0 };
     let mut lines = None;
-    diagram.labels(|arrow| {
+    // A race does not scroll, so its labels must not reach beyond what is visible.
+    let computed = Window { from: diagram.scale.from, to: diagram.scale.to };
+    let state = &pane.timeline_state;
+    let within = if state.is_fitted() { state.close } else { computed };
+    diagram.labels(within, |arrow| {
         let lines = lines.get_or_insert_with(|| pane.session.sim().lines(range.clone()));
         let line = lines.iter().find(|it| it.record.0 == arrow.sent);
         let content = line.map(|it| frame.labels.substitute(&it.text));

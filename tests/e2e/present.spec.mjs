@@ -167,7 +167,7 @@ test.describe("without reduced motion", () => {
     await present(page);
     await page.keyboard.press("PageDown");
     await expect(page.locator(".app")).toHaveAttribute("data-state", "playing");
-    await expect(words(page)).toHaveText("");
+    await expect(words(page).locator(".passing")).not.toBeEmpty();
     await expect(words(page)).toHaveText("n3One leads");
     expect(await moment(page)).toMatchObject({ now: 400_000, state: "paused" });
     await page.keyboard.press("PageDown");

@@ -30,17 +30,16 @@ impl Page<'_> {
             [left, right, ..] => format!("{} | {}", left.name, right.name),
             [] => String::new(),
         };
-        let pane = aside.map_or(self.pane(), |it| it.1);
-        let caption = pane.narration.caption.clone();
-        let is_story = caption.progress.is_some() && !self.model.panes.are_two();
-        let passing =
-            present.slides.get(present.at.wrapping_sub(1)).filter(|_| !is_story && present.at > 1);
+        let before = present.slides[1..present.at.max(1)].last();
+        let told = before.and_then(|it| self.model.panes.on(it.side?)).unwrap_or(self.pane());
+        let caption = &aside.map_or(told, |it| it.1).narration.caption;
+        let is_story = caption.progress.is_some();
+        let passing = before.filter(|_| !is_story && aside.is_none()).map(|it| &it.words);
         let shown = DeckProps {
             branch: branch.unwrap_or_default(),
             about,
-            passing: passing
-                .filter(|_| aside.is_none())
-                .map_or(caption.text, |it| it.words.clone()),
+            passing: passing.unwrap_or(&caption.text).clone(),
+            has_left: is_story && self.pane().session.now() > present.slide().at,
         };
         let embedded = self.model.browser.embedded;
         Deck { present, embedded }.view(&shown, self.model.playback.playing, &self.send.run)
@@ -58,6 +57,8 @@ pub struct DeckProps {
     pub about: String,
     /// The text between two slides and in a what-if branch: the pane's caption, or else that of the slide before.
     pub passing: String,
+    /// Whether a story has run on beyond the slide, whose text may no longer be true.
+    pub has_left: bool,
 }
 
 struct Deck<'a> {
@@ -131,7 +132,7 @@ impl Deck<'_> {
             }
         } else if self.present.is_title() {
             html! { <><h1>{ &slide.words }</h1><p>{ &shown.about }</p></> }
-        } else if self.present.playing_to.is_some() {
+        } else if self.present.playing_to.is_some() || shown.has_left {
             // The slide's text appears when the run has reached its time.
             html! { <p class={classes!(size(&shown.passing), "passing")} aria-hidden="true">{ &shown.passing }</p> }
         } else {

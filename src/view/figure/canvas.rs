@@ -5,6 +5,7 @@ use crate::drawing::{Colour, Element, Font, Path, Text};
 use crate::geometry::{Point, Rect, point, polyline};
 use kernel::host::Status;
 use kernel::ids::NodeId;
+use kernel::order::by_key;
 use pattern::figure::{Chip, Fill, Hue};
 use run::frame::Frame;
 
@@ -49,7 +50,7 @@ impl<'a> Canvas<'a> {
 
     /// The longest form of a text, with labels for names.
     pub fn words(&self, text: &str) -> String {
-        self.frame.labels.substitute(text.split('|').next().unwrap_or_default())
+        self.frame.labels.substitute(first(text))
     }
 
     /// A description: a name, and after a colon those of some facts that are not empty.
@@ -166,6 +167,29 @@ impl<'a> Canvas<'a> {
         let (area, form) = self.forms(text).filter(|it| !it.is_empty()).find_map(find)?;
         self.take(area);
         Some(Text { has_halo: true, ..font.centre(&form, area, colour) })
+    }
+}
+
+/// The longest form of a text.
+pub(super) fn first(text: &str) -> &str {
+    text.split('|').next().unwrap_or_default()
+}
+
+/// As many of some indexes as have room, in their order: those with the lowest ranks.
+pub(super) fn keep(all: std::ops::Range<usize>, most: usize, rank: &dyn Fn(usize) -> u64) -> Vec<usize> {
+    let mut kept: Vec<(usize, u64)> = all.map(|it| (it, rank(it))).collect();
+    by_key(&mut kept, |it| it.1);
+    kept.truncate(most);
+    by_key(&mut kept, |it| it.0 as u64);
+    kept.into_iter().map(|it| it.0).collect()
+}
+
+/// What is most wrong gets its label first, and keeps its room longest.
+pub(super) fn urgency(hue: Hue) -> u64 {
+    match hue {
+        Hue::Violation => 0,
+        Hue::Bad => 1,
+        _ => 2,
     }
 }
 

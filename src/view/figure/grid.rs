@@ -1,6 +1,6 @@
 //! Draws chips in rows and columns, with outlines around groups, a cursor and a legend.
 
-use super::canvas::{Canvas, colour, ink, line, paint};
+use super::canvas::{Canvas, colour, first, ink, keep, line, paint, urgency};
 use crate::drawing::{Colour, Element, Font, Path};
 use crate::geometry::{Rect, clamp, point};
 use kernel::order::by_key;
@@ -56,24 +56,6 @@ pub(super) fn draw(grid: &Grid, canvas: &mut Canvas) -> f64 {
     plot.footer.bottom + legend
 }
 
-/// What is most wrong keeps its room longest.
-fn urgency(hue: Hue) -> u64 {
-    match hue {
-        Hue::Violation => 0,
-        Hue::Bad => 2,
-        _ => 3,
-    }
-}
-
-/// As many of some indexes as have room, in their order: those with the lowest ranks.
-fn keep(all: std::ops::Range<usize>, most: usize, rank: &dyn Fn(usize) -> u64) -> Vec<usize> {
-    let mut kept: Vec<(usize, u64)> = all.map(|it| (it, rank(it))).collect();
-    by_key(&mut kept, |it| it.1);
-    kept.truncate(most);
-    by_key(&mut kept, |it| it.0 as u64);
-    kept.into_iter().map(|it| it.0).collect()
-}
-
 /// The columns that scroll, as many as have room.
 fn scrolling(grid: &Grid, most: usize) -> Vec<usize> {
     let is_used = |index: &usize| {
@@ -87,14 +69,14 @@ fn scrolling(grid: &Grid, most: usize) -> Vec<usize> {
     let spare = if grid.rows.iter().any(has_note) { most / 3 } else { usize::from(most > 4) };
     keep(all, most, &|index| {
         let key = grid.columns[index].key;
-        let groups = grid.groups.iter().filter(|it| it.column == key).map(|it| urgency(it.hue));
+        let groups = grid.groups.iter().filter(|it| it.column == key).map(|it| 2 * urgency(it.hue));
         let cursor = grid.cursor.iter().filter(|it| it.0 == key).map(|_| 1);
         let marked = groups.chain(cursor).min().filter(|it| *it < 2 || !grid.is_sequence);
         let order = match (last + spare).checked_sub(index) {
             Some(age) if grid.is_sequence => age,
             _ => grid.columns.len() + index,
         };
-        marked.unwrap_or(4) << 32 | order as u64
+        marked.unwrap_or(5) << 32 | order as u64
     })
 }
 
@@ -396,11 +378,6 @@ impl<'a> Plot<'a> {
             if parts.is_empty() { "nothing".into() } else { parts.join("; ") }
         )
     }
-}
-
-/// The longest form of a text.
-fn first(text: &str) -> &str {
-    text.split('|').next().unwrap_or_default()
 }
 
 #[cfg(test)]

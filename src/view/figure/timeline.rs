@@ -1,6 +1,6 @@
 //! Draws lanes on one time axis: bars, marks, arrows, and the times at which nodes were paused or down.
 
-use super::canvas::{Canvas, arrow, colour, cross, ink, line, paint};
+use super::canvas::{Canvas, arrow, colour, cross, first, ink, line, paint, urgency};
 use super::chart;
 use crate::drawing::{Colour, Element, Font, Path, Text};
 use crate::geometry::{Point, Rect, clamp, point, rank};
@@ -84,15 +84,6 @@ fn is_in(entry: &Entry, lane: LaneId) -> bool {
         Shape::Bar(it) | Shape::Mark(it) => it == lane,
         Shape::Arrow(from, to) => from == lane || to == lane,
         Shape::Band => false,
-    }
-}
-
-/// What is most wrong gets its label first.
-fn urgency(hue: Hue) -> u64 {
-    match hue {
-        Hue::Violation => 0,
-        Hue::Bad => 1,
-        _ => 2,
     }
 }
 
@@ -490,7 +481,6 @@ fn widest_part(bar: Rect, covers: impl Iterator<Item = Rect>) -> Rect {
 
 /// A lane and its latest entries in words.
 fn describe(lane: &Lane, entries: &[Entry], remark: Option<&str>, canvas: &Canvas) -> String {
-    let first = |text: &str| text.split('|').next().unwrap_or_default().to_string();
     let words = |it: &Entry| match it.shape {
         _ if it.chip.text.is_empty() => None,
         Shape::Bar(id) if id == lane.id && it.to == canvas.frame.now => {
@@ -506,7 +496,7 @@ fn describe(lane: &Lane, entries: &[Entry], remark: Option<&str>, canvas: &Canva
     };
     let mut parts: Vec<String> = entries.iter().rev().filter_map(words).take(DESCRIBED).collect();
     parts.reverse();
-    parts.extend(remark.map(first));
+    parts.extend(remark.map(|it| first(it).into()));
     if parts.is_empty() && lane.chart.is_some() {
         return String::new();
     }

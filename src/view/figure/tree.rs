@@ -1,9 +1,8 @@
 //! Draws a path with its children below it, watches as arcs between them, and a remark beside each.
 
-use super::canvas::{Canvas, DASHES, arrowhead, colour, line};
+use super::canvas::{Canvas, DASHES, arrowhead, colour, first, keep, line};
 use crate::drawing::{Colour, Element, Font, Path};
 use crate::geometry::{Rect, clamp, point};
-use kernel::order::by_key;
 use pattern::figure::tree::{Row, Tree};
 use pattern::figure::{Chip, Fill, Hue};
 
@@ -32,16 +31,14 @@ pub(super) fn draw(tree: &Tree, canvas: &mut Canvas) -> f64 {
     plan.heights.0 * (plan.rows.len() + 1) as f64
 }
 
-/// The rows that have room. Those that show a violation go last, and before them those that are not quiet.
+/// The rows that have room. Quiet ones go first; the leader and what has failed go last.
 fn visible(rows: &[Row], most: usize) -> Vec<&Row> {
-    let mut order: Vec<usize> = (0..rows.len()).collect();
-    by_key(&mut order, |index| match rows[*index].remark.1 {
+    let rank = |index: usize| match rows[index].remark.1 {
         Hue::Bad | Hue::Leading => 0,
         Hue::Violation => 1,
         _ => 2,
-    });
-    order.truncate(most);
-    rows.iter().enumerate().filter(|it| order.contains(&it.0)).map(|it| it.1).collect()
+    };
+    keep(0..rows.len(), most, &rank).into_iter().map(|it| &rows[it]).collect()
 }
 
 impl<'a> Plan<'a> {
@@ -145,11 +142,6 @@ impl<'a> Plan<'a> {
         let arc = arc.dashed((chip.fill == Fill::Dashed).then_some(DASHES));
         [arc.into(), arrowhead(base, to, colour).into()]
     }
-}
-
-/// The longest form of a text.
-fn first(text: &str) -> &str {
-    text.split('|').next().unwrap_or_default()
 }
 
 #[cfg(test)]

@@ -204,11 +204,11 @@ impl Past {
         }
         let mut is_new: Vec<bool> = world.hosts.iter().map(|it| it.status != Status::Up).collect();
         is_new.push(!world.cuts.is_none());
-        let network = world.hosts.len();
+        let (network, is_split) = (world.hosts.len(), !world.cuts.groups().0.is_empty());
         for outage in self.outages.iter_mut().filter(|it| it.to == Time::NEVER) {
             let (index, lasts) = match outage.node {
                 Some((id, status)) => (id.index(), world.hosts[id.index()].status == status),
-                None => (network, is_new[network]),
+                None => (network, is_new[network] && outage.is_partition == is_split),
             };
             if lasts {
                 is_new[index] = false;
@@ -225,7 +225,8 @@ impl Past {
         });
         for index in (0..=network).filter(|index| is_new[*index]) {
             let node = world.hosts.get(index).map(|host| (NodeId(index as u16), host.status));
-            self.outages.push(Outage { node, from: world.now, to: Time::NEVER });
+            let is_partition = node.is_none() && is_split;
+            self.outages.push(Outage { node, is_partition, from: world.now, to: Time::NEVER });
         }
         true
     }

@@ -79,6 +79,8 @@ pub enum Content {
 pub struct Outage {
     /// The node that was paused or down; none if links were cut.
     pub node: Option<(NodeId, Status)>,
+    /// Whether the cut links were those of a partition, and not single ones.
+    pub is_partition: bool,
     /// When it began.
     pub from: Time,
     /// When it ended; [`Time::NEVER`] while it lasts.

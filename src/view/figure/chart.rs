@@ -78,8 +78,14 @@ pub(super) fn draw(
     // A threshold gives the scale already.
     let number = chart.threshold.is_none().then(|| plane.top.to_string());
     let mut top_label = chart.top_label.clone().or(number).unwrap_or_default();
+    let mut symbol: fn(&Chip, Point) -> Path = |chip, at| body(chip, at, 9.0);
     match &chart.series {
         Series::Curves(curves) => {
+            symbol = |chip, at| {
+                let ends = [at - point(4.0, 0.0), at + point(5.0, 0.0)];
+                line(&ends, colour(chip.hue), 2.5)
+                    .dashed((chip.fill == Fill::Dashed).then_some("3 2"))
+            };
             curves.iter().for_each(|it| plane.curve(it, canvas.frame.now, &mut elements));
         }
         Series::Arrivals(classes, arrivals) => {
@@ -95,11 +101,26 @@ pub(super) fn draw(
                 top_label =
                     format!("peak {0} per {1}|peak {0}", spike.unwrap_or(peak), arrivals.width);
             }
-            plane.arrivals(classes, arrivals, body, &mut elements);
+            let mut classes = classes.clone();
+            if body.is_none() {
+                symbol = |chip, at| paint(Path::rounded(Rect::around(at, 8.0, 8.0), 1.0), chip);
+                // Columns have no shapes to tell them apart, so the usual class is paler than the others.
+                if let Some(usual) = classes.first().map(|it| it.hue) {
+                    let all = classes.iter_mut().chain(&mut names);
+                    all.filter(|it| it.hue == usual).for_each(|it| it.fill = Fill::Light);
+                }
+            }
+            plane.arrivals(&classes, arrivals, body, &mut elements);
         }
     }
     if has_legend {
-        legend(&names, Rect { top: top - LEGEND, bottom: top, ..lane }, &mut elements, canvas);
+        legend(
+            &names,
+            symbol,
+            Rect { top: top - LEGEND, bottom: top, ..lane },
+            &mut elements,
+            canvas,
+        );
     }
     if let Some((value, label)) = &chart.threshold {
         let y = plane.y(*value);
@@ -131,7 +152,13 @@ fn round_up(value: u32) -> u32 {
 }
 
 /// The names of the series in a row, each after its symbol. The last are kept if there is no room for all.
-fn legend(names: &[Chip], row: Rect, elements: &mut Vec<Element>, canvas: &mut Canvas) {
+fn legend(
+    names: &[Chip],
+    symbol: fn(&Chip, Point) -> Path,
+    row: Rect,
+    elements: &mut Vec<Element>,
+    canvas: &mut Canvas,
+) {
     let font = |chip: &Chip| Font { is_bold: chip.hue == Hue::Violation, ..Font::SMALL };
     let width = |chip: &Chip, text: &str| font(chip).width(text) + 22.0;
     let needed = |names: &[Chip], form: &dyn Fn(&Chip) -> String| -> f64 {
@@ -145,7 +172,7 @@ fn legend(names: &[Chip], row: Rect, elements: &mut Vec<Element>, canvas: &mut C
     let mut at = point(row.left, row.centre().y - 1.0);
     for chip in &names[first.unwrap_or(names.len())..] {
         let text = form(chip);
-        elements.push(body(chip, at + point(4.0, 0.0), 9.0).into());
+        elements.push(symbol(chip, at + point(4.0, 0.0)).into());
         elements.push(font(chip).write(&text, at + point(12.0, 4.0), colour(chip.hue)).into());
         at.x += width(chip, &text);
     }
@@ -225,6 +252,9 @@ impl Plane<'_> {
                 stroke: style.stroke.map(|it| (it.0, it.1.min(size.map_or(0.6, |_| 1.5)))),
                 ..style
             };
+            if style.is_tinted && !data.is_empty() {
+                elements.push(Path::new(data.clone()).filled(Colour::Card).into());
+            }
             elements.extend((!data.is_empty()).then(|| Path { data, ..style }.into()));
         }
     }

@@ -150,7 +150,8 @@ impl<'a> Plot<'a> {
         let mut previous = None;
         for &(index, x, width) in &self.columns {
             let column = &grid.columns[index];
-            let label = canvas.fit(Font::SMALL, &column.label, width - 2.0).unwrap_or_default();
+            let room = width - if width > 60.0 { 12.0 } else { 2.0 };
+            let label = canvas.fit(Font::SMALL, &column.label, room).unwrap_or_default();
             let area = Rect::around(point(0.0, y), width, 0.0);
             let mut elements = vec![Font::SMALL.centre(&label, area, Colour::Quiet).into()];
             if grid.is_sequence && previous.is_some_and(|it| it + 1 != column.key) {
@@ -180,7 +181,10 @@ impl<'a> Plot<'a> {
             let x = x + width / 2.0;
             let ends = [point(0.0, self.area.top - 2.0), point(0.0, self.area.bottom + 2.0)];
             let mut elements = vec![line(&ends, Colour::Ink, 2.0).into()];
-            elements.extend(self.label(text, x, Colour::Ink, canvas));
+            // The labels of a violation are easier to read without it.
+            if self.grid.groups.iter().all(|it| it.hue != Hue::Violation) {
+                elements.extend(self.label(text, x, Colour::Ink, canvas));
+            }
             canvas.add("cursor".into(), None, text, elements).at = point(x, 0.0);
         }
     }
@@ -251,8 +255,7 @@ impl<'a> Plot<'a> {
             let font =
                 Font { is_bold: *hue == Hue::Violation, ..Font::plain(self.font.size.min(12.0)) };
             let text = canvas.fit(font, text, self.area.right - end - 8.0)?;
-            let note = font.write(&text, point(end + 7.0, y + 0.36 * font.size), colour(*hue));
-            Some(crate::drawing::Text { has_halo: true, ..note })
+            Some(font.write(&text, point(end + 7.0, y + 0.36 * font.size), colour(*hue)))
         });
         let mut rest = &self.columns[..];
         while let [(column, x, width), ..] = *rest {
@@ -272,12 +275,16 @@ impl<'a> Plot<'a> {
                 let key = format!("cell {index} {}", grid.columns[column].key);
                 let elements = self.contents(cell, area, radius, canvas);
                 canvas.add(key, row.node, "", elements).at = at;
-            } else if note.as_ref().is_none_or(|it| !it.area().overlaps(area.moved(at))) {
+            } else if note.is_none() || x < end {
                 elements
                     .push(Path::rounded(area.moved(at), radius).stroked(Colour::Line, 0.8).into());
             }
         }
-        elements.extend(note.map(Element::from));
+        if let Some(note) = note {
+            // The cursor passes behind it.
+            let plate = Path::rounded(note.area().grown(2.0), 0.0).filled(Colour::Card);
+            elements.extend([plate.into(), note.into()]);
+        }
         let trouble = row.node.and_then(|it| canvas.trouble(it));
         canvas.add(format!("row {index}"), row.node, &self.describe(row, trouble), elements);
     }
@@ -289,12 +296,17 @@ impl<'a> Plot<'a> {
         let status = row.status.as_ref().map(|(text, hue)| (text.as_str(), colour(*hue)));
         let trouble = row.node.and_then(|it| canvas.trouble(it)).map(|it| (it, Colour::Fault));
         let mut remarks: Vec<_> = status.into_iter().chain(trouble).collect();
-        if self.pitch < 49.0 && remarks.len() > 1 {
-            remarks.remove(0);
+        let mut ink = Colour::Ink;
+        let leads = row.status.as_ref().is_some_and(|it| it.1 == Hue::Leading);
+        if self.pitch < if leads { 43.0 } else { 49.0 } && remarks.len() > 1 {
+            // That a node leads although it is cut off is the greater news.
+            let stays = leads && remarks[1].0 == "cut off";
+            ink = if stays { Colour::Fault } else { ink };
+            remarks.remove(stays.into());
         }
         let (indent, step) = self.beside.map_or((0.0, 13.5), |it| (it, 0.0));
         let mut at = point(0.0, y + 0.36 * font.size - step * remarks.len() as f64 / 2.0);
-        let mut elements = vec![font.write(&name, at, Colour::Ink).into()];
+        let mut elements = vec![font.write(&name, at, ink).into()];
         for (text, colour) in remarks {
             at = point(indent, at.y + step);
             let text = canvas.fit(Font::SMALL, text, self.area.left - indent - 2.0);

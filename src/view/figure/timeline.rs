@@ -1,9 +1,9 @@
 //! Draws lanes on one time axis: bars, marks, arrows, and the times at which nodes were paused or down.
 
-use super::canvas::{Canvas, arrow, colour, cross, first, ink, line, paint, urgency};
+use super::canvas::{Canvas, DASHES, arrowhead, colour, cross, first, ink, line, paint, urgency};
 use super::chart;
 use crate::drawing::{Colour, Element, Font, Path, Text};
-use crate::geometry::{Point, Rect, clamp, point, rank};
+use crate::geometry::{Point, Rect, clamp, point, polyline, rank};
 use crate::text::clock;
 use crate::timeline::scale::Scale;
 use kernel::action::Ppm;
@@ -19,6 +19,8 @@ const MARGINS: (f64, f64) = (16.0, 18.0);
 const LABELS: f64 = 13.0;
 /// The least and the greatest height of a lane.
 const LANE: (f64, f64) = (16.0, 76.0);
+/// From this height on, there is room for labels and for the heads of arrows between two lanes.
+const ROOMY: f64 = 30.0;
 /// The least and the usual height of a lane with a chart, counted in plain lanes.
 const CHART: (f64, f64) = (1.6, 3.0);
 /// The axis moves on in this many steps for its whole length, so that it stands still most of the time.
@@ -102,7 +104,17 @@ impl<'a> Plot<'a> {
         let is_hit = |id: LaneId| {
             outages.iter().any(|it| it.to > from && it.node.is_some_and(|it| it.0 == id.0))
         };
-        // Empty lanes go first, and then those in which nothing is wrong, except the first.
+        // Lanes with nothing but dots make room for the labels of the others.
+        for index in (2..lanes.len()).rev() {
+            let Lane { id, chart, .. } = lanes[index];
+            let own = || entries.iter().filter(|it| is_in(it, *id));
+            let is_dot = |it: &Entry| it.shape == Shape::Mark(*id) && it.chip.text.is_empty();
+            let is_dull = own().next().is_some() && own().all(is_dot) && !busy(*id, 1);
+            if is_dull && chart.is_none() && !is_hit(*id) && rows(&lanes, CHART.0) * ROOMY > room {
+                lanes.remove(index);
+            }
+        }
+        // Then empty lanes go, and then those in which nothing is wrong, except the first.
         for most in [2, 1] {
             for index in (usize::from(most < 2)..lanes.len()).rev() {
                 let Lane { id, chart, .. } = lanes[index];
@@ -157,9 +169,15 @@ impl<'a> Plot<'a> {
     /// The times that matter in all lanes, with their labels above.
     fn bands(&self, entries: &[Entry], outages: &[Outage], canvas: &mut Canvas) {
         let cuts = self.visible(outages).filter(|it| it.node.is_none());
-        let chip = || Chip::new("partition", Hue::Bad, Fill::Dashed);
+        let chip = |it: Outage| {
+            Chip::new(
+                if it.is_partition { "partition" } else { "link cut" },
+                Hue::Bad,
+                Fill::Dashed,
+            )
+        };
         let cuts: Vec<Entry> = cuts
-            .map(|it| Entry { shape: Shape::Band, from: it.from, to: it.to, chip: chip() })
+            .map(|it| Entry { shape: Shape::Band, from: it.from, to: it.to, chip: chip(it) })
             .collect();
         let bands = entries.iter().rev().filter(|it| it.shape == Shape::Band).chain(&cuts);
         let above = Rect { top: 0.0, bottom: self.area.top, ..self.area };
@@ -168,9 +186,15 @@ impl<'a> Plot<'a> {
             let (area, colour) = (Rect { left, right, ..self.area }, colour(chip.hue));
             let shape = match chip.fill {
                 Fill::Dashed => {
-                    let edges =
-                        [point(left, area.bottom), point(left, area.top), point(right, area.top)];
-                    line(&edges, colour, 1.2).dashed(Some("2 3"))
+                    let corners = [
+                        (left, area.bottom),
+                        (left, area.top),
+                        (right, area.top),
+                        (right, area.bottom),
+                    ];
+                    let edges = corners.map(|(x, y)| point(x, y));
+                    line(&edges[..if *to < self.now { 4 } else { 3 }], colour, 1.2)
+                        .dashed(Some("2 3"))
                 }
                 _ => Path::rounded(area, 3.0).tinted(colour),
             };
@@ -209,8 +233,9 @@ impl<'a> Plot<'a> {
         elements.push(Font::SMALL.write(&more, point(0.0, bottom + 15.0), Colour::Quiet).into());
         canvas.add("axis".into(), None, &more, elements);
         if self.now <= self.scale.to {
-            let cursor = line(&[point(0.0, top), point(0.0, bottom)], Colour::Quiet, 1.0);
-            canvas.add("now".into(), None, "", vec![cursor.into()]).at =
+            let cursor = line(&[point(0.0, top), point(0.0, bottom)], Colour::Line, 1.5);
+            let foot = arrowhead(point(0.0, bottom), point(0.0, bottom - 5.0), Colour::Quiet);
+            canvas.add("now".into(), None, "", vec![cursor.into(), foot.into()]).at =
                 point(self.x(self.now), 0.0);
         }
     }
@@ -280,11 +305,8 @@ impl<'a> Plot<'a> {
         let due = open.iter().find(|it| it.shape == Shape::Bar(lane) && it.to > self.now);
         let due = due.map(|it| (self.bar(y, self.now, it.to), &it.chip));
         let mut elements: Vec<Element> = Vec::new();
-        // A tint would let the line of the lane strike its text through.
-        let plate = |area: Rect| {
-            let line = Rect { top: y - 1.0, bottom: y + 1.0, ..area };
-            Element::from(Path::rounded(line, 0.0).filled(Colour::Card))
-        };
+        // A tint would let the line of the lane and the bands show through.
+        let plate = |area: Rect| Element::from(Path::rounded(area, 3.0).filled(Colour::Card));
         if let Some((area, chip)) = due {
             elements
                 .extend([plate(area), Path::rounded(area, 3.0).tinted(colour(chip.hue)).into()]);
@@ -308,12 +330,14 @@ impl<'a> Plot<'a> {
             let forms = places.into_iter().flatten().filter_map(|(place, ink)| {
                 Some((canvas.fit(font, &chip.text, place.width() - 9.0)?, place, ink))
             });
-            match forms.rev().max_by_key(|it| it.0.len()) {
+            let digit = chip.text.rsplit('|').next().filter(|it| it.len() == 1);
+            let digit = digit.filter(|it| font.width(it) + 2.0 <= part.width());
+            let digit = digit.map(|it| (it.to_string(), part, ink(chip)));
+            match forms.rev().max_by_key(|it| it.0.len()).or(digit) {
                 Some((text, place, ink)) => {
-                    elements.push(
-                        font.write(&text, point(place.left + 5.0, y + 0.36 * font.size), ink)
-                            .into(),
-                    );
+                    let indent = ((place.width() - font.width(&text)) / 2.0).min(5.0);
+                    let at = point(place.left + indent, y + 0.36 * font.size);
+                    elements.push(font.write(&text, at, ink).into());
                     canvas.take(place);
                 }
                 None if area.width() < 3.0
@@ -334,8 +358,10 @@ impl<'a> Plot<'a> {
                     marks.push(Rect::around(point(self.x(*to), y), 6.0, 6.0));
                 }
                 Shape::Arrow(start, end) => {
-                    let ends =
-                        self.y(start).zip(self.y(end)).filter(|(a, b)| (a - y) * (b - y) < 0.0);
+                    let enters = |b: f64| b == y && self.heights.0 < ROOMY;
+                    let meets =
+                        |&(a, b): &(f64, f64)| (a - y) * (b - y) < 0.0 || a != b && enters(b);
+                    let ends = self.y(start).zip(self.y(end)).filter(meets);
                     arrows.extend(ends.map(|(a, b)| {
                         let at = point(self.x(*from), a)
                             .towards(point(self.x(*to), b), (y - a) / (b - a));
@@ -356,7 +382,7 @@ impl<'a> Plot<'a> {
         canvas: &mut Canvas,
     ) {
         let (mut elements, mut drawn, mut shafts) = (Vec::new(), Vec::new(), Vec::new());
-        let mut dots = Vec::new();
+        let (mut dots, texts) = (Vec::new(), texts(canvas));
         let (half, bars) = (self.heights.1 / 2.0, labels.len());
         for Entry { shape, from, to, chip } in entries {
             let (start, end) = match *shape {
@@ -383,7 +409,9 @@ impl<'a> Plot<'a> {
                     };
                     point(
                         0.0,
-                        if entries.iter().any(holds) || outages.iter().any(is_down) {
+                        if lane == end && self.heights.0 < ROOMY && outages.iter().any(is_down) {
+                            -3.0
+                        } else if entries.iter().any(holds) || outages.iter().any(is_down) {
                             half
                         } else {
                             1.0
@@ -391,7 +419,7 @@ impl<'a> Plot<'a> {
                     )
                 };
                 let (tail, head) = (tail + inset(start, *from), head - inset(end, *to));
-                elements.extend(arrow(tail, head, colour(chip.hue), chip.fill == Fill::Dashed));
+                elements.extend(arrow_behind(&texts, (tail, head), chip));
                 shafts.push((tail, head));
             } else if chip.hue == Hue::Bad {
                 elements.push(cross(head, 4.0, Colour::Fault).into());
@@ -419,7 +447,9 @@ impl<'a> Plot<'a> {
             let repeats = |it: &(&str, Point)| {
                 it.0 == chip.text && it.1.y == at.y && (it.1.x - at.x).abs() < 110.0
             };
-            if shown.iter().any(repeats) {
+            let neighbours =
+                shown.iter().filter(|it| it.1.y == at.y && (it.1.x - at.x).abs() < 70.0);
+            if shown.iter().any(repeats) || urgency(chip.hue) > 1 && neighbours.count() > 1 {
                 continue;
             }
             // Only what is wrong is worth a label that lies on an arrow.
@@ -427,6 +457,11 @@ impl<'a> Plot<'a> {
             if let Some(label) = label
                 .or_else(|| (urgency(chip.hue) < 2).then(|| self.label(chip, *at, &[], canvas))?)
             {
+                if label.area().top < at.y && at.y < label.area().bottom {
+                    // The line of the lane would strike it through.
+                    let line = Rect { top: at.y - 1.0, bottom: at.y + 1.0, ..label.area() };
+                    elements.insert(0, Path::rounded(line, 0.0).filled(Colour::Card).into());
+                }
                 elements.push(label.into());
                 shown.push((&chip.text, *at));
             }
@@ -463,6 +498,35 @@ impl<'a> Plot<'a> {
         let font = Font { is_bold: chip.hue == Hue::Violation, ..Font::plain(size) };
         canvas.place((font, colour(chip.hue)), &chip.text, self.area, &centres)
     }
+}
+
+/// The areas of the texts that are drawn so far, from the top.
+fn texts(canvas: &Canvas) -> Vec<Rect> {
+    let area = |element: &Element| match element {
+        Element::Text(it) => Some(it.area().grown(2.0)),
+        Element::Path(_) => None,
+    };
+    let mut areas: Vec<Rect> =
+        canvas.items.iter().flat_map(|it| &it.elements).filter_map(area).collect();
+    by_key(&mut areas, |it| rank(it.top));
+    areas
+}
+
+/// An arrow between two lanes that passes behind these texts.
+fn arrow_behind(texts: &[Rect], (tail, head): (Point, Point), chip: &Chip) -> [Element; 2] {
+    let base = head - (head - tail).unit() * 6.0;
+    let (top, bottom) = if tail.y < base.y { (tail, base) } else { (base, tail) };
+    let at =
+        |y: f64| top.towards(bottom, clamp((y - top.y) / (bottom.y - top.y).max(1.0), 0.0, 1.0));
+    let (mut data, mut start) = (String::new(), top);
+    for text in texts.iter().filter(|it| it.meets(top, bottom)) {
+        data += &polyline(&[start, at(text.top.max(start.y))]);
+        start = at(text.bottom);
+    }
+    let colour = colour(chip.hue);
+    let shaft = Path::new(data + &polyline(&[start, bottom])).stroked(colour, 1.5);
+    let dashes = (chip.fill == Fill::Dashed).then_some(DASHES);
+    [shaft.dashed(dashes).into(), arrowhead(tail, head, colour).into()]
 }
 
 /// The widest part of a bar that nothing covers.

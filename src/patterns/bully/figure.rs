@@ -1,25 +1,37 @@
-//! The figure of the bully election: whom each node has asked, who has answered, and whom it follows.
+//! The figure of the bully election: who has led when, and whom each node has asked and follows.
 
 use super::{Bully, Message, State, leads};
 use crate::common::logs::talk;
+use crate::common::pool_figure::axis;
 use crate::common::quorum::NodeSet;
+use crate::common::tenure::{Tenures, Terms};
 use kernel::vec_map::VecMap;
 use pattern::figure::grid::{Cell, Column, Grid, Row};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
 
-/// For each node, those that it asked in its last election, and those that answered.
+const TERMS: Terms = Terms { grant: "", holders: "leaders", first_client: 0 };
+
 #[derive(Clone, Default)]
-pub(super) struct Elections(VecMap<NodeId, (NodeSet, NodeSet)>);
+pub(super) struct Elections {
+    /// For each node, those that it asked in its last election, and those that answered.
+    asked: VecMap<NodeId, (NodeSet, NodeSet)>,
+    tenures: Tenures,
+}
 
 impl Illustrator<Bully> for Elections {
     fn observe(&mut self, _: &Bully, cluster: &Cluster<Bully>, step: &Step<Bully>) {
+        let (here, is_leader) = ((step.node, cluster.now), leads(cluster, step.node));
+        if !is_leader && step.event.is_some() && self.tenures.holders.contains(&step.node) {
+            self.tenures.mark(here, "steps down", Hue::Good);
+        }
+        self.tenures.believe(TERMS, here, is_leader.then(|| "leader".into()), None);
         let elections = step.sent().filter(|it| *it.1 == Message::Election);
         let asked: NodeSet = elections.map(|it| it.0).collect();
         if !asked.is_empty() || cluster.node(step.node).is_none() {
-            self.0.insert(step.node, (asked, NodeSet::default()));
+            self.asked.insert(step.node, (asked, NodeSet::default()));
         } else if let Some((from, Message::Answer)) = step.received()
-            && let Some((_, answered)) = self.0.get_mut(&step.node)
+            && let Some((_, answered)) = self.asked.get_mut(&step.node)
         {
             answered.insert(from);
         }
@@ -47,17 +59,15 @@ impl Illustrator<Bully> for Elections {
             let hue = if leaders.len() > 1 { Hue::Violation } else { Hue::Leading };
             grid.outline(leader.0.into(), collect(rows.map(NodeId::index)), text, hue);
         }
-        Figure::new(
-            "Whom each node asked and follows",
-            Content::Grid(grid),
-            sentence(cluster, &leaders),
-        )
+        let tenures = self.tenures.show(cluster, cluster.ids(), axis(cluster.now));
+        Figure::new("Who leads", tenures, sentence(cluster, &leaders))
+            .and("Whom each node asked and follows", Content::Grid(grid))
     }
 }
 
 impl Elections {
     fn row(&self, cluster: &Cluster<Bully>, id: NodeId) -> Row {
-        let (asked, answered) = self.0.get(&id).copied().unwrap_or_default();
+        let (asked, answered) = self.asked.get(&id).copied().unwrap_or_default();
         let cell = |other| {
             if other == id && leads(cluster, id) {
                 Some(Cell::new("leader|L", Hue::Leading, Fill::Solid))

@@ -1,19 +1,25 @@
-//! The figure of split brain: the value that each node has for each version, and the quorums that committed them.
+//! The figure of split brain: who was the primary when, and the value that each node has for each version.
 
 use super::{Message, SplitBrain, State, Write};
 use crate::common::logs::talk;
+use crate::common::pool_figure::{axis, solid};
 use crate::common::quorum::{NodeSet, majority};
 use kernel::vec_map::VecMap;
 use pattern::figure::grid::{Cell, Column, Grid, Row};
+use pattern::figure::timeline::{Lane, Timeline};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
 
 /// How many versions are remembered, besides the first that was committed twice.
 const WINDOW: usize = 10;
 
-/// The values of the latest versions.
 #[derive(Clone, Default)]
-pub(super) struct Versions(VecMap<u32, Vec<Stored>>);
+pub(super) struct Versions {
+    /// The values of the latest versions.
+    values: VecMap<u32, Vec<Stored>>,
+    timeline: Timeline,
+    primaries: NodeSet,
+}
 
 #[derive(Clone)]
 struct Stored {
@@ -24,20 +30,26 @@ struct Stored {
 }
 
 impl Illustrator<SplitBrain> for Versions {
-    fn observe(&mut self, _: &SplitBrain, cluster: &Cluster<SplitBrain>, step: &Step<SplitBrain>) {
+    fn observe(&mut self, it: &SplitBrain, cluster: &Cluster<SplitBrain>, step: &Step<SplitBrain>) {
         let (id, disk) = (step.node, cluster.disk(step.node));
         let pending = cluster.node(id).and_then(|it| it.pending).map(|it| it.0);
         let stored = step.sent().find_map(|(_, message)| match message {
             Message::Stored(write) => Some(*write),
             _ => None,
         });
+        let had_conflict = self.conflict().is_some();
         pending.into_iter().chain(stored).for_each(|write| self.note(id, write, false));
         self.note(id, disk.committed, true);
+        if let Some((version, _)) = self.conflict().filter(|_| !had_conflict) {
+            let chip = solid(format!("v{version} committed twice|committed twice"), Hue::Violation);
+            self.timeline.mark(id.into(), cluster.now, chip);
+        }
+        self.observe_role(it, cluster, id);
     }
 
     fn figure(&self, it: &SplitBrain, cluster: &Cluster<SplitBrain>) -> Figure {
-        let last = self.0.iter().next_back().map_or(0, |it| it.0);
-        let versions = self.0.iter().map(|it| it.0).chain(last + 1..last + 10);
+        let last = self.values.iter().next_back().map_or(0, |it| it.0);
+        let versions = self.values.iter().map(|it| it.0).chain(last + 1..last + 10);
         let mut columns = vec![Column::new(0, "hears")];
         columns.extend(versions.map(|it| Column::new(it.into(), format!("v{it}"))));
         let mut grid = Grid {
@@ -64,7 +76,7 @@ impl Illustrator<SplitBrain> for Versions {
                 Hue::Violation,
             );
         } else if let Some((version, stored)) =
-            self.0.iter().rev().find_map(|it| Some((it.0, committed(&it.1).next()?)))
+            self.values.iter().rev().find_map(|it| Some((it.0, committed(&it.1).next()?)))
         {
             let count = stored.nodes.len();
             let (word, hue) = if count >= majority(it.nodes) {
@@ -82,21 +94,42 @@ impl Illustrator<SplitBrain> for Versions {
         let conflict = conflict.filter(|it| it.0 + WINDOW as u32 > last).map(|(version, [a, b])| {
             format!("Split brain: version {version} was committed as {} on one side and as {} on the other", a.value, b.value)
         });
-        Figure::new(
-            "Value of each version",
-            Content::Grid(grid),
-            conflict.unwrap_or_else(|| sentence(it, cluster)),
-        )
+        let lanes = collect(cluster.ids().map(|id| Lane::new(id, cluster.name(id))));
+        let roles = self.timeline.show(lanes, axis(cluster.now));
+        Figure::new("Who is the primary", roles, conflict.unwrap_or_else(|| sentence(it, cluster)))
+            .and("Value of each version", Content::Grid(grid))
     }
 }
 
 impl Versions {
+    fn observe_role(&mut self, it: &SplitBrain, cluster: &Cluster<SplitBrain>, id: NodeId) {
+        self.primaries = self.primaries.without(NodeSet::of(id));
+        let chip = match cluster.node(id).map(|it| it.state) {
+            Some(State::Primary) => {
+                self.primaries.insert(id);
+                Some(solid("primary", Hue::of(id)))
+            }
+            Some(State::Stalled) => {
+                Some(Chip::new("no quorum: no writes|no quorum", Hue::Trying, Fill::Light))
+            }
+            Some(State::Standby) | None => None,
+        };
+        self.timeline.hold(id.into(), cluster.now, chip, None);
+        let text = if self.primaries.len() > 2 { "several primaries" } else { "two primaries" };
+        let hue = if it.quorum { Hue::Trying } else { Hue::Violation };
+        // With a quorum, a handover between two that hear each other is not worth a band.
+        let are_rivals = |a, b| a != b && !(it.quorum && talk(cluster, a, b));
+        let is_split =
+            self.primaries.iter().any(|a| self.primaries.iter().any(|b| are_rivals(a, b)));
+        self.timeline.band(cluster.now, is_split.then_some((text, hue)));
+    }
+
     fn note(&mut self, id: NodeId, Write { version, value }: Write, is_committed: bool) {
-        let last = self.0.iter().next_back().map_or(0, |it| it.0);
+        let last = self.values.iter().next_back().map_or(0, |it| it.0);
         if version == 0 || version + WINDOW as u32 <= last {
             return;
         }
-        let values = self.0.get_or_insert_with(version, Vec::new);
+        let values = self.values.get_or_insert_with(version, Vec::new);
         if values.iter().all(|it| it.value != value) {
             values.push(Stored { value, nodes: NodeSet::default(), is_committed });
         }
@@ -114,13 +147,13 @@ impl Versions {
         }
         if version > last {
             let first = self.conflict().map(|it| it.0);
-            self.0.retain(|it, _| it + WINDOW as u32 > version || Some(*it) == first);
+            self.values.retain(|it, _| it + WINDOW as u32 > version || Some(*it) == first);
         }
     }
 
     /// The first version that was committed with two values.
     fn conflict(&self) -> Option<(u32, [&Stored; 2])> {
-        self.0.iter().find_map(|(version, values)| {
+        self.values.iter().find_map(|(version, values)| {
             Some((*version, [committed(values).next()?, committed(values).nth(1)?]))
         })
     }
@@ -136,7 +169,7 @@ impl Versions {
             vec![node.map(|node| {
                 Cell::new(format!("{0}/{1}|{0}", node.reachable, it.nodes), hue, fill)
             })];
-        cells.extend(self.0.iter().map(|(_, values)| {
+        cells.extend(self.values.iter().map(|(_, values)| {
             let Stored { value, is_committed, .. } =
                 values.iter().find(|it| it.nodes.contains(id))?;
             let (writer, fill) = (

@@ -3,19 +3,27 @@
 use super::metadata::{self, Entry, Metadata, Record};
 use super::{Disk, Epoch, Kraft, Message, Node, quorum};
 use crate::common::logs::{Logs, Part, Replica, Replicated, Words, leadership};
-use crate::common::quorum::majority;
+use crate::common::pool_figure::{axis, solid};
+use crate::common::quorum::{NodeSet, majority};
 use pattern::figure::grid::{Cell, Column, Grid, Row};
-use pattern::figure::{Content, Figure, Fill, Hue, Illustrator, Step};
+use pattern::figure::timeline::{Lane, Timeline};
+use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
 use pattern::prelude::*;
+
+const TITLE: &str = "Metadata log (+ unfences a broker, - fences it)|Metadata log (+ unfence, - fence)|Metadata log";
 
 #[derive(Clone, Default)]
 pub(super) struct MetadataLogs {
     logs: Logs<Entry>,
     /// The last read that a broker has handled while it believed it led the partition.
     read: Option<Read>,
+    /// Which brokers have believed they led the partition, and what the consumer got from them.
+    timeline: Timeline,
+    /// The brokers that the committed log has fenced.
+    fenced: NodeSet,
 }
 
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq)]
 struct Read {
     broker: NodeId,
     /// The leader epochs that the broker and the consumer knew.
@@ -80,18 +88,48 @@ impl Replicated for Kraft {
 
 impl Illustrator<Kraft> for MetadataLogs {
     fn observe(&mut self, it: &Kraft, cluster: &Cluster<Kraft>, step: &Step<Kraft>) {
-        self.logs.observe(it, cluster, step.node);
-        if let Some((_, Message::Read(known))) = step.received()
+        let (node, now, before) = (step.node, cluster.now, self.logs.commit());
+        self.logs.observe(it, cluster, node);
+        for (_, entry) in self.logs.committed().filter(|it| it.0 > before) {
+            match entry.record {
+                Record::Fence(broker) => self.fenced = self.fenced.or(NodeSet::of(broker)),
+                Record::Unfence(broker) => self.fenced = self.fenced.without(NodeSet::of(broker)),
+                Record::LeaderChange | Record::Register(..) => {}
+            }
+        }
+        let leads = matches!(cluster.node(node), Some(Node::Broker(it)) if it.state == metadata::State::Leader);
+        let hue = Hue::Series(node.0.saturating_sub(it.controllers).into());
+        let chip = leads.then(|| match self.fenced.contains(node) {
+            true => Chip::new(
+                "fenced, but believes it leads|fenced, unaware|fenced",
+                Hue::Trying,
+                Fill::Light,
+            ),
+            false => solid("leader", hue),
+        });
+        self.timeline.hold(node.into(), now, chip, None);
+        if let Some((consumer, Message::Read(known))) = step.received()
             && let Some(Node::Broker(broker)) = cluster.node(step.node)
             && broker.state == metadata::State::Leader
             && let Some((_, Message::Records { epoch, .. } | Message::Refused { epoch, .. })) =
                 step.sent().next()
         {
-            self.read = Some(Read {
-                broker: step.node,
-                epochs: (*epoch, *known),
-                is_served: broker.is_serving,
-            });
+            let read =
+                Read { broker: node, epochs: (*epoch, *known), is_served: broker.is_serving };
+            if self.read.replace(read) != Some(read) {
+                let chip = match (read.is_served, epoch < known) {
+                    (true, true) => solid(
+                        format!("stale read: epoch {epoch} after {known}|stale read"),
+                        Hue::Violation,
+                    ),
+                    (true, false) => solid(format!("epoch {epoch}"), hue),
+                    (false, _) => solid(
+                        format!("stale epoch {epoch}: read rejected|read rejected"),
+                        Hue::Good,
+                    ),
+                };
+                self.timeline.arrow((node.into(), now), (consumer.into(), now), chip);
+            }
         }
     }
 
@@ -101,13 +139,29 @@ impl Illustrator<Kraft> for MetadataLogs {
             annotate(row, cluster, id, &grid.columns);
         }
         let read = self.mark_read(&mut grid, it, cluster);
-        let brokers = (it.controllers..it.replicas()).map(NodeId);
+        let (brokers, consumer) =
+            ((it.controllers..it.replicas()).map(NodeId), NodeId(it.replicas()));
+        let stale = self.read.map(|it| it.broker);
+        let others = brokers.clone().filter(|id| Some(*id) != stale);
+        let lanes = stale
+            .into_iter()
+            .chain([consumer])
+            .chain(others)
+            .map(|id| Lane::new(id, cluster.name(id)));
+        let reads = read.is_some().then(|| self.timeline.show(collect(lanes), axis(cluster.now)));
         let sentence = self
             .logs
             .violation(it, cluster)
             .or(read)
             .unwrap_or_else(|| leadership(it, cluster, brokers));
-        Figure::new("Metadata log", Content::Grid(grid), sentence)
+        match reads {
+            Some(reads) => Figure::new("Who serves the consumer", reads, sentence)
+                .and(TITLE, Content::Grid(grid)),
+            None => {
+                grid.rows.push(consumer_row(cluster, consumer));
+                Figure::new(TITLE, Content::Grid(grid), sentence)
+            }
+        }
     }
 }
 
@@ -124,7 +178,7 @@ impl MetadataLogs {
         let offset = fenced.filter(|_| state.state == metadata::State::Leader)?;
         let (text, hue, sentence) = match (is_served, own < known) {
             (true, true) => (
-                format!("fenced broker serves: epoch {own} after {known}|fenced, still serves"),
+                "fenced broker still serves|fenced, still serves".into(),
                 Hue::Violation,
                 format!(
                     "{name} is fenced, yet serves {consumer} in leader epoch {own}, although {consumer} has seen epoch {known}"
@@ -152,6 +206,19 @@ impl MetadataLogs {
         grid.outline(u64::from(offset) + 1, vec![broker.index()], text, hue);
         Some(sentence)
     }
+}
+
+/// The consumer has no log, only a broker that it reads from.
+fn consumer_row(cluster: &Cluster<Kraft>, id: NodeId) -> Row {
+    let note = match cluster.node(id) {
+        Some(Node::Consumer(it)) if it.state == metadata::Reading::Served => {
+            let (name, epoch) = (cluster.name(it.broker), it.known);
+            Some((format!("reads from {name}, leader epoch {epoch}|reads from {name}"), Hue::Good))
+        }
+        Some(_) => Some(("looking for a broker|searching".into(), Hue::Trying)),
+        None => None,
+    };
+    Row { note, ..Row::of(id, cluster.name(id), Vec::new()) }
 }
 
 /// Gives a broker its status, and spells out the records of a row below the broker that each is about.

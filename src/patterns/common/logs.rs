@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
 use super::quorum::NodeSet;
-use super::steps::listed;
+use super::steps::{listed, subject};
 use pattern::figure::grid::{Cell, Column, Grid, Row};
 use pattern::figure::{Chip, Fill, Hue};
 use pattern::prelude::*;
@@ -310,12 +310,14 @@ impl<C: Clone + PartialEq> Logs<C> {
         let others = rows(&|id, replica| {
             held(id) == Some(false) || contradicts(cluster, id, replica, first)
         });
-        let label = match self.rival(cluster, all).map(|rival| it.text(&rival)) {
+        let rival = self.rival(cluster, all).map(|rival| it.text(&rival));
+        let hue = if rival.is_some() { Hue::Violation } else { Hue::Quiet };
+        let label = match rival {
             Some(rival) => format!("{text} and {} both {committed}|two {committed}", word(rival)),
             None => format!("{committed} {text} lost|entry lost"),
         };
         grid.violation(first.index, others, label);
-        grid.outline(first.index, rows(&|id, _| held(id) == Some(true)), "", Hue::Quiet);
+        grid.outline(first.index, rows(&|id, _| held(id) == Some(true)), "", hue);
     }
 
     /// The entry that is committed in place of the contradicted one, while some node still has that.
@@ -421,9 +423,11 @@ pub(crate) fn leadership<P: Replicated>(
         let (name, count, voters) =
             (cluster.name(stale.0), reached(stale).len(), stale.1.voters.len());
         let next = leader.filter(|it| it.0 != stale.0);
-        let next = next.map_or(String::new(), |it| {
-            format!("; {} leads {term} {}", cluster.name(it.0), it.1.term)
-        });
+        let next = match next {
+            Some(it) => format!("; {} leads {term} {}", cluster.name(it.0), it.1.term),
+            None if all.iter().any(has_quorum) => "; the others can elect a new one".into(),
+            None => String::new(),
+        };
         return match cluster.is_paused(stale.0) {
             true => format!(
                 "{name} is paused, and will still believe it is the leader when it resumes{next}"
@@ -434,7 +438,8 @@ pub(crate) fn leadership<P: Replicated>(
         };
     }
     let Some(leader @ (id, replica)) = leader else {
-        return match latest(&all, Part::Candidate) {
+        let candidates = all.iter().filter(|it| it.1.part == Part::Candidate && has_quorum(it));
+        return match candidates.max_by_key(|it| it.1.term) {
             _ if !all.iter().any(has_quorum) => format!(
                 "No majority is connected: no leader can be elected, and nothing can be {committed}"
             ),
@@ -443,13 +448,26 @@ pub(crate) fn leadership<P: Replicated>(
                 cluster.name(*id),
                 word(vote.into())
             ),
-            None => "There is no leader: the first node to time out will start an election".into(),
+            None => "There is no leader yet: the first follower to time out will start an election"
+                .into(),
         };
     };
     let (name, missing) = (cluster.name(*id), replica.voters.without(reached(leader)));
     let (leads, voters) = (format!("{name} leads {term} {}", replica.term), replica.voters.len());
+    let is_hopeless = |it: &&(NodeId, Replica)| {
+        missing.contains(it.0)
+            && it.1.term > replica.term
+            && talk(cluster, it.0, it.0)
+            && !has_quorum(it)
+    };
+    let hopeless = collect(all.iter().filter(is_hopeless).map(|it| cluster.name(it.0)));
     if let Some(client) = clients.find(|it| cluster.is_cut(*it, *id) || cluster.is_cut(*id, *it)) {
         format!("{leads} and can {commit}, but {} cannot reach it", cluster.name(client))
+    } else if !hopeless.is_empty() {
+        let (who, count) = (subject(&hopeless, "is", "are"), voters - missing.len());
+        format!(
+            "{leads} and {commit}s with {count} of {voters}; {who} in a minority, where every election fails"
+        )
     } else if missing.is_empty() {
         format!("{leads}, and {commit}s each entry once a quorum has stored it")
     } else {

@@ -152,17 +152,19 @@ pub(crate) fn quorum_trouble<P: Pattern>(
             "The servers have no majority, so no {session} is renewed and nobody can take over"
         ));
     }
-    let (owner, name) = owner.map(|id| (id, cluster.name(id)))?;
-    match silence(cluster, owner, owner) {
-        Some(why) => {
-            Some(format!("{name} {why}, and nobody can take over until its {session} expires"))
-        }
-        None => quorate().all(|id| silence(cluster, owner, id).is_some()).then(|| {
-            format!(
-                "{name} is cut off from the majority of the servers, so its {session} will expire"
-            )
-        }),
+    if let Some((id, why)) = owner.and_then(|id| Some((id, silence(cluster, id, id)?))) {
+        let name = cluster.name(id);
+        return Some(format!("{name} {why}, and nobody can take over until its {session} expires"));
     }
+    let clients =
+        cluster.ids().skip(servers.into()).filter(|id| silence(cluster, *id, *id).is_none());
+    let is_cut = |client: &NodeId| quorate().all(|id| silence(cluster, *client, id).is_some());
+    let cut = owner.into_iter().chain(clients).find(is_cut)?;
+    let result = match owner {
+        Some(owner) if owner == cut => format!("its {session} will expire"),
+        Some(_) | None => "it cannot become the leader".into(),
+    };
+    Some(format!("{} is cut off from the majority of the servers, so {result}", cluster.name(cut)))
 }
 
 /// Who holds a lock that expires, as a sentence. `owner` has it according to its server.
@@ -184,7 +186,9 @@ pub(crate) fn sentence<P: Pattern>(
             )
         }
         (Some(zombie), None, _) => {
-            format!("{} still believes it holds the {what}, but has lost it", name(zombie))
+            let why =
+                silence(cluster, zombie, server).map_or(String::new(), |it| format!(" {it}, and"));
+            format!("{}{why} still believes it holds the {what} that it has lost", name(zombie))
         }
         (None, Some(owner), _) => {
             let cut = others().find(|it| cluster.is_cut(*it, server));

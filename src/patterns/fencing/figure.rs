@@ -66,15 +66,18 @@ impl Leases {
     fn sentence(&self, cluster: &Cluster<Fencing>) -> String {
         let owner = cluster.disk(THE_SERVICE).lock.map(|it| it.holder.client);
         let newest = cluster.disk(THE_STORAGE).storage.newest;
-        let writer = owner.filter(|it| self.tenures.holders == [*it] && !cluster.is_paused(*it));
-        match (self.stale, writer.and_then(|it| silence(cluster, THE_STORAGE, it))) {
+        let writer = self.tenures.holders.last().copied().filter(|it| !cluster.is_paused(*it));
+        match (
+            self.stale,
+            writer.and_then(|it| Some((cluster.name(it), silence(cluster, THE_STORAGE, it)?))),
+        ) {
             (Some((token, true)), _) => format!(
                 "The storage accepted stale token {token} after token {newest}: newer data is overwritten"
             ),
             (Some((token, false)), _) => {
                 format!("The storage rejected token {token}, because it has seen token {newest}")
             }
-            (None, Some(why)) => format!("The storage {why}, so the lock's holder cannot write"),
+            (None, Some((name, why))) => format!("The storage {why}, so {name} cannot write"),
             (None, None) => sentence(&self.tenures, cluster, (THE_SERVICE, owner), "lock"),
         }
     }

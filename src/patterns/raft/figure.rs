@@ -131,12 +131,26 @@ impl Illustrator<Raft> for AlignedLogs {
             }
         }
         let clients = cluster.ids().skip(it.nodes.into());
+        let sentence = sentence.or_else(|| self.disruption(it, cluster));
         let sentence = sentence.unwrap_or_else(|| leadership(it, cluster, clients));
         Figure::new("Logs, aligned by index", Content::Grid(grid), sentence)
     }
 }
 
 impl AlignedLogs {
+    /// A sentence about a candidate whose term has deposed the leader, although it lacks committed entries.
+    fn disruption(&self, it: &Raft, cluster: &Cluster<Raft>) -> Option<String> {
+        let all = || (0..it.nodes).map(|id| (NodeId(id), it.replica(cluster, NodeId(id))));
+        let (id, candidate) =
+            all().filter(|it| it.1.part == Part::Candidate).max_by_key(|it| it.1.term)?;
+        let is_heard = candidate.voters.iter().all(|other| talk(cluster, id, other));
+        let is_behind = candidate.last < self.logs.commit() && it.up_to_date_check;
+        (is_heard && is_behind && all().all(|it| it.1.part != Part::Leader)).then(|| {
+            let (name, term) = (cluster.name(id), candidate.term);
+            format!("{name} has forced an election for term {term}, but cannot win it: its log is behind")
+        })
+    }
+
     /// The read that a leader has just answered by itself, if it lacks a committed write of the key.
     fn stale_read(&self, cluster: &Cluster<Raft>, id: NodeId, key: Key) -> Option<StaleRead> {
         let server =
@@ -163,7 +177,7 @@ fn annotate(grid: &mut Grid, it: &Raft, cluster: &Cluster<Raft>) {
             }
             Role::Leader(leader) if !server.config.commits(it, &leader.ranking, reached) => {
                 let text = match leader.reads.is_empty() {
-                    true => "no quorum",
+                    true => "no quorum: cannot commit|no quorum",
                     false => "read blocked: no quorum|read blocked",
                 };
                 row.note = Some((text.into(), Hue::Bad));

@@ -5,7 +5,7 @@ use scenario::stories::{attributes, stories};
 use view::figure::{describe, draw};
 
 /// A pattern, the story in which it breaks, what its figure says then, and the story in which that is prevented.
-const EVIDENCE: [(&str, &str, &str, &str); 11] = [
+const EVIDENCE: [(&str, &str, &str, &str); 14] = [
     ("fencing", "late-write", "stale token 1 accepted", "late-write-rejected"),
     ("lease", "clock-drift", "two holders", "drift-margin"),
     ("redis-lock", "lost-update", "lost update", "late-write-rejected"),
@@ -16,7 +16,10 @@ const EVIDENCE: [(&str, &str, &str, &str); 11] = [
     ("service-discovery", "no-drain", "call lost", "graceful-shutdown"),
     ("heartbeat", "flapping", "wrongly declared dead", "hysteresis"),
     ("phi-accrual", "false-positive", "false positive", "tolerant"),
-    ("swim", "false-positive", "wrongly dead", "refutation"),
+    ("swim", "false-positive", "wrongly declared dead", "refutation"),
+    ("split-brain", "no-quorum", "committed twice", "quorum"),
+    ("kraft", "stale-leader", "stale read: epoch 1 after 2", "leader-epoch"),
+    ("raft-kv-shards", "applied-twice", "again", "retry-once"),
 ];
 
 /// The text equivalent of the figure at the last note of a story.

@@ -46,7 +46,9 @@ impl Illustrator<CircuitBreaker> for Circuit {
                 let chip = match caller.breaker.last_state() {
                     State::Closed => Chip::new("closed", Hue::Good, Fill::Light),
                     State::Open if it.breaker => solid("open", Hue::Trying),
-                    State::Open => Chip::new("open, ignored|ignored", Hue::Violation, Fill::Dashed),
+                    State::Open => {
+                        Chip::new("would be open|would open", Hue::Violation, Fill::Dashed)
+                    }
                     State::HalfOpen => Chip::new("half-open", Hue::Trying, Fill::Light),
                 };
                 (Some(chip), caller.breaker.half_open_at().map(|at| cluster.when(node, at)))
@@ -69,10 +71,10 @@ impl Illustrator<CircuitBreaker> for Circuit {
             solid("succeeded|ok", Hue::Good),
             solid("failed", Hue::Bad),
             solid("failed fast|stopped", Hue::Quiet),
-            solid(if it.breaker { "extra probes" } else { "not stopped" }, Hue::Violation),
+            solid(if it.breaker { "extra probes" } else { "sent anyway" }, Hue::Violation),
         ];
         let lanes = vec![
-            Lane::new(THE_CALLER, "circuit"),
+            Lane::new(THE_CALLER, if it.breaker { "circuit" } else { "no breaker" }),
             Lane::new(LaneId(THE_CALLER, 1), "calls").with(Chart::arrivals(classes, &self.calls)),
             Lane::new(THE_DEPENDENCY, cluster.name(THE_DEPENDENCY)),
         ];
@@ -219,13 +221,13 @@ fn sentence(it: &CircuitBreaker, cluster: &Cluster) -> String {
         State::Open if it.breaker => {
             format!("{cause}; the circuit is open, so calls fail fast until the reset timeout")
         }
-        State::Open => format!("{cause}; {name} ignores its open circuit, and keeps calling"),
+        State::Open => format!("{cause}; a breaker would be open by now, but {name} keeps calling"),
         State::HalfOpen => format!(
             "The circuit is half-open: {} of the {} probes that close it have succeeded",
             counts.consecutive_successes, it.probes
         ),
         State::Closed if fault(cluster).is_none() => {
-            format!("The circuit is closed: calls go through to {dependency}")
+            format!("The circuit is closed, so every call goes through")
         }
         State::Closed if it.trip == Policy::Consecutive => format!(
             "{cause}, but the circuit is still closed: it has seen {} of the {} failures that open it",

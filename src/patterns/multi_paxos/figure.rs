@@ -20,7 +20,7 @@ impl Replicated for MultiPaxos {
         first: 1,
         commit: "decide",
         committed: "decided",
-        cursor: "executed",
+        cursor: "executed up to here|executed",
         vote: "promise|for",
         letters: 5,
     };

@@ -132,6 +132,7 @@ impl Shards {
             Some((client, Command::Client { serial, shard, append: Some(value) })) => {
                 let (id, shard, value) = ((*client, *serial), *shard, *value);
                 let list = self.owners(shard).find(|it| it.0 == group).map(|it| it.1);
+                let mut is_repeated = false;
                 let (before, executed) =
                     (list.map_or(0, |it| count(it, value)), list.map(|_| group));
                 match self.appends.iter().position(|it| it.id == id) {
@@ -144,6 +145,9 @@ impl Shards {
                             )
                         });
                     }
+                    Some(at) if executed.is_some() && self.appends[at].executed != executed => {
+                        is_repeated = true
+                    }
                     None if executed.is_some() => self.appends.push_back(Append {
                         id,
                         shard,
@@ -155,7 +159,10 @@ impl Shards {
                     Some(_) | None => {}
                 }
                 self.appends.drain(..self.appends.len().saturating_sub(WINDOW));
-                Cell::new(format!("{}+={value}|+{value}", key(shard)), hue(group), Fill::Light)
+                let (text, hue) =
+                    if is_repeated { ("again", Hue::Violation) } else { ("append", hue(group)) };
+                Cell::new(format!("{text}|+{value}"), hue, Fill::Light)
+                    .with(format!("{value} to {}", key(shard)))
             }
             Some((_, Command::Freeze(_, shard))) => move_cell("freeze", *shard),
             Some((_, Command::Delete(_, shard))) => move_cell("delete", *shard),
@@ -217,7 +224,7 @@ impl Shards {
         let disk = cluster.disk(THE_CONTROLLER);
         let owner = |(old, new): (&Group, &Group)| {
             let text = if old == new {
-                name(*old).into()
+                format!("group {0}|{0}", name(*old))
             } else {
                 format!("{}→{}", name(*old), name(*new))
             };
@@ -232,7 +239,7 @@ impl Shards {
                 let list = &holding.contents.as_ref()?.list;
                 let last = |count| join(&list[list.len().saturating_sub(count)..], " ");
                 let text = match list.len() {
-                    0..=2 => format!("[{}]|{}", last(2), last(1)),
+                    0..=2 => format!("[{0}]|{0}|{1}", last(2), last(1)),
                     _ => format!("[.. {}]|[.. {1}]|{1}", last(2), last(1)),
                 };
                 Some(if holding.serves {
@@ -285,6 +292,10 @@ impl Shards {
         let split = (0..it.groups).find(|group| {
             servers(it, *group).any(|a| servers(it, *group).any(|b| !talk(cluster, a, b)))
         });
+        let clients = cluster.ids().filter(|id| matches!(cluster.node(*id), Some(Node::Client(_))));
+        let stranded = clients
+            .flat_map(|id| (0..it.groups).map(move |group| (id, group)))
+            .find(|(id, group)| servers(it, *group).all(|server| cluster.is_cut(*id, server)));
         if let Some(group) = (0..it.groups).find(|group| !has_majority(it, cluster, *group)) {
             format!(
                 "Group {} has no connected majority, so its shards are unavailable",
@@ -301,6 +312,12 @@ impl Shards {
                 key(shard),
                 name(*old),
                 name(*new)
+            )
+        } else if let Some((client, group)) = stranded {
+            format!(
+                "{} cannot reach group {}, so its requests for that group's shards wait",
+                cluster.name(client),
+                name(group)
             )
         } else if let Some(group) = split {
             format!(

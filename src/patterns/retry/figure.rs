@@ -170,13 +170,18 @@ impl Attempts {
                 }
             }
             (_, nth) if nth > it.max_attempts => {
-                solid(format!("attempt {nth} of {}|#{nth}", it.max_attempts), Hue::Violation)
+                solid(format!("attempt {nth} of {}|#{nth}|{nth}", it.max_attempts), Hue::Violation)
             }
             (_, nth) => solid(
-                if is_alone { format!("attempt {nth}|#{nth}") } else { String::new() },
+                if is_alone { format!("attempt {nth}|#{nth}|{nth}") } else { String::new() },
                 Hue::Leading,
             ),
         });
+        if is_alone {
+            let is_over = oldest.is_some_and(|call| call.attempt.nth > it.max_attempts);
+            let text = format!("more than {} attempts|too many attempts", it.max_attempts);
+            self.clients.band(now, is_over.then_some((&text, Hue::Violation)));
+        }
         // A single client has room for its waits in a lane of their own.
         let waits = is_alone && oldest.is_some_and(|it| it.stage == Stage::BackingOff);
         self.clients.hold(LaneId(step.node, (!waits).into()), now, None, None);

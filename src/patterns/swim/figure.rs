@@ -128,22 +128,31 @@ impl Gossip {
         let row = |about| {
             let cells = collect(first().map(|by| self.cell(cluster, by, about)));
             let has = |hue| cells.iter().flatten().any(|it| it.chip.hue == hue);
-            let note = [
-                ("wrongly dead", Hue::Violation),
-                ("dead", Hue::Bad),
-                ("suspected", Hue::Trying),
-                ("via ping-req", Hue::Good),
-            ];
+            let note =
+                [("dead", Hue::Bad), ("suspected", Hue::Trying), ("via ping-req", Hue::Good)];
             let note = note.into_iter().find(|it| has(it.1)).map(|it| (it.0.into(), it.1));
             Row { note, ..Row::of(about, cluster.name(about), cells) }
         };
-        Content::Grid(Grid {
+        let mut grid = Grid {
             heading: "seen by".into(),
             columns: collect(first().map(|id| Column::new(id.0.into(), cluster.name(id)))),
             letters: 2,
             rows: collect(rows.map(row)),
             ..Grid::default()
-        })
+        };
+        let is_wrong =
+            |cell: &Option<Cell>| cell.as_ref().is_some_and(|it| it.chip.hue == Hue::Violation);
+        let wrong = grid.rows.iter().enumerate().find_map(|(index, row)| {
+            Some((
+                index,
+                row.cells.iter().position(is_wrong)?,
+                format!("{} wrongly declared dead|wrongly dead", row.label),
+            ))
+        });
+        if let Some((row, column, text)) = wrong {
+            grid.outline(column as u64, vec![row], text, Hue::Violation);
+        }
+        Content::Grid(grid)
     }
 
     fn cell(&self, cluster: &Cluster<Swim>, by: NodeId, about: NodeId) -> Option<Cell> {

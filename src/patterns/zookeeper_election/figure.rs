@@ -138,7 +138,7 @@ impl Election {
             Some(Electing::Leader) if is_lowest => (["leader"; 2], Hue::Leading, Fill::Solid),
             Some(Electing::Leader) => (["second leader", "leads too"], Hue::Violation, Fill::Solid),
             Some(Electing::Watching) if in_herd => {
-                (["woken in vain", "herd"], Hue::Violation, Fill::Outline)
+                (["woken in vain", "woken"], Hue::Violation, Fill::Outline)
             }
             Some(Electing::Watching) => (["waits"; 2], Hue::Quiet, Fill::Outline),
             Some(Electing::Looking | Electing::Joining) => {

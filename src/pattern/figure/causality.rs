@@ -5,7 +5,7 @@
 use kernel::ids::NodeId;
 use kernel::time::Time;
 
-use super::{Chip, Content};
+use super::{Chip, Content, Fill, Hue};
 
 /// The most events that are remembered.
 const EVENTS_MAX: usize = 64;
@@ -17,6 +17,8 @@ pub struct Causality {
     pub lanes: Vec<Lane>,
     /// The events, the oldest first. Their columns never decrease.
     pub events: Vec<Event>,
+    /// What has gone wrong, in a few words.
+    pub result: Option<Chip>,
 }
 
 /// A replica.
@@ -96,9 +98,10 @@ impl Causality {
         }
     }
 
-    /// Its events on these lanes.
-    pub fn show(&self, lanes: Vec<Lane>) -> Content {
-        Content::Causality(Causality { lanes, events: self.events.clone() })
+    /// Its events on these lanes, and the violation that they have led to.
+    pub fn show(&self, lanes: Vec<Lane>, violation: Option<String>) -> Content {
+        let result = violation.map(|it| Chip::new(it, Hue::Violation, Fill::Solid));
+        Content::Causality(Causality { lanes, events: self.events.clone(), result })
     }
 }
 

@@ -86,13 +86,20 @@ impl Illustrator<Causal> for Clocks {
             let orphan = first(latest(8));
             let (hue, remark) =
                 if orphan.is_some() { (Hue::Violation, "out of order") } else { (Hue::Quiet, "") };
+            let gap = orphan
+                .as_ref()
+                .map(|(_, comment, cause)| format!("{comment}, no {cause}|no {cause}|"));
             early = early.take().or(orphan);
             buffered = buffered.take().or(cluster.node(node).and_then(|it| first(&it.held)));
             let forms =
-                [3, 2, 1].map(|count| join(latest(count).iter().map(|it| title(it.id)), " "));
+                [3, 2, 1].map(|count| join(latest(count).iter().map(|it| title(it.id)), ", "));
             let text = if disk.all().is_empty() { "nothing".into() } else { forms.join("|") };
+            let text = gap.unwrap_or_default() + &text;
             Lane { node, label: name.into(), state: marked(text, hue), remark }
         }));
+        let violation = early.as_ref().map(|(name, comment, cause)| {
+            format!("{name} shows {comment} before its cause, {cause}|{comment} before its cause, {cause}")
+        });
         let sentence = match (early, buffered) {
             (Some((name, comment, cause)), _) => {
                 format!("{name} shows {comment} without {cause}, which its author had read")
@@ -104,7 +111,7 @@ impl Illustrator<Causal> for Clocks {
                 "Every replica shows each comment after those that its author had read".into(),
             ),
         };
-        Figure::new("Comments and vector clocks", self.events.show(lanes), sentence)
+        Figure::new("Comments and vector clocks", self.events.show(lanes, violation), sentence)
     }
 }
 

@@ -75,6 +75,7 @@ impl Illustrator<Crdt> for Merges {
             Type::GCounter | Type::PnCounter if it.own_entries => {
                 format!("[{}]", join(now.entries(it), ","))
             }
+            Type::GCounter if message.is_some() => format!("max = {0}|{0}", value(it, now)),
             _ => value(it, now),
         };
         seen.contents = now.clone();
@@ -86,7 +87,7 @@ impl Illustrator<Crdt> for Merges {
     }
 
     fn figure(&self, it: &Crdt, cluster: &Cluster) -> Figure {
-        let mut sentence = None;
+        let (mut sentence, mut violation) = (None, None);
         let lanes = collect(cluster.ids().map(|node| {
             let (own, name) = (&cluster.disk(node).contents, cluster.name(node));
             let others = || cluster.ids().map(|id| (cluster.name(id), &cluster.disk(id).contents));
@@ -94,6 +95,10 @@ impl Illustrator<Crdt> for Merges {
             let rival = others().find(|(_, other)| other.known == own.known && value(it, other) != text);
             let wrong = match (seen, rival) {
                 (Some(Seen { count, .. }), _) if *count != own.total() => {
+                    violation = Some(match it.data_type {
+                        Type::GCounter => format!("lost update: {count} increments counted as {text}"),
+                        _ => format!("lost update: the count is {text}, not {count}"),
+                    });
                     text = format!("{text}, not {count}|{text}");
                     Some(format!("Lost update: {name} shows {}, but the changes that it has merged add up to {count}", own.total()))
                 }
@@ -125,7 +130,7 @@ impl Illustrator<Crdt> for Merges {
             Type::LwwRegister => "LWW-register: changes and merges",
             Type::Rga => "RGA text: changes and merges",
         };
-        Figure::new(title, self.events.show(lanes), sentence)
+        Figure::new(title, self.events.show(lanes, violation), sentence)
     }
 }
 

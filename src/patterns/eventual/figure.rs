@@ -126,7 +126,14 @@ impl Illustrator<Eventual> for Spreading {
             }
             _ => "All replicas have the same writes, so they have converged".into(),
         };
-        Figure::new("Writes and how they spread", self.events.show(collect(lanes)), sentence)
+        let violation = behind
+            .filter(|_| is_stuck)
+            .map(|name| format!("{name} never gets the lost write|a write never arrives"));
+        Figure::new(
+            "Writes and how they spread",
+            self.events.show(collect(lanes), violation),
+            sentence,
+        )
     }
 }
 

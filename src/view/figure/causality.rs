@@ -1,12 +1,20 @@
 //! Draws the events of replicas in columns, the messages between them, and what each replica shows now.
 
-use super::canvas::{Canvas, DASHES, arrow, arrowhead, colour, cross, ink, line, paint};
-use crate::drawing::{Colour, Element, Font, Path};
+use super::canvas::{Canvas, DASHES, arrowhead, colour, cross, ink, line, paint};
+use crate::drawing::{Colour, Element, Font, Path, Text};
 use crate::geometry::{Point, Rect, clamp, passes, point};
 use kernel::ids::NodeId;
 use kernel::order::by_key;
 use pattern::figure::Hue;
 use pattern::figure::causality::{Causality, Event, Lane};
+
+/// The height of the result.
+const RESULT: f64 = 16.0;
+/// From this height on, a lane has room for values and remarks.
+const LANE_TALL: f64 = 56.0;
+
+/// A straight part of an arrow, which labels avoid.
+type Segment = (Point, Point);
 
 /// Where lanes and columns are.
 struct Plot<'a> {
@@ -22,8 +30,8 @@ struct Plot<'a> {
 }
 
 pub(super) fn draw(causality: &Causality, canvas: &mut Canvas) -> f64 {
-    let Causality { lanes, events } = causality;
-    let height = (canvas.height / lanes.len().max(1) as f64).min(124.0);
+    let Causality { lanes, events, result } = causality;
+    let height = ((canvas.height - RESULT) / lanes.len().max(1) as f64).min(124.0);
     let labels: Vec<&str> = lanes.iter().map(|it| &*it.label).collect();
     let least = if canvas.width < 320.0 { 16.0 } else { 40.0 };
     let left = canvas.column(canvas.font(), &labels, 0.16).max(least) + 6.0;
@@ -36,10 +44,13 @@ pub(super) fn draw(causality: &Causality, canvas: &mut Canvas) -> f64 {
     let plot = Plot { lanes, area, first: used.saturating_sub(columns), pitch, radius };
     let events: Vec<&Event> = events.iter().filter(|it| it.column >= plot.first).collect();
     lanes.iter().for_each(|lane| plot.lane(lane, canvas));
-    events.iter().for_each(|event| plot.messages(event, &events, canvas));
-    plot.events(&events, canvas);
+    let arrows: Vec<_> = events.iter().flat_map(|it| plot.messages(it, &events, canvas)).collect();
+    let top = area.bottom + 3.0;
+    canvas.take(Rect { left: 0.0, top, right: canvas.width, bottom: top + RESULT });
     plot.name_loss(&events, canvas);
-    area.bottom
+    plot.events(&events, &arrows, canvas);
+    canvas.result(result.as_ref(), area.bottom + RESULT / 2.0 + 1.0);
+    area.bottom + RESULT
 }
 
 impl Plot<'_> {
@@ -72,7 +83,7 @@ impl Plot<'_> {
     }
 
     fn lane(&self, Lane { node, label, state, remark }: &Lane, canvas: &mut Canvas) {
-        let (y, half) = (self.at(*node, 0).y, (self.pitch.y / 2.0 - 1.0).min(17.0));
+        let (y, half) = (self.at(*node, 0).y, (self.pitch.y / 2.0 - 2.0).min(17.0));
         let Rect { left, right, .. } = self.area;
         let heading = Rect { left: 0.0, top: y - half, right: left - 4.0, bottom: y + half };
         let trouble = canvas.trouble(*node);
@@ -85,7 +96,7 @@ impl Plot<'_> {
             paint(Path::rounded(area, 5.0), state).into(),
             font.centre(&text, area, ink(state)).into(),
         ]);
-        if self.pitch.y >= 62.0
+        if self.pitch.y >= LANE_TALL + 8.0
             && let Some(text) = canvas.fit(Font::bold(11.0), remark, area.width())
         {
             let below = area.moved(point(0.0, half + 8.0));
@@ -98,8 +109,31 @@ impl Plot<'_> {
         canvas.add(format!("lane {}", node.0), Some(*node), &description, elements);
     }
 
+    /// An arrow, and its course. It bends around other events: a line through one would look like two messages.
+    fn arrow(
+        &self,
+        (from, to): Segment,
+        (colour, is_dashed): (Colour, bool),
+        events: &[&Event],
+    ) -> ([Element; 2], Vec<Segment>) {
+        let mut others = events.iter().map(|it| self.at(it.node, it.column));
+        let is_in_way = |it| it != from && it != to && passes(from, to, it, 2.5 * self.radius);
+        let bend = if others.any(is_in_way) { -0.22 * (to.y - from.y).signum() } else { 0.0 };
+        let via = from.towards(to, 0.5) + (to - from).turned() * bend;
+        let along = (to - via).unit();
+        let head = to - along * (self.radius + 1.0);
+        let shaft = Path::new(format!("M{from}Q{via} {}", head - along * 6.0));
+        let shaft = shaft.stroked(colour, 1.5).dashed(is_dashed.then_some(DASHES));
+        let on = |step: u8| {
+            let share = f64::from(step) / 6.0;
+            from.towards(via, share).towards(via.towards(to, share), share)
+        };
+        let course = (0..6).map(|step| (on(step), on(step + 1))).collect();
+        ([shaft.into(), arrowhead(via, head, colour).into()], course)
+    }
+
     /// The message that an event has received, its time in a buffer, and those that it has sent in vain so far.
-    fn messages(&self, event: &Event, events: &[&Event], canvas: &mut Canvas) {
+    fn messages(&self, event: &Event, events: &[&Event], canvas: &mut Canvas) -> Vec<Segment> {
         let (at, colour) = (self.at(event.node, event.column), colour(event.chip.hue));
         let mut elements: Vec<Element> = Vec::new();
         if let Some(until) = event.buffered_until {
@@ -108,35 +142,31 @@ impl Plot<'_> {
                 Path::rounded(bar, 4.0).tinted(Colour::Amber).stroked(Colour::Amber, 1.0).into(),
             );
         }
-        if let Some((node, column)) = event.cause {
-            let from = self.at(node, column);
-            // A straight line through another event would look like two messages.
-            let mut others = events.iter().map(|it| self.at(it.node, it.column));
-            let is_in_way = |it| it != from && it != at && passes(from, at, it, self.radius + 2.0);
-            let bend = if others.any(is_in_way) { -0.22 * (at.y - from.y).signum() } else { 0.0 };
-            let via = from.towards(at, 0.5) + (at - from).turned() * bend;
-            let along = (at - via).unit();
-            let head = at - along * (self.radius + 1.0);
-            let shaft = Path::new(format!("M{from}Q{via} {}", head - along * 6.0));
-            elements
-                .extend([shaft.stroked(colour, 1.5).into(), arrowhead(via, head, colour).into()]);
-        }
+        let (mut arrows, mut segments) = (Vec::new(), Vec::new());
+        arrows.extend(event.cause.map(|(node, column)| ((self.at(node, column), at), false)));
         for (node, is_lost) in &event.unreached {
             if *is_lost {
                 let end = self.loss(event, *node);
                 elements.push(line(&[at, end], Colour::Fault, 1.2).dashed(Some(DASHES)).into());
                 elements.push(cross(end, 4.0, Colour::Fault).into());
                 canvas.take(Rect::around(end, 8.0, 8.0));
+                segments.push((at, end));
             } else {
-                elements.extend(arrow(at, at.towards(self.at(*node, u32::MAX), 0.9), colour, true));
+                arrows.push(((at, at.towards(self.at(*node, u32::MAX), 0.9)), true));
             }
+        }
+        for (ends, is_dashed) in arrows {
+            let (shapes, course) = self.arrow(ends, (colour, is_dashed), events);
+            elements.extend(shapes);
+            segments.extend(course);
         }
         canvas.take(Rect::around(at, 2.0 * self.radius, 2.0 * self.radius));
         canvas.add(format!("messages {} {}", event.node.0, event.column), None, "", elements);
+        segments
     }
 
     /// The events, with as many labels as have room: violations first, then writes, and the latest of each.
-    fn events(&self, events: &[&Event], canvas: &mut Canvas) {
+    fn events(&self, events: &[&Event], arrows: &[Segment], canvas: &mut Canvas) {
         let first = canvas.items.len();
         for event in events {
             let Event { node, column, chip, value, .. } = event;
@@ -156,43 +186,86 @@ impl Plot<'_> {
             let key = format!("event {} {column}", node.0);
             canvas.add(key, Some(*node), &description, elements).at = self.at(*node, *column);
         }
+        let rank = |event: &Event| match event.chip.hue {
+            Hue::Violation => 0,
+            _ => 1 + u64::from(event.number == 0 && event.buffered_until.is_none()),
+        };
         let mut order: Vec<usize> = (0..events.len()).rev().collect();
-        by_key(&mut order, |it| match events[*it] {
-            event if event.chip.hue == Hue::Violation => 0,
-            event => 1 + u64::from(event.number == 0 && event.buffered_until.is_none()),
-        });
-        let size = canvas.font().size;
-        let bounds = Rect { left: self.area.left - 4.0, right: self.area.right + 4.0, ..self.area };
-        for is_value in [false, true] {
-            for index in &order {
-                let Event { node, column, chip, value, cause, .. } = events[*index];
-                let (at, step) = (self.at(*node, *column), self.radius + size / 2.0 + 2.0);
-                // Where there is room, both texts are on the side without arrows.
-                let from = cause.map_or(self.area.centre().y, |it| self.at(it.0, 0).y);
-                let is_roomy = self.pitch.y / 2.0 > step + 1.5 * size + 2.0;
-                let (upper, lower) = match at.y - from {
-                    away if is_roomy && away > 1.0 => (step, step + size + 1.5),
-                    away if is_roomy && away < -1.0 => (-step - size - 1.5, -step),
-                    _ => (-step, step),
-                };
-                let (text, style, y) = match is_value {
-                    true if chip.text.is_empty() => {
-                        (value, (Font::mono(11.0), Colour::Quiet), step.copysign(lower))
-                    }
-                    true => (value, (Font::mono(11.0), Colour::Quiet), lower),
-                    false => (&chip.text, (Font::bold(size), colour(chip.hue)), upper),
-                };
-                let centres = |width: f64| {
-                    let aside = (width / 2.0 - self.radius).max(0.0);
-                    let mut shifts = vec![(0.0, y), (aside, y), (-aside, y)];
-                    shifts.extend((!is_value).then_some((0.0, -y)));
-                    shifts.into_iter().map(|(x, y)| at + point(x, y)).collect()
-                };
-                if let Some(mut label) = canvas.place(style, text, bounds, &centres) {
-                    label.at = label.at - at;
-                    canvas.items[first + index].elements.push(label.into());
-                }
+        by_key(&mut order, |it| rank(events[*it]));
+        let is_tall = self.pitch.y >= LANE_TALL;
+        let mut said: Vec<&str> = Vec::new();
+        let mut names = vec![None; events.len()];
+        for index in &order {
+            let event @ Event { chip, .. } = events[*index];
+            // In low lanes, only writes repeat a label.
+            let is_repeated = event.number == 0 && said.contains(&&*chip.text);
+            if is_repeated && !is_tall {
+                continue;
             }
+            let style = (Font::bold(canvas.font().size), colour(chip.hue));
+            let [name, _] = self.heights(event, style.0.size);
+            let heights = [name, -self.step(style.0.size).copysign(name)];
+            let mut place =
+                |arrows| self.label(event, (style, &chip.text), &heights, arrows, canvas);
+            let is_due = !is_repeated && rank(event) < 2;
+            let label = place(arrows).or_else(|| is_due.then(|| place(&[]))?);
+            said.extend(label.is_some().then_some(&*chip.text));
+            names[*index] = label.as_ref().map(|it| it.area().centre().y);
+            canvas.items[first + index].elements.extend(label.map(Element::from));
         }
+        for index in order.iter().filter(|_| is_tall) {
+            let (event, size) = (events[*index], canvas.font().size);
+            let ([name, value], step) = (self.heights(event, size), self.step(size));
+            // A value stays with its name.
+            let heights = match names[*index] {
+                Some(y) if y * name < 0.0 => vec![(step + size + 1.5).copysign(y)],
+                Some(_) => vec![value, (step + size + 1.5).copysign(name)],
+                None => vec![step.copysign(value), -step.copysign(value)],
+            };
+            let style = (Font::mono(11.0), Colour::Quiet);
+            let label = self.label(event, (style, &event.value), &heights, arrows, canvas);
+            canvas.items[first + index].elements.extend(label.map(Element::from));
+        }
+    }
+
+    /// The distance from an event to the middle of a label next to it.
+    fn step(&self, size: f64) -> f64 {
+        self.radius + size / 2.0 + 2.0
+    }
+
+    /// How far below an event its name and its value belong. Where there is room, both are on the side without arrows.
+    fn heights(&self, event: &Event, size: f64) -> [f64; 2] {
+        let step = self.step(size);
+        let from = event.cause.map_or(self.area.centre().y, |it| self.at(it.0, 0).y);
+        let is_roomy = self.pitch.y / 2.0 > step + 1.5 * size + 2.0;
+        match self.at(event.node, 0).y - from {
+            away if is_roomy && away > 1.0 => [step, step + size + 1.5],
+            away if is_roomy && away < -1.0 => [-step - size - 1.5, -step],
+            _ => [-step, step],
+        }
+    }
+
+    /// A text relative to an event, at the first of some heights where none of these arrows crosses it.
+    fn label(
+        &self,
+        event: &Event,
+        (style, text): ((Font, Colour), &str),
+        heights: &[f64],
+        arrows: &[Segment],
+        canvas: &mut Canvas,
+    ) -> Option<Text> {
+        let (at, bounds) = (self.at(event.node, event.column), self.area.grown(3.0));
+        let centres = |width: f64| {
+            let half = width / 2.0;
+            let shifts = [0.0, self.radius - half, half - self.radius, -half - 3.0, half + 3.0];
+            let xs = shifts.map(|x| clamp(at.x + x, bounds.left + half, bounds.right - half));
+            let is_clear = |centre: &Point| {
+                let area = Rect::around(*centre, width + 2.0, style.0.size - 1.0);
+                arrows.iter().all(|it| !area.meets(it.0, it.1))
+            };
+            heights.iter().flat_map(|y| xs.map(|x| point(x, at.y + y))).filter(is_clear).collect()
+        };
+        let label = canvas.place(style, text, bounds, &centres)?;
+        Some(Text { at: label.at - at, ..label })
     }
 }

@@ -158,7 +158,9 @@ impl Past {
         match obstacle {
             _ if self.yes.is_empty() => (idle(""), "No transaction has begun yet".into()),
             _ if !committed.is_empty() && !aborted.is_empty() => (
-                broken("Not atomic: committed and aborted"),
+                broken(
+                    "Not atomic: some committed, others aborted|Not atomic: committed and aborted",
+                ),
                 format!(
                     "{} committed {tid}, but {} aborted it",
                     listed(&committed),

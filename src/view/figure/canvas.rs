@@ -139,6 +139,21 @@ impl<'a> Canvas<'a> {
         self.add("result".into(), None, &chip.text, vec![font.centre(&text, area, colour).into()]);
     }
 
+    /// A zigzag from the top to the bottom of an area without width, if the link between two nodes is cut.
+    pub fn cut(&mut self, [a, b]: [(NodeId, &str); 2], area: Rect) -> Option<&mut Item> {
+        if !self.frame.blocks(a.0, b.0) && !self.frame.blocks(b.0, a.0) {
+            return None;
+        }
+        let steps = (area.height() / 10.0) as u32 + 1;
+        let corner = |step: u32| {
+            let y = area.top + area.height() * f64::from(step) / f64::from(steps);
+            point(area.left + f64::from(step % 2) * 6.0 - 3.0, y)
+        };
+        let zigzag = line(&(0..=steps).map(corner).collect::<Vec<_>>(), Colour::Fault, 2.0);
+        let description = format!("the link between {} and {} is cut", a.1, b.1);
+        Some(self.add(format!("cut {}", a.0.0), None, &description, vec![zigzag.into()]))
+    }
+
     /// Keeps the texts of [`Canvas::place`] away from an area.
     pub fn take(&mut self, area: Rect) {
         self.taken.push(area);

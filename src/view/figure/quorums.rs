@@ -27,7 +27,7 @@ pub(super) fn draw(quorums: &Quorums, canvas: &mut Canvas) -> f64 {
     let (line, pad) = (canvas.font().size + 4.0, clamp((canvas.height - 100.0) / 16.0, 3.0, 12.0));
     let pitch = (canvas.width / count).min(150.0);
     let spare = canvas.height - 3.0 * line - REMARK - 4.0 * pad;
-    let radius = (spare / 2.0).min(pitch / 2.0 - (pitch / 10.0).min(9.0)).min(42.0);
+    let radius = (spare / 2.0).min(pitch / 2.0 - (pitch / 7.0).min(12.0)).min(42.0);
     let (left, top) = ((canvas.width - pitch * count) / 2.0, line + 2.0 * pad);
     let area = Rect { left, top, right: canvas.width - left, bottom: top + 2.0 * radius + REMARK };
     let plan = Plan { area, pitch, radius, pad, line };
@@ -49,11 +49,12 @@ impl Plan {
         self.area.left + self.pitch * index as f64
     }
 
-    /// A frame around each run of neighbours, a line that joins these, and the label.
+    /// A frame around each run of neighbours, and the label with a bracket that joins these.
     fn set(&self, set: &Set, is_upper: bool, members: &[Member], canvas: &mut Canvas) {
         let (above, below) = if is_upper { (2.0, 0.6) } else { (0.8, 2.0) };
         let (top, bottom) = (self.area.top - above * self.pad, self.area.bottom + below * self.pad);
-        let (colour, inset) = (colour(set.chip.hue), if is_upper { 1.0 } else { 3.0 });
+        let (colour, inset) =
+            (colour(set.chip.hue), (self.pitch / 60.0).min(2.0) * if is_upper { 2.0 } else { 4.0 });
         let is_in = |it: &Member| set.nodes.contains(&it.node);
         let (mut frames, mut first) = (Vec::new(), 0);
         for run in members.chunk_by(|a, b| is_in(a) == is_in(b)) {
@@ -69,15 +70,21 @@ impl Plan {
         let mut elements: Vec<Element> = frames.iter().map(frame).collect();
         let (y, outwards) = if is_upper { (top, -1.0) } else { (bottom, 1.0) };
         let whole = frames.iter().copied().reduce(Rect::union).unwrap_or(self.area);
-        if let [first, .., last] = frames[..] {
-            let ends = [point(first.centre().x, y), point(last.centre().x, y)];
-            elements.push(line(&ends, colour, 3.5).dashed(dashes).into());
-        }
         let font = Font::bold(canvas.font().size);
         let text = canvas.fit_or_cut(font, &set.chip.text, canvas.width);
         let half = font.width(&text) / 2.0;
         let x = clamp(whole.centre().x, half, canvas.width - half);
         let area = Rect::around(point(x, y + outwards * self.line / 2.0), 0.0, 0.0);
+        for frame in frames.iter().filter(|_| frames.len() > 1) {
+            // The bracket ends beside the label, as far out in a frame as it has to.
+            let side = (frame.centre().x - x).signum();
+            let start = point(x + side * (half + 4.0), area.top);
+            let end = x + side * (frame.centre().x - x).abs().max(half + 12.0);
+            if frame.left < end && end < frame.right {
+                let corners = [start, point(end, area.top), point(end, y)];
+                elements.push(line(&corners, colour, 2.0).into());
+            }
+        }
         elements.push(font.centre(&text, area, colour).into());
         let names: Vec<&str> = members.iter().filter(|it| is_in(it)).map(|it| &*it.label).collect();
         let names = if names.is_empty() { "no replica yet".into() } else { names.join(", ") };
@@ -116,16 +123,8 @@ impl Plan {
     /// A zigzag between neighbours whose link is cut.
     fn cuts(&self, members: &[Member], canvas: &mut Canvas) {
         for (index, (a, b)) in members.iter().zip(members.iter().skip(1)).enumerate() {
-            if canvas.frame.blocks(a.node, b.node) || canvas.frame.blocks(b.node, a.node) {
-                let Rect { top, bottom, .. } = self.area.grown(2.0 * self.pad);
-                let corner = |step: u8| {
-                    let x = self.edge(index + 1) + f64::from(step % 2) * 7.0 - 3.5;
-                    point(x, top + (bottom - top) * f64::from(step) / 9.0)
-                };
-                let zigzag = line(&(0..10).map(corner).collect::<Vec<_>>(), Colour::Fault, 2.0);
-                let description = format!("the link between {} and {} is cut", a.label, b.label);
-                canvas.add(format!("cut {index}"), None, &description, vec![zigzag.into()]);
-            }
+            let line = Rect { left: self.edge(index + 1), ..self.area.grown(2.0 * self.pad) };
+            canvas.cut([a, b].map(|it| (it.node, &*it.label)), line);
         }
     }
 }

@@ -66,9 +66,30 @@ pub(super) fn draw(steps: &Steps, canvas: &mut Canvas) -> f64 {
         draw_tile(tile, trouble, grid.area(tile.place), canvas);
     }
     let top = grid.top() + rows * (height + down) - down;
+    cuts(steps, &grid, top, canvas);
     let bottom = (top + footer).min(canvas.height);
     draw_remark(&steps.remark, Rect { left: 1.0, top, right, bottom }, canvas);
     bottom
+}
+
+/// Where each column is a node, a zigzag separates neighbours whose link is cut.
+fn cuts(steps: &Steps, grid: &Grid, bottom: f64, canvas: &mut Canvas) {
+    if steps.tiles.iter().any(|it| it.place.1.is_none()) {
+        return;
+    }
+    let heads = steps.tiles.iter().filter(|it| it.place.0 == 0);
+    let mut is_named = grid.gap.1 < 20.0 || grid.tile.0 < 76.0;
+    for (a, b) in heads.clone().zip(heads.skip(1)) {
+        let tile = grid.area(a.place);
+        let left = tile.right + grid.gap.0 / 2.0;
+        let area = Rect { left, top: 0.0, right: left, bottom };
+        if let Some(cut) = canvas.cut([a, b].map(|it| (it.node, &*it.title)), area)
+            && !std::mem::replace(&mut is_named, true)
+        {
+            let at = point(left, tile.bottom + grid.gap.1 / 2.0);
+            cut.elements.extend(pill("partition", at, Colour::Fault));
+        }
+    }
 }
 
 /// An arrow along a row or a column, or else down and then along the row of its head.

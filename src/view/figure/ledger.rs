@@ -16,8 +16,13 @@ const RULE: f64 = 5.0;
 pub(super) fn draw(ledger: &Ledger, canvas: &mut Canvas) -> f64 {
     let totals = ledger.totals.len();
     let room = canvas.height - HEADINGS - if totals > 0 { RULE } else { 0.0 };
-    // A list that grows keeps the height of its rows.
-    let planned = if ledger.is_of_nodes { ledger.rows.len() + totals } else { 5 + totals };
+    // A list that grows changes the height of its rows only once.
+    let planned = totals
+        + match ledger.rows.len() {
+            count if ledger.is_of_nodes => count,
+            ..=3 => 3,
+            _ => 5,
+        };
     let height = clamp(room / planned.max(1) as f64, ROW.0, ROW.1);
     let rows = chosen(&ledger.rows, ((room / height + 0.01) as usize).saturating_sub(totals));
     let labels: Vec<&str> = ledger.rows.iter().chain(&ledger.totals).map(|it| &*it.label).collect();

@@ -15,6 +15,8 @@ const ROW_MIN: f64 = 22.0;
 const ROW_TALL: f64 = 66.0;
 /// The largest height of a row.
 const ROW_MAX: f64 = 130.0;
+/// The height of the labels of markers.
+const MARKERS: f64 = 18.0;
 /// The space between two cells.
 const GAP: f64 = 4.0;
 
@@ -38,12 +40,18 @@ pub(super) fn draw(offsets: &Offsets, canvas: &mut Canvas) -> f64 {
         .column(Font::SMALL, &labels, if canvas.width < 400.0 { 0.26 } else { 0.2 })
         .max(44.0)
         + 6.0;
+    let has_markers = |index: &usize| !offsets.rows[*index].cursors.is_empty();
+    let marked = shown.iter().filter(|it| has_markers(it)).count();
+    let shared = MARKERS * marked as f64 / shown.len().max(1) as f64;
     let (mut top, right) = (0.0, canvas.width - 1.0);
     for index in &shown {
-        let whole = Rect { left: 0.0, top, right, bottom: top + height };
+        // A tall row with markers takes their room from all rows.
+        let own = if has_markers(index) { MARKERS } else { 0.0 };
+        let extra = if height >= ROW_TALL { own - shared } else { 0.0 };
+        let whole = Rect { left: 0.0, top, right, bottom: top + height + extra };
         let parts = if height >= ROW_TALL {
             let (label, below) = (Rect { bottom: top + 18.0, ..whole }, top + 21.0);
-            let bottom = below + (height - 44.0).min(60.0);
+            let bottom = below + (height - 29.0 - shared).min(60.0);
             let cells = Rect { left: 1.0, top: below, right, bottom };
             let markers = Some(Rect { top: bottom, ..whole });
             let middle = right * 0.48;
@@ -58,7 +66,7 @@ pub(super) fn draw(offsets: &Offsets, canvas: &mut Canvas) -> f64 {
         };
         draw_heading(*index, &offsets.rows[*index], &parts, canvas);
         draw_cells(*index, &offsets.rows[*index], offsets.sample, &parts, canvas);
-        top += height;
+        top = whole.bottom;
     }
     if shown.len() < all {
         let text = format!("+{} more", all - shown.len());

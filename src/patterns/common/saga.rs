@@ -170,9 +170,7 @@ impl Past {
                 ),
             ),
             (Some(false), ..) if !visible.is_empty() => wrong(
-                format!(
-                    "Saga cancelled, but not undone: {visible}|Not undone: {visible}|Not undone"
-                ),
+                format!("Cancelled, but never undone: {visible}|Not undone: {visible}|Not undone"),
                 format!(
                     "{saga} has ended as cancelled, but nothing will ever undo its effect at {visible}"
                 ),
@@ -209,8 +207,13 @@ impl Past {
             (None, ..) => {
                 let seen = if visible.is_empty() { "nothing" } else { &visible };
                 let sentence = match (&driver.obstacle, self.requested[1]) {
+                    (Some(obstacle), _) if visible.is_empty() => {
+                        format!("{saga} is held up because {obstacle}")
+                    }
                     (Some(obstacle), _) => {
-                        format!("{saga} is held up because {obstacle}; others see {seen}")
+                        format!(
+                            "{saga} is held up because {obstacle}, with its effect at {visible} already visible"
+                        )
                     }
                     (None, 0) => {
                         format!("{saga} is under way; each step is visible as soon as it commits")

@@ -81,10 +81,6 @@ impl Models {
         let (name, writer, rows) = (all.name(id), all.disk(it.writer()), &all.disk(id).rows);
         let (lag, furthest) =
             (writer.log.position().saturating_sub(rows.last), self.furthest.get(&id));
-        let next = writer.log.after(rows.last).next();
-        // Without following the log, an event is sent once, and immediately.
-        let is_missed =
-            !it.follow && next.is_some_and(|next| next.event.at + it.lag < all.clock(it.writer()));
         let wrong = match furthest {
             _ if rows.events > rows.last => {
                 Some(("counted twice|twice", "has applied an event twice, so its rows are wrong"))
@@ -92,7 +88,7 @@ impl Models {
             Some(furthest) if *furthest > rows.last => {
                 Some(("went backwards|went back", "serves older rows than it has served before"))
             }
-            _ if is_missed || rows.events < rows.last => {
+            _ if is_missed(it, all, rows.last) || rows.events < rows.last => {
                 Some(("event lost", "has missed an event, and nobody will send it again"))
             }
             _ => None,
@@ -114,6 +110,12 @@ impl Models {
         }
         row
     }
+}
+
+/// Whether the event after a position is overdue. Without following the log, it is sent once, and immediately.
+fn is_missed(it: &Cqrs, all: &All, position: u32) -> bool {
+    let next = all.disk(it.writer()).log.after(position).next();
+    !it.follow && next.is_some_and(|next| next.event.at + it.lag < all.clock(it.writer()))
 }
 
 /// A model's row for each product of the write model.
@@ -140,10 +142,22 @@ fn log(it: &Cqrs, all: &All) -> Row {
             (Event::Delivered(count), product) => format!("{product}: +{count}"),
             (Event::Sold(count), product) => format!("{product}: −{count}"),
         });
+        let text = text.unwrap_or_default();
+        if at == projected && is_missed(it, all, at) {
+            return Cell::new(&text, "never arrived|lost", Hue::Violation, Fill::Dashed);
+        }
         let fill = if at < projected { Fill::Light } else { Fill::Outline };
-        Cell::new(&text.unwrap_or_default(), &format!("event {}", at + 1), Hue::Leading, fill)
+        Cell::new(&text, &format!("event {}", at + 1), Hue::Leading, fill)
     };
     let mut row = Row::new("event log|log", it.writer()).around(projected, log.position(), &cell);
+    if it.read_models > 0 {
+        let how = if it.follow {
+            "read models pull events|pulled"
+        } else {
+            "each event is pushed once|pushed once"
+        };
+        row.say(how, Hue::Quiet);
+    }
     for id in it.readers() {
         let (name, disk) = (all.name(id), all.disk(id));
         row.point(disk.rows.last, id, format!("{name} at {}|{name}", disk.rows.last));
@@ -213,7 +227,9 @@ fn sentence(it: &Cqrs, all: &All) -> String {
     let alone = clients.clone().filter(is_alone).map(|id| (id, it.writer()));
     if let Some(sentence) = stalled(all, alone) {
         return sentence;
-    } else if let Some(obstacle) = { clients }.find_map(|id| obstacle(all, id, it.writer())) {
+    } else if let Some(obstacle) = { clients }.find_map(|id| obstacle(all, id, it.writer()))
+        && cut.is_none()
+    {
         return format!("Commands wait while {obstacle}, but read models still serve queries");
     }
     match (cut, it.readers().find(|id| all.disk(*id).rebuilt.is_some()), behind) {

@@ -112,7 +112,14 @@ impl Illustrator<EventSourcing> for Stream {
         });
         let stream =
             stream.show(&[("event", 7), ("decided on|based on", 4), ("balance", 3)], totals);
-        let services = services.show(&[("release", 2), ("loaded", 4), ("computed", 3)], Vec::new());
+        let services = services.show(
+            &[
+                ("code release|release", 3),
+                ("events loaded|loaded", 3),
+                ("balance computed|computed", 3),
+            ],
+            Vec::new(),
+        );
         Figure::new(&format!("Event stream of account {account}"), stream, sentence)
             .and("Services", services)
     }

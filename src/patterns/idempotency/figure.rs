@@ -3,6 +3,7 @@
 use super::message::{Amount, Answer, Ask, Condition, Message, Payment, Reply, Status, Token};
 use super::store::{Progress, Settled};
 use super::{Idempotency, Method, Node, Strategy, Timer};
+use crate::common::steps::obstacle;
 use kernel::vec_map::VecMap;
 use pattern::figure::ledger::{Ledger, ROWS_MAX, Row, marked, plain};
 use pattern::figure::{Chip, Content, Figure, Fill, Hue, Illustrator, Step};
@@ -209,9 +210,12 @@ impl Attempts {
             let Some(Node::Client(client)) = cluster.node(id) else { return None };
             let waiting = client.requests.waiting()?;
             let server = it.server(u32::from(id.0) + waiting.attempt - 1);
+            let cause =
+                obstacle(cluster, server, id).or_else(|| obstacle(cluster, server, it.store()));
             let is_cut = cluster.is_cut(server, id) || cluster.is_cut(server, it.store());
+            let cause = cause.map_or(String::new(), |it| format!("{it}: "));
             (waiting.attempt > 1 && waiting.version.is_none() || is_cut)
-                .then_some((cluster.name(id), waiting.payment))
+                .then(|| (cause + cluster.name(id), waiting.payment))
         });
         match (&self.wrong, retrying, self.recognised) {
             (Some((_, sentence)), ..) => sentence.clone(),

@@ -121,6 +121,13 @@ impl Servers {
         (own * 100 + all / 2) / all.max(1)
     }
 
+    /// Whether a server is slow, and gets some traffic but clearly less than an equal share.
+    fn is_spared(&self, it: &LoadBalancer, server: NodeId, now: Time) -> bool {
+        let [own, all] = [Some(server), None].map(|it| self.count(Event::Forwarded, it, now));
+        let servers = usize::from(it.servers);
+        server.0 > it.servers - it.slow && own > 0 && own * servers * 10 < all * 7
+    }
+
     fn row(&self, it: &LoadBalancer, cluster: &Cluster, id: NodeId) -> Row {
         let (name, now) = (cluster.name(id), cluster.now);
         let backend = balancer(cluster).map(|it| &it.backends[id.index() - 1]);
@@ -174,6 +181,10 @@ impl Servers {
             _ if is_ejected => Some(solid("ejected", Hue::Good)),
             (1.., _) => Some(notice(timeouts, "timed out")),
             (_, 1..) => Some(notice(errors, "failed")),
+            _ if self.is_spared(it, id, now) => Some(solid(
+                format!("slow, so only {share}% of the traffic|slow: only {share}%|only {share}%"),
+                Hue::Good,
+            )),
             _ => None,
         };
         row
@@ -215,6 +226,10 @@ impl Servers {
                 "{} missed a health check and is ejected; {alive} of {} servers get requests",
                 row.label, it.servers
             )
+        } else if let Some(row) = rows.iter().find(|row| self.is_spared(it, row.node, cluster.now))
+        {
+            let share = self.share(row.node, cluster.now);
+            format!("{} is slow, and {name} sends it only {share}% of the traffic", row.label)
         } else {
             format!(
                 "Every server passes its health checks, and {name} spreads the requests over them"

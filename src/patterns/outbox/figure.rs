@@ -140,6 +140,10 @@ fn waiting(it: &Outbox, all: &All) -> Option<Row> {
         cell(change, &note, Hue::Trying, Fill::Dashed)
     };
     let mut row = Row::new(label, node).around(0, events.len() as u32, &draw);
+    let published = all.disk(it.broker()).topic.events.last();
+    if let Some(last) = published.filter(|_| events.is_empty() && node == it.database()) {
+        row.push(cell(last.change, "relayed", Hue::Good, Fill::Dashed));
+    }
     let count = format!("{} waiting", events.len());
     match relay_obstacle(it, all) {
         Some(obstacle) => row.say(&format!("{count}, {obstacle}|{obstacle}|{count}"), Hue::Bad),

@@ -16,11 +16,15 @@ type Cluster<'a> = pattern::declare::Cluster<'a, Sharding>;
 
 /// The number of requests over which the load is measured; fewer than half of them say nothing.
 const LATEST: usize = 32;
+/// Moves of keys that follow each other within this time are shown as one change.
+const TOGETHER: Duration = ms(500);
 
 #[derive(Clone, Default)]
 pub(super) struct Placement {
     /// The controller's map before the last change, and now.
     maps: (Map, Map),
+    /// When the map last changed.
+    changed_at: Time,
     /// The keys that have been on a disk.
     created: KeySet,
     /// The shards that served the latest requests.
@@ -49,8 +53,15 @@ impl Illustrator<Sharding> for Placement {
         let disk = cluster.disk(step.node);
         if step.node == THE_CONTROLLER && disk.map.epoch != self.maps.1.epoch && disk.map.epoch > 0
         {
-            let before = if self.maps.1.epoch == 0 { Map::first(it) } else { self.maps.1.clone() };
+            let (old, last) = &self.maps;
+            let is_series = old.members == last.members && last.members == disk.map.members;
+            let before = match last.epoch {
+                0 => Map::first(it),
+                _ if is_series && cluster.now < self.changed_at + TOGETHER => old.clone(),
+                _ => last.clone(),
+            };
             (self.maps, self.redirect) = ((before, disk.map.clone()), None);
+            self.changed_at = cluster.now;
         }
         if step.event.is_none() {
             self.created |= disk.keys();
@@ -261,6 +272,14 @@ impl Placement {
             ))
         });
         let (count, of) = (marks.moved.count_ones(), it.keys);
+        let only = |a: &Map, b: &Map| a.members.iter().copied().find(|it| !b.members.contains(it));
+        let (old, new) = &self.maps;
+        let cause = match (only(new, old), only(old, new)) {
+            (Some(shard), _) => format!("{} added: ", name(shard)),
+            (_, Some(shard)) => format!("{} removed: ", name(shard)),
+            _ => String::new(),
+        };
+        let change = format!("{cause}{count} of {of} keys moved|{count} of {of} keys moved");
         let (text, hue, sentence) = if marks.served_twice != 0 {
             let keys = list(marks.served_twice);
             (
@@ -284,11 +303,16 @@ impl Placement {
             )
         } else if marks.leaving != 0 {
             let keys = list(marks.leaving);
+            let shards = || new.members.iter().map(|shard| it.shard_node(*shard));
+            let cause = shards()
+                .chain([THE_CONTROLLER])
+                .find_map(|from| shards().find_map(|to| obstacle(cluster, from, to)));
+            let cause = cause.map_or(String::new(), |it| format!(", and {it}"));
             (
                 format!("handing over {keys}"),
                 Hue::Trying,
                 format!(
-                    "The old owner keeps {keys} on disk until the new one acknowledges the transfer"
+                    "The old owner keeps {keys} until the new one acknowledges the transfer{cause}"
                 ),
             )
         } else if let Some((shard, client)) = blocked {
@@ -309,7 +333,7 @@ impl Placement {
         } else if marks.astray != 0 {
             let astray = marks.astray.count_ones();
             (
-                format!("{count} of {of} keys moved"),
+                change,
                 Hue::Violation,
                 format!("{count} of {of} keys moved, {astray} of them between shards that stayed"),
             )
@@ -331,7 +355,7 @@ impl Placement {
             )
         } else if count > 0 {
             (
-                format!("{count} of {of} keys moved"),
+                change,
                 Hue::Good,
                 format!(
                     "The last change moved {count} of {of} keys; all others stayed where they were"

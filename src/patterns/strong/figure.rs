@@ -16,6 +16,10 @@ pub(super) struct Books {
     balances: VecMap<NodeId, (Option<u32>, NodeId)>,
     /// The last lost update: the account, and the client whose write was overwritten.
     lost: Option<(NodeId, NodeId)>,
+    /// The balance that was lost, and the one that replaced it.
+    overwritten: (Option<u32>, Option<u32>),
+    /// The last client that had to wait for a lock, and its account.
+    waited: Option<(NodeId, NodeId)>,
 }
 
 impl Illustrator<Strong> for Books {
@@ -38,7 +42,8 @@ impl Illustrator<Strong> for Books {
                 marked(if has_waited { "waited, done|waited" } else { "done" }, Hue::Good);
         }
         let Some(Node::Account(account)) = cluster.node(node) else { return };
-        for (tid, _) in account.waiting.iter() {
+        for (tid, client) in account.waiting.iter() {
+            self.waited = Some((*client, node));
             self.transfers.set(tid.0.into(), 2, marked("waits for lock|waits", Hue::Trying));
         }
         let last = self.balances.get_or_insert_with(node, || (disk.balance, node));
@@ -49,7 +54,7 @@ impl Illustrator<Strong> for Books {
             let read = transfer.balances[usize::from(node.0 == transfer.order.to)];
             // The same write may arrive again.
             if read != last.0 && last.1 != client {
-                self.lost = Some((node, last.1));
+                (self.lost, self.overwritten) = (Some((node, last.1)), (last.0, disk.balance));
                 self.transfers.set(tid.0.into(), 2, marked("stale read|stale", Hue::Violation));
             }
             last.1 = client;
@@ -78,9 +83,22 @@ impl Illustrator<Strong> for Books {
                 lock.unwrap_or(plain("–")),
                 if names.is_empty() { plain("") } else { queue },
             ];
+            if let Some((client, _)) = self.waited.filter(|it| it.1 == id && disk.lock.is_none()) {
+                cells[1] = plain("released");
+                cells[2] = marked(format!("{} waited|waited", cluster.name(client)), Hue::Good);
+            }
             if total != initial && self.lost.is_some_and(|it| it.0 == id) {
-                cells[0] = marked(join(disk.balance, ""), Hue::Violation);
-                cells[1] = Chip::new("lost update", Hue::Violation, Fill::Outline);
+                let (now, old) = (join(disk.balance, ""), join(self.overwritten.0, ""));
+                let text = match disk.balance == self.overwritten.1 {
+                    true => format!(
+                        "{now} overwrote {old}|{now} replaced {old}|{old} lost: {now}|{now}"
+                    ),
+                    false => now,
+                };
+                cells[0] = marked(text, Hue::Violation);
+                if disk.lock.is_none() {
+                    cells[1] = Chip::new("no lock", Hue::Violation, Fill::Outline);
+                }
             }
             Row::new(id.0.into(), Some(id), cluster.name(id), cells)
         };
@@ -117,7 +135,7 @@ impl Illustrator<Strong> for Books {
         let sentence = match (self.lost, stalled, cut, queue) {
             (Some((id, victim)), ..) if total != initial => {
                 format!(
-                    "Lost update: the write of {} to {} was overwritten, and the total is {total}, not {initial}",
+                    "Lost update: what {} wrote to {} was overwritten, and the total is {total}, not {initial}",
                     name(victim),
                     name(id)
                 )
@@ -149,7 +167,7 @@ impl Illustrator<Strong> for Books {
             .show(&[("transfer", 4), ("balances read|read", 3), ("status", 3)], Vec::new());
         Figure::new(
             "Accounts and locks",
-            ledger.show(&[("balance", 2), ("lock", 3), ("waiting", 2)], totals),
+            ledger.show(&[("balance", 9), ("lock", 6), ("waiting", 4)], totals),
             sentence,
         )
         .and("Transfers", transfers)

@@ -225,9 +225,13 @@ pub(super) fn footer(classes: &[Chip], omitted: usize, y: f64, canvas: &mut Canv
     let more = if omitted > 0 { format!("+{omitted} more") } else { String::new() };
     let mut elements = vec![font.write(&more, point(0.0, y), Colour::Quiet).into()];
     let mut x = if omitted > 0 { font.width(&more) + 12.0 } else { 0.0 };
-    let named: Vec<&Chip> = classes.iter().filter(|it| !it.text.is_empty()).collect();
+    let mut named: Vec<&Chip> = classes.iter().filter(|it| !it.text.is_empty()).collect();
     let needed: f64 = named.iter().map(|it| font.width(&canvas.words(&it.text)) + 24.0).sum();
     let is_short = x + needed > canvas.width + 10.0;
+    if is_short {
+        // The last ones may have no room.
+        by_key(&mut named, |it| u64::from(it.hue != Hue::Bad));
+    }
     for chip in named {
         let last = chip.text.rsplit('|').next().filter(|_| is_short);
         let Some(text) = canvas.fit(font, last.unwrap_or(&chip.text), canvas.width - x - 14.0)

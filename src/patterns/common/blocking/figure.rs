@@ -79,7 +79,11 @@ impl ThreadPools {
     /// The pools of the services.
     pub(crate) fn pools<P: Shown>(&self, it: &P, cluster: &Cluster<P>) -> Content {
         let hues = [Hue::Leading, Hue::Series(2), Hue::Series(4)];
-        let mut classes = collect(P::WANTED.iter().zip(hues).map(|(name, hue)| solid(*name, hue)));
+        let names = P::WANTED.iter().zip(P::LETTERS).map(|(name, letter)| match *letter {
+            "" => name.to_string(),
+            _ => format!("{name} ({letter})|{name}"),
+        });
+        let mut classes = collect(names.zip(hues).map(|(name, hue)| solid(name, hue)));
         classes.push(solid("blocked", Hue::Bad));
         let cancels = it.terms(FIRST, 0).cancels;
         classes.push(Chip::new(
@@ -256,7 +260,13 @@ fn state<P: Shown>(
         (Some((_, false)), Some(Circuit::Open)) => {
             Some(solid("no circuit breaker|no breaker", Hue::Bad))
         }
-        _ if it.shown().0 > 1 => None,
+        _ if it.shown().0 > 1 => {
+            let is_held_up = |kind: &&u8| {
+                service.busy_with(**kind) > 0 && culprit(it, cluster, id, **kind).is_some()
+            };
+            let next = it.terms(id, *wanted.iter().find(is_held_up)?).next?;
+            Some(solid(format!("waits for {}|waiting", cluster.name(next)), Hue::Trying))
+        }
         _ => {
             let (id, why) = wanted.iter().find_map(|kind| culprit(it, cluster, id, *kind))?;
             let who = if wanted.len() > 1 { cluster.name(id) } else { "dependency" };

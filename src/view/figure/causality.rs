@@ -13,6 +13,9 @@ const RESULT: f64 = 16.0;
 /// From this height on, a lane has room for values and remarks.
 const LANE_TALL: f64 = 56.0;
 
+/// With more lanes than this, an event that only receives a message has no label.
+const FEW_LANES: usize = 4;
+
 /// A straight part of an arrow, which labels avoid.
 type Segment = (Point, Point);
 
@@ -83,7 +86,7 @@ impl Plot<'_> {
     }
 
     fn lane(&self, Lane { node, label, state, remark }: &Lane, canvas: &mut Canvas) {
-        let (y, half) = (self.at(*node, 0).y, (self.pitch.y / 2.0 - 2.0).min(17.0));
+        let (y, half) = (self.at(*node, 0).y, (self.pitch.y * 0.45).min(17.0));
         let Rect { left, right, .. } = self.area;
         let heading = Rect { left: 0.0, top: y - half, right: left - 4.0, bottom: y + half };
         let trouble = canvas.trouble(*node);
@@ -117,7 +120,8 @@ impl Plot<'_> {
         events: &[&Event],
     ) -> ([Element; 2], Vec<Segment>) {
         let mut others = events.iter().map(|it| self.at(it.node, it.column));
-        let is_in_way = |it| it != from && it != to && passes(from, to, it, 2.5 * self.radius);
+        let is_in_way =
+            |it: Point| it != from && it.x < to.x && passes(from, to, it, 2.5 * self.radius);
         let bend = if others.any(is_in_way) { -0.22 * (to.y - from.y).signum() } else { 0.0 };
         let via = from.towards(to, 0.5) + (to - from).turned() * bend;
         let along = (to - via).unit();
@@ -191,6 +195,7 @@ impl Plot<'_> {
             _ => 1 + u64::from(event.number == 0 && event.buffered_until.is_none()),
         };
         let mut order: Vec<usize> = (0..events.len()).rev().collect();
+        order.retain(|it| self.lanes.len() <= FEW_LANES || rank(events[*it]) < 2);
         by_key(&mut order, |it| rank(events[*it]));
         let is_tall = self.pitch.y >= LANE_TALL;
         let mut said: Vec<&str> = Vec::new();

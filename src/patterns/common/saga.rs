@@ -212,7 +212,7 @@ impl Past {
                     }
                     (Some(obstacle), _) => {
                         format!(
-                            "{saga} is held up because {obstacle}, with its effect at {visible} already visible"
+                            "{saga} is held up because {obstacle}, and others already see its effect at {visible}"
                         )
                     }
                     (None, 0) => {

@@ -234,7 +234,8 @@ fn sentence(it: &Cqrs, all: &All) -> String {
     }
     match (cut, it.readers().find(|id| all.disk(*id).rebuilt.is_some()), behind) {
         (Some((id, obstacle)), ..) => {
-            format!("{obstacle}, so {} falls behind and serves stale rows", all.name(id))
+            let who = if obstacle.starts_with(all.name(id)) { "it" } else { all.name(id) };
+            format!("{obstacle}, so {who} falls behind and serves stale rows")
         }
         _ if stopped.is_some() => format!(
             "{}, and will catch up from its position in the log",

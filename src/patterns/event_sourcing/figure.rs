@@ -177,7 +177,7 @@ impl Stream {
                 let cells = vec![
                     event,
                     marked(format!("stale v{}", change.expected), Hue::Bad),
-                    plain("rejected|–"),
+                    plain("rejected|failed|–"),
                 ];
                 ledger.rows.push(Row::new(
                     key + 2 + u64::from(service.0),

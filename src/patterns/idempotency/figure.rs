@@ -210,8 +210,12 @@ impl Attempts {
             let Some(Node::Client(client)) = cluster.node(id) else { return None };
             let waiting = client.requests.waiting()?;
             let server = it.server(u32::from(id.0) + waiting.attempt - 1);
-            let cause =
-                obstacle(cluster, server, id).or_else(|| obstacle(cluster, server, it.store()));
+            // The attempt before this one went to another server.
+            let servers =
+                [server, it.server((u32::from(id.0) + waiting.attempt).saturating_sub(2))];
+            let cause = servers.into_iter().take(waiting.attempt as usize).find_map(|server| {
+                obstacle(cluster, server, id).or_else(|| obstacle(cluster, server, it.store()))
+            });
             let is_cut = cluster.is_cut(server, id) || cluster.is_cut(server, it.store());
             let cause = cause.map_or(String::new(), |it| format!("{it}: "));
             (waiting.attempt > 1 && waiting.version.is_none() || is_cut)

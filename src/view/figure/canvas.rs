@@ -191,12 +191,21 @@ pub(super) fn first(text: &str) -> &str {
 }
 
 /// As many of some indexes as have room, in their order: those with the lowest ranks.
-pub(super) fn keep(all: std::ops::Range<usize>, most: usize, rank: &dyn Fn(usize) -> u64) -> Vec<usize> {
+pub(super) fn keep(
+    all: std::ops::Range<usize>,
+    most: usize,
+    rank: &dyn Fn(usize) -> u64,
+) -> Vec<usize> {
     let mut kept: Vec<(usize, u64)> = all.map(|it| (it, rank(it))).collect();
     by_key(&mut kept, |it| it.1);
     kept.truncate(most);
     by_key(&mut kept, |it| it.0 as u64);
     kept.into_iter().map(|it| it.0).collect()
+}
+
+/// How many things had no room, if any.
+pub(super) fn more(omitted: usize) -> String {
+    if omitted > 0 { format!("+{omitted} more") } else { String::new() }
 }
 
 /// What is most wrong gets its label first, and keeps its room longest.

@@ -1,6 +1,6 @@
 //! Draws chips in rows and columns, with outlines around groups, a cursor and a legend.
 
-use super::canvas::{Canvas, colour, first, ink, keep, line, paint, urgency};
+use super::canvas::{Canvas, colour, first, ink, keep, line, more, paint, urgency};
 use crate::drawing::{Colour, Element, Font, Path};
 use crate::geometry::{Rect, clamp, point};
 use kernel::order::by_key;
@@ -51,7 +51,7 @@ pub(super) fn draw(grid: &Grid, canvas: &mut Canvas) -> f64 {
         plot.row(*row, plot.y(place), canvas);
     }
     if has_legend {
-        plot.legend(canvas);
+        super::legend::draw(&grid.legend, 0, plot.footer.bottom + 17.0, canvas);
     }
     plot.footer.bottom + legend
 }
@@ -163,7 +163,7 @@ impl<'a> Plot<'a> {
         }
         let hidden = if grid.is_sequence { 0 } else { grid.columns.len() - self.columns.len() };
         let omitted = hidden.max(grid.rows.len() - self.rows.len());
-        let more = if omitted > 0 { format!("+{omitted} more") } else { String::new() };
+        let more = more(omitted);
         let corner = if omitted > 0 || grid.fixed > 0 { &more } else { &grid.heading };
         let corner = canvas.fit(Font::SMALL, corner, self.area.left - 2.0).unwrap_or_default();
         let corner = Font::SMALL.write(&corner, point(0.0, y + 4.0), Colour::Quiet);
@@ -345,20 +345,6 @@ impl<'a> Plot<'a> {
             }
         }
         elements
-    }
-
-    fn legend(&self, canvas: &mut Canvas) {
-        let (mut elements, mut at) = (Vec::new(), point(1.0, self.footer.bottom + 13.0));
-        for chip in &self.grid.legend {
-            let Some(text) = canvas.fit(Font::SMALL, &chip.text, canvas.width - at.x - 20.0) else {
-                break;
-            };
-            let sample = Rect::around(at + point(7.0, 0.0), 14.0, 12.0);
-            elements.push(paint(Path::rounded(sample, 3.0), chip).into());
-            elements.push(Font::SMALL.write(&text, at + point(20.0, 4.0), Colour::Quiet).into());
-            at.x += Font::SMALL.width(&text) + 34.0;
-        }
-        canvas.add("legend".into(), None, "", elements);
     }
 
     /// A row in words.

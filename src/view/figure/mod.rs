@@ -9,6 +9,7 @@ mod chart;
 pub mod defects;
 mod grid;
 mod ledger;
+mod legend;
 mod offsets;
 mod pools;
 mod quorums;

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::canvas::{Canvas, colour, ink, line, paint};
+use super::canvas::{Canvas, colour, ink, keep, line, more, paint};
 use crate::drawing::{Colour, Element, Font, Path};
 use crate::geometry::{Rect, clamp, point, polyline};
 use crate::shape::Anchor;
@@ -69,7 +69,7 @@ pub(super) fn draw(offsets: &Offsets, canvas: &mut Canvas) -> f64 {
         top = whole.bottom;
     }
     if shown.len() < all {
-        let text = format!("+{} more", all - shown.len());
+        let text = more(all - shown.len());
         let more = Font::SMALL.write(&text, point(0.0, top + 10.0), Colour::Quiet);
         canvas.add("more".into(), None, &text, vec![more.into()]);
         top += 14.0;
@@ -80,12 +80,10 @@ pub(super) fn draw(offsets: &Offsets, canvas: &mut Canvas) -> f64 {
 /// The indexes of at most so many rows: those with a violation, then those with messages.
 fn chosen(rows: &[Row], most: usize) -> Vec<usize> {
     let rank = |row: &Row| match row.violation() {
-        None if row.status.hue != Hue::Violation => 1 + u8::from(row.cells.is_empty()),
+        None if row.status.hue != Hue::Violation => 1 + u64::from(row.cells.is_empty()),
         _ => 0,
     };
-    let ranked = (0..3).flat_map(|of| (0..rows.len()).filter(move |it| rank(&rows[*it]) == of));
-    let kept: Vec<usize> = ranked.take(most).collect();
-    (0..rows.len()).filter(|it| kept.contains(it)).collect()
+    keep(0..rows.len(), most, &|it| rank(&rows[it]))
 }
 
 /// The offsets of at most so many cells: the latest, unless a violation or a reader is further back.

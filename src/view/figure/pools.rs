@@ -1,10 +1,9 @@
 //! Draws pools and queues: a row for each pool, with its queue, an arrow, and a cell for each worker.
 
-use super::canvas::{Canvas, arrow, colour, ink, line, paint};
+use super::canvas::{Canvas, arrow, colour, ink, keep, line, paint};
 use crate::drawing::{Colour, Element, Font, Path};
 use crate::geometry::{Point, Rect, clamp, point};
 use crate::shape::Anchor;
-use kernel::order::by_key;
 use pattern::figure::pools::{Body, Pools, Row};
 use pattern::figure::{Chip, Fill, Hue};
 
@@ -61,22 +60,19 @@ pub(super) fn draw(pools: &Pools, canvas: &mut Canvas) -> f64 {
     }
     let bottom = height * rows.len() as f64;
     if has_footer {
-        footer(&pools.classes, pools.rows.len() - rows.len(), bottom + 13.0, canvas);
+        super::legend::draw(&pools.classes, pools.rows.len() - rows.len(), bottom + 13.0, canvas);
     }
     bottom + canvas.height - room
 }
 
 /// As many rows as have room, in their order.
 fn chosen<'a>(rows: &'a [Row], most: usize, canvas: &Canvas) -> Vec<&'a Row> {
-    let mut indices: Vec<usize> = (0..rows.len()).collect();
-    by_key(&mut indices, |it| match (&rows[*it].notice, &rows[*it].state) {
+    let rank = |index: usize| match (&rows[index].notice, &rows[index].state) {
         (Some(notice), _) => u64::from(notice.hue != Hue::Violation),
-        _ if canvas.trouble(rows[*it].node).is_some() => 1,
+        _ if canvas.trouble(rows[index].node).is_some() => 1,
         (None, state) => 2 + u64::from(state.is_none()),
-    });
-    indices.truncate(most);
-    by_key(&mut indices, |it| *it as u64);
-    indices.into_iter().map(|it| &rows[it]).collect()
+    };
+    keep(0..rows.len(), most, &rank).into_iter().map(|it| &rows[it]).collect()
 }
 
 /// How many workers of a row have each class, in words.
@@ -217,35 +213,6 @@ fn shape(body: Body, chip: &Chip, at: Point, size: f64, radius: f64) -> Vec<Elem
     let letter = (size >= LETTERED && !body.letter.is_empty())
         .then(|| font.centre(body.letter, area, ink(chip)).into());
     [paint(Path::rounded(area, radius), chip).into()].into_iter().chain(letter).collect()
-}
-
-/// How many rows had no room, and a legend, on the line at this height.
-pub(super) fn footer(classes: &[Chip], omitted: usize, y: f64, canvas: &mut Canvas) {
-    let font = Font::SMALL;
-    let more = if omitted > 0 { format!("+{omitted} more") } else { String::new() };
-    let mut elements = vec![font.write(&more, point(0.0, y), Colour::Quiet).into()];
-    let mut x = if omitted > 0 { font.width(&more) + 12.0 } else { 0.0 };
-    let mut named: Vec<&Chip> = classes.iter().filter(|it| !it.text.is_empty()).collect();
-    let needed: f64 = named.iter().map(|it| font.width(&canvas.words(&it.text)) + 24.0).sum();
-    let is_short = x + needed > canvas.width + 10.0;
-    if is_short {
-        // The last ones may have no room.
-        by_key(&mut named, |it| u64::from(it.hue != Hue::Bad));
-    }
-    for chip in named {
-        let last = chip.text.rsplit('|').next().filter(|_| is_short);
-        let Some(text) = canvas.fit(font, last.unwrap_or(&chip.text), canvas.width - x - 14.0)
-        else {
-            break;
-        };
-        elements.push(
-            paint(Path::rounded(Rect::around(point(x + 5.5, y - 4.0), 10.0, 10.0), 2.0), chip)
-                .into(),
-        );
-        elements.push(font.write(&text, point(x + 14.0, y), Colour::Quiet).into());
-        x += font.width(&text) + 24.0;
-    }
-    canvas.add("legend".into(), None, &more, elements);
 }
 
 #[cfg(test)]

@@ -1,7 +1,6 @@
 //! Draws a waterfall: a tree of names, a bar for each span, and the deadline.
 
-use super::canvas::{Canvas, DASHES, colour, line, paint};
-use super::pools::footer;
+use super::canvas::{Canvas, DASHES, colour, line, more, paint};
 use crate::drawing::{Colour, Element, Font, Path};
 use crate::geometry::{Rect, clamp, point};
 use crate::text;
@@ -87,7 +86,7 @@ pub(super) fn draw(waterfall: &Waterfall, canvas: &mut Canvas) -> f64 {
         canvas.items.rotate_right(1);
     }
     if has_legend {
-        footer(legend, 0, area.bottom + below - 3.0, canvas);
+        super::legend::draw(legend, 0, area.bottom + below - 3.0, canvas);
     }
     area.bottom + below
 }
@@ -137,7 +136,7 @@ fn axis(scale: &Scale, area: Rect, omitted: usize, canvas: &mut Canvas) {
             elements.push(Font::SMALL.centre(&label, place, Colour::Quiet).into());
         }
     }
-    let more = if omitted > 0 { format!("+{omitted} more") } else { String::new() };
+    let more = more(omitted);
     elements.push(Font::SMALL.write(&more, point(0.0, area.bottom + 14.0), Colour::Quiet).into());
     canvas.add("axis".into(), None, &more, elements);
 }

@@ -7,10 +7,9 @@
 mod common;
 mod conformance;
 mod designs;
-mod flow_figures;
+mod figures;
 mod gallery;
 mod limits;
-mod lock_figures;
 mod states;
 mod template;
 

@@ -8,7 +8,6 @@ mod common;
 mod corpora;
 mod explore;
 mod figures;
-mod logs;
 mod planted;
 mod raft;
 mod replication;

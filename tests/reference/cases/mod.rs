@@ -1,7 +1,6 @@
 //! Small scenarios beside the stories, each with the verdict that an expert expects.
 
 mod consensus;
-mod load_figures;
 mod locks;
 mod replication;
 mod resilience;

@@ -326,7 +326,9 @@ impl<'a> Plot<'a> {
             );
             let is_latest = layers[index + 1..].iter().all(|it| it.1 != *chip);
             let rest = due.filter(|it| it.1 == chip && is_latest).map(|it| (it.0, Colour::Ink));
-            let places = [Some((clear, ink(chip))), rest, Some((part, ink(chip)))];
+            // The heads of arrows lie in the bar of an outage if lanes are close.
+            let is_open = chip.fill != Fill::Dashed || self.heights.0 >= ROOMY;
+            let places = [Some((clear, ink(chip))), rest, is_open.then_some((part, ink(chip)))];
             let forms = places.into_iter().flatten().filter_map(|(place, ink)| {
                 Some((canvas.fit(font, &chip.text, place.width() - 9.0)?, place, ink))
             });

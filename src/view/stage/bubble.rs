@@ -42,6 +42,8 @@ const USUAL: usize = 4;
 /// The costs of a position: per covered square pixel, or per crossing.
 mod cost {
     pub const DISC: f64 = 40.0;
+    /// A node that is covered at all, even by a corner.
+    pub const TOUCH: f64 = 20_000.0;
     pub const PART: f64 = 30.0;
     pub const BUBBLE: f64 = 60.0;
     /// Covering a place for a sign or a label that a node may get.
@@ -214,7 +216,9 @@ impl Obstacles {
         let cracks = layout.faults.iter().flat_map(|it| it.points.windows(2));
         let hidden = cracks.filter(|it| leads_through((it[0], it[1]), *room)).count();
         let all = nodes.chain(node_groups).chain(bubbles).chain(labels).chain(signs);
+        let discs = self.nodes.iter().filter(|(_, parts)| parts[0].overlaps(*room)).count();
         hidden as f64 * cost::HIDDEN
+            + discs as f64 * cost::TOUCH
             + all.map(|(it, price)| price * shared(room.grown(3.0), *it)).sum::<f64>()
     }
 

@@ -114,7 +114,7 @@ fn is_excepted(layout: &Layout, roles: &[u8]) -> bool {
     };
     many || staggered
         || clients && layout.adjacency.count() > 15
-        || narrow && (clients || layout.ids().count() > 8)
+        || narrow && (clients || layout.ids().count() > 6)
 }
 
 #[test]

@@ -19,9 +19,7 @@ use crate::narration::truth::Truth;
 use crate::shared::ByAddress;
 use kernel::ids::NodeId;
 use kernel::time::Time;
-use pattern::declare::{Info, Role};
-use scenario::{Scenario, facts};
-use view::text::capital;
+use scenario::Scenario;
 
 /// The state of a pane's narration.
 #[derive(Default)]
@@ -99,11 +97,4 @@ impl Narration {
     pub fn is_bubble(&self, note: usize) -> bool {
         self.script.is_some() && self.beats().iter().all(|it| it.note != Some(note))
     }
-}
-
-/// Gives a sentence its capital if it begins with a role, such as `worker 0`. The names of nodes, and those that the
-/// user gave, stay as they are.
-pub fn capitalised(sentence: String, info: &Info) -> String {
-    let is_role = |it: &Role| it.prefix.len() == 1 && facts::find(&sentence, it.name) == Some(0);
-    if info.roles.iter().any(is_role) { capital(&sentence) } else { sentence }
 }

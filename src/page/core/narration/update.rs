@@ -6,7 +6,7 @@ use crate::narration::live::Live;
 use crate::narration::reading::Reading;
 use crate::narration::script::{Inputs, Script, Story};
 use crate::narration::truth::Truth;
-use crate::narration::{Caption, Narration, Progress, Source, capitalised};
+use crate::narration::{Caption, Narration, Progress, Source};
 use crate::pane::Pane;
 use crate::shared::ByAddress;
 use kernel::time::Time;
@@ -106,8 +106,7 @@ impl Pane {
         } else {
             self.narration.live = Live::default();
         }
-        let labelled = self.session.frame().labels.substitute(caption.text.trim_end_matches('.'));
-        caption.text = capitalised(labelled, self.session.info());
+        caption.text = self.session.frame().labels.sentence(caption.text.trim_end_matches('.'));
         std::mem::replace(&mut self.narration.caption, caption) != self.narration.caption
     }
 

@@ -37,8 +37,10 @@ pub struct Slide {
 impl Slide {
     /// A slide with the labels of the nodes.
     pub fn new(at: Time, node: Option<NodeId>, words: &str, labels: &Labels) -> Slide {
-        let words = labels.substitute(words);
-        let who = node.map(|id| labels.of(id).to_string()).filter(|it| !mentions(&words, it));
+        let words = labels.sentence(words);
+        let who = node
+            .map(|id| labels.of(id).to_string())
+            .filter(|it| !mentions(&words, it) && !words.starts_with(&capital(it)));
         Slide { at, side: None, who, nodes: [node, None], words }
     }
 

@@ -8,7 +8,6 @@
 use crate::command::{Command, Selection};
 use crate::effect::Effect;
 use crate::model::Model;
-use crate::narration::capitalised;
 use crate::notices::Notice;
 use crate::present;
 use crate::present::command::PresentCommand;
@@ -276,9 +275,6 @@ impl Model {
                 let slide =
                     Slide::new(lesson.at, None, lesson.text.trim_end_matches('.'), &frame.labels);
                 slides.insert(slides::nearest(&slides, lesson.at) + 1, slide);
-            }
-            for slide in slides.iter_mut().skip(1) {
-                slide.words = capitalised(std::mem::take(&mut slide.words), session.info());
             }
             (slides, !scenario.notes.is_empty())
         };

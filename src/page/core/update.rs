@@ -74,6 +74,7 @@ pub fn settle(model: &mut Model, changed: bool, is_frame: bool) -> Vec<Effect> {
         model.emit(Effect::Frame);
     }
     if changed {
+        model.panes.iter_mut().for_each(Pane::allow_all_figures);
         model.panes.iter_mut().for_each(Pane::remember);
         let is_paused = !model.playback.playing;
         model.panes.iter_mut().for_each(|pane| pane.draw_architecture(is_paused));

@@ -51,23 +51,40 @@ pub struct Item {
 
 /// The items of a figure, within a rectangle of this size.
 pub fn draw(figure: &Figure, frame: &Frame, size: (f64, f64)) -> Vec<Item> {
+    draw_panels(figure, frame, size, &|content, canvas| match content {
+        Content::Grid(it) => grid::draw(it, canvas),
+        Content::Tree(it) => tree::draw(it, canvas),
+        Content::Pools(it) => pools::draw(it, canvas),
+        Content::Waterfall(it) => waterfall::draw(it, canvas),
+        Content::Causality(it) => causality::draw(it, canvas),
+        Content::Ledger(it) => ledger::draw(it, canvas),
+        Content::Quorums(it) => quorums::draw(it, canvas),
+        Content::Ring(it) => ring::draw(it, canvas),
+        Content::Timeline(it) => timeline::draw(it, &figure.outages, canvas),
+        Content::Steps(it) => steps::draw(it, canvas),
+        Content::Offsets(it) => offsets::draw(it, canvas),
+    })
+}
+
+/// The same for grids alone, so that the page's first picture needs no code of other kinds.
+pub fn draw_grids(figure: &Figure, frame: &Frame, size: (f64, f64)) -> Vec<Item> {
+    draw_panels(figure, frame, size, &|content, canvas| match content {
+        Content::Grid(it) => grid::draw(it, canvas),
+        _ => 0.0,
+    })
+}
+
+fn draw_panels(
+    figure: &Figure,
+    frame: &Frame,
+    size: (f64, f64),
+    draw_kind: &dyn Fn(&Content, &mut Canvas) -> f64,
+) -> Vec<Item> {
     let mut items = Vec::new();
     let areas = areas(figure.panels.len(), size);
     for (index, (panel, area)) in figure.panels.iter().zip(areas).enumerate() {
         let mut canvas = Canvas::new(frame, area.width(), area.height() - TITLE);
-        let used = match &panel.content {
-            Content::Grid(it) => grid::draw(it, &mut canvas),
-            Content::Tree(it) => tree::draw(it, &mut canvas),
-            Content::Pools(it) => pools::draw(it, &mut canvas),
-            Content::Waterfall(it) => waterfall::draw(it, &mut canvas),
-            Content::Causality(it) => causality::draw(it, &mut canvas),
-            Content::Ledger(it) => ledger::draw(it, &mut canvas),
-            Content::Quorums(it) => quorums::draw(it, &mut canvas),
-            Content::Ring(it) => ring::draw(it, &mut canvas),
-            Content::Timeline(it) => timeline::draw(it, &figure.outages, &mut canvas),
-            Content::Steps(it) => steps::draw(it, &mut canvas),
-            Content::Offsets(it) => offsets::draw(it, &mut canvas),
-        };
+        let used = draw_kind(&panel.content, &mut canvas);
         let (font, corner) = (Font::bold(13.0), point(area.left, area.top));
         let title = canvas.fit_or_cut(font, &panel.title, area.width());
         let heading = Item {

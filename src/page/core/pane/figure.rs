@@ -13,6 +13,9 @@ const MARGINS: (f64, f64) = (44.0, 32.0);
 /// Beyond this size, as in slides and on large screens, a figure is magnified.
 const LARGEST: (f64, f64) = (520.0, 400.0);
 
+/// A function that draws figures.
+pub type Painter = fn(&Figure, &Frame, (f64, f64)) -> Vec<Item>;
+
 /// A figure as it is drawn.
 pub struct DrawnFigure {
     /// Its data.
@@ -26,6 +29,14 @@ pub struct DrawnFigure {
 }
 
 impl Pane {
+    /// Lets it draw every kind of figure. Until then it draws only that of the opening scenario, which keeps the
+    /// others out of the page's main file.
+    pub fn allow_all_figures(&mut self) {
+        if self.painter.replace(figure::draw).is_none() {
+            self.figure = None;
+        }
+    }
+
     /// Draws the figure at the cursor, if the pattern has one. Returns whether it looks different.
     pub fn draw_figure(&mut self) -> bool {
         let (frame, now) = (Rc::clone(self.session.frame()), self.session.now());
@@ -40,7 +51,8 @@ impl Pane {
         let before = self.figure.take();
         let known = before.as_ref().map_or(&[][..], |it| &it.items);
         // A frame stays the same while only time passes.
-        let drawn = figure::draw(&data, &Frame { now, ..Frame::clone(&frame) }, size);
+        let draw = self.painter.unwrap_or(figure::draw_grids);
+        let drawn = draw(&data, &Frame { now, ..Frame::clone(&frame) }, size);
         let shared = |item: Item| match known.iter().find(|it| it.key == item.key) {
             Some(same) if **same == item => Rc::clone(same),
             _ => Rc::new(item),

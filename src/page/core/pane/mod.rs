@@ -55,6 +55,8 @@ pub struct Pane {
     pub diagram: Option<Diagram>,
     /// The figure beside the cluster, if the pattern has one.
     pub figure: Option<figure::DrawnFigure>,
+    /// What draws it, once all kinds are loaded.
+    painter: Option<figure::Painter>,
     /// The zoom of the stage, and the gesture in progress.
     pub gestures: Gestures,
     /// The state of a long move to a distant time.
@@ -167,6 +169,7 @@ impl Pane {
             picture,
             diagram: None,
             figure: None,
+            painter: None,
             gestures,
             long_seek: LongSeek::to(session.goal(), session.edition(), stamp),
             selection,

@@ -123,6 +123,7 @@ impl Model {
         let mut model = Model::new(startup, &stored, browser);
         model.opening = opening;
         model.effects = effects;
+        model.panes.active_mut().allow_all_figures();
         // The stage is not shown before it is known whether there is a diagram below it.
         model.follow_race();
         model

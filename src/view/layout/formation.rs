@@ -5,7 +5,7 @@
 
 use std::f64::consts::{PI, TAU};
 
-use crate::geometry::{Point, Rect, passes, point, polar, rank};
+use crate::geometry::{Point, Rect, clamp, passes, point, polar, rank};
 use kernel::order::by_key;
 
 pub use super::measures::{Measures, NodeShape, TARGET, inner_name};
@@ -217,9 +217,12 @@ fn formations(
     if count == 1 {
         return Some(vec![vec![free.centre()]]);
     }
-    let mut list: Vec<Vec<Point>> =
-        turns(bearings).into_iter().map(|turn| ring(count, free, measures.scale, turn)).collect();
     let is_whole = (bearings[count - 1] * count as f64 - TAU * (count - 1) as f64).abs() < 1e-6;
+    // A wide stage has room at both sides of a whole ring, to which nodes can be dragged.
+    let aside = if is_whole { clamp(free.width() / 2.0 - 150.0, 0.0, 70.0) } else { 0.0 };
+    let middle = Rect { left: free.left + aside, right: free.right - aside, ..free };
+    let mut list: Vec<Vec<Point>> =
+        turns(bearings).into_iter().map(|turn| ring(count, middle, measures.scale, turn)).collect();
     if measures.scale > 1.0 || is_whole && count % 2 == 1 && style != Style::Any {
         // Turning the ring is worse than smaller nodes, and makes an odd one lopsided.
         list.truncate(1);

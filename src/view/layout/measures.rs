@@ -168,7 +168,7 @@ impl Measures {
 
     /// The area of the label, directly below the node; `None` if it has none.
     pub fn label(self, centre: Point, build: NodeShape) -> Option<Rect> {
-        let width = f64::from(build.label) * self.label_letters() * 0.6;
+        let width = f64::from(build.label) * self.label_letters() * 0.66;
         (build.label > 0).then(|| self.line_below(centre, build, 0.0, width))
     }
 

@@ -88,7 +88,7 @@ fn header(query: &str, run: &Callback<Command>) -> Html {
             <h2 id="gallery-title">{ "Patterns" }</h2>
             // On a touch screen, the keyboard would cover half of the gallery.
             { fresh(move || html! {
-                <input id={keys::FIELD} class="field" type="text" spellcheck="false" aria-label="Search patterns"
+                <input id={keys::FIELD} class="field" type="text" spellcheck="false" aria-label="Search patterns" title="Search patterns, stories and guides"
                     placeholder="Search, or ask: why did we charge twice?" autocomplete="off" maxlength="200"
                     autofocus={!theme::is_touched()} value={typed(keys::FIELD, query.clone())} oninput={oninput.clone()} />
             }) }

@@ -71,7 +71,7 @@ fn a_message_that_met_another_fate_is_shown_with_it() {
     let mut probe = run(1, Vec::new());
     probe.seek(END).expect("short");
     let sent = probe.records().iter().find(|it| it.at > Time(200_000) && it.node == N[1]).copied();
-    let after = sent.expect("it sends for ever").at;
+    let after = sent.expect("it sends forever").at;
     let delivered = probe.records().iter().find(|it| {
         it.at > after
             && it.node == N[2]

@@ -118,7 +118,7 @@ fn a_taken_port_is_passed_over_unless_it_was_asked_for() {
     let (_taken, port) = listen(Some(0), 0, &mut io::sink()).unwrap();
     let mut err = Vec::new();
     assert!(listen(None, port, &mut err).unwrap().1 > port);
-    assert!(String::from_utf8(err).unwrap().starts_with(&format!("Port {port} is taken")));
+    assert!(String::from_utf8(err).unwrap().starts_with(&format!("Port {port} is in use")));
     let error = listen(Some(port), 0, &mut io::sink()).unwrap_err();
     assert!(error.0.starts_with(&format!("Port {port} cannot be used: ")), "{error}");
 }

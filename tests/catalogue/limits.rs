@@ -7,7 +7,7 @@ use faultline::scenario::Scenario;
 #[test]
 fn parameters_that_contradict_each_other_are_refused_by_name() {
     let refused = [
-        ("raft reads=lease dynatune=on", "reads=lease and dynatune=on do not go together"),
+        ("raft reads=lease dynatune=on", "reads=lease cannot be combined with dynatune=on"),
         ("swim ping_timeout=2s", "ping_timeout=2s is not shorter than period=1s"),
         ("db-lock-election renew=3s", "lease=3s is not longer than renew=3s"),
     ];

@@ -133,7 +133,7 @@ test("an incident opens from the gallery as its first story, and can be edited",
   await expect(page.getByRole("region", { name: "Combinations" }).locator("[data-pattern]")).toHaveCount(6);
   await expect(page.getByRole("region", { name: "Incidents" }).locator("[data-pattern]")).toHaveCount(12);
   const stories = page.getByRole("list", { name: "Stories of GitHub, 2018" }).getByRole("button");
-  const title = await stories.first().textContent();
+  const title = (await stories.first().textContent()).replace(/^Breaks /, "");
   await page.keyboard.press("Escape");
   await openPattern(page, "github-2018");
   await expect(page.getByLabel("Title")).toHaveValue(title);

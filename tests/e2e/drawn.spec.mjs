@@ -67,7 +67,7 @@ test("a pattern without the open tab shows its own charts in Watch", async ({ pa
   await show(page, "History");
   await openPattern(page, "swim");
   await expect(tab(page, "Watch")).toHaveAttribute("aria-selected", "true");
-  await expect(page.locator(".told").first()).toContainText("a suspicion");
+  await expect(page.locator(".side .told").first()).toContainText("a suspicion");
   await page.locator("#timeline").focus();
   await page.keyboard.press("End");
   await expect(page.getByRole("region", { name: "Events" }).locator("tbody tr").first()).toBeVisible();

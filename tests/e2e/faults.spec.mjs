@@ -1,7 +1,7 @@
 // Every fault by mouse: on nodes, messages and links; each can be undone.
 
 import { test, expect, open } from "./fixtures.mjs";
-import { actions, draw, menu, middle, moment, RAFT, seek, show, written } from "./page.mjs";
+import { actions, draw, log, menu, middle, moment, RAFT, seek, show, written } from "./page.mjs";
 
 const node = (page, name) => page.locator(`[data-node="${name}"]`);
 const link = (page, ends) => page.locator(`[data-link="${ends}"]`);
@@ -188,11 +188,11 @@ test("a clock gets an offset and a drift, and is corrected", { tag: "@main" }, a
 });
 
 test("a disk is wiped, and its log is empty", async ({ page }) => {
-  await expect(node(page, "n1").locator(".cell")).not.toHaveCount(0);
+  await expect.poll(() => log(page, "n1")).not.toEqual([]);
   await menu(page, "n1");
   await page.getByRole("button", { name: "Wipe disk" }).click();
   await expect(node(page, "n1")).toHaveAttribute("data-status", "down");
-  await expect(node(page, "n1").locator(".cell")).toHaveCount(0);
+  await expect.poll(() => log(page, "n1")).toEqual([]);
 });
 
 test("messages to a clogged node wait at its border until it is unclogged", async ({ page }) => {

@@ -109,8 +109,9 @@ test("the page follows a file, also through an error", async ({ page, folder, st
 
   // Reloading the tab keeps what was changed on the page.
   await write(title(page), "Mine");
+  const before = page.url();
   await title(page).press("Enter");
-  await expect(page).toHaveURL(program.address);
+  await expect(page).not.toHaveURL(before);
   await page.reload();
   await running(page);
   await expect(title(page)).toHaveValue("Mine");

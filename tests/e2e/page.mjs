@@ -76,14 +76,14 @@ export async function servers(page, state) {
   return nodes.evaluateAll((list) => list.map((node) => node.dataset.node));
 }
 
-/** A server's log as drawn: each entry with its term, and whether it is committed. */
+/** A server's log as the figure describes it: each entry, such as `w7@2`, and whether it is committed. */
 export async function log(page, node) {
-  return page.locator(`[data-node="${node}"] .cell`).evaluateAll((cells) =>
-    cells.map((cell) => ({
-      entry: [...cell.querySelectorAll("text")].map((text) => text.textContent).join("@"),
-      committed: cell.classList.contains("committed"),
-    })),
-  );
+  const row = await page.locator(".mechanism li", { hasText: new RegExp(`^${node}: `) }).textContent();
+  const cells = [...row.matchAll(/index \d+: ([^,;]+)([^;]*)/g)];
+  return cells.map(([, text, rest]) => ({
+    entry: `${text.replace("=", "")}@${/\d+/.exec(rest)?.[0]}`,
+    committed: rest.endsWith(", committed"),
+  }));
 }
 
 /** The views of the side panel's tabs. */

@@ -140,7 +140,7 @@ test.describe("without its host", () => {
     await page.unroute("**/later-*");
     await expect(page.locator("#boot-message")).toBeHidden();
     await page.locator(".bar .pattern").click();
-    await expect(page.locator(".card").first()).not.toHaveCSS("display", "list-item");
+    await expect(page.locator(".card").first()).toHaveCSS("overflow", "hidden");
   });
 
   for (const [part, button, name, dialog] of [

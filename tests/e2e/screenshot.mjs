@@ -11,13 +11,12 @@ seed k3f9
 at 0.05s input n0 timeout
 at 1.2s partition n0 n1 | n2 n3 n4 c0
 at 1.3s input n0 put a=1
-at 1.9s note n0 n0 still believes it is the leader
 at 3s heal
 until 4.5s
 `;
 
 /**
- * Opens the scenario at its note, and saves the picture once everything is drawn.
+ * Opens the scenario during its partition, and saves the picture once everything is drawn.
  * @param {import("@playwright/test").Browser} browser
  * @param {string} address The address of the page.
  * @returns {Promise<void>}

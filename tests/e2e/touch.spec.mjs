@@ -54,7 +54,7 @@ test("two fingers zoom, one moves the zoomed stage, and nothing is cut", { tag: 
   await expect.poll(() => scale(page)).toBeCloseTo(2.5, 1);
   const before = await middle(page, "n0");
   // Beside the node, which is larger now.
-  await fingers.drag({ x: x - 110, y: y + 60 }, { x: x - 50, y: y + 20 });
+  await fingers.drag({ x: x + 110, y: y + 60 }, { x: x + 170, y: y + 20 });
   await expect.poll(async () => (await middle(page, "n0")).x - before.x).toBeCloseTo(60, 0);
   expect(await actions(page)).toEqual([]);
 });

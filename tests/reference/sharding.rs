@@ -51,7 +51,7 @@ fn latencies(sim: &dyn Sim) -> Vec<Duration> {
 /// waits for a key.
 #[test]
 fn clients_go_on_while_keys_move() {
-    let sim = run(&story("Growing from four shards"));
+    let sim = run(&story("Hash ring"));
     let latencies = latencies(sim.as_ref());
     let longest = latencies.iter().max().expect("clients ask");
     assert!(latencies.len() > 25 && *longest < Duration::millis(200), "{longest}");
@@ -59,7 +59,7 @@ fn clients_go_on_while_keys_move() {
 
 #[test]
 fn a_scan_takes_as_long_as_the_slowest_shard() {
-    let sim = run(&story("Scatter and gather"));
+    let sim = run(&story("Scatter-gather"));
     let ended = |name| {
         let client = node(sim.as_ref(), name);
         let moves = sim.records().iter().filter(|it| matches!(it.what, EventKind::Moved { .. }));
@@ -86,7 +86,7 @@ fn load(sim: &dyn Sim, from: Time) -> Vec<usize> {
 
 #[test]
 fn a_hot_range_stays_hot_and_a_directory_spreads_it() {
-    let range = load(run(&story("Hot range")).as_ref(), Time(2_200_000));
+    let range = load(run(&story("Hot shard")).as_ref(), Time(2_200_000));
     assert!(range[0] > 70 && range[4] < 15, "{range:?}");
     let directory = load(run(&story("Directory")).as_ref(), Time(2_200_000));
     assert!(directory.iter().all(|share| *share < 50), "{directory:?}");

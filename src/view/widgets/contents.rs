@@ -96,19 +96,18 @@ pub fn previous_value(old: &str, new: &str) -> String {
 mod tests {
     use super::*;
 
-    use kernel::time::Time;
-    use scenario::Scenario;
+    use pattern::widget::{LogCell, LogView};
 
     #[test]
     fn a_log_is_listed_entry_by_entry() {
-        let text = "faultline 1\npattern raft clients=0 election_timeout=5..6s\nseed 2\n\
-                    at 0.05s input n0 timeout\nat 0.3s input n0 put a=1\n\
-                    at 0.6s partition n0 | n1 n2 n3 n4\nat 0.7s input n0 put x=7\nuntil 2s\n";
-        let scenario = Scenario::parse(text, catalogue::ALL).expect("a scenario");
-        let mut sim = scenario.start().expect("a run");
-        sim.seek(Time(1_000_000)).expect("a second");
-        let node = sim.frame().nodes[0].clone();
-        let log = node.view.widgets.iter().find_map(contents).expect("a log");
+        let cell = |full: &str, committed| LogCell {
+            term: 1,
+            text: String::new(),
+            full: full.into(),
+            committed,
+        };
+        let log = LogView::new(1, [cell("put a=1", true), cell("put x=7", false)]);
+        let log = contents(&log.into()).expect("a log");
         let (last, before) = log.items.split_last().expect("entries");
         assert!(last.contains('7') && last.ends_with(", not committed"), "{last}");
         assert!(before.iter().any(|it| it.ends_with(", committed")), "{before:?}");

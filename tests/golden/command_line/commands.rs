@@ -140,7 +140,9 @@ fn a_story_is_opened_by_its_short_address() {
     let text = out(&["unlink", "#github-2018/regional-failover"], "");
     assert!(text.contains("\ntitle Regional failover"), "{text}");
     let digest = out(&["digest", "-"], &text);
-    for address in ["github-2018/regional-failover", "https://example.org/#github-2018/regional-failover"] {
+    for address in
+        ["github-2018/regional-failover", "https://example.org/#github-2018/regional-failover"]
+    {
         assert_eq!(out(&["digest", address], ""), digest);
     }
     let sentence = "There is no github-2018 story “lost-write”; did you mean “lost-writes”?";

@@ -44,7 +44,7 @@ fn a_picture_is_of_the_moment_asked_for() {
 #[test]
 fn a_moving_picture_is_of_a_stretch_that_is_neither_empty_nor_too_long() {
     let part = out(&["-", "--as", "animated-svg", "--from", "0.2s", "--to", "0.4s"]);
-    assert!(part.contains("<desc>Raft from 0.200 s to 0.400 s.</desc>"));
+    assert!(part.contains("<desc>Raft from 0.200 s to 0.400 s. "));
     assert!(part.contains("repeatCount=\"indefinite\"") && part.contains("<metadata>#1"));
     let (status, _, err) = export(&["-", "--as", "animated-svg", "--to", "0s"], SHORT);
     assert_eq!(

@@ -174,7 +174,7 @@ at 1s clog r0\nat 1.5s unclog r0\nuntil 7s";
 
 #[test]
 fn the_chart_of_the_slower_network_has_both_false_suspicions() {
-    let story = story("phi-accrual", "The network gets slower");
+    let story = story("phi-accrual", "Jitter");
     let mut sim = story.start().expect("it starts");
     // Nothing has crashed until then.
     sim.seek(Time(10_999_999)).expect("it arrives");

@@ -112,7 +112,7 @@ fn attempt(suite: &Conformance, number: u64) -> Result<Vec<Assessment>, Failure>
     }
     let unguarded = with_faults(unguarded, number, Fault::ALL);
     run(&unguarded)?;
-    if number % 3 == 0 {
+    if number.is_multiple_of(3) {
         draw(&unguarded)?;
     }
     let scenario = with_faults(base, number, entry.info.tolerates);

@@ -227,7 +227,7 @@ fn sentence(it: &CircuitBreaker, cluster: &Cluster) -> String {
             counts.consecutive_successes, it.probes
         ),
         State::Closed if fault(cluster).is_none() => {
-            format!("The circuit is closed, so every call goes through")
+            "The circuit is closed, so every call goes through".into()
         }
         State::Closed if it.trip == Policy::Consecutive => format!(
             "{cause}, but the circuit is still closed: it has seen {} of the {} failures that open it",

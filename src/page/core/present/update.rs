@@ -208,10 +208,8 @@ impl Model {
         present.shown_state = shown_state;
         present.playing_to = None;
         self.playback.pace = None;
-        if present.is_aside() {
-            if !was_aside && !self.browser.reduced_motion {
-                self.set_playing(true);
-            }
+        if present.is_aside() && !was_aside && !self.browser.reduced_motion {
+            self.set_playing(true);
         }
         self.renew_slides();
         true

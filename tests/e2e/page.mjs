@@ -76,12 +76,12 @@ export async function servers(page, state) {
   return nodes.evaluateAll((list) => list.map((node) => node.dataset.node));
 }
 
-/** A server's log as the figure describes it: each entry, such as `w7@2`, and whether it is committed. */
+/** A server's log as the figure describes it: each entry, such as `w7`, and whether it is committed. */
 export async function log(page, node) {
   const row = await page.locator(".mechanism li", { hasText: new RegExp(`^${node}: `) }).textContent();
   const cells = [...row.matchAll(/index \d+: ([^,;]+)([^;]*)/g)];
   return cells.map(([, text, rest]) => ({
-    entry: `${text.replace("=", "")}@${/\d+/.exec(rest)?.[0]}`,
+    entry: text.replace("=", ""),
     committed: rest.endsWith(", committed"),
   }));
 }

@@ -63,7 +63,7 @@ test("a cluster is dragged apart, heals, and is shared by a link", { tag: "@main
   }
 
   // Back to the partition, and a link to it.
-  await page.locator(".faults .go").nth(1).click();
+  await page.locator(".faults .go").nth(2).click();
   await expect.poll(async () => (await moment(page)).now).toBe(split.now);
   await page.getByRole("button", { name: "Share this moment" }).click();
   const link = await page.locator("#link").inputValue();

@@ -1,6 +1,6 @@
 //! Draws the figure of a pattern, at any size from a thumbnail to half of the stage.
 //!
-//! Each kind has a file with a function `draw`, which fills a [`Canvas`] and returns the height that it has used.
+//! Each kind has a file with a function `draw`, which fills a canvas and returns the height that it has used.
 //! Nothing is scaled, since text would become too small: a kind leaves out what has no room, and says so.
 
 mod canvas;

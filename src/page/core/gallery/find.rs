@@ -1,6 +1,6 @@
 //! The gallery's search: ranks patterns, incidents, tables and guides, and the stories within each pattern.
 //!
-//! A word counts more the rarer it is and the more prominent its [passage](Passage). Words count again if they are
+//! A word counts more the rarer it is and the more prominent its passage. Words count again if they are
 //! in the same passage, and once more next to each other. A word that occurs nowhere is taken for a typo.
 
 use crate::command::Command;

@@ -1,7 +1,7 @@
 // The figure beside the cluster: it follows the run, is linked with the nodes, and has a text equivalent.
 
 import { expect, open, test } from "./fixtures.mjs";
-import { middle, written } from "./page.mjs";
+import { drag, middle, moment, written } from "./page.mjs";
 
 const LATE_WRITE = `faultline 1
 pattern fencing workers=2 every=0ms
@@ -58,3 +58,12 @@ for (const [width, height] of [
     await expect.poll(scale).toBeCloseTo(1, 1);
   });
 }
+
+test("after a drag, Space plays the run", async ({ page }) => {
+  await open(page, `${written(LATE_WRITE)}&t=0.1s`);
+  const [{ x }, stage] = [await middle(page, "w0"), await page.locator("#stage").boundingBox()];
+  await drag(page, "w0", { x, y: stage.y + 4 });
+  await expect(page.locator(".fault-line")).toHaveCount(1);
+  await page.keyboard.press("Space");
+  await expect.poll(async () => (await moment(page)).now).toBeGreaterThan(100_000);
+});

@@ -1,6 +1,7 @@
 //! Converts pointer events of the browser to positions and targets.
 
 use crate::dom::browser::Listener;
+use crate::dom::focus::give_focus;
 use kernel::ids::{MessageId, NodeId};
 use page_core::command::Command;
 use page_core::stage::pointer::{PointerInput, Press, Target};
@@ -73,6 +74,11 @@ fn pressed(event: &PointerEvent, at: Point) -> Option<PointerInput> {
 
 fn released(event: &PointerEvent, at: Point) -> Option<PointerInput> {
     prevent_paste(event);
+    // A dragged node gives up the focus, so that Space plays the run instead of opening its menu.
+    let stage = event.target().and_then(|it| it.dyn_into::<Element>().ok());
+    if let Some(stage) = stage.filter(|it| matches!(it.query_selector(".dragged"), Ok(Some(_)))) {
+        give_focus(&stage);
+    }
     Some(PointerInput::Up(event.pointer_id(), at))
 }
 

@@ -194,3 +194,14 @@ fn a_comparison_is_titled_by_its_change_and_uses_the_names_that_the_user_gave() 
     let sentence = table.divergence.as_ref().expect("compared").sentence();
     assert!(sentence.contains("orders") && !sentence.contains("n3"), "{sentence}");
 }
+
+#[test]
+fn a_partition_is_named_even_if_it_has_no_effect_yet() {
+    let mut model = page();
+    let idle =
+        "faultline 1\npattern two-phase-commit\nat 0s partition p0 | k0 p1 p2 c0\nuntil 1s\n";
+    update(&mut model, Command::OpenStory(read(idle)));
+    at(&mut model, 0);
+    let text = &model.panes.active().narration.caption.text;
+    assert!(text.ends_with("; participant 0 is cut off"), "{text}");
+}

@@ -91,6 +91,7 @@ impl Page<'_> {
     pub fn stage_view(&self, side: Side, around: StageSlots) -> Html {
         let Some(pane) = self.model.panes.on(side) else { return html! {} };
         let (run, point) = self.send.on(side, self.model.comparison.pair.is_some());
+        let hovered = if side == self.model.panes.side() { &self.model.marked[..] } else { &[] };
         stage::stage(&Stage {
             info: Declared(pane.session.info()),
             second: side == Side::B,
@@ -113,9 +114,10 @@ impl Page<'_> {
             point,
             run,
             diagram: pane.is_design().then_some(around.diagram),
-            figure: pane.figure.as_ref().map(|it| {
-                stage::figure::figure(it, (pane.selection.node(), self.marked(side)), run)
-            }),
+            figure: pane
+                .figure
+                .as_ref()
+                .map(|it| stage::figure::figure(it, (pane.selection.node(), hovered), run)),
             notices: around.notices,
             menu: around.over,
         })

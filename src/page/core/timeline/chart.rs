@@ -9,7 +9,7 @@ use kernel::host::Status;
 use kernel::ids::{Names, NodeId};
 use kernel::time::Time;
 use pattern::declare::{Info, Tone};
-use run::frame::Frame;
+use run::frame::{Frame, NodeFrame};
 use run::syntax::write;
 use view::geometry::{Point, Rect, clamp};
 use view::stage::impairments::ImpairmentKind;
@@ -341,7 +341,10 @@ pub fn scale(session: &Session, width: f64, visible: VisiblePart) -> Scale {
 /// The width of the column with the names of the lanes.
 pub fn names_width(frame: &Frame, width: f64) -> f64 {
     if is_narrow(width) {
-        let lengths = frame.nodes.iter().map(|it| it.name.chars().count());
+        // A label is shown if it is short, and otherwise the name.
+        let length =
+            |it: &NodeFrame| Some(frame.labels.of(it.id).chars().count()).filter(|it| *it <= 9);
+        let lengths = frame.nodes.iter().map(|it| length(it).unwrap_or(it.name.chars().count()));
         return clamp(12.0 + LETTER * lengths.max().unwrap_or(0) as f64, 34.0, 66.0);
     }
     let lengths = frame.nodes.iter().map(|it| frame.labels.of(it.id).chars().count());

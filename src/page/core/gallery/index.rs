@@ -81,7 +81,8 @@ fn of_card(card: &Card) -> Vec<Passage> {
     }
     for (number, story) in stories.iter().enumerate() {
         let notes = story.notes.iter().map(|it| Passage::new(it, DETAIL));
-        let own = [Passage::new(&story.title, TITLE)].into_iter().chain(notes);
+        let race = story.is_race.then(|| Passage::new("race condition", TERM));
+        let own = [Passage::new(&story.title, TITLE)].into_iter().chain(race).chain(notes);
         passages.extend(own.map(|it| Passage { story: Some(number), ..it }));
     }
     let Some(entry) = card.entry() else { return passages };

@@ -11,6 +11,8 @@ pub struct ListedStory {
     pub id: &'static str,
     /// Which of the three main stories it is.
     pub role: Option<StoryRole>,
+    /// Whether it is about a race.
+    pub is_race: bool,
     /// Its title.
     pub title: String,
     /// The texts of its notes.
@@ -45,6 +47,7 @@ fn read(document: &'static str) -> Vec<ListedStory> {
     let pieces = stories::pieces(document);
     let texts = pieces.iter().filter(|it| it.is_story()).map(|it| &it.text);
     let listed = |(text, attributes): (&String, stories::Attributes<'static>)| ListedStory {
+        is_race: attributes.is_race,
         id: attributes.id,
         role: attributes.role,
         title: text.lines().find_map(|it| it.strip_prefix("title ")).unwrap_or("Untitled").into(),

@@ -308,6 +308,9 @@ fn left_alone(
     let has_called = std::mem::replace(&mut caller.calls, service.calls()) < caller.calls;
     cluster.violation_if((has_called && caller.open.lasts(now)).then_some(id), |_| {
         let [name, next] = [id, NodeId(id.0 + 1)].map(|id| cluster.name(id));
-        format!("{name} calls {next} through an open circuit")
+        match it.breaker {
+            true => format!("{name} calls {next} through an open circuit"),
+            false => format!("{name} keeps calling {next} when a breaker would be open"),
+        }
     })
 }

@@ -119,7 +119,7 @@ impl Audit {
 }
 
 fn open_lets_nothing_pass(
-    _: &CircuitBreaker,
+    it: &CircuitBreaker,
     audit: &mut Audit,
     cluster: &Cluster,
     id: NodeId,
@@ -128,7 +128,10 @@ fn open_lets_nothing_pass(
         return Ok(());
     }
     let [name, dependency] = [id, THE_DEPENDENCY].map(|id| cluster.name(id));
-    let reason = format!("{name} calls {dependency} through an open circuit");
+    let reason = match it.breaker {
+        true => format!("{name} calls {dependency} through an open circuit"),
+        false => format!("{name} keeps calling {dependency} when a breaker would be open"),
+    };
     cluster.violation_since(reason, audit.entered.0)
 }
 

@@ -175,7 +175,8 @@ pub(crate) fn sentence<P: Pattern>(
     what: &str,
 ) -> String {
     let name = |id| cluster.name(id);
-    let others = || cluster.ids().filter(|it| cluster.node(*it).is_some());
+    // Clients come after servers and storages.
+    let others = || cluster.ids().rev().filter(|it| cluster.node(*it).is_some());
     match (tenures.zombie(owner), owner, outage(cluster, server)) {
         (.., Some(outage)) if tenures.holders.len() < 2 => outage,
         (Some(zombie), Some(owner), _) => {

@@ -79,6 +79,16 @@ fn same_but_words(plain: &str, hostile: &str) -> Result<(), TestCaseError> {
     Ok(())
 }
 
+/// A picture without its lines of plain text, whose number depends on the length of a note.
+fn markup(picture: &str) -> String {
+    let is_plain = |line: &str| {
+        let inside = line.strip_prefix("<text ").and_then(|it| it.strip_suffix("</text>"));
+        let text = inside.and_then(|it| it.split_once('>'));
+        text.is_some_and(|(_, text)| !text.contains(['<', '>', '"']))
+    };
+    picture.lines().filter(|line| !is_plain(line)).collect()
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(48))]
     #[test]
@@ -111,7 +121,7 @@ proptest! {
             let picture = export(&title, &note, format);
             let harmless = export("harmless", "harmless", format);
             for bracket in ['<', '>', '"'] {
-                let counts = [&picture, &harmless].map(|it| it.matches(bracket).count());
+                let counts = [&picture, &harmless].map(|it| markup(it).matches(bracket).count());
                 prop_assert_eq!(counts[0], counts[1]);
             }
             prop_assert!(!picture.chars().any(faultline::run::syntax::refused));

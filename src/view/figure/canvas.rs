@@ -35,14 +35,17 @@ impl<'a> Canvas<'a> {
         Font::plain(if self.width >= 420.0 && self.height >= 200.0 { 13.0 } else { 11.0 })
     }
 
-    /// Adds an item. `key` must differ from those of the others. Set its `at` if it can move.
+    /// Adds an item. Set its `at` if it can move. Faults can make two things alike, so a key that is taken is extended.
     pub fn add(
         &mut self,
-        key: String,
+        mut key: String,
         node: Option<NodeId>,
         description: &str,
         elements: Vec<Element>,
     ) -> &mut Item {
+        while self.items.iter().any(|it| it.key == key) {
+            key.push('+');
+        }
         let (description, index) = (self.words(description), self.items.len());
         self.items.push(Item { key, node, description, at: Point::default(), elements });
         &mut self.items[index]

@@ -4,14 +4,11 @@ use super::Item;
 use crate::drawing::Element;
 use crate::geometry::Rect;
 
-/// The first defect of a figure of this size: a text outside of it or over another, or a key that is used twice.
+/// The first defect of a figure of this size: a text outside of it or over another, or a shape with a negative size.
 pub fn first(items: &[Item], (width, height): (f64, f64)) -> Option<String> {
     let whole = Rect { left: 0.0, top: 0.0, right: width, bottom: height }.grown(1.0);
     let mut texts: Vec<(&str, Rect)> = Vec::new();
-    for (index, item) in items.iter().enumerate() {
-        if items[..index].iter().any(|it| it.key == item.key) {
-            return Some(format!("two items have the key “{}”", item.key));
-        }
+    for item in items {
         for element in &item.elements {
             let text = match element {
                 Element::Text(text) if !text.text.is_empty() => text,
@@ -63,7 +60,6 @@ mod tests {
         assert_eq!(defect(item("b", "follower", 100.0)), None);
         assert_eq!(defect(item("b", "follower", 20.0)).unwrap(), "“follower” lies over “leader”");
         assert_eq!(defect(item("b", "follower", 180.0)).unwrap(), "“follower” is outside");
-        assert_eq!(defect(item("a", "follower", 100.0)).unwrap(), "two items have the key “a”");
         assert_eq!(
             first_cut(&[item("a", "leader", 0.0), item("b", "fol…er", 0.0)]),
             Some("fol…er")

@@ -131,8 +131,8 @@ impl Model {
         };
         pane.narration.read = Some(pane.session.document_id());
         self.play_beside(remedy);
-        // The button is gone. On a phone, anything below the stages would scroll them out of sight.
-        self.emit(Effect::Focus("stage".into()));
+        // The button is gone. On a phone, anything below the pictures would scroll them out of sight.
+        self.emit(Effect::Focus("scene".into()));
     }
 
     /// Opens a scenario on the right, and plays both from the start.

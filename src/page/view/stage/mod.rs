@@ -101,7 +101,7 @@ pub fn stage(props: &Stage) -> Html {
         <section {class} aria-label={if props.second { "Stage on the right" } else { "Stage" }}>
             <div class="strip">{ props.strip.clone() }</div>
             { props.notices.clone() }
-            <div class="scene">
+            <div class="scene" id={id("scene")} tabindex="-1">
                 <div class="canvas" ref={props.canvas.clone()}>
                     <svg id={id("stage")} viewBox={format!("0 0 {size}")} role="group" tabindex="0"
                         aria-label={format!("{} {}", info.0.name, if props.diagram.is_some() { "diagram" } else { "cluster" })}

@@ -25,7 +25,7 @@ pub(crate) fn interruption<P: Pattern>(cluster: &Cluster<P>, writes: &str) -> Op
             "{a} cannot reach {b}: both still accept {writes}, and they differ until they can exchange them"
         ));
     }
-    let stopped = cluster.ids().find(|id| cluster.node(*id).is_none() || cluster.is_paused(*id))?;
+    let stopped = cluster.ids().find(|id| super::steps::stopped(cluster, *id).is_some())?;
     Some(format!(
         "{} is not running: the others go on accepting {writes}, and it has to catch up later",
         cluster.name(stopped)

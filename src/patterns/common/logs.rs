@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
 use super::quorum::NodeSet;
-use super::steps::{listed, subject};
+use super::steps::{listed, stopped, subject};
 use pattern::figure::grid::{Cell, Column, Grid, Row};
 use pattern::figure::{Chip, Fill, Hue};
 use pattern::prelude::*;
@@ -403,7 +403,7 @@ fn supporters(all: &[(NodeId, Replica)], (id, replica): &(NodeId, Replica)) -> V
 
 /// Whether two nodes run and can exchange messages.
 pub(crate) fn talk<P: Pattern>(cluster: &Cluster<P>, a: NodeId, b: NodeId) -> bool {
-    let runs = |id| cluster.node(id).is_some() && !cluster.is_paused(id);
+    let runs = |id| stopped(cluster, id).is_none();
     runs(a) && runs(b) && !cluster.is_cut(a, b) && !cluster.is_cut(b, a)
 }
 

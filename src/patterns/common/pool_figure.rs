@@ -59,13 +59,8 @@ pub(crate) fn silence<P: Pattern>(
     caller: NodeId,
     id: NodeId,
 ) -> Option<&'static str> {
-    match cluster.node(id) {
-        None => Some("is down"),
-        Some(_) if cluster.is_paused(id) => Some("is paused"),
-        Some(_) => {
-            (cluster.is_cut(caller, id) || cluster.is_cut(id, caller)).then_some("is unreachable")
-        }
-    }
+    let is_cut = cluster.is_cut(caller, id) || cluster.is_cut(id, caller);
+    super::steps::stopped(cluster, id).or(is_cut.then_some("is unreachable"))
 }
 
 /// A sentence about a node that serves clients, if it is silent or cut off from some. Clients are the last nodes.

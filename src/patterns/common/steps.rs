@@ -93,17 +93,22 @@ pub(crate) fn broken(text: &str) -> Chip {
     Chip::new(text, Hue::Violation, Fill::Solid)
 }
 
+/// Why a node does not run, as the rest of a sentence about it.
+pub(crate) fn stopped<P: Pattern>(cluster: &Cluster<P>, id: NodeId) -> Option<&'static str> {
+    match cluster.node(id) {
+        None => Some("is down"),
+        Some(_) => cluster.is_paused(id).then_some("is paused"),
+    }
+}
+
 /// Why two nodes cannot talk, if that is so: `p1 is down`.
 pub(crate) fn obstacle<P: Pattern>(cluster: &Cluster<P>, a: NodeId, b: NodeId) -> Option<String> {
-    let stopped = |id: NodeId| match cluster.node(id) {
-        None => Some(format!("{} is down", cluster.name(id))),
-        Some(_) => cluster.is_paused(id).then(|| format!("{} is paused", cluster.name(id))),
-    };
+    let idle = |id: NodeId| stopped(cluster, id).map(|why| format!("{} {why}", cluster.name(id)));
     let cut = |(from, to): (NodeId, NodeId)| {
         let (sender, receiver) = (cluster.name(from), cluster.name(to));
         cluster.is_cut(from, to).then(|| format!("{sender} cannot reach {receiver}"))
     };
-    [a, b].into_iter().find_map(stopped).or_else(|| [(a, b), (b, a)].into_iter().find_map(cut))
+    [a, b].into_iter().find_map(idle).or_else(|| [(a, b), (b, a)].into_iter().find_map(cut))
 }
 
 /// A sentence about the first of some clients that cannot talk to its server.

@@ -110,14 +110,9 @@ pub(crate) fn silence<P: Pattern>(
     client: NodeId,
     server: NodeId,
 ) -> Option<String> {
-    if cluster.node(client).is_none() {
-        Some("is down".into())
-    } else if cluster.is_paused(client) {
-        Some("is paused".into())
-    } else {
-        let is_cut = cluster.is_cut(client, server) || cluster.is_cut(server, client);
-        is_cut.then(|| format!("is cut off from {}", cluster.name(server)))
-    }
+    let is_cut = cluster.is_cut(client, server) || cluster.is_cut(server, client);
+    let cut = || is_cut.then(|| format!("is cut off from {}", cluster.name(server)));
+    super::steps::stopped(cluster, client).map(String::from).or_else(cut)
 }
 
 /// What the only server of a lock cannot do, if it is down or paused.

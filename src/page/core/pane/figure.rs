@@ -18,8 +18,6 @@ pub type Painter = fn(&Figure, &Frame, (f64, f64)) -> Vec<Item>;
 
 /// A figure as it is drawn.
 pub struct DrawnFigure {
-    /// Its data.
-    pub data: Figure,
     /// Its items. Those that have not changed keep their address.
     pub items: Vec<Rc<Item>>,
     /// The size for which they are drawn. On a very small or large stage, the browser scales them.
@@ -50,17 +48,16 @@ impl Pane {
         let Some(data) = self.session.sim().figure() else { return self.figure.take().is_some() };
         let before = self.figure.take();
         let known = before.as_ref().map_or(&[][..], |it| &it.items);
-        // A frame stays the same while only time passes.
         let draw = self.painter.unwrap_or(figure::draw_grids);
+        // A frame stays the same while only time passes.
         let drawn = draw(&data, &Frame { now, ..Frame::clone(&frame) }, size);
         let shared = |item: Item| match known.iter().find(|it| it.key == item.key) {
             Some(same) if **same == item => Rc::clone(same),
             _ => Rc::new(item),
         };
         let items: Vec<Rc<Item>> = drawn.into_iter().map(shared).collect();
-        let is_same = items.iter().map(Rc::as_ptr).eq(known.iter().map(Rc::as_ptr))
-            && before.is_some_and(|it| it.data.sentence == data.sentence);
-        self.figure = Some(DrawnFigure { data, items, size, moment: (frame, now) });
+        let is_same = items.iter().map(Rc::as_ptr).eq(known.iter().map(Rc::as_ptr));
+        self.figure = Some(DrawnFigure { items, size, moment: (frame, now) });
         !is_same
     }
 }

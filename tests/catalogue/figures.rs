@@ -5,7 +5,7 @@ use faultline::catalogue::ALL;
 use faultline::kernel::time::Time;
 use faultline::scenario::Scenario;
 use faultline::view::drawing::{Colour, Element};
-use faultline::view::figure::draw;
+use faultline::view::figure::{SMALLEST, defects, draw};
 use scenario::stories::{Attributes, StoryRole, attributes};
 
 /// A pattern, a story in which it fails, and what its figure says at the last note.
@@ -226,4 +226,18 @@ fn the_breaker_is_drawn_after_its_caller_has_lost_the_disk() {
     let run = scenario(text);
     let words = shown(&run, run.until).words;
     assert!(words.contains("closed since 3.773 s") && !words.contains("extra probes"), "{words}");
+}
+
+#[test]
+fn the_label_of_a_threshold_avoids_an_outage() {
+    for (burst, crash) in (1..=12).flat_map(|burst| [2_000, 2_700, 2_900].map(|at| (burst, at))) {
+        let run = scenario(&format!(
+            "pattern rate-limiter clients=1 every=2s limit=1 window=470ms burst={burst}\n\
+             without burst-cap\nat {crash}ms crash t0\nuntil 3333ms"
+        ));
+        let mut sim = run.start().unwrap();
+        sim.illustrate().and_then(|()| sim.seek(run.until)).unwrap();
+        let items = draw(&sim.figure().unwrap(), &sim.frame(), SMALLEST);
+        assert_eq!(defects::first(&items, SMALLEST), None, "{run}");
+    }
 }

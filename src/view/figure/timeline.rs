@@ -157,6 +157,14 @@ impl<'a> Plot<'a> {
         Rect { left, top: y - half, right: self.x(to).max(left + 2.0), bottom: y + half }
     }
 
+    /// The bar of an outage. What the node held meanwhile stays visible above and below.
+    fn outage(&self, y: f64, stop: &Outage) -> (Rect, Chip) {
+        let area = self.bar(y, stop.from, stop.to);
+        let is_paused = stop.node.is_some_and(|it| it.1 == Status::Paused);
+        let chip = Chip::new(if is_paused { "paused" } else { "down" }, Hue::Bad, Fill::Dashed);
+        (Rect::around(area.centre(), area.width(), (area.height() - 6.0).max(12.0)), chip)
+    }
+
     /// The outages that reach into the axis, up to now.
     fn visible<'o>(&self, outages: &'o [Outage]) -> impl Iterator<Item = Outage> + use<'o> {
         let (from, now) = (self.scale.from, self.now);
@@ -263,7 +271,13 @@ impl<'a> Plot<'a> {
         let heading = Rect { left: 0.0, top: y - half, right: left - 8.0, bottom: y + half };
         let mut elements =
             canvas.row_label(&lane.label, remark.map(|it| (it, Colour::Fault)), heading);
+        let stops = self
+            .visible(outages)
+            .filter(|it| number == 0 && it.node.is_some_and(|it| it.0 == node));
+        let stops: Vec<Outage> = stops.collect();
         if let Some(chart) = &lane.chart {
+            // The outages will lie over the chart, so its labels have to avoid them.
+            stops.iter().for_each(|it| canvas.take(self.outage(y, it).0));
             let (drawn, words) =
                 chart::draw(chart, &self.scale, Rect { left, right, ..heading }, canvas);
             let (key, label) = (format!("chart {} {number}", node.0), canvas.words(&lane.label));
@@ -271,10 +285,6 @@ impl<'a> Plot<'a> {
         } else {
             elements.push(line(&[point(left, y), point(right, y)], Colour::Line, 1.5).into());
         }
-        let stops = self
-            .visible(outages)
-            .filter(|it| number == 0 && it.node.is_some_and(|it| it.0 == node));
-        let stops: Vec<Outage> = stops.collect();
         elements.extend(self.bars((lane.id, y), (entries, open), &stops, unlabelled, canvas));
         let key = format!("lane {} {number}", node.0);
         canvas.add(key, Some(node), &describe(lane, entries, remark, canvas), elements);
@@ -293,13 +303,7 @@ impl<'a> Plot<'a> {
         let is_over = |bar: &&Entry| stops.iter().any(|it| it.from < bar.from && bar.from < it.to);
         let bars = || entries.iter().filter(|it| it.shape == Shape::Bar(lane));
         let of_bar = |it: &Entry| (self.bar(y, it.from, it.to), it.chip.clone());
-        let of_stop = |stop: &Outage| {
-            // What the node held meanwhile stays visible above and below.
-            let area = self.bar(y, stop.from, stop.to);
-            let is_paused = stop.node.is_some_and(|it| it.1 == Status::Paused);
-            let chip = Chip::new(if is_paused { "paused" } else { "down" }, Hue::Bad, Fill::Dashed);
-            (Rect::around(area.centre(), area.width(), (area.height() - 6.0).max(12.0)), chip)
-        };
+        let of_stop = |it: &Outage| self.outage(y, it);
         let mut layers: Vec<(Rect, Chip)> = bars().filter(|it| !is_over(it)).map(of_bar).collect();
         layers.extend(stops.iter().map(of_stop).chain(bars().filter(is_over).map(of_bar)));
         let due = open.iter().find(|it| it.shape == Shape::Bar(lane) && it.to > self.now);

@@ -19,7 +19,7 @@ pub enum Condition {
     Sends(Option<NodeId>, u8),
     /// `n1 gets RequestVote`: a node, or any, receives a message of this kind.
     Gets(Option<NodeId>, u8),
-    /// `election-safety is broken`: a property, by its index, or any.
+    /// `election-safety is broken`, or `is violated`: a property, by its index, or any.
     Breaks(Option<u8>),
     /// `c0 is answered`: a client, or any, gets an answer.
     Answered(Option<NodeId>),
@@ -93,8 +93,8 @@ pub fn parse(words: &mut Tokens, terms: Declarations) -> Result<Condition, Synta
 
 fn read_is(subject: Token, object: Token, terms: Declarations) -> Result<Condition, SyntaxError> {
     match object.text {
-        "broken" if ANY.contains(&subject.text) => Ok(Condition::Breaks(None)),
-        "broken" => {
+        "broken" | "violated" if ANY.contains(&subject.text) => Ok(Condition::Breaks(None)),
+        "broken" | "violated" => {
             let known = || terms.properties.iter().copied().chain([DIAGRAMS]);
             let index = known().position(|id| id == subject.text);
             let index = index.ok_or_else(|| syntax::unknown(subject, "property", known()))?;

@@ -48,6 +48,8 @@ fn capitals_and_the_word_for_any_do_not_matter() {
         ("greeting", "Greeting"),
         ("any sends THANKS", "Thanks"),
         ("any is broken", "anything is broken"),
+        ("anything is violated", "anything is broken"),
+        ("peace is violated", "peace is broken"),
         ("any is answered", "anyone is answered"),
     ] {
         assert_eq!(read(loose), read(text), "{loose}");

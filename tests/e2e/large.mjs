@@ -1,4 +1,11 @@
-// A design of real size, and the memory that the page needs, for tests and benchmarks.
+// Large runs, and the time and memory that the page needs for them, for tests and benchmarks.
+
+/** A task that takes more milliseconds is felt as a stutter. */
+export const LONG_TASK = 50;
+
+/** Raft with four busy clients for so many seconds, with about 2,000 records per second. */
+export const busy = (seconds) =>
+  `faultline 1\npattern raft clients=4 request_every=20ms\nseed k3f9\nuntil ${seconds}s\n`;
 
 const SERVICES = 31;
 const STORES = 6;

@@ -4,12 +4,8 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test, expect, open } from "./fixtures.mjs";
-import { noteMemory } from "./large.mjs";
+import { busy, noteMemory } from "./large.mjs";
 import { moment, written } from "./page.mjs";
-
-/** Four busy clients for so many seconds, with about 2,000 records per second. */
-const busy = (seconds) =>
-  `faultline 1\npattern raft clients=4 request_every=20ms\nseed k3f9\nuntil ${seconds}s\n`;
 
 const note = (page) => page.locator(".banner").filter({ hasText: "Simulating up to" });
 

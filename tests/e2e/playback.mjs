@@ -5,12 +5,10 @@
 // lines that begin with “ratio” with benches/ratios.toml.
 
 import { chromium } from "@playwright/test";
-import { fortyBlocks, noteMemory } from "./large.mjs";
+import { fortyBlocks, LONG_TASK, noteMemory } from "./large.mjs";
 import { longestTask, moment, written } from "./page.mjs";
 import { start } from "./server.mjs";
 
-/** A task that takes more milliseconds is felt as a stutter. */
-const LONG_TASK = 50;
 /** Tasks are traced in parts of so many milliseconds, because a longer trace overflows. */
 const PART = 5_000;
 

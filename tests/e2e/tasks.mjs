@@ -5,16 +5,14 @@
 
 import { chromium } from "@playwright/test";
 import { running } from "./fixtures.mjs";
+import { busy, LONG_TASK } from "./large.mjs";
 import { longestTask, moment, RAFT, runUntil, show, written } from "./page.mjs";
 import { begin } from "./search.mjs";
 import { start } from "./server.mjs";
 
-/** A task that takes more milliseconds is felt as a stutter. */
-const LONG_TASK = 50;
 /** The best of so many attempts counts, since other programs can slow one down. */
 const ATTEMPTS = 3;
 
-const busy = (seconds) => `faultline 1\npattern raft clients=4 request_every=20ms\nseed k3f9\nuntil ${seconds}s\n`;
 const groups = Array.from({ length: 9_999 }, (_, number) => `w${number}`).join(" | ");
 const SPLIT = `faultline 1\npattern heartbeat workers=9999 mode=pull\nat 0.1s partition ${groups}\nuntil 3s\n`;
 

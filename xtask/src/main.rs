@@ -37,9 +37,7 @@ Usage: cargo xtask <command>
   serve [--dev] [...]  build the page, serve it on this machine, rebuild it on every change;
                        --dev rebuilds faster and runs slower; the rest goes to `trunk serve`
   test [--quick]       run what every change must pass; --quick leaves the browser out
-  soak [PART...]       run what takes longer, or only these parts of it: seeds, arm, postgres,
-                       mdbook, fuzz, browser, archive, git, bench, sizes, deny, semver, package,
-                       own-pattern
+  soak [PART...]       run what takes longer, or only some of the parts that are listed below
   javascript           lint the JavaScript files and check their types; part of `test`
   semver               compare the library's API with its first release; part of `soak`
   bench [--record]     run the benchmarks, and compare them with benches/ratios.toml, or record
@@ -59,6 +57,10 @@ Usage: cargo xtask <command>
   site DIR [CHECKOUT]  add the built page of this or another checkout to the site in DIR
 
 What is missing is fetched into target/tools the first time.";
+
+fn usage() -> String {
+    format!("{USAGE}\n\nThe parts of the soak:\n  {}", suites::part_names())
+}
 
 fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();
@@ -95,11 +97,11 @@ fn main() -> ExitCode {
         ["bench"] => return suites::bench(suites::Ratios::Compare),
         ["bench", "--record"] => return suites::bench(suites::Ratios::Record),
         ["help" | "--help" | "-h"] => {
-            println!("{USAGE}");
+            println!("{}", usage());
             Ok(())
         }
-        [] => Err(USAGE.into()),
-        _ => Err(format!("There is no `cargo xtask {}`.\n\n{USAGE}", words.join(" "))),
+        [] => Err(usage()),
+        _ => Err(format!("There is no `cargo xtask {}`.\n\n{}", words.join(" "), usage())),
     };
     match outcome {
         Ok(()) => ExitCode::SUCCESS,

@@ -128,14 +128,18 @@ pub fn soak(names: &[&str]) -> Result<ExitCode> {
     Ok(report.close())
 }
 
+/// The names of the soak's parts, in the order in which they run.
+pub fn part_names() -> String {
+    SOAK.map(|it| it.0).join(", ")
+}
+
 fn parts(names: &[&str]) -> Result<Vec<Part>> {
     if names.is_empty() {
         return Ok(SOAK.into());
     }
     let part = |name: &&str| {
-        SOAK.into_iter().find(|it| it.0 == *name).ok_or_else(|| {
-            format!("The soak has no part `{name}`, only {}.", SOAK.map(|it| it.0).join(", "))
-        })
+        let part = SOAK.into_iter().find(|it| it.0 == *name);
+        part.ok_or_else(|| format!("The soak has no part `{name}`, only {}.", part_names()))
     };
     names.iter().map(part).collect()
 }

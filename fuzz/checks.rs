@@ -33,7 +33,7 @@ pub fn link(input: &str) {
     }
 }
 
-/// A scenario has one canonical text, and a mistake is told in one line.
+/// A scenario has one canonical text, and each mistake is told in one line with its position.
 pub fn text(input: &str) {
     match Scenario::parse(input, ALL) {
         Ok(scenario) => {
@@ -41,7 +41,11 @@ pub fn text(input: &str) {
             let again = Scenario::parse(&written, ALL).expect("the canonical text is a scenario");
             assert_eq!(again.to_text(), written);
         }
-        Err(error) => assert_eq!(error.to_string().lines().count(), 1, "{error}"),
+        Err(error) => {
+            let is_count = |line: &str| line.starts_with("and ") && line.ends_with(" more");
+            let is_whole = |line: &str| line.starts_with("Line ") || is_count(line);
+            assert!(error.to_string().lines().all(is_whole), "{error}");
+        }
     }
 }
 

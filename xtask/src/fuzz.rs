@@ -15,6 +15,9 @@ pub const TARGETS: [&str; 6] = ["link", "text", "run", "history", "import", "fil
 /// How long each target is fuzzed.
 const SECONDS: u32 = 120;
 
+/// How long `run` is fuzzed. It begins by running all stories, which can take longer than `SECONDS`.
+const SECONDS_OF_RUN: u32 = 360;
+
 /// Fuzzes one target.
 pub fn run(target: &str) -> Result<()> {
     let home = sh::target().join("fuzz");
@@ -35,7 +38,8 @@ pub fn run(target: &str) -> Result<()> {
         fuzz.arg(stories);
     }
     fuzz.args(["--", "-timeout=20", "-max_len=8192", "-print_final_stats=1"]);
-    sh::run(fuzz.arg(format!("-max_total_time={SECONDS}")))
+    let seconds = if target == "run" { SECONDS_OF_RUN } else { SECONDS };
+    sh::run(fuzz.arg(format!("-max_total_time={seconds}")))
 }
 
 /// Writes each story of the patterns to a file. As seeds, they cover three times as much code as

@@ -252,16 +252,9 @@ impl Report {
             return self.fail(name, &sentence);
         }
         let mut cargo = sh::cargo();
-        cargo.args([
-            "test",
-            "--package",
-            "faultline",
-            "--test",
-            "golden",
-            "--target",
-            ARM,
-            "runs::",
-        ]);
+        cargo.args(["test", "--package", "faultline", "--test", "golden", "--target", ARM]);
+        // The emulated tests cannot start the program, as those of the command line do.
+        cargo.args(["--", "runs::", "--skip", "command_line::"]);
         // Rust's own linker needs no C compiler for that processor.
         cargo.env("CARGO_TARGET_AARCH64_UNKNOWN_LINUX_MUSL_LINKER", "rust-lld");
         self.tests(name, cargo.env("CARGO_TARGET_AARCH64_UNKNOWN_LINUX_MUSL_RUNNER", EMULATOR));

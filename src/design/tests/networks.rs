@@ -103,7 +103,7 @@ fn transactions_and_replicas_keep_their_promises() {
 fn a_lost_announcement_is_made_up_for() {
     for seed in 1..=scaled(10) {
         let mut outcome = super::outcome::start(&format!(
-            "load users every 10ms
+            "load users every 50ms
                do api.get
              service api replicas=4 start=1s drain=2s
                on get: fact served
@@ -111,11 +111,13 @@ fn a_lost_announcement_is_made_up_for() {
              network latency=1ms loss=30%
              seed {seed}
              at 1s deploy api
-             until 90s"
+             until 300s"
         ));
-        outcome.until(90_000);
-        for node in ["api0", "api1", "api2", "api3"] {
-            assert!(outcome.fact(node, "served") > 500, "{node}, seed {seed}");
-        }
+        // A caller asks every 10 s, and gets an answer half of the time.
+        let [before, after] = [290_000, 300_000].map(|at| {
+            outcome.until(at);
+            ["api0", "api1", "api2", "api3"].map(|node| outcome.fact(node, "served"))
+        });
+        assert!((0..4).all(|it| after[it] > before[it]), "seed {seed}: {before:?}, {after:?}");
     }
 }

@@ -3,15 +3,16 @@
 //! `cargo bench --bench branches`. Times are the CPU time of this thread, and memory is that of the
 //! process, if the system reports them.
 
+mod entries;
 mod stopwatch;
 
-use faultline::catalogue::ALL;
+use entries::RAFT;
 use faultline::compare::compare;
 use faultline::kernel::action::{Action, Timed};
 use faultline::kernel::ids::NodeId;
 use faultline::kernel::time::{Duration, Time};
 use faultline::run::Sim;
-use faultline::run::entry::{Entry, Setup};
+use faultline::run::entry::Setup;
 use stopwatch::{Stopwatch, ratio};
 
 const RECORDS: u32 = 1_000_000;
@@ -55,7 +56,7 @@ fn main() {
 
 /// A run with a million records, and its end.
 fn trunk() -> (Box<dyn Sim>, Time) {
-    let mut trunk = (raft().start)(&Setup::default()).expect("no actions");
+    let mut trunk = (RAFT.start)(&Setup::default()).expect("no actions");
     let mut end = Time::ZERO;
     while trunk.position() < RECORDS {
         end += Duration::secs(20);
@@ -96,8 +97,4 @@ fn resident() -> i64 {
     let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"));
     let kibibytes = line.and_then(|line| line.trim().trim_end_matches(" kB").parse::<i64>().ok());
     kibibytes.unwrap_or(0) * 1024
-}
-
-fn raft() -> &'static Entry {
-    ALL.iter().find(|entry| entry.info.id == "raft").expect("Raft is in the list")
 }

@@ -4,11 +4,12 @@
 //!
 //! `cargo bench --bench designs`; the comparison needs `pip install simpy ciw`.
 
+mod entries;
 mod stopwatch;
 
 use std::process::Command;
 
-use faultline::catalogue::ALL;
+use entries::DESIGN;
 use faultline::scenario::Scenario;
 use stopwatch::{Stopwatch, peak_kibibytes, ratio};
 
@@ -143,7 +144,7 @@ fn ten_times(name: &str, (rate, seconds): (u32, u32), text: impl Fn(u32, u32) ->
 
 /// The shortest time of several runs in seconds, and the number of records.
 fn time(text: &str, runs: usize) -> (f64, f64) {
-    let scenario = Scenario::parse(text, ALL).expect("it is a scenario");
+    let scenario = Scenario::parse(text, &[DESIGN]).expect("it is a scenario");
     let timed = (0..runs).map(|_| {
         let start = Stopwatch::start();
         let mut sim = scenario.start().expect("the setup is in order");

@@ -4,6 +4,7 @@
 //! `cargo bench --bench explore`
 #![allow(clippy::disallowed_types, reason = "what is measured here is real time")]
 
+mod entries;
 mod stopwatch;
 #[path = "../tests/reference/explore/two_phase.rs"]
 mod two_phase;
@@ -11,7 +12,7 @@ mod two_phase;
 use std::thread::available_parallelism;
 use std::time::Instant;
 
-use faultline::catalogue::ALL;
+use entries::RAFT;
 use faultline::explore::breadth_first;
 use faultline::run::exploration::{Bounds, Budget, ExplorationOptions, Progress};
 use faultline::scenario::Scenario;
@@ -41,10 +42,9 @@ fn two_phase(managers: u8, threads: usize) -> f64 {
 
 /// The same for Raft.
 fn raft(steps: u32, threads: usize) -> f64 {
-    let entry = ALL.iter().find(|entry| entry.info.id == "raft").expect("Raft is in the list");
-    let text = format!("faultline 1\n{}\n", entry.info.miniature);
-    let scenario = Scenario::parse(&text, ALL).expect("it is a scenario");
-    let explore = entry.explore.expect("it can be explored");
+    let text = format!("faultline 1\n{}\n", RAFT.info.miniature);
+    let scenario = Scenario::parse(&text, &[RAFT]).expect("it is a scenario");
+    let explore = RAFT.explore.expect("it can be explored");
     let bounds = Bounds { steps, threads, ..Bounds::default() };
     let budget = Budget { crashes: 1, ..Budget::default() };
     let question = ExplorationOptions { budget, bounds, only: None };

@@ -3,12 +3,13 @@
 //!
 //! `cargo bench --bench raft`
 
+mod entries;
 mod stopwatch;
 
-use faultline::catalogue::ALL;
+use entries::RAFT;
 use faultline::kernel::time::{Duration, Time};
 use faultline::pattern::value::Value;
-use faultline::run::entry::{Entry, Setup};
+use faultline::run::entry::Setup;
 use faultline::scenario::Scenario;
 use faultline::search::random::{Options, RandomSearch};
 use stopwatch::{Stopwatch, ratio};
@@ -23,7 +24,7 @@ fn main() {
 /// Ten simulated seconds with faults, for many seeds, as in a search. Returns the nanoseconds per
 /// record, like the functions below.
 fn faults() -> f64 {
-    let search = RandomSearch::new(Scenario::new(raft()), 0..0, Options::default());
+    let search = RandomSearch::new(Scenario::new(RAFT), 0..0, Options::default());
     let search = search.expect("the options are valid");
     let end = Time::ZERO + Duration::secs(10);
     let runs: Vec<Setup> = (0..2_000).map(|seed| search.scenario(seed).setup).collect();
@@ -62,7 +63,7 @@ fn report(took: f64, records: f64, simulated: f64) -> f64 {
 
 /// Runs a setup to its end, and returns the number of records.
 fn run(setup: &Setup, end: Time) -> u64 {
-    let mut sim = (raft().start)(setup).expect("the setup is in order");
+    let mut sim = (RAFT.start)(setup).expect("the setup is in order");
     sim.seek(end).expect("the run does not run away");
     u64::from(sim.position())
 }
@@ -75,8 +76,4 @@ fn best_of_three(mut body: impl FnMut() -> u64) -> (f64, u64) {
         (start.seconds(), result)
     });
     timed.min_by(|a, b| a.0.total_cmp(&b.0)).expect("three times")
-}
-
-fn raft() -> &'static Entry {
-    ALL.iter().find(|entry| entry.info.id == "raft").expect("Raft is in the list")
 }

@@ -5,14 +5,14 @@
 //! `cargo bench --bench search`
 #![allow(clippy::disallowed_types, reason = "what is measured here is real time")]
 
+mod entries;
 mod stopwatch;
 
 use std::thread;
 use std::time::{Duration, Instant};
 
-use faultline::catalogue::ALL;
+use entries::RAFT;
 use faultline::kernel::time::Time;
-use faultline::run::entry::Entry;
 use faultline::scenario::Scenario;
 use faultline::search::random::{Options, RandomSearch};
 use faultline::search::shard::Shard;
@@ -118,9 +118,5 @@ fn search(scenario: Scenario, length: Option<Time>) -> RandomSearch {
 }
 
 fn raft_trial() -> Scenario {
-    trial(raft(), [], ALL).expect("the trial is a scenario")
-}
-
-fn raft() -> &'static Entry {
-    ALL.iter().find(|entry| entry.info.id == "raft").expect("Raft is in the list")
+    trial(RAFT, [], &[RAFT]).expect("the trial is a scenario")
 }

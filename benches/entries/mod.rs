@@ -1,0 +1,12 @@
+//! The patterns that are measured. With `catalogue::ALL`, the linker would optimise all patterns again for each
+//! benchmark, which takes minutes.
+// Each benchmark uses one of them.
+#![allow(dead_code)]
+
+use faultline::explore::explore;
+use faultline::patterns::raft::WithOptions as Raft;
+use faultline::run::entry::Entry;
+
+pub const RAFT: &Entry = &Entry::of::<Raft>().explored_by(explore::<Raft>);
+
+pub const DESIGN: &Entry = &Entry::of::<design::Design>();

@@ -42,6 +42,7 @@ export class Person {
   /** Gives the selected block a name. */
   async name(name) {
     await this.press("Rename");
+    await expect(this.page.locator("#node-name")).toBeFocused();
     await this.type(name);
     await this.page.keyboard.press("Enter");
     await expect(this.page.locator(`[data-node^="${name}"]`).first()).toBeVisible();

@@ -1,7 +1,7 @@
 // The address bar and the title of the tab describe what is open, and stories have short addresses.
 
 import { test, expect, open, running } from "./fixtures.mjs";
-import { moment, openPattern } from "./page.mjs";
+import { moment, openPattern, write } from "./page.mjs";
 
 const STORY = "github-2018/regional-failover";
 const title = (page) => page.getByLabel("Title", { exact: true });
@@ -35,7 +35,7 @@ test("a short address takes the parameters of a link", async ({ page }) => {
 
 test("after an edit, the address opens the edited scenario in another browser", async ({ page, browser }) => {
   await open(page, STORY);
-  await title(page).fill("Our failover");
+  await write(title(page), "Our failover");
   await title(page).press("Enter");
   await expect(page).toHaveURL(/#1[\w-]+z/);
   await expect(page).toHaveTitle(/^Our failover/);

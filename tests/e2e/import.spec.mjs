@@ -80,7 +80,7 @@ test("Cancel and Escape leave the scenario as it was", async ({ page }) => {
   }
 });
 
-test("the gallery leads to the import, which names its formats and takes further files", async ({ page }) => {
+test("the gallery leads to the import, which names its formats and takes further files", async ({ page, browserName }) => {
   await open(page);
   await page.locator(".bar .pattern").click();
   await page.getByRole("button", { name: "Import your own" }).click();
@@ -91,7 +91,9 @@ test("the gallery leads to the import, which names its formats and takes further
   await expect(kind(page, "data")).toHaveAccessibleDescription(/postgres/);
   await dialog(page).getByRole("checkbox", { name: "extra" }).check();
   await expect(chosen(kind(page, "reports"))).toHaveText("service");
-  await choose(page, "Add files…", { "trace.json": TRACE });
+  // Firefox's driver reports only the first file dialog of a page.
+  if (browserName === "firefox") await give(page, { "trace.json": TRACE });
+  else await choose(page, "Add files…", { "trace.json": TRACE });
   await expect(kind(page, "checkout")).toBeVisible();
   await button(page, "Open").click();
   await expect(design(page)).toHaveValue(/service reports/);

@@ -149,7 +149,7 @@ test("arrow keys change tabs and views, and a tab opens where it was left", asyn
 });
 
 test("the four tabs and their views are whole at every size", async ({ page }) => {
-  await page.addInitScript(() => localStorage.setItem("faultline.panels", "width 260"));
+  await page.addInitScript(() => location.host && localStorage.setItem("faultline.panels", "width 260"));
   await open(page, `${written("faultline 1\npattern tracing\nseed 1\nuntil 3s\n")}&t=2s`);
   for (const [width, height] of [[1440, 900], [1024, 768], [390, 844], [320, 568]]) {
     await page.setViewportSize({ width, height });

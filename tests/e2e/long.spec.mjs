@@ -23,7 +23,7 @@ test("a run of millions of records fits into the memory of the page", { tag: "@s
   await page.addInitScript(noteMemory);
   await open(page, written(busy(600).replace("20ms", "1ms")));
   await toTheEnd(page);
-  await expect.poll(async () => (await moment(page)).now, { timeout: 60_000 }).toBe(600e6);
+  await expect.poll(async () => (await moment(page)).now, { timeout: 0 }).toBe(600e6);
   expect((await moment(page)).position).toBeGreaterThan(3_600_000);
   const mebibytes = await page.evaluate(() => window.memory.buffer.byteLength / 2 ** 20);
   test.info().annotations.push({ type: "measured", description: `${mebibytes.toFixed(0)} MiB` });

@@ -48,7 +48,7 @@ for (const [width, height] of [[1440, 900], [1024, 768]]) {
     // With less space, more can go wrong.
     const tag = width > 1024 ? ["@soak"] : [];
     test("every text on the stage can be read, in a story of each pattern", { tag }, async ({ page }) => {
-      test.setTimeout(120_000);
+      test.slow();
       for (const [pattern, { text, at }] of await firstStories()) {
         await page.goto("about:blank");
         await open(page, `${written(text)}&t=${at}`);

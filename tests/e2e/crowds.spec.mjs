@@ -58,13 +58,13 @@ test("a node group that is dragged away is cut off with all its members, and hea
 test("ten thousand workers are entered as text, not in a list, and the page does not grow", async ({ page }) => {
   await open(page, `${written(HOST)}&t=0.5s`);
   const size = () => page.evaluate(() => document.querySelectorAll("*").length);
-  await expect.poll(size).toBeLessThan(2_500);
+  expect(await size()).toBeLessThan(2_500);
   await show(page, "Inspect");
   await write(page.locator("#inspected"), "w9876");
   await page.locator("#inspected").press("Enter");
   await expect(page.locator('[data-node="w9876"]')).toBeVisible();
   await seek(page, 1.5);
-  await expect.poll(size).toBeLessThan(2_500);
+  expect(await size()).toBeLessThan(2_500);
 });
 
 test("a partition into ten thousand groups is drawn with few elements", async ({ page }) => {

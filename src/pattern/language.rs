@@ -1,5 +1,7 @@
 //! What the parser of scenarios needs to know of a pattern that has statements of its own.
 
+use std::any::Any;
+
 use kernel::action::LinkSettings;
 use kernel::ids::NodeId;
 use kernel::time::Time;
@@ -61,6 +63,11 @@ pub trait Language: Sync {
     }
     /// Where a text declares a block or an edge, or else first uses that edge.
     fn position_of(&self, _text: &str, _part: &Part) -> Option<usize> {
+        None
+    }
+    /// What only Faultline's own crates ask of its own languages. The type behind it can change at any time.
+    #[doc(hidden)]
+    fn internals(&self) -> Option<&dyn Any> {
         None
     }
 }

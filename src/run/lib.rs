@@ -14,6 +14,7 @@ mod checkpoint;
 mod circumstances;
 mod compat;
 pub mod condition;
+pub mod diagnostic;
 pub mod entry;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod exploration;
@@ -24,6 +25,7 @@ pub mod line_reader;
 pub mod monitor;
 #[doc(hidden)]
 pub mod panic;
+pub mod parser;
 #[doc(hidden)]
 pub mod replay;
 #[allow(clippy::module_inception, reason = "the file is named for the type in it")]

@@ -1,6 +1,7 @@
 //! Validates text from users, and creates error messages for unknown words.
 
 use super::tokens::{SyntaxError, Token};
+use crate::diagnostic::Message;
 use kernel::ids::Names;
 
 /// Whether a character is not allowed in any text: names, titles, notes, inputs and comments. These
@@ -71,13 +72,7 @@ pub fn unknown_name_error<'k>(
     text: &str,
     known: impl IntoIterator<Item = &'k str>,
 ) -> String {
-    let known: Vec<&str> = known.into_iter().collect();
-    let quoted = quoted(text);
-    match nearest(text, &known) {
-        Some(meant) => format!("There is no {what} {quoted}; did you mean “{meant}”?"),
-        None if known.is_empty() => format!("There is no {what} {quoted}; none is defined"),
-        None => format!("There is no {what} {quoted}; expected one of {}", known.join(", ")),
-    }
+    Message::unknown(what, text, known).to_string()
 }
 
 /// The maximum number of ranges of nodes that an error lists.

@@ -1,0 +1,45 @@
+//! The parser of a pattern's language, as a table of functions.
+//!
+//! The trait [`Language`] is released, and returns strings. This table is private to the workspace, and returns types.
+//! Whoever calls a parser through it does not link that parser, which keeps it in its own chunk of the page.
+
+use std::any::Any;
+use std::sync::Arc;
+
+use pattern::language::Language;
+
+use crate::diagnostic::Located;
+
+/// What valid statements declare. The crate of the language knows the type.
+pub type Model = Arc<dyn Any + Send + Sync>;
+
+/// What [`Language::internals`] returns. The functions take all statements of a scenario, one a line.
+pub struct Parser {
+    /// The model, unless the statements have errors.
+    pub model: fn(statements: &[&str]) -> Option<Model>,
+    /// The errors. `keywords` are those of the scenario itself, which a mistyped one may mean.
+    pub diagnose: fn(statements: &[&str], keywords: &[&str]) -> Diagnosis,
+}
+
+/// What is wrong with some statements, and what is known in spite of that.
+pub struct Diagnosis {
+    /// All errors, in the order of the text.
+    pub errors: Vec<Located>,
+    /// `None` if the errors leave all nodes in doubt.
+    pub stand_in: Option<StandIn>,
+}
+
+/// Valid statements with the nodes of invalid ones, so that the rest of a scenario can be checked.
+pub struct StandIn {
+    /// The statements, in their canonical form.
+    pub statements: Vec<String>,
+    /// The names and keywords that may mean something else once the errors are corrected.
+    pub doubtful: Vec<String>,
+}
+
+impl Parser {
+    /// The parser of one of Faultline's own languages.
+    pub fn of(language: &dyn Language) -> Option<&Parser> {
+        language.internals()?.downcast_ref()
+    }
+}

@@ -45,6 +45,8 @@ pub mod statistics;
 #[doc(hidden)]
 pub mod tactics;
 #[doc(hidden)]
+pub mod telemetry;
+#[doc(hidden)]
 pub mod tracing;
 pub mod value;
 mod variant;

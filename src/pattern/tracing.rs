@@ -1,29 +1,38 @@
 //! What the nodes of a design report while its run is replayed with a [`Tracer`]: the spans of all requests, as in
 //! distributed tracing, their effects, and the changes of processes and replicas.
 //!
-//! Tracing changes no record and no digest. A run without a tracer reports nothing.
+//! Tracing changes no record and no digest. A run without a tracer reports nothing. Designs report the typed events
+//! of [`crate::telemetry`], of which [`Event`] is the released form.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use kernel::ids::NodeId;
 use kernel::time::Duration;
 
 use crate::statistics::Phase;
+use crate::telemetry::Report;
 
 /// Collects what nodes report. Its clones share their events.
 #[derive(Clone, Debug, Default)]
-pub struct Tracer(Arc<Mutex<Vec<(NodeId, Event)>>>);
+pub struct Tracer(Arc<Mutex<Vec<(NodeId, Report)>>>);
 
 impl Tracer {
     /// Adds an event of a node.
     pub fn report(&self, node: NodeId, event: Event) {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).push((node, event));
+        self.reports().push((node, Report::Text(event)));
     }
 
     /// Passes on the events since the last call, in order.
     pub fn drain(&self, each: &mut dyn FnMut(NodeId, Event)) {
-        let mut events = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        events.drain(..).for_each(|(node, event)| each(node, event));
+        for (node, report) in self.reports().drain(..) {
+            if let Some(event) = report.into_text() {
+                each(node, event);
+            }
+        }
+    }
+
+    pub(crate) fn reports(&self) -> MutexGuard<'_, Vec<(NodeId, Report)>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

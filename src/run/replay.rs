@@ -5,9 +5,14 @@ use kernel::host::Status;
 use kernel::ids::NodeId;
 use kernel::time::Time;
 use kernel::trace::Trace;
+use pattern::telemetry;
 use pattern::tracing::{Change, Event, Tracer};
 
+use crate::Sim;
 use crate::checkpoint::Checkpoint;
+
+/// Gets the time of a step, the machines that have gone down or up in it, and the tracer to drain.
+type AfterStep<'a> = dyn FnMut(Time, &[(NodeId, Change)], &Tracer) + 'a;
 
 /// A run that only moves forward, and reports what its nodes do.
 pub struct Replay {
@@ -42,6 +47,15 @@ impl Replay {
         records: u32,
         each: &mut dyn FnMut(Time, NodeId, Event),
     ) -> bool {
+        self.run(to, records, &mut |at, machines, tracer| {
+            for &(node, change) in machines {
+                each(at, node, Event::Changed(change));
+            }
+            tracer.drain(&mut |node, event| each(at, node, event));
+        })
+    }
+
+    fn run(&mut self, to: Time, records: u32, after_step: &mut AfterStep<'_>) -> bool {
         let end = self.moment.records().saturating_add(records);
         while self.moment.world.next_at(&self.config).is_some_and(|next| next <= to) {
             let acted = self.moment.world.acted;
@@ -50,19 +64,51 @@ impl Replay {
             } else if !self.moment.step(&self.config, &mut self.trace) {
                 break;
             }
+
             let world = &self.moment.world;
+            let mut machines = Vec::new();
             if world.acted != acted {
                 for ((host, was_down), id) in world.hosts.iter().zip(&mut self.down).zip(0..) {
                     let is_down = host.status == Status::Down;
                     if std::mem::replace(was_down, is_down) != is_down {
                         let change = if is_down { Change::Down } else { Change::Up };
-                        each(world.now, NodeId(id), Event::Changed(change));
+                        machines.push((NodeId(id), change));
                     }
                 }
             }
-            self.tracer.drain(&mut |node, event| each(world.now, node, event));
+            after_step(world.now, &machines, &self.tracer);
             self.trace = Trace::default();
         }
         true
+    }
+}
+
+/// A replay that passes on the typed events of a design.
+pub struct TypedReplay(Replay);
+
+impl TypedReplay {
+    /// Starts at the last checkpoint of a run before a time, if its pattern can be traced.
+    pub fn of(sim: &dyn Sim, before: Time) -> Option<TypedReplay> {
+        sim.replay(before).map(TypedReplay)
+    }
+
+    /// The time of its last event.
+    pub fn now(&self) -> Time {
+        self.0.now()
+    }
+
+    /// Like [`Replay::advance`].
+    pub fn advance(
+        &mut self,
+        to: Time,
+        records: u32,
+        each: &mut dyn FnMut(Time, NodeId, telemetry::Event),
+    ) -> bool {
+        self.0.run(to, records, &mut |at, machines, tracer| {
+            for &(node, change) in machines {
+                each(at, node, telemetry::Event::Changed(change));
+            }
+            telemetry::drain(tracer, &mut |node, event| each(at, node, event));
+        })
     }
 }

@@ -1,0 +1,97 @@
+//! The typed events that the nodes of a design report in a replay.
+//!
+//! The released [`tracing::Event`] has operations and errors as text, in which a service's operation `acquire` looks
+//! like the statement that takes a lease. An [`Event`] has an [`Operation`] and a [`Reason`] instead. Both kinds go
+//! through the same [`Tracer`]: [`drain`] passes on the typed events, and [`Tracer::drain`] turns them into text.
+
+mod operation;
+mod reason;
+
+use kernel::ids::NodeId;
+
+use crate::tracing::{self, Activity, Change, Effect, Pool, Source, Tracer};
+pub use operation::{Operation, OperationKind};
+pub use reason::Reason;
+
+/// Something that has happened at a node. See [`tracing::Event`] for the variants that both have.
+#[derive(Clone, Debug)]
+#[allow(missing_docs)]
+pub enum Event {
+    Received { span: u32, request: Option<u32>, key: u32, operation: Operation, source: Source },
+    Called { span: u32, request: Option<u32>, parent: Option<u32>, operation: Operation },
+    Sent { span: u32, attempt: u16, to: NodeId, is_hedged: bool },
+    Settled { span: u32, error: Option<Reason> },
+    Entered { span: u32, activity: Activity },
+    Took { span: u32, pool: Pool, slot: u16 },
+    Ended { span: u32, error: Option<Reason>, is_miss: bool },
+    Affected { request: u32, span: Option<u32>, effect: Effect },
+    Changed(Change),
+    Violated { property: usize, witness: Witness },
+}
+
+/// The requests and the key that show a violation, as far as its promise is about any.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Witness {
+    /// The request that has broken the promise.
+    pub request: Option<u32>,
+    /// The request whose write it has overwritten, or that has overtaken it.
+    pub rival: Option<u32>,
+    /// The key of the row or of the events.
+    pub key: Option<u32>,
+}
+
+/// What a tracer keeps until it is drained.
+#[derive(Debug)]
+pub(crate) enum Report {
+    Text(tracing::Event),
+    Typed(Event),
+}
+
+/// Adds a typed event of a node.
+pub fn report(tracer: &Tracer, node: NodeId, event: Event) {
+    tracer.reports().push((node, Report::Typed(event)));
+}
+
+/// Empties a tracer, and passes on its typed events in order.
+pub fn drain(tracer: &Tracer, each: &mut dyn FnMut(NodeId, Event)) {
+    for (node, report) in tracer.reports().drain(..) {
+        if let Report::Typed(event) = report {
+            each(node, event);
+        }
+    }
+}
+
+impl Report {
+    /// Its released form, which violations lack.
+    pub(crate) fn into_text(self) -> Option<tracing::Event> {
+        use tracing::Event as Text;
+
+        let event = match self {
+            Report::Text(event) => return Some(event),
+            Report::Typed(event) => event,
+        };
+        Some(match event {
+            Event::Received { span, request, key, operation, source } => {
+                Text::Received { span, request, key, operation: operation.to_string(), source }
+            }
+            Event::Called { span, request, parent, operation } => {
+                let callee = operation.block();
+                Text::Called { span, request, parent, callee, operation: operation.to_string() }
+            }
+            Event::Sent { span, attempt, to, is_hedged } => {
+                Text::Sent { span, attempt, to, is_hedged }
+            }
+            Event::Settled { span, error } => {
+                Text::Settled { span, error: error.map(Reason::word) }
+            }
+            Event::Entered { span, activity } => Text::Entered { span, activity },
+            Event::Took { span, pool, slot } => Text::Took { span, pool, slot },
+            Event::Ended { span, error, is_miss } => {
+                Text::Ended { span, error: error.map(Reason::word), is_miss }
+            }
+            Event::Affected { request, span, effect } => Text::Affected { request, span, effect },
+            Event::Changed(change) => Text::Changed(change),
+            Event::Violated { .. } => return None,
+        })
+    }
+}

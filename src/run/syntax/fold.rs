@@ -5,16 +5,24 @@ use std::slice;
 
 use super::groups::{Groups, between};
 use super::{Token, VERBS, write, write_change, write_nodes};
-use kernel::action::{Action, Link, Timed};
+use kernel::action::{Action, Link, LinkChange, Timed};
 use kernel::ids::NodeId;
 use pattern::language::Group;
 
 /// A node or a group.
 #[derive(Clone, Copy)]
-struct Term<'a> {
-    kind: &'a str,
-    name: &'a str,
-    nodes: &'a [NodeId],
+pub(super) struct Term<'a> {
+    pub kind: &'a str,
+    pub name: &'a str,
+    pub nodes: &'a [NodeId],
+}
+
+/// The links between two terms.
+pub(super) struct Ends<'a> {
+    pub from: Term<'a>,
+    pub to: Term<'a>,
+    /// The number of links.
+    pub count: usize,
 }
 
 impl Term<'_> {
@@ -30,27 +38,55 @@ impl Term<'_> {
 impl Groups<'_> {
     /// Writes the first of these actions, which must exist, and returns how many of them the text stands for.
     pub fn write(&self, actions: &[Timed]) -> (String, usize) {
-        let Timed { at, action } = &actions[0];
-        let nth = |index: usize| actions.get(index).filter(|it| it.at == *at).map(|it| &it.action);
-        match action {
+        match &actions[0].action {
             Action::Input(node, text) => {
-                let receiver = |index| match nth(index)? {
-                    Action::Input(node, same) if same == text => Some(*node),
-                    _ => None,
-                };
-                let term = self.longest(node, &receiver);
+                let term = self.receivers(node, text, actions);
                 (self.write_input(&term.text(), text), term.nodes.len())
             }
             Action::Shape(link, change) => {
-                let shaped = |index| match nth(index)? {
-                    Action::Shape(link, same) if same == change => Some(*link),
-                    _ => None,
-                };
-                let (links, count) = self.longest_pairs(link, &shaped);
-                (format!("link {links} {}", write_change(change)), count)
+                let ends = self.shaped(link, change, actions);
+                let links = self.write_ends(&ends, link.both);
+                (format!("link {links} {}", write_change(change)), ends.count)
             }
-            _ => (self.write_lists(action), 1),
+            action => (self.write_lists(action), 1),
         }
+    }
+
+    /// The largest group that gets the input with which these actions begin.
+    pub(super) fn receivers<'a>(
+        &'a self,
+        first: &'a NodeId,
+        text: &str,
+        actions: &[Timed],
+    ) -> Term<'a> {
+        let receiver = |index: usize| match simultaneous(actions, index)? {
+            Action::Input(node, same) if same.as_str() == text => Some(*node),
+            _ => None,
+        };
+        self.longest(first, &receiver)
+    }
+
+    /// The largest groups whose links get the change with which these actions begin.
+    pub(super) fn shaped<'a>(
+        &'a self,
+        first: &'a Link,
+        change: &LinkChange,
+        actions: &[Timed],
+    ) -> Ends<'a> {
+        let shaped = |index: usize| match simultaneous(actions, index)? {
+            Action::Shape(link, same) if same == change => Some(*link),
+            _ => None,
+        };
+        self.longest_ends(first, &shaped)
+    }
+
+    /// The side that a partition cuts off from all other nodes. `region eu | region us` isolates the second one too,
+    /// but reads better as it is.
+    pub(super) fn isolated<'s>(&self, sides: &'s [Vec<NodeId>]) -> Option<&'s [NodeId]> {
+        let [others, isolated] = sides else { return None };
+        let isolates =
+            *others == self.others(isolated) && self.fold(others).1 > self.fold(isolated).1;
+        isolates.then_some(isolated.as_slice())
     }
 
     fn write_input(&self, receiver: &str, text: &str) -> String {
@@ -74,15 +110,9 @@ impl Groups<'_> {
             Action::Unclog(nodes) => format!("unclog {}", list(nodes)),
             Action::Slow(nodes, by) => format!("slow {} by {by}", list(nodes)),
             Action::Swizzle(nodes, over) => format!("swizzle {} over {over}", list(nodes)),
-            Action::Partition(sides) => match &sides[..] {
-                // `region eu | region us` isolates the second one too, but reads better as it is.
-                [others, isolated]
-                    if *others == self.others(isolated)
-                        && self.fold(others).1 > self.fold(isolated).1 =>
-                {
-                    format!("isolate {}", list(isolated))
-                }
-                _ => {
+            Action::Partition(sides) => match self.isolated(sides) {
+                Some(isolated) => format!("isolate {}", list(isolated)),
+                None => {
                     let sides: Vec<String> = sides.iter().map(|side| list(side)).collect();
                     format!("partition {}", sides.join(" | "))
                 }
@@ -115,9 +145,9 @@ impl Groups<'_> {
     fn write_links(&self, verb: &str, mut links: &[Link]) -> String {
         let mut text = verb.to_string();
         while let Some(first) = links.first() {
-            let (pairs, count) = self.longest_pairs(first, &|index| links.get(index).copied());
-            text = text + " " + &pairs;
-            links = &links[count..];
+            let ends = self.longest_ends(first, &|index| links.get(index).copied());
+            text = text + " " + &self.write_ends(&ends, first.both);
+            links = &links[ends.count..];
         }
         text
     }
@@ -135,7 +165,7 @@ impl Groups<'_> {
     }
 
     /// The largest group that a list begins with, or else its first node.
-    fn longest<'a>(
+    pub(super) fn longest<'a>(
         &'a self,
         first: &'a NodeId,
         list: &dyn Fn(usize) -> Option<NodeId>,
@@ -149,24 +179,37 @@ impl Groups<'_> {
         terms.iter().fold(terms[0], better)
     }
 
-    /// Writes the two ends that stand for the longest beginning of a list of links, and returns its length.
-    fn longest_pairs(&self, first: &Link, list: &dyn Fn(usize) -> Option<Link>) -> (String, usize) {
+    /// The two ends that stand for the longest beginning of a list of links.
+    pub(super) fn longest_ends<'a>(
+        &'a self,
+        first: &'a Link,
+        list: &dyn Fn(usize) -> Option<Link>,
+    ) -> Ends<'a> {
         let (senders, receivers) = (self.terms(&first.from), self.terms(&first.to));
-        let mut best = (senders[0], receivers[0], 1);
+        let mut best = Ends { from: senders[0], to: receivers[0], count: 1 };
         for from in &senders {
             for to in &receivers {
                 let fits = |count: usize, link| (list(count) == Some(link)).then_some(count + 1);
                 let count = between(from.nodes, to.nodes, first.both).try_fold(0, fits);
-                if let Some(count) = count.filter(|count| *count > best.2) {
-                    best = (*from, *to, count);
+                if let Some(count) = count.filter(|count| *count > best.count) {
+                    best = Ends { from: *from, to: *to, count };
                 }
             }
         }
-        let (from, to) = (best.0.text(), best.1.text());
-        let (mark, arrow) = if first.both { ("-", "<->") } else { (">", "->") };
+        best
+    }
+
+    fn write_ends(&self, ends: &Ends, both: bool) -> String {
+        let (from, to) = (ends.from.text(), ends.to.text());
+        let (mark, arrow) = if both { ("-", "<->") } else { (">", "->") };
         let word = format!("{from}{mark}{to}");
         let ends = self.split(Token { text: &word, at: 0 });
         let is_clear = !word.contains(' ') && ends.is_some_and(|(end, ..)| end.text == from);
-        (if is_clear { word } else { format!("{from} {arrow} {to}") }, best.2)
+        if is_clear { word } else { format!("{from} {arrow} {to}") }
     }
+}
+
+/// The action with this index, if it has the time of the first.
+fn simultaneous(actions: &[Timed], index: usize) -> Option<&Action> {
+    actions.get(index).filter(|timed| timed.at == actions[0].at).map(|timed| &timed.action)
 }

@@ -103,7 +103,7 @@ impl<'a> Groups<'a> {
         self.all.iter().any(|group| group.kind == word)
     }
 
-    fn find(&self, kind: &str, name: &str) -> Option<&Group> {
+    pub(super) fn find(&self, kind: &str, name: &str) -> Option<&Group> {
         self.all.iter().find(|group| group.kind == kind && group.name == name)
     }
 

@@ -6,12 +6,14 @@
 mod fold;
 mod groups;
 mod links;
+mod regroup;
 mod spelling;
 mod tokens;
 
 #[doc(hidden)]
 pub use groups::Groups;
 pub use links::{NO_SETTING, parse_change, write_change};
+pub use regroup::Regrouping;
 pub use spelling::{nearest, plain, quoted, refused, shown, unknown, unknown_name_error, visible};
 pub use tokens::{SyntaxError, Token, Tokens};
 

@@ -17,6 +17,8 @@ pub type Model = Arc<dyn Any + Send + Sync>;
 pub struct Parser {
     /// The model, unless the statements have errors.
     pub model: fn(statements: &[&str]) -> Option<Model>,
+    /// What the text of an action `input` means, if it is valid. The crate of the language knows the type.
+    pub input: fn(text: &str) -> Option<Box<dyn Any>>,
     /// The errors. `keywords` are those of the scenario itself, which a mistyped one may mean.
     pub diagnose: fn(statements: &[&str], keywords: &[&str]) -> Diagnosis,
 }

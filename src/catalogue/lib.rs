@@ -2,7 +2,7 @@
 //!
 //! Only this crate knows every pattern. The page, the command line and the tests depend on it, and
 //! pass the list to the functions that read scenarios. To add a pattern, add one line here.
-//! Variants of a pattern follow its type in brackets; the page loads them with it.
+//! Variants of a pattern follow it in brackets; the page loads them with it.
 //!
 //! Native programs contain all patterns. The page loads the code of each pattern when it is needed:
 //! [`loaded`] lists the patterns that are loaded, and there is a [`Card`] for each of the others.
@@ -24,82 +24,91 @@ use run::entry::Entry;
 // A pattern from outside, which `build.rs` adds. Its `faultline::prelude` is that of this crate.
 #[cfg(own_pattern)]
 extern crate pattern as faultline;
-#[cfg(own_pattern)]
-mod own {
-    include!(concat!(env!("OUT_DIR"), "/own.rs"));
+
+/// The entries that are compiled here.
+mod local {
+    pub mod design {
+        common::entry!(design::Design);
+    }
+
+    #[cfg(own_pattern)]
+    pub mod own {
+        include!(concat!(env!("OUT_DIR"), "/own.rs"));
+        common::entry!(Own);
+    }
 }
 
-/// Lists the patterns: the module and the type of each, and its variants in brackets if it has any.
+/// Lists the patterns: the module of each, which has called [`common::entry!`], and its variants in brackets if it has any.
 macro_rules! patterns {
-    ($($(#[$only:meta])* $part:ident: $pattern:ty $([$($variant:ty),* $(,)?])?,)*) => {
+    ($($(#[$only:meta])* $family:ident::$part:ident $([$($variant:ty),* $(,)?])?,)*) => {
         /// The cards of all patterns, in the order of the gallery.
         pub static CARDS: &[Card] = &[$(
-            $(#[$only])* Card::of(<$pattern as Pattern>::INFO),
+            $(#[$only])* Card::of(<$family::$part::entry::Listed as Pattern>::INFO),
             $($(Card::of(<$variant as pattern::Variant>::INFO),)*)?
         )*];
 
         /// What the gallery shows of them, in the same order.
         static TEXTS: &[GalleryText] = &[$(
-            $(#[$only])* GalleryText::of(<$pattern as Pattern>::INFO),
+            $(#[$only])* GalleryText::of(<$family::$part::entry::Listed as Pattern>::INFO),
             $($(GalleryText::of(<$variant as pattern::Variant>::INFO),)*)?
         )*];
 
-        loading::entries! { $($(#[$only])* $part: $pattern $([$($variant),*])?,)* }
+        loading::entries! { $($(#[$only])* $family::$part $([$($variant),*])?,)* }
     };
 }
 
 patterns! {
-    bully: patterns::bully::Bully,
-    heartbeat: patterns::heartbeat::Heartbeat,
-    phi_accrual: patterns::phi_accrual::PhiAccrual,
-    swim: patterns::swim::Swim,
-    redis_lock: patterns::redis_lock::RedisLock,
-    redlock: patterns::redlock::Redlock,
-    split_brain: patterns::split_brain::SplitBrain,
-    fencing: patterns::fencing::Fencing,
-    lease: patterns::lease::WithOptions,
-    db_lock_election: patterns::db_lock_election::WithOptions,
-    zookeeper_election: patterns::zookeeper_election::ZookeeperElection,
-    etcd_election: patterns::etcd_election::WithOptions,
-    raft: patterns::raft::WithOptions,
-    paxos: patterns::paxos::Paxos,
-    multi_paxos: patterns::multi_paxos::MultiPaxos,
-    kraft: patterns::kraft::Kraft,
-    isolation: patterns::isolation::Isolation,
-    two_phase_commit: patterns::two_phase_commit::WithOptions,
-    three_phase_commit: patterns::three_phase_commit::ThreePhaseCommit,
-    tcc: patterns::tcc::Tcc,
-    saga_orchestration: patterns::saga_orchestration::WithOptions,
-    saga_choreography: patterns::saga_choreography::SagaChoreography,
-    outbox: patterns::outbox::Outbox,
-    event_sourcing: patterns::event_sourcing::EventSourcing,
-    cqrs: patterns::cqrs::Cqrs,
-    circuit_breaker: patterns::circuit_breaker::WithOptions,
-    retry: patterns::retry::WithOptions,
-    rate_limiter: patterns::rate_limiter::RateLimiter,
-    load_balancer: patterns::load_balancer::WithOptions,
-    bulkhead: patterns::bulkhead::Bulkhead,
-    timeout: patterns::timeout::WithOptions,
-    cascading_failure: patterns::cascading_failure::CascadingFailure,
-    idempotency: patterns::idempotency::Idempotency,
-    delivery: patterns::delivery::Delivery,
-    kafka: patterns::kafka::Kafka,
-    cap: patterns::cap::WithOptions,
-    replication: patterns::replication::Replication,
-    strong: patterns::strong::WithOptions,
-    session: patterns::session::WithOptions,
-    quorum: patterns::quorum::WithOptions,
-    causal: patterns::causal::Causal,
-    eventual: patterns::eventual::WithOptions,
-    crdt: patterns::crdt::Crdt,
-    clocks: patterns::clocks::Clocks,
-    write_ahead_log: patterns::write_ahead_log::WriteAheadLog,
-    cache_invalidation: patterns::cache_invalidation::CacheInvalidation,
-    sharding: patterns::sharding::WithOptions,
-    service_discovery: patterns::service_discovery::WithOptions,
-    raft_kv_shards: patterns::raft_kv_shards::RaftKvShards,
-    tracing: patterns::tracing::Tracing,
-    design: design::Design [
+    coordination::bully,
+    coordination::heartbeat,
+    coordination::phi_accrual,
+    coordination::swim,
+    coordination::redis_lock,
+    coordination::redlock,
+    coordination::split_brain,
+    coordination::fencing,
+    coordination::lease,
+    coordination::db_lock_election,
+    coordination::zookeeper_election,
+    coordination::etcd_election,
+    consensus::raft,
+    consensus::paxos,
+    consensus::multi_paxos,
+    consensus::kraft,
+    transactions::isolation,
+    transactions::two_phase_commit,
+    transactions::three_phase_commit,
+    transactions::tcc,
+    transactions::saga_orchestration,
+    transactions::saga_choreography,
+    transactions::outbox,
+    transactions::event_sourcing,
+    transactions::cqrs,
+    fault_tolerance::circuit_breaker,
+    fault_tolerance::retry,
+    fault_tolerance::rate_limiter,
+    fault_tolerance::load_balancer,
+    fault_tolerance::bulkhead,
+    fault_tolerance::timeout,
+    fault_tolerance::cascading_failure,
+    messaging::idempotency,
+    messaging::delivery,
+    messaging::kafka,
+    consistency::cap,
+    consistency::replication,
+    consistency::strong,
+    consistency::session,
+    consistency::quorum,
+    consistency::causal,
+    consistency::eventual,
+    consistency::crdt,
+    consistency::clocks,
+    consistency::write_ahead_log,
+    consistency::cache_invalidation,
+    scalability::sharding,
+    scalability::service_discovery,
+    scalability::raft_kv_shards,
+    scalability::tracing,
+    local::design [
         design::gallery::EcommerceOrder,
         design::gallery::RealtimeAnalytics,
         design::gallery::Payment,
@@ -119,7 +128,7 @@ patterns! {
         design::gallery::Deploy502s,
     ],
     #[cfg(own_pattern)]
-    own: own::Own,
+    local::own,
 }
 
 /// The families of patterns, in the order of the gallery.
@@ -200,12 +209,4 @@ pub fn missing(text: &str) -> Vec<&'static Card> {
 /// The pattern with this id, unless it is loaded.
 pub fn missing_pattern(id: &str) -> Vec<&'static Card> {
     CARDS.iter().filter(|card| card.id == id && card.entry().is_none()).collect()
-}
-
-/// A pattern with all operations on it. Exploration needs threads.
-const fn of<P: Pattern>() -> Entry {
-    let entry = Entry::of::<P>();
-    #[cfg(not(target_arch = "wasm32"))]
-    let entry = entry.explored_by(explore::explore::<P>);
-    entry
 }

@@ -13,16 +13,16 @@ use crate::{CARDS, Card, LOADERS};
 use run::entry::Entry;
 
 /// The entries of a pattern and its variants.
-pub type Loaded = Result<&'static [Entry], wasm_split_helpers::SplitLoaderError>;
+pub type Loaded = Result<&'static [&'static Entry], wasm_split_helpers::SplitLoaderError>;
 pub type Loader = fn() -> Pin<Box<dyn Future<Output = Loaded>>>;
 
 /// Declares the code of the patterns that `patterns!` lists.
 macro_rules! entries {
-    ($($(#[$only:meta])* $part:ident: $pattern:ty $([$($variant:ty),* $(,)?])?,)*) => {
+    ($($(#[$only:meta])* $family:ident::$part:ident $([$($variant:ty),* $(,)?])?,)*) => {
         /// The ids in each file, and the function that fetches it.
         static LOADERS: &[(&[&str], loading::Loader)] = &[$(
             $(#[$only])* (
-                &[<$pattern as Pattern>::INFO.id, $($(<$variant as pattern::Variant>::INFO.id,)*)?],
+                &[<$family::$part::entry::Listed as Pattern>::INFO.id, $($(<$variant as pattern::Variant>::INFO.id,)*)?],
                 || Box::pin(parts::$part()),
             ),
         )*];
@@ -34,7 +34,8 @@ macro_rules! entries {
                 $(#[$only])*
                 #[wasm_split_helpers::wasm_split($part, fallible)]
                 pub fn $part() -> loading::Loaded {
-                    static ENTRIES: &[Entry] = &[of::<$pattern>(), $($(Entry::of_variant::<$variant>(),)*)?];
+                    static ENTRIES: &[&Entry] =
+                        &[&$family::$part::entry::ENTRY, $($(&Entry::of_variant::<$variant>(),)*)?];
                     Ok(ENTRIES)
                 }
             )*

@@ -5,17 +5,17 @@ use run::entry::Entry;
 
 /// Declares the code of the patterns that `patterns!` lists.
 macro_rules! entries {
-    ($($(#[$only:meta])* $part:ident: $pattern:ty $([$($variant:ty),* $(,)?])?,)*) => {
+    ($($(#[$only:meta])* $family:ident::$part:ident $([$($variant:ty),* $(,)?])?,)*) => {
         /// Every pattern, in the order of the gallery.
         pub static ALL: &[&Entry] = &[$(
-            $(#[$only])* &of::<$pattern>(),
-            $($(&Entry::of_variant::<$variant>().explored_by(explore::explore::<$pattern>),)*)?
+            $(#[$only])* &$family::$part::entry::ENTRY,
+            $($(&Entry::of_variant::<$variant>().explored_by(explore::explore::<$family::$part::entry::Listed>),)*)?
         )*];
 
         /// The exploration of the pattern with this id, which also says what it has left out.
         pub fn explorer(id: &str) -> Option<explore::coverage::Explorer> {
             let all: &[explore::coverage::Explorer] = &[$(
-                $(#[$only])* explore::explore_with_coverage::<$pattern>,
+                $(#[$only])* $family::$part::entry::EXPLORER,
                 $($(explore::explore_with_coverage::<<$variant as pattern::Variant>::Pattern>,)*)?
             )*];
             CARDS.iter().position(|card| card.id == id).map(|index| all[index])

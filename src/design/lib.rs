@@ -237,7 +237,7 @@ impl Pattern for Design {
         Node {
             state,
             common,
-            observations: patterns::common::unhashed::Unhashed(observations),
+            observations: common::unhashed::Unhashed(observations),
             block: model.node_blocks[id.index()],
             id,
         }

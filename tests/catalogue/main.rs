@@ -24,8 +24,15 @@ use faultline::scenario::Scenario;
 
 /// The folder with the documentation of an entry.
 fn folder(entry: &Entry) -> PathBuf {
-    let parent = if entry.editor.is_some() { "src/design/gallery" } else { "src/patterns" };
-    Path::new(env!("CARGO_MANIFEST_DIR")).join(parent).join(entry.info.id.replace('-', "_"))
+    let sources = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
+    let families = std::fs::read_dir(sources.join("patterns")).expect("the patterns are there");
+    let parents =
+        families.flatten().map(|family| family.path()).chain([sources.join("design/gallery")]);
+
+    let mut folders = parents.map(|parent| parent.join(entry.info.id.replace('-', "_")));
+    folders
+        .find(|folder| folder.is_dir())
+        .unwrap_or_else(|| panic!("{} has no folder", entry.info.id))
 }
 
 /// Whether the pattern with this id is to be tested.

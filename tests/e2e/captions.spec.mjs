@@ -5,10 +5,10 @@ import { readFile } from "node:fs/promises";
 import { expect, open, test } from "./fixtures.mjs";
 import { drag, middle, written } from "./page.mjs";
 
-/** The text of the first story of a pattern whose fence and text match. */
+/** The text of the first story of a coordination pattern whose fence and text match. */
 async function story(folder, wanted) {
 	const doc = await readFile(
-		new URL(`../../src/patterns/${folder}/doc.md`, import.meta.url),
+		new URL(`../../src/patterns/coordination/${folder}/doc.md`, import.meta.url),
 		"utf8",
 	);
 	const block = doc

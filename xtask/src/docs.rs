@@ -12,9 +12,6 @@ use crate::sh::{self, Result};
 /// The name of the file, which is next to the page.
 const FILE: &str = "docs.md";
 
-/// The folders that have a folder with a `doc.md` for each entry of the catalogue.
-pub const FOLDERS: [&str; 2] = ["src/patterns", "src/design/gallery"];
-
 /// Writes the file to the folder in which Trunk builds the page.
 pub fn collect(folder: &Path) -> Result<()> {
     let mut whole = built_in()?;
@@ -25,25 +22,26 @@ pub fn collect(folder: &Path) -> Result<()> {
     sh::write(&folder.join(FILE), whole)
 }
 
-/// The documents of the whole catalogue.
-fn built_in() -> Result<String> {
-    FOLDERS.iter().map(|folder| concatenate(&sh::root().join(folder))).collect()
+/// The folder with the `doc.md` of each entry of the catalogue.
+pub fn folders() -> Result<Vec<PathBuf>> {
+    let mut parents = sh::subfolders(&sh::root().join("src/patterns"))?;
+    parents.push(sh::root().join("src/design/gallery"));
+
+    let mut folders = Vec::new();
+    for parent in parents {
+        folders.extend(sh::subfolders(&parent)?);
+    }
+    folders.retain(|folder| folder.join("doc.md").is_file());
+    Ok(folders)
 }
 
-/// The documents in a folder of patterns, each after a line with the pattern's id.
-fn concatenate(patterns: &Path) -> Result<String> {
-    let unreadable = |error| format!("{}: {error}.", patterns.display());
-    let entries = fs::read_dir(patterns).map_err(unreadable)?;
-    let mut folders: Vec<PathBuf> = entries.filter_map(|it| Some(it.ok()?.path())).collect();
-    folders.sort();
+/// The documents of the whole catalogue, each after a line with its pattern's id.
+fn built_in() -> Result<String> {
     let mut whole = String::new();
-    for folder in folders {
-        let file = folder.join("doc.md");
-        if let (Some(name), true) = (folder.file_name(), file.is_file()) {
-            let id = name.to_string_lossy().replace('_', "-");
-            whole += &format!("%% {id}\n{}", sh::read(&file)?);
-            whole += &facts(&id, &folder);
-        }
+    for folder in folders()? {
+        let id = folder.file_name().unwrap_or_default().to_string_lossy().replace('_', "-");
+        whole += &format!("%% {id}\n{}", sh::read(&folder.join("doc.md"))?);
+        whole += &facts(&id, &folder);
     }
     Ok(whole)
 }

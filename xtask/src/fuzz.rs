@@ -45,12 +45,10 @@ pub fn run(target: &str) -> Result<()> {
 /// Writes each story of the patterns to a file. As seeds, they cover three times as much code as
 /// minutes of fuzzing from a few scenarios.
 fn write_stories(folder: &Path) -> io::Result<()> {
-    let lists = docs::FOLDERS.iter().map(|it| fs::read_dir(sh::root().join(it)));
-    for pattern in lists.collect::<io::Result<Vec<_>>>()?.into_iter().flatten() {
-        let pattern = pattern?;
-        let doc = fs::read_to_string(pattern.path().join("doc.md")).unwrap_or_default();
+    for pattern in docs::folders().map_err(io::Error::other)? {
+        let doc = fs::read_to_string(pattern.join("doc.md"))?;
         for (number, block) in crate::release::stories(&doc).enumerate() {
-            let name = format!("{}-{number}", pattern.file_name().display());
+            let name = format!("{}-{number}", pattern.file_name().unwrap_or_default().display());
             fs::write(folder.join(name), block)?;
         }
     }

@@ -47,7 +47,7 @@ Usage: cargo xtask <command>
                        the same with one more pattern, from outside the project
   check-own-pattern    build the page with examples/own-pattern, and test it; part of `soak`
   new-pattern NAME --family FAMILY
-                       write a starter pattern into src/patterns/NAME
+                       write a starter pattern into the family's crate in src/patterns
   release VERSION      commit and tag a version: its number, the changelog, a sample link
   dist [--page DIR] [--dev]
                        pack the program, with the page inside, into target/dist; --page takes a

@@ -9,6 +9,7 @@ use std::fs;
 
 use wasmparser::{KnownCustom, Name, Parser, Payload, TypeRef};
 
+use crate::pattern::FAMILIES;
 use crate::sh::{self, Result};
 
 /// Builds the page with names of functions, and prints the table.
@@ -83,8 +84,9 @@ fn owner(name: &str, own: &[String]) -> (String, Option<String>) {
     let paths: Vec<Vec<&str>> = starts.map(|at| path(&name[at..])).collect();
     let paths: Vec<_> = paths.into_iter().filter(|path| path.len() > 1).collect();
     let of = |path: &&Vec<&str>| own.iter().any(|own| own == path[0]);
-    // Something in a module of the crate that has the patterns.
-    let inside = |path: &&Vec<&str>| path[0].ends_with("patterns") && path.len() > 2;
+    // Something in a module of a family's crate.
+    let is_family = |name: &str| FAMILIES.iter().any(|family| name.ends_with(family.folder));
+    let inside = |path: &&Vec<&str>| is_family(path[0]) && path.len() > 2;
     let pattern = paths.iter().find(|path| of(path) && inside(path));
     let path = pattern.or_else(|| paths.iter().find(of)).or(paths.first());
     let krate = path.map_or("(others)", |path| path[0]);
@@ -133,7 +135,7 @@ mod tests {
     use super::*;
 
     fn own() -> Vec<String> {
-        ["kernel", "patterns", "faultline_page"].map(String::from).to_vec()
+        ["kernel", "consensus", "faultline_page"].map(String::from).to_vec()
     }
 
     fn owner_of(name: &str) -> (String, Option<String>) {
@@ -154,11 +156,11 @@ mod tests {
 
     #[test]
     fn a_function_compiled_for_a_pattern_belongs_to_the_pattern() {
-        let raft = ("patterns".to_string(), Some("raft".to_string()));
-        assert_eq!(owner_of("<patterns[1f]::raft::node::Node>::boot"), raft);
-        assert_eq!(owner_of("kernel::run::Run::start::<patterns[1f]::raft::Raft>"), raft);
-        let shared = ("patterns".to_string(), None);
-        assert_eq!(owner_of("patterns[1f]::generic::<patterns[1f]::Client>"), shared);
+        let raft = ("consensus".to_string(), Some("raft".to_string()));
+        assert_eq!(owner_of("<consensus[1f]::raft::node::Node>::boot"), raft);
+        assert_eq!(owner_of("kernel::run::Run::start::<consensus[1f]::raft::Raft>"), raft);
+        let shared = ("consensus".to_string(), None);
+        assert_eq!(owner_of("consensus[1f]::generic::<consensus[1f]::Client>"), shared);
     }
 
     #[test]

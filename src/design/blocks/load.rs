@@ -1,13 +1,13 @@
 //! A load: where requests come from, at a rate, on a schedule, or from users who wait for their responses.
 
+use common::spans::SpanContext;
+use common::unhashed::Unhashed;
+use common::window::{Outcome as Counted, Window};
 use kernel::time::{Duration, Time};
 use pattern::declare::Tone;
 use pattern::macros::states;
 use pattern::tracing::Source;
 use pattern::view::NodeView;
-use patterns::common::spans::SpanContext;
-use patterns::common::unhashed::Unhashed;
-use patterns::common::window::{Outcome as Counted, Window};
 
 use super::{Event, Kept};
 use crate::declaration::Metric;

@@ -9,11 +9,11 @@ pub mod service;
 pub mod store;
 mod terms;
 
+use common::unhashed::Unhashed;
 use kernel::ids::NodeId;
 use kernel::time::Time;
 use pattern::statistics::NodeStatus;
 use pattern::view::NodeView;
-use patterns::common::unhashed::Unhashed;
 
 use crate::input::Input;
 use crate::model::{Block, Kind, Model};

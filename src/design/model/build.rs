@@ -1,8 +1,8 @@
 //! Makes the model of a syntax tree: blocks, subscriptions, programs, edges, and the blocks that these imply.
 
+use common::placement::ring;
 use kernel::time::Duration;
 use pattern::declare::StatementError;
-use patterns::common::placement::ring;
 
 use super::scope::Scope;
 use super::{

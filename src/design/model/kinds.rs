@@ -1,10 +1,10 @@
 //! The settings of each kind of block, of operations and of edges, with their defaults filled in.
 
+use common::backoff::Backoff;
+use common::breaker;
+use common::placement::Position;
 use kernel::action::Ppm;
 use kernel::time::Duration;
-use patterns::common::backoff::Backoff;
-use patterns::common::breaker;
-use patterns::common::placement::Position;
 
 use super::{BlockId, EdgeId, FactId, Instruction};
 use crate::quantity::{Autoscale, Burst, Delay, Keys, Rate, Trip};

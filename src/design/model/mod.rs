@@ -170,7 +170,7 @@ impl Block {
 
     /// The shard that has a key.
     pub fn shard_of(&self, key: Key) -> u16 {
-        use patterns::common::placement::{hash, modulo};
+        use common::placement::{hash, modulo};
         modulo(hash(key.into()), usize::from(self.node_count() / self.replicas())) as u16
     }
 

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use common::unhashed::Unhashed;
 use kernel::ids::{NodeId, RecordId};
 use kernel::verdicts::Verdict;
-use patterns::common::unhashed::Unhashed;
 
 use super::ledger::{Deadlines, Ledger};
 use super::{Checks, Occasion};

@@ -3,9 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
+use common::unhashed::Unhashed;
 use kernel::time::Time;
 use kernel::verdicts::Verdict;
-use patterns::common::unhashed::Unhashed;
 
 use super::{Checks, Occasion};
 use crate::model::{Key, Kind, Projection};

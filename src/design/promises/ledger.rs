@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use common::unhashed::Unhashed;
 use kernel::ids::{NodeId, RecordId};
 use kernel::time::{Duration, Time};
 use kernel::verdicts::{CheckFailure, Verdict};
-use patterns::common::unhashed::Unhashed;
 
 use super::Occasion;
 

@@ -7,11 +7,11 @@
 
 use std::collections::VecDeque;
 
+use common::unhashed::Unhashed;
 use kernel::action::Ppm;
 use kernel::time::{Duration, Time};
 use kernel::verdicts::Verdict;
 use pattern::declare::Cluster;
-use patterns::common::unhashed::Unhashed;
 
 use super::{Checks, Occasion};
 use crate::Design;

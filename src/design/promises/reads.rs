@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use common::unhashed::Unhashed;
 use kernel::ids::RecordId;
 use kernel::time::{Duration, Time};
 use kernel::verdicts::Verdict;
-use patterns::common::unhashed::Unhashed;
 
 use super::{Checks, Occasion};
 use crate::model::{BlockId, Key, Kind};

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use common::unhashed::Unhashed;
 use kernel::ids::{NodeId, RecordId};
 use kernel::time::Duration;
 use kernel::verdicts::Verdict;
-use patterns::common::unhashed::Unhashed;
 
 use super::ledger::Deadlines;
 use super::{Checks, Occasion};

@@ -2,8 +2,8 @@
 
 use std::fmt::Display;
 
+use common::unhashed::Unhashed;
 use pattern::view::MessageView;
-use patterns::common::unhashed::Unhashed;
 
 use super::failure::Reason;
 use super::keys::KeyQuery;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use common::{balance, placement};
 use kernel::time::{Duration, Time};
-use patterns::common::{balance, placement};
 
 use super::context::Context;
 use super::message::Message;

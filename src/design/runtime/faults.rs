@@ -1,11 +1,11 @@
 //! The latency, errors and rate limit of a node and of each of its operations: as declared, or as inputs set them.
 
+use common::limiter::rate;
+use common::limiter::token_bucket::{Bucket, TokenBucket};
 use kernel::action::Ppm;
 use kernel::time::{Duration, Time};
 use pattern::statistics::NodeStatus;
 use pattern::view::NodeView;
-use patterns::common::limiter::rate;
-use patterns::common::limiter::token_bucket::{Bucket, TokenBucket};
 
 use super::context::Context;
 use super::failure::Reason;

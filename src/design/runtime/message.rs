@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
+use common::spans::SpanContext;
+use common::unhashed::Unhashed;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::macros::kinds;
-use patterns::common::spans::SpanContext;
-use patterns::common::unhashed::Unhashed;
 
 use super::failure::Failure;
 use super::keys::{IdempotencyKey, KeyQuery};
@@ -231,7 +231,7 @@ impl Origin {
 
     /// The origin of what a step does. `step` tells it apart from all else that the operation does.
     pub fn then(self, step: u64) -> Origin {
-        let path = patterns::common::placement::hash(u64::from(self.path) << 32 ^ step) as u32;
+        let path = common::placement::hash(u64::from(self.path) << 32 ^ step) as u32;
         Origin { path, ..self }
     }
 

@@ -1,10 +1,10 @@
 //! A pool of workers, cores or connections, with the order of its queue and its meters.
 
+use common::pool::{Admission, Pool};
 use kernel::time::{Duration, Time};
 use pattern::macros::states;
 use pattern::view::NodeView;
 use pattern::widget::PoolView;
-use patterns::common::pool::{Admission, Pool};
 
 use super::meter::Usage;
 use super::slots::Handle;

@@ -3,8 +3,8 @@
 //! Version 1 split steps at `;` and words at spaces, and so does this. A line without such a spelling stays as it
 //! is, with its columns.
 
+use common::backoff::Backoff;
 use kernel::quantity::parse_range;
-use patterns::common::backoff::Backoff;
 
 use super::settings::Syntax;
 use super::tree::{Kind, Position};

@@ -1,9 +1,9 @@
 //! The settings that a statement has, with their values.
 
+use common::backoff::Backoff;
 use kernel::action::Ppm;
 use kernel::time::Duration;
 use pattern::editor::{AnswerTimes, SettingSpec};
-use patterns::common::backoff::Backoff;
 
 use super::tree::{Name, Position};
 use crate::quantity::{Autoscale, Burst, Delay, Keys, Rate, Trip};

@@ -2,11 +2,11 @@
 
 use std::fmt;
 
+use common::backoff::{Backoff, Strategy};
 use kernel::time::Duration;
 use pattern::declare::StatementError;
 use pattern::editor::AnswerTimes;
 use pattern::view::join;
-use patterns::common::backoff::{Backoff, Strategy};
 
 use super::scan::{Cursor, Read, canonical};
 use super::settings::{Spec, Syntax, Value};

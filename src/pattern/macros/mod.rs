@@ -19,7 +19,7 @@
 //! | [`properties!`] | a list of properties, and `SCOPES` |
 //! | [`inputs!`] | an enum of inputs; if all are words, how they are read |
 //!
-//! `src/patterns/bully` uses most of them. Knows no pattern.
+//! `src/patterns/coordination/bully` uses most of them. Knows no pattern.
 
 mod observability;
 mod params;

@@ -29,17 +29,17 @@ pub struct Config {
 
 /// Further settings. The default changes nothing.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Tuning {
+pub struct Tuning {
     /// How many successes close a half-open circuit. With it, [`Config::probes`] limits the calls in flight.
-    pub(crate) successes: Option<u32>,
+    pub successes: Option<u32>,
     /// How many calls a rate needs, if not a full window.
-    pub(crate) min_calls: Option<u16>,
+    pub min_calls: Option<u16>,
     /// The period over which [`Trip::Window`] measures, instead of a number of calls.
-    pub(crate) period: Option<Duration>,
+    pub period: Option<Duration>,
     /// A flaw: any success closes an open circuit.
-    pub(crate) closes_while_open: bool,
+    pub closes_while_open: bool,
     /// A flaw: a half-open circuit needs this many failures in a row to open again.
-    pub(crate) failures_to_reopen: u32,
+    pub failures_to_reopen: u32,
 }
 
 /// What opens a closed circuit.
@@ -153,101 +153,9 @@ impl Breaker {
         self.ask_with(config, &Tuning::default(), now)
     }
 
-    pub(crate) fn ask_with(
-        &mut self,
-        config: &Config,
-        tuning: &Tuning,
-        now: Time,
-    ) -> Result<Permit, Refusal> {
-        let state = self.state(config, now);
-        let Counts { requests, successes, failures, .. } = self.counts;
-        let probes = requests.saturating_sub(tuning.successes.map_or(0, |_| successes + failures));
-        match state {
-            State::Open => return Err(Refusal::Open),
-            State::HalfOpen if config.probe_limit && probes >= config.probes => {
-                return Err(Refusal::TooManyProbes);
-            }
-            State::HalfOpen | State::Closed => {}
-        }
-        self.counts.requests += 1;
-        Ok(Permit { generation: self.generation })
-    }
-
     /// Reports the result of a permitted call. True if it was taken into account.
     pub fn report(&mut self, config: &Config, permit: Permit, outcome: Outcome, now: Time) -> bool {
         self.report_with(config, &Tuning::default(), permit, outcome, now)
-    }
-
-    pub(crate) fn report_with(
-        &mut self,
-        config: &Config,
-        tuning: &Tuning,
-        permit: Permit,
-        outcome: Outcome,
-        now: Time,
-    ) -> bool {
-        let state = self.state(config, now);
-        if tuning.closes_while_open && state == State::Open && outcome != Outcome::Failure {
-            self.enter(config, State::Closed, now);
-            return true;
-        }
-        if config.generations && permit.generation != self.generation {
-            return false;
-        }
-        match (state, outcome) {
-            // Without generations, calls from before the circuit opened are reported here.
-            (State::Open, _) => return false,
-            (State::Closed | State::HalfOpen, Outcome::Success) => self.counts.succeed(),
-            (State::Closed | State::HalfOpen, Outcome::Slow | Outcome::Failure) => {
-                self.counts.fail();
-            }
-        }
-        match state {
-            State::Closed => {
-                match tuning.period {
-                    Some(period) => self.recent.record(outcome, now, period),
-                    None => self.window.record(outcome),
-                }
-                if self.trips(config, tuning) {
-                    self.enter(config, State::Open, now);
-                }
-            }
-            State::HalfOpen
-                if self.counts.consecutive_failures >= tuning.failures_to_reopen.max(1) =>
-            {
-                self.enter(config, State::Open, now);
-            }
-            State::HalfOpen
-                if self.counts.consecutive_successes
-                    >= tuning.successes.unwrap_or(config.probes) =>
-            {
-                self.enter(config, State::Closed, now);
-            }
-            State::HalfOpen | State::Open => {}
-        }
-        true
-    }
-
-    /// Takes back the permit of a call whose result says nothing about the dependency.
-    pub(crate) fn ignore(&mut self, permit: Permit) {
-        if permit.generation == self.generation {
-            self.counts.requests = self.counts.requests.saturating_sub(1);
-        }
-    }
-
-    /// Opens a half-open circuit whose probes take too long.
-    pub(crate) fn stop_probing(&mut self, config: &Config, now: Time) {
-        if self.state == State::HalfOpen {
-            self.enter(config, State::Open, now);
-        }
-    }
-
-    /// The number of calls in its window, and the higher of their rates of failures and of slow calls.
-    pub(crate) fn rate(&self) -> (u64, Ppm) {
-        let [successes, slow, failures] = [Outcome::Success, Outcome::Slow, Outcome::Failure]
-            .map(|it| (self.window.count(it) + self.recent.count(it)) as u64);
-        let calls = successes + slow + failures;
-        (calls, Ppm((slow.max(failures) * u64::from(Ppm::ONE.0) / calls.max(1)) as u32))
     }
 
     /// The number of its generation.
@@ -310,16 +218,127 @@ impl Breaker {
     }
 }
 
+/// The methods of [`Breaker`] that the library does not export.
+pub trait BreakerExt {
+    /// Like [`Breaker::ask`], with further settings.
+    fn ask_with(&mut self, config: &Config, tuning: &Tuning, now: Time) -> Result<Permit, Refusal>;
+
+    /// Like [`Breaker::report`], with further settings.
+    fn report_with(
+        &mut self,
+        config: &Config,
+        tuning: &Tuning,
+        permit: Permit,
+        outcome: Outcome,
+        now: Time,
+    ) -> bool;
+
+    /// Takes back the permit of a call whose result says nothing about the dependency.
+    fn ignore(&mut self, permit: Permit);
+
+    /// Opens a half-open circuit whose probes take too long.
+    fn stop_probing(&mut self, config: &Config, now: Time);
+
+    /// The number of calls in its window, and the higher of their rates of failures and of slow calls.
+    fn rate(&self) -> (u64, Ppm);
+}
+
+impl BreakerExt for Breaker {
+    fn ask_with(&mut self, config: &Config, tuning: &Tuning, now: Time) -> Result<Permit, Refusal> {
+        let state = self.state(config, now);
+        let Counts { requests, successes, failures, .. } = self.counts;
+        let probes = requests.saturating_sub(tuning.successes.map_or(0, |_| successes + failures));
+        match state {
+            State::Open => return Err(Refusal::Open),
+            State::HalfOpen if config.probe_limit && probes >= config.probes => {
+                return Err(Refusal::TooManyProbes);
+            }
+            State::HalfOpen | State::Closed => {}
+        }
+        self.counts.requests += 1;
+        Ok(Permit { generation: self.generation })
+    }
+
+    fn report_with(
+        &mut self,
+        config: &Config,
+        tuning: &Tuning,
+        permit: Permit,
+        outcome: Outcome,
+        now: Time,
+    ) -> bool {
+        let state = self.state(config, now);
+        if tuning.closes_while_open && state == State::Open && outcome != Outcome::Failure {
+            self.enter(config, State::Closed, now);
+            return true;
+        }
+        if config.generations && permit.generation != self.generation {
+            return false;
+        }
+        match (state, outcome) {
+            // Without generations, calls from before the circuit opened are reported here.
+            (State::Open, _) => return false,
+            (State::Closed | State::HalfOpen, Outcome::Success) => self.counts.succeed(),
+            (State::Closed | State::HalfOpen, Outcome::Slow | Outcome::Failure) => {
+                self.counts.fail();
+            }
+        }
+        match state {
+            State::Closed => {
+                match tuning.period {
+                    Some(period) => self.recent.record(outcome, now, period),
+                    None => self.window.record(outcome),
+                }
+                if self.trips(config, tuning) {
+                    self.enter(config, State::Open, now);
+                }
+            }
+            State::HalfOpen
+                if self.counts.consecutive_failures >= tuning.failures_to_reopen.max(1) =>
+            {
+                self.enter(config, State::Open, now);
+            }
+            State::HalfOpen
+                if self.counts.consecutive_successes
+                    >= tuning.successes.unwrap_or(config.probes) =>
+            {
+                self.enter(config, State::Closed, now);
+            }
+            State::HalfOpen | State::Open => {}
+        }
+        true
+    }
+
+    fn ignore(&mut self, permit: Permit) {
+        if permit.generation == self.generation {
+            self.counts.requests = self.counts.requests.saturating_sub(1);
+        }
+    }
+
+    fn stop_probing(&mut self, config: &Config, now: Time) {
+        if self.state == State::HalfOpen {
+            self.enter(config, State::Open, now);
+        }
+    }
+
+    fn rate(&self) -> (u64, Ppm) {
+        let [successes, slow, failures] = [Outcome::Success, Outcome::Slow, Outcome::Failure]
+            .map(|it| (self.window.count(it) + self.recent.count(it)) as u64);
+        let calls = successes + slow + failures;
+        (calls, Ppm((slow.max(failures) * u64::from(Ppm::ONE.0) / calls.max(1)) as u32))
+    }
+}
+
 /// For checks: whether a circuit is open, or has opened less than its reset timeout ago.
 #[derive(Clone, Copy, Debug, Default, Hash)]
-pub(crate) struct OpenPeriod {
+pub struct OpenPeriod {
     is_open: bool,
     until: Time,
 }
 
 impl OpenPeriod {
     /// Notes the state of the circuit after an event.
-    pub(crate) fn observe(&mut self, state: State, reset: Duration, now: Time) {
+    pub fn observe(&mut self, state: State, reset: Duration, now: Time) {
         match state {
             State::Closed => self.until = Time::ZERO,
             State::Open if !self.is_open => self.until = now + reset,
@@ -328,7 +347,8 @@ impl OpenPeriod {
         self.is_open = state == State::Open;
     }
 
-    pub(crate) fn lasts(self, now: Time) -> bool {
+    /// Whether the circuit still has to reject calls.
+    pub fn lasts(self, now: Time) -> bool {
         self.is_open || now < self.until
     }
 }

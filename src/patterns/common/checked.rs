@@ -68,16 +68,17 @@ impl<T: Clone + PartialEq> Agreed<T> {
 
 /// A part of a replicated state machine, as the server has it that has applied the most entries.
 #[derive(Clone, Debug, Default, Hash)]
-pub(crate) struct Committed<T> {
+pub struct Committed<T> {
     applied: u32,
-    pub(crate) state: T,
+    /// The state after those entries.
+    pub state: T,
     /// The record with which it got this state.
-    pub(crate) since: Option<RecordId>,
+    pub since: Option<RecordId>,
 }
 
 impl<T: PartialEq> Committed<T> {
     /// A server has applied this many entries. If that changes the state, returns what was known before.
-    pub(crate) fn learn(
+    pub fn learn(
         &mut self,
         applied: u32,
         record: RecordId,

@@ -12,7 +12,7 @@ const STALL_MAX: Duration = secs(600);
 
 /// The faults of the device that holds a node's files.
 #[derive(Clone, Debug, Default, Hash)]
-pub(crate) struct Drive {
+pub struct Drive {
     /// The length of the stall, while it lasts. No fsync makes progress then.
     pub stall: Option<Duration>,
     /// Whether the next fsync reports an I/O error.
@@ -23,7 +23,7 @@ pub(crate) struct Drive {
 
 /// The state of the writes to a file, which are numbered from 1.
 #[derive(Clone, Debug, Default, Hash)]
-pub(crate) struct File {
+pub struct File {
     /// The last write that the page cache regards as clean.
     synced: u64,
     /// The last write that the running fsync covers.
@@ -33,7 +33,7 @@ pub(crate) struct File {
 
 /// Why the disk does not hold what was written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum Damage {
+pub enum Damage {
     /// The power failed in the middle of the write.
     Torn,
     /// A bit has changed since.
@@ -44,18 +44,21 @@ pub(crate) enum Damage {
 
 /// How far a write has come.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Durability {
+pub enum Durability {
     /// It is only in the page cache.
     Cached,
     /// The running fsync covers it.
     Syncing,
+    /// It survives a power failure.
     Durable,
+    /// It cannot be read back as it was written.
     Damaged(Damage),
 }
 
 /// How an fsync ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Fsync {
+pub enum Fsync {
+    /// Its writes are durable.
     Succeeded,
     /// Its writes are dropped, and no later fsync reports that again.
     Failed,
@@ -65,15 +68,17 @@ pub(crate) enum Fsync {
 
 impl File {
     /// The last write that no further fsync will touch.
-    pub(crate) fn synced(&self) -> u64 {
+    pub fn synced(&self) -> u64 {
         self.synced
     }
 
-    pub(crate) fn is_syncing(&self) -> bool {
+    /// Whether an fsync is running.
+    pub fn is_syncing(&self) -> bool {
         self.syncing.is_some()
     }
 
-    pub(crate) fn durability(&self, write: u64) -> Durability {
+    /// The state of the write with this number.
+    pub fn durability(&self, write: u64) -> Durability {
         match self.damage.get(&write) {
             Some(damage) => Durability::Damaged(*damage),
             None if write <= self.synced => Durability::Durable,
@@ -83,19 +88,19 @@ impl File {
     }
 
     /// The first write with this damage.
-    pub(crate) fn first(&self, damage: Damage) -> Option<u64> {
+    pub fn first(&self, damage: Damage) -> Option<u64> {
         self.damage.iter().find(|it| it.1 == damage).map(|it| it.0)
     }
 
     /// Starts an fsync of all writes up to `last`; false if one is running already.
-    pub(crate) fn start_fsync(&mut self, last: u64) -> bool {
+    pub fn start_fsync(&mut self, last: u64) -> bool {
         let is_idle = self.syncing.is_none();
         self.syncing.get_or_insert(last);
         is_idle
     }
 
     /// Completes the running fsync, when its time is up.
-    pub(crate) fn complete_fsync(&mut self, drive: &mut Drive) -> Fsync {
+    pub fn complete_fsync(&mut self, drive: &mut Drive) -> Fsync {
         if drive.stall.is_some() {
             return Fsync::Stalled;
         }
@@ -112,7 +117,7 @@ impl File {
 
     /// Loses the page cache, and returns the last write that is left. A running fsync has written all its writes
     /// but the last, which is torn or missing; on a stalled drive it has written none.
-    pub(crate) fn lose_power(&mut self, drive: &Drive) -> u64 {
+    pub fn lose_power(&mut self, drive: &Drive) -> u64 {
         if let Some(last) = self.syncing.take().filter(|it| *it > self.synced)
             && drive.stall.is_none()
         {
@@ -125,7 +130,7 @@ impl File {
     }
 
     /// Flips a bit in a write, if that is durable.
-    pub(crate) fn flip(&mut self, write: u64) -> bool {
+    pub fn flip(&mut self, write: u64) -> bool {
         let is_durable = self.durability(write) == Durability::Durable;
         if is_durable {
             self.damage.insert(write, Damage::Flipped);
@@ -134,7 +139,7 @@ impl File {
     }
 
     /// What the disk returns for a value in a write.
-    pub(crate) fn read(&self, write: u64, value: u32) -> u32 {
+    pub fn read(&self, write: u64, value: u32) -> u32 {
         match self.damage.get(&write) {
             None => value,
             Some(Damage::Torn) => value ^ 0x3a0,
@@ -144,21 +149,21 @@ impl File {
     }
 
     /// Removes the writes after `last`. Later ones take their numbers.
-    pub(crate) fn truncate(&mut self, last: u64) {
+    pub fn truncate(&mut self, last: u64) {
         self.synced = self.synced.min(last);
         self.syncing = self.syncing.map(|it| it.min(last));
         self.damage.retain(|write, _| *write <= last);
     }
 
     /// The writes up to `last` no longer matter, because a durable copy has replaced them.
-    pub(crate) fn supersede(&mut self, last: u64) {
+    pub fn supersede(&mut self, last: u64) {
         self.synced = self.synced.max(last);
         self.damage.retain(|write, _| *write > last);
     }
 }
 
 /// Parses the input `stall 500ms`; `None` if the text is not meant as that.
-pub(crate) fn parse_stall(text: &str) -> Option<Result<Duration, String>> {
+pub fn parse_stall(text: &str) -> Option<Result<Duration, String>> {
     let length = text.strip_prefix("stall ")?.parse::<Duration>();
     Some(length.and_then(|length| match length <= STALL_MAX {
         true => Ok(length),

@@ -8,13 +8,13 @@ const ONE: u64 = Ppm::ONE.0 as u64;
 
 /// The part of an allowance that keeps a property from being pending just because the next success is not due yet.
 /// Work is pending after an eighth of its allowance.
-pub(crate) fn idle(period: Duration) -> Duration {
+pub fn idle(period: Duration) -> Duration {
     period * 8
 }
 
 /// The rate at which requests arrive.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Load {
+pub struct Load {
     /// In millionths of a request.
     requests: u64,
     every: Duration,
@@ -22,38 +22,40 @@ pub(crate) struct Load {
 
 impl Load {
     /// The load of clients that each send a request at an interval.
-    pub(crate) fn of(clients: u16, every: Duration) -> Load {
+    pub fn of(clients: u16, every: Duration) -> Load {
         Load { requests: u64::from(clients) * ONE, every }
     }
 
     /// A share of it.
-    pub(crate) fn times(self, share: Ppm) -> Load {
+    pub fn times(self, share: Ppm) -> Load {
         Load { requests: self.requests * u64::from(share.0) / ONE, ..self }
     }
 
     /// It with a share more.
-    pub(crate) fn plus(self, share: Ppm) -> Load {
+    pub fn plus(self, share: Ppm) -> Load {
         self.times(Ppm(Ppm::ONE.0 + share.0))
     }
 
     /// What becomes of it on a link, which may duplicate requests.
-    pub(crate) fn over(self, network: Network) -> Load {
+    pub fn over(self, network: Network) -> Load {
         self.plus(network.settings().duplication)
     }
 }
 
 /// Workers under a load.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Capacity {
-    pub(crate) workers: u16,
+pub struct Capacity {
+    /// The size of the pool.
+    pub workers: u16,
     /// The longest time for which a request occupies a worker.
-    pub(crate) service: Duration,
-    pub(crate) load: Load,
+    pub service: Duration,
+    /// What arrives at it.
+    pub load: Load,
 }
 
 impl Capacity {
     /// Assumes that the workers, which are called so, keep up with the load.
-    pub(crate) fn suffices(self, workers: &str) -> Result<(), String> {
+    pub fn suffices(self, workers: &str) -> Result<(), String> {
         self.spare().map(|_| ()).ok_or_else(|| {
             let (needed, there) = (self.busy() / ONE + 1, self.workers);
             format!("the load may take {needed} {workers}, and there are only {there}")
@@ -62,7 +64,7 @@ impl Capacity {
 
     /// How long it takes until the workers have finished what they work on and a backlog. Overloaded workers
     /// never do; they get the time that they would need without new requests.
-    pub(crate) fn drain(self, backlog: u64) -> Duration {
+    pub fn drain(self, backlog: u64) -> Duration {
         let work = self.service * (backlog + u64::from(self.workers));
         Duration(
             work.0.div_ceil(self.spare().unwrap_or(u64::from(self.workers) * ONE).div_ceil(1_000)),

@@ -17,12 +17,14 @@ const TERM: u64 = u64::MAX - 1;
 const VOTE: u64 = u64::MAX - 2;
 
 /// A protocol whose first nodes have logs. Indexes count from 1.
-pub(crate) trait Replicated: Pattern {
+pub trait Replicated: Pattern {
     /// What an entry holds. Entries conflict if this differs.
     type Content: Clone + PartialEq + UnwindSafe + RefUnwindSafe;
+    /// Its terms, for the labels.
     const WORDS: Words;
     /// How many nodes have a log.
     fn replicas(&self) -> u16;
+    /// The state of one of those nodes.
     fn replica(&self, cluster: &Cluster<Self>, id: NodeId) -> Replica;
     /// The term and the content of an entry.
     fn entry(disk: &Self::Disk, index: u64) -> Option<(u64, Self::Content)>;
@@ -35,48 +37,63 @@ pub(crate) trait Replicated: Pattern {
 }
 
 /// What a protocol calls things.
-pub(crate) struct Words {
+pub struct Words {
+    /// A leader's period, such as a term or an epoch.
     pub term: &'static str,
+    /// A position in the log.
     pub index: &'static str,
     /// Its number for the first index.
     pub first: u64,
+    /// The verb for making an entry final.
     pub commit: &'static str,
+    /// Its participle.
     pub committed: &'static str,
+    /// The mark of the last committed entry.
     pub cursor: &'static str,
+    /// The support for a candidate.
     pub vote: &'static str,
     /// The length of a usual entry.
     pub letters: u8,
 }
 
+/// The role of a replica in elections.
 #[derive(Clone, Copy, Default, PartialEq)]
-pub(crate) enum Part {
+pub enum Part {
     /// It is down, or has no say.
     #[default]
     None,
+    /// It accepts a leader's entries.
     Follower,
+    /// It asks for votes.
     Candidate,
+    /// It believes it is the leader.
     Leader,
 }
 
 /// The state of a replica.
 #[derive(Clone, Copy, Default, PartialEq)]
-pub(crate) struct Replica {
+pub struct Replica {
+    /// Its role in elections.
     pub part: Part,
+    /// Its current term.
     pub term: u64,
     /// Whom it supports in that term.
     pub vote: Option<NodeId>,
-    /// The voters as far as it knows, and how many of them elect a leader.
+    /// The voters as far as it knows.
     pub voters: NodeSet,
+    /// How many of them elect a leader.
     pub needed: u16,
     /// The last index in its snapshot.
     pub base: u64,
+    /// Its commit index.
     pub commit: u64,
+    /// The last index in its log.
     pub last: u64,
 }
 
 /// What is remembered of the logs.
 #[derive(Clone)]
-pub(crate) struct Logs<C> {
+pub struct Logs<C> {
     seen: Vec<Seen<C>>,
     /// The latest entries that were committed, each as the first node to do so had it.
     committed: VecDeque<Committed<C>>,
@@ -124,23 +141,24 @@ fn hue(term: u64) -> Hue {
 
 impl<C: Clone + PartialEq> Logs<C> {
     /// The highest index that any node has committed.
-    pub(crate) fn commit(&self) -> u64 {
+    pub fn commit(&self) -> u64 {
         self.committed.back().map_or(0, |it| it.index)
     }
 
     /// The latest entries that were committed, with their indexes.
-    pub(crate) fn committed(&self) -> impl DoubleEndedIterator<Item = (u64, &C)> {
+    pub fn committed(&self) -> impl DoubleEndedIterator<Item = (u64, &C)> {
         self.committed.iter().map(|it| (it.index, &it.content))
     }
 
     /// Forgets the entries of a node after an index, so that they do not count as overwritten.
-    pub(crate) fn forget_after(&mut self, id: NodeId, last: u64) {
+    pub fn forget_after(&mut self, id: NodeId, last: u64) {
         if let Some(seen) = self.seen.get_mut(id.index()) {
             seen.tail.retain(|it| it.0 <= last);
         }
     }
 
-    pub(crate) fn observe<P>(&mut self, it: &P, cluster: &Cluster<P>, id: NodeId)
+    /// Takes in the state of a node that an event has changed.
+    pub fn observe<P>(&mut self, it: &P, cluster: &Cluster<P>, id: NodeId)
     where
         P: Replicated<Content = C>,
     {
@@ -181,7 +199,7 @@ impl<C: Clone + PartialEq> Logs<C> {
     }
 
     /// The logs, with the evidence of what went wrong. The row of a node has the node's index.
-    pub(crate) fn grid<P: Replicated<Content = C>>(&self, it: &P, cluster: &Cluster<P>) -> Grid {
+    pub fn grid<P: Replicated<Content = C>>(&self, it: &P, cluster: &Cluster<P>) -> Grid {
         let (words, all, commit) = (P::WORDS, replicas(it, cluster), self.commit());
         let last =
             all.iter().map(|it| it.1.last).max().unwrap_or(0).min(commit + WINDOW / 2).max(commit);
@@ -347,7 +365,7 @@ impl<C: Clone + PartialEq> Logs<C> {
     }
 
     /// The violation that the logs show, in words.
-    pub(crate) fn violation<P: Replicated<Content = C>>(
+    pub fn violation<P: Replicated<Content = C>>(
         &self,
         it: &P,
         cluster: &Cluster<P>,
@@ -409,13 +427,13 @@ fn supporters(all: &[(NodeId, Replica)], (id, replica): &(NodeId, Replica)) -> V
 }
 
 /// Whether two nodes run and can exchange messages.
-pub(crate) fn talk<P: Pattern>(cluster: &Cluster<P>, a: NodeId, b: NodeId) -> bool {
+pub fn talk<P: Pattern>(cluster: &Cluster<P>, a: NodeId, b: NodeId) -> bool {
     let runs = |id| stopped(cluster, id).is_none();
     runs(a) && runs(b) && !cluster.is_cut(a, b) && !cluster.is_cut(b, a)
 }
 
 /// Who leads and whether it can commit, in words. `clients` are those that need the leader.
-pub(crate) fn leadership<P: Replicated>(
+pub fn leadership<P: Replicated>(
     it: &P,
     cluster: &Cluster<P>,
     mut clients: impl Iterator<Item = NodeId>,

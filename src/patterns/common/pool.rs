@@ -112,11 +112,6 @@ impl<J> Pool<J> {
         self.queue.len() * 2 <= usize::from(self.room)
     }
 
-    /// How many workers there are.
-    pub(crate) fn size(&self) -> u16 {
-        self.workers.len() as u16
-    }
-
     /// How many jobs can wait.
     pub fn room(&self) -> u16 {
         self.room
@@ -138,6 +133,18 @@ impl<J> Pool<J> {
         let cells = self.queue.iter().take(8).map(cell);
         let capacity = Some(self.room.into());
         QueueView { capacity, ..QueueView::new(name, cells, self.queue.len()) }
+    }
+}
+
+/// The methods of [`Pool`] that the library does not export.
+pub trait PoolExt {
+    /// How many workers there are.
+    fn size(&self) -> u16;
+}
+
+impl<J> PoolExt for Pool<J> {
+    fn size(&self) -> u16 {
+        self.workers.len() as u16
     }
 }
 

@@ -1,6 +1,7 @@
 //! What the figures of patterns about load share: pools as rows, and a time axis that grows with a run.
 
 use super::pool::Pool;
+use crate::pool::PoolExt;
 use pattern::figure::pools::{Body, Row};
 use pattern::figure::{Chip, Fill, Hue};
 use pattern::prelude::*;
@@ -10,14 +11,14 @@ const QUEUED_MAX: usize = 24;
 /// The shorter lengths of an axis.
 const AXES: [Duration; 4] = [ms(2_500), secs(4), secs(6), secs(9)];
 /// The interval in which arrivals are counted.
-pub(crate) const BIN: Duration = ms(100);
+pub const BIN: Duration = ms(100);
 /// The greatest length of an axis.
-pub(crate) const AXIS_MAX: Duration = secs(14);
+pub const AXIS_MAX: Duration = secs(14);
 /// For how long a figure counts what has gone wrong.
-pub(crate) const RECENT: Duration = secs(2);
+pub const RECENT: Duration = secs(2);
 
 /// A pool as a row.
-pub(crate) fn row<J>(node: NodeId, label: &str, pool: &Pool<J>, body: &dyn Fn(&J) -> Body) -> Row {
+pub fn row<J>(node: NodeId, label: &str, pool: &Pool<J>, body: &dyn Fn(&J) -> Body) -> Row {
     let (mut row, mut busy) = (idle(node, label, pool.size()), 0);
     for (worker, job) in pool.busy() {
         row.workers[usize::from(worker)] = Some(body(job));
@@ -30,7 +31,7 @@ pub(crate) fn row<J>(node: NodeId, label: &str, pool: &Pool<J>, body: &dyn Fn(&J
 }
 
 /// The row of a pool whose node is down.
-pub(crate) fn idle(node: NodeId, label: &str, size: u16) -> Row {
+pub fn idle(node: NodeId, label: &str, size: u16) -> Row {
     let (workers, queue) = (vec![None; size.into()], Some((Vec::new(), 0)));
     Row {
         node,
@@ -44,17 +45,17 @@ pub(crate) fn idle(node: NodeId, label: &str, size: u16) -> Row {
 }
 
 /// A solid chip.
-pub(crate) fn solid(text: impl Into<String>, hue: Hue) -> Chip {
+pub fn solid(text: impl Into<String>, hue: Hue) -> Chip {
     Chip::new(text, hue, Fill::Solid)
 }
 
 /// The length of an axis: it shows the whole run while that is short.
-pub(crate) fn axis(now: Time) -> Duration {
+pub fn axis(now: Time) -> Duration {
     AXES.into_iter().find(|it| now.0 < it.0 / 10 * 9).unwrap_or(AXIS_MAX)
 }
 
 /// Why a node does not respond to a caller, as the rest of a sentence about it.
-pub(crate) fn silence<P: Pattern>(
+pub fn silence<P: Pattern>(
     cluster: &Cluster<P>,
     caller: NodeId,
     id: NodeId,
@@ -64,7 +65,7 @@ pub(crate) fn silence<P: Pattern>(
 }
 
 /// A sentence about a node that serves clients, if it is silent or cut off from some. Clients are the last nodes.
-pub(crate) fn outage<P: Pattern>(cluster: &Cluster<P>, id: NodeId, clients: u16) -> Option<String> {
+pub fn outage<P: Pattern>(cluster: &Cluster<P>, id: NodeId, clients: u16) -> Option<String> {
     let name = cluster.name(id);
     if let Some(why) = silence(cluster, id, id) {
         return Some(format!("{name} {why}, and cannot respond to requests"));

@@ -55,12 +55,6 @@ impl NodeSet {
         NodeSet(self.0 & !other.0)
     }
 
-    /// All sets of these nodes but the empty one, beginning with the whole set.
-    pub(crate) fn subsets(self) -> impl Iterator<Item = NodeSet> {
-        let next = move |set: &NodeSet| set.0.checked_sub(1).map(|bits| NodeSet(bits & self.0));
-        std::iter::successors(Some(self), next).filter(|set| !set.is_empty())
-    }
-
     /// The nodes, in order.
     pub fn iter(self) -> impl Iterator<Item = NodeId> {
         let mut left = self.0;
@@ -69,6 +63,19 @@ impl NodeSet {
             left &= left.checked_sub(1)?;
             Some(next)
         })
+    }
+}
+
+/// The methods of [`NodeSet`] that the library does not export.
+pub trait NodeSetExt {
+    /// All sets of these nodes but the empty one, beginning with the whole set.
+    fn subsets(self) -> impl Iterator<Item = NodeSet>;
+}
+
+impl NodeSetExt for NodeSet {
+    fn subsets(self) -> impl Iterator<Item = NodeSet> {
+        let next = move |set: &NodeSet| set.0.checked_sub(1).map(|bits| NodeSet(bits & self.0));
+        std::iter::successors(Some(self), next).filter(|set| !set.is_empty())
     }
 }
 

@@ -28,12 +28,12 @@ const UNANSWERED_MAX: u8 = 3;
 
 /// How long it may take until a majority has a working leader again: the old one steps down, and several
 /// elections in a row end in split votes.
-pub(crate) fn failover(heartbeat: Duration) -> Duration {
+pub fn failover(heartbeat: Duration) -> Duration {
     heartbeat * 20
 }
 
 /// What progress assumes of the parameter `key`: that a vote returns before the next election begins.
-pub(crate) fn can_elect(
+pub fn can_elect(
     servers: u16,
     key: &str,
     heartbeat: Duration,
@@ -47,7 +47,7 @@ pub(crate) fn can_elect(
 }
 
 /// How often in a million heartbeats the leader of a bare majority steps down because messages are lost.
-pub(crate) fn step_downs(servers: u16, network: Network) -> u64 {
+pub fn step_downs(servers: u16, network: Network) -> u64 {
     let (one, loss) = (u64::from(Ppm::ONE.0), u64::from(network.settings().loss.0));
     let unanswered = one - (one - loss).pow(2) / one;
     let in_a_row = (0..UNANSWERED_MAX).fold(one, |chance, _| chance * unanswered / one);
@@ -82,14 +82,21 @@ impl<C> Disk<C> {
         self.log.len() as u32
     }
 
-    /// The command at an index, counted from 1.
-    pub(crate) fn command(&self, index: u32) -> Option<&C> {
-        self.log.get(index.checked_sub(1)? as usize)?.command.as_ref()
-    }
-
     fn voter(&self) -> Voter {
         let (term, length) = end(&self.log);
         Voter { term: self.term.into(), vote: self.vote, end: (term.into(), length.into()) }
+    }
+}
+
+/// The methods of [`Disk`] that the library does not export.
+pub trait DiskExt<C> {
+    /// The command at an index, counted from 1.
+    fn command(&self, index: u32) -> Option<&C>;
+}
+
+impl<C> DiskExt<C> for Disk<C> {
+    fn command(&self, index: u32) -> Option<&C> {
+        self.log.get(index.checked_sub(1)? as usize)?.command.as_ref()
     }
 }
 

@@ -41,17 +41,6 @@ impl Spans {
         Unhashed(Open { trace, request: Some(request), step: None })
     }
 
-    /// Begins the span of a service's request below that of its caller.
-    pub(crate) fn below<P: Pattern>(cx: &mut Cx<P>, parent: SpanContext, name: &str) -> Spans {
-        let Parent { trace, span } = parent.open(cx, name).0;
-        Unhashed(Open { trace, request: span, step: None })
-    }
-
-    /// A trace that is not sampled: it has no spans, but its id is passed on.
-    pub(crate) fn unsampled(trace: u32) -> Spans {
-        Unhashed(Open { trace, ..Open::default() })
-    }
-
     /// An attempt or a wait begins.
     pub fn step<P: Pattern>(&mut self, cx: &mut Cx<P>, name: impl Display) {
         let Open { trace, request, .. } = self.0;
@@ -81,6 +70,26 @@ impl Spans {
     }
 }
 
+/// The methods of [`Spans`] that the library does not export.
+pub trait SpansExt {
+    /// Begins the span of a service's request below that of its caller.
+    fn below<P: Pattern>(cx: &mut Cx<P>, parent: SpanContext, name: &str) -> Spans;
+
+    /// A trace that is not sampled: it has no spans, but its id is passed on.
+    fn unsampled(trace: u32) -> Spans;
+}
+
+impl SpansExt for Spans {
+    fn below<P: Pattern>(cx: &mut Cx<P>, parent: SpanContext, name: &str) -> Spans {
+        let Parent { trace, span } = parent.open(cx, name).0;
+        Unhashed(Open { trace, request: span, step: None })
+    }
+
+    fn unsampled(trace: u32) -> Spans {
+        Unhashed(Open { trace, ..Open::default() })
+    }
+}
+
 impl SpanContext {
     /// A trace begins, with a span under which all others are opened.
     pub fn begin<P: Pattern>(cx: &mut Cx<P>, trace: u32, name: impl Display) -> SpanContext {
@@ -93,15 +102,22 @@ impl SpanContext {
         Unhashed(Parent { trace, span: span.map(|parent| cx.open(trace, Some(parent), name)) })
     }
 
-    /// The id of the trace.
-    pub(crate) fn trace(self) -> u32 {
-        self.0.trace
-    }
-
     /// The server's work ends.
     pub fn close<P: Pattern>(self, cx: &mut Cx<P>, how: Tone) {
         if let Some(span) = self.0.span {
             cx.close(span, how);
         }
+    }
+}
+
+/// The methods of [`SpanContext`] that the library does not export.
+pub trait SpanContextExt {
+    /// The id of the trace.
+    fn trace(self) -> u32;
+}
+
+impl SpanContextExt for SpanContext {
+    fn trace(self) -> u32 {
+        self.0.trace
     }
 }

@@ -13,11 +13,13 @@ const LINGERING: usize = 4;
 
 /// The latest transactions in the order in which they began, each with what is remembered of it.
 #[derive(Clone)]
-pub(crate) struct Recent<K, T>(pub Vec<(K, T)>);
+pub struct Recent<K, T>(pub Vec<(K, T)>);
 
 /// The picture of one transaction.
-pub(crate) struct Picture {
+pub struct Picture {
+    /// Its steps at each node.
     pub steps: Steps,
+    /// Its caption.
     pub sentence: String,
     /// Whether the transaction has not ended everywhere.
     pub is_open: bool,
@@ -40,6 +42,7 @@ impl<K: Copy + PartialEq + Display, T: Default> Recent<K, T> {
         self.0.push((key, past));
     }
 
+    /// The latest transaction with this key.
     pub fn get_mut(&mut self, key: K) -> Option<&mut T> {
         self.0.iter_mut().rev().find(|it| it.0 == key).map(|it| &mut it.1)
     }
@@ -74,27 +77,27 @@ fn most_important(all: &[Picture]) -> Option<usize> {
 }
 
 /// The state of a step that has not happened.
-pub(crate) fn idle(text: &str) -> Chip {
+pub fn idle(text: &str) -> Chip {
     Chip::new(text, Hue::Quiet, Fill::Outline)
 }
 
 /// The state of a step that is under way.
-pub(crate) fn pending(text: &str) -> Chip {
+pub fn pending(text: &str) -> Chip {
     Chip::new(text, Hue::Trying, Fill::Dashed)
 }
 
 /// The state of a step that has happened.
-pub(crate) fn settled(text: &str, hue: Hue) -> Chip {
+pub fn settled(text: &str, hue: Hue) -> Chip {
     Chip::new(text, hue, Fill::Light)
 }
 
 /// The state of a step that breaks a property.
-pub(crate) fn broken(text: &str) -> Chip {
+pub fn broken(text: &str) -> Chip {
     Chip::new(text, Hue::Violation, Fill::Solid)
 }
 
 /// Why a node does not run, as the rest of a sentence about it.
-pub(crate) fn stopped<P: Pattern>(cluster: &Cluster<P>, id: NodeId) -> Option<&'static str> {
+pub fn stopped<P: Pattern>(cluster: &Cluster<P>, id: NodeId) -> Option<&'static str> {
     match cluster.node(id) {
         None => Some("is down"),
         Some(_) => cluster.is_paused(id).then_some("is paused"),
@@ -102,7 +105,7 @@ pub(crate) fn stopped<P: Pattern>(cluster: &Cluster<P>, id: NodeId) -> Option<&'
 }
 
 /// Why two nodes cannot talk, if that is so: `p1 is down`.
-pub(crate) fn obstacle<P: Pattern>(cluster: &Cluster<P>, a: NodeId, b: NodeId) -> Option<String> {
+pub fn obstacle<P: Pattern>(cluster: &Cluster<P>, a: NodeId, b: NodeId) -> Option<String> {
     let idle = |id: NodeId| stopped(cluster, id).map(|why| format!("{} {why}", cluster.name(id)));
     let cut = |(from, to): (NodeId, NodeId)| {
         let (sender, receiver) = (cluster.name(from), cluster.name(to));
@@ -112,7 +115,7 @@ pub(crate) fn obstacle<P: Pattern>(cluster: &Cluster<P>, a: NodeId, b: NodeId) -
 }
 
 /// A sentence about the first of some clients that cannot talk to its server.
-pub(crate) fn stalled<P: Pattern>(
+pub fn stalled<P: Pattern>(
     cluster: &Cluster<P>,
     pairs: impl IntoIterator<Item = (NodeId, NodeId)>,
 ) -> Option<String> {
@@ -121,7 +124,7 @@ pub(crate) fn stalled<P: Pattern>(
 }
 
 /// Names in a sentence: `p0, p1 and p2`.
-pub(crate) fn listed(names: &[&str]) -> String {
+pub fn listed(names: &[&str]) -> String {
     match names {
         [others @ .., last] if !others.is_empty() => format!("{} and {last}", join(others, ", ")),
         _ => join(names, ""),
@@ -129,7 +132,7 @@ pub(crate) fn listed(names: &[&str]) -> String {
 }
 
 /// The same with a verb in its form for one, or for several.
-pub(crate) fn subject(names: &[&str], one: &str, several: &str) -> String {
+pub fn subject(names: &[&str], one: &str, several: &str) -> String {
     format!("{} {}", listed(names), if names.len() == 1 { one } else { several })
 }
 

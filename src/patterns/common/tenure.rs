@@ -9,28 +9,29 @@ use pattern::prelude::*;
 
 /// Who has held a lock, as servers and clients see it.
 #[derive(Clone, Default)]
-pub(crate) struct Tenures {
-    pub(crate) timeline: Timeline,
+pub struct Tenures {
+    /// The periods, as they are drawn.
+    pub timeline: Timeline,
     /// The clients that believe they hold it, in the order in which they began to.
-    pub(crate) holders: Vec<NodeId>,
+    pub holders: Vec<NodeId>,
     /// To whom each server has granted it.
     grants: VecMap<NodeId, NodeId>,
 }
 
 /// What the figure of a pattern calls things.
 #[derive(Clone, Copy)]
-pub(crate) struct Terms {
+pub struct Terms {
     /// What a server grants, such as `lease`.
-    pub(crate) grant: &'static str,
+    pub grant: &'static str,
     /// The clients that have it, such as `holders`.
-    pub(crate) holders: &'static str,
+    pub holders: &'static str,
     /// The number of the first client.
-    pub(crate) first_client: u16,
+    pub first_client: u16,
 }
 
 impl Terms {
     /// A text in the colour of a client.
-    pub(crate) fn chip(self, client: NodeId, text: impl Into<String>) -> Chip {
+    pub fn chip(self, client: NodeId, text: impl Into<String>) -> Chip {
         Chip::new(text, Hue::Series(client.0.saturating_sub(self.first_client).into()), Fill::Solid)
     }
 }
@@ -38,7 +39,7 @@ impl Terms {
 impl Tenures {
     /// Says to whom a server has granted the lock now, by id and name, and when that is due to end. If this ends
     /// another grant, returns its holder.
-    pub(crate) fn grant(
+    pub fn grant(
         &mut self,
         terms: Terms,
         (server, now): (NodeId, Time),
@@ -56,7 +57,7 @@ impl Tenures {
     }
 
     /// Says whether a client believes it holds the lock now, with the text of its bar, and until when.
-    pub(crate) fn believe(
+    pub fn believe(
         &mut self,
         terms: Terms,
         (client, now): (NodeId, Time),
@@ -78,23 +79,23 @@ impl Tenures {
     }
 
     /// Marks something that happens to a node.
-    pub(crate) fn mark(&mut self, (node, now): (NodeId, Time), text: &str, hue: Hue) {
+    pub fn mark(&mut self, (node, now): (NodeId, Time), text: &str, hue: Hue) {
         self.timeline.mark(node.into(), now, Chip::new(text, hue, Fill::Solid));
     }
 
     /// Adds a message that has arrived now.
-    pub(crate) fn arrow(&mut self, from: (NodeId, Time), to: (NodeId, Time), text: &str, hue: Hue) {
+    pub fn arrow(&mut self, from: (NodeId, Time), to: (NodeId, Time), text: &str, hue: Hue) {
         let chip = Chip::new(text, hue, Fill::Solid);
         self.timeline.arrow((from.0.into(), from.1), (to.0.into(), to.1), chip);
     }
 
     /// The first client that believes it holds the lock, although this one has it.
-    pub(crate) fn zombie(&self, owner: Option<NodeId>) -> Option<NodeId> {
+    pub fn zombie(&self, owner: Option<NodeId>) -> Option<NodeId> {
         self.holders.iter().copied().find(|it| Some(*it) != owner)
     }
 
     /// The lanes of these nodes, on an axis of this length.
-    pub(crate) fn show<P: Pattern>(
+    pub fn show<P: Pattern>(
         &self,
         cluster: &Cluster<P>,
         nodes: impl Iterator<Item = NodeId>,
@@ -105,24 +106,20 @@ impl Tenures {
 }
 
 /// Why a client does not talk to a server, as the end of a sentence about the client.
-pub(crate) fn silence<P: Pattern>(
-    cluster: &Cluster<P>,
-    client: NodeId,
-    server: NodeId,
-) -> Option<String> {
+pub fn silence<P: Pattern>(cluster: &Cluster<P>, client: NodeId, server: NodeId) -> Option<String> {
     let is_cut = cluster.is_cut(client, server) || cluster.is_cut(server, client);
     let cut = || is_cut.then(|| format!("is cut off from {}", cluster.name(server)));
     super::steps::stopped(cluster, client).map(String::from).or_else(cut)
 }
 
 /// What the only server of a lock cannot do, if it is down or paused.
-pub(crate) fn outage<P: Pattern>(cluster: &Cluster<P>, server: NodeId) -> Option<String> {
+pub fn outage<P: Pattern>(cluster: &Cluster<P>, server: NodeId) -> Option<String> {
     let state = silence(cluster, server, server)?;
     Some(format!("{} {state}, so nothing is granted, renewed or released", cluster.name(server)))
 }
 
 /// The title of a panel, and how many of the first `servers` nodes are up unless all are.
-pub(crate) fn title<P: Pattern>(cluster: &Cluster<P>, servers: u16, title: &str) -> String {
+pub fn title<P: Pattern>(cluster: &Cluster<P>, servers: u16, title: &str) -> String {
     match (0..servers).filter(|id| cluster.node(NodeId(*id)).is_some()).count() {
         up if up < servers.into() => format!("{title} ({up} of {servers} servers up)|{title}"),
         _ => title.into(),
@@ -131,7 +128,7 @@ pub(crate) fn title<P: Pattern>(cluster: &Cluster<P>, servers: u16, title: &str)
 
 /// What faults mean for a service on the first `servers` nodes, and for the `owner` of its lock, who has to renew
 /// a `session`.
-pub(crate) fn quorum_trouble<P: Pattern>(
+pub fn quorum_trouble<P: Pattern>(
     cluster: &Cluster<P>,
     servers: u16,
     owner: Option<NodeId>,
@@ -163,7 +160,7 @@ pub(crate) fn quorum_trouble<P: Pattern>(
 }
 
 /// Who holds a lock that expires, as a sentence. `owner` has it according to its server.
-pub(crate) fn sentence<P: Pattern>(
+pub fn sentence<P: Pattern>(
     tenures: &Tenures,
     cluster: &Cluster<P>,
     (server, owner): (NodeId, Option<NodeId>),

@@ -9,41 +9,43 @@ use pattern::prelude::*;
 
 /// What `TT.now()` returns.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct Interval {
-    pub(crate) earliest: Time,
-    pub(crate) latest: Time,
+pub struct Interval {
+    /// The lower bound.
+    pub earliest: Time,
+    /// The upper bound.
+    pub latest: Time,
 }
 
 impl Interval {
     /// The interval around the reading of a clock.
-    pub(crate) fn around(clock: Time, uncertainty: Duration) -> Interval {
+    pub fn around(clock: Time, uncertainty: Duration) -> Interval {
         let earliest = Time(clock.0.saturating_sub(uncertainty.0));
         Interval { earliest, latest: clock + uncertainty }
     }
 
     /// How long until a time has certainly passed; none if it has, which is `TT.after`.
-    pub(crate) fn until_after(self, time: Time) -> Option<Duration> {
+    pub fn until_after(self, time: Time) -> Option<Duration> {
         (self.earliest <= time).then(|| time.since(self.earliest) + Duration::micros(1))
     }
 
     /// The interval as a bar on the axis of true time.
-    pub(crate) fn bar(self, lane: LaneId, chip: Chip) -> Entry {
+    pub fn bar(self, lane: LaneId, chip: Chip) -> Entry {
         Entry { shape: Shape::Bar(lane), from: self.earliest, to: self.latest, chip }
     }
 }
 
 /// A time without its microseconds, for texts.
-pub(crate) fn in_millis(time: Time) -> Time {
+pub fn in_millis(time: Time) -> Time {
     Time(time.0 - time.0 % 1_000)
 }
 
 /// The lane for the intervals of a node.
-pub(crate) fn interval_lane(node: NodeId) -> LaneId {
+pub fn interval_lane(node: NodeId) -> LaneId {
     LaneId(node, 1)
 }
 
 /// For [`Pattern::excludes`]: why a fault can take the true time out of a node's interval, if it can.
-pub(crate) fn beyond_uncertainty(uncertainty: Duration, fault: &Action) -> Option<String> {
+pub fn beyond_uncertainty(uncertainty: Duration, fault: &Action) -> Option<String> {
     let Action::Clock(_, change) = fault else { return None };
     if change.drift.is_some_and(|it| it.0 != 0) {
         return Some(format!(

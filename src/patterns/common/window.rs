@@ -79,7 +79,7 @@ impl Window {
 
 /// The results of the latest period, in ten buckets that expire one at a time.
 #[derive(Clone, Debug, Default, Hash)]
-pub(crate) struct TimeWindow {
+pub struct TimeWindow {
     /// The number of each bucket that is not empty, and its results by outcome; the oldest first.
     buckets: Vec<(u64, [u32; 3])>,
 }
@@ -88,7 +88,7 @@ impl TimeWindow {
     const BUCKETS: u64 = 10;
 
     /// Takes in a result, and forgets those from before the period.
-    pub(crate) fn record(&mut self, outcome: Outcome, now: Time, period: Duration) {
+    pub fn record(&mut self, outcome: Outcome, now: Time, period: Duration) {
         let bucket = now.0 / period.0.div_ceil(TimeWindow::BUCKETS);
         self.buckets.retain(|it| it.0 + TimeWindow::BUCKETS > bucket);
         if self.buckets.last().is_none_or(|it| it.0 != bucket) {
@@ -99,7 +99,7 @@ impl TimeWindow {
     }
 
     /// How many results had this outcome when the last one came.
-    pub(crate) fn count(&self, outcome: Outcome) -> usize {
+    pub fn count(&self, outcome: Outcome) -> usize {
         self.buckets.iter().map(|it| it.1[outcome as usize] as usize).sum()
     }
 }

@@ -300,7 +300,7 @@ fn a_document_has_its_own_limits() {
 
 #[test]
 fn the_stories_of_a_pattern_are_blocks() {
-    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/src/patterns/lease/doc.md");
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/src/patterns/coordination/lease/doc.md");
     let count = fs::read_to_string(file).expect("a document").matches("```faultline").count();
     assert_eq!(out(&["digest", file], "").lines().count(), count);
     let block = out(&["digest", &format!("{file}#late-grant")], "");

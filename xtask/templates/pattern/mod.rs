@@ -5,7 +5,7 @@
 //! Replace it piece by piece, and keep it running. Describe here the protocol, the paper that it
 //! follows, and the differences; cite sections where the code follows them.
 //!
-//! A pattern of up to about 600 lines is one file in this order; `src/patterns/bully` is a complete
+//! A pattern of up to about 600 lines is one file in this order; `src/patterns/coordination/bully` is a complete
 //! example. A larger one has a file for each role, and one for its properties.
 
 #[cfg(any(test, feature = "planted-bugs"))]

@@ -6,14 +6,14 @@
 mod log;
 mod queue;
 
+use common::broker::Topic;
+use common::placement::{hash, modulo};
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::statistics::NodeStatus;
 use pattern::tracing::Effect;
 use pattern::view::NodeView;
 use pattern::widget::QueueView;
-use patterns::common::broker::Topic;
-use patterns::common::placement::{hash, modulo};
 
 use super::Event as NodeEvent;
 use crate::model::{self, Block, EdgeId, Fails, Kind};
@@ -417,11 +417,8 @@ impl Reader<'_, '_, '_> {
 }
 
 /// A partition as a subscription reads it.
-fn of(
-    subscription: &model::Subscription,
-    partition: u16,
-) -> patterns::common::broker::Subscription {
-    patterns::common::broker::Subscription { group: subscription.index, partition }
+fn of(subscription: &model::Subscription, partition: u16) -> common::broker::Subscription {
+    common::broker::Subscription { group: subscription.index, partition }
 }
 
 /// The topic of the first event that a request publishes.

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
+use common::lease::Lease;
 use kernel::time::Time;
-use patterns::common::lease::Lease;
 
 use crate::model::{BlockId, EdgeId, Key};
 use crate::runtime::keys::Keys;

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
+use common::lease::Lease;
+use common::unhashed::Unhashed;
 use kernel::time::{Duration, Time};
 use pattern::tracing::Activity;
-use patterns::common::lease::Lease;
-use patterns::common::unhashed::Unhashed;
 
 use super::data::{Entry, Row};
 use super::{Handler, Session};

@@ -1,7 +1,7 @@
 //! The locks of a store's node: shared and exclusive ones, of rows and of the whole table. They are granted in the
 //! order in which they were asked for, so a reader waits behind an exclusive lock that itself waits.
 
-use patterns::common::row_locks::{RowLocks, Rows};
+use common::row_locks::{RowLocks, Rows};
 
 use crate::model::Key;
 use crate::runtime::slots::Handle;

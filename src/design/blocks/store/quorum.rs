@@ -3,9 +3,9 @@
 
 use std::sync::Arc;
 
+use common::quorum::{NodeSet, majority};
 use kernel::ids::NodeId;
 use kernel::time::Duration;
-use patterns::common::quorum::{NodeSet, majority};
 
 use super::data::{Entry, Row};
 use super::execute::{Executed, overwritten};

@@ -8,10 +8,10 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
+use common::quorum::{NodeSet, majority};
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::view::NodeView;
-use patterns::common::quorum::{NodeSet, majority};
 
 use super::Handler;
 use super::data::{Data, Entry};

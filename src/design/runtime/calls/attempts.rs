@@ -1,9 +1,9 @@
 //! The attempts of a call: what holds them back, which replica gets them, and what follows their responses.
 
+use common::window;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::tracing::{Activity, Event};
-use patterns::common::window;
 
 use super::{Aim, Calls, Connection, Outgoing, Owner, Persistence, Phase};
 use crate::declaration::Metric;

@@ -7,11 +7,11 @@ mod attempts;
 
 use std::collections::VecDeque;
 
+use common::breaker::{self, Breaker, Permit};
+use common::budget::Budget;
 use kernel::rng::Rng;
 use kernel::time::{Duration, Time};
 use pattern::view::NodeView;
-use patterns::common::breaker::{self, Breaker, Permit};
-use patterns::common::budget::Budget;
 
 use super::context::Context;
 pub use super::endpoints::Aim;

@@ -1,7 +1,7 @@
 //! A request that goes through the steps of an operation.
 
+use common::placement::hash;
 use kernel::time::Time;
-use patterns::common::placement::hash;
 
 use super::transaction::{Continuation, Transaction};
 use crate::model::{self, Address, Condition, EdgeId, Expression, Instruction, Key, Operand};

@@ -38,11 +38,6 @@ impl LeakyBucket {
         self.take_after(leak.rate.units_in(leak.rate.interval()), leak, now)
     }
 
-    /// The same at the exact rate.
-    pub(crate) fn take_exact(&mut self, leak: &Leak, now: Time) -> Option<Time> {
-        self.take_after(leak.rate.units(1), leak, now)
-    }
-
     /// The same with an interval in the units of [`Rate`].
     fn take_after(&mut self, interval: i64, leak: &Leak, now: Time) -> Option<Time> {
         let rate = &leak.rate;
@@ -67,5 +62,17 @@ impl LeakyBucket {
     /// Delays all waiting requests.
     pub fn postpone(&mut self, late: Duration) {
         self.last = self.last.map(|last| last + late);
+    }
+}
+
+/// The methods of [`LeakyBucket`] that the library does not export.
+pub trait LeakyBucketExt {
+    /// The same at the exact rate.
+    fn take_exact(&mut self, leak: &Leak, now: Time) -> Option<Time>;
+}
+
+impl LeakyBucketExt for LeakyBucket {
+    fn take_exact(&mut self, leak: &Leak, now: Time) -> Option<Time> {
+        self.take_after(leak.rate.units(1), leak, now)
     }
 }

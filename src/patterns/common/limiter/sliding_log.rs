@@ -1,7 +1,7 @@
 //! Sliding window log: stores the times of all admitted requests within a window's length. It is
 //! exact, but needs memory for each request.
 
-use crate::common::queue::Queue;
+use crate::queue::Queue;
 use kernel::time::{Duration, Time};
 
 /// The times, in order.

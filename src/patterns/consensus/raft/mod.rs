@@ -1,0 +1,460 @@
+//! Raft: a log that a majority of servers agree on, and a state machine that follows it.
+//!
+//! After D. Ongaro and J. Ousterhout, *In Search of an Understandable Consensus Algorithm*
+//! (2014); sections are cited as (5.4.1). Where the paper is silent, Ongaro's dissertation speaks.
+//!
+//! # How it works
+//!
+//! Time is divided into **terms**, each with at most one leader. A follower that hears nothing
+//! for its election timeout becomes a candidate for the next term; it leads when a majority
+//! votes for it. Servers vote once a term, and only for a log at least as up to date as their
+//! own ([`election`]).
+//!
+//! The **leader** puts commands into its log and sends them to the others. Each message names
+//! the entry before; a follower that does not have it refuses, and the leader steps back until
+//! the logs meet, then overwrites what differs ([`log`], [`leader`]). An entry of the leader's
+//! own term that a majority has stored is **committed**: it and all before it will never be
+//! lost, and are applied to the [`machine`].
+//!
+//! What a server has promised others survives a crash on its [`Disk`]: its term, its vote, its
+//! log. Everything else it learns again.
+//!
+//! **Clients** send commands to the server that they believe to lead, and repeat them under the
+//! same number until they are answered; the state machine remembers the last number of each
+//! ([`client`]). A command can also be given to a server, for stories that need to say exactly
+//! which entries there are ([`proposal`]).
+//!
+//! `doc.md` says where this differs from the paper.
+//!
+//! # What can be added
+//!
+//! The paper's Raft is what runs by default. Parameters add what the dissertation and others propose:
+//! pre-votes ([`election`]), leaders that step down when they hear from no majority ([`leader`]),
+//! [`snapshot`]s, [`reads`] that do not go through the log, election timeouts that follow the network
+//! ([`tuning`]), and quorums in which fast servers weigh more ([`quorum`]). Two inputs hand over the
+//! leadership ([`transfer`]) and change the members ([`reconfiguration`]). With `fsync`, the log
+//! is on a disk that takes time and can fail (the module `storage`).
+
+#[cfg(feature = "planted-bugs")]
+mod bugs;
+pub mod client;
+pub mod election;
+mod figure;
+pub mod leader;
+pub mod log;
+pub mod machine;
+pub mod message;
+mod options;
+pub mod properties;
+pub mod proposal;
+pub mod quorum;
+pub mod reads;
+pub mod reconfiguration;
+pub mod server;
+pub mod snapshot;
+mod storage;
+pub mod transfer;
+pub mod tuning;
+
+use client::Client;
+use log::{Log, Term};
+use message::{Kind, Message};
+use reads::Reads;
+use server::Server;
+use snapshot::Snapshot;
+
+use common::client::{Workload, numbered, parse_call};
+use common::context;
+use common::quorum::NodeSet;
+use kernel::action::Action;
+use kernel::digest::Digest;
+use kernel::history::{Call, Key};
+use pattern::HasKind;
+use pattern::fault_model::drift_above;
+use pattern::prelude::*;
+
+/// The most servers there can be.
+pub const MAX_SERVERS: usize = 9;
+
+params! {
+    /// Raft's parameters. What is added to the paper's Raft is off unless asked for.
+    pub struct Raft {
+        /// How many servers share the log; a majority of them has to be up.
+        nodes: u16 = 5, "Servers", in 3..=MAX_SERVERS as u64;
+        /// How many clients send commands.
+        clients: u16 = 1, "Clients", in 0..=4;
+        /// How long a server waits to hear from a leader before it starts an election; picked at random
+        /// from this range each time.
+        election_timeout: (Duration, Duration) = (ms(150), ms(300)), "Election timeout",
+            in ms(5)..=secs(60);
+        /// How often the leader sends heartbeats, and resends entries that followers lack.
+        heartbeat: Duration = ms(50), "Heartbeat", in ms(1)..=secs(60);
+        /// How often each client issues a command of its own; with 0ms, only those that it is given.
+        request_every: Duration = ms(400), "Command interval", in Duration::ZERO..=secs(60);
+        /// How long a client waits for a response before it tries another server.
+        request_timeout: Duration = ms(250), "Request timeout", in ms(5)..=secs(60);
+        /// Whether a server checks that it could win before it starts an election. One that was cut off
+        /// then rejoins without a higher term.
+        pre_vote: Switch = Switch::Off, "PreVote";
+        /// Whether a leader steps down when it has not heard from a majority for an election timeout, and
+        /// servers that hear from a leader ignore candidates.
+        check_quorum: Switch = Switch::Off, "CheckQuorum";
+        /// After how many entries a server takes a snapshot of its state and drops them; with 0,
+        /// never.
+        snapshot_every: u16 = 0, "Entries per snapshot", in 0..=1_000;
+        /// Whether followers tune their election timeouts to the round trips and the losses that they
+        /// measure (Dynatune).
+        dynatune: Switch = Switch::Off, "Tuned timeouts";
+        /// How many failures weighted quorums must tolerate, at most a minority; faster servers then weigh
+        /// more (Cabinet). With 0, majorities decide.
+        cabinet: u16 = 0, "Weighted quorums", in 0..=4;
+        /// How many of the servers are members at the start; the others can be added later. With
+        /// 0, all are.
+        voters: u16 = 0, "Initial voters", in 0..=MAX_SERVERS as u64;
+        /// How reads are served: through the log, by ReadIndex (a majority confirms the leader first), or
+        /// under a leader lease (a majority has promised to elect nobody else).
+        reads: Reads = Reads::Log, "Reads";
+        /// By how much clocks may run fast or slow with reads=lease. A clock that drifts by more can
+        /// cause stale reads.
+        max_drift: Ppm = percent(20), "Maximum clock drift";
+    }
+    safeguards {
+        /// With half of the servers as a quorum, both halves elect a leader: two quorums need not have
+        /// a server in common.
+        majority = "majority", "Majority quorums", breaks "election-safety";
+        /// A server that forgets its term and its vote in a crash votes again in the same term, and two
+        /// candidates win.
+        durable_vote = "durable-vote", "Term and vote on disk", breaks "election-safety";
+        /// A candidate that lacks committed entries wins, and overwrites them.
+        up_to_date_check = "up-to-date-check", "Election restriction",
+            breaks "leader-completeness";
+        /// A follower that does not check the preceding entry keeps conflicting entries, and the logs never
+        /// agree again.
+        log_matching = "log-matching", "AppendEntries consistency check", breaks "log-matching";
+        /// An entry of an earlier term counts as committed once a majority stores it, and is
+        /// still overwritten (Figure 8).
+        current_term_commit = "current-term-commit", "Commit only entries of the current term",
+            breaks "leader-completeness";
+        /// A server that was cut off rejoins with a higher term, and forces a healthy leader to step down.
+        asks_first = "pre-vote", "PreVote before each election, with pre_vote=on",
+            breaks "undisturbed";
+        /// A deposed leader serves reads from its own state, and returns stale values.
+        confirms_reads = "read-index", "Leadership check before reads",
+            breaks "linearizable";
+        /// On a slow clock the leader's lease outlasts the followers' promises, and a new leader is elected
+        /// before it expires.
+        drift_margin = "drift-margin", "Leases that allow for drift, with reads=lease",
+            breaks "linearizable";
+        /// Servers switch to the new configuration at different moments and elect two leaders, because
+        /// majorities of the old and the new members need not overlap.
+        joint_consensus = "joint-consensus", "Joint consensus",
+            breaks "election-safety";
+    }
+}
+
+choices! {
+    /// Whether something is added to the paper's Raft.
+    pub enum Switch {
+        Off = "off";
+        On = "on";
+    }
+}
+
+timers! {
+    pub enum Timer {
+        /// A follower or candidate has heard from no leader.
+        Election = "election timeout", ring;
+        /// A leader has to be heard from again.
+        Heartbeat = "heartbeat";
+        /// The command of this number was not answered.
+        Request(u32) = "request timeout";
+        /// A client's next command of its own is due.
+        Workload = "next command";
+        /// The leader was last heard from so long ago that another may be elected.
+        Silence = "minimum election timeout";
+        /// A leader has to have heard from a majority of its followers.
+        Quorum = "check of the quorum";
+        /// A leader's successor has to have taken over.
+        Transfer = "transfer";
+    }
+}
+
+roles! {
+    SERVER = Role {
+        name: "server",
+        diagram: server::State::DIAGRAM,
+        ..Role::NODE
+    };
+    CLIENT = Role { diagram: client::State::DIAGRAM, ..Role::CLIENT };
+}
+
+inputs! {
+    pub enum Input {
+        /// Sets a key. A client retries until it gets a response; a server does not.
+        Put(Key, u32) = "put x=1", for CLIENT, SERVER;
+        /// Reads the value of a key.
+        Get(Key) = "get x", for CLIENT, SERVER;
+        /// Expires the election timeout now, so that the server starts an election.
+        Timeout = "timeout", for SERVER;
+        /// Transfers the leadership: the leader brings n2 up to date and tells it to start an election.
+        Transfer(NodeId) = "transfer n2", for SERVER;
+        /// Makes these the members: the leader brings the new ones up to date, then old and new decide
+        /// together, then the new alone.
+        Reconfigure(NodeSet) = "reconfigure n0 n1 n2", for SERVER;
+    }
+}
+
+const INFO: Info = Info {
+    id: "raft",
+    name: "Raft",
+    family: "Consensus",
+    summary: "Servers elect one leader per term and replicate its log. Once a majority has stored an entry, \
+              it is committed and never lost.",
+    question: "Can a committed write get lost?",
+    terms: "consensus, Paxos, etcd, Consul, Kafka, KRaft, replicated log, quorum, leader election, stale \
+            read, linearizable, split brain, failover, PreVote, CheckQuorum, ReadIndex, leader lease, joint \
+            consensus, membership change, snapshot, log compaction, leader flapping, lost write",
+    doc: pattern::doc!("doc.md"),
+    trial: "pattern raft clients=2 request_every=100ms",
+    trials: &[
+        ("pre-vote", "pattern raft clients=2 request_every=100ms pre_vote=on"),
+        ("read-index", "pattern raft nodes=3 clients=2 request_every=100ms"),
+        (
+            "joint-consensus",
+            "\
+pattern raft clients=0 voters=3
+at 50ms input n2 timeout
+at 190ms cut n2>n0 n2>n1
+at 200ms input n2 reconfigure n0 n1 n2 n3 n4
+at 250ms crash n2
+at 400ms restart n2
+at 2s heal",
+        ),
+        // Whoever writes on the side that was left behind waits forever, and reads no more.
+        (
+            "drift-margin",
+            "\
+pattern raft nodes=3 election_timeout=2..60s request_every=0ms reads=lease
+at 50ms input n0 timeout
+at 100ms clock n0 drift=-200000ppm
+at 300ms input c0 put x=1
+at 1s partition n0 c0 | n1 n2
+at 3.05s input n1 timeout
+at 3.2s input n1 put x=2
+at 3.3s input c0 get x",
+        ),
+        ("fsync-before-ack", "pattern raft nodes=3 clients=2 request_every=100ms fsync=20ms"),
+    ],
+    workload: "request_every=0ms",
+    miniature: "\
+pattern raft nodes=3 clients=0
+at 1s input n0 put x=1
+at 1s input n1 put x=2
+at 1s input n1 put x=3",
+    roles: ROLES,
+    leading: &[(SERVER, server::State::Leader as u8)],
+    messages: Kind::ALL,
+    timers: Timer::ALL,
+    ..Info::EMPTY
+};
+
+/// What a running node keeps in memory.
+#[derive(Clone, Debug, Hash)]
+pub enum Node {
+    /// A server of the cluster.
+    Server(Server),
+    /// A client of it.
+    Client(Client),
+}
+
+/// What survives a crash. A client uses the last field only.
+#[derive(Clone, Debug, Default, Hash)]
+pub struct Disk {
+    /// The latest term the server has seen.
+    pub term: Term,
+    /// The candidate it has voted for in that term.
+    pub vote: Option<NodeId>,
+    /// Its log.
+    pub log: Log,
+    /// What the entries have led to that the log has dropped.
+    pub snapshot: Option<Box<Snapshot>>,
+    /// The number of the last command that was issued here.
+    pub serial: u32,
+}
+
+/// The pattern with its options, as the catalogue lists it.
+#[doc(hidden)]
+pub type WithOptions = pattern::extension::Extended<Raft>;
+
+type Context<'a, 'w> = context::Context<'a, 'w, Raft>;
+
+impl Raft {
+    /// Nodes in a list: `n0 n2 n3`.
+    fn names(&self, nodes: impl IntoIterator<Item = NodeId>) -> String {
+        join(nodes.into_iter().map(|node| self.name(node)), " ")
+    }
+
+    fn workload(&self) -> Workload<Timer> {
+        Workload { timer: Timer::Workload, every: self.request_every }
+    }
+}
+
+common::entry!(WithOptions);
+
+impl Pattern for Raft {
+    const INFO: &'static Info = &INFO;
+    const PARAMS: &'static [ParamSpec<Raft>] = Raft::PARAMS;
+    const SAFEGUARDS: &'static [Safeguard<Raft>] = Raft::SAFEGUARDS;
+    const PROPERTIES: &'static [Property<Raft>] = properties::ALL;
+    const SCOPES: &'static [Scope<Raft>] = Raft::SCOPES;
+    const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Raft>> = Illustration::by::<figure::AlignedLogs>();
+
+    type Node = Node;
+    type Disk = Disk;
+    type Msg = Message;
+    type Timer = Timer;
+    type Input = Input;
+    type Audit = properties::Audit;
+
+    fn adjust(&mut self) -> Vec<String> {
+        let Raft { nodes, voters, cabinet, .. } = *self;
+        (self.voters, self.cabinet) = (voters.min(nodes), self.failure_threshold(nodes));
+        let members = self.first_config().members.len();
+        let mut remarks = Vec::new();
+        if voters > nodes {
+            remarks.push(format!(
+                "voters={voters} runs as voters={nodes}, because there are only {nodes} servers"
+            ));
+        }
+        if cabinet > self.failure_threshold(members) {
+            let spare = self.failure_threshold(members);
+            remarks.push(format!(
+                "cabinet={cabinet} runs as cabinet={spare} while the number of members is {members}, \
+                 because only a minority may fail"
+            ));
+        }
+        remarks
+    }
+
+    fn validate(&self) -> Result<(), String> {
+        if self.reads == Reads::Lease && self.tunes() {
+            let reason = "A lease needs fixed election timeouts, so reads=lease cannot be combined with dynatune=on";
+            return Err(reason.into());
+        }
+        Ok(())
+    }
+
+    fn excludes(&self, fault: &Action) -> Option<String> {
+        let promise = Timer::ALL[usize::from(Timer::Silence.kind())].name;
+        match fault {
+            _ if self.reads != Reads::Lease => None,
+            Action::Fire(_, timer) if *timer == promise => {
+                Some(format!("a lease relies on the {promise}, which has expired early"))
+            }
+            _ => drift_above("max_drift", self.max_drift, fault),
+        }
+    }
+
+    fn undo(&self, _: NodeId, input: &Input) -> Option<String> {
+        let first = self.first_config().members;
+        let changes = matches!(input, Input::Reconfigure(members) if *members != first);
+        changes.then(|| format!("reconfigure {}", self.names(first.iter())))
+    }
+
+    fn topology(&self) -> Vec<u16> {
+        vec![self.nodes, self.clients]
+    }
+
+    fn parse_input(&self, text: &str) -> Result<Input, String> {
+        let name = |server| self.name(NodeId(server));
+        let server = |word: &str| numbered("server", word, self.nodes, &name).map(NodeId);
+        match (parse_call(text), text.split_once(' ')) {
+            (Some(Call::Write(key, value)), _) => Ok(Input::Put(key, value)),
+            (Some(Call::Read(key)), _) => Ok(Input::Get(key)),
+            (_, None) if text == "timeout" => Ok(Input::Timeout),
+            (_, Some(("transfer", to))) => server(to).map(Input::Transfer),
+            (_, Some(("reconfigure", names))) => {
+                names.split(' ').map(server).collect::<Result<_, _>>().map(Input::Reconfigure)
+            }
+            _ => Err(Input::unknown(text)),
+        }
+    }
+
+    fn boot(&self, disk: &mut Disk, cx: &mut Cx<Raft>) -> Node {
+        let ctx = &mut Context::new(self, disk, cx);
+        match ctx.cx.role() {
+            SERVER => Node::Server(Server::boot(ctx)),
+            _ => Node::Client(Client::boot(ctx)),
+        }
+    }
+
+    fn on_message(
+        &self,
+        node: &mut Node,
+        disk: &mut Disk,
+        from: NodeId,
+        message: Message,
+        cx: &mut Cx<Raft>,
+    ) {
+        let ctx = &mut Context::new(self, disk, cx);
+        match node {
+            Node::Server(it) => it.on_message(ctx, from, message),
+            Node::Client(it) => it.on_message(ctx, from, message),
+        }
+    }
+
+    fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Raft>) {
+        let ctx = &mut Context::new(self, disk, cx);
+        match node {
+            Node::Server(it) => it.on_timer(ctx, timer),
+            Node::Client(it) => it.on_timer(ctx, timer),
+        }
+    }
+
+    fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Raft>) {
+        let ctx = &mut Context::new(self, disk, cx);
+        match node {
+            Node::Server(it) => it.on_input(ctx, *input),
+            Node::Client(it) => it.on_input(ctx, *input),
+        }
+    }
+
+    fn state(&self, node: &Node) -> u8 {
+        match node {
+            Node::Server(it) => it.state() as u8,
+            Node::Client(it) => it.state() as u8,
+        }
+    }
+
+    fn fingerprint(&self, node: &Node, disk: &Disk) -> Option<Digest> {
+        Some(match node {
+            Node::Server(it) => it.fingerprint(disk),
+            Node::Client(_) => Digest::EMPTY,
+        })
+    }
+
+    fn view(&self, node: &Node, disk: &Disk) -> NodeView {
+        let mut view = NodeView::default();
+        match node {
+            Node::Server(it) => it.show(self, disk, &mut view),
+            Node::Client(it) => it.show(self, disk, &mut view),
+        }
+        view
+    }
+
+    /// A client's disk holds a number and nothing else.
+    fn view_disk(&self, disk: &Disk) -> NodeView {
+        let mut view = NodeView::default();
+        if disk.term == 0 && disk.log.last().index == 0 {
+            view.field("last number", disk.serial);
+        } else {
+            disk.show(self, &mut view);
+        }
+        view
+    }
+
+    fn describe(&self, message: &Message) -> MessageView {
+        message.describe(self)
+    }
+}

@@ -1,0 +1,178 @@
+//! The properties of replication: acknowledged writes survive failovers, and writes are acknowledged. Asynchronous
+//! replication gives up the first, and synchronous replication the second while a replica is down.
+
+use super::log::Write;
+use super::{Mode, Node, Replication, THE_MANAGER};
+use common::allowance::{fails_over, is_stopped};
+use pattern::prelude::*;
+
+/// A write that its client knows to have succeeded.
+#[derive(Clone, Copy, Debug, Hash)]
+pub(super) struct Acknowledged {
+    write: Write,
+    index: u32,
+    record: RecordId,
+}
+
+/// What the checks remember of the run.
+#[derive(Clone, Debug, Default, Hash)]
+pub struct Audit {
+    pub(super) acknowledged: Vec<Acknowledged>,
+    /// For each client, the number of its latest acknowledged write.
+    latest: [u32; 4],
+    primary: Primary,
+    /// The first acknowledged write that the primary lacks.
+    lost: Option<Acknowledged>,
+}
+
+/// The server that has become the primary of the latest epoch.
+#[derive(Clone, Copy, Debug, Hash)]
+pub(super) struct Primary {
+    pub(super) id: NodeId,
+    pub(super) epoch: u32,
+    length: u32,
+}
+
+impl Default for Primary {
+    fn default() -> Primary {
+        Primary { id: super::FIRST_PRIMARY, epoch: 1, length: 0 }
+    }
+}
+
+impl Primary {
+    /// Looks at a node. Returns whether writes may be gone: it is a new primary, or the primary's log has shrunk.
+    pub(super) fn observe(&mut self, cluster: &Cluster<Replication>, id: NodeId) -> bool {
+        let disk = &cluster.disk(id).server;
+        let (epoch, length) = (disk.config.epoch, disk.length());
+        if disk.config.primary() == Some(id) && epoch > self.epoch {
+            *self = Primary { id, epoch, length };
+            return true;
+        }
+        id == self.id && length < std::mem::replace(&mut self.length, length)
+    }
+
+    pub(super) fn lacks(self, cluster: &Cluster<Replication>, write: Write, index: u32) -> bool {
+        !write.is_in(&cluster.disk(self.id).server.log, index)
+    }
+}
+
+impl Audit {
+    pub(super) fn observe(&mut self, cluster: &Cluster<Replication>, id: NodeId) {
+        let checked = if self.primary.observe(cluster, id) { 0 } else { self.acknowledged.len() };
+        if let Some((write, index)) = cluster.disk(id).client.acknowledged
+            && std::mem::replace(&mut self.latest[usize::from(write.client)], write.number)
+                != write.number
+        {
+            self.acknowledged.push(Acknowledged { write, index, record: cluster.record });
+        }
+        let is_lost = |it: &&Acknowledged| self.primary.lacks(cluster, it.write, it.index);
+        self.lost =
+            self.lost.or_else(|| self.acknowledged[checked..].iter().find(is_lost).copied());
+    }
+}
+
+properties! {
+    pub const PROPERTIES: [Property<Replication>];
+
+    /// Durability: every new primary has all acknowledged writes
+    "acknowledged-stay" from "Kleppmann 2017, chapter 5: Handling Node Outages": always(none_lost)
+        .only_if("only if the primary always waits for a replica", |it| !may_not_wait(it))
+        .subject("no write was acknowledged, or there was no failover", has_failed_over);
+
+    /// Every write is acknowledged
+    "writes-finish" from "Kleppmann 2017, chapter 5: Handling Node Outages":
+        each(waiting, not_acknowledged, within)
+        .assumes(detects_only_failures)
+        .despite(|it, _, cluster| has_only_stopped_servers(it, cluster) && has_enough_servers(it, cluster));
+
+    /// Durability without waiting: every new primary has all acknowledged writes
+    "async-durability" from "Kleppmann 2017, chapter 5: Synchronous Versus Asynchronous Replication":
+        always(none_lost)
+        .only_if("only with mode=async or a fallback timeout", may_not_wait)
+        .subject("no write was acknowledged, or there was no failover", has_failed_over),
+        limitation "a write can be acknowledged while only the primary has it";
+
+    /// Availability: writes are acknowledged while a replica is down
+    "sync-availability" from "Kleppmann 2017, chapter 5: Synchronous Versus Asynchronous Replication":
+        each(waiting, not_acknowledged, within)
+        .only_if("only if the primary waits for all replicas", |it| {
+            it.mode == Mode::Sync || it.mode == Mode::SemiSync && it.acks == it.replicas && !may_not_wait(it)
+        })
+        .despite(|it, _, cluster| has_only_stopped_servers(it, cluster)),
+        limitation "the primary waits for every replica, even for one that has failed";
+}
+
+fn may_not_wait(it: &Replication) -> bool {
+    it.mode == Mode::Async || it.fallback > Duration::ZERO
+}
+
+fn has_failed_over(_: &Replication, audit: &Audit, _: &Cluster<Replication>, _: NodeId) -> bool {
+    audit.primary.epoch > 1 && !audit.acknowledged.is_empty()
+}
+
+fn none_lost(
+    it: &Replication,
+    audit: &mut Audit,
+    cluster: &Cluster<Replication>,
+    _: NodeId,
+) -> Verdict {
+    let Some(Acknowledged { write, record, .. }) = audit.lost else { return Ok(()) };
+    let (client, primary) = (cluster.name(it.writer(write)), cluster.name(audit.primary.id));
+    let reason = format!(
+        "write “{write}” was acknowledged to {client}, but {primary}, the primary of epoch {}, does not have it",
+        audit.primary.epoch
+    );
+    cluster.violation_since(reason, Some(record))
+}
+
+/// The writes that clients wait for.
+pub(super) fn pending(it: &Replication, cluster: &Cluster<Replication>) -> Vec<Write> {
+    let waits =
+        |id: &NodeId| matches!(cluster.node(*id), Some(Node::Client(it)) if !it.requests.is_idle());
+    collect(cluster.ids().filter(waits).map(|id| it.write(id, cluster.disk(id).client.number)))
+}
+
+fn waiting(it: &Replication, _: &Audit, cluster: &Cluster<Replication>) -> Vec<Write> {
+    pending(it, cluster)
+}
+
+fn not_acknowledged(it: &Replication, cluster: &Cluster<Replication>, write: Write) -> String {
+    format!("write “{write}” of {} is not acknowledged", cluster.name(it.writer(write)))
+}
+
+/// A failover may have to wait for a second failure to be detected, and a chain catches up link by link.
+fn within(it: &Replication) -> Duration {
+    it.heartbeat * u64::from(2 * it.misses + it.replicas + 2) + it.request_timeout * 2 + secs(1)
+}
+
+/// Otherwise the manager can keep deposing primaries that work.
+fn detects_only_failures(it: &Replication, network: Network) -> Result<(), String> {
+    if it.misses < 3 && network.retries(2) > 0 {
+        return Err(format!("misses={} takes lost probes for failures", it.misses));
+    }
+    network.outlasts("heartbeat × misses", it.heartbeat * it.misses.into(), 1)?;
+    // A server that was left out has to be told from one that responds late.
+    if it.needs_all() { network.outlasts("heartbeat", it.heartbeat, 1) } else { Ok(()) }
+}
+
+/// Whether all works but for servers that are crashed or paused.
+fn has_only_stopped_servers(it: &Replication, cluster: &Cluster<Replication>) -> bool {
+    let is_server = |id: NodeId| it.servers().any(|server| server == id);
+    let peers = collect(cluster.ids().filter(|id| !(is_server(*id) && is_stopped(cluster, *id))));
+    fails_over(cluster, it.servers(), &peers)
+        && peers.iter().all(|id| cluster.are_connected(*id, THE_MANAGER))
+}
+
+/// Whether the running servers suffice for a failover, and for writes after it.
+fn has_enough_servers(it: &Replication, cluster: &Cluster<Replication>) -> bool {
+    let manager = &cluster.disk(THE_MANAGER).manager;
+    let runs = |id: &NodeId| !is_stopped(cluster, *id);
+    let is_complete = |id| manager.is_complete(id, cluster.disk(id).server.position());
+    let running = it.servers().filter(runs).count() as u16;
+    match it.mode {
+        Mode::Async => true,
+        Mode::SemiSync => running > it.acks.max(it.replicas - it.acks),
+        Mode::Sync if !manager.config.members.iter().skip(1).all(runs) => false,
+        Mode::Sync | Mode::Chain => it.servers().filter(runs).any(is_complete),
+    }
+}

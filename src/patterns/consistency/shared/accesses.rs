@@ -1,0 +1,98 @@
+//! For figures: the latest reads and writes of replicated registers, and the replicas that took part in them.
+
+use common::quorum::NodeSet;
+use kernel::history::{Call, Key};
+use kernel::vec_map::VecMap;
+use pattern::figure::ledger::{Ledger, Row, plain};
+use pattern::figure::quorums::Set;
+use pattern::figure::{Chip, Content, Fill, Hue};
+use pattern::prelude::*;
+
+/// A client, and the number of its request.
+pub(crate) type RequestId = (NodeId, u32);
+
+/// The latest requests.
+#[derive(Clone, Default)]
+pub(crate) struct Accesses {
+    log: Ledger,
+    /// The last write of each key, and the last read since it began.
+    latest: VecMap<Key, [Option<Access>; 2]>,
+}
+
+/// A read or a write.
+#[derive(Clone)]
+pub(crate) struct Access {
+    pub(crate) id: RequestId,
+    /// The replicas that have responded.
+    pub(crate) nodes: NodeSet,
+    /// What the client was told.
+    pub(crate) result: Option<Chip>,
+    /// The request in words.
+    call: String,
+}
+
+fn row((client, serial): RequestId) -> u64 {
+    u64::from(client.0) << 32 | u64::from(serial)
+}
+
+impl Accesses {
+    /// A client with this name begins a request.
+    pub(crate) fn begin(&mut self, id: RequestId, name: &str, key: Key, call: Call) {
+        self.begin_as(id, name, key, (matches!(call, Call::Read(_)), call.to_string()));
+    }
+
+    /// The same for a read or a write that is described in other words.
+    pub(crate) fn begin_as(
+        &mut self,
+        id: RequestId,
+        name: &str,
+        key: Key,
+        (is_read, call): (bool, String),
+    ) {
+        let cells = vec![plain(&call), Chip::new("waiting", Hue::Trying, Fill::Dashed)];
+        self.log.add(Row::new(row(id), Some(id.0), name, cells));
+        let access = Some(Access { id, nodes: NodeSet::default(), result: None, call });
+        let latest = self.latest.get_or_insert_with(key, Default::default);
+        *latest = if is_read { [latest[0].take(), access] } else { [access, None] };
+    }
+
+    /// A request that has not ended, if it is among the latest of its key.
+    pub(crate) fn open(&mut self, key: Key, id: RequestId) -> Option<&mut Access> {
+        let mut latest = self.latest.get_mut(&key)?.iter_mut().flatten();
+        latest.find(|it| it.id == id && it.result.is_none())
+    }
+
+    /// A request ends, or turns out to have had another result.
+    pub(crate) fn end(&mut self, key: Key, id: RequestId, result: Chip) {
+        self.log.set(row(id), 1, result.clone());
+        if let Some(access) = self.open(key, id) {
+            access.result = Some(result);
+        }
+    }
+
+    /// The last write of a key, and the last read since.
+    pub(crate) fn latest(&self, key: Key) -> [Option<&Access>; 2] {
+        self.latest.get(&key).map_or([None; 2], |it| it.each_ref().map(Option::as_ref))
+    }
+
+    /// The replicas of both, with the sizes that their quorums need.
+    pub(crate) fn sets(&self, key: Key, needed: [u16; 2]) -> [Option<Set>; 2] {
+        [(0, 'W', Hue::Leading), (1, 'R', Hue::Good)].map(|(index, letter, hue)| {
+            let (Access { nodes, call, .. }, needed) = (self.latest(key)[index]?, needed[index]);
+            let chip = match nodes.len() {
+                count if count >= needed => {
+                    Chip::new(format!("{call}, {letter} = {needed}"), hue, Fill::Light)
+                }
+                count => {
+                    Chip::new(format!("{call}: {count} of {letter} = {needed}"), hue, Fill::Dashed)
+                }
+            };
+            Some(Set { nodes: collect(nodes.iter()), chip })
+        })
+    }
+
+    /// The latest requests as a table.
+    pub(crate) fn table(&self) -> Content {
+        self.log.show(&[("request", 2), ("result", 3)], Vec::new())
+    }
+}

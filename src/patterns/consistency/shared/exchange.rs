@@ -1,0 +1,33 @@
+//! For figures: what replicas that write on their own and exchange their writes have in common.
+
+use pattern::figure::causality::Event;
+use pattern::prelude::*;
+
+/// Makes an event the write with this number, which is on its way to all other replicas.
+pub(crate) fn broadcast<P: Pattern>(event: &mut Event, number: u32, cluster: &Cluster<P>) {
+    let others = cluster.ids().filter(|it| *it != event.node);
+    let is_lost = |to| cluster.is_cut(event.node, to) || cluster.node(to).is_none();
+    (event.number, event.unreached) = (number, collect(others.map(|to| (to, is_lost(to)))));
+}
+
+/// A sentence about a replica that takes no part in the exchange, if there is one.
+pub(crate) fn interruption<P: Pattern>(cluster: &Cluster<P>, writes: &str) -> Option<String> {
+    let cut = cluster.ids().find_map(|a| Some((a, cluster.ids().find(|b| cluster.is_cut(a, *b))?)));
+    if let Some((a, b)) = cut {
+        let has_relay = cluster.ids().any(|via| !cluster.is_cut(a, via) && !cluster.is_cut(via, b));
+        let (a, b) = (cluster.name(a), cluster.name(b));
+        if has_relay {
+            return Some(format!(
+                "{a} cannot reach {b} directly, so its {writes} get there only if another replica passes them on"
+            ));
+        }
+        return Some(format!(
+            "{a} cannot reach {b}: both still accept {writes}, and they differ until they can exchange them"
+        ));
+    }
+    let stopped = cluster.ids().find(|id| common::steps::stopped(cluster, *id).is_some())?;
+    Some(format!(
+        "{} is not running: the others go on accepting {writes}, and it has to catch up later",
+        cluster.name(stopped)
+    ))
+}

@@ -1,0 +1,7 @@
+//! Parts that only the patterns of this family share.
+
+pub(crate) mod accesses;
+pub(crate) mod exchange;
+pub mod gossip;
+pub(crate) mod spread;
+pub mod versions;

@@ -1,0 +1,200 @@
+//! The properties: acknowledged writes survive, recovery reads no garbage, and writes get acknowledged. One disk
+//! cannot guarantee that a write survives a bit flip.
+
+use super::store::{Files, Store};
+use super::{Kind, Message, Node, State, THE_STORE, Write, WriteAheadLog};
+use common::disk::Damage;
+use kernel::blocks::Blocks;
+use kernel::history::Key;
+use kernel::vec_map::VecMap;
+use pattern::prelude::*;
+
+pub(super) type Cluster<'a> = pattern::declare::Cluster<'a, WriteAheadLog>;
+
+/// The highest rate of failed fsyncs at which progress is expected.
+const ERRORS_MAX: Ppm = percent(5);
+
+/// What the checks remember of the run.
+#[derive(Clone, Debug, Default, Hash)]
+pub struct Audit {
+    /// The value that a client has sent for each write, by its number from 1.
+    sent: Blocks<u32>,
+    /// For each key, the latest write whose acknowledgement a client has received.
+    acknowledged: VecMap<Key, (Write, RecordId)>,
+    /// The writes that a recovery could not replay because of a bit flip: the first number, and the last.
+    unreadable: VecMap<u32, u32>,
+    /// Whether a recovery has begun.
+    has_restarted: bool,
+}
+
+impl Audit {
+    pub(super) fn observe(&mut self, cluster: &Cluster, id: NodeId) {
+        let files = files(cluster);
+        match cluster.message() {
+            Some((_, Message::Put(.., value))) if files.writes > 0 => {
+                // A wiped disk numbers its writes from 1 again.
+                self.sent.truncate(self.sent.len().min(files.writes as usize));
+                if self.sent.len() < files.writes as usize {
+                    self.sent.push(*value);
+                }
+            }
+            Some((_, Message::Ack(_, write))) => {
+                let latest = self.acknowledged.get(&write.key);
+                if latest.is_none_or(|it| it.0.number < write.number) {
+                    self.acknowledged.insert(write.key, (*write, cluster.record));
+                }
+            }
+            _ if files.writes == 0 => self.sent.truncate(0),
+            _ => {}
+        }
+        if id == THE_STORE && store(cluster).is_some_and(|it| it.state == State::Recovering) {
+            self.has_restarted = true;
+            if let Some(position) = files.log.first(Damage::Flipped) {
+                let first = files.records[(position - files.base - 1) as usize].write.number;
+                self.unreadable.insert(first, files.writes);
+            }
+        }
+    }
+
+    /// An acknowledged write that the store has lost, either to a bit flip or otherwise.
+    fn lost(&self, cluster: &Cluster, to_flip: bool) -> Option<(Write, RecordId)> {
+        let is_unreadable =
+            |it: Write| self.unreadable.iter().any(|(from, to)| (*from..=*to).contains(&it.number));
+        let mut all = self.acknowledged.iter().map(|it| it.1);
+        all.find(|it| lacks(cluster, it.0) && is_unreadable(it.0) == to_flip)
+    }
+}
+
+properties! {
+    pub const PROPERTIES: [Property<WriteAheadLog>];
+
+    /// Durability: acknowledged writes survive power failures and I/O errors
+    "durable" from "PostgreSQL manual: Reliability and the Write-Ahead Log": always(durable)
+        .subject("the store has not recovered after an acknowledged write", |_, audit, cluster, _| {
+            has_recovered(audit, cluster) && !audit.acknowledged.is_empty()
+        });
+
+    /// Recovery reads no garbage: the store holds only values that clients have written
+    "no-garbage" from "PostgreSQL manual: Reliability and the Write-Ahead Log": always(no_garbage)
+        .subject("the store has not recovered", |_, audit, cluster, _| has_recovered(audit, cluster));
+
+    /// Every write is acknowledged, unless a bit flip keeps the store from starting
+    "writes-acknowledged" from "PostgreSQL manual: Reliability and the Write-Ahead Log":
+        each(unacknowledged, awaited, within, backlog)
+        .subject("no write has been acknowledged", |_, _, cluster, _| cluster.received(Kind::Ack))
+        .assumes(|it, _| match it.fsync_errors <= ERRORS_MAX {
+            true => Ok(()),
+            false => Err(format!("more than {ERRORS_MAX} of all fsyncs fail")),
+        })
+        .despite(|it, audit, cluster| {
+            let waiting = unacknowledged(it, audit, cluster);
+            waiting.iter().all(|(client, _)| cluster.are_connected(THE_STORE, *client))
+        });
+
+    /// The store survives a bit flip in its log
+    "survives-bit-flip" from "Alagappan et al. 2018": always(survives_bit_flip)
+        .subject("no recovery has read a flipped bit", |_, audit, cluster, _| {
+            has_recovered(audit, cluster) && !audit.unreadable.is_empty()
+        }),
+        limitation "a checksum detects damage, but one disk has no second copy to repair it from";
+}
+
+pub(super) fn store<'a>(cluster: &'a Cluster) -> Option<&'a Store> {
+    match cluster.node(THE_STORE)? {
+        Node::Store(store) => Some(store),
+        Node::Client(_) => None,
+    }
+}
+
+pub(super) fn files<'a>(cluster: &'a Cluster) -> &'a Files {
+    &cluster.disk(THE_STORE).files
+}
+
+/// The store, if it has loaded all that it could.
+fn recovered<'a>(cluster: &'a Cluster) -> Option<&'a Store> {
+    store(cluster).filter(|it| it.state != State::Recovering)
+}
+
+fn has_recovered(audit: &Audit, cluster: &Cluster) -> bool {
+    audit.has_restarted && recovered(cluster).is_some()
+}
+
+/// Whether the store has recovered, and has neither this write nor a later one of its key.
+pub(super) fn lacks(cluster: &Cluster, write: Write) -> bool {
+    recovered(cluster)
+        .is_some_and(|it| it.table.get(&write.key).is_none_or(|it| it.number < write.number))
+}
+
+fn report_loss(cluster: &Cluster, lost: Option<(Write, RecordId)>) -> Verdict {
+    let Some((write, record)) = lost else { return Ok(()) };
+    let name = cluster.name(THE_STORE);
+    let reason = format!("{name} acknowledged {write}, and does not have it after its recovery");
+    cluster.violation_since(reason, Some(record))
+}
+
+fn durable(_: &WriteAheadLog, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
+    report_loss(cluster, audit.lost(cluster, false))
+}
+
+fn is_stopped_by_flip(cluster: &Cluster) -> bool {
+    store(cluster).is_some_and(|it| it.state == State::Corrupt)
+        && files(cluster).log.first(Damage::Flipped).is_some()
+}
+
+fn survives_bit_flip(
+    _: &WriteAheadLog,
+    audit: &mut Audit,
+    cluster: &Cluster,
+    _: NodeId,
+) -> Verdict {
+    if is_stopped_by_flip(cluster) {
+        let name = cluster.name(THE_STORE);
+        return cluster.violation(format!("{name} cannot start, because its log is corrupt"));
+    }
+    report_loss(cluster, audit.lost(cluster, true))
+}
+
+fn no_garbage(_: &WriteAheadLog, audit: &mut Audit, cluster: &Cluster, _: NodeId) -> Verdict {
+    let mut table = store(cluster).into_iter().flat_map(|it| it.table.iter());
+    let garbage = table.find_map(|(_, write)| {
+        let sent = audit.sent.get(write.number as usize - 1)?;
+        (*sent != write.value).then_some((write, sent))
+    });
+    cluster.violation_if(garbage, |(write, sent)| {
+        let name = cluster.name(THE_STORE);
+        format!("{name} holds {write}, but the client wrote {}={sent}", write.key)
+    })
+}
+
+/// The clients that wait, each with the number of its request.
+fn unacknowledged(_: &WriteAheadLog, _: &Audit, cluster: &Cluster) -> Vec<(NodeId, u32)> {
+    let waits = |id: &NodeId| matches!(cluster.node(*id), Some(Node::Client(it)) if !it.is_idle());
+    let clients = cluster.ids().filter(waits).filter(|_| !is_stopped_by_flip(cluster));
+    collect(clients.map(|id| (id, cluster.disk(id).serial)))
+}
+
+fn awaited(_: &WriteAheadLog, cluster: &Cluster, (client, _): (NodeId, u32)) -> String {
+    let (client, name) = (cluster.name(client), cluster.name(THE_STORE));
+    match files(cluster).drive.stall {
+        Some(_) => {
+            format!("{client} waits for its acknowledgement, and the disk of {name} is stalled")
+        }
+        None => format!("{client} waits for its acknowledgement from {name}"),
+    }
+}
+
+/// Without group commit, a write waits for an fsync of every client. It may have to do that again after an error.
+fn within(it: &WriteAheadLog) -> Duration {
+    (it.fsync * (u64::from(it.clients) + 2) + it.request_timeout) * 2 + secs(1)
+}
+
+/// Time for a stall, a recovery, a long queue, lost messages, and further recoveries after failed fsyncs.
+fn backlog(it: &WriteAheadLog, cluster: &Cluster) -> Duration {
+    let (files, queued) = (files(cluster), store(cluster).map_or(0, |it| it.waiting.len()));
+    let restarts = if it.fsync_errors.0 > 0 { 4 + 2 * u64::from(it.clients) } else { 0 };
+    files.drive.stall.unwrap_or_default()
+        + files.recovery_time()
+        + (files.recovery_time() + within(it)) * restarts
+        + it.fsync * queued as u64
+        + it.request_timeout * cluster.network().retries(2)
+}

@@ -1,0 +1,191 @@
+//! Locks, as their clients and the storage behind them see them: attempts to get one, fencing tokens, and
+//! the check that two do not hold the same.
+
+use common::queue::Queue;
+use kernel::ids::{NodeId, RecordId};
+use kernel::vec_map::VecMap;
+use kernel::verdicts::Verdict;
+use pattern::Pattern;
+use pattern::declare::Cluster;
+use pattern::widget::{LedgerEntry, LedgerView};
+
+/// An attempt of a client to get a lock. No two are equal, so that late answers are recognised, and a
+/// client releases no lock but its own.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Attempt {
+    /// The client.
+    pub client: NodeId,
+    /// The number of the client's attempt, from 1.
+    pub number: u32,
+}
+
+impl Attempt {
+    /// The attempt as text: `c0#3`.
+    pub fn text(self, pattern: &impl Pattern) -> String {
+        format!("{}#{}", pattern.name(self.client), self.number)
+    }
+}
+
+/// The fencing token: a number that comes with each grant of a lock and only grows.
+pub type Fence = u32;
+
+/// What a storage remembers that checks fencing tokens. `W` is a write.
+#[derive(Clone, Debug, Hash)]
+pub struct Fenced<W> {
+    /// The newest token that it has seen.
+    pub newest: Fence,
+    /// How many writes it has accepted.
+    pub count: u32,
+    /// The latest of these with their tokens, the newest last.
+    pub latest: Queue<(Fence, W)>,
+}
+
+impl<W> Default for Fenced<W> {
+    fn default() -> Fenced<W> {
+        Fenced { newest: 0, count: 0, latest: Queue::default() }
+    }
+}
+
+impl<W> Fenced<W> {
+    /// How many writes it remembers.
+    const SHOWN: usize = 4;
+
+    /// Whether it accepts a request with this token: it does not after one with a newer token, if it
+    /// `checks` that.
+    pub fn admit(&mut self, token: Fence, checks: bool) -> bool {
+        let stale = checks && token < self.newest;
+        self.newest = self.newest.max(token);
+        !stale
+    }
+
+    /// Stores a write that was accepted.
+    pub fn store(&mut self, token: Fence, write: W) {
+        self.count += 1;
+        self.latest.push((token, write));
+        if self.latest.len() > Self::SHOWN {
+            self.latest.pop();
+        }
+    }
+
+    /// The ledger of the latest writes, and below them their `balance`.
+    pub fn ledger(
+        &self,
+        entry: impl Fn(&(Fence, W)) -> LedgerEntry,
+        balance: String,
+        wrong: bool,
+    ) -> LedgerView {
+        let entries = self.latest.iter().map(entry).collect();
+        LedgerView { name: "writes".into(), entries, length: self.count, balance, wrong }
+    }
+}
+
+/// Refutes that at most one node does something, after an event of one that may. `what` says what both do:
+/// `believe they hold the lock`.
+pub fn one_at_most<P: Pattern>(
+    cluster: &Cluster<P>,
+    id: NodeId,
+    does: impl Fn(NodeId) -> bool,
+    what: &str,
+) -> Verdict {
+    cluster.violation_if(cluster.another(id, does), |other| {
+        format!("{} and {} both {what}", cluster.name(id), cluster.name(other))
+    })
+}
+
+/// For checks: the nodes that believe they hold a lock or lead, each with the event in which it began to.
+#[derive(Clone, Debug, Default, Hash)]
+pub struct Holders(VecMap<NodeId, RecordId>);
+
+impl Holders {
+    /// Notes whether the node of an event is a holder now. Call it from [`Pattern::observe`].
+    pub(crate) fn update<P: Pattern>(&mut self, cluster: &Cluster<P>, id: NodeId, holds: bool) {
+        if holds {
+            self.0.get_or_insert_with(id, || cluster.record);
+        } else {
+            self.0.remove(&id);
+        }
+    }
+
+    pub(crate) fn contains(&self, id: NodeId) -> bool {
+        self.0.get(&id).is_some()
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Checks that the node of an event is not a holder beside another. `what` says what both do: `believe
+    /// they hold the lock`.
+    pub(crate) fn at_most_one<P: Pattern>(
+        &self,
+        cluster: &Cluster<P>,
+        id: NodeId,
+        what: &str,
+    ) -> Verdict {
+        self.at_most_one_of(cluster, id, &|_| true, what)
+    }
+
+    /// The same among the holders that meet a condition.
+    pub(crate) fn at_most_one_of<P: Pattern>(
+        &self,
+        cluster: &Cluster<P>,
+        id: NodeId,
+        counts: &dyn Fn(NodeId) -> bool,
+        what: &str,
+    ) -> Verdict {
+        match self.0.iter().find(|(other, _)| *other != id && counts(*other)) {
+            Some((other, since)) if self.contains(id) && counts(id) => {
+                let (name, other) = (cluster.name(id), cluster.name(*other));
+                cluster.violation_since(format!("{name} and {other} both {what}"), Some(*since))
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+/// Whether nothing that one node sends can reach another, because it is down, paused or cut off.
+pub(crate) fn is_silent<P: Pattern>(cluster: &Cluster<P>, from: NodeId, to: NodeId) -> bool {
+    cluster.node(from).is_none() || cluster.is_paused(from) || cluster.is_cut(from, to)
+}
+
+/// Whether a lock server is connected with some of the other nodes, and hears nothing from the rest. A client
+/// that is heard but hears no response can keep a lock that it does not use.
+pub(crate) fn serves_all_it_hears<P: Pattern>(cluster: &Cluster<P>, server: NodeId) -> bool {
+    serves_those_it_hears(cluster, server, cluster.ids().count() as u16)
+}
+
+/// The same if only the first `nodes` nodes use the server.
+pub(crate) fn serves_those_it_hears<P: Pattern>(
+    cluster: &Cluster<P>,
+    server: NodeId,
+    nodes: u16,
+) -> bool {
+    let heard =
+        || (0..nodes).map(NodeId).filter(|id| *id != server && !is_silent(cluster, *id, server));
+    heard().next().is_some() && heard().all(|client| cluster.are_connected(server, client))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_storage_refuses_a_token_after_a_newer_one() {
+        let mut storage: Fenced<char> = Fenced::default();
+        let mut admitted = |token| storage.admit(token, true);
+        assert_eq!(
+            [1, 1, 3, 2, 3, 1, 4].map(&mut admitted),
+            [true, true, true, false, true, false, true]
+        );
+        assert!(storage.admit(1, false));
+        assert!(!storage.admit(3, true));
+    }
+
+    #[test]
+    fn a_storage_remembers_the_latest_writes_and_counts_all() {
+        let mut storage = Fenced::default();
+        ('a'..='f').for_each(|write| storage.store(1, write));
+        let writes: String = storage.latest.iter().map(|(_, write)| write).collect();
+        assert_eq!((storage.count, writes.as_str()), (6, "cdef"));
+    }
+}

@@ -1,0 +1,349 @@
+//! A service that gives its clients sessions, like ZooKeeper and etcd: a few servers with a
+//! [replicated log](common::replicated), and clients that stay connected to one of them. A server that does not
+//! lead forwards requests to the leading one, and its responses back. So a client only has to reach some server
+//! that reaches the leading one.
+//!
+//! A session, which etcd calls a lease, ends if its client is not heard from for some time. Keep-alives
+//! are no entries of the log: only the leading server knows when a session expires, and a new one gives
+//! each session its whole time again. The end of a session is an entry, so that all servers agree on
+//! it.
+//!
+//! Before the leading server answers a question or a keep-alive, a majority has to confirm that it still
+//! leads. A question that has no answer yet waits until a change gives it one. This is a watch, which
+//! fires once.
+
+pub use crate::compat::service::*;
+use std::fmt::Debug;
+use std::hash::Hash;
+use std::mem::{discriminant, take};
+
+use common::lease::Lease;
+use common::replicated::{self, Replica, Timeout};
+use kernel::ids::NodeId;
+use kernel::time::{Duration, Time};
+use kernel::vec_map::VecMap;
+use pattern::declare::Cluster;
+use pattern::macros::timers;
+use pattern::scope::Network;
+use pattern::{Cx, Pattern};
+
+/// A session. The client chooses the number, so that a repeated request does not open a second one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Session {
+    /// Whose session it is.
+    pub client: NodeId,
+    /// Its number among those of the client.
+    pub number: u32,
+}
+
+/// The settings that clients and servers share.
+#[derive(Clone, Copy, Debug, Hash)]
+pub struct SessionConfig {
+    /// How many servers there are. They are the first nodes of the pattern.
+    pub servers: u16,
+    /// How often the leading server is heard by the others.
+    pub heartbeat: Duration,
+    /// How long a session lasts that is not kept alive.
+    pub length: Duration,
+}
+
+impl SessionConfig {
+    /// What progress assumes of the parameters with these keys. A request takes three round trips if it is
+    /// forwarded, and two requests have to fit into the third of a session that is left to renew it.
+    pub(crate) fn suit(
+        self,
+        [heartbeat, length]: [&str; 2],
+        network: Network,
+    ) -> Result<(), String> {
+        replicated::can_elect(self.servers, heartbeat, self.heartbeat, network)?;
+        network.outlasts(length, self.length, if self.servers == 1 { 6 } else { 18 })?;
+        // At most one in four sessions sees the leading server change.
+        let heartbeats = self.length.0 / self.heartbeat.0;
+        if replicated::step_downs(self.servers, network) * heartbeats <= 250_000 {
+            return Ok(());
+        }
+        Err(format!(
+            "a loss of {} may depose the leading server again and again within {length}={}, and each new \
+             one restarts that time",
+            network.settings().loss,
+            self.length
+        ))
+    }
+
+    /// Whether some client is connected with a majority of the servers, whatever is down or cut off.
+    pub(crate) fn is_available<P: Pattern>(self, cluster: &Cluster<P>) -> bool {
+        let servers: Vec<NodeId> = (0..self.servers).map(NodeId).collect();
+        let mut clients = cluster.ids().skip(servers.len());
+        !cluster.has_gray_failure() && clients.any(|it| cluster.majority_reaches(&servers, &[it]))
+    }
+}
+
+/// What a client asks for.
+#[derive(Clone, Debug, Hash)]
+pub enum Request<C, Q> {
+    /// An entry of the log.
+    Command(Command<C>),
+    /// Its session for longer. This is the time on the client's clock.
+    KeepAlive(Time),
+    /// An answer, now or after a change.
+    Question(Q),
+}
+
+/// An entry of the log, about the session of a client.
+#[derive(Clone, Debug, Hash)]
+pub enum Command<C> {
+    /// The session begins.
+    Open,
+    /// The client changes what the service stores.
+    Change(C),
+    /// The session ends, because the client or the service wants that.
+    Close,
+}
+
+/// What the service answers.
+#[derive(Clone, Debug, Hash)]
+pub enum Answer<R> {
+    /// The session is open.
+    Opened,
+    /// The keep-alive of this time has renewed the session. Does a question of it wait for an answer?
+    Alive(Time, bool),
+    /// The result of a change, or the answer to a question.
+    Reply(R),
+    /// The session is over.
+    Expired,
+    /// The request was forwarded to a server that has been replaced by this one.
+    Redirect(NodeId),
+}
+
+/// A message.
+#[derive(Clone, Debug, Hash)]
+pub enum Message<C, Q, R> {
+    /// Between servers.
+    Server(replicated::Message<(Session, Command<C>)>),
+    /// From a client.
+    Request(Session, Request<C, Q>),
+    /// To a client.
+    Answer(Session, Answer<R>),
+}
+
+impl<C, Q, R> From<replicated::Message<(Session, Command<C>)>> for Message<C, Q, R> {
+    fn from(message: replicated::Message<(Session, Command<C>)>) -> Message<C, Q, R> {
+        Message::Server(message)
+    }
+}
+
+timers! {
+    /// What servers and clients wait for.
+    pub enum Timer {
+        /// A server has not heard from the leading one.
+        Election = "election timeout", ring;
+        /// The leading server has to be heard.
+        Heartbeat = "heartbeat";
+        /// A client cannot count on its session any more.
+        Session = "session", ring;
+        /// A client has to be heard.
+        Request = "next request";
+    }
+}
+
+impl From<Timeout> for Timer {
+    fn from(due: Timeout) -> Timer {
+        match due {
+            Timeout::Election => Timer::Election,
+            Timeout::Heartbeat => Timer::Heartbeat,
+        }
+    }
+}
+
+/// What a service stores. All servers compute the same from their logs.
+pub trait Store: Clone + Debug + Default + Hash {
+    /// A change. A client may repeat it if no answer comes.
+    type Change: Clone + Debug + Hash;
+    /// A question.
+    type Question: Clone + Debug + Hash;
+    /// The result of a change, or the answer to a question.
+    type Reply: Clone + Debug + Hash;
+
+    /// Executes a change, which is the entry of the log with this index.
+    fn change(&mut self, index: u32, session: Session, change: Self::Change) -> Self::Reply;
+    /// The answer to a question, if there is one yet.
+    fn answer(&self, question: &Self::Question) -> Option<Self::Reply>;
+    /// Deletes what belongs to a session.
+    fn close(&mut self, index: u32, session: Session);
+}
+
+/// What clients ask of a service with this store.
+pub type RequestOf<S> = Request<<S as Store>::Change, <S as Store>::Question>;
+
+/// The messages of a service with this store.
+pub type MessageOf<S> = Message<<S as Store>::Change, <S as Store>::Question, <S as Store>::Reply>;
+
+/// The log of a server with this store.
+pub type DiskOf<S> = replicated::Disk<(Session, Command<<S as Store>::Change>)>;
+
+/// A running server.
+#[derive(Clone, Debug, Hash)]
+pub struct Server<S: Store> {
+    terms: SessionConfig,
+    /// Its part in the replication of the log.
+    pub replica: Replica,
+    /// What it stores.
+    pub store: S,
+    /// The open sessions. Only the leader knows when they expire.
+    pub sessions: Vec<Lease<Session>>,
+    /// Leader: keep-alives and questions without an answer. Each has the round in which the others have
+    /// to confirm the leader first; 0 if that is done, and only a change can give the answer.
+    waiting: Vec<(u32, Session, RequestOf<S>)>,
+    /// Leader: the node from which it got the last request of each client. Responses take the same way back.
+    routes: VecMap<NodeId, NodeId>,
+    /// Leader: how many questions this event has answered that waited for the same change.
+    pub notified: u16,
+}
+
+impl<S: Store> Server<S> {
+    /// A server boots.
+    pub fn boot<P: Pattern<Msg = MessageOf<S>, Timer = Timer>>(
+        terms: SessionConfig,
+        disk: &mut DiskOf<S>,
+        cx: &mut Cx<P>,
+    ) -> Server<S> {
+        let replica = Replica::boot(cx.me(), terms.servers, terms.heartbeat, disk, cx);
+        let (store, sessions, waiting) = (S::default(), Vec::new(), Vec::new());
+        let routes = VecMap::default();
+        let mut server = Server { terms, replica, store, sessions, waiting, routes, notified: 0 };
+        server.apply(disk, cx);
+        server
+    }
+
+    /// A message arrives.
+    pub fn on_message<P: Pattern<Msg = MessageOf<S>, Timer = Timer>>(
+        &mut self,
+        disk: &mut DiskOf<S>,
+        from: NodeId,
+        message: MessageOf<S>,
+        cx: &mut Cx<P>,
+    ) {
+        match message {
+            Message::Server(message) => self.replica.on_message(disk, from, message, cx),
+            Message::Request(session, request) if self.replica.leads() => {
+                self.routes.insert(session.client, from);
+                if let Request::Command(command) = request {
+                    self.replica.propose(disk, (session, command), cx);
+                } else {
+                    // It replaces the last one of its kind.
+                    let kind = discriminant(&request);
+                    self.waiting.retain(|it| it.1 != session || discriminant(&it.2) != kind);
+                    self.waiting.push((self.replica.ask_all(disk, cx), session, request));
+                }
+            }
+            Message::Request(session, _) => match self.replica.leader {
+                Some(leader) if from == session.client => cx.send(leader, message),
+                Some(leader) => cx.send(from, Message::Answer(session, Answer::Redirect(leader))),
+                // The client tries the next server.
+                None => {}
+            },
+            Message::Answer(session, _) => cx.send(session.client, message),
+        }
+        self.apply(disk, cx);
+    }
+
+    /// A heartbeat is due, or an election. The leader ends the sessions that have expired.
+    pub fn on_timer<P: Pattern<Msg = MessageOf<S>, Timer = Timer>>(
+        &mut self,
+        disk: &mut DiskOf<S>,
+        cx: &mut Cx<P>,
+    ) {
+        let now = cx.monotonic();
+        for lease in self.sessions.iter_mut().filter(|it| it.is_over(now)) {
+            // It ends once, and cannot be renewed any more.
+            lease.until = Time::NEVER;
+            self.replica.propose(disk, (lease.holder, Command::Close), cx);
+        }
+        self.replica.on_due(disk, cx);
+        self.apply(disk, cx);
+    }
+
+    /// Executes what is committed, and answers what can be answered.
+    fn apply<P: Pattern<Msg = MessageOf<S>, Timer = Timer>>(
+        &mut self,
+        disk: &DiskOf<S>,
+        cx: &mut Cx<P>,
+    ) {
+        if !self.replica.leads() {
+            self.waiting.clear();
+            self.routes = VecMap::default();
+            self.sessions.iter_mut().for_each(|it| it.until = Time::NEVER);
+        }
+        self.notified = 0;
+        while let Some((index, command, own)) = self.replica.next(disk) {
+            let length = own.then_some(self.terms.length);
+            let begin = |session| Lease::new(session, cx.monotonic(), length);
+            let Some((session, command)) = command else {
+                // The leader of this term gives each session its whole time.
+                self.sessions.iter_mut().for_each(|it| *it = begin(it.holder));
+                continue;
+            };
+            let answer = match command {
+                Command::Open => {
+                    self.sessions.retain(|it| it.holder != session);
+                    self.sessions.push(begin(session));
+                    Answer::Opened
+                }
+                Command::Change(change) if self.sessions.iter().any(|it| it.holder == session) => {
+                    Answer::Reply(self.store.change(index, session, change))
+                }
+                Command::Change(_) => Answer::Expired,
+                Command::Close => {
+                    self.sessions.retain(|it| it.holder != session);
+                    self.waiting.retain(|it| it.1 != session);
+                    self.store.close(index, session);
+                    Answer::Expired
+                }
+            };
+            if own {
+                cx.send(self.route(session), Message::Answer(session, answer));
+            }
+            self.notified = self.notified.max(self.answer(0, cx));
+        }
+        self.answer(self.replica.answered(), cx);
+    }
+
+    /// Leader: answers what waits for no later round than this one, and returns how many answers that
+    /// were.
+    fn answer<P: Pattern<Msg = MessageOf<S>, Timer = Timer>>(
+        &mut self,
+        confirmed: u32,
+        cx: &mut Cx<P>,
+    ) -> u16 {
+        let (now, mut answers) = (cx.monotonic(), 0);
+        for (round, session, request) in take(&mut self.waiting) {
+            if round > confirmed {
+                self.waiting.push((round, session, request));
+                continue;
+            }
+            let lease = self.sessions.iter_mut().find(|it| it.holder == session);
+            let answer = match (&request, lease) {
+                (Request::KeepAlive(asked), Some(lease)) if lease.left(now).is_some() => {
+                    *lease = Lease::new(session, now, Some(self.terms.length));
+                    Answer::Alive(*asked, self.waiting.iter().any(|it| it.1 == session))
+                }
+                (Request::Question(question), Some(_)) => match self.store.answer(question) {
+                    Some(reply) => Answer::Reply(reply),
+                    None => {
+                        self.waiting.push((0, session, request));
+                        continue;
+                    }
+                },
+                _ => Answer::Expired,
+            };
+            answers += 1;
+            cx.send(self.route(session), Message::Answer(session, answer));
+        }
+        answers
+    }
+
+    /// Leader: where it sends what is for a session.
+    fn route(&self, session: Session) -> NodeId {
+        self.routes.get(&session.client).copied().unwrap_or(session.client)
+    }
+}

@@ -1,0 +1,189 @@
+//! The properties of a register with a quorum: one value for each version, and progress on the side that has
+//! a majority. Neither availability everywhere nor a single primary is guaranteed.
+
+use super::{SplitBrain, State, Write};
+use crate::shared::lock::{Holders, is_silent};
+use common::quorum::{NodeSet, majority};
+use kernel::ids::RecordId;
+use kernel::vec_map::VecMap;
+use pattern::prelude::*;
+
+/// What the checks remember of the run.
+#[derive(Clone, Debug, Default, Hash)]
+pub struct Audit {
+    /// Which value each version was committed with.
+    committed: VecMap<u32, Known>,
+    primaries: Holders,
+    /// Since when each of them believes it is the primary.
+    since: VecMap<NodeId, Time>,
+}
+
+/// Where and when a version was first seen to be committed.
+#[derive(Clone, Copy, Debug, Hash)]
+struct Known {
+    value: u32,
+    node: NodeId,
+    record: RecordId,
+}
+
+impl Audit {
+    pub(super) fn observe(&mut self, cluster: &Cluster<SplitBrain>, id: NodeId) {
+        let is_primary = cluster.node(id).is_some_and(|node| node.state == State::Primary);
+        self.primaries.update(cluster, id, is_primary);
+    }
+}
+
+properties! {
+    pub const PROPERTIES: [Property<SplitBrain>];
+
+    /// No version is committed with two values
+    "one-side"
+        from "Gifford 1979, section 2; Davidson, Garcia-Molina and Skeen 1985, section 2":
+        always(one_side)
+        .subject("no write has been committed", has_committed);
+
+    /// Every running node learns of the latest committed write
+    "agreement" from "Davidson, Garcia-Molina and Skeen 1985, section 1":
+        each(behind, not_learned, |it| it.beat * 4 + secs(1))
+        .subject("no write has been committed", has_committed)
+        .despite(|_, _, cluster| cluster.has_only_crashes());
+
+    /// No running node stops accepting writes for lack of a quorum
+    "always-writable"
+        from "Davidson, Garcia-Molina and Skeen 1985, section 1: correctness against availability":
+        always(always_writable)
+        .subject("no write has been committed", has_committed),
+        limitation "a node that hears from no majority cannot know what the others commit, so it has to stop",
+        until always_writable;
+
+    /// No two nodes both believe they are the primary for longer than the timeout and two heartbeats
+    "one-primary" from "Davidson, Garcia-Molina and Skeen 1985, section 1":
+        always(one_primary)
+        .subject("no node has been the primary", |_, audit, _, _| !audit.primaries.is_empty()),
+        limitation "any node that hears from no lower-numbered node can become the primary; a quorum only \
+                    ensures that no version is committed with two values",
+        until one_primary;
+
+    /// The side with a majority keeps committing writes
+    "writes-commit" from "Gifford 1979, section 2":
+        each(uncommitted, not_committed, committed_within)
+        .subject("no write has been committed", has_committed)
+        .assumes(|it, network| {
+            longer("timeout", it.timeout, "beat plus a message delay", it.beat + network.delay())
+        })
+        .despite(|it, _, cluster| majority_side(it, cluster).is_some());
+}
+
+fn has_committed(_: &SplitBrain, _: &Audit, cluster: &Cluster<SplitBrain>, id: NodeId) -> bool {
+    cluster.disk(id).committed.version > 0
+}
+
+fn one_side(
+    _: &SplitBrain,
+    audit: &mut Audit,
+    cluster: &Cluster<SplitBrain>,
+    id: NodeId,
+) -> Verdict {
+    let Write { version, value } = cluster.disk(id).committed;
+    if version == 0 {
+        return Ok(());
+    }
+    let now = Known { value, node: id, record: cluster.record };
+    let first = *audit.committed.get_or_insert_with(version, || now);
+    if first.value == value {
+        return Ok(());
+    }
+    let (name, other) = (cluster.name(id), cluster.name(first.node));
+    let reason = format!(
+        "version {version} is committed with {value} at {name}, and with {} at {other}",
+        first.value
+    );
+    cluster.violation_since(reason, Some(first.record))
+}
+
+fn always_writable(
+    it: &SplitBrain,
+    _: &mut Audit,
+    cluster: &Cluster<SplitBrain>,
+    id: NodeId,
+) -> Verdict {
+    let stalled = cluster.node(id).filter(|node| node.state == State::Stalled);
+    cluster.violation_if(stalled, |node| {
+        let (name, count, all) = (cluster.name(id), node.reachable, it.nodes);
+        format!("{name} reaches {count} of {all} nodes and accepts no writes")
+    })
+}
+
+/// A short overlap is how one primary hands over to another: it takes that long to notice who can be heard.
+fn one_primary(
+    it: &SplitBrain,
+    audit: &mut Audit,
+    cluster: &Cluster<SplitBrain>,
+    id: NodeId,
+) -> Verdict {
+    if !audit.primaries.contains(id) {
+        audit.since.remove(&id);
+        return Ok(());
+    }
+    let handover = it.timeout + it.beat * 2;
+    let deadline = *audit.since.get_or_insert_with(id, || cluster.now) + handover;
+    if cluster.now < deadline {
+        cluster.check_at(deadline);
+    }
+    let lasts = |id| audit.since.get(&id).is_some_and(|since| *since + handover <= cluster.now);
+    audit.primaries.at_most_one_of(cluster, id, &lasts, "believe they are the primary")
+}
+
+/// The running nodes that know less than another, each with what it knows.
+fn behind(_: &SplitBrain, _: &Audit, cluster: &Cluster<SplitBrain>) -> Vec<(NodeId, Write)> {
+    let running = cluster.ids().filter(|id| cluster.node(*id).is_some());
+    let mut known = collect(running.map(|id| (id, cluster.disk(id).committed)));
+    let latest = known.iter().map(|(_, write)| *write).max();
+    known.retain(|(_, write)| Some(*write) < latest);
+    known
+}
+
+fn not_learned(_: &SplitBrain, cluster: &Cluster<SplitBrain>, (id, _): (NodeId, Write)) -> String {
+    format!("{} has not heard of the latest committed write", cluster.name(id))
+}
+
+/// A majority whose nodes are connected with each other, and hear nothing from the rest. A node that is heard
+/// but hears too few can keep all that come after it on standby.
+fn majority_side(it: &SplitBrain, cluster: &Cluster<SplitBrain>) -> Option<NodeSet> {
+    let around = |member| cluster.ids().filter(|id| cluster.are_connected(member, *id)).collect();
+    let is_apart = |side: &NodeSet| {
+        let fits = |from, to| match side.contains(from) {
+            true => cluster.carries(from, to),
+            false => is_silent(cluster, from, to),
+        };
+        side.len() >= majority(it.nodes)
+            && side.iter().all(|to| cluster.ids().all(|from| fits(from, to)))
+    };
+    cluster.ids().map(around).find(is_apart)
+}
+
+/// The latest committed version, if the next is overdue: a write is in progress, or writes keep coming and no
+/// primary has committed its last one.
+fn uncommitted(it: &SplitBrain, _: &Audit, cluster: &Cluster<SplitBrain>) -> Option<u32> {
+    let side = majority_side(it, cluster).unwrap_or_else(|| cluster.ids().collect());
+    let nodes = || side.iter().filter_map(|id| Some((cluster.node(id)?, cluster.disk(id))));
+    let is_writing = nodes().any(|(node, _)| node.pending.is_some());
+    let has_caught_up = nodes().any(|(node, disk)| {
+        node.state == State::Primary && disk.stored.version <= disk.committed.version
+    });
+    let latest = nodes().map(|(_, disk)| disk.committed.version).max();
+    (is_writing || it.every > Duration::ZERO && !has_caught_up).then(|| latest.unwrap_or(0))
+}
+
+fn not_committed(_: &SplitBrain, cluster: &Cluster<SplitBrain>, latest: u32) -> String {
+    cluster.ids().filter(|id| cluster.node(*id).is_some()).for_each(|id| cluster.blame(id));
+    match latest {
+        0 => "no write is committed".into(),
+        _ => format!("no write is committed after version {latest}"),
+    }
+}
+
+/// A primary has to be found. Its first two writes may be rejected, which tells it the versions in use.
+fn committed_within(it: &SplitBrain) -> Duration {
+    it.timeout + it.beat * 4 + it.every * 3 + secs(1)
+}

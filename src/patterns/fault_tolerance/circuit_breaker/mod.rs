@@ -1,0 +1,446 @@
+//! Circuit breaker: a caller that stops calling a dependency which fails, and finds out now and then
+//! whether it is well again.
+//!
+//! After M. Nygard, *Release It!* (2007; second edition 2018, chapters 4 and 5).
+//!
+//! # How it works
+//!
+//! **Users** ask the **caller** for pages, which it makes by itself, and for orders, which take a call
+//! to the **dependency**. The caller has a pool of threads, and a thread is blocked while it waits. A
+//! dependency that hangs blocks one thread after the other, until none is left for anybody: its
+//! failure has become the caller's, and that of whoever calls the caller.
+//!
+//! The **breaker** ([`common::breaker`](common::breaker)) stands before the calls. *Closed*, it
+//! lets them pass and counts how they end. When too many fail, or take too long, it *opens*: orders fail
+//! at once, or get a fallback, and no thread waits. After the reset timeout it is *half-open* and lets a
+//! few probes pass. If all succeed it closes; if one fails it opens again.
+//!
+//! Every change of state begins a new **generation**, and a result counts only in the generation in
+//! which its call was let through: a call that was under way when the circuit opened may fail minutes
+//! later, and says nothing about the dependency of that day.
+//!
+//! `doc.md` says where this differs from its sources.
+
+#[cfg(feature = "planted-bugs")]
+mod bugs;
+pub mod caller;
+pub mod dependency;
+mod fallback;
+mod figure;
+pub mod message;
+mod options;
+pub mod properties;
+pub mod user;
+
+use caller::Caller;
+use dependency::{Dependency, Health};
+use message::{Answer, Kind, Message};
+use user::User;
+
+use common::breaker::{self, Config, Trip};
+use common::client::Workload;
+use pattern::extension::Extended;
+use pattern::prelude::*;
+
+/// The pattern with its options, as the catalogue lists it.
+#[doc(hidden)]
+pub type WithOptions = Extended<CircuitBreaker>;
+
+params! {
+    /// The parameters.
+    pub struct CircuitBreaker {
+        /// How many users send requests.
+        users: u16 = 4, "Users", in 1..=1_000;
+        /// How often each user sends a request; 0ms turns automatic requests off.
+        every: Duration = ms(100), "Request interval", in Duration::ZERO..=secs(60);
+        /// The share of requests that are orders, which call the dependency. The rest are pages.
+        orders: Ppm = percent(50), "Orders";
+        /// How long a user waits for a response.
+        patience: Duration = secs(10), "User timeout", in ms(1)..=secs(60);
+        /// How many requests the caller can process concurrently.
+        threads: u16 = 10, "Threads", in 1..=200;
+        /// How many requests can wait for a thread; any more are rejected.
+        queue: u16 = 20, "Queue size", in 0..=1_000;
+        /// How long a thread takes for a request that needs no dependency.
+        page: Duration = ms(10), "Page service time", in ms(1)..=secs(10);
+        /// How long a thread waits for the dependency.
+        timeout: Duration = secs(3), "Call timeout", in ms(1)..=secs(60);
+        /// What opens the circuit: consecutive failures, or the rate of failures or slow calls over a
+        /// window.
+        trip: Policy = Policy::Consecutive, "Trip policy";
+        /// How many consecutive failures open the circuit.
+        failures: u16 = 5, "Failure threshold", in 1..=100;
+        /// Over how many calls a rate is measured. By default it does not count until there have been that many.
+        window: u16 = 10, "Window", in 1..=100;
+        /// The rate of failures, or of slow calls, that opens the circuit.
+        rate: Ppm = percent(50), "Rate threshold";
+        /// The latency at which a call counts as slow. No call reaches it if the call timeout is shorter.
+        slow_call: Duration = secs(2), "Slow-call threshold", in ms(1)..=secs(60);
+        /// How long the circuit stays open before it lets probes through.
+        reset: Duration = secs(30), "Reset timeout", in ms(1)..=secs(300);
+        /// How many calls a half-open circuit lets through; by default it closes if all of them succeed.
+        probes: u16 = 2, "Probes", in 1..=20;
+        /// Whether users get a substitute response instead of an error when the dependency is unavailable.
+        fallback: Fallback = Fallback::Yes, "Fallback";
+        /// How many calls the dependency can process concurrently.
+        workers: u16 = 8, "Dependency workers", in 1..=64;
+        /// How many calls can wait at the dependency; any more get an error.
+        backlog: u16 = 100, "Dependency backlog", in 0..=10_000;
+        /// How long a call takes while the dependency is healthy; drawn from this range.
+        service: (Duration, Duration) = (ms(20), ms(60)), "Service time", in ms(1)..=secs(10);
+        /// How long a call takes while the dependency is slow.
+        slow_service: Duration = secs(10), "Service time when slow", in ms(1)..=secs(300);
+    }
+    safeguards {
+        /// Every order still waits for a dependency that is known to be unresponsive; threads pile up,
+        /// and pages fail with the orders: a cascading failure.
+        breaker = "breaker", "Circuit breaker", breaks "open-lets-nothing-pass";
+        /// A half-open circuit sends the full load to a dependency that has barely recovered.
+        probe_limit = "probe-limit", "Probe limit", breaks "probes-limited";
+        /// A call from before the outage that fails late opens a circuit that was about to close; one
+        /// that succeeds late closes it too early.
+        generations = "generations", "Generations", breaks "generations-apart";
+        /// A call whose response is lost never ends: its thread stays blocked, and the breaker never learns
+        /// of the failure.
+        timeouts = "call-timeout", "Call timeout", breaks "calls-end";
+    }
+}
+
+choices! {
+    /// What opens the circuit.
+    pub enum Policy {
+        Consecutive = "consecutive";
+        Rate = "rate";
+    }
+}
+
+choices! {
+    /// Whether there is a fallback.
+    pub enum Fallback {
+        No = "no";
+        Yes = "yes";
+    }
+}
+
+timers! {
+    pub enum Timer {
+        /// The caller's: the circuit has been open for long enough.
+        Reset = "reset timeout", ring;
+        /// The caller's: this call was not answered in time.
+        Call(u32) = "call timeout";
+        /// The caller's: this thread has made its page.
+        Thread(u16) = "page made";
+        /// The dependency's: this worker is done.
+        Service(u16) = "service time";
+        /// A user's: this request was not answered in time.
+        Patience(u32) = "patience";
+        /// A user's: the next request is due.
+        Workload = "next request";
+    }
+}
+
+metrics! {
+    /// What users and the caller measure.
+    enum Metric {
+        Served = "served";
+        Fallback = "fallbacks";
+        Failed = "failed";
+        TurnedAway = "turned away";
+        Lost = "not answered in time";
+        Busy = "threads busy";
+        Waiting = "requests waiting";
+        /// Its place in the diagram.
+        Circuit = "state of the circuit";
+        CallsRefused = "calls refused";
+        CallsFailed = "calls failed or slow";
+    }
+}
+
+roles! {
+    CALLER = Role {
+        name: "caller",
+        prefix: "a",
+        tier: 1,
+        diagram: breaker::State::DIAGRAM,
+        ..Role::NODE
+    };
+    DEPENDENCY = Role {
+        name: "dependency",
+        prefix: "d",
+        tier: 2,
+        diagram: Health::DIAGRAM,
+        ..Role::NODE
+    };
+    USER = Role { name: "user", prefix: "u", diagram: user::State::DIAGRAM, ..Role::CLIENT };
+}
+
+/// There is one caller, and it comes first.
+const THE_CALLER: NodeId = NodeId(0);
+/// There is one dependency.
+const THE_DEPENDENCY: NodeId = NodeId(1);
+
+inputs! {
+    pub enum Input {
+        /// Places an order, which needs a call to the dependency.
+        Order = "order", for USER;
+        /// Requests a page, which the caller serves by itself.
+        Page = "page", for USER;
+        /// Makes every call slow, including those in progress.
+        Slow = "slow", for DEPENDENCY;
+        /// Makes every call fail immediately.
+        Fail = "fail", for DEPENDENCY;
+        /// Makes the dependency healthy again.
+        Recover = "recover", for DEPENDENCY;
+    }
+}
+
+const INFO: Info = Info {
+    id: "circuit-breaker",
+    name: "Circuit breaker",
+    family: "Fault tolerance",
+    summary: "A caller stops calling a failing dependency to keep its threads free, and probes occasionally to detect its recovery.",
+    question: "Can one slow service stop all others?",
+    terms: "cascading failure, fail fast, bulkhead, Hystrix, resilience4j, half open, overload, timeout, \
+            fallback, Polly, Envoy, slow dependency, thread pool exhaustion, dependency is down, \
+            sliding window, failure rate, minimum calls, cached fallback",
+    doc: pattern::doc!("doc.md"),
+    trial: "\
+pattern circuit-breaker users=4 every=80ms orders=60% patience=1s threads=8 queue=8 \
+            timeout=500ms failures=3 slow_call=300ms reset=200ms workers=4 service=5..20ms \
+            slow_service=2s",
+    trials: &[
+        (
+            "classification",
+            "pattern circuit-breaker timeout=500ms slow_call=300ms reset=200ms declined=30%",
+        ),
+        (
+            "request-id",
+            "pattern circuit-breaker timeout=200ms slow_call=150ms reset=200ms fallback=queued slow_service=300ms",
+        ),
+    ],
+    workload: "every=0ms",
+    miniature: "\
+pattern circuit-breaker users=2 every=0ms threads=1 queue=0 failures=1 probes=1 workers=1
+at 1s input u0 order
+at 1s input u1 order",
+    roles: ROLES,
+    messages: Kind::ALL,
+    timers: Timer::ALL,
+    metrics: Metric::ALL,
+    telling: StoryPanel::Chart(0),
+    charts: charts! {
+        /// What users get, and whether the failure of the dependency reaches those who do not need
+        /// it.
+        "Requests by result per 100 ms": Bars, every ms(100) => {
+            "served", Good, count Metric::Served;
+            "fallback", Trying, count Metric::Fallback;
+            "failed", Bad, count Metric::Failed;
+            "rejected", Bad, count Metric::TurnedAway;
+            "no response", Quiet, count Metric::Lost;
+        }
+        /// Whether threads pile up behind the dependency, until none is left.
+        "The caller's threads": Lines, every ms(100) => {
+            "busy", Leading, level Metric::Busy;
+            "waiting", Trying, level Metric::Waiting;
+        }
+        /// When the circuit opens, what it spares the dependency, and when it probes.
+        "Calls at the breaker": Lanes, every ms(100) => {
+            "passed", Good, sent Kind::Call;
+            "failed", Bad, count Metric::CallsFailed;
+            "failed fast", Quiet, count Metric::CallsRefused;
+            "probes", Trying, sent Kind::Probe;
+        }
+        /// The state that the caller reports to its operators: 0 is closed, 1 is open, and 2 is half-open.
+        "Reported state of the circuit": Lines, every ms(100) => {
+            "state", Trying, level Metric::Circuit;
+        }
+    },
+    arrangement: Arrangement::Tiers,
+    links: &[(USER, CALLER), (CALLER, DEPENDENCY)],
+    ..Info::EMPTY
+};
+
+/// The volatile state of a running node.
+#[derive(Clone, Debug, Hash)]
+pub enum Node {
+    /// The caller.
+    Caller(Caller),
+    /// The dependency.
+    Dependency(Dependency),
+    /// A user.
+    User(User),
+}
+
+/// The data that survives a crash: the number of a user's last request or of the caller's last
+/// call, so that none is used twice; and what the queued fallback needs.
+#[derive(Clone, Debug, Default, Hash)]
+pub struct Disk {
+    counter: u32,
+    /// The caller's queued orders.
+    deferred: fallback::Deferred,
+    /// The ids of the orders that the dependency has executed.
+    executed: fallback::Ids,
+}
+
+type Context<'a, 'w> = common::context::Context<'a, 'w, CircuitBreaker>;
+
+common::entry!(WithOptions);
+
+impl Pattern for CircuitBreaker {
+    const INFO: &'static Info = &INFO;
+    const PARAMS: &'static [ParamSpec<CircuitBreaker>] = CircuitBreaker::PARAMS;
+    const SAFEGUARDS: &'static [Safeguard<CircuitBreaker>] = CircuitBreaker::SAFEGUARDS;
+    const PROPERTIES: &'static [Property<CircuitBreaker>] = properties::ALL;
+    const SCOPES: &'static [Scope<CircuitBreaker>] = CircuitBreaker::SCOPES;
+    const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<CircuitBreaker>> = Illustration::by::<figure::Circuit>();
+
+    type Node = Node;
+    type Disk = Disk;
+    type Msg = Message;
+    type Timer = Timer;
+    type Input = Input;
+    type Audit = properties::Audit;
+
+    fn undo(&self, _: NodeId, input: &Input) -> Option<String> {
+        matches!(input, Input::Slow | Input::Fail).then(|| "recover".into())
+    }
+
+    fn topology(&self) -> Vec<u16> {
+        vec![1, 1, self.users]
+    }
+
+    fn boot(&self, disk: &mut Disk, cx: &mut Cx<CircuitBreaker>) -> Node {
+        let ctx = &mut Context::new(self, disk, cx);
+        match ctx.cx.role() {
+            CALLER => Node::Caller(Caller::boot(ctx)),
+            DEPENDENCY => Node::Dependency(Dependency::boot(self)),
+            _ => Node::User(User::boot(ctx)),
+        }
+    }
+
+    fn on_message(
+        &self,
+        node: &mut Node,
+        disk: &mut Disk,
+        from: NodeId,
+        message: Message,
+        cx: &mut Cx<CircuitBreaker>,
+    ) {
+        let ctx = &mut Context::new(self, disk, cx);
+        match (node, message) {
+            (Node::Caller(it), message) => it.on_message(ctx, from, message),
+            (Node::Dependency(it), Message::Call { number, .. }) => it.on_call(ctx, from, number),
+            (Node::User(it), Message::Response(number, answer)) => {
+                it.on_response(ctx, number, answer);
+            }
+            // All other messages are for the caller.
+            (Node::Dependency(_) | Node::User(_), _) => {}
+        }
+    }
+
+    fn on_timer(
+        &self,
+        node: &mut Node,
+        disk: &mut Disk,
+        timer: Timer,
+        cx: &mut Cx<CircuitBreaker>,
+    ) {
+        let ctx = &mut Context::new(self, disk, cx);
+        match (node, timer) {
+            (Node::Caller(it), timer) => it.on_timer(ctx, timer),
+            (Node::Dependency(it), Timer::Service(worker)) => it.finish(ctx, worker),
+            (Node::User(it), Timer::Patience(id)) => it.give_up(ctx, id),
+            (Node::User(it), Timer::Workload) => it.on_workload(ctx),
+            (Node::Dependency(_) | Node::User(_), _) => {
+                ctx.cx.bug("a timer of another role expired")
+            }
+        }
+    }
+
+    fn parse_input(&self, text: &str) -> Result<Input, String> {
+        Input::parse(text)
+    }
+
+    fn on_input(
+        &self,
+        node: &mut Node,
+        disk: &mut Disk,
+        input: &Input,
+        cx: &mut Cx<CircuitBreaker>,
+    ) {
+        let ctx = &mut Context::new(self, disk, cx);
+        match (node, input) {
+            (Node::User(it), Input::Order) => it.ask(ctx, true),
+            (Node::User(it), Input::Page) => it.ask(ctx, false),
+            (Node::Dependency(it), Input::Slow) => it.change(ctx, Health::Slow),
+            (Node::Dependency(it), Input::Fail) => it.change(ctx, Health::Failing),
+            (Node::Dependency(it), Input::Recover) => it.change(ctx, Health::Healthy),
+            // Other roles do not accept these inputs.
+            (Node::Caller(_) | Node::Dependency(_) | Node::User(_), _) => {}
+        }
+    }
+
+    fn state(&self, node: &Node) -> u8 {
+        match node {
+            Node::Caller(it) => it.breaker.last_state() as u8,
+            Node::Dependency(it) => it.health as u8,
+            Node::User(it) => it.state() as u8,
+        }
+    }
+
+    fn observe(&self, audit: &mut Self::Audit, cluster: &Cluster<Self>, node: NodeId) {
+        audit.observe(self, cluster, node);
+    }
+
+    fn view(&self, node: &Node, disk: &Disk) -> NodeView {
+        let mut view = NodeView::default();
+        match node {
+            Node::Caller(it) => it.show(self, disk, &mut view),
+            Node::Dependency(it) => it.show(&mut view),
+            Node::User(it) => it.show(disk, &mut view),
+        }
+        view
+    }
+
+    fn view_disk(&self, disk: &Disk) -> NodeView {
+        let mut view = NodeView::default();
+        view.field("on disk", disk.counter);
+        disk.deferred.show(&mut view);
+        view
+    }
+
+    fn describe(&self, message: &Message) -> MessageView {
+        message.describe()
+    }
+}
+
+impl CircuitBreaker {
+    /// When the circuit opens and closes.
+    fn config(&self) -> Config {
+        let trip = match self.trip {
+            Policy::Consecutive => Trip::Consecutive(self.failures.into()),
+            Policy::Rate => Trip::Window(self.window, self.rate),
+        };
+        Config {
+            trip,
+            interval: Duration::ZERO,
+            reset: self.reset,
+            probes: self.probes.into(),
+            probe_limit: self.probe_limit,
+            generations: self.generations,
+        }
+    }
+
+    /// The answer to a user if the dependency cannot serve the request.
+    fn fallback_response(&self) -> Answer {
+        match self.fallback {
+            Fallback::No => Answer::Failed,
+            Fallback::Yes => Answer::Fallback,
+        }
+    }
+
+    fn workload(&self) -> Workload<Timer> {
+        Workload { timer: Timer::Workload, every: self.every }
+    }
+}

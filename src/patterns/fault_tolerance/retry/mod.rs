@@ -1,0 +1,355 @@
+//! Retry with back-off: clients try again what failed for a reason that may pass.
+//!
+//! After M. Brooker, *Exponential Backoff And Jitter* (AWS Architecture Blog 2015) for the waits,
+//! *Site Reliability Engineering* (Beyer et al. 2016, chapters 21 and 22) for the budget, and
+//! M. Nygard, *Release It!* (2018) for what becomes of a server whose clients do without.
+//!
+//! # How it works
+//!
+//! A **client** makes calls to one **server**. An attempt that is not answered within the timeout,
+//! or whose answer is an error that may pass, has failed. The client then waits, for a time that
+//! its strategy gives ([`backoff`](common::backoff)), and tries again, until an
+//! attempt succeeds, the limit of attempts is reached, or its
+//! [`budget`](common::budget) is used up. Errors
+//! that cannot pass end the call at once ([`client`]).
+//!
+//! The server has workers and a queue ([`server`]). It knows nothing of attempts and timeouts: what
+//! its clients have given up it carries out all the same. That waste is what makes a retry storm
+//! feed itself: see Bronson et al., *Metastable Failures in Distributed Systems* (HotOS 2021).
+//!
+//! With several hops, **services** stand between the clients and the server. A service is a client whose calls are
+//! made for its callers, and which passes their results on.
+//!
+//! # What clients contend for
+//!
+//! For the server's *capacity*: every request takes a worker's time. Or for the *version* of one row
+//! (`contend=versions`): a client reads the row, and writes it if it has not changed meanwhile; of
+//! all that read the same version one wins, and the others back off. That is the model of the
+//! article, with a network that takes 10 ms on average and a server that takes no time; the figures
+//! that it gives are in `tests/reference/figures/retry.rs`.
+//!
+//! `doc.md` says where this differs from its sources.
+
+#[cfg(feature = "planted-bugs")]
+mod bugs;
+pub mod client;
+mod figure;
+mod herd;
+pub mod message;
+mod options;
+mod policy;
+pub mod properties;
+mod roles;
+pub mod server;
+
+use client::Client;
+use message::{Kind, Message};
+pub use roles::{CLIENT, ROLES, SERVER};
+use server::Server;
+
+use common::backoff::{Backoff, Strategy};
+use common::context::Context;
+use pattern::extension::{Extended, Extensible, Parameters};
+use pattern::prelude::*;
+
+/// The pattern with its options, as the catalogue lists it.
+#[doc(hidden)]
+pub type WithOptions = Extended<Retry>;
+
+params! {
+    /// The parameters.
+    pub struct Retry {
+        /// How many clients make calls.
+        clients: u16 = 10, "Clients", in 1..=1_000;
+        /// The server's capacity, or the version of one row, which they read and then write if
+        /// it is unchanged.
+        contend: Contention = Contention::Capacity, "Clients compete for";
+        /// How long a client waits before it retries.
+        strategy: Strategy = Strategy::Full, "Strategy";
+        /// The delay from which the back-off grows.
+        base: Duration = secs(1), "Base delay", in ms(1)..=secs(60);
+        /// The longest wait.
+        cap: Duration = secs(30), "Maximum delay", in ms(1)..=secs(600);
+        /// How many attempts a call gets, including the first.
+        max_attempts: u16 = 4, "Maximum attempts", in 1..=1_000;
+        /// How long a client waits for the response to an attempt.
+        timeout: Duration = secs(1), "Attempt timeout", in ms(1)..=secs(60);
+        /// What fraction of a retry each call adds to its client's budget.
+        share: Ppm = percent(20), "Budget: retries per call";
+        /// How many retries fit into a client's budget, which is full at first. With 0 it never retries.
+        reserve: u16 = 10, "Budget: reserve", in 0..=1_000;
+        /// When a client makes its first automatic call; drawn from this range.
+        start: (Duration, Duration) = (Duration::ZERO, ms(500)), "First call", in Duration::ZERO..=secs(60);
+        /// How often each client makes a call; 0ms turns automatic calls off.
+        every: Duration = ms(500), "Call interval", in Duration::ZERO..=secs(60);
+        /// How many automatic calls each client makes; 0 means no limit.
+        calls: u16 = 0, "Calls per client", in 0..=10_000;
+        /// The share of automatic calls that the server always rejects (400).
+        invalid: Ppm = percent(0), "Invalid requests";
+        /// How many requests the server can process concurrently.
+        workers: u16 = 4, "Workers", in 1..=64;
+        /// How many requests can wait for a worker; any more are rejected.
+        queue: u16 = 50, "Queue size", in 0..=10_000;
+        /// How long a worker takes for a request; drawn from this range.
+        service: (Duration, Duration) = (ms(20), ms(60)), "Service time", in Duration::ZERO..=secs(10);
+        /// The share of requests that fail at the server, independently of each other (503).
+        errors: Ppm = percent(0), "Transient errors";
+        /// How long it takes until a restarted process accepts connections.
+        restart: Duration = secs(1), "Restart time", in ms(1)..=secs(60);
+    }
+    safeguards {
+        /// Clients that failed at the same moment wait equally long, and come back at the same
+        /// moment: a thundering herd.
+        jitter = "jitter", "Jitter", breaks "retries-spread";
+        /// When everything fails, retries multiply the load on a server that is already
+        /// overloaded: a retry storm.
+        budget = "budget", "Retry budget", breaks "retries-budgeted";
+        /// A request that can never succeed is sent again and again.
+        classification = "classification", "Retry only transient errors",
+            breaks "transient-only";
+        /// Waits keep doubling, and a client sleeps long after the server has recovered.
+        capped = "cap", "Back-off cap", breaks "waits-in-bounds";
+        /// A client never gives up, and its user never learns that something is wrong.
+        attempt_limit = "attempt-limit", "Attempt limit", breaks "attempts-limited";
+        /// When a message is lost, a client waits for the response forever.
+        timeouts = "attempt-timeout", "Attempt timeout", breaks "calls-end";
+    }
+}
+
+choices! {
+    /// What clients contend for.
+    pub enum Contention {
+        Capacity = "capacity";
+        Versions = "versions";
+    }
+}
+
+timers! {
+    pub enum Timer {
+        /// A client's: the attempt at this call was not answered in time.
+        Attempt(u32) = "attempt timeout", ring;
+        /// A client's: the wait before the next attempt at this call is over.
+        Backoff(u32) = "back-off", ring;
+        /// A client's: its next call of its own is due.
+        Workload = "next call";
+        /// The server's: this worker is done.
+        Service(u16) = "service time";
+        /// The server's: the next process is up.
+        Restart = "restart", ring;
+    }
+}
+
+metrics! {
+    /// What clients and the server measure.
+    enum Metric {
+        Queue = "requests waiting";
+        Done = "calls done";
+        GivenUp = "calls given up";
+        /// Answers that come after the caller has given up.
+        Late = "late answers";
+        /// Calls that end because the budget is used up.
+        Forgone = "retries the budget forbade";
+        Took = "time of a call", "ms";
+    }
+}
+
+/// There is one server, and it comes first.
+const THE_SERVER: NodeId = NodeId(0);
+
+inputs! {
+    pub enum Input {
+        /// Makes a call, with retries if it fails.
+        Call = "call", for CLIENT;
+        /// Makes a call that the server will always reject.
+        CallInvalid = "call invalid", for CLIENT;
+        /// The server's process dies and is started again; all connections are reset.
+        Restart = "restart", for SERVER;
+    }
+}
+
+const INFO: Info = Info {
+    id: "retry",
+    name: "Retry with back-off",
+    family: "Fault tolerance",
+    summary: "Clients retry transient failures with exponential back-off and jitter, within a budget that protects the server.",
+    question: "Can retries keep a server down?",
+    terms: "retry storm, thundering herd, exponential backoff, jitter, metastable failure, overload, retry budget, \
+            backoff, goodput, retry amplification, executed twice, duplicate request, never recovers, transient error, \
+            Retry-After, 429, too many requests",
+    doc: pattern::doc!("doc.md"),
+    trial: "\
+pattern retry clients=20 base=1s cap=1.5s max_attempts=3 timeout=200ms reserve=4 \
+            every=1s invalid=5% workers=2 queue=10 service=5..10ms restart=500ms",
+    trials: &[
+        (
+            "retry-after",
+            "pattern retry base=50ms timeout=500ms every=200ms workers=2 queue=2 retry_after=500ms",
+        ),
+        ("one-layer", "pattern retry clients=2 base=20ms max_attempts=3 timeout=200ms hops=3"),
+    ],
+    workload: "every=0ms",
+    miniature: "\
+pattern retry clients=2 strategy=exponential max_attempts=2 reserve=1 every=0ms workers=1 queue=0
+at 1s input c0 call
+at 1s input c1 call",
+    roles: ROLES,
+    messages: Kind::ALL,
+    timers: Timer::ALL,
+    metrics: Metric::ALL,
+    telling: StoryPanel::Chart(1),
+    charts: charts! {
+        /// How much of the load is retries? Clients that retry in step show as spikes.
+        "Requests at the server per 100 ms": Bars, every ms(100) => {
+            "first attempts", Quiet, delivered Kind::Request;
+            "retries", Trying, delivered Kind::Retry;
+        }
+        /// How much of the work is useful? Goodput counts the responses that arrive in time.
+        "Goodput per 100 ms": Lines, every ms(100) => {
+            "goodput", Good, count Metric::Done;
+            "given up", Bad, count Metric::GivenUp;
+            "too late", Trying, count Metric::Late;
+        }
+        /// Does the queue drain? If it stays full, the server works for clients that have given up.
+        "Requests waiting at the server": Lines, every ms(100) => {
+            "queue", Leading, level Metric::Queue;
+        }
+        /// How long do calls take? The time includes all attempts and waits, until a call succeeds or is given up.
+        "Completion time of calls": Lines, every ms(500) => {
+            "p50", Good, quantile Metric::Took, 500;
+            "p99", Bad, quantile Metric::Took, 990;
+        }
+    },
+    arrangement: Arrangement::Tiers,
+    ..Info::EMPTY
+};
+
+/// The volatile state of a running node.
+#[derive(Clone, Debug, Hash)]
+pub enum Node {
+    /// The server.
+    Server(Server),
+    /// A client, or a service between the clients and the server.
+    Client(Client),
+}
+
+/// The data that survives a crash, a number: for a client the number of its last call, so that none
+/// is used twice; for the server the version of its row, which grows with each call that it carries
+/// out.
+#[derive(Clone, Debug, Default, Hash)]
+pub struct Disk {
+    counter: u32,
+}
+
+common::entry!(WithOptions);
+
+impl Pattern for Retry {
+    const INFO: &'static Info = &INFO;
+    const PARAMS: &'static [ParamSpec<Retry>] = Retry::PARAMS;
+    const SAFEGUARDS: &'static [Safeguard<Retry>] = Retry::SAFEGUARDS;
+    const PROPERTIES: &'static [Property<Retry>] = properties::ALL;
+    const SCOPES: &'static [Scope<Retry>] = Retry::SCOPES;
+    const INPUTS: &'static [InputSpec] = Input::ALL;
+    const FIGURE: Option<Illustration<Retry>> = Illustration::by::<figure::Attempts>();
+
+    type Node = Node;
+    type Disk = Disk;
+    type Msg = Message;
+    type Timer = Timer;
+    type Input = Input;
+    type Audit = properties::Audit;
+
+    fn adjust(&mut self) -> Vec<String> {
+        let Retry { base, cap, .. } = *self;
+        if !self.capped || base <= cap {
+            return Vec::new();
+        }
+        self.base = cap;
+        vec![format!("base={base} runs as base={cap}, because no wait is longer than cap={cap}")]
+    }
+
+    fn topology(&self) -> Vec<u16> {
+        self.topology_with(options::Options::DEFAULT)
+    }
+
+    fn boot(&self, disk: &mut Disk, cx: &mut Cx<Retry>) -> Node {
+        let ctx = &mut Context::new(self, disk, cx);
+        match ctx.cx.role() {
+            SERVER => Node::Server(Server::boot(ctx)),
+            _ => Node::Client(Client::boot(ctx)),
+        }
+    }
+
+    fn on_message(
+        &self,
+        node: &mut Node,
+        disk: &mut Disk,
+        from: NodeId,
+        message: Message,
+        cx: &mut Cx<Retry>,
+    ) {
+        let ctx = &mut Context::new(self, disk, cx);
+        match node {
+            Node::Server(it) => it.on_message(ctx, from, message),
+            Node::Client(it) => it.on_message(ctx, message),
+        }
+    }
+
+    fn on_timer(&self, node: &mut Node, disk: &mut Disk, timer: Timer, cx: &mut Cx<Retry>) {
+        let ctx = &mut Context::new(self, disk, cx);
+        match node {
+            Node::Server(it) => it.on_timer(ctx, timer),
+            Node::Client(it) => it.on_timer(ctx, timer),
+        }
+    }
+
+    fn parse_input(&self, text: &str) -> Result<Input, String> {
+        Input::parse(text)
+    }
+
+    fn on_input(&self, node: &mut Node, disk: &mut Disk, input: &Input, cx: &mut Cx<Retry>) {
+        let ctx = &mut Context::new(self, disk, cx);
+        match node {
+            Node::Server(it) => it.on_input(ctx, *input),
+            Node::Client(it) => it.on_input(ctx, *input),
+        }
+    }
+
+    fn state(&self, node: &Node) -> u8 {
+        match node {
+            Node::Server(it) => it.state as u8,
+            Node::Client(it) => it.state() as u8,
+        }
+    }
+
+    fn observe(&self, audit: &mut Self::Audit, cluster: &Cluster<Self>, node: NodeId) {
+        audit.observe(cluster, node);
+    }
+
+    fn view(&self, node: &Node, disk: &Disk) -> NodeView {
+        let mut view = NodeView::default();
+        match node {
+            Node::Server(it) => it.show(self, disk, &mut view),
+            Node::Client(it) => it.show(self, disk, &mut view),
+        }
+        view
+    }
+
+    fn view_disk(&self, disk: &Disk) -> NodeView {
+        let mut view = NodeView::default();
+        view.field("on disk", disk.counter);
+        view
+    }
+
+    fn describe(&self, message: &Message) -> MessageView {
+        message.describe()
+    }
+}
+
+impl Retry {
+    /// The strategy that is in force.
+    fn backoff(&self) -> Backoff {
+        let strategy = if self.jitter { self.strategy } else { self.strategy.without_jitter() };
+        let cap = if self.capped { self.cap } else { Backoff::UNCAPPED };
+        Backoff { strategy, base: self.base, cap }
+    }
+}

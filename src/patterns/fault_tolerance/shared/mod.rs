@@ -1,0 +1,3 @@
+//! Parts that only the patterns of this family share.
+
+pub mod blocking;

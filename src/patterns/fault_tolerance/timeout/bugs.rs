@@ -1,0 +1,48 @@
+//! Planted bugs, which the properties must catch.
+
+use super::Timeout;
+use crate::shared::blocking::{Message, Timer};
+use pattern::bugs::{Bug, Mutation, Planted};
+use pattern::prelude::*;
+
+/// The bank is down for a while.
+const OUTAGE: &str = "pattern timeout\nat 1s crash b0\nat 2s restart b0\nuntil 30s";
+
+impl Planted for Timeout {
+    const BUGS: &'static [Bug<Timeout>] = &[
+        Bug {
+            property: "nothing-too-late",
+            what: "A service passes on the deadline without subtracting its own time.",
+            scenario: "pattern timeout users=1 every=0ms work=400ms\nat 0.1s input u0 request\nuntil 3s",
+            mutation: Mutation::Message(|it, node, disk, (from, mut message), cx| {
+                if let Message::Request(request) = &mut message {
+                    request.left.0 = it.patience;
+                }
+                it.on_message(node, disk, from, message, cx);
+            }),
+        },
+        Bug {
+            property: "threads-come-back",
+            what: "One request has no timeout, while others come and go.",
+            scenario: OUTAGE,
+            mutation: Mutation::Timer(|it, node, disk, timer, cx| {
+                if timer != Timer::Timeout(15) {
+                    it.on_timer(node, disk, timer, cx);
+                }
+            }),
+        },
+        Bug {
+            property: "requests-served",
+            what: "After its restart, the bank reads deadlines in the wrong unit.",
+            scenario: OUTAGE,
+            mutation: Mutation::Message(|it, node, disk, (from, mut message), cx| {
+                if let (Message::Request(request), super::BANK) = (&mut message, cx.role())
+                    && cx.now() > Time::ZERO + secs(2)
+                {
+                    request.left.0 = Duration(request.left.0.0 / 1_000);
+                }
+                it.on_message(node, disk, from, message, cx);
+            }),
+        },
+    ];
+}

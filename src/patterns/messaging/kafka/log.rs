@@ -1,0 +1,174 @@
+//! Records, and a broker's log of them: where a leader epoch ends, and what became of a transaction.
+
+use std::fmt;
+
+use common::quorum::NodeSet;
+use pattern::prelude::*;
+
+/// A topic. Each has one partition.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Topic {
+    /// What the producer writes.
+    Input,
+    /// What the consumers of a pipeline write.
+    Output,
+}
+
+/// The content of a record.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Value {
+    /// The producer's record with this number.
+    Event(u32),
+    /// The result of processing the record with this number, which is at this offset of the input topic.
+    Result(u32, u32),
+    /// The marker that commits its producer's transaction.
+    Commit,
+    /// The marker that aborts it.
+    Abort,
+}
+
+/// A record, as its producer sends it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Record {
+    pub(super) producer: NodeId,
+    /// The producer epoch. A marker has that of the next transaction, which fences the one that it ends.
+    pub(super) epoch: u32,
+    /// Its position within the producer epoch, from 1. A marker has 0.
+    pub(super) sequence: u32,
+    pub(super) value: Value,
+}
+
+/// A record in a log.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Entry {
+    /// The epoch of the leader that appended it.
+    pub(super) leader_epoch: u32,
+    pub(super) record: Record,
+}
+
+/// A broker's replica of a partition.
+#[derive(Clone, Debug, Default, Hash)]
+pub(super) struct Replica {
+    pub(super) log: Vec<Entry>,
+    /// The records below this offset are known to be committed.
+    pub(super) high_water_mark: u32,
+    /// The ISR that the broker has proposed as the leader, and that the controller may still accept.
+    pub(super) proposal: Option<NodeSet>,
+}
+
+impl Value {
+    pub(super) fn topic(self) -> Topic {
+        if matches!(self, Value::Event(_)) { Topic::Input } else { Topic::Output }
+    }
+
+    pub(super) fn is_marker(self) -> bool {
+        matches!(self, Value::Commit | Value::Abort)
+    }
+
+    /// The number of the producer's record that it is or stems from; 0 for a marker.
+    pub(super) fn number(self) -> u32 {
+        match self {
+            Value::Event(number) | Value::Result(number, _) => number,
+            Value::Commit | Value::Abort => 0,
+        }
+    }
+}
+
+impl Replica {
+    /// The log end offset: where the next record goes.
+    pub(super) fn end(&self) -> u32 {
+        self.log.len() as u32
+    }
+
+    pub(super) fn value(&self, offset: u32) -> Option<Value> {
+        self.log.get(offset as usize).map(|it| it.record.value)
+    }
+
+    /// The last offset of a value.
+    pub(super) fn find(&self, value: Value) -> Option<u32> {
+        self.log.iter().rposition(|it| it.record.value == value).map(|it| it as u32)
+    }
+
+    /// The leader epoch of the record before an offset.
+    pub(super) fn epoch_before(&self, offset: u32) -> Option<u32> {
+        self.log.get(offset.checked_sub(1)? as usize).map(|it| it.leader_epoch)
+    }
+
+    /// The offset after all records of a leader epoch and of earlier ones.
+    pub(super) fn end_of(&self, epoch: Option<u32>) -> u32 {
+        self.log.partition_point(|it| Some(it.leader_epoch) <= epoch) as u32
+    }
+
+    /// The marker that ends the transaction of the record at an offset, if that is below the high-water mark.
+    pub(super) fn marker_after(&self, offset: u32) -> Option<Value> {
+        let committed = self.log.get(offset as usize..self.high_water_mark as usize)?;
+        let producer = committed.first()?.record.producer;
+        let own = committed.iter().filter(|it| it.record.producer == producer);
+        own.map(|it| it.record.value).find(|it| it.is_marker())
+    }
+
+    /// At most so many records for a consumer, and the offset after them. With `skips_aborted`, they end at the
+    /// last stable offset: the first record of an open transaction.
+    pub(super) fn read(&self, from: u32, most: u16, skips_aborted: bool) -> (Vec<Value>, u32) {
+        let (mut values, mut next) = (Vec::new(), from);
+        while next < self.high_water_mark && values.len() < most.into() {
+            let value = self.log[next as usize].record.value;
+            match if skips_aborted { self.marker_after(next) } else { Some(Value::Commit) } {
+                None => break,
+                Some(Value::Commit) if !value.is_marker() => values.push(value),
+                Some(_) => {}
+            }
+            next += 1;
+        }
+        (values, next)
+    }
+}
+
+impl fmt::Display for Topic {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(if *self == Topic::Input { "input" } else { "output" })
+    }
+}
+
+impl fmt::Display for Value {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Value::Event(number) => write!(f, "m{number}"),
+            Value::Result(number, _) => write!(f, "r{number}"),
+            Value::Commit => f.write_str("commit"),
+            Value::Abort => f.write_str("abort"),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn replica(entries: &[(u32, u16, Value)]) -> Replica {
+        let entry = |&(leader_epoch, producer, value): &(u32, u16, Value)| Entry {
+            leader_epoch,
+            record: Record { producer: NodeId(producer), epoch: 0, sequence: 0, value },
+        };
+        let log = collect(entries.iter().map(entry));
+        Replica { high_water_mark: log.len() as u32, log, proposal: None }
+    }
+
+    #[test]
+    fn an_epoch_without_records_ends_where_the_one_before_it_does() {
+        let log = replica(&[1, 1, 3].map(|epoch| (epoch, 0, Value::Event(1))));
+        let ends = [None, Some(0), Some(1), Some(2), Some(3)].map(|it| log.end_of(it));
+        assert_eq!(ends, [0, 0, 2, 2, 3]);
+    }
+
+    #[test]
+    fn an_open_transaction_holds_back_later_ones_until_its_marker_is_replicated() {
+        let [first, second] = [1, 2].map(|number| Value::Result(number, 0));
+        let mut log =
+            replica(&[(0, 1, first), (0, 2, second), (0, 2, Value::Commit), (0, 1, Value::Abort)]);
+        assert_eq!(log.read(0, 9, true), (vec![second], 4));
+        log.high_water_mark = 3;
+        assert_eq!(log.read(0, 9, true), (vec![], 0));
+        assert_eq!(log.read(0, 9, false), (vec![first, second], 3));
+    }
+}

@@ -1,0 +1,317 @@
+//! What Kafka promises with which settings, and the checks of its safety properties.
+
+use super::consumer::Consumer;
+use super::log::{Topic, Value};
+use super::progress::{self, brokers_fail_over, consumers_fail_over};
+use super::{Acks, All, Kafka, Kind, Message, Node, Pipeline, THE_PRODUCER, Timer};
+use common::checked::Checked;
+use kernel::vec_map::VecMap;
+use pattern::prelude::*;
+
+const ACKS_ALL: &str = "only with acks=all";
+const NO_ACK: &str = "no record has been acknowledged";
+const NO_PAIR: &str = "fewer than two records have been committed";
+const CONSUMERS: &str = "only with consumers";
+
+properties! {
+    pub const PROPERTIES: [Property<Kafka>];
+
+    /// Durability: every leader has all acknowledged records
+    "durable" from "KIP-101": always(durable)
+        .only_if(ACKS_ALL, |it| it.acks == Acks::All)
+        .subject(NO_ACK, acknowledges);
+
+    /// Replication: an acknowledged record is on at least min.insync.replicas brokers
+    "replicated" from "Apache Kafka: replication": always(|it, _, all, id| copies(it, all, id, it.min_isr))
+        .only_if(ACKS_ALL, |it| it.acks_of(Topic::Input) == Acks::All)
+        .subject(NO_ACK, acknowledges);
+
+    /// No duplicates: the partition has each record once
+    "no-duplicates" from "KIP-98": always(no_duplicates)
+        .only_if(ACKS_ALL, |it| it.acks == Acks::All)
+        .subject(NO_PAIR, |_, audit, _, _| audit.leader.committed > 1);
+
+    /// Order: the partition has the records in the order in which they were sent
+    "ordered" from "KIP-98": always(ordered)
+        .only_if(ACKS_ALL, |it| it.acks == Acks::All)
+        .subject(NO_PAIR, |_, audit, _, _| audit.leader.committed > 1);
+
+    /// Monotonic offsets: the group's committed offset never moves back
+    "offset-advances" from "Apache Kafka: consumer groups": always(offset_advances)
+        .only_if(CONSUMERS, |it| it.consumers > 0)
+        .subject("no offset has been committed", |_, audit, _, _| audit.offset.0 > 0);
+
+    /// Exactly once: the reader gets one result for each offset of the input topic, in order
+    "exactly-once" from "KIP-447": always(exactly_once)
+        .only_if("only with pipeline=exactly-once and isolation=read-committed", Kafka::is_exactly_once)
+        .subject("no result has been read", |_, audit, _, _| audit.results.next > 0);
+
+    /// Every record that the producer sends is acknowledged
+    "acknowledged" from "Apache Kafka: replication":
+        each(progress::unacknowledged, progress::awaited_ack, progress::failover, progress::catching_up)
+        .only_if("only with acks=1 or all", |it| it.acks != Acks::Nobody)
+        .assumes(progress::brokers_stay)
+        .despite(brokers_fail_over);
+
+    /// The group commits every record, and its result reaches the reader
+    "consumed" from "KIP-62":
+        each(progress::unconsumed, progress::awaited_consumer, progress::rebalance, progress::working)
+        .only_if(CONSUMERS, |it| it.consumers > 0)
+        .assumes(progress::batches_fit)
+        .despite(consumers_fail_over);
+
+    /// With acks=0 or 1: the leader has every record that the producer is done with
+    "weak-acks-lose" from "Apache Kafka: replication": each(missing, awaited_record, |it| it.timeout + it.session)
+        .only_if("only with acks=0 or 1", |it| it.acks != Acks::All)
+        .subject("no record has been stored", |_, audit, _, _| audit.leader.end > 0)
+        .despite(brokers_fail_over),
+        limitation "the producer does not wait until a record is replicated";
+
+    /// With acks=0 or 1: the partition has each record once
+    "weak-acks-duplicate" from "KIP-98": always(no_duplicates)
+        .only_if("only with acks=0 or 1", |it| it.acks != Acks::All)
+        .subject(NO_PAIR, |_, audit, _, _| audit.leader.committed > 1),
+        limitation "a producer is idempotent only with acks=all, so a request that arrives twice is appended twice";
+
+    /// With min.insync.replicas=1: an acknowledged record is on at least two brokers
+    "single-copy" from "Jepsen: Kafka, 2013": always(|it, _, all, id| copies(it, all, id, 2))
+        .only_if("only with acks=all and min_isr=1", |it| it.acks_of(Topic::Input) == Acks::All && it.min_isr == 1)
+        .subject(NO_ACK, acknowledges),
+        limitation "acks=all waits only for the ISR, which can shrink to the leader alone";
+
+    /// At least once: no record is processed twice, and no result is read twice
+    "at-least-once-repeats" from "Apache Kafka: message delivery semantics": always(never_repeated)
+        .only_if("only with consumers, and without exactly-once", |it| it.consumers > 0 && !it.is_exactly_once())
+        .subject("no record has been processed", |_, audit, _, _| audit.results.next > 0),
+        limitation "consumers repeat uncommitted work after a rebalance, and do not recognise duplicates in the log";
+}
+
+/// What the checks remember of the run.
+#[derive(Clone, Debug, Default, Hash)]
+pub struct Audit {
+    pub(super) leader: LeaderLog,
+    /// When each record was first acknowledged to the producer, by its number.
+    acknowledged: VecMap<u32, RecordId>,
+    /// The first of them that a leader lacked, and that leader.
+    lost: Option<(u32, NodeId)>,
+    /// The highest committed offset of the group, and when it was reached.
+    offset: (u32, Option<RecordId>),
+    pub(super) results: Results,
+}
+
+/// The input log of the leader with the highest epoch, as far as the checks need it.
+#[derive(Clone, Debug, Default, Hash)]
+pub(super) struct LeaderLog {
+    /// Its epoch and its node.
+    leadership: Option<(u32, NodeId)>,
+    pub(super) end: u32,
+    /// The first offset of each record, by its number.
+    offsets: VecMap<u32, u32>,
+    /// It has all records up to this number.
+    complete: u32,
+    /// Its high-water mark.
+    pub(super) committed: u32,
+    /// The highest number below that.
+    highest: u32,
+    /// A committed record, and its second offset.
+    duplicate: Option<(u32, u32)>,
+    /// A committed record, and a later one that stands before it.
+    overtaken: Option<(u32, u32)>,
+}
+
+/// The results that the reader has read or, without a pipeline, the records that consumers have processed.
+#[derive(Clone, Debug, Default, Hash)]
+pub(super) struct Results {
+    read: Checked,
+    /// The record that each consumer is processing, after its offset.
+    current: VecMap<NodeId, Option<(u32, Value)>>,
+    /// The offset of the input topic after the last record that has a result.
+    pub(super) next: u32,
+    /// The first result whose offset came again, and at which node.
+    reread: Option<(Value, NodeId)>,
+    /// The numbers of the records that have a result.
+    numbers: VecMap<u32, ()>,
+    /// The first result whose record came again, from any offset, and at which node.
+    repeated: Option<(Value, NodeId)>,
+    /// The first result that came too early, and the offset whose result was due.
+    early: Option<(Value, u32)>,
+}
+
+impl Audit {
+    pub(super) fn observe(&mut self, it: &Kafka, all: &All, id: NodeId) {
+        let is_new_leader = self.leader.observe(all, id);
+        let acknowledged = acknowledgement(all, id).map(Value::number);
+        if let Some(number) = acknowledged {
+            self.acknowledged.get_or_insert_with(number, || all.record);
+        }
+        let earlier = self.acknowledged.iter().map(|it| it.0).take_while(|_| is_new_leader);
+        let lost = earlier.chain(acknowledged).find(|it| self.leader.offsets.get(it).is_none());
+        self.lost = self.lost.or(lost.zip(self.leader.leadership.map(|it| it.1)));
+        self.results.observe(it, all, id);
+    }
+}
+
+impl LeaderLog {
+    /// Returns whether it has started again, with the log of a new leader.
+    fn observe(&mut self, all: &All, id: NodeId) -> bool {
+        let disk = all.disk(id);
+        let (partition, replica) = (disk.metadata.of(Topic::Input), disk.replica(Topic::Input));
+        let leadership = Some((partition.epoch, id));
+        if partition.leader != Some(id) || leadership < self.leadership {
+            return false;
+        }
+        let is_new = leadership != self.leadership || replica.end() < self.end;
+        if is_new {
+            *self = LeaderLog { leadership, ..LeaderLog::default() };
+        }
+        let number = |offset| replica.value(offset).map_or(0, Value::number);
+        for offset in std::mem::replace(&mut self.end, replica.end())..replica.end() {
+            self.offsets.get_or_insert_with(number(offset), || offset);
+        }
+        while self.offsets.get(&(self.complete + 1)).is_some() {
+            self.complete += 1;
+        }
+        for offset in
+            std::mem::replace(&mut self.committed, replica.high_water_mark)..self.committed
+        {
+            let number = number(offset);
+            if self.offsets.get(&number) != Some(&offset) {
+                self.duplicate.get_or_insert((number, offset));
+            } else if number < self.highest {
+                self.overtaken.get_or_insert((number, self.highest));
+            }
+            self.highest = self.highest.max(number);
+        }
+        is_new
+    }
+}
+
+impl Results {
+    fn observe(&mut self, it: &Kafka, all: &All, id: NodeId) {
+        if id == it.reader() {
+            for &result in self.read.new_items(&all.disk(id).read.results) {
+                let Value::Result(_, offset) = result else { continue };
+                self.add(id, offset, result);
+            }
+        } else if let (Pipeline::Off, Some(consumer)) = (it.pipeline, consumer(all, id)) {
+            let before = self.current.insert(id, consumer.current()).flatten();
+            if let Some((offset, record)) = before.filter(|_| all.expired(Timer::Processing)) {
+                self.add(id, offset, record);
+            }
+        }
+    }
+
+    fn add(&mut self, id: NodeId, offset: u32, value: Value) {
+        if self.numbers.insert(value.number(), ()).is_some() {
+            self.repeated.get_or_insert((value, id));
+        }
+        if offset < self.next {
+            self.reread.get_or_insert((value, id));
+        } else if offset > self.next {
+            self.early.get_or_insert((value, self.next));
+        }
+        self.next = self.next.max(offset + 1);
+    }
+}
+
+pub(super) fn consumer<'a>(all: &'a All, id: NodeId) -> Option<&'a Consumer> {
+    let Node::Consumer(consumer) = all.node(id)? else { return None };
+    Some(consumer)
+}
+
+/// The record whose acknowledgement the producer has just received.
+fn acknowledgement(all: &All, id: NodeId) -> Option<Value> {
+    let (_, Message::Produced(record, _)) = all.message()? else { return None };
+    (id == THE_PRODUCER).then_some(record.value)
+}
+
+fn acknowledges(_: &Kafka, _: &Audit, all: &All, id: NodeId) -> bool {
+    id == THE_PRODUCER && all.received(Kind::Produced)
+}
+
+fn durable(_: &Kafka, audit: &mut Audit, all: &All, _: NodeId) -> Verdict {
+    let Some((number, leader)) = audit.lost else { return Ok(()) };
+    let [producer, leader] = [THE_PRODUCER, leader].map(|id| all.name(id));
+    let reason = format!("m{number} was acknowledged to {producer}, but {leader} leads without it");
+    all.violation_since(
+        reason,
+        audit.acknowledged.get(&number).copied().filter(|it| *it != all.record),
+    )
+}
+
+/// The record that was just acknowledged is on so many disks.
+fn copies(it: &Kafka, all: &All, id: NodeId, least: u16) -> Verdict {
+    let Some(record) = acknowledgement(all, id) else { return Ok(()) };
+    let has_it = |id: &NodeId| all.disk(*id).replica(Topic::Input).find(record).is_some();
+    let holders = collect(it.broker_ids().filter(has_it));
+    if holders.len() >= least.into() {
+        return Ok(());
+    }
+    let place = match holders.is_empty() {
+        true => "on no broker".into(),
+        false => format!("only on {}", join(holders.iter().map(|id| all.name(*id)), " and ")),
+    };
+    all.violation(format!("{record} is acknowledged to {}, but is {place}", all.name(id)))
+}
+
+fn no_duplicates(_: &Kafka, audit: &mut Audit, all: &All, id: NodeId) -> Verdict {
+    all.violation_if(audit.leader.duplicate, |(number, offset)| {
+        format!("{} has committed m{number} a second time, at offset {offset}", all.name(id))
+    })
+}
+
+fn ordered(_: &Kafka, audit: &mut Audit, all: &All, id: NodeId) -> Verdict {
+    all.violation_if(audit.leader.overtaken, |(earlier, later)| {
+        format!("{} has committed m{earlier} after m{later}", all.name(id))
+    })
+}
+
+fn offset_advances(it: &Kafka, audit: &mut Audit, all: &All, id: NodeId) -> Verdict {
+    let (offset, (highest, since)) = (all.disk(id).group.committed.end, audit.offset);
+    if id != it.coordinator() || offset == highest {
+        return Ok(());
+    } else if offset > highest {
+        audit.offset = (offset, Some(all.record));
+        return Ok(());
+    }
+    let reason =
+        format!("{} has moved the committed offset from {highest} back to {offset}", all.name(id));
+    all.violation_since(reason, since)
+}
+
+fn exactly_once(it: &Kafka, audit: &mut Audit, all: &All, id: NodeId) -> Verdict {
+    repetition(it, all, audit.results.reread)?;
+    all.violation_if(audit.results.early, |(result, offset)| {
+        format!(
+            "{} has read {result}, but no result of the record at offset {offset}",
+            all.name(id)
+        )
+    })
+}
+
+fn never_repeated(it: &Kafka, audit: &mut Audit, all: &All, _: NodeId) -> Verdict {
+    repetition(it, all, audit.results.repeated)
+}
+
+fn repetition(it: &Kafka, all: &All, found: Option<(Value, NodeId)>) -> Verdict {
+    all.violation_if(found, |(value, id)| match it.pipeline {
+        Pipeline::Off => {
+            format!("{} has processed {value}, which was processed before", all.name(id))
+        }
+        _ => format!("{} has read {value} twice", all.name(id)),
+    })
+}
+
+/// The first record that the producer does not send again, and that the leader lacks.
+fn missing(it: &Kafka, audit: &Audit, all: &All) -> Option<u32> {
+    match it.acks {
+        Acks::Nobody => {
+            Some(audit.leader.complete + 1).filter(|it| *it <= all.disk(THE_PRODUCER).sent)
+        }
+        Acks::Leader | Acks::All => audit.lost.map(|it| it.0),
+    }
+}
+
+fn awaited_record(_: &Kafka, all: &All, number: u32) -> String {
+    format!("{} has sent m{number}, but the leader does not have it", all.name(THE_PRODUCER))
+}

@@ -1,0 +1,123 @@
+//! A client: it sends the statements in its queue one at a time, and resends each until it has a response.
+
+use std::collections::VecDeque;
+
+use super::statement::{Statement, random_transaction};
+use super::{Disk, Isolation, Message, Request, Session, THE_DATABASE, Timer};
+use common::client::Workload;
+use pattern::prelude::*;
+
+/// A client.
+#[derive(Clone, Debug, Hash)]
+pub struct Client {
+    pub(super) session: Session,
+    /// Its latest request.
+    pub(super) request: Request,
+    /// The statement of that request, until it has a response.
+    pub(super) pending: Option<Statement>,
+    queue: VecDeque<Statement>,
+    /// The latest response to that request.
+    response: Option<Message>,
+}
+
+fn workload(it: &Isolation) -> Workload<Timer> {
+    Workload { timer: Timer::Workload, every: it.every }
+}
+
+impl Client {
+    pub(super) fn boot(it: &Isolation, cx: &mut Cx<Isolation>) -> Client {
+        workload(it).start(cx);
+        let (request, queue) = (Request::default(), VecDeque::new());
+        Client { session: Session::Idle, request, pending: None, queue, response: None }
+    }
+
+    pub(super) fn on_workload(&mut self, it: &Isolation, disk: &mut Disk, cx: &mut Cx<Isolation>) {
+        workload(it).due(cx);
+        if self.session == Session::Idle && self.queue.is_empty() {
+            let statements = random_transaction(it.rows, cx.rng());
+            self.enqueue(it, &statements, disk, cx);
+            cx.workload(join(statements, ", "));
+        }
+    }
+
+    pub(super) fn enqueue(
+        &mut self,
+        it: &Isolation,
+        statements: &[Statement],
+        disk: &mut Disk,
+        cx: &mut Cx<Isolation>,
+    ) {
+        let is_ready = self.pending.is_none() && self.queue.is_empty();
+        self.queue.extend(statements.iter().cloned());
+        if is_ready {
+            self.proceed(it, disk, cx);
+        }
+    }
+
+    /// Sends the next statement, or skips what is left of an aborted transaction.
+    pub(super) fn proceed(&mut self, it: &Isolation, disk: &mut Disk, cx: &mut Cx<Isolation>) {
+        while let Some(statement) = self.queue.pop_front() {
+            match self.session {
+                Session::Failed if statement.is_end() => {
+                    self.session = Session::Idle;
+                    return self.think(it, cx);
+                }
+                Session::Failed => {
+                    cx.note(format_args!("skips “{statement}”: the transaction is aborted"));
+                    continue;
+                }
+                Session::Idle => {
+                    disk.begun += 1;
+                    self.request = Request { transaction: disk.begun, index: 0 };
+                }
+                Session::Active | Session::Blocked => self.request.index += 1,
+            }
+            (self.session, self.pending, self.response) = (Session::Active, Some(statement), None);
+            return self.send(it, cx);
+        }
+    }
+
+    pub(super) fn send(&self, it: &Isolation, cx: &mut Cx<Isolation>) {
+        let Some(statement) = &self.pending else { return cx.bug("no statement is pending") };
+        cx.send(THE_DATABASE, Message::Execute(self.request, statement.clone()));
+        cx.set_timer(Timer::Request, it.request_timeout);
+    }
+
+    pub(super) fn on_message(&mut self, it: &Isolation, message: Message, cx: &mut Cx<Isolation>) {
+        let Some(statement) = &self.pending else { return };
+        let (request, session) = match message {
+            Message::Execute(..) => return,
+            Message::Blocked(request) => (request, Session::Blocked),
+            Message::Rows(request, _) => (request, Session::Active),
+            Message::Aborted(request, _) if !statement.is_end() => (request, Session::Failed),
+            Message::Aborted(request, _) | Message::Committed(request) => (request, Session::Idle),
+        };
+        if request != self.request {
+            return;
+        }
+        (self.session, self.response) = (session, Some(message));
+        if session != Session::Blocked {
+            self.pending = None;
+            cx.cancel_timer(Timer::Request);
+            self.think(it, cx);
+        }
+    }
+
+    fn think(&self, it: &Isolation, cx: &mut Cx<Isolation>) {
+        if !self.queue.is_empty() {
+            cx.set_timer(Timer::Think, it.think_time);
+        }
+    }
+
+    pub(super) fn view(&self, view: &mut NodeView) {
+        view.list("statement", &self.pending);
+        view.list("queue", &self.queue);
+        match &self.response {
+            Some(Message::Rows(_, rows)) => view.field("response", rows),
+            Some(Message::Blocked(_)) => view.field("response", "blocked"),
+            Some(Message::Committed(_)) => view.field("response", "committed"),
+            Some(Message::Aborted(_, reason)) => view.field("response", reason.text()),
+            Some(Message::Execute(..)) | None => {}
+        }
+    }
+}

@@ -2,45 +2,40 @@
 //! exchange, and held to promises.
 //!
 //! ```text
-//! statements ──► text::Tree ──► model::Model ──► blocks ──► observations ──► promises
-//!                   ▲   │                          │
-//!                   editor                      runtime
+//! language::model::Model ──► blocks ──► observations ──► promises
+//!                              │
+//!                           runtime
 //! ```
 //!
-//! `text` parses and prints, with positions and comments. `model` resolves names and compiles steps. Each kind of
+//! The crate `language` turns statements into a model, and `frontend` offers that language to scenarios. Each kind of
 //! block has its state and its handlers in `blocks`, and `runtime` has what they share. Pools, topics, locks, breakers,
 //! back-off, budgets and limiters are those of the patterns that explain them. `promises` only see what nodes observe.
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
 mod architecture;
-mod assist;
-#[doc(hidden)]
-pub mod authoring;
 mod blocks;
 #[cfg(feature = "planted-bugs")]
 mod bugs;
 mod declaration;
-mod editor;
+mod frontend;
 pub mod gallery;
-mod input;
-mod language;
-pub mod limits;
-mod model;
 mod promises;
-pub mod quantity;
+mod record_rate;
 mod runtime;
 mod statistics;
 mod tactics;
-mod text;
 
 #[cfg(test)]
 mod tests;
+
+pub use language::{limits, quantity};
 
 use std::sync::{Arc, OnceLock};
 
 use kernel::config::PropertyInfo;
 use kernel::digest::Digest;
 use kernel::geography::Geography;
+use language::{editor, input, model, text};
 use pattern::declare::{Param, StatementError, StatementSpec};
 use pattern::editor::Editor;
 use pattern::language::Language;
@@ -152,7 +147,7 @@ impl Pattern for Design {
     const INPUTS: &'static [InputSpec] = input::INPUTS;
     const STATEMENTS: &'static [StatementSpec] = text::STATEMENTS;
     const EDITOR: Option<&'static Editor> = Some(&editor::EDITOR);
-    const LANGUAGE: Option<&'static dyn Language> = Some(&language::Designs);
+    const LANGUAGE: Option<&'static dyn Language> = Some(&frontend::Designs);
     const RECORDS_MAX: u32 = limits::RECORDS;
 
     type Node = Node;
@@ -165,7 +160,8 @@ impl Pattern for Design {
     fn read(&mut self, statements: &[&str]) -> Result<Vec<String>, StatementError> {
         let template: Vec<&str> = self.listing.1.lines().collect();
         let lines = if statements.is_empty() { &template } else { statements };
-        let reading = language::read(lines, &[]).map_err(|mut errors| errors.swap_remove(0))?;
+        let reading =
+            language::read(lines, &[]).map_err(|errors| errors[0].to_statement_error())?;
         if !Arc::ptr_eq(&self.model, &reading.model) {
             self.declaration = declaration::declare(&reading.model, self.listing.0);
             self.model = reading.model;
@@ -182,7 +178,7 @@ impl Pattern for Design {
     }
 
     fn adjust(&mut self) -> Vec<String> {
-        self.model.remarks.clone()
+        self.model.remarks.iter().map(|remark| remark.message.to_string()).collect()
     }
 
     fn topology(&self) -> Vec<u16> {
@@ -286,7 +282,7 @@ impl Pattern for Design {
 
     fn least_record_rate(&self, node: NodeId) -> u64 {
         match self.loads {
-            Loads::On => limits::least_record_rate(&self.model, self.model.block_of(node)),
+            Loads::On => record_rate::least(&self.model, self.model.block_of(node)),
             Loads::Off => 0,
         }
     }

@@ -1,6 +1,6 @@
 //! Splits texts into words, and derives valid names from them.
 
-use design::limits;
+use language::limits;
 
 /// Latin letters with marks, after what replaces them.
 const LETTERS: &str = "aàáâãäåāăą cçćĉċč dďđð eèéêëēĕėęě gĝğġģ hĥħ iìíîïĩīĭįı jĵ kķ lĺļľŀł nñńņň oòóôõöøōŏő rŕŗř \

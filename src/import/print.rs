@@ -1,11 +1,11 @@
 //! Writes a completed graph as a scenario, with a comment on the line of each guess.
 
-use design::authoring::{canonical, has_setting};
-use design::limits;
-use design::quantity::{Rate, Span, Target as Goal};
 use kernel::action::Ppm;
 use kernel::order::by_key;
 use kernel::time::Duration;
+use language::authoring::{canonical, has_setting};
+use language::limits;
+use language::quantity::{Rate, Span, Target as Goal};
 
 use crate::complete::{Edge, Plan, is_write};
 use crate::graph::{Act, Call, Component, Graph, Settings, Step, Target};

@@ -2,8 +2,8 @@
 
 use kernel::dist::Latency;
 use kernel::time::Duration;
+use language::edit::{Callee, Rewrite};
 
-use super::steps::{ATTEMPTS, CALL_FIRST, CATCH};
 use super::survey::{Link, Part, Survey, round};
 use crate::quantity::{Autoscale, Delay, Rate, Target};
 use crate::runtime::failure::Reason;
@@ -32,9 +32,13 @@ pub fn propose(survey: &Survey, relevance: u64) {
             _ => {}
         }
         for handler in part.handlers() {
-            survey.offer("catch", relevance, [handler.rewrite(CATCH, "")]);
-            for (most, percent) in [("5", 90), ("2", 85)] {
-                survey.offer("fewer attempts", weight(percent), [handler.rewrite(ATTEMPTS, most)]);
+            survey.offer("catch", relevance, [handler.rewrite(&Rewrite::Catch)]);
+            for (most, percent) in [(5, 90), (2, 85)] {
+                survey.offer(
+                    "fewer attempts",
+                    weight(percent),
+                    [handler.rewrite(&Rewrite::Attempts(most))],
+                );
             }
         }
     }
@@ -232,12 +236,8 @@ fn store(survey: &Survey, part: Part, weight: Weight) {
         for request in steps.iter().flat_map(|it| it.act.requests()) {
             match request {
                 Request::Operation(call) => {
-                    let call = format!("{}.{}", call.block.text, call.operation.text);
-                    survey.offer(
-                        "shorter transaction",
-                        weight(95),
-                        [handler.rewrite(CALL_FIRST, &call)],
-                    );
+                    let edit = handler.rewrite(&Rewrite::CallFirst(Callee::of(call)));
+                    survey.offer("shorter transaction", weight(95), [edit]);
                 }
                 // Who gives up waiting has to come again.
                 Request::Lock { .. } | Request::LockTable(_) if waits => {

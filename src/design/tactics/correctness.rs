@@ -1,17 +1,13 @@
 //! Tactics for promises about facts and stored values: effects that repeat or get lost, races, and stale reads.
 
 use kernel::time::Duration;
+use language::edit::{Callee, Rewrite, Target, setting};
 
-use super::apply::setting;
 use super::capacity::{caches, deliver};
-use super::steps::{
-    ATOMIC, CONDITIONAL, INVALIDATE, ISOLATION, OUTBOX, PRIMARY, THROUGH, TRANSACTION, UNDO,
-    WRITE_FIRST,
-};
 use super::survey::{Handler, Link, Part, Survey, round};
 use crate::text::settings::Settings;
 use crate::text::tables;
-use crate::text::tree::{Act, Call, Claim, Fact, Kind, Name, Request};
+use crate::text::tree::{Act, Claim, Fact, Isolation, Kind, Name, Request};
 
 /// Proposes what is known to keep a promise of this kind.
 pub fn propose(survey: &Survey, claim: &Claim) {
@@ -74,12 +70,14 @@ fn facts<'a>(handler: Handler<'a>) -> Vec<(&'a Fact, Option<&'a Name>)> {
     all
 }
 
-/// The calls and publications of an operation, each with its text.
-fn calls<'a>(handler: Handler<'a>) -> Vec<(&'a Call, String)> {
+/// The calls and publications of an operation.
+fn calls<'a>(handler: Handler<'a>) -> Vec<Callee<'a>> {
     let requests = handler.operation.all_steps().into_iter().flat_map(|it| it.act.requests());
-    let calls =
-        requests.filter_map(|it| if let Request::Operation(it) = it { Some(it) } else { None });
-    calls.map(|it| (it, format!("{}.{}", it.block.text, it.operation.text))).collect()
+    let callee = |request: &'a Request| match request {
+        Request::Operation(call) => Some(Callee::of(call)),
+        _ => None,
+    };
+    requests.filter_map(callee).collect()
 }
 
 /// The blocks at which these facts become true. A fact that no step states is an event at its broker.
@@ -150,23 +148,24 @@ fn lost(survey: &Survey, sources: &[Part]) {
         let used: Vec<&Link> =
             survey.callees(own).into_iter().filter(|it| handler.uses(it.to.name())).collect();
         survey.offer("commit order", 100, [handler.set("commit", "after")]);
-        for (call, text) in calls(handler) {
-            let Some(callee) = survey.part(&call.block.text) else { continue };
+        for call in calls(handler) {
+            let Some(callee) = survey.part(call.block) else { continue };
             if callee.is(Kind::Broker) {
                 for store in used.iter().map(|it| it.to).filter(|it| it.is(Kind::Store)) {
-                    let outbox = handler.rewrite(OUTBOX, &format!("{} {text}", store.name()));
+                    let outbox =
+                        handler.rewrite(&Rewrite::Outbox { store: store.name(), event: call });
                     survey.offer("outbox", 100, [outbox.clone()]);
                     // With the default timeout, a lost message holds up the outbox for long.
-                    let relay = format!("edge {} -> {}", store.name(), callee.name());
+                    let relay = Target::Edge { from: store.name(), to: callee.name() };
                     let timeout = setting(relay, &Settings::none(tables::EDGE), "timeout", "500ms");
                     survey.offer("outbox", 95, [outbox, timeout]);
                 }
                 continue;
             }
-            survey.offer("write first", 70, [handler.rewrite(WRITE_FIRST, &text)]);
-            for undone in compensations(callee, call) {
-                let about = format!("{text} {}.{undone}", callee.name());
-                survey.offer("compensation", 100, [handler.rewrite(UNDO, &about)]);
+            survey.offer("write first", 70, [handler.rewrite(&Rewrite::WriteFirst(call))]);
+            for operation in compensations(callee, call) {
+                let undo = Rewrite::Undo { call, compensation: Callee { operation, ..call } };
+                survey.offer("compensation", 100, [handler.rewrite(&undo)]);
             }
         }
         if handler.part.is(Kind::Service) && handler.operation.broker.is_none() && used.len() > 1 {
@@ -179,7 +178,7 @@ fn lost(survey: &Survey, sources: &[Part]) {
         let stores: Vec<&str> =
             used.iter().filter(|it| it.to.is(Kind::Store)).map(|it| it.to.name()).collect();
         if stores.len() > 1 {
-            survey.offer("transaction", 85, [handler.rewrite(TRANSACTION, &stores.join(" "))]);
+            survey.offer("transaction", 85, [handler.rewrite(&Rewrite::Transaction { stores })]);
         }
     }
     for link in path.iter().filter(|it| it.is_delivery()) {
@@ -194,11 +193,11 @@ fn lost(survey: &Survey, sources: &[Part]) {
 }
 
 /// The operations of a block that take back a fact of the one that is called.
-fn compensations<'a>(callee: Part<'a>, call: &Call) -> Vec<&'a str> {
+fn compensations<'a>(callee: Part<'a>, call: Callee) -> Vec<&'a str> {
     let is_negative = |fact: &Fact| {
         fact.amount.as_ref().is_some_and(|it| it.constant < 0 || it.variables.iter().any(|it| it.0))
     };
-    let called = callee.handlers().filter(|it| it.operation.name.text == call.operation.text);
+    let called = callee.handlers().filter(|it| it.operation.name.text == call.operation);
     let stated: Vec<&Fact> = called.flat_map(facts).map(|it| it.0).collect();
     let reverses = |fact: &Fact| {
         stated
@@ -237,27 +236,34 @@ fn reordered(survey: &Survey, sources: &[Part], percent: u64) {
 /// Requests read and write the same rows at the same time.
 fn raced(survey: &Survey, stores: &[Part], percent: u64) {
     let weight = |weight: u64| weight * percent / 100;
-    let all = names(stores).join(" ");
     // Every operation that writes the rows has to take part.
-    let everywhere = |rewrite, about: &str| -> Vec<_> {
-        survey.handlers().filter_map(|it| it.rewrite(rewrite, about)).map(Some).collect()
+    let everywhere = |rewrite: Rewrite| -> Vec<_> {
+        survey.handlers().filter_map(|it| it.rewrite(&rewrite)).map(Some).collect()
     };
-    survey.offer("transaction", weight(100), everywhere(TRANSACTION, &all));
+    survey.offer(
+        "transaction",
+        weight(100),
+        everywhere(Rewrite::Transaction { stores: names(stores) }),
+    );
     for store in stores {
         let name = store.name();
-        survey.offer("atomic write", weight(100), everywhere(ATOMIC, name));
-        survey.offer("conditional write", weight(85), everywhere(CONDITIONAL, name));
+        survey.offer("atomic write", weight(100), everywhere(Rewrite::Atomic { store: name }));
+        survey.offer(
+            "conditional write",
+            weight(85),
+            everywhere(Rewrite::Conditional { store: name }),
+        );
         let writers = survey.callers(name);
         let callers = writers.iter().flat_map(|it| survey.callers(it.from.name()));
         let retries = callers
             .filter(|it| !it.is_delivery() && it.retries() == 0)
             .map(|it| it.set("retries", 3));
-        let conditional = everywhere(CONDITIONAL, name);
+        let conditional = everywhere(Rewrite::Conditional { store: name });
         if !conditional.is_empty() {
             survey.offer("conditional write", weight(60), conditional.into_iter().chain(retries));
         }
-        for (level, percent) in [("snapshot", 90), ("serializable", 85)] {
-            let edits = everywhere(ISOLATION, level);
+        for (level, percent) in [(Isolation::Snapshot, 90), (Isolation::Serializable, 85)] {
+            let edits = everywhere(Rewrite::Isolation(level));
             let retries =
                 writers.iter().filter(|it| it.retries() == 0).map(|it| it.set("retries", 3));
             if !edits.is_empty() {
@@ -293,7 +299,8 @@ fn stale(survey: &Survey, store: Part, bound: Option<Duration>) {
     let name = store.name();
     let half = bound.map(|it| round(Duration(it.0 / 2)));
     if store.is_replicated() {
-        let steps = survey.handlers().filter_map(|it| it.rewrite(PRIMARY, name));
+        let steps =
+            survey.handlers().filter_map(|it| it.rewrite(&Rewrite::Primary { store: name }));
         survey.offer(
             "read from primary",
             95,
@@ -303,14 +310,14 @@ fn stale(survey: &Survey, store: Part, bound: Option<Duration>) {
         replicate(survey, store, 75);
     }
     for cache in caches(survey, name) {
-        let about = format!("{name} {}", cache.name());
-        for (rewrite, tactic, weight) in
-            [(INVALIDATE, "invalidation", 95), (THROUGH, "write-through", 85)]
-        {
+        for (rewrite, tactic, weight) in [
+            (Rewrite::Invalidate { store: name, cache: cache.name() }, "invalidation", 95),
+            (Rewrite::Through { store: name, cache: cache.name() }, "write-through", 85),
+        ] {
             survey.offer(
                 tactic,
                 weight,
-                survey.handlers().filter_map(|it| it.rewrite(rewrite, &about)).map(Some),
+                survey.handlers().filter_map(|it| it.rewrite(&rewrite)).map(Some),
             );
         }
         survey.offer(

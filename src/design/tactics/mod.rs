@@ -3,15 +3,10 @@
 //! A tactic looks at the kind of promise, the structure of the design and the metrics of a failing run, never at names.
 //! It only proposes: whether a change helps is decided by running it.
 
-mod apply;
 mod calls;
 mod capacity;
 mod correctness;
-mod steps;
 mod survey;
-
-#[cfg(test)]
-mod tests;
 
 use pattern::statistics::Statistics;
 use pattern::tactics::{Concern, Edit, Evidence, Proposal, Tactics};
@@ -67,6 +62,6 @@ impl Tactics for DesignTactics {
     }
 
     fn apply(&self, statements: &[&str], edits: &[Edit]) -> Result<Vec<String>, String> {
-        apply::apply(statements, edits)
+        language::edit::apply(statements, edits)
     }
 }

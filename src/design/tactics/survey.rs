@@ -7,11 +7,10 @@ use std::fmt::Display;
 
 use kernel::ids::NodeId;
 use kernel::time::Duration;
+use language::edit::{self, OperationPath, Rewrite, Target, setting};
 use pattern::statistics::Statistics;
 use pattern::tactics::{Edit, Evidence, Proposal};
 
-use super::apply::{operation_subject, setting};
-use super::steps::Rewrite;
 use crate::editor::graph;
 use crate::model::Model;
 use crate::quantity::Span;
@@ -273,8 +272,8 @@ impl<'a> Part<'a> {
 
     /// The edit of a setting. An empty value restores the default.
     pub fn set(self, key: &str, value: impl Display) -> Option<Edit> {
-        let subject = format!("{} {}", self.block.kind.keyword(), self.name());
-        setting(subject, &self.block.settings, key, &value.to_string())
+        let target = Target::Block(self.block.kind, self.name());
+        setting(target, &self.block.settings, key, &value.to_string())
     }
 
     /// The edit that multiplies a count.
@@ -303,8 +302,8 @@ impl Link<'_> {
 
     /// The edit of a setting. An empty value restores the default.
     pub fn set(&self, key: &str, value: impl Display) -> Option<Edit> {
-        let subject = format!("edge {} -> {}", self.from.name(), self.to.name());
-        setting(subject, &self.settings, key, &value.to_string())
+        let target = Target::Edge { from: self.from.name(), to: self.to.name() };
+        setting(target, &self.settings, key, &value.to_string())
     }
 
     /// The edit that lowers the timeout to about this time.
@@ -338,15 +337,13 @@ impl Link<'_> {
 impl Handler<'_> {
     /// The edit of a setting.
     pub fn set(self, key: &str, value: impl Display) -> Option<Edit> {
-        let subject = operation_subject(self.part.block, self.operation);
-        setting(subject, &self.operation.settings, key, &value.to_string())
+        let target = Target::Operation(OperationPath::of(self.part.block, self.operation));
+        setting(target, &self.operation.settings, key, &value.to_string())
     }
 
     /// The edit of its steps, if the rewrite finds something to change.
-    pub fn rewrite(self, rewrite: &Rewrite, about: &str) -> Option<Edit> {
-        let text = (rewrite.run)(&mut self.operation.steps.clone(), about)?;
-        let subject = operation_subject(self.part.block, self.operation) + ":";
-        Some(Edit { subject, key: rewrite.key.into(), value: about.into(), text })
+    pub fn rewrite(self, rewrite: &Rewrite) -> Option<Edit> {
+        edit::rewrite(self.part.block, self.operation, rewrite)
     }
 
     /// Whether one of its steps asks this block.

@@ -4,7 +4,7 @@ use pattern::language::Language;
 use run::Sim;
 
 use super::outcome::{parse, run, scenario, text};
-use crate::language::Designs;
+use crate::frontend::Designs;
 use crate::limits;
 
 const USERS: &str = "load users every 100ms\n  do api.get\nservice api\n  on get: skip";

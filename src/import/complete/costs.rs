@@ -5,9 +5,9 @@
 
 use std::collections::BTreeMap;
 
-use design::quantity::Delay;
 use kernel::dist::Latency;
 use kernel::time::Duration;
+use language::quantity::Delay;
 
 use super::steps::work;
 use crate::graph::{Act, Call, Graph, Operation, Policy, Step, Target};

@@ -44,7 +44,7 @@ fn named(graph: &Graph, name: &str) -> Result<Vec<usize>, String> {
     let mut found = tests.iter().map(|test| (0..all.len()).filter(test).collect::<Vec<usize>>());
     found.find(|it| !it.is_empty()).ok_or_else(|| {
         let names: Vec<&str> = all.iter().map(|it| it.name.as_str()).collect();
-        let name = crate::names::one_line(name, design::limits::NAME);
+        let name = crate::names::one_line(name, language::limits::NAME);
         format!("There is no part “{name}”; there are {}", names.join(", "))
     })
 }

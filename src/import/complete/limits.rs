@@ -1,7 +1,7 @@
 //! Cuts a graph to the limits of designs.
 
-use design::limits::{BLOCKS, NODES, PARTS, REPLICAS, ROLES};
 use kernel::order::by_key;
+use language::limits::{BLOCKS, NODES, PARTS, REPLICAS, ROLES};
 
 use super::costs::SPARE_OPERATIONS;
 use super::loads::MAX_ADDED;

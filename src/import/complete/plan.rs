@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use design::limits::COUNT;
-use design::quantity::{Rate, Span};
 use kernel::time::{Duration, Time};
+use language::limits::COUNT;
+use language::quantity::{Rate, Span};
 
 use super::costs::{Cost, Costs, WHOLE, consumers, part, policy, shares};
 use super::loads::spread;

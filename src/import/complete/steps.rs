@@ -1,9 +1,9 @@
 //! Gives each block operations and steps for its arrows: some work, then its calls in the order of the arrows.
 
-use design::quantity::Delay;
 use kernel::action::Ppm;
 use kernel::dist::Latency;
 use kernel::time::Duration;
+use language::quantity::Delay;
 
 use crate::graph::{Act, Arrow, Call, Graph, Meaning, Operation, Step, Target};
 use crate::kind::Kind;

@@ -6,8 +6,8 @@
 mod merge;
 mod operation;
 
-use design::quantity::{Autoscale, Rate};
 use kernel::time::Duration;
+use language::quantity::{Autoscale, Rate};
 
 use crate::kind::{Guess, Kind};
 use crate::names::one_line;
@@ -137,7 +137,7 @@ impl Component {
     /// Its name in remarks.
     pub fn title(&self) -> String {
         let line = self.label.lines().chain([&*self.id]).find(|line| !line.trim().is_empty());
-        one_line(line.unwrap_or_default(), design::limits::NAME)
+        one_line(line.unwrap_or_default(), language::limits::NAME)
     }
 
     /// The name of its block.

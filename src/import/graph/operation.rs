@@ -1,7 +1,7 @@
 //! What components do: the part of the design language's operations that an import uses.
 
-use design::quantity::Delay;
 use kernel::action::Ppm;
+use language::quantity::Delay;
 
 use super::{Graph, Settings};
 

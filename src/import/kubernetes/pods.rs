@@ -1,8 +1,8 @@
 //! Gives services the life cycle of their Pods and their autoscalers.
 
-use design::quantity::{Autoscale, Delay, Spans, Target};
 use kernel::action::Ppm;
 use kernel::time::Duration;
+use language::quantity::{Autoscale, Delay, Spans, Target};
 
 use super::Cluster;
 use super::objects::{Object, at, first, is_same_namespace};

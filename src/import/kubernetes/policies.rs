@@ -157,12 +157,12 @@ pub fn destination(object: &Object, has_zones: bool, remarks: &mut Remarks) -> P
             }
         }
     }
-    let limit = |path| count(at(pool, path)).filter(|it| *it > 0 && *it < design::limits::COUNT);
+    let limit = |path| count(at(pool, path)).filter(|it| *it > 0 && *it < language::limits::COUNT);
     let connections = limit("tcp.maxConnections");
     settings.extend(connections.map(|it| ("pool", it.to_string())));
     let queued = connections.zip(limit("http.http1MaxPendingRequests")).map(|(a, b)| a + b);
     let most = queued.into_iter().chain(limit("http.http2MaxRequests")).min();
-    settings.extend(most.map(|it| ("bulkhead", it.min(design::limits::COUNT).to_string())));
+    settings.extend(most.map(|it| ("bulkhead", it.min(language::limits::COUNT).to_string())));
     for (path, is_lost) in
         [("http.maxRetries", true), ("http.http1MaxPendingRequests", queued.is_none())]
     {

@@ -1,14 +1,14 @@
 //! Reads the numbers, durations and schedules of manifests.
 
-use design::quantity::{Delay, Span};
 use kernel::time::Duration;
+use language::quantity::{Delay, Span};
 
 use crate::value::Value;
 
 /// A whole number, limited to what a design can have.
 pub fn count(value: &Value) -> Option<u16> {
     let number: u64 = value.text().trim().parse().ok()?;
-    Some(number.min(design::limits::COUNT.into()) as u16)
+    Some(number.min(language::limits::COUNT.into()) as u16)
 }
 
 /// A number of seconds, up to the longest delay.

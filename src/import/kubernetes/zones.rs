@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use design::limits::ZONES;
+use language::limits::ZONES;
 
 use super::Cluster;
 use super::objects::at;

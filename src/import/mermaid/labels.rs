@@ -1,7 +1,7 @@
 //! What labels say besides kinds: a node's name and its replicas, and an arrow's events and retries.
 
-use design::quantity::Span;
 use kernel::time::Duration;
+use language::quantity::Span;
 
 use super::sketch::Node;
 use crate::graph::{Meaning, Policy};

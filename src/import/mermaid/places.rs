@@ -1,6 +1,6 @@
 //! Finds cloud regions and availability zones in the titles of groups.
 
-use design::limits::{REGIONS, ZONES};
+use language::limits::{REGIONS, ZONES};
 
 use crate::graph::Settings;
 use crate::names::{name, split};

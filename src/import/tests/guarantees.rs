@@ -1,8 +1,8 @@
 //! The three guarantees of an import, for random systems: its text can be read and run, it keeps its promises while
 //! nothing fails, and each part and arrow of the source is in the design or in a remark.
 
-use design::quantity::{Autoscale, Rate, Target as Goal};
 use kernel::action::Ppm;
+use language::quantity::{Autoscale, Rate, Target as Goal};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};

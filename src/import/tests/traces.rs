@@ -17,7 +17,7 @@ struct Shop {
 
 impl Shop {
     fn draw(&mut self, delay: &str) -> u64 {
-        delay.parse::<design::quantity::Delay>().expect("a delay").draw(&mut self.rng).0
+        delay.parse::<language::quantity::Delay>().expect("a delay").draw(&mut self.rng).0
     }
 
     /// Writes a span, and returns its id. Times are in microseconds.

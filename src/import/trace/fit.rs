@@ -1,11 +1,11 @@
 //! Fits one of the distributions of the design language to measured latencies.
 
-use design::quantity::Delay;
 use kernel::action::Ppm;
 use kernel::dist::{LONG_TAIL, Latency};
 use kernel::order::{QuantileMethod::Nearest, by_key, quantile};
 use kernel::quantity::LONGEST_LATENCY;
 use kernel::time::Duration;
+use language::quantity::Delay;
 
 /// The quantiles of the exponential distribution at 1/16 … 15/16, in thousandths of its mean.
 const EXPONENTIAL: [u64; 15] =

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use design::quantity::Rate;
 use kernel::order::by_key;
 use kernel::time::Duration;
+use language::quantity::Rate;
 
 use super::MAX_CHOICES;
 use super::fit::round_to_two_digits;

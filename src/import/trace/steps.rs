@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use design::limits::{PARTS, REPETITIONS};
 use kernel::action::Ppm;
 use kernel::order::by_key;
+use language::limits::{PARTS, REPETITIONS};
 
 use super::fit::{median, share};
 use super::operations::Observed;

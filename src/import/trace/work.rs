@@ -5,9 +5,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use design::quantity::Delay;
 use kernel::ids::Seed;
 use kernel::rng::{Purpose, Rng};
+use language::quantity::Delay;
 
 use super::fit::{MIN_SHAPE, fit, median, round_to_two_digits, rounded};
 use super::operations::Observed;

@@ -1,0 +1,100 @@
+//! Answers what the parser of scenarios and the text editor ask about the statements of a design.
+
+use std::any::Any;
+
+use kernel::action::LinkSettings;
+use kernel::dist::Latency;
+use kernel::time::{Duration, Time};
+use language::input::COMMANDS;
+use language::{PARSER, Reading, assist, read, text};
+use pattern::architecture::Architecture;
+use pattern::assist::{Completion, Diagnostic, Token};
+use pattern::declare::StatementError;
+use pattern::editor::Part;
+use pattern::language::{Group, Language};
+use pattern::tactics::Tactics;
+use run::diagnostic::Located;
+
+use crate::architecture;
+use crate::promises::subjects::subjects;
+use crate::tactics::DesignTactics;
+
+/// The latency within a zone.
+const IN_ZONE: Latency = Latency::Uniform(Duration::micros(400), Duration::micros(600));
+
+/// The language of designs.
+pub struct Designs;
+
+impl Language for Designs {
+    fn network(&self) -> LinkSettings {
+        LinkSettings { latency: IN_ZONE, ..LinkSettings::default() }
+    }
+
+    fn upgrade(&self, statements: &[&str]) -> Vec<String> {
+        text::upgrade(statements)
+    }
+
+    fn errors(&self, statements: &[&str], keywords: &[&str]) -> Vec<StatementError> {
+        let errors = read(statements, keywords).err().unwrap_or_default();
+        errors.iter().map(Located::to_statement_error).collect()
+    }
+
+    fn groups(&self, statements: &[&str]) -> Vec<Group> {
+        let Ok(Reading { model, .. }) = read(statements, &[]) else { return Vec::new() };
+        let blocks = model.blocks.iter().map(|it| Group {
+            kind: "",
+            name: it.name.clone(),
+            nodes: it.ids().collect(),
+        });
+        model.placement.groups.iter().cloned().chain(blocks).collect()
+    }
+
+    fn architecture(&self, statements: &[&str]) -> Option<Architecture> {
+        read(statements, &[]).ok().map(|it| architecture::describe(&it.model))
+    }
+
+    fn subjects(&self, statements: &[&str]) -> Vec<pattern::tracing::Subject> {
+        read(statements, &[]).map(|it| subjects(&it.model)).unwrap_or_default()
+    }
+
+    fn last_start(&self, statements: &[&str]) -> Time {
+        let model = read(statements, &[]).ok().map(|it| it.model);
+        model.and_then(|it| it.single_requests().max()).unwrap_or_default()
+    }
+
+    fn tactics(&self) -> Option<&'static dyn Tactics> {
+        Some(&DesignTactics)
+    }
+
+    fn commands(&self) -> &'static [&'static str] {
+        COMMANDS
+    }
+
+    fn tokens(&self, line: &str) -> Vec<Token> {
+        assist::tokens(line)
+    }
+
+    fn diagnostics(&self, text: &str) -> Vec<Diagnostic> {
+        assist::diagnostics(text)
+    }
+
+    fn completions(&self, text: &str, at: usize) -> Vec<Completion> {
+        assist::completions(text, at)
+    }
+
+    fn indentation(&self, text: &str, at: usize) -> String {
+        assist::indentation(text, at)
+    }
+
+    fn part_at(&self, text: &str, at: usize) -> Option<Part> {
+        assist::part_at(text, at)
+    }
+
+    fn position_of(&self, text: &str, part: &Part) -> Option<usize> {
+        assist::position_of(text, part)
+    }
+
+    fn internals(&self) -> Option<&dyn Any> {
+        Some(&PARSER)
+    }
+}

@@ -1,0 +1,67 @@
+//! Carries out edits on the syntax tree.
+
+use pattern::tactics::Edit;
+
+use super::{OperationPath, Rewrite, Target, steps};
+use crate::editor::{first_message, forms::assign, graph};
+use crate::model;
+use crate::text::settings::Settings;
+use crate::text::tree::{Block, Comments, Edge, Name, Operation, Tree};
+use crate::text::{self, tables};
+
+/// The statements after some edits.
+pub fn apply(statements: &[&str], edits: &[Edit]) -> Result<Vec<String>, String> {
+    let (mut tree, _) = model::read(statements, &[]).map_err(first_message)?;
+    let before = graph::edges(&tree);
+    for edit in edits {
+        let misfit = || format!("“{} {}” does not fit the design", edit.subject, edit.text);
+        carry_out(&mut tree, edit).ok_or_else(misfit)?;
+    }
+    let after = graph::edges(&tree);
+    let is_in = |all: &[(String, String)], edge: &Edge| {
+        all.iter().any(|(from, to)| *from == edge.from.text && *to == edge.to.text)
+    };
+    // An edge that is gone leaves its comments to the block that it came from.
+    for gone in tree.edges.extract_if(.., |it| is_in(&before, it) && !is_in(&after, it)) {
+        let block = tree.blocks.iter_mut().find(|it| it.name.text == gone.from.text);
+        block.into_iter().for_each(|it| it.comments.append(gone.comments.clone()));
+    }
+    text::normalise(&mut tree);
+    let lines = text::print(&tree);
+    model::check(&lines).map(|()| lines).map_err(first_message)
+}
+
+fn carry_out(tree: &mut Tree, edit: &Edit) -> Option<()> {
+    let settings = match Target::decode(edit)? {
+        Target::Edge { from, to } => edge(tree, from, to),
+        Target::Block(_, name) => &mut block(tree, name)?.settings,
+        Target::Operation(path) => &mut operation(tree, path)?.settings,
+        Target::Steps(path) => {
+            let rewrite = Rewrite::decode(edit)?;
+            return steps::rewrite(&mut operation(tree, path)?.steps, &rewrite).map(drop);
+        }
+    };
+    assign(settings, &edit.key, &edit.value).ok()
+}
+
+fn block<'a>(tree: &'a mut Tree, name: &str) -> Option<&'a mut Block> {
+    tree.blocks.iter_mut().find(|block| block.name.text == name)
+}
+
+fn operation<'a>(tree: &'a mut Tree, path: OperationPath) -> Option<&'a mut Operation> {
+    let block = block(tree, path.block)?;
+    let is_meant = |operation| OperationPath::of(block, operation) == path;
+    let index = block.operations.iter().position(is_meant)?;
+    Some(&mut block.operations[index])
+}
+
+/// The settings of an edge, which gets a statement if it has none.
+fn edge<'a>(tree: &'a mut Tree, from: &str, to: &str) -> &'a mut Settings {
+    let stated = tree.edges.iter().position(|it| it.from.text == from && it.to.text == to);
+    let index = stated.unwrap_or_else(|| {
+        let (settings, comments) = (Settings::none(tables::EDGE), Comments::default());
+        tree.edges.push(Edge { from: Name::new(from), to: Name::new(to), settings, comments });
+        tree.edges.len() - 1
+    });
+    &mut tree.edges[index].settings
+}

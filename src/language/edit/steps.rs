@@ -1,0 +1,347 @@
+//! Changes to the steps of an operation. Steps that move keep their comments.
+
+use super::{Callee, Rewrite};
+use crate::text::tree::{
+    Act, Call, Condition, Expression, Isolation, Name, Request, Row, Source, Step, Verb, Write,
+};
+use crate::text::walk::{each_step, flatten};
+
+/// Changes steps, and says what it did; `None` if the rewrite does not apply.
+pub fn rewrite(steps: &mut Vec<Step>, rewrite: &Rewrite) -> Option<String> {
+    match *rewrite {
+        Rewrite::Transaction { ref stores } => transaction(steps, stores),
+        Rewrite::Isolation(level) => isolation(steps, level),
+        Rewrite::Conditional { store } => conditional(steps, store),
+        Rewrite::Atomic { store } => atomic(steps, store),
+        Rewrite::Outbox { store, event } => outbox(steps, store, event),
+        Rewrite::Undo { call, compensation } => undo(steps, call, compensation),
+        Rewrite::Invalidate { store, cache } => invalidate(steps, store, cache),
+        Rewrite::Through { store, cache } => through(steps, store, cache),
+        Rewrite::Primary { store } => primary(steps, store),
+        Rewrite::Attempts(most) => attempts(steps, most),
+        Rewrite::Catch => catch(steps),
+        Rewrite::CallFirst(call) => call_first(steps, call),
+        Rewrite::WriteFirst(call) => write_first(steps, call),
+    }
+}
+
+/// Changes the first list of steps to which `change` applies, the inner ones first. It is told whether the list is
+/// inside a transaction.
+fn in_some_list<T>(
+    steps: &mut Vec<Step>,
+    is_inside: bool,
+    change: &mut dyn FnMut(&mut Vec<Step>, bool) -> Option<T>,
+) -> Option<T> {
+    let inner = steps.iter_mut().find_map(|step| {
+        let is_inside = is_inside || matches!(step.act, Act::Transaction(..));
+        step.act.bodies_mut().into_iter().find_map(|body| in_some_list(body, is_inside, change))
+    });
+    inner.or_else(|| change(steps, is_inside))
+}
+
+/// Changes each step, and says whether `change` has applied to any.
+fn in_each_step(steps: &mut [Step], mut change: impl FnMut(&mut Step) -> bool) -> bool {
+    let mut has_changed = false;
+    each_step(steps, &mut |step| has_changed |= change(step));
+    has_changed
+}
+
+fn in_each_request(steps: &mut [Step], mut change: impl FnMut(&mut Request) -> bool) -> bool {
+    in_each_step(steps, |step| {
+        step.act.requests_mut().into_iter().map(&mut change).filter(|it| *it).count() > 0
+    })
+}
+
+/// The requests of a step and of those inside it.
+fn requests(step: &Step) -> Vec<&Request> {
+    flatten(std::slice::from_ref(step)).into_iter().flat_map(|it| it.act.requests()).collect()
+}
+
+/// The request of a step that has only one, without a cache or a compensation.
+fn sole(step: &Step) -> Option<&Request> {
+    match &step.act {
+        Act::Call { requests, via: None, undo: None, .. } if requests.len() == 1 => {
+            requests.first()
+        }
+        _ => None,
+    }
+}
+
+fn sole_write(step: &mut Step) -> Option<&mut Write> {
+    sole(step)?;
+    if let Request::Write(write) = step.act.requests_mut().pop()? { Some(write) } else { None }
+}
+
+fn writes(step: &Step, store: &str) -> bool {
+    requests(step).iter().any(|it| matches!(it, Request::Write(_)) && it.block().text == store)
+}
+
+fn reads(step: &Step, store: &str) -> bool {
+    requests(step).iter().any(|it| matches!(it, Request::Read(..)) && it.block().text == store)
+}
+
+/// Whether a step is this call, and nothing else.
+fn is_call(step: &Step, callee: Callee) -> bool {
+    matches!(sole(step), Some(Request::Operation(call)) if Callee::of(call) == callee)
+}
+
+/// Puts the accesses to some stores into one transaction that locks what it will write.
+fn transaction(steps: &mut Vec<Step>, stores: &[&str]) -> Option<String> {
+    let accesses = |step: &Step| {
+        requests(step).iter().filter(|it| stores.contains(&it.block().text.as_str())).count()
+    };
+    let all: usize = steps.iter().map(accesses).sum();
+    in_some_list(steps, false, &mut |list, is_inside| {
+        let first = list.iter().position(|it| accesses(it) > 0)?;
+        let last = list.iter().rposition(|it| stores.iter().any(|store| writes(it, store)))?;
+        (first < last && list.iter().map(accesses).sum::<usize>() == all).then_some(())?;
+        let span = &mut list[first..=last];
+        let is_written = |store: &&str| span.iter().any(|it| writes(it, store));
+        let written: Vec<&str> = stores.iter().copied().filter(is_written).collect();
+        let locks = in_each_step(span, |step| {
+            let Act::Call { requests, via, .. } = &mut step.act else { return false };
+            let [Request::Read(row, _)] = &requests[..] else { return false };
+            let is_locked = written.contains(&row.block.text.as_str());
+            if is_locked {
+                (*requests, *via) = (vec![Request::Lock { row: row.clone(), shared: false }], None);
+            }
+            is_locked
+        });
+        if !is_inside {
+            let body = list.drain(first..=last).collect();
+            list.insert(first, Step::new(Act::Transaction(None, body)));
+        }
+        let stores = written.join(" and ");
+        match (is_inside, locks) {
+            (true, _) => locks.then(|| format!("lock {stores} instead of reading it")),
+            (false, true) => Some(format!("lock and write {stores} in one transaction")),
+            (false, false) => Some(format!("write {stores} in one transaction")),
+        }
+    })
+}
+
+/// Raises the isolation level of transactions.
+fn isolation(steps: &mut [Step], wanted: Isolation) -> Option<String> {
+    let raised = in_each_step(steps, |step| match &mut step.act {
+        Act::Transaction(level, _) if *level != Some(Isolation::Serializable) => {
+            level.replace(wanted) != Some(wanted)
+        }
+        _ => false,
+    });
+    raised.then(|| format!("transaction {}", wanted.word()))
+}
+
+/// Makes the writes after a read of a store conditional.
+fn conditional(steps: &mut [Step], store: &str) -> Option<String> {
+    let mut has_read = false;
+    let changed = in_each_request(steps, |request| match request {
+        _ if request.block().text != store => false,
+        Request::Write(write) if has_read && write.verb == Verb::Write => {
+            !std::mem::replace(&mut write.if_unchanged, true)
+        }
+        _ => {
+            has_read |= matches!(request, Request::Read(..));
+            false
+        }
+    });
+    changed.then(|| format!("write {store} if unchanged"))
+}
+
+/// How often these steps use a variable.
+fn uses(steps: &[Step], variable: &str) -> usize {
+    fn compared(condition: &Condition) -> Vec<&Expression> {
+        match condition {
+            Condition::Compare(left, _, right) => vec![left, right],
+            Condition::AnyOf(all) => all.iter().flatten().flat_map(compared).collect(),
+            _ => Vec::new(),
+        }
+    }
+    let mut all: Vec<&Expression> = Vec::new();
+    for step in flatten(steps) {
+        all.extend(step.guard.iter().flat_map(compared));
+        match &step.act {
+            Act::If(condition, ..) => all.extend(compared(condition)),
+            Act::Assign(_, value) | Act::Return(Some(value)) => all.push(value),
+            Act::Fact(fact) => all.extend(&fact.amount),
+            Act::Lease(row, ..) => all.extend(&row.key),
+            _ => {}
+        }
+        for request in step.act.requests() {
+            match request {
+                Request::Operation(call) | Request::Broadcast(call) => all.extend(&call.with),
+                Request::Read(row, _) | Request::Lock { row, .. } | Request::Invalidate(row) => {
+                    all.extend(&row.key)
+                }
+                Request::Write(Write { row, value, fact, publish, .. }) => {
+                    all.extend(row.key.iter().chain(value));
+                    all.extend(fact.iter().flat_map(|it| &it.amount));
+                    all.extend(publish.iter().flat_map(|it| &it.with));
+                }
+                Request::Scan(..) | Request::LockTable(_) => {}
+            }
+        }
+    }
+    all.iter().flat_map(|it| &it.variables).filter(|it| it.1.text == variable).count()
+}
+
+/// Whether two rows have the same key.
+fn is_same(a: &Row, b: &Row) -> bool {
+    let terms = |row: &Row| {
+        let Expression { variables, constant } = row.key.as_ref()?;
+        Some((variables.iter().map(|it| (it.0, it.1.text.clone())).collect::<Vec<_>>(), *constant))
+    };
+    a.block.text == b.block.text && terms(a) == terms(b)
+}
+
+/// Makes `add s 1` of `x = read s; write s x + 1`, if nothing else needs `x`.
+fn atomic(steps: &mut Vec<Step>, store: &str) -> Option<String> {
+    let all = steps.clone();
+    in_some_list(steps, false, &mut |list, _| {
+        let first = list.iter().position(|it| reads(it, store))?;
+        let Act::Call { into: Some(variable), .. } = list[first].act.clone() else { return None };
+        let Some(Request::Read(row, _)) = sole(&list[first]).cloned() else { return None };
+        let last = first + list[first..].iter().position(|it| writes(it, store))?;
+        let write = sole_write(&mut list[last]).filter(|it| it.verb == Verb::Write)?;
+        (uses(&all, &variable.text) == 1 && is_same(&row, &write.row)).then_some(())?;
+        let terms = &mut write.value.as_mut()?.variables;
+        terms.remove(terms.iter().position(|(minus, it)| !minus && it.text == variable.text)?);
+        (write.verb, write.if_unchanged) = (Verb::Add, false);
+        let read = list.remove(first);
+        list[last - 1].comments.append(read.comments);
+        Some(format!("add to {store} atomically, without reading it"))
+    })
+}
+
+/// Moves the publication of an event into the nearest write of a store.
+fn outbox(steps: &mut Vec<Step>, store: &str, event: Callee) -> Option<String> {
+    in_some_list(steps, false, &mut |list, _| {
+        let index = list.iter().position(|it| is_call(it, event) && it.guard.is_none())?;
+        let Some(Request::Operation(publish)) = sole(&list[index]).cloned() else { return None };
+        let mut nearest = (0..index).rev().chain(index + 1..list.len());
+        let writer = nearest.find(|it| writes(&list[*it], store))?;
+        let (comments, mut step) = (list[index].comments.clone(), Some(&mut list[writer]));
+        // The last write of a transaction commits with all others.
+        if let Some(Step { act: Act::Transaction(_, body), .. }) = step {
+            step = body.iter_mut().rfind(|it| writes(it, store));
+        }
+        let step = step.filter(|it| it.guard.is_none())?;
+        sole_write(step).filter(|it| it.publish.is_none())?.publish = Some(publish);
+        step.comments.append(comments);
+        list.remove(index);
+        Some(format!("publish {event} through the outbox of {store}"))
+    })
+}
+
+/// Gives a call a compensation.
+fn undo(steps: &mut [Step], done: Callee, undone: Callee) -> Option<String> {
+    let changed = in_each_step(steps, |step| {
+        let Some(Request::Operation(Call { with, .. })) = sole(step).cloned() else { return false };
+        let is_meant = is_call(step, done);
+        if let (true, Act::Call { undo, .. }) = (is_meant, &mut step.act) {
+            let compensation = Call {
+                block: Name::new(undone.block),
+                operation: Name::new(undone.operation),
+                with,
+            };
+            *undo = Some(Box::new(Request::Operation(compensation)));
+        }
+        is_meant
+    });
+    changed.then(|| format!("{done} undo {undone}"))
+}
+
+/// Invalidates a cache after the last write of a store.
+fn invalidate(steps: &mut Vec<Step>, store: &str, cache: &str) -> Option<String> {
+    let index = steps.iter().rposition(|it| writes(it, store))?;
+    let is_known = |it: &Request| matches!(it, Request::Invalidate(row) if row.block.text == cache);
+    (!steps[index..].iter().flat_map(requests).any(is_known)).then_some(())?;
+    let key = requests(&steps[index]).into_iter().find_map(|it| match it {
+        Request::Write(write) if write.row.block.text == store => Some(write.row.key.clone()),
+        _ => None,
+    })?;
+    let requests = vec![Request::Invalidate(Row { block: Name::new(cache), key })];
+    steps.insert(index + 1, Step::new(Act::Call { into: None, requests, via: None, undo: None }));
+    Some(format!("invalidate {cache} after writing {store}"))
+}
+
+/// Writes a store through a cache.
+fn through(steps: &mut [Step], store: &str, cache: &str) -> Option<String> {
+    let changed = in_each_request(steps, |request| match request {
+        Request::Write(it) if it.row.block.text == store && it.through.is_none() => {
+            it.through.replace(Name::new(cache)).is_none()
+        }
+        _ => false,
+    });
+    changed.then(|| format!("write {store} through {cache}"))
+}
+
+/// Sends the reads of a store that name a replica to its primary.
+fn primary(steps: &mut [Step], store: &str) -> Option<String> {
+    let changed = in_each_request(steps, |request| match request {
+        Request::Read(row, Some(source)) if row.block.text == store => {
+            std::mem::replace(source, Source::Primary) != Source::Primary
+        }
+        _ => false,
+    });
+    changed.then(|| format!("read {store} from primary"))
+}
+
+/// Limits loops that try something until it succeeds.
+fn attempts(steps: &mut [Step], most: u16) -> Option<String> {
+    let changed = in_each_step(steps, |step| {
+        let Act::Repeat(times, body) = &mut step.act else { return false };
+        let has = |is: fn(&Act) -> bool| flatten(body).iter().any(|it| is(&it.act));
+        let retries =
+            has(|it| matches!(it, Act::Try(..))) && has(|it| matches!(it, Act::Return(_)));
+        retries && std::mem::replace(times, most.min(*times)) > most
+    });
+    changed.then(|| format!("repeat {most} times at most"))
+}
+
+/// Turns crashes into errors.
+fn catch(steps: &mut [Step]) -> Option<String> {
+    let changed = in_each_step(steps, |step| {
+        let crashes = matches!(step.act, Act::Crash);
+        if crashes {
+            step.act = Act::Fail;
+        }
+        crashes
+    });
+    changed.then(|| "fail instead of crashing".into())
+}
+
+/// Makes a call before the locks are taken, unless it depends on what is read with them.
+fn call_first(steps: &mut Vec<Step>, call: Callee) -> Option<String> {
+    let position = |list: &[Step]| {
+        let index = list.iter().position(|it| is_call(it, call) && it.guard.is_none())?;
+        let decides = |it: &Step| it.guard.is_some() || !it.act.bodies().is_empty();
+        let is_free =
+            matches!(sole(&list[index]), Some(Request::Operation(Call { with: None, .. })));
+        (is_free && !list[..index].iter().any(decides)).then_some(index)
+    };
+    in_some_list(steps, false, &mut |list, is_inside| {
+        let locks =
+            |it: &Step| matches!(sole(it), Some(Request::Lock { .. } | Request::LockTable(_)));
+        let first = list.iter().position(|it| locks(it) || matches!(it.act, Act::Transaction(..)));
+        let first = first.filter(|_| !is_inside)?;
+        let step = match &mut list[first].act {
+            Act::Transaction(_, body) if body.len() > 1 => body.remove(position(body)?),
+            Act::Transaction(..) => return None,
+            _ => list.remove(first + position(&list[first..])?),
+        };
+        list.insert(first, step);
+        Some(format!("call {call} before taking locks"))
+    })
+}
+
+/// Makes a call after the write that records it, in one transaction, so that neither happens if the other fails.
+fn write_first(steps: &mut Vec<Step>, call: Callee) -> Option<String> {
+    in_some_list(steps, false, &mut |list, is_inside| {
+        let index = list.iter().position(|it| is_call(it, call)).filter(|_| !is_inside)?;
+        matches!(list[index].act, Act::Call { into: None, .. }).then_some(())?;
+        let store = sole_write(list.get_mut(index + 1)?)?.row.block.text.clone();
+        let body = list.drain(index..index + 2).rev().collect();
+        list.insert(index, Step::new(Act::Transaction(None, body)));
+        Some(format!("write {store} before {call}, in one transaction"))
+    })
+}

@@ -1,0 +1,109 @@
+//! What the rewrites make of steps, and where they leave them alone.
+
+use pattern::tactics::Edit;
+
+use super::{Callee, OperationPath, Rewrite, Target, apply};
+use crate::text::tree::{Isolation, Kind};
+
+/// The steps of `service s on op` after a rewrite, in a design with two stores, a cache, a broker and a dependency.
+fn rewritten(steps: &str, key: &str, value: &str) -> Option<String> {
+    let steps: Vec<String> = steps.lines().map(|it| format!("    {it}")).collect();
+    let mut lines = vec![
+        "load l open 1/s",
+        "  do s.op",
+        "store a",
+        "store b",
+        "cache c",
+        "broker e",
+        "external x",
+    ];
+    lines.extend(["service s", "  on op:"].into_iter().chain(steps.iter().map(String::as_str)));
+    let (subject, key, value) = ("service s on op:".into(), key.into(), value.into());
+    let lines = apply(&lines, &[Edit { subject, key, value, text: String::new() }]).ok()?;
+    let own = lines.iter().skip_while(|it| *it != "service s").skip(1).map(|it| it.trim());
+    Some(own.collect::<Vec<_>>().join(" | "))
+}
+
+#[test]
+fn steps_are_rewritten_with_their_comments() {
+    for (steps, key, value, expected) in [
+        (
+            "work 1ms\nv = read a  # why\nwrite a v + 1\nx.tell",
+            "transaction",
+            "a",
+            "on op: | work 1ms | transaction: | v = lock a  # why | write a v + 1 | x.tell",
+        ),
+        ("add a -1\nadd b 1", "transaction", "a b", "on op: | transaction: | add a -1 | add b 1"),
+        ("v = read a  # why\nwrite a v + 1", "atomic", "a", "on op: | add a 1  # why"),
+        ("v = read a\nwrite a v", "conditional", "a", "on op: v = read a; write a v if unchanged"),
+        (
+            "write a\npublish e.done  # why",
+            "outbox",
+            "a e.done",
+            "on op: | write a publish e.done  # why",
+        ),
+        ("write a[other]", "invalidate", "a c", "on op: write a[other]; invalidate c[other]"),
+        (
+            "x.take with 2\nx.pay",
+            "undo",
+            "x.take x.give",
+            "on op: x.take with 2 undo x.give with 2; x.pay",
+        ),
+        ("lock a\nx.pay\nwrite a", "call_first", "x.pay", "on op: x.pay; lock a; write a"),
+        ("x.pay\nadd a 1", "write_first", "x.pay", "on op: | transaction: | add a 1 | x.pay"),
+    ] {
+        assert_eq!(rewritten(steps, key, value).as_deref(), Some(expected), "{key}");
+    }
+}
+
+#[test]
+fn rewrites_that_would_change_what_an_operation_decides_do_not_apply() {
+    for (steps, key, value) in [
+        ("v = read a\nif v < 1: reject\nwrite a v - 1", "atomic", "a"),
+        ("v = read a[other]\nwrite a v + 1", "atomic", "a"),
+        ("write a\npublish e.done if 5%", "outbox", "a e.done"),
+        ("v = lock a\nx.pay with v\nwrite a", "call_first", "x.pay"),
+        ("v = lock a\nif v < 1: reject\nx.pay\nwrite a", "call_first", "x.pay"),
+        ("repeat 40: read a", "attempts", "2"),
+    ] {
+        assert_eq!(rewritten(steps, key, value), None, "{key}: {steps}");
+    }
+}
+
+#[test]
+fn edits_survive_their_encoding_with_keywords_as_names() {
+    for name in ["edge", "on", "do", "service"] {
+        let path = OperationPath { kind: Kind::Service, block: name, broker: None, name };
+        for target in [
+            Target::Edge { from: name, to: "b" },
+            Target::Block(Kind::Store, name),
+            Target::Operation(path),
+            Target::Steps(OperationPath { broker: Some("b"), ..path }),
+            Target::Steps(OperationPath { kind: Kind::Cron, name: "", ..path }),
+        ] {
+            let edit = Edit { subject: target.to_string(), ..Edit::default() };
+            assert_eq!(Target::decode(&edit), Some(target));
+        }
+
+        let call = Callee { block: name, operation: "b" };
+        for rewrite in [
+            Rewrite::Transaction { stores: vec![name, "b"] },
+            Rewrite::Isolation(Isolation::Snapshot),
+            Rewrite::Conditional { store: name },
+            Rewrite::Atomic { store: name },
+            Rewrite::Outbox { store: name, event: call },
+            Rewrite::Undo { call, compensation: Callee { operation: "c", ..call } },
+            Rewrite::Invalidate { store: name, cache: "b" },
+            Rewrite::Through { store: name, cache: "b" },
+            Rewrite::Primary { store: name },
+            Rewrite::Attempts(2),
+            Rewrite::Catch,
+            Rewrite::CallFirst(call),
+            Rewrite::WriteFirst(call),
+        ] {
+            let (key, value) = rewrite.encode();
+            let edit = Edit { key: key.into(), value, ..Edit::default() };
+            assert_eq!(Rewrite::decode(&edit), Some(rewrite));
+        }
+    }
+}

@@ -1,0 +1,246 @@
+//! Lists the settings that make sense for a part, and sets them.
+
+use pattern::editor::{Form, Part, Setting, SettingKind, SettingSpec};
+use run::syntax::unknown_name_error;
+
+use super::{Done, find, graph, offers, read};
+use crate::text::settings::{self, Settings, Spec, Syntax};
+use crate::text::tables::{self, Mode, Route};
+use crate::text::tree::{Arrivals, Block, Comments, Edge, Kind, Name, Position, Tree};
+use crate::text::{print, values};
+
+/// The keys that come first in a form. The others follow in the order of their table.
+const MOST_USED: [&str; 14] = [
+    "timeout",
+    "retries",
+    "backoff",
+    "idempotent",
+    "breaker",
+    "budget",
+    "ttl",
+    "latency",
+    "read",
+    "write",
+    "replicas",
+    "workers",
+    "queue",
+    "autoscale",
+];
+
+/// The settings of an edge from a broker, or from the outbox of a store.
+const DELIVERY: [&str; 5] = ["timeout", "retries", "backoff", "idempotent", "key-ttl"];
+
+/// When the requests of a load arrive.
+static REQUESTS: SettingSpec = SettingSpec {
+    key: "requests",
+    default: "open",
+    kind: SettingKind::Choice(&["open", "every", "closed", "once"]),
+    help: "At random times, at regular intervals, from users who wait for their responses, or once.",
+};
+
+/// For each choice of [`REQUESTS`]: what the value after the word is, and its first value.
+static ARRIVALS: [(SettingSpec, &str); 4] = [
+    (arrival("open", "1/s", "1000/s", "How many requests are sent."), "20/s"),
+    (arrival("every", "1ms", "10s", "The time between two requests."), "50ms"),
+    (arrival("closed", "1", "1000", "How many users wait for their responses."), "10"),
+    (arrival("once", "100ms", "60s", "When the request is sent."), "1s"),
+];
+
+const fn arrival(
+    key: &'static str,
+    low: &'static str,
+    high: &'static str,
+    help: &'static str,
+) -> SettingSpec {
+    SettingSpec { key, default: "", kind: SettingKind::Number(low, high), help }
+}
+
+/// A part, by the index of its statement.
+#[derive(Clone, Copy, PartialEq)]
+enum Place {
+    Block(usize),
+    Edge(usize),
+}
+
+impl Place {
+    /// Finds a part. To that end, each edge gets a statement.
+    fn of(tree: &mut Tree, part: &Part) -> Done<Place> {
+        let (from, to) = match part {
+            Part::Block(name) => return find(tree, name).map(Place::Block),
+            Part::Edge(from, to) => (from, to),
+        };
+        let stated = tree.edges.iter().map(|it| (it.from.text.clone(), it.to.text.clone()));
+        let all = graph::distinct(stated.chain(graph::edges(tree)));
+        for (from, to) in &all[tree.edges.len()..] {
+            let (settings, comments) = (Settings::none(tables::EDGE), Comments::default());
+            tree.edges.push(Edge { from: Name::new(from), to: Name::new(to), settings, comments });
+        }
+        let found = all.iter().position(|it| (&it.0, &it.1) == (from, to));
+        found.map(Place::Edge).ok_or_else(|| format!("{from} does not call {to}"))
+    }
+
+    fn settings(self, tree: &mut Tree) -> &mut Settings {
+        match self {
+            Place::Block(index) => &mut tree.blocks[index].settings,
+            Place::Edge(index) => &mut tree.edges[index].settings,
+        }
+    }
+
+    /// Whether a setting makes sense here.
+    fn takes(self, tree: &Tree, key: &str) -> bool {
+        match self {
+            _ if matches!(key, "region" | "zone" | "route") && tree.regions.is_empty() => false,
+            Place::Block(index) => block_takes(&tree.blocks[index], key),
+            Place::Edge(index) => {
+                let edge = &tree.edges[index];
+                let [from, to] = [&edge.from, &edge.to]
+                    .map(|it| find(tree, &it.text).map(|it| &tree.blocks[it]));
+                from.and_then(|from| Ok(edge_takes(&edge.settings, from.kind, to?, key)))
+                    .unwrap_or(false)
+            }
+        }
+    }
+}
+
+fn block_takes(Block { arrivals, settings, .. }: &Block, key: &str) -> bool {
+    let has = |key| settings.find(key).is_some();
+    let has_primary = || settings.choice("mode", Mode::ALL) != Mode::Quorum;
+    match key {
+        "think" => matches!(arrivals, Some(Arrivals::Closed(_))),
+        "ramp" | "burst" | "daily" => matches!(arrivals, Some(Arrivals::Open(_))),
+        "no-overlap" => matches!(arrivals, Some(Arrivals::Every(_))),
+        "signal" | "period" | "cooldown" => has("autoscale"),
+        "max-replicas" => !has("autoscale"),
+        "fails" => has("errors"),
+        "leader" | "mode" => has("replicas"),
+        "batch" => has("replicas") || has("autoscale"),
+        "lag" | "reads" | "failover" | "promote" => has("replicas") && has_primary(),
+        "unique" => has_primary(),
+        "retain" | "session-timeout" | "rebalance" => has("partitions"),
+        _ => true,
+    }
+}
+
+fn edge_takes(settings: &Settings, from: Kind, to: &Block, key: &str) -> bool {
+    let has = |key| settings.find(key).is_some();
+    let has_choice = ["replicas", "autoscale", "max-replicas", "region"]
+        .iter()
+        .any(|it| to.settings.find(it).is_some());
+    match key {
+        _ if matches!(from, Kind::Broker | Kind::Store) => DELIVERY.contains(&key),
+        "balance" | "hedge" | "slow-start" | "route" => has_choice,
+        "no-failback" => settings.choice("route", Route::ALL) == Route::ActivePassive,
+        "late" => has("retries"),
+        "pool-timeout" => has("pool"),
+        "probe" => has("check") && matches!(to.kind, Kind::Service | Kind::External),
+        "eject-for" => has("eject"),
+        "all-unhealthy" => has("check") || has("eject"),
+        "key-ttl" => has("idempotent"),
+        _ => true,
+    }
+}
+
+/// The form of a part. A setting that it has is listed in any case, so that it can be cleared.
+pub fn form(tree: &mut Tree, part: &Part) -> Option<Form> {
+    let place = Place::of(tree, part).ok()?;
+    let own = place.settings(tree).clone();
+    let setting = |spec: &'static Spec| {
+        let given = own.find(spec.about.key).map(|it| values::print(spec.syntax, &it.value));
+        let default = || place.takes(tree, spec.about.key).then(|| spec.about.default.into());
+        Some(Setting { spec: &spec.about, value: given.or_else(default)? })
+    };
+    let mut settings: Vec<Setting> = own.table.iter().filter_map(setting).collect();
+    settings.sort_by_key(|it| {
+        MOST_USED.iter().position(|key| *key == it.spec.key).unwrap_or(usize::MAX)
+    });
+    let Place::Block(index) = place else {
+        return Some(Form { kind: "edge", settings, operations: None, steps: Vec::new() });
+    };
+    let block = &tree.blocks[index];
+    if let Some((word, value)) = block.arrivals.map(print::arrivals) {
+        let spec = &ARRIVALS.iter().find(|it| it.0.key == word)?.0;
+        settings.splice(
+            0..0,
+            [Setting { spec: &REQUESTS, value: word.into() }, Setting { spec, value }],
+        );
+    }
+    let operations = (block.kind == Kind::Service || !block.operations.is_empty()).then(|| {
+        let lines = print::operations(tree, block);
+        lines
+            .iter()
+            .map(|line| line.strip_prefix("  ").unwrap_or(line))
+            .collect::<Vec<_>>()
+            .join("\n")
+    });
+    let kind = block.kind.keyword();
+    let steps = if operations.is_some() { offers::steps(tree, index) } else { Vec::new() };
+    Some(Form { kind, settings, operations, steps })
+}
+
+/// Sets a value in one part, and perhaps in all of its kind for which it makes sense. Settings that thereby stop
+/// making sense are removed.
+pub fn set(tree: &mut Tree, part: &Part, key: &str, value: &str, everywhere: bool) -> Done {
+    let own = Place::of(tree, part)?;
+    let places: Vec<Place> = match own {
+        _ if !everywhere => vec![own],
+        Place::Edge(_) => (0..tree.edges.len()).map(Place::Edge).collect(),
+        Place::Block(index) => {
+            let alike = |other: &usize| tree.blocks[*other].kind == tree.blocks[index].kind;
+            (0..tree.blocks.len()).filter(alike).map(Place::Block).collect()
+        }
+    };
+    let key = values::lookup(own.settings(tree).table, key).map_or(key, |it| it.about.key);
+    for place in places {
+        if place != own && !value.is_empty() && !place.takes(tree, key) {
+            continue;
+        }
+        let mut sensible: Vec<&str> =
+            place.settings(tree).given.iter().map(|it| it.spec.about.key).collect();
+        sensible.retain(|key| place.takes(tree, key));
+        let is_arrival = key == REQUESTS.key || ARRIVALS.iter().any(|it| it.0.key == key);
+        match place {
+            Place::Block(index) if is_arrival && tree.blocks[index].kind.is_load() => {
+                set_arrivals(&mut tree.blocks[index], key, value)?;
+            }
+            _ => assign(place.settings(tree), key, value)?,
+        }
+        sensible.retain(|key| !place.takes(tree, key));
+        sensible.iter().for_each(|key| place.settings(tree).remove(key));
+    }
+    Ok(())
+}
+
+/// Changes the kind of a load's arrivals, or their value if they are of the key's kind.
+fn set_arrivals(block: &mut Block, key: &str, value: &str) -> Done {
+    let current = block.arrivals.map_or("", |it| print::arrivals(it).0);
+    let (word, value) = match if value.is_empty() { REQUESTS.default } else { value } {
+        word if key == REQUESTS.key && word != current => {
+            (word, ARRIVALS.iter().find(|it| it.0.key == word).map_or("", |it| it.1))
+        }
+        _ if key == current => (key, value),
+        _ => return Ok(()),
+    };
+    let at = if word == "once" { "at" } else { "" };
+    block.arrivals =
+        read(&[&format!("load new {word} {at} {value}")])?.blocks.pop().and_then(|it| it.arrivals);
+    Ok(())
+}
+
+/// Sets a key to the value of a text. An empty text restores the default.
+pub fn assign(settings: &mut Settings, key: &str, text: &str) -> Done {
+    let keys = settings.table.iter().map(|it| it.about.key);
+    let spec = values::lookup(settings.table, key)
+        .ok_or_else(|| unknown_name_error("setting", key, keys))?;
+    settings.remove(spec.about.key);
+    if text.is_empty() {
+        return Ok(());
+    }
+    let needs_quotes = spec.syntax == Syntax::Label && !text.starts_with(['"', '“']);
+    let text = if needs_quotes { format!("\"{text}\"") } else { text.into() };
+    let position = Position::default();
+    let value = values::parse(spec.syntax, &text, position).map_err(|it| it.message.to_string())?;
+    settings
+        .given
+        .extend(Some(settings::Setting { spec, value, position }).filter(|it| !it.is_default()));
+    Ok(())
+}

@@ -1,0 +1,181 @@
+//! What a node can be told while the design runs, and which nodes accept what.
+
+use kernel::action::Ppm;
+use pattern::declare::InputSpec;
+use run::syntax::{quoted, unknown_name_error};
+
+use crate::model::{Arrivals, Block, Fails, Kind};
+use crate::quantity::{Delay, Rate};
+use crate::text::settings::{FromValue, Syntax};
+use crate::text::tree::Position;
+use crate::text::values;
+
+/// An input of a design.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Input {
+    /// A load sends one request.
+    Request,
+    /// A load sends requests at another rate.
+    Rate(Rate),
+    /// A fault of the node, or of the operation with this name.
+    Fault(Fault, Option<String>),
+    /// A store takes no more writes.
+    ReadOnly,
+    /// All that inputs have changed is as declared again.
+    Reset,
+    /// A cache loses its entries.
+    Flush,
+    /// A replica is replaced when it is its turn.
+    Deploy,
+    /// So many replicas of a service run.
+    Scale(u16),
+    /// A replica of a store takes over.
+    Promote,
+    /// A store is emptied, and filled again from its logs.
+    Rebuild,
+}
+
+/// What makes a node or an operation slower or less reliable.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Fault {
+    /// Each step of work takes this time.
+    Latency(Delay),
+    /// This share of the requests fails.
+    Errors(Ppm, Option<Fails>),
+    /// This many requests are admitted.
+    Limit(Rate),
+}
+
+const fn spec(example: &'static str, help: &'static str) -> InputSpec {
+    InputSpec { example, help, roles: &[] }
+}
+
+pub const INPUTS: &[InputSpec] = &[
+    spec("request", "Sends one request, from a load."),
+    spec("rate 240/s", "Changes how often an open load sends requests."),
+    spec(
+        "latency 3s",
+        "Changes how long work takes at a node that is called; with on NAME, in one operation.",
+    ),
+    spec("errors 50%", "Changes the error rate, before or after the effect; also with on NAME."),
+    spec("limit 30/s", "Changes the rate limit of a service; also with on NAME."),
+    spec("read-only", "Makes a store reject writes."),
+    spec("flush", "Empties a cache."),
+    spec("deploy", "Replaces the replicas of a service, one batch at a time."),
+    spec("scale 3", "Sets the number of replicas of a service with max-replicas or autoscale."),
+    spec("promote", "Makes a replica of a store its primary."),
+    spec("rebuild", "Empties a store, and replays the retained logs from which consumers fill it."),
+    spec(
+        "reset",
+        "Restores the rate, latency, errors, limit and replicas that the design declares.",
+    ),
+];
+
+/// The inputs that are also written as actions.
+pub const COMMANDS: &[&str] = &["deploy", "scale", "flush", "promote", "rebuild"];
+
+fn value<T: FromValue>(syntax: Syntax, words: &[&str]) -> Result<T, String> {
+    let value = values::parse(syntax, &words.join(" "), Position::default())
+        .map_err(|it| it.message.to_string())?;
+    T::from_value(value).ok_or_else(|| format!("“{}” is not expected here", words.join(" ")))
+}
+
+impl Input {
+    pub fn parse(text: &str) -> Result<Input, String> {
+        let mut words: Vec<&str> = text.split_whitespace().collect();
+        let on = words.iter().position(|word| *word == "on").filter(|at| at + 1 < words.len());
+        let operation = on.and_then(|at| words.drain(at..at + 2).nth(1)).map(str::to_string);
+        let fault = |fault: Fault| Ok(Input::Fault(fault, operation.clone()));
+        match words[..] {
+            ["latency", ref rest @ ..] => fault(Fault::Latency(value(Syntax::Delay, rest)?)),
+            ["errors", ref rest @ .., "before"] => {
+                fault(Fault::Errors(value(Syntax::Share, rest)?, Some(Fails::Before)))
+            }
+            ["errors", ref rest @ .., "after"] => {
+                fault(Fault::Errors(value(Syntax::Share, rest)?, Some(Fails::After)))
+            }
+            ["errors", ref rest @ ..] => fault(Fault::Errors(value(Syntax::Share, rest)?, None)),
+            ["limit", ref rest @ ..] => fault(Fault::Limit(value(Syntax::Rate, rest)?)),
+            _ if operation.is_some() => {
+                Err("Only latency, errors and limit can be set for one operation".into())
+            }
+            ["rate", ref rest @ ..] => Ok(Input::Rate(value(Syntax::Rate, rest)?)),
+            ["scale", "to", ref rest @ ..] | ["scale", ref rest @ ..] => Ok(Input::Scale(
+                value::<i64>(Syntax::Number(0, crate::limits::NODES as i64), rest)? as u16,
+            )),
+            ["request"] => Ok(Input::Request),
+            ["read-only"] => Ok(Input::ReadOnly),
+            ["reset"] => Ok(Input::Reset),
+            ["flush"] => Ok(Input::Flush),
+            ["deploy"] => Ok(Input::Deploy),
+            ["promote"] => Ok(Input::Promote),
+            ["rebuild"] => Ok(Input::Rebuild),
+            [command, more, ..] if COMMANDS.contains(&command) => Err(format!(
+                "“{command}” takes one block or node, and no {}: write a line for each",
+                quoted(more)
+            )),
+            _ => Err(pattern::macros::unknown_input(text, INPUTS)),
+        }
+    }
+
+    /// Checks that the nodes of a block accept it.
+    pub fn suits(&self, block: &Block) -> Result<(), String> {
+        let (name, nodes) = (&block.name, block.node_count());
+        let refusal = match (self, &block.kind) {
+            (Input::Request, Kind::Load(_)) => return Ok(()),
+            (Input::Rate(_) | Input::Reset, Kind::Load(load))
+                if matches!(load.arrivals, Arrivals::Open(_)) =>
+            {
+                return Ok(());
+            }
+            (Input::Rate(_) | Input::Reset, Kind::Load(_)) => {
+                "has no rate, because its requests are not declared with open"
+            }
+            (Input::Rate(_) | Input::Request, _) => "is no load, and sends no requests",
+            (Input::Fault(Fault::Limit(_), _), Kind::Load(_) | Kind::Cache(_)) => {
+                "is no service, and has no limit"
+            }
+            (_, Kind::Load(_)) => "is a load, which does no work",
+            (_, Kind::Autoscaler(..) | Kind::KeyStore) => "takes no inputs",
+            (Input::Fault(_, Some(operation)), _) if block.operation(operation).is_none() => {
+                let known = block.operations.iter().map(|it| it.name.as_str());
+                return Err(unknown_name_error(
+                    &format!("operation of {name} called"),
+                    operation,
+                    known,
+                ));
+            }
+            (Input::Fault(..) | Input::Reset, _) => return Ok(()),
+            (Input::Flush, Kind::Cache(_)) | (Input::ReadOnly, Kind::Store(_)) => return Ok(()),
+            (Input::Deploy, Kind::Service(_)) if block.keyword == "service" => return Ok(()),
+            (Input::Scale(replicas), Kind::Service(it)) if it.is_scalable && *replicas <= nodes => {
+                return Ok(());
+            }
+            (Input::Scale(replicas), Kind::Service(_)) => {
+                return Err(format!(
+                    "{name} cannot be scaled to {replicas}: give it max-replicas={}",
+                    nodes.max(*replicas)
+                ));
+            }
+            (Input::Promote, Kind::Store(it)) if it.replicas > 1 && !it.is_leaderless() => {
+                return Ok(());
+            }
+            (Input::Rebuild, Kind::Store(it))
+                if !it.projections.is_empty() && !it.is_leaderless() =>
+            {
+                return Ok(());
+            }
+            (Input::Deploy | Input::Scale(_), _) => "is no service",
+            (Input::Flush, _) => "is no cache",
+            (Input::ReadOnly, _) => "is no store",
+            (Input::Promote, _) => "is no store with a primary and replicas",
+            (Input::Rebuild, _) => "is no store that consumers fill from a broker with retain",
+        };
+        Err(format!("{name} {refusal}"))
+    }
+
+    /// Whether its effect lasts until a reset.
+    pub fn lasts(&self) -> bool {
+        matches!(self, Input::Rate(_) | Input::Fault(..) | Input::ReadOnly | Input::Scale(_))
+    }
+}

@@ -1,0 +1,43 @@
+//! The language of designs, without the code that runs them.
+//!
+//! ```text
+//! statements ──► text::tree::Tree ──► model::Model
+//!      ▲              │    ▲
+//!      └── printer ◄──┘    └── editor, edit, promises
+//! ```
+//!
+//! [`text`] parses statements into a syntax tree with positions and comments, and prints its canonical form. [`model`]
+//! resolves names, fills in defaults and compiles steps. Both continue after an error, so all errors are reported
+//! together. Every change is made to the tree, which is then printed: [`editor`] makes those of the page, [`edit`] those
+//! of repairs.
+//!
+//! ```
+//! use faultline_language::{promises::PromiseId, read};
+//!
+//! let lines = ["load users 20/s", "  do read orders", "db orders", "promise recover in 5 s"];
+//! let design = read(&lines, &[]).expect("it has no errors");
+//! assert_eq!(design.canonical[3], "promise recovers within 5s");
+//! assert_eq!(design.model.deadline(PromiseId::RECOVERY), Some(kernel::time::Duration::secs(5)));
+//! ```
+//!
+//! In the page, the parser belongs to the chunk `design`. Code of other chunks gets a model from [`model_of`].
+#![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
+#![allow(
+    missing_docs,
+    reason = "only the workspace uses it, and most fields mirror a documented setting"
+)]
+
+pub mod assist;
+pub mod authoring;
+pub mod edit;
+pub mod editor;
+pub mod input;
+pub mod limits;
+pub mod model;
+pub mod promises;
+pub mod quantity;
+mod reading;
+mod stand_in;
+pub mod text;
+
+pub use reading::{PARSER, Reading, input_of, model_of, read};

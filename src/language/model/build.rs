@@ -1,0 +1,378 @@
+//! Makes the model of a syntax tree: blocks, subscriptions, programs, edges, and the blocks that these imply.
+
+use common::placement::ring;
+use kernel::time::Duration;
+use run::diagnostic::{Located, Message};
+
+use super::damage::Damage;
+use super::scope::Scope;
+use super::{
+    Arrivals, Balance, BlockId, Commit, Consumer, Instruction, Kind, Model, Operation, Query,
+    Scaling, Signal, Subscription, claims, compile, placement, remarks,
+};
+use crate::limits;
+use crate::quantity::Target;
+use crate::text::tree::{self, Name, Position, Tree};
+
+/// The number of virtual nodes of a replica in consistent hashing.
+const VIRTUAL_NODES: u16 = 100;
+/// The timeout of the calls to an autoscaler or a key store.
+const INTERNAL_TIMEOUT: Duration = Duration::secs(1);
+
+/// The model, unless the design is too large to be checked further. It is only valid if there are no errors.
+pub fn build(lines: &[&str], tree: &Tree, errors: &mut Vec<Located>) -> Option<Model> {
+    let (blocks, edges, facts, remarks) = Default::default();
+    let damage = Damage::of(lines, tree, errors);
+    let mut scope = Scope { tree, damage, blocks, edges, facts, remarks, errors };
+    tree.blocks.iter().try_for_each(|block| declare(&mut scope, block))?;
+    for (from, block) in (0..).zip(&tree.blocks) {
+        for (index, operation) in (0..).zip(&block.operations) {
+            subscribe(&mut scope, (from, index), operation);
+            let program = compile::operation(&mut scope, (from, index), operation);
+            scope.at_mut(from).operations[usize::from(index)].program = program;
+        }
+        if let Some((broker, event)) = block.settings.optional::<(Name, Name)>("outbox") {
+            compile::event(&mut scope, from, &broker, &event);
+        }
+    }
+    // Steps with unknown names have made no edges either.
+    scope.damage = Damage::of(lines, tree, scope.errors);
+    tree.edges.iter().for_each(|edge| _ = check_edge(&mut scope, edge));
+    check_cycles(&mut scope);
+    for (index, block) in (0..).zip(&tree.blocks) {
+        complete(&mut scope, index, block)?;
+    }
+    add_rings(&mut scope);
+    remarks::add(&mut scope);
+    let (promises, recovery, unstated) = claims::resolve(&mut scope);
+    let placement = placement::place(&mut scope);
+    let blocks = || (0..).zip(&scope.blocks);
+    let loads: Vec<BlockId> =
+        blocks().filter(|(_, it)| matches!(it.kind, Kind::Load(_))).map(|(at, _)| at).collect();
+    let node_blocks = blocks().flat_map(|(at, it)| it.ids().map(move |_| at)).collect();
+    let has_load = !loads.is_empty() || !scope.errors.is_empty();
+    let no_load = || "A design needs a load, like load users open 80/s".into();
+    scope.require(has_load, Position::default(), no_load);
+    let Scope { blocks, edges, facts, remarks, .. } = scope;
+    Some(Model {
+        blocks,
+        edges,
+        loads,
+        node_blocks,
+        placement,
+        facts,
+        unstated,
+        promises,
+        recovery,
+        remarks,
+    })
+}
+
+/// Adds a block with the names of its operations.
+fn declare(scope: &mut Scope, block: &tree::Block) -> Option<()> {
+    let Name { text: name, position } = &block.name;
+    let is_new = scope.blocks.iter().all(|known| known.name != *name);
+    scope.require(is_new, *position, || format!("There is a block “{name}” already"));
+    if scope.blocks.len() >= limits::BLOCKS {
+        return scope.error(*position, format!("A design has at most {} blocks", limits::BLOCKS));
+    }
+    let (kind, nodes) = Kind::of(block);
+    let nodes_before = scope.blocks.last().map_or(0, |it| usize::from(it.nodes.end));
+    if nodes_before + nodes > limits::NODES {
+        let (sum, most) = (nodes_before + nodes, limits::NODES);
+        let message = format!("With {name} this design has {sum} nodes, and {most} are allowed");
+        return scope.error(*position, message);
+    }
+    check_settings(scope, block, &kind);
+    let keyword = match block.kind {
+        tree::Kind::Load => "load",
+        tree::Kind::Cron => "cron",
+        tree::Kind::Service => "service",
+        tree::Kind::External => "external",
+        tree::Kind::Store => "store",
+        tree::Kind::Cache => "cache",
+        tree::Kind::Broker => "broker",
+    };
+    let mut operations: Vec<Operation> = match kind {
+        Kind::Store(_) => ["read", "write"].map(Operation::implied).into(),
+        _ => Vec::new(),
+    };
+    for operation in &block.operations {
+        let Name { text, position } = &operation.name;
+        if operations.len() == limits::PARTS {
+            let message = format!("A block has at most {} operations or events", limits::PARTS);
+            return scope.error(*position, message);
+        }
+        let full =
+            operation.broker.as_ref().map_or(text.clone(), |it| format!("{}.{text}", it.text));
+        let is_new = operations.iter().all(|known| known.name != full);
+        scope.require(is_new, *position, || format!("{name} has “on {full}” already"));
+        if let Some(setting) = operation.settings.find("startup") {
+            let is_first = operations.iter().all(|it| !it.is_startup);
+            let fits = block.kind == tree::Kind::Service && operation.broker.is_none() && is_first;
+            let misplaced =
+                || "“startup” is for one operation of a service, which consumes no event".into();
+            scope.require(fits, setting.position, misplaced);
+        }
+        operations.push(Operation::new(full, &operation.settings));
+    }
+    let id = scope.add(name.clone(), keyword, kind, nodes as u16);
+    if block.kind.is_load() && operations.is_empty() && !scope.damage.may_lack_steps(id) {
+        scope.error::<()>(
+            *position,
+            Message::with_advice(format!("{name} does nothing"), "write do and a call below it"),
+        );
+    }
+    scope.at_mut(id).operations = operations;
+    scope.at_mut(id).label = block.settings.optional("label");
+    Some(())
+}
+
+/// Reports the settings that contradict the others, or would have no effect with them.
+fn check_settings(scope: &mut Scope, block: &tree::Block, kind: &Kind) {
+    let settings = &block.settings;
+    let mut needs = |keys: &[&str], is_so: bool, what: &str, advice: Option<&str>| {
+        if is_so || scope.damage.may_lack_settings(block.name.position) {
+            return;
+        }
+        for (key, setting) in keys.iter().filter_map(|key| Some((key, settings.find(key)?))) {
+            let problem = format!("“{key}” needs {what}");
+            let message = match advice {
+                Some(advice) => Message::with_advice(problem, advice),
+                None => problem.into(),
+            };
+            scope.error::<()>(setting.position, message);
+        }
+    };
+    match kind {
+        Kind::Load(load) => {
+            needs(&["think"], matches!(load.arrivals, Arrivals::Closed(_)), "a closed load", None);
+            let is_open = matches!(load.arrivals, Arrivals::Open(_));
+            needs(&["ramp", "burst", "daily"], is_open, "an open load", None);
+        }
+        Kind::Service(_) => {
+            let scaling = Scaling::of(settings);
+            needs(
+                &["signal", "period", "cooldown"],
+                scaling.is_some(),
+                "autoscale=3..12 at 70%",
+                None,
+            );
+            let is_fixed = scaling.is_none() && settings.find("max-replicas").is_none();
+            needs(&["leader"], is_fixed, "a fixed number of replicas", None);
+            let is_enough = settings.count("max-replicas") >= settings.count("replicas");
+            needs(&["max-replicas"], is_enough, "at least as many as replicas=", None);
+            match scaling.map(|it| (it.signal, it.bounds.target)) {
+                Some((Signal::Cpu | Signal::Workers, Target::Count(_))) => {
+                    needs(
+                        &["autoscale"],
+                        false,
+                        "a target like at 70%, or signal=queue or lag",
+                        None,
+                    );
+                }
+                Some((Signal::Queue | Signal::Lag, Target::Share(_))) => {
+                    needs(&["autoscale"], false, "a target like at 100 for a queue or lag", None);
+                }
+                _ => {}
+            }
+        }
+        Kind::Store(store) => {
+            let keys = ["unique", "fencing", "isolation", "lock-timeout", "failover", "promote"];
+            needs(&keys, !store.is_leaderless(), "a primary", Some("write mode=majority"));
+        }
+        Kind::Broker(broker) => {
+            let is_log = broker.partitions.is_some();
+            needs(&["session-timeout", "rebalance"], is_log, "a log", Some("write partitions="));
+        }
+        Kind::Cache(_) | Kind::Autoscaler(..) | Kind::KeyStore => {}
+    }
+}
+
+/// Adds an operation that consumes events to its consumer group.
+fn subscribe(scope: &mut Scope, (block, index): (BlockId, u8), it: &tree::Operation) -> Option<()> {
+    let Some(broker) = &it.broker else {
+        let setting =
+            ["group", "commit", "prefetch"].iter().find_map(|key| it.settings.find(key))?;
+        let key = setting.spec.about.key;
+        return scope.error(
+            setting.position,
+            Message::with_advice(format!("“{key}” needs an event"), "on events.placed"),
+        );
+    };
+    let broker = scope.block_of(&["broker"], broker)?;
+    let event = scope.operation(broker, &it.name)?;
+    let edge = scope.edge(broker, block);
+    let group = it.settings.optional::<Name>("group");
+    let group = group.map_or_else(|| scope.at(block).name.clone(), |it| it.text);
+    let commit = it.settings.choice("commit", Commit::ALL);
+    let Kind::Service(service) = &scope.at(block).kind else { return None };
+    let workers = Some(service.workers().workers).filter(|it| *it > 0).unwrap_or(100);
+    let prefetch = it.settings.count("prefetch").unwrap_or(workers);
+    let Kind::Broker(declared) = &mut scope.at_mut(broker).kind else { return None };
+    let all = &mut declared.subscriptions;
+    let known = all.iter().position(|it| it.event == event && it.group == group);
+    let subscription = known.unwrap_or_else(|| {
+        let index = all.iter().filter(|it| it.event == event).count() as u16;
+        all.push(Subscription { event, group, index, commit, edges: Vec::new() });
+        all.len() - 1
+    });
+    all[subscription].edges.push(edge);
+    let agrees = all[subscription].commit == commit;
+    let differs = || "All consumers of a group have to commit in the same way".into();
+    scope.require(agrees, it.name.position, differs);
+    let consumer = Consumer { edge, subscription: subscription as u16, prefetch };
+    scope.at_mut(block).operations[usize::from(index)].consumer = Some(consumer);
+    Some(())
+}
+
+/// Checks that a declared edge has calls, and resolves its probe.
+fn check_edge(scope: &mut Scope, edge: &tree::Edge) -> Option<()> {
+    let (from, to) = (scope.block(&edge.from), scope.block(&edge.to));
+    let (from, to) = (from?, to?);
+    let Some(id) = scope.edges.iter().position(|it| (it.from, it.to) == (from, to)) else {
+        let message = || format!("{} does not call {}", edge.from.text, edge.to.text);
+        scope.require(scope.damage.may_lack_steps(from), edge.from.position, message);
+        return None;
+    };
+    let needs = [("pool-timeout", "pool"), ("eject-for", "eject"), ("key-ttl", "idempotent")];
+    for (key, other) in needs.into_iter().chain([("no-failback", "route")]) {
+        if let (Some(setting), None) = (edge.settings.find(key), edge.settings.find(other))
+            && !scope.damage.may_lack_settings(setting.position)
+        {
+            scope
+                .error::<()>(setting.position, format!("“{key}” needs “{other}” on the same edge"));
+        }
+    }
+    let probe: Name = edge.settings.optional("probe")?;
+    let to = scope.block_of(
+        &["service", "external"],
+        &Name { position: probe.position, ..edge.to.clone() },
+    )?;
+    scope.edges[id].policy.probe = scope.operation(to, &probe);
+    Some(())
+}
+
+/// The operations that an operation calls.
+fn callees(scope: &Scope, (block, operation): (usize, usize)) -> Vec<(usize, usize)> {
+    let requests = compile::requests(&scope.blocks[block].operations[operation].program);
+    let callee = |request: &super::Request| match request.query {
+        Query::Operation(operation, _) | Query::Broadcast(operation, _) => {
+            Some((usize::from(scope.edges[usize::from(request.edge)].to), usize::from(operation)))
+        }
+        _ => None,
+    };
+    requests.filter_map(callee).collect()
+}
+
+/// Reports operations that call each other in a cycle. The search keeps its own stack, because a chain of calls can
+/// be as long as the design.
+fn check_cycles(scope: &mut Scope) {
+    let mut is_done: Vec<_> =
+        scope.blocks.iter().map(|it| vec![false; it.operations.len()]).collect();
+    let blocks = scope.tree.blocks.iter().enumerate();
+    for first in blocks.flat_map(|(at, it)| (0..it.operations.len()).map(move |nth| (at, nth))) {
+        let mut path = vec![(first, callees(scope, first))];
+        while let Some((at, left)) = path.last_mut() {
+            let Some(next) = left.pop() else {
+                is_done[at.0][at.1] = true;
+                path.pop();
+                continue;
+            };
+            if is_done[next.0][next.1] {
+                continue;
+            }
+            let Some(start) = path.iter().position(|(at, _)| *at == next) else {
+                path.push((next, callees(scope, next)));
+                continue;
+            };
+            let name = |(block, operation): (usize, usize)| {
+                let block = &scope.blocks[block];
+                format!("{}.{}", block.name, block.operations[operation].name)
+            };
+            let cycle: Vec<String> =
+                path[start..].iter().map(|it| it.0).chain([next]).map(name).collect();
+            let position = scope.tree.blocks[next.0].operations[next.1].name.position;
+            let cycle = cycle.join(" → ");
+            scope.error::<()>(
+                position,
+                format!("These calls never end, because each makes the next: {cycle}"),
+            );
+            return;
+        }
+    }
+}
+
+/// Adds what a block needs once all calls are known.
+fn complete(scope: &mut Scope, id: BlockId, declared: &tree::Block) -> Option<()> {
+    if let Some(latency) =
+        declared.settings.optional("latency").filter(|_| declared.kind == tree::Kind::External)
+    {
+        let implied = &mut scope.at_mut(id).operations[declared.operations.len()..];
+        implied.iter_mut().for_each(|it| it.program = vec![Instruction::Work(latency)]);
+    }
+    let block = scope.at(id);
+    if matches!(block.kind, Kind::Store(_)) {
+        add_projections(scope, id);
+        return Some(());
+    }
+    let has_keys =
+        block.callers.iter().any(|it| scope.edges[usize::from(*it)].policy.key_ttl.is_some());
+    let shares_keys = matches!(block.kind, Kind::Service(_)) && has_keys && block.node_count() > 1;
+    let scaling = Scaling::of(&declared.settings);
+    let period = scaling.as_ref().map(|it| it.period);
+    let mut imply = |suffix: &str, keyword: &'static str, kind: Kind| {
+        let mut name = format!("{}-{suffix}", declared.name.text);
+        while scope.blocks.iter().any(|block| block.name == name) {
+            name.push('_');
+        }
+        // Each block is a role, and has a metric; both are numbered in a byte.
+        if scope.blocks.len() >= limits::ROLES {
+            let most = limits::ROLES;
+            let message =
+                format!("A design has at most {most} blocks with their autoscalers and key stores");
+            return scope.error(declared.name.position, message);
+        }
+        let implied = scope.add(name, keyword, kind, 1);
+        let edge = scope.edge(id, implied);
+        scope.edges[usize::from(edge)].policy.timeout = INTERNAL_TIMEOUT;
+        Some(edge)
+    };
+    let key_store =
+        if shares_keys { Some(imply("keys", "key store", Kind::KeyStore)?) } else { None };
+    let autoscaler = match scaling {
+        Some(scaling) => Some(imply("autoscaler", "autoscaler", Kind::Autoscaler(id, scaling))?),
+        None => None,
+    };
+    if let Kind::Service(service) = &mut scope.at_mut(id).kind {
+        (service.key_store, service.autoscaler) = (key_store, autoscaler.zip(period));
+    }
+    Some(())
+}
+
+/// Finds the consumers of retained logs that write to a store, so that it can be rebuilt from these.
+fn add_projections(scope: &mut Scope, store: BlockId) {
+    let consumers = scope.writers(store).filter_map(|it| it.consumer);
+    let sources = consumers.map(|it| (scope.edges[usize::from(it.edge)].from, it.subscription));
+    let retains =
+        |(broker, _): &_| matches!(&scope.at(*broker).kind, Kind::Broker(it) if it.retains);
+    let sources: Vec<(BlockId, u16)> = sources.filter(retains).collect();
+    let projections =
+        sources.into_iter().map(|(broker, it)| (scope.edge(store, broker), it)).collect();
+    if let Kind::Store(store) = &mut scope.at_mut(store).kind {
+        store.projections = projections;
+    }
+}
+
+/// Computes the rings for consistent hashing. The keys of a cache are always hashed.
+fn add_rings(scope: &mut Scope) {
+    for edge in &mut scope.edges {
+        let (called, policy) = (&scope.blocks[usize::from(edge.to)], &mut edge.policy);
+        if matches!(called.kind, Kind::Cache(_)) && policy.balance != Balance::Modulo {
+            policy.balance = Balance::Hash;
+        }
+        if policy.balance == Balance::Hash && called.replicas() > 1 {
+            policy.ring = ring(&(0..called.replicas()).collect::<Vec<u16>>(), VIRTUAL_NODES);
+        }
+    }
+}

@@ -8,46 +8,70 @@
 //! ```
 
 use super::branch::{self, Branch};
+use super::diagnostics::{Diagnostic, Errors};
+use super::doubt::Doubt;
 use super::header::{Header, read_time};
 use super::line::Statement;
-use super::script::{Context, ScriptError};
+use super::script::Context;
 use super::timed;
 use super::timed::Totals;
 use super::{Scenario, comments, end, limits, naming};
 use kernel::time::Time;
-use run::syntax::{SyntaxError, Tokens};
+use run::diagnostic::Message;
+use run::syntax::{SyntaxError, Tokens, nearest};
 
-/// Whether a statement begins a block.
-pub fn opens(statement: &Statement) -> bool {
-    statement.word(0) == "branch" && !statement.is_assignment()
+const KEYWORD: &str = "branch";
+
+/// Whether a statement begins a block. One with a mistyped keyword does, or its lines would repeat those of the trunk.
+pub fn opens(statement: &Statement, context: Context) -> bool {
+    let keyword = statement.word(0);
+    if keyword == KEYWORD {
+        return !statement.is_assignment();
+    }
+
+    let mut known = context.catalog.iter().flat_map(|entry| entry.statements);
+    statement.indentation() == 0
+        && !statement.is_comment()
+        && statement.text.split_whitespace().nth_back(1) == Some("from")
+        && nearest(keyword, &[KEYWORD]).is_some()
+        && known.all(|spec| spec.word() != keyword)
 }
 
-/// Parses a block. `trunk` has the trunk and the previous blocks.
+/// A block as far as it can be read. It fails only without a known pattern. `trunk` has the trunk and the previous
+/// blocks, and `doubt` is that of the trunk.
 pub fn read(
     block: &[Statement],
     trunk: &Scenario,
+    mut doubt: Doubt,
     room: &mut Totals,
     context: Context,
-) -> Result<Branch, ScriptError> {
+    errors: &mut Errors,
+) -> Result<Branch, Diagnostic> {
     let (opening, rest) = block.split_first().expect("a block has its opening line");
-    let header = Header::gather(rest, Some(trunk), context)?;
-    let mut scenario = header.read(Some(trunk), context)?;
-    let (name, from) = opening.read(|words| read_opening(words, trunk, &mut scenario))?;
-    let names = scenario.names();
-    let names = names.map_err(|it| header.pattern.as_ref().unwrap_or(opening).error(0, it))?;
-    if let Some(line) = header.names.first()
-        && scenario.pattern.info.id == trunk.pattern.info.id
-    {
-        return Err(line.error(0, "Nodes are named before the first branch"));
+    if opening.word(0) != KEYWORD {
+        errors.push(opening.error(0, Message::unknown("statement", opening.word(0), [KEYWORD])));
     }
-    naming::read(&header.names, &names, &mut scenario)?;
+
+    let header = Header::gather(rest, Some(trunk), context, errors)?;
+    let mut scenario = header.read(Some(trunk), context, &mut doubt, errors);
+    let names = header.nodes(&scenario, opening, &mut doubt, errors);
+    let opened = opening.read(|words| read_opening(words, trunk, &mut scenario, &doubt));
+    let (name, from) = errors.report(opened).unwrap_or_default();
+
+    match header.names.first() {
+        Some(line) if scenario.pattern.info.id == trunk.pattern.info.id => {
+            errors.push(line.error(0, "Nodes are named before the first branch"));
+        }
+        _ => naming::read(&header.names, &names, &mut scenario, &doubt, errors),
+    }
+
     if from > Time::ZERO {
         let (actions, notes) = trunk.up_to(from);
         scenario.setup.actions = actions.to_vec();
         scenario.notes = notes.to_vec();
     }
-    timed::read(&header.timed, &names, from, room, &mut scenario)?;
-    header.read_end(end::implied_by(trunk, &scenario), &mut scenario)?;
+    timed::read(&header.timed, &names, from, room, &mut scenario, &doubt, errors);
+    header.read_end(end::implied_by(trunk, &scenario), &mut scenario, &doubt, errors);
     Ok(Branch { name, from, scenario })
 }
 
@@ -56,6 +80,7 @@ fn read_opening(
     words: &mut Tokens,
     trunk: &Scenario,
     branch: &mut Scenario,
+    doubt: &Doubt,
 ) -> Result<(String, Time), SyntaxError> {
     let mut all = vec![words.word("the branch's name")?];
     while !words.is_empty() {
@@ -78,7 +103,10 @@ fn read_opening(
     {
         branch.setup.statements.clone_from(&trunk.setup.statements);
     }
-    if let Some(what) = branch::initial_difference(trunk, branch).filter(|_| time > Time::ZERO) {
+    if time > Time::ZERO
+        && *doubt == Doubt::None
+        && let Some(what) = branch::initial_difference(trunk, branch)
+    {
         return Err(from.mistake(format!("A branch with {what} has to begin at 0s")));
     }
     let name: Vec<&str> = name.iter().map(|word| word.text).collect();

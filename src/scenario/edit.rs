@@ -2,6 +2,7 @@
 //!
 //! There is no undo here: scenarios are small, so callers keep the previous version.
 
+use super::diagnostics::Errors;
 use super::timed::{Grammar, check_input};
 use super::{Note, Scenario, VERSION, limits, line, statements};
 use kernel::action::{Action, Link, Timed};
@@ -101,8 +102,10 @@ impl Scenario {
         let mut lines = line::split(text).map_err(|error| error.to_string())?;
         let mut changed = self.clone();
         changed.setup.statements = if self.pattern.language().is_some() {
-            statements::read(self.pattern, &lines, VERSION, &[])
-                .map_err(|error| error.to_string())?
+            let mut errors = Errors::default();
+            let canonical = statements::read(self.pattern, &lines, VERSION, &[], &mut errors);
+            errors.finish().map_err(|errors| errors.to_string())?;
+            canonical.unwrap_or_default()
         } else {
             lines.retain(|line| !line.is_comment());
             (self.pattern.read)(&line::texts(&lines)).map_err(|mistake| {

@@ -102,6 +102,11 @@ impl End {
     }
 }
 
+/// Whether an end that begins with this word is a time, and no condition.
+pub(super) fn is_time(word: &str) -> bool {
+    word.starts_with(|c: char| c.is_ascii_digit())
+}
+
 /// Parses a time, or a condition with a deadline.
 pub(super) fn read(
     words: &mut Tokens,
@@ -109,7 +114,7 @@ pub(super) fn read(
     implied: Time,
 ) -> Result<End, SyntaxError> {
     let first = words.clone().word("a time, like 1.5s, or a condition, like n0 is Leader")?;
-    if first.text.starts_with(|c: char| c.is_ascii_digit()) {
+    if is_time(first.text) {
         return Ok(End { until: read_time(words.word("a time")?)?, goal: None });
     }
     let goal = Some(scenario.with_terms(|terms| condition::parse(words, terms))?);

@@ -2,22 +2,27 @@
 //!
 //! Names of nodes, actions and notes can only be parsed after the header, because it determines the nodes.
 
+use super::diagnostics::{Diagnostic, Errors};
+use super::doubt::Doubt;
 use super::end::{self, End};
-use super::line::{Statement, join_units};
-use super::script::{Context, ScriptError};
+use super::line::{Mistake, Statement, join_units};
+use super::script::Context;
 use super::{Scenario, limits, statements, versions};
 use kernel::action::LinkSettings;
+use kernel::ids::Names;
 use kernel::order::by_key;
 use kernel::time::Time;
 use pattern::language::Language;
 use pattern::value::Value;
-use run::entry::{Entry, Setup};
+use run::diagnostic::Message;
+use run::entry::{Entry, ParamInfo, Setup};
 use run::syntax;
 use run::syntax::{Groups, SyntaxError, Token, Tokens};
 
 /// The statements of a trunk or a block, by kind.
-#[derive(Default)]
 pub struct Header<'a> {
+    /// The pattern that it names or inherits.
+    entry: &'static Entry,
     pub title: Option<Statement<'a>>,
     pub pattern: Option<Statement<'a>>,
     pub without: Option<Statement<'a>>,
@@ -36,24 +41,39 @@ const KEYWORDS: [&str; 9] =
     ["title", "pattern", "without", "network", "seed", "name", "at", "until", "branch"];
 
 impl<'a> Header<'a> {
-    /// Sorts statements by kind. Header lines may occur only once.
+    /// Sorts statements by kind. Header lines may occur only once. It fails only without a known pattern.
     pub fn gather(
         statements: &[Statement<'a>],
         trunk: Option<&Scenario>,
         context: Context,
-    ) -> Result<Header<'a>, ScriptError> {
+        errors: &mut Errors,
+    ) -> Result<Header<'a>, Diagnostic> {
         let entry = named_pattern(statements, context)?.or(trunk.map(|trunk| trunk.pattern));
-        let mut header = Header::default();
-        match entry.and_then(Entry::language) {
+        let entry = entry.ok_or_else(|| missing_pattern(statements))?;
+        let mut header = Header {
+            entry,
+            title: None,
+            pattern: None,
+            without: None,
+            network: None,
+            seed: None,
+            until: None,
+            others: Vec::new(),
+            names: Vec::new(),
+            timed: Vec::new(),
+        };
+
+        match entry.language() {
             Some(language) => {
-                header.add_all(statements, language)?;
+                header.add_all(statements, language, errors);
                 if let Some(until) = header.until.as_mut().filter(|_| context.version == 1) {
                     until.text = language.upgrade(&[&until.text]).concat().into();
                 }
             }
             None => {
                 for statement in statements.iter().filter(|line| !line.is_comment()) {
-                    header.add(statement.clone(), syntax::VERBS.contains(&statement.word(0)))?;
+                    let is_action = syntax::VERBS.contains(&statement.word(0));
+                    errors.report(header.add(statement.clone(), is_action));
                 }
             }
         }
@@ -65,7 +85,8 @@ impl<'a> Header<'a> {
         &mut self,
         statements: &[Statement<'a>],
         language: &dyn Language,
-    ) -> Result<(), ScriptError> {
+        errors: &mut Errors,
+    ) {
         let mut comments = Vec::new();
         // The indentation of the pattern's last statement, and whether a line of the scenario has followed it.
         let (mut margin, mut has_ended) = (usize::MAX, true);
@@ -86,13 +107,12 @@ impl<'a> Header<'a> {
                 continue;
             }
             comments.extend(normalize(&mut statement));
-            self.add(statement, is_action)?;
+            errors.report(self.add(statement, is_action));
         }
         self.others.append(&mut comments);
-        Ok(())
     }
 
-    fn add(&mut self, statement: Statement<'a>, is_action: bool) -> Result<(), ScriptError> {
+    fn add(&mut self, statement: Statement<'a>, is_action: bool) -> Result<(), Diagnostic> {
         let word = Tokens::of(&statement.text).word("a statement");
         let word = word.map_err(|mistake| statement.mistaken(mistake))?;
         let slot = match word.text {
@@ -131,50 +151,103 @@ impl<'a> Header<'a> {
         &self,
         trunk: Option<&Scenario>,
         context: Context,
-    ) -> Result<Scenario, ScriptError> {
-        let Context { version, catalog } = context;
-        let mut scenario = match (&self.pattern, trunk) {
-            (Some(pattern), _) => {
-                let (entry, params) = pattern.read(|words| read_pattern(words, catalog))?;
-                let mut scenario = inherited(entry, trunk, version);
-                scenario.setup.params = params;
-                scenario
+        doubt: &mut Doubt,
+        errors: &mut Errors,
+    ) -> Scenario {
+        let entry = self.entry;
+        let mut scenario = inherited(entry, trunk, context.version);
+        let Scenario { title, setup, .. } = &mut scenario;
+        let earlier_errors = errors.count();
+
+        if let Some(line) = &self.pattern {
+            setup.params = read_params(line, entry, errors);
+            if errors.count() > earlier_errors {
+                doubt.raise(Doubt::Nodes);
             }
-            (None, Some(trunk)) => inherited(trunk.pattern, Some(trunk), version),
-            (None, None) => {
-                statements::check_keywords(&self.others, &[], &KEYWORDS)?;
-                return Err(missing_pattern());
-            }
-        };
-        let Scenario { title, pattern: entry, setup, .. } = &mut scenario;
+        }
+
         // Comments alone must not give a branch other statements than its trunk, or it could share nothing.
         let inherits = trunk.is_some_and(|trunk| trunk.pattern.info.id == entry.info.id);
         if self.others.iter().any(|line| !inherits || !line.is_comment()) {
-            setup.statements = statements::read(entry, &self.others, version, &KEYWORDS)?;
+            match statements::read(entry, &self.others, context.version, &KEYWORDS, errors) {
+                Ok(canonical) => setup.statements = canonical,
+                // In a branch without a pattern of its own, a mistyped keyword may be `pattern`.
+                Err(Some(stand_in)) if self.pattern.is_some() || entry.language().is_some() => {
+                    setup.statements = stand_in.statements;
+                    doubt.raise(Doubt::Words(stand_in.doubtful));
+                }
+                Err(_) => doubt.raise(Doubt::Nodes),
+            }
         }
-        if let Some(line) = &self.title {
-            *title = line.read(|words| words.text("the title", limits::TITLE_CHARS))?.1;
+
+        let network = setup.network;
+        assign(title, &self.title, errors, |words| {
+            Ok(words.text("the title", limits::TITLE_CHARS)?.1)
+        });
+        assign(&mut setup.without, &self.without, errors, |words| read_without(words, entry));
+        assign(&mut setup.network, &self.network, errors, |words| {
+            Ok(read_network(words, network)?)
+        });
+        assign(&mut setup.seed, &self.seed, errors, |words| {
+            Ok(words.word("a seed, like k3f9")?.parse()?)
+        });
+
+        if errors.count() > earlier_errors {
+            doubt.raise(Doubt::Words(Vec::new()));
         }
-        if let Some(line) = &self.without {
-            setup.without = line.read(|words| read_without(words, entry))?;
+        scenario
+    }
+
+    /// The nodes of the scenario. Parameters that contradict each other are an error in the line of the pattern, or
+    /// else in `first`.
+    pub fn nodes(
+        &self,
+        scenario: &Scenario,
+        first: &Statement,
+        doubt: &mut Doubt,
+        errors: &mut Errors,
+    ) -> Names {
+        if *doubt == Doubt::Nodes {
+            return Names::default();
         }
-        if let Some(line) = &self.network {
-            setup.network = line.read(|words| read_network(words, setup.network))?;
-        }
-        if let Some(line) = &self.seed {
-            setup.seed = line.read(|words| words.word("a seed, like k3f9")?.parse())?;
-        }
-        Ok(scenario)
+        scenario.names().unwrap_or_else(|message| {
+            errors.push(self.pattern.as_ref().unwrap_or(first).error(0, message));
+            doubt.raise(Doubt::Nodes);
+            Names::default()
+        })
     }
 
     /// Parses the end of the run, once the nodes are known.
-    pub fn read_end(&self, implied: End, scenario: &mut Scenario) -> Result<(), ScriptError> {
-        let end = match &self.until {
-            Some(line) => line.read(|words| end::read(words, scenario, implied.until))?,
-            None => implied,
+    pub fn read_end(
+        &self,
+        implied: End,
+        scenario: &mut Scenario,
+        doubt: &Doubt,
+        errors: &mut Errors,
+    ) {
+        // A condition can also name properties, which the statements of a pattern declare.
+        let are_properties_known = *doubt == Doubt::None || self.entry.statements.is_empty();
+        let can_judge = |line: &&Statement| {
+            end::is_time(line.word(1)) || are_properties_known && !doubt.covers(line)
         };
-        scenario.end_at(end);
-        Ok(())
+
+        let read = |line: &Statement| {
+            errors.report(line.read(|words| end::read(words, scenario, implied.until)))
+        };
+        let end = self.until.as_ref().filter(can_judge).and_then(read);
+        scenario.end_at(end.unwrap_or(implied));
+    }
+}
+
+/// Gives a field the value of its line, if there is one without an error.
+fn assign<T>(
+    field: &mut T,
+    line: &Option<Statement>,
+    errors: &mut Errors,
+    reader: impl FnOnce(&mut Tokens) -> Result<T, Mistake>,
+) {
+    if let Some(value) = line.as_ref().and_then(|line| errors.report(line.read(reader))) {
+        *field = value;
     }
 }
 
@@ -199,12 +272,11 @@ fn normalize<'a>(statement: &mut Statement<'a>) -> Option<Statement<'a>> {
 fn named_pattern(
     statements: &[Statement],
     context: Context,
-) -> Result<Option<&'static Entry>, ScriptError> {
+) -> Result<Option<&'static Entry>, Diagnostic> {
     let line = statements.iter().find(|it| it.word(0) == "pattern" && !it.is_assignment());
     let read = |line: &Statement| {
-        let mut words = Tokens::of(&line.text);
-        let entry = words.word("pattern").and_then(|_| read_id(&mut words, context.catalog));
-        entry.map_err(|mistake| line.mistaken(mistake))
+        read_id(&mut Tokens::of(&line.text), context.catalog)
+            .map_err(|mistake| line.mistaken(mistake))
     };
     line.map(read).transpose()
 }
@@ -234,9 +306,19 @@ fn inherited(entry: &'static Entry, trunk: Option<&Scenario>, version: u32) -> S
     scenario
 }
 
-/// The error for a missing pattern.
-pub fn missing_pattern() -> ScriptError {
-    ScriptError::at_start("The pattern is missing: add a line like pattern raft")
+/// The error of a trunk without a pattern. An unknown keyword comes first, since it may be a mistyped `pattern`.
+fn missing_pattern(lines: &[Statement]) -> Diagnostic {
+    let is_action = |word| word == "note" || syntax::VERBS.contains(&word);
+    let mut others = lines.iter().filter(|line| {
+        !line.is_comment() && !KEYWORDS.contains(&line.word(0)) && !is_action(line.word(0))
+    });
+    let unknown = others.find_map(|line| statements::check_keyword(line, &[], &KEYWORDS).err());
+    unknown.unwrap_or_else(|| {
+        Diagnostic::at_start(Message::with_advice(
+            "The pattern is missing",
+            "add a line like pattern raft",
+        ))
+    })
 }
 
 type Params = Vec<(&'static str, Value)>;
@@ -244,45 +326,70 @@ type Params = Vec<(&'static str, Value)>;
 fn read_id(
     words: &mut Tokens,
     catalog: &'static [&'static Entry],
-) -> Result<&'static Entry, SyntaxError> {
+) -> Result<&'static Entry, Mistake> {
+    words.word("pattern")?;
     let id = words.word("the name of a pattern")?;
     let entry = catalog.iter().find(|entry| entry.info.id == id.text).copied();
-    entry.ok_or_else(|| syntax::unknown(id, "pattern", catalog.iter().map(|entry| entry.info.id)))
+    entry.ok_or_else(|| Mistake::unknown(id, "pattern", catalog.iter().map(|entry| entry.info.id)))
 }
 
-fn read_pattern(
-    words: &mut Tokens,
-    catalog: &'static [&'static Entry],
-) -> Result<(&'static Entry, Params), SyntaxError> {
-    let entry = read_id(words, catalog)?;
+/// The parameters in the line of a pattern that are valid, and differ from their defaults.
+fn read_params(line: &Statement, entry: &Entry, errors: &mut Errors) -> Params {
     let known = (entry.params)();
     let mut given: Vec<Option<Value>> = vec![None; known.len()];
-    while !words.is_empty() {
-        let word = words.word("a parameter")?;
-        let Some((key, value)) = word.split('=') else {
-            let quoted = word.quoted();
-            return Err(word.mistake(format!("Expected a parameter like key=value, not {quoted}")));
-        };
-        let index = known.iter().position(|param| param.key == key.text);
-        let index = index.ok_or_else(|| {
-            syntax::unknown(key, "parameter", known.iter().map(|param| param.key))
-        })?;
-        let value = known[index].kind.parse(value.text).map_err(|it| value.mistake(it))?;
-        if given[index].replace(value).is_some() {
-            return Err(key.mistake(format!("{} is set twice", key.quoted())));
+    let result = line.read(|words| {
+        words.word("the name of a pattern")?;
+        while !words.is_empty() {
+            let word = words.word("a parameter")?;
+            let Some((key, value)) = word.split('=') else {
+                let quoted = word.quoted();
+                return Err(word
+                    .mistake(format!("Expected a parameter like key=value, not {quoted}"))
+                    .into());
+            };
+            match set_param(key, value, &known, &mut given) {
+                Err(mistake) if !is_at_param(words) || errors.gives_up() => return Err(mistake),
+                Err(mistake) => errors.push(line.mistaken(mistake)),
+                Ok(()) => {}
+            }
         }
-    }
+        Ok(())
+    });
+    errors.report(result);
+
     let params = known.iter().zip(given);
     let params = params.filter_map(|(param, value)| Some((param.key, param.default, value?)));
     let params = params.filter(|(_, default, value)| value != default);
-    Ok((entry, params.map(|(key, _, value)| (key, value)).collect()))
+    params.map(|(key, _, value)| (key, value)).collect()
+}
+
+/// Whether `key=value` is next. Any other word after a wrong parameter is a part of it, as in `timeout=5 ms`.
+fn is_at_param(words: &Tokens) -> bool {
+    words.clone().word("").is_ok_and(|word| word.text.contains('='))
+}
+
+fn set_param(
+    key: Token,
+    value: Token,
+    known: &[ParamInfo],
+    given: &mut [Option<Value>],
+) -> Result<(), Mistake> {
+    let keys = || known.iter().map(|param| param.key);
+    let index = keys().position(|known| known == key.text);
+    let index = index.ok_or_else(|| Mistake::unknown(key, "parameter", keys()))?;
+
+    let value = known[index].kind.parse(value.text).map_err(|message| value.mistake(message))?;
+    if given[index].replace(value).is_some() {
+        return Err(key.mistake(format!("{} is set twice", key.quoted())).into());
+    }
+    Ok(())
 }
 
 /// The word that switches all safeguards on in a branch.
 pub const NOTHING: &str = "nothing";
 
 /// The safeguards that are switched off, in the order of their declaration.
-fn read_without(words: &mut Tokens, entry: &Entry) -> Result<Vec<&'static str>, SyntaxError> {
+fn read_without(words: &mut Tokens, entry: &Entry) -> Result<Vec<&'static str>, Mistake> {
     let known = (entry.safeguards)();
     let mut off = Vec::new();
     // In a branch, this word switches the safeguards of the trunk on again.
@@ -295,10 +402,10 @@ fn read_without(words: &mut Tokens, entry: &Entry) -> Result<Vec<&'static str>, 
         let word = words.word("a safeguard")?;
         let index = known.iter().position(|guard| guard.id == word.text);
         let index = index.ok_or_else(|| {
-            syntax::unknown(word, "safeguard", known.iter().map(|guard| guard.id))
+            Mistake::unknown(word, "safeguard", known.iter().map(|guard| guard.id))
         })?;
         if off.contains(&index) {
-            return Err(word.mistake(format!("{} is listed twice", word.quoted())));
+            return Err(word.mistake(format!("{} is listed twice", word.quoted())).into());
         }
         off.push(index);
     }

@@ -34,7 +34,7 @@
 //! at 1s    crash n0
 //! ```
 //!
-//! Parsing any text gives either a scenario within the limits, or one error with a line and a
+//! Parsing any text gives either a scenario within the limits, or its errors, each with a line and a
 //! column. This crate reads no files and draws nothing.
 #![deny(clippy::disallowed_types, clippy::disallowed_methods, clippy::float_arithmetic)]
 
@@ -45,7 +45,9 @@ mod branch;
 #[doc(hidden)]
 pub mod checkpoints;
 mod comments;
+pub mod diagnostics;
 mod differences;
+mod doubt;
 mod edit;
 #[doc(hidden)]
 pub mod encoding;
@@ -188,7 +190,7 @@ impl Scenario {
 
     /// Parses a scenario whose pattern is one of `catalog`.
     pub fn parse(text: &str, catalog: &'static [&'static Entry]) -> Result<Scenario, ScriptError> {
-        script::parse(text, catalog)
+        script::parse(text, catalog).map_err(|errors| errors.to_script_error())
     }
 
     /// The canonical text of the scenario.

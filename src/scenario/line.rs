@@ -2,10 +2,11 @@
 
 use std::borrow::Cow;
 
+use super::diagnostics::{Diagnostic, Span};
 use super::limits;
-use super::script::ScriptError;
+use run::diagnostic::{Message, token_at};
 use run::syntax;
-use run::syntax::{SyntaxError, Tokens};
+use run::syntax::{SyntaxError, Token, Tokens};
 
 /// The units of times.
 const UNITS: [&str; 5] = ["us", "ms", "s", "min", "h"];
@@ -19,6 +20,25 @@ pub struct Statement<'a> {
     pub text: Cow<'a, str>,
 }
 
+/// An error in a line. Unlike a [`SyntaxError`], it can have a hint.
+pub struct Mistake {
+    at: usize,
+    message: Message,
+}
+
+impl Mistake {
+    /// The error for a word that is none of the known ones.
+    pub fn unknown<'k>(word: Token, what: &str, known: impl IntoIterator<Item = &'k str>) -> Self {
+        Mistake { at: word.at, message: Message::unknown(what, word.text, known) }
+    }
+}
+
+impl From<SyntaxError> for Mistake {
+    fn from(error: SyntaxError) -> Self {
+        Mistake { at: error.at, message: error.message.into() }
+    }
+}
+
 /// The lines of a text, which end with LF, CR LF, or all with a bare CR. In a text with line feeds, a
 /// stray CR is white space.
 pub fn lines(text: &str) -> impl Iterator<Item = &str> {
@@ -27,10 +47,10 @@ pub fn lines(text: &str) -> impl Iterator<Item = &str> {
 }
 
 /// The lines of a text that are not empty, with comments. The error says why the text is not allowed.
-pub fn split(text: &str) -> Result<Vec<Statement<'_>>, ScriptError> {
+pub fn split(text: &str) -> Result<Vec<Statement<'_>>, Diagnostic> {
     if text.len() > limits::TEXT_BYTES {
         let limit = limits::TEXT_BYTES / 1024;
-        return Err(ScriptError::at_start(format!(
+        return Err(Diagnostic::at_start(format!(
             "This text is longer than the {limit} kB allowed"
         )));
     }
@@ -115,25 +135,32 @@ impl<'a> Statement<'a> {
     }
 
     /// Parses the words after the keyword, and checks that nothing follows.
-    pub fn read<T>(
+    pub fn read<T, E: Into<Mistake>>(
         &self,
-        reader: impl FnOnce(&mut Tokens) -> Result<T, SyntaxError>,
-    ) -> Result<T, ScriptError> {
+        reader: impl FnOnce(&mut Tokens) -> Result<T, E>,
+    ) -> Result<T, Diagnostic> {
         let mut words = Tokens::of(&self.text);
-        let value = words.word("a statement").and_then(|_| reader(&mut words));
-        let value = value.and_then(|value| words.end().map(|()| value));
-        value.map_err(|mistake| self.mistaken(mistake))
+        words.word("a statement").map_err(|mistake| self.mistaken(mistake))?;
+        let value = reader(&mut words).map_err(|mistake| self.mistaken(mistake))?;
+        words.end().map_err(|mistake| self.mistaken(mistake))?;
+        Ok(value)
     }
 
     /// Converts an error in this line.
-    pub fn mistaken(&self, mistake: SyntaxError) -> ScriptError {
-        self.error(mistake.at, mistake.message)
+    pub fn mistaken(&self, mistake: impl Into<Mistake>) -> Diagnostic {
+        let Mistake { at, message } = mistake.into();
+        self.error(at, message)
     }
 
     /// An error at a position of this line, in bytes.
-    pub fn error(&self, at: usize, message: impl Into<String>) -> ScriptError {
-        let before = self.text.get(..at).unwrap_or(&self.text);
-        let column = before.chars().count() as u32 + 1;
-        ScriptError { line: self.line, column, message: message.into() }
+    pub fn error(&self, at: usize, message: impl Into<Message>) -> Diagnostic {
+        Diagnostic { span: self.span(at), message: message.into() }
+    }
+
+    fn span(&self, at: usize) -> Span {
+        let token = token_at(&self.text, at);
+        let column = self.text[..token.start].chars().count() as u32 + 1;
+        let end_column = column + self.text[token].chars().count() as u32;
+        Span { line: self.line, column, end_column }
     }
 }

@@ -3,8 +3,9 @@
 //! They change what is shown, and neither the run nor its digest.
 
 use super::branch::BranchId;
+use super::diagnostics::Errors;
+use super::doubt::Doubt;
 use super::line::Statement;
-use super::script::ScriptError;
 use super::{Scenario, limits};
 use kernel::ids::{Names, NodeId};
 use kernel::order::by_key;
@@ -15,9 +16,14 @@ pub fn read(
     statements: &[Statement],
     names: &Names,
     scenario: &mut Scenario,
-) -> Result<(), ScriptError> {
-    for statement in statements {
-        statement.read(|words| {
+    doubt: &Doubt,
+    errors: &mut Errors,
+) {
+    for statement in statements.iter().filter(|line| !doubt.covers(line)) {
+        if errors.gives_up() {
+            break;
+        }
+        let named = statement.read(|words| {
             let word = words.word("a node")?;
             let node = syntax::node(word, names)?;
             if scenario.given_names.iter().any(|(known, _)| known == word.text) {
@@ -26,9 +32,9 @@ pub fn read(
             let (at, name) = words.text("the name of the node", limits::NODE_CHARS)?;
             let given = scenario.give_name(names, node, name);
             given.map_err(|message| syntax::SyntaxError { at, message })
-        })?;
+        });
+        errors.report(named);
     }
-    Ok(())
 }
 
 impl Scenario {

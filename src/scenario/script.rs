@@ -1,17 +1,20 @@
 //! Parses a scenario: a version line, the statements of the trunk, and the blocks of branches.
 //!
-//! The text can come from anyone. Limits are checked before anything is stored, and the first error
-//! ends parsing; for a pattern with a language, all errors of its statements or of the actions are
-//! reported together. `header`, `statements` and `timed` parse the statements.
+//! The text can come from anyone, so limits are checked before anything is stored. `header`, `statements` and `timed`
+//! parse the statements. They record an error and continue, and `doubt` says which lines cannot be judged after it.
+//! Only what decides how all lines are read ends parsing: the size and the characters, the version, and the pattern.
 
 use std::fmt;
 
-use super::header::{Header, missing_pattern};
+use super::diagnostics::{Diagnostic, Diagnostics, Errors};
+use super::doubt::Doubt;
+use super::header::Header;
 use super::line::{self, Statement};
 use super::timed;
 use super::timed::Totals;
-use super::{Scenario, blocks, comments, end, naming, versions};
+use super::{Scenario, blocks, comments, end, limits, naming, versions};
 use kernel::time::Time;
+use run::diagnostic::Message;
 use run::entry::Entry;
 use run::syntax::{SyntaxError, Tokens};
 
@@ -34,30 +37,6 @@ impl fmt::Display for ScriptError {
 
 impl std::error::Error for ScriptError {}
 
-/// The maximum number of errors that are listed after the first one.
-const FURTHER_ERRORS: usize = 20;
-
-impl ScriptError {
-    /// An error of the whole text.
-    pub(crate) fn at_start(message: impl Into<String>) -> ScriptError {
-        ScriptError { line: 1, column: 1, message: message.into() }
-    }
-
-    /// The first of these errors, with a line for each other one. Unless they are complete, the text may have more.
-    pub(crate) fn of_all(errors: &[ScriptError], are_complete: bool) -> Option<ScriptError> {
-        let (first, others) = errors.split_first()?;
-        let mut all = first.clone();
-        for error in others.iter().take(FURTHER_ERRORS) {
-            all.message += &format!("\n{error}");
-        }
-        if others.len() > FURTHER_ERRORS {
-            let bound = if are_complete { "" } else { "at least " };
-            all.message += &format!("\nand {bound}{} more", others.len() - FURTHER_ERRORS);
-        }
-        Some(all)
-    }
-}
-
 /// What holds for the whole text.
 #[derive(Clone, Copy)]
 pub struct Context {
@@ -67,15 +46,17 @@ pub struct Context {
     pub catalog: &'static [&'static Entry],
 }
 
-/// Reads a scenario.
-pub fn parse(text: &str, catalog: &'static [&'static Entry]) -> Result<Scenario, ScriptError> {
+/// Parses a scenario whose pattern is one of `catalog`, or returns all its errors.
+pub fn parse(text: &str, catalog: &'static [&'static Entry]) -> Result<Scenario, Diagnostics> {
     // Some editors write a byte order mark.
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     let mut above = line::split(text)?;
     let is_statement = |line: &Statement| !line.is_comment();
     let ends = above.iter().position(is_statement).zip(above.iter().rposition(is_statement));
     let Some((first, last)) = ends else {
-        return Err(ScriptError::at_start("There is no scenario here: it begins with faultline 1"));
+        let message =
+            Message::with_advice("There is no scenario here", "it begins with faultline 1");
+        return Err(Diagnostic::at_start(message).into());
     };
     let (below, mut trunk) = (above.split_off(last + 1), above.split_off(first + 1));
     let opening = above.remove(first);
@@ -87,32 +68,42 @@ pub fn parse(text: &str, catalog: &'static [&'static Entry]) -> Result<Scenario,
         }
     }
     let context = Context { version, catalog };
-    let blocks = trunk.split_off(trunk.iter().position(blocks::opens).unwrap_or(trunk.len()));
+    let opens = |line: &Statement| blocks::opens(line, context);
+    let blocks = trunk.split_off(trunk.iter().position(opens).unwrap_or(trunk.len()));
     let trunk = comments::around(above, trunk, below);
+
     let mut room = Totals::default();
-    let mut scenario = read_trunk(&trunk, &mut room, context)?;
-    for block in blocks.chunk_by(|_, next| !blocks::opens(next)) {
-        let branch = blocks::read(block, &scenario, &mut room, context)?;
-        scenario.branches.push(branch);
+    let mut errors = Errors::default();
+    let (mut scenario, doubt) = read_trunk(&trunk, &mut room, context, &mut errors)?;
+    for block in blocks.chunk_by(|_, next| !opens(next)) {
+        if errors.gives_up() {
+            break;
+        }
+        let branch = blocks::read(block, &scenario, doubt.clone(), &mut room, context, &mut errors);
+        scenario.branches.extend(errors.report(branch));
+        if scenario.branches.len() > limits::BRANCHES {
+            errors.stop();
+        }
     }
-    Ok(scenario)
+    errors.finish().map(|()| scenario)
 }
 
+/// The trunk as far as it can be read. It fails only without a known pattern.
 fn read_trunk(
     statements: &[Statement],
     room: &mut Totals,
     context: Context,
-) -> Result<Scenario, ScriptError> {
-    let header = Header::gather(statements, None, context)?;
-    let mut scenario = header.read(None, context)?;
-    let names = scenario.names().map_err(|message| match &header.pattern {
-        Some(pattern) => pattern.error(0, message),
-        None => missing_pattern(),
-    })?;
-    naming::read(&header.names, &names, &mut scenario)?;
-    timed::read(&header.timed, &names, Time::ZERO, room, &mut scenario)?;
-    header.read_end(end::implied(&scenario), &mut scenario)?;
-    Ok(scenario)
+    errors: &mut Errors,
+) -> Result<(Scenario, Doubt), Diagnostic> {
+    let header = Header::gather(statements, None, context, errors)?;
+    let mut doubt = Doubt::None;
+    let mut scenario = header.read(None, context, &mut doubt, errors);
+    let names = header.nodes(&scenario, &statements[0], &mut doubt, errors);
+
+    naming::read(&header.names, &names, &mut scenario, &doubt, errors);
+    timed::read(&header.timed, &names, Time::ZERO, room, &mut scenario, &doubt, errors);
+    header.read_end(end::implied(&scenario), &mut scenario, &doubt, errors);
+    Ok((scenario, doubt))
 }
 
 fn read_version(statement: &Statement) -> Result<u32, SyntaxError> {

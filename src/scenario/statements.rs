@@ -1,49 +1,86 @@
 //! Passes the statements that only one pattern has to that pattern, and locates its errors.
 
-use super::line::{Statement, texts};
-use super::script::ScriptError;
-use pattern::declare::{StatementError, StatementSpec};
+use super::diagnostics::{Diagnostic, Errors};
+use super::line::{Mistake, Statement, texts};
+use pattern::declare::StatementSpec;
 use pattern::language::Language;
+use run::diagnostic::Located;
 use run::entry::Entry;
-use run::syntax;
+use run::parser::{Diagnosis, Parser, StandIn};
 use run::syntax::Tokens;
 
 /// The canonical form of a pattern's statements in a text of some version. `keywords` are the others that the
-/// text can have.
+/// text can have. Invalid statements give a stand-in, if their nodes are known.
 pub fn read(
     entry: &Entry,
     statements: &[Statement],
     version: u32,
     keywords: &[&str],
-) -> Result<Vec<String>, ScriptError> {
+    errors: &mut Errors,
+) -> Result<Vec<String>, Option<StandIn>> {
     let Some(language) = entry.language() else {
-        check_keywords(statements, entry.statements, keywords)?;
-        return (entry.read)(&texts(statements)).map_err(|error| locate(error, statements));
+        return read_plain(entry, statements, keywords, errors);
     };
     let statements = complete(entry, language, statements, version);
     let lines = texts(&statements);
+
     (entry.read)(&lines).map_err(|first| {
-        let errors = language.errors(&lines, keywords).into_iter();
-        let errors: Vec<_> = errors.map(|error| locate(error, &statements)).collect();
-        ScriptError::of_all(&errors, true).unwrap_or_else(|| locate(first, &statements))
+        let mut diagnosis = diagnose(language, &lines, keywords);
+        if diagnosis.errors.is_empty() {
+            diagnosis.errors.push(Located::from_statement_error(first));
+        }
+        for error in diagnosis.errors {
+            errors.push(locate(error, &statements));
+        }
+        diagnosis.stand_in
     })
 }
 
-/// Fails at the first statement that is none of these.
-pub fn check_keywords(
+/// The same for a pattern without a language.
+fn read_plain(
+    entry: &Entry,
     statements: &[Statement],
+    keywords: &[&str],
+    errors: &mut Errors,
+) -> Result<Vec<String>, Option<StandIn>> {
+    let earlier_errors = errors.count();
+    for statement in statements {
+        if errors.gives_up() {
+            return Err(None);
+        }
+        errors.report(check_keyword(statement, entry.statements, keywords));
+    }
+    if errors.count() > earlier_errors {
+        // Only statements of the pattern's own could have declared nodes.
+        let stand_in = StandIn { statements: Vec::new(), doubtful: Vec::new() };
+        return Err(entry.statements.is_empty().then_some(stand_in));
+    }
+
+    let canonical = (entry.read)(&texts(statements)).map_err(Located::from_statement_error);
+    errors.report(canonical.map_err(|error| locate(error, statements))).ok_or(None)
+}
+
+fn diagnose(language: &dyn Language, lines: &[&str], keywords: &[&str]) -> Diagnosis {
+    if let Some(parser) = Parser::of(language) {
+        return (parser.diagnose)(lines, keywords);
+    }
+    let errors = language.errors(lines, keywords).into_iter();
+    Diagnosis { errors: errors.map(Located::from_statement_error).collect(), stand_in: None }
+}
+
+/// Checks that a statement is one of the known ones. `others` are further keywords that it may mean.
+pub fn check_keyword(
+    statement: &Statement,
     known: &[StatementSpec],
     others: &[&str],
-) -> Result<(), ScriptError> {
-    for statement in statements {
-        let word = Tokens::of(&statement.text).word("a statement");
-        let word = word.map_err(|mistake| statement.mistaken(mistake))?;
-        if known.iter().all(|spec| spec.word() != word.text) {
-            let keywords = others.iter().copied().chain(known.iter().map(|spec| spec.word()));
-            return Err(statement.mistaken(syntax::unknown(word, "statement", keywords)));
-        }
+) -> Result<(), Diagnostic> {
+    let word = Tokens::of(&statement.text).word("a statement");
+    let word = word.map_err(|mistake| statement.mistaken(mistake))?;
+    if known.iter().any(|spec| spec.word() == word.text) {
+        return Ok(());
     }
-    Ok(())
+    let keywords = others.iter().copied().chain(known.iter().map(|spec| spec.word()));
+    Err(statement.mistaken(Mistake::unknown(word, "statement", keywords)))
 }
 
 /// The statements in the current version. If there are only comments, the default statements are added.
@@ -69,9 +106,9 @@ fn complete<'a>(
     all
 }
 
-fn locate(error: StatementError, statements: &[Statement]) -> ScriptError {
+fn locate(error: Located, statements: &[Statement]) -> Diagnostic {
     match statements.get(error.statement).or(statements.last()) {
         Some(statement) => statement.error(error.at, error.message),
-        None => ScriptError::at_start(error.message),
+        None => Diagnostic::at_start(error.message),
     }
 }

@@ -1,8 +1,9 @@
 //! Parses actions and notes.
 
+use super::diagnostics::Errors;
+use super::doubt::Doubt;
 use super::header::read_time;
-use super::line::Statement;
-use super::script::ScriptError;
+use super::line::{Mistake, Statement};
 use super::{Note, Scenario, limits};
 use kernel::action::{Action, Timed};
 use kernel::ids::{Names, NodeId};
@@ -20,9 +21,6 @@ pub struct Totals {
     notes: usize,
     named: usize,
 }
-
-/// The number of errors after which no further lines are read, because suggesting names takes time.
-const ERRORS_MAX: usize = 100;
 
 /// What actions and notes can name in a scenario.
 pub struct Grammar<'a> {
@@ -123,26 +121,25 @@ pub fn read(
     earliest: Time,
     room: &mut Totals,
     scenario: &mut Scenario,
-) -> Result<(), ScriptError> {
+    doubt: &Doubt,
+    errors: &mut Errors,
+) {
     if statements.is_empty() {
-        return Ok(());
+        return;
     }
     let grammar = Grammar::of(scenario, names);
-    let most = if grammar.groups.is_some() { ERRORS_MAX } else { 1 };
-    let (mut errors, mut rest) = (Vec::new(), statements.iter());
-    for statement in &mut rest {
-        let read = read_one(statement, &grammar, earliest, room, scenario);
-        errors.extend(read.map_err(|mistake| statement.mistaken(mistake)).err());
-        if let Some(message) = room.excess() {
-            errors.push(statement.error(statement.indentation(), message));
+    for statement in statements {
+        if errors.gives_up() {
             break;
         }
-        if errors.len() >= most {
-            break;
+        let read = read_one(statement, &grammar, earliest, room, scenario, doubt);
+        errors.report(read.map_err(|mistake| statement.mistaken(mistake)));
+        if let Some(message) = room.excess() {
+            errors.push(statement.error(statement.indentation(), message));
+            errors.stop();
         }
     }
     scenario.sort();
-    ScriptError::of_all(&errors, rest.next().is_none()).map_or(Ok(()), Err)
 }
 
 fn read_one(
@@ -151,24 +148,30 @@ fn read_one(
     earliest: Time,
     room: &mut Totals,
     scenario: &mut Scenario,
-) -> Result<(), SyntaxError> {
+    doubt: &Doubt,
+) -> Result<(), Mistake> {
     let mut words = Tokens::of(&statement.text);
     words.word("at")?;
     let word = words.word("a time, like 1.5s")?;
     let at = read_time(word)?;
     if at < earliest {
         let message = format!("This branch begins at {earliest}, and this is earlier");
-        return Err(word.mistake(message));
+        return Err(word.mistake(message).into());
     }
     let verb = words.clone().word("what happens at that time")?;
+    let mut verbs = grammar.verbs();
+    verbs.push("note");
+    if !verbs.contains(&verb.text) {
+        return Err(Mistake::unknown(verb, "action", verbs));
+    }
+    if doubt.covers(statement) {
+        return Ok(());
+    }
+
     if verb.text == "note" {
         scenario.notes.push(grammar.read_note(&mut words, at)?);
         room.notes += 1;
         return Ok(());
-    }
-    let verbs = grammar.verbs();
-    if !verbs.contains(&verb.text) {
-        return Err(syntax::unknown(verb, "action", verbs.into_iter().chain(["note"])));
     }
     for action in grammar.parse(&mut words, scenario)? {
         room.named += grammar.named(&action);

@@ -3,6 +3,7 @@
 mod branches;
 mod catalog;
 mod checkpoints;
+mod diagnostics;
 mod differences;
 mod edits;
 mod ends;

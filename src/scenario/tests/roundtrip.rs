@@ -39,13 +39,14 @@ proptest! {
     }
 
     #[test]
-    fn any_text_is_a_scenario_or_one_sentence_with_its_place(text in hostile()) {
-        match Scenario::parse(&text, &CATALOG) {
+    fn any_text_is_a_scenario_or_sentences_with_their_places(text in hostile()) {
+        match crate::diagnostics::parse(&text, &CATALOG) {
             Ok(scenario) => prop_assert_eq!(read(&scenario.to_text()), scenario),
-            Err(error) => {
-                let line = crate::lines(&text[..]).nth(error.line as usize - 1).unwrap_or("");
-                prop_assert!(error.column as usize <= line.chars().count() + 1);
-                prop_assert!(error.message.lines().count() == 1 && error.message.len() < 500);
+            Err(errors) => for error in errors.listed() {
+                let line = crate::lines(&text[..]).nth(error.span.line as usize - 1).unwrap_or("");
+                prop_assert!(error.span.end_column as usize <= line.chars().count() + 1);
+                let sentence = error.message.to_string();
+                prop_assert!(sentence.lines().count() == 1 && sentence.len() < 500);
             }
         }
     }

@@ -6,6 +6,7 @@ use kernel::action::{Action, Timed};
 use kernel::ids::{Names, Seed};
 use kernel::order::by_key;
 use kernel::time::{Duration, Time};
+use language::promises::PromiseId;
 use pattern::architecture::Architecture;
 use scenario::{Scenario, limits};
 
@@ -25,7 +26,7 @@ const SEEDS_MAX: u64 = 5;
 /// The records that all single faults may be expected to take: some ten seconds of one core.
 const BUDGET: u64 = 40_000_000;
 /// The index of the property of recovery.
-const RECOVERY: usize = 0;
+const RECOVERY: usize = PromiseId::RECOVERY.0;
 
 /// A design, and the faults to try on it.
 #[derive(Clone)]

@@ -6,6 +6,7 @@ use std::ops::Range;
 use kernel::action::Action;
 use kernel::ids::Seed;
 use kernel::time::{Duration, Time};
+use language::input::Input;
 use pattern::architecture::{Architecture, Kind};
 use pattern::statistics::{Phase, Statistics};
 use run::Sim;
@@ -104,9 +105,13 @@ impl Run {
 /// are set at the start.
 pub fn workload(scenario: &Scenario) -> Scenario {
     let mut base = scenario.clone();
-    base.setup.actions.retain(|it| match &it.action {
-        Action::Input(_, text) => text == "request" || it.at.0 == 0 && text.starts_with("rate "),
-        _ => false,
+    base.setup.actions.retain(|timed| {
+        let Action::Input(_, text) = &timed.action else { return false };
+        match language::input_of(scenario.pattern, text) {
+            Some(Input::Request) => true,
+            Some(Input::Rate(_)) => timed.at == Time::ZERO,
+            _ => false,
+        }
     });
     base.setup.seed = Seed(0);
     base.notes.clear();
@@ -123,14 +128,12 @@ pub(super) fn design_of(scenario: &Scenario) -> Result<Architecture, String> {
     })
 }
 
-/// For each property, how long after a fault it can take to show a violation: the time after “within” in its name.
+/// For each property, how long after a fault it can take to show a violation.
 pub(super) fn deadlines(scenario: &Scenario) -> Vec<Duration> {
-    let deadline = |name: &str| {
-        let (_, rest) = name.rsplit_once(" within ")?;
-        rest.split(' ').next()?.parse().ok()
+    let Some(model) = language::model_of(scenario.pattern, &scenario.setup) else {
+        return vec![Duration::ZERO; (scenario.pattern.properties)(&scenario.setup).len()];
     };
-    let properties = (scenario.pattern.properties)(&scenario.setup);
-    properties.iter().map(|(_, name)| deadline(name).unwrap_or_default()).collect()
+    model.promise_ids().map(|id| model.deadline(id).unwrap_or_default()).collect()
 }
 
 /// The longest of some deadlines that runs wait for.

@@ -3,6 +3,8 @@
 use kernel::action::Action;
 use kernel::ids::{NodeId, Seed};
 use kernel::time::{Duration, Time};
+use language::input::Input;
+use language::promises::PromiseId;
 use pattern::statistics::Statistics;
 use pattern::tactics::{Edit, Evidence, Proposal};
 use run::Sim;
@@ -154,13 +156,14 @@ pub fn perform(order: &str, scenario: &Scenario) -> String {
 }
 
 /// Whether an action is a single request, which is workload and no fault.
-fn is_request(action: &Action) -> bool {
-    matches!(action, Action::Input(_, text) if text == "request")
+fn is_request(scenario: &Scenario, action: &Action) -> bool {
+    let Action::Input(_, text) = action else { return false };
+    matches!(language::input_of(scenario.pattern, text), Some(Input::Request))
 }
 
 fn without_faults(scenario: &Scenario) -> Scenario {
     let mut calm = scenario.clone();
-    calm.setup.actions.retain(|it| is_request(&it.action));
+    calm.setup.actions.retain(|it| is_request(scenario, &it.action));
     calm
 }
 
@@ -239,8 +242,8 @@ impl Worker<'_> {
             let judged = if is_scheduled { &goal.scheduled } else { &goal.written };
             let watched =
                 aim.filter(|it| judged.contains(it)).map_or(judged.clone(), |it| vec![it]);
-            let sim =
-                self.run(&case.of(self.scenario)?, &watched, is_scheduled || judged.contains(&0))?;
+            let decides = is_scheduled || judged.contains(&PromiseId::RECOVERY.0);
+            let sim = self.run(&case.of(self.scenario)?, &watched, decides)?;
             let all = sim.assess();
             let judged = || all.iter().enumerate().filter(|it| judged.contains(&it.0));
             let broken = judged().filter_map(|(index, it)| {
@@ -256,8 +259,9 @@ impl Worker<'_> {
                     Some(Failure { case, property, name, reason, at: at.0, keeps_aim });
                 break;
             }
-            let is_undecided =
-                judged().any(|(index, it)| index > 0 && Verdict::of(it) == Verdict::Pending);
+            let is_undecided = judged().any(|(index, it)| {
+                PromiseId(index) != PromiseId::RECOVERY && Verdict::of(it) == Verdict::Pending
+            });
             checked.passed += 1;
             checked.undecided += u64::from(is_undecided || self.is_cut_short);
         }
@@ -267,6 +271,7 @@ impl Worker<'_> {
     fn measure(&mut self, cases: &[Case]) -> Result<Measurement, String> {
         let (mut it, original, calm) =
             (Measurement::default(), self.scenario, without_faults(self.scenario));
+        let design = original.architecture().unwrap_or_default();
         let mut sum = |scenarios: Vec<Scenario>, is_calm: bool| -> Result<Figures, String> {
             let mut total: Vec<Statistics> = Vec::new();
             for scenario in &scenarios {
@@ -286,7 +291,7 @@ impl Worker<'_> {
                     total = parts;
                 }
             }
-            Ok(Figures::of(&total))
+            Ok(Figures::of(&design, &total))
         };
         let faulty: Vec<Scenario> =
             cases.iter().map(|it| it.of(original)).collect::<Result<_, _>>()?;
@@ -325,7 +330,7 @@ impl Worker<'_> {
                 .setup
                 .actions
                 .iter()
-                .filter(|it| !is_request(&it.action))
+                .filter(|it| !is_request(self.scenario, &it.action))
                 .map(|it| it.at)
                 .fold(calm, Time::max);
             repairs(&smallest)?.into_iter().try_for_each(|it| smallest.act(at, it))?;

@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 
 use kernel::time::Duration;
+use pattern::architecture::{Architecture, Kind};
 use pattern::statistics::{Phase, Statistics};
+use pattern::telemetry::Reason;
 use serde::{Deserialize, Serialize};
 
 /// The least percentage of its work that a design keeps doing without faults.
@@ -19,7 +21,7 @@ pub const FALLBACK: &str = "fallback";
 pub struct Figures {
     /// Those of each load.
     pub loads: Vec<Load>,
-    /// Those of each edge.
+    /// Those of each edge, in the order of the architecture.
     pub(super) edges: Vec<Load>,
     /// The nodes of services, stores and caches that run at the end of the first run.
     pub replicas: u64,
@@ -52,7 +54,7 @@ impl Load {
             name: part.name.clone(),
             requests: part.requests,
             ended: part.successes + errors(|_| true),
-            succeeded: part.successes + errors(|it| it == "rejected"),
+            succeeded: part.successes + errors(|it| it == Reason::Rejected.word()),
             p99: part.latency.quantile(990).map(|it| it.0),
         }
     }
@@ -85,17 +87,19 @@ pub fn percent(thousandths: u64) -> String {
 }
 
 impl Figures {
-    pub(super) fn of(parts: &[Statistics]) -> Figures {
-        let of_kind =
-            |kinds: &'static [&str]| parts.iter().filter(move |it| kinds.contains(&it.kind));
+    pub(super) fn of(design: &Architecture, parts: &[Statistics]) -> Figures {
+        let of_kind = |kinds: &'static [Kind]| {
+            let blocks = design.blocks.iter().zip(parts);
+            blocks.filter(move |(block, _)| kinds.contains(&block.kind)).map(|(_, part)| part)
+        };
         let nodes = |kinds| of_kind(kinds).flat_map(|it| &it.nodes);
         Figures {
-            loads: of_kind(&["load"]).map(Load::of).collect(),
-            edges: of_kind(&["edge"]).map(Load::of).collect(),
-            replicas: nodes(&["service", "store", "cache"])
+            loads: of_kind(&[Kind::Load]).map(Load::of).collect(),
+            edges: parts.iter().skip(design.blocks.len()).map(Load::of).collect(),
+            replicas: nodes(&[Kind::Service, Kind::Store, Kind::Cache])
                 .filter(|it| it.phase != Phase::Stopped)
                 .count() as u64,
-            dead_letters: nodes(&["broker"]).map(|it| u64::from(it.dead_letters)).sum(),
+            dead_letters: nodes(&[Kind::Broker]).map(|it| u64::from(it.dead_letters)).sum(),
         }
     }
 

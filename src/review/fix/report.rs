@@ -1,6 +1,8 @@
 //! What a search for repairs has found, as data and in words.
 
 use kernel::time::Time;
+use language::edit::{Target, changes_steps};
+use pattern::architecture::Architecture;
 use pattern::tactics::Edit;
 use scenario::Scenario;
 
@@ -47,6 +49,8 @@ pub struct Report {
 /// A violation of the design as it is.
 #[derive(Clone, Debug)]
 pub struct Broken {
+    /// The index of the property.
+    pub(super) property: usize,
     /// The property as a sentence.
     pub name: String,
     /// What is wrong.
@@ -97,10 +101,10 @@ pub struct Attempt {
 
 fn lines(edits: &[Edit]) -> Vec<String> {
     let mut lines: Vec<(&str, String)> = Vec::new();
-    for Edit { subject, text, .. } in edits {
+    for edit @ Edit { subject, text, .. } in edits {
         match lines.iter_mut().find(|it| it.0 == subject) {
             Some((_, line)) => {
-                *line += &format!("{} {text}", if subject.ends_with(':') { ";" } else { "" })
+                *line += &format!("{} {text}", if changes_steps(edit) { ";" } else { "" })
             }
             None => lines.push((subject, format!("{subject} {text}"))),
         }
@@ -221,7 +225,7 @@ pub(super) fn repair(
     // They tell of the violation.
     example.notes.clear();
     example.title.clone_from(&original.title);
-    let warnings = warnings(now, before, &edits);
+    let warnings = warnings(now, before, &edits, &scenario.architecture()?);
     let actions = |it: &Scenario| it.write_actions(&it.setup.actions);
     let moved = actions(original).into_iter().zip(actions(&scenario)).find(|(old, new)| old != new);
     Some(Repair {
@@ -241,7 +245,12 @@ pub(super) fn repair(
 }
 
 /// What a change makes worse, or hides from the success rates.
-fn warnings(now: &Measurement, before: &Measurement, edits: &[Edit]) -> Vec<String> {
+fn warnings(
+    now: &Measurement,
+    before: &Measurement,
+    edits: &[Edit],
+    design: &Architecture,
+) -> Vec<String> {
     let when = if now.faulty.is_some() { " without the fault" } else { "" };
     let mut all = Vec::new();
     for (now, before) in now.calm.loads.iter().zip(&before.calm.loads) {
@@ -259,7 +268,7 @@ fn warnings(now: &Measurement, before: &Measurement, edits: &[Edit]) -> Vec<Stri
     }
     let [now, before] = [now, before].map(|it| it.faulty.as_ref().unwrap_or(&it.calm));
     for edit in edits.iter().filter(|it| it.key == FALLBACK) {
-        let edge = now.edges.iter().find(|it| edit.subject.strip_prefix("edge ") == Some(&it.name));
+        let edge = edge_of(edit, design).and_then(|index| now.edges.get(index));
         all.extend(edge.map(|it| {
             format!("{} of the calls {} are skipped", percent(1_000 - it.success()), it.name)
         }));
@@ -268,6 +277,13 @@ fn warnings(now: &Measurement, before: &Measurement, edits: &[Edit]) -> Vec<Stri
         all.push(format!("{} in a run", counted(now.dead_letters, "dead letter")));
     }
     all
+}
+
+/// The index of the edge that an edit changes.
+fn edge_of(edit: &Edit, design: &Architecture) -> Option<usize> {
+    let Target::Edge { from, to } = Target::decode(edit)? else { return None };
+    let index = |name: &str| design.blocks.iter().position(|block| block.name == name);
+    design.edge_between(index(from)?, index(to)?)
 }
 
 /// The obvious changes that are no repair; with `closest`, after those that have passed the most runs.
@@ -282,7 +298,7 @@ pub(super) fn attempts(candidates: &[Candidate], broken: &Broken, closest: bool)
     near.truncate(ATTEMPTS / 2);
     let attempt = |it: &Candidate| {
         let reason = match &it.state {
-            State::Failed(failure) if failure.name != broken.name => {
+            State::Failed(failure) if failure.property != broken.property => {
                 format!("“{}” breaks", failure.name)
             }
             State::Failed(_) if it.passed > 0 => {

@@ -1,7 +1,9 @@
 //! A scenario with a changed design, under the same faults.
 
-use kernel::action::{Action, Timed};
+use kernel::action::Action;
+use kernel::ids::Names;
 use pattern::tactics::{Edit, Tactics};
+use run::syntax::{Groups, Regrouping};
 use scenario::Scenario;
 
 /// The tactics of a scenario's language.
@@ -26,32 +28,23 @@ pub fn restate(scenario: &Scenario, edits: &[Edit]) -> Result<Scenario, String> 
     if before.0 == after.0 {
         return Ok(changed);
     }
-    let blocks = changed.architecture().unwrap_or_default().blocks;
-    let successor = |name: &str| {
-        before.find(name)?;
-        after.find(name).or_else(|| blocks.iter().find(|it| it.name == name)?.ids().next())
-    };
-    let mut actions = Vec::new();
-    for (at, mut line) in scenario.write_actions(&scenario.setup.actions) {
-        let own = scenario.read_actions(&line).map_err(|it| it.message)?;
-        if let [action] = &own[..]
-            && !matches!(
-                action,
-                Action::Input(..) | Action::Shape(..) | Action::Cut(_) | Action::Heal(_)
-            )
-            && let Some((verb, rest)) = line.split_once(' ')
-        {
-            let words = rest.split(' ').map(|word| successor(word).map_or(word, |it| after.of(it)));
-            line = format!("{verb} {}", words.collect::<Vec<_>>().join(" "));
+
+    let regrouping = Regrouping::new(groups(scenario, &before), groups(&changed, &after));
+    changed.setup.actions = regrouping.actions(&scenario.setup.actions)?;
+    for timed in &changed.setup.actions {
+        if let Action::Input(node, text) = &timed.action {
+            (changed.pattern.check_input)(&changed.setup, *node, text)?;
         }
-        let read = changed.read_actions(&line).map_err(|it| it.message)?;
-        actions.extend(read.into_iter().map(|action| Timed { at, action }));
     }
-    changed.setup.actions = actions;
+
     changed.notes.clone_from(&scenario.notes);
-    changed
-        .notes
-        .iter_mut()
-        .for_each(|it| it.node = it.node.and_then(|id| successor(before.of(id))));
+    for note in &mut changed.notes {
+        note.node = note.node.and_then(|node| regrouping.successor(node).ok());
+    }
     Ok(changed)
+}
+
+fn groups<'a>(scenario: &Scenario, names: &'a Names) -> Groups<'a> {
+    let groups = scenario.pattern.language().map(|language| language.groups(&lines(scenario)));
+    Groups::new(names, groups.unwrap_or_default(), &[])
 }

@@ -406,8 +406,14 @@ impl Search {
         let judged = if hunt.is_scheduled() { &hunt.goal.scheduled } else { &hunt.goal.written };
         self.report.unjudged =
             all.filter(|it| !judged.contains(&it.0)).map(|it| it.1.1.into()).collect();
-        self.report.broken =
-            Some(Broken { name, reason, at, scenario, is_as_written: !hunt.is_scheduled() });
+        self.report.broken = Some(Broken {
+            property: failure.property,
+            name,
+            reason,
+            at,
+            scenario,
+            is_as_written: !hunt.is_scheduled(),
+        });
         self.known.push(case);
         self.candidates.0[0] =
             Candidate { state: State::Failed(failure), priority: 100, ..Candidate::default() };

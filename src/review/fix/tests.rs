@@ -157,6 +157,39 @@ fn a_new_replica_is_spared_by_a_crash_but_not_by_a_fault_of_its_block() {
 }
 
 #[test]
+fn faults_follow_their_groups_whatever_a_block_is_called() {
+    for name in ["api", "by", "over", "eu"] {
+        for (before, after) in [
+            ("slow @ by 5ms", "slow @0 by 5ms"),
+            ("swizzle @ db over 1s", "swizzle @0 db over 1s"),
+            ("crash region eu", "crash region eu"),
+            ("isolate @", "isolate @0"),
+            ("partition @ | db0", "partition @0 | db0"),
+            ("cut @ -> db", "cut @ -> db"),
+            ("link users -> @ loss=5%", "link users -> @ loss=5%"),
+            ("deploy @", "deploy @"),
+            ("clock @ offset=+5ms", "clock @0 offset=+5ms"),
+            ("drop @>db1#3", "drop @0>db1#3"),
+        ] {
+            let with = |replicas: u16, action: &str| {
+                let lines = format!(
+                    "region eu zones=2\nload users open 20/s\n  do @.get\nservice @ replicas={replicas}\n  \
+                     on get: read db\nstore db replicas=2\ncache memo\nat 1s {action}"
+                );
+                design(&lines.replace('@', name))
+            };
+            let edit = pattern::tactics::Edit {
+                subject: format!("service {name}"),
+                key: "replicas".into(),
+                value: "2".into(),
+                text: String::new(),
+            };
+            assert_eq!(super::restate(&with(1, before), &[edit]), Ok(with(2, after)));
+        }
+    }
+}
+
+#[test]
 fn what_cannot_be_repaired_gets_no_repair() {
     let lines = "load users open 20/s\n  do bank.pay\nexternal bank latency=300ms\n\
                  promise p99 of users < 100ms\nuntil 3s";

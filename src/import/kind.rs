@@ -63,12 +63,31 @@ pub struct Guess {
     pub why: String,
     /// Whether the source or the user says so. Then arrows and other files do not change the kind.
     pub is_stated: bool,
+    pub basis: Basis,
+}
+
+/// What a guess rests on, as far as later decisions depend on that.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Basis {
+    #[default]
+    Other,
+    /// The id of a node in a diagram.
+    Id,
+    /// The group that it is drawn in.
+    Group,
+    /// A container runs once, and exits.
+    RunsOnce,
 }
 
 impl Guess {
     /// A kind that something suggests.
     pub fn new(kind: Kind, why: impl Into<String>) -> Guess {
-        Guess { kind, why: why.into(), is_stated: false }
+        Guess { kind, why: why.into(), is_stated: false, basis: Basis::Other }
+    }
+
+    /// The same guess with its basis. One without a reason has none.
+    pub fn based_on(self, basis: Basis) -> Guess {
+        if self.why.is_empty() { self } else { Guess { basis, ..self } }
     }
 
     /// A kind that the source states.

@@ -83,7 +83,10 @@ impl Printer<'_> {
         by_key(&mut blocks, |it| (graph.kind(*it) != Kind::Load).into());
         blocks.into_iter().for_each(|block| self.block(block));
         for Edge { from, to, policy } in &plan.edges {
-            let settings = written("edge", &policy.settings);
+            let mut settings = policy.settings.clone();
+            settings.extend(policy.timeout.map(|time| ("timeout", Span(time).to_string())));
+            settings.extend(policy.deadline.map(|time| ("deadline", Span(time).to_string())));
+            let settings = written("edge", &settings);
             self.line(
                 0,
                 format!("edge {} -> {}{settings}", self.name(*from), self.name(*to)),

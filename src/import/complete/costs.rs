@@ -181,12 +181,14 @@ impl Costs {
             Act::Send(call) => vec![call],
             Act::Choose(calls) => calls.iter_mut().map(|(_, call)| call).collect(),
         };
+        let mut reasons = Vec::new();
         for (call, (_, share)) in calls.into_iter().zip(shares) {
             let room = (MAX_CALLS[usize::from(graph[at].is_measured)] * WHOLE)
                 .saturating_sub(before.saturating_add(part(cost.calls, often)));
             if let Some((name, why)) = self.dead_end(graph, call.target, room, part(often, share)) {
                 call.target = leaf(graph, call.target, name);
-                if !step.why.contains(why) {
+                if !reasons.contains(&why) {
+                    reasons.push(why);
                     step.why += if step.why.is_empty() { "" } else { "; " };
                     step.why += why;
                 }
@@ -233,9 +235,8 @@ impl Costs {
             let lookup = self.operation(graph, Target { component: cache, operation: 0 });
             cost = cost.then(way.then(lookup).scaled(2, WHOLE));
         }
-        let settings = &policy(graph, from, call.target.component).settings;
-        let limits = settings.iter().filter(|(key, _)| matches!(*key, "timeout" | "deadline"));
-        let limits = limits.filter_map(|(_, value)| value.parse::<Duration>().ok());
+        let Policy { timeout, deadline, .. } = *policy(graph, from, call.target.component);
+        let limits = timeout.into_iter().chain(deadline);
         if let Some(Duration(limit)) = limits.min().filter(|it| it.0 < cost.longest) {
             let [from, to] = [from, call.target.component].map(|it| graph.components[it].title());
             graph.remark(format!(

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use kernel::time::{Duration, Time};
 use language::limits::COUNT;
-use language::quantity::{Rate, Span};
+use language::quantity::Rate;
 
 use super::costs::{Cost, Costs, WHOLE, consumers, part, policy, shares};
 use super::loads::spread;
@@ -191,9 +191,7 @@ fn edges(graph: &Graph, costs: &Costs) -> Vec<Edge> {
     let edge = |((from, to), longest): ((usize, usize), u64)| {
         let mut policy = policy(graph, from, to).clone();
         let least = if graph.kind(from) == Kind::Load { 2_000_000 } else { 1_000_000 };
-        policy
-            .settings
-            .push(("timeout", Span(round_up(longest.saturating_mul(2).max(least))).to_string()));
+        policy.timeout.get_or_insert(round_up(longest.saturating_mul(2).max(least)));
         Edge { from, to, policy }
     };
     pairs.into_iter().map(edge).collect()

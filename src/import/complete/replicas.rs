@@ -98,8 +98,8 @@ fn join(graph: &mut Graph, whole: usize, part: usize) {
         *end = if *end == part { whole } else { *end };
     }
     let why = format!("it is one block with {}", graph.components[whole].title());
-    let doubt = format!("no replica of {}", graph.components[part].title());
-    graph.components[whole].notes.retain(|it| !it.ends_with(&doubt));
+    let doubt = graph.components[part].no_replica_note();
+    graph.components[whole].notes.retain(|note| *note != doubt);
     let part = &mut graph.components[part];
     (part.part_of, part.guess.why) = (Some(whole), why);
     let (replicas, is_exposed) = (part.replicas.unwrap_or(1), part.is_exposed);

@@ -16,7 +16,7 @@ use crate::Context;
 use crate::container::{self, Container};
 use crate::gather::Gather;
 use crate::graph::{Graph, MAX_COMPONENTS};
-use crate::kind::{Guess, Kind};
+use crate::kind::{Basis, Guess, Kind};
 use crate::names::{is_one_of, one_line, split};
 use crate::source::Document;
 use crate::value::Value;
@@ -248,7 +248,7 @@ impl<'a> Service<'a> {
         };
         let is_own = component.guess == Guess::default();
         if is_own && self.ports.is_empty() && self.value.get("restart").text() == "no" {
-            component.guess = Guess::new(Kind::Omitted, container::ONE_OFF);
+            component.guess = container::one_off();
         }
         let is_base = is_one_of(name, "base app-base common") && command.trim().is_empty();
         if is_own && is_base && self.ports.is_empty() && self.dependencies().is_empty() {
@@ -257,7 +257,7 @@ impl<'a> Service<'a> {
         }
         component.aliases.extend(container::product(&container).map(String::from));
         component.aliases.extend(self.hosts());
-        self.is_job |= component.guess.why == container::ONE_OFF
+        self.is_job |= component.guess.basis == Basis::RunsOnce
             || component.guess.kind == Kind::Omitted && container::is_setup(name);
         let is_scheduler = split(name)
             .iter()

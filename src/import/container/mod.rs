@@ -4,7 +4,7 @@ mod addresses;
 mod clusters;
 mod products;
 
-use crate::kind::{Guess, Kind};
+use crate::kind::{Basis, Guess, Kind};
 use crate::names::{is_one_of, split, stem};
 use products::{Product, Role};
 
@@ -52,7 +52,7 @@ pub fn guess(container: &Container) -> Guess {
         } else if is_server && ends("cli client backup backups dump console nsqadmin") {
             return with(products::TOOL, String::new());
         } else if is_server && is_setup(name) {
-            return Guess::new(Kind::Omitted, ONE_OFF);
+            return one_off();
         } else if role == Role::Is(Kind::Cache) && product != "memcached" && ends("broker queue") {
             return Guess::new(Kind::Broker, format!("it is {product}, and called {name}"));
         } else if !has(&command, "flower") {
@@ -81,7 +81,7 @@ pub fn guess(container: &Container) -> Guess {
     {
         return with(products::TOOL, String::new());
     } else if is_setup(name) && container.ports.is_empty() {
-        return Guess::new(Kind::Omitted, ONE_OFF);
+        return one_off();
     }
     let called = format!("it is called {name}");
     let bare = words
@@ -144,8 +144,10 @@ pub fn guess(container: &Container) -> Guess {
     }
 }
 
-/// Why a job that runs once is left out.
-pub const ONE_OFF: &str = "it looks like a job that runs once";
+/// The guess for a job that runs once, which is left out.
+pub fn one_off() -> Guess {
+    Guess::new(Kind::Omitted, "it looks like a job that runs once").based_on(Basis::RunsOnce)
+}
 
 /// Whether a name is that of a job that prepares the system.
 pub fn is_setup(name: &str) -> bool {

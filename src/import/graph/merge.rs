@@ -147,7 +147,7 @@ fn combine(known: &mut Component, mut other: Component) {
     known.period = known.period.or(other.period);
     known.rate = known.rate.or(other.rate);
     known.is_exposed |= other.is_exposed;
-    if known.inbound.settings.is_empty() {
+    if known.inbound.is_empty() {
         known.inbound = other.inbound;
     }
 }

@@ -85,6 +85,11 @@ pub struct Component {
 /// Settings of an edge.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct Policy {
+    /// The timeout of each attempt.
+    pub timeout: Option<Duration>,
+    /// The deadline of all attempts together.
+    pub deadline: Option<Duration>,
+    /// The others, which are only printed.
     pub settings: Settings,
     /// Where they come from: `VirtualService reviews`.
     pub why: String,
@@ -121,6 +126,20 @@ pub enum Meaning {
     Replicates,
 }
 
+impl Policy {
+    /// Whether it sets nothing.
+    pub fn is_empty(&self) -> bool {
+        self.has_effect_of(&Policy::default())
+    }
+
+    /// Whether it sets the same as another, for whatever reason.
+    pub fn has_effect_of(&self, other: &Policy) -> bool {
+        self.timeout == other.timeout
+            && self.deadline == other.deadline
+            && self.settings == other.settings
+    }
+}
+
 impl Arrow {
     /// An arrow without a label.
     pub fn new(from: usize, to: usize, meaning: Meaning) -> Arrow {
@@ -138,6 +157,11 @@ impl Component {
     pub fn title(&self) -> String {
         let line = self.label.lines().chain([&*self.id]).find(|line| !line.trim().is_empty());
         one_line(line.unwrap_or_default(), language::limits::NAME)
+    }
+
+    /// The note for a component that resembles this one. It is withdrawn if the two become one block.
+    pub fn no_replica_note(&self) -> String {
+        format!("guess: it is no replica of {}", self.title())
     }
 
     /// The name of its block.

@@ -214,5 +214,6 @@ pub fn readiness(workload: &Workload) -> Policy {
     Policy {
         settings: vec![("check", span(Duration(within.0 / 2))), ("all-unhealthy", "fail".into())],
         why: format!("the readiness probe finds a dead Pod within {}", span(within)),
+        ..Policy::default()
     }
 }

@@ -26,6 +26,8 @@ pub const UNMODELLED: &str = "Not modelled, so add these by hand if they matter"
 
 /// Adds a policy to another, whose settings take precedence.
 pub fn extend(policy: &mut Policy, other: &Policy) {
+    policy.timeout = policy.timeout.or(other.timeout);
+    policy.deadline = policy.deadline.or(other.deadline);
     policy.settings.extend(other.settings.iter().cloned());
     if !policy.why.is_empty() && !other.why.is_empty() {
         policy.why += "; ";
@@ -39,15 +41,18 @@ fn attempts(
     each: Option<Duration>,
     retries: u16,
     backoff: String,
-) -> Settings {
-    let mut settings = Settings::new();
-    settings.extend(each.into_iter().chain(whole).min().map(|it| ("timeout", span(it))));
+) -> Policy {
+    let mut policy = Policy { timeout: each.into_iter().chain(whole).min(), ..Policy::default() };
     if retries > 0 {
-        settings.extend(whole.map(|it| ("deadline", span(it))));
+        policy.deadline = whole;
         let retries = retries.min(MAX_RETRIES).to_string();
-        settings.extend([("retries", retries), ("backoff", backoff), ("late", "drop".into())]);
+        policy.settings.extend([
+            ("retries", retries),
+            ("backoff", backoff),
+            ("late", "drop".into()),
+        ]);
     }
-    settings
+    policy
 }
 
 /// Envoy waits up to its base before the first retry, and a design up to twice its base.
@@ -56,15 +61,14 @@ fn jittered(base: Duration) -> String {
     format!("full({}..{})", span(Duration(base.0 / 2)), span(Duration(base.0 * 10)))
 }
 
-fn with_origin(settings: Settings, origin: &str) -> Policy {
-    let has_timeout = settings.iter().any(|it| it.0 == "timeout");
+fn with_origin(policy: Policy, origin: &str) -> Policy {
     Policy {
-        settings,
-        why: if has_timeout {
+        why: if policy.timeout.is_some() {
             origin.into()
         } else {
             format!("{origin} (the timeout is a placeholder)")
         },
+        ..policy
     }
 }
 
@@ -115,11 +119,11 @@ pub fn gateway_rule(rule: &Value, object: &Object, remarks: &mut Remarks) -> Pol
     }
     let [whole, each] =
         ["timeouts.request", "timeouts.backendRequest"].map(|it| duration(at(rule, it)));
-    let settings = attempts(whole, each, retries, backoff);
+    let policy = attempts(whole, each, retries, backoff);
     let guess = if retries > 0 && stated.is_none() { " (guess: one retry)" } else { "" };
-    match settings.is_empty() {
+    match policy.is_empty() {
         true => Policy::default(),
-        false => with_origin(settings, &(object.title() + guess)),
+        false => with_origin(policy, &(object.title() + guess)),
     }
 }
 
@@ -184,7 +188,7 @@ pub fn destination(object: &Object, has_zones: bool, remarks: &mut Remarks) -> P
     if has_zones && locality.get("enabled").text() == "true" {
         settings.push(("route", "zone".into()));
     }
-    Policy { why: if settings.is_empty() { String::new() } else { object.title() }, settings }
+    stated_by(object, settings)
 }
 
 /// What a Service says about the choice of a Pod.
@@ -200,5 +204,10 @@ pub fn service(object: &Object, has_zones: bool) -> Policy {
     if object.at("spec.sessionAffinity").text() == "ClientIP" {
         settings.push(("balance", "sticky".into()));
     }
-    Policy { why: if settings.is_empty() { String::new() } else { object.title() }, settings }
+    stated_by(object, settings)
+}
+
+fn stated_by(object: &Object, settings: Settings) -> Policy {
+    let why = if settings.is_empty() { String::new() } else { object.title() };
+    Policy { settings, why, ..Policy::default() }
 }

@@ -179,7 +179,7 @@ impl<'a> Cluster<'a> {
                         };
                         let policy = match protocol {
                             "http" => policies::istio_rule(rule, &object, &mut self.remarks),
-                            _ => Policy { settings: Vec::new(), why: object.title() },
+                            _ => Policy { why: object.title(), ..Policy::default() },
                         };
                         if *rule.get("delegate") != Value::NULL {
                             self.remarks
@@ -296,7 +296,7 @@ impl<'a> Cluster<'a> {
         let Some(chosen) = branches.iter().min_by_key(|it| !it.is_default) else {
             return Policy::default();
         };
-        if branches.iter().any(|it| it.policy.settings != chosen.policy.settings) {
+        if branches.iter().any(|branch| !branch.policy.has_effect_of(&chosen.policy)) {
             let head = "Their rules differ in timeouts or retries, and the default rule or else the first counts";
             self.remarks.add(head, self.graph.components[chosen.to].title());
         }
@@ -318,7 +318,7 @@ impl<'a> Cluster<'a> {
                     istio.insert(host.component);
                     extend(&mut own[host.component], &policy);
                 }
-                None if policy.settings.is_empty() => {}
+                None if policy.is_empty() => {}
                 None => self
                     .remarks
                     .add("Left out, because their host is no single block", rule.title()),

@@ -1,7 +1,7 @@
 //! Guesses the kind of a node from its name, its shape, its other texts, and the groups around it.
 
 use super::sketch::Node;
-use crate::kind::{Guess, Kind};
+use crate::kind::{Basis, Guess, Kind};
 use crate::names::{has_word_prefix, is_one_of, split};
 use crate::words::{self, has_word};
 
@@ -55,6 +55,7 @@ pub fn guess(node: &Node, groups: &[&str], is_linked: bool) -> Guess {
         Kind::Cache if holds_queue(&node.label) => {
             Guess::new(Kind::Broker, "its label says that it holds a queue")
         }
+        _ if node.title() == node.id => it.based_on(Basis::Id),
         _ => it,
     });
     let mut hinted = hints(node);
@@ -82,9 +83,9 @@ pub fn guess(node: &Node, groups: &[&str], is_linked: bool) -> Guess {
         None => hinted.next(),
         named => named,
     };
-    let shared = groups
-        .first()
-        .and_then(|title| Some(Guess::new(of_group(title)?, format!("it is in {title}"))));
+    let shared = groups.first().and_then(|title| {
+        Some(Guess::new(of_group(title)?, format!("it is in {title}")).based_on(Basis::Group))
+    });
     match (own, shared) {
         (Some(own), Some(shared))
             if own.kind == Kind::Service && matches!(shared.kind, Kind::External | Kind::Load) =>
@@ -121,10 +122,10 @@ fn holds_queue(label: &str) -> bool {
 
 /// What the short further lines of a label, the clues and the id suggest.
 fn hints(node: &Node) -> impl Iterator<Item = Guess> {
-    let lines = node.label.lines().skip(1).take(2).map(|it| ("label", it));
-    let clues = node.clues.iter().map(|(what, text)| (*what, text.as_str()));
-    let id = Some(("id", node.id.as_str())).filter(|it| it.1 != node.title());
-    lines.chain(clues).chain(id).filter_map(|(what, text)| {
+    let lines = node.label.lines().skip(1).take(2).map(|it| ("label", it, Basis::Other));
+    let clues = node.clues.iter().map(|(what, text)| (*what, text.as_str(), Basis::Other));
+    let id = (node.id != node.title()).then_some(("id", node.id.as_str(), Basis::Id));
+    lines.chain(clues).chain(id).filter_map(|(what, text, basis)| {
         // A list or a sentence tells what a node uses, not what it is.
         if split(text).len() > 3 || text.contains([',', '+']) || text.starts_with(['-', '•']) {
             return None;
@@ -138,7 +139,7 @@ fn hints(node: &Node) -> impl Iterator<Item = Guess> {
         } else {
             format!("its {what} says {}", text.trim_matches(['[', ']', '(', ')']))
         };
-        (!is_weak).then(|| Guess::new(kind, why))
+        (!is_weak).then(|| Guess::new(kind, why).based_on(basis))
     })
 }
 

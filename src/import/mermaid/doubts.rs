@@ -43,7 +43,7 @@ pub fn note(graph: &mut Graph) {
         let backends = callees.iter().filter(|it| graph.kind(**it).is_service()).count();
         let first = family(&title).map(|it| *firsts.entry(it).or_insert(at));
         let sibling = first.filter(|it| *it != at && graph.kind(*it) == kind);
-        let sibling = sibling.map(|it| graph.components[it].title());
+        let doubt = sibling.map(|sibling| graph.components[sibling].no_replica_note());
         let component = &mut graph.components[at];
         if component.guess == Guess::default() && words::guess(&title).is_none() {
             component.notes.push("guess: nothing in the diagram tells its kind".into());
@@ -54,9 +54,7 @@ pub fn note(graph: &mut Graph) {
         if kind == Kind::Router && backends > 1 {
             component.notes.push("guess: each request goes to one backend, in equal shares".into());
         }
-        if let Some(sibling) = sibling.filter(|_| !matches!(kind, Kind::Load | Kind::Omitted)) {
-            component.notes.push(format!("guess: it is no replica of {sibling}"));
-        }
+        component.notes.extend(doubt.filter(|_| !matches!(kind, Kind::Load | Kind::Omitted)));
     }
 }
 

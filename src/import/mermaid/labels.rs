@@ -1,7 +1,6 @@
 //! What labels say besides kinds: a node's name and its replicas, and an arrow's events and retries.
 
 use kernel::time::Duration;
-use language::quantity::Span;
 
 use super::sketch::Node;
 use crate::graph::{Meaning, Policy};
@@ -135,7 +134,7 @@ pub fn policy(label: &str) -> Policy {
     }
     let timeout = timeout(label);
     if let Some(timeout) = timeout {
-        policy.settings.push(("timeout", Span(timeout).to_string()));
+        policy.timeout = Some(timeout);
         if policy.why.is_empty() {
             policy.why = format!("the arrow says “{text}”");
         }

@@ -8,7 +8,7 @@ use kernel::time::Duration;
 use super::{clues, doubts, labels, list, places};
 use crate::gather::Gather;
 use crate::graph::{Arrow, Component, Graph, MAX_ARROWS, MAX_COMPONENTS, Meaning};
-use crate::kind::{Guess, Kind};
+use crate::kind::{Basis, Guess, Kind};
 use crate::names::{has_word_prefix, one_line, split};
 use crate::words::{self, has_word};
 
@@ -148,10 +148,7 @@ impl Sketch {
             // Beside `s2`, the id `s3` is no bucket.
             let is_counted = node.id.eq_ignore_ascii_case("s3")
                 && self.find(&node.id.replace('3', "2")).is_some();
-            if is_counted
-                && [format!("it is called {}", node.id), format!("its id says {}", node.id)]
-                    .contains(&component.guess.why)
-            {
+            if is_counted && component.guess.basis == Basis::Id {
                 component.guess = Default::default();
             }
             if let Some(guess) = self.revised(at, &component.guess) {
@@ -181,7 +178,7 @@ impl Sketch {
                 component.notes.push("guess: no autoscaling, though the diagram names it".into());
             }
             let group = groups.first().map(|it| format!("in {it}"));
-            component.notes.extend(group.filter(|it| !component.guess.why.ends_with(it)));
+            component.notes.extend(group.filter(|_| component.guess.basis != Basis::Group));
             component.settings = places::settings(&groups, &mut graph.regions);
             graph.components.push(component);
         }
@@ -243,7 +240,9 @@ impl Sketch {
         let is_router = !is_leaf
             && words::guess(group)?.kind == Kind::Router
             && self.nodes.iter().filter(|it| it.parent == Some(parent)).count() == 1;
-        is_router.then(|| Guess::new(Kind::Router, format!("it is alone in {group}")))
+        is_router.then(|| {
+            Guess::new(Kind::Router, format!("it is alone in {group}")).based_on(Basis::Group)
+        })
     }
 
     /// Adds the arrows of all links. Those within a group come first, since they tell where it begins and ends.

@@ -160,7 +160,7 @@ proptest! {
         let count = parts.len();
         for (name, kind, is_stated, replicas, extra) in parts {
             graph.components.push(Component {
-                guess: Guess { kind, why: "of \"this\" # \n text".into(), is_stated },
+                guess: Guess { is_stated, ..Guess::new(kind, "of \"this\" # \n text") },
                 replicas: Some(replicas),
                 autoscale: (extra == 0).then_some(Autoscale { least: 2, most: 14, target: Goal::Share(Ppm(700_000)) }),
                 period: (extra == 1).then_some(kernel::time::Duration::secs(5)),

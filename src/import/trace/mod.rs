@@ -97,8 +97,11 @@ fn describe(graph: &mut Graph, requests: &mut [Request]) {
     remark_on(graph, head, crowded);
     for ((from, to), most) in &retries {
         let settings = vec![("retries", most.to_string()), ("backoff", "none".into())];
-        let policy =
-            Policy { settings, why: "guess: failed calls are repeated in the trace".into() };
+        let policy = Policy {
+            settings,
+            why: "guess: failed calls are repeated in the trace".into(),
+            ..Policy::default()
+        };
         graph.connect(Arrow { policy, ..Arrow::new(*from, *to, Meaning::Uses) });
     }
     let missed = work::Fitter::run(graph, requests, &operations, &retries);

@@ -1,6 +1,6 @@
 //! Superseded functions, for programs written against earlier releases.
 
-use crate::report::{named_result, result};
+use operations::verdicts::{named_result, result};
 use run::Sim;
 use run::frame::PropertyFrame;
 use scenario::Scenario;

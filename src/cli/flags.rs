@@ -4,9 +4,8 @@ use std::ops::{Range, RangeInclusive};
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 
-use crate::parallel;
-use kernel::time::Time;
-use scenario::limits;
+use operations::parallel;
+pub use operations::runs::parse_time as time;
 
 /// The flag `--records`.
 #[derive(clap::Args, Clone, Copy)]
@@ -47,31 +46,6 @@ pub struct BaseUrl {
     pub base: Option<String>,
 }
 
-/// The address on which `faultline open` serves the page by default.
-pub const LOCAL_PAGE: &str = "http://127.0.0.1:8357/";
-
-/// The given address of the page, or else [`LOCAL_PAGE`]. Characters that would end a link in Markdown or HTML are
-/// percent-encoded.
-pub fn page_address(given: Option<&str>) -> Result<String, String> {
-    let address = given.unwrap_or(LOCAL_PAGE);
-    if address.contains('#') {
-        return Err(format!("The address {address} already has a fragment"));
-    }
-    let scheme = address.split(['/', '?']).next().and_then(|start| start.split_once(':'));
-    let is_web = |scheme: &str| ["http", "https"].iter().any(|it| it.eq_ignore_ascii_case(scheme));
-    if address.is_empty() || scheme.is_some_and(|(scheme, _)| !is_web(scheme)) {
-        return Err(format!("“{address}” is not the address of a page: start it with https://"));
-    }
-    Ok(percent_encoded(address, "/:?&=%+,;@"))
-}
-
-/// A text in which all bytes but letters, digits, `-._~` and those in `kept` are percent-encoded.
-pub fn percent_encoded(text: &str, kept: &str) -> String {
-    let is_kept = |c: char| c.is_ascii_alphanumeric() || "-._~".contains(c) || kept.contains(c);
-    let encode = |c: char| if is_kept(c) { c.into() } else { format!("%{:02X}", u32::from(c)) };
-    text.bytes().map(char::from).map(encode).collect()
-}
-
 /// Parses a whole number.
 pub fn number(text: &str) -> Result<u32, String> {
     text.parse().map_err(|_| format!("“{text}” is not a number up to {}", u32::MAX))
@@ -84,15 +58,6 @@ pub fn number_in(range: RangeInclusive<u32>) -> impl TypedValueParser<Value = u3
         let (low, high) = (range.start(), range.end());
         number.ok_or_else(|| format!("“{text}” is not a number from {low} to {high}"))
     }
-}
-
-/// Parses a time within the longest possible run.
-pub fn time(text: &str) -> Result<Time, String> {
-    let time: Time = text.parse()?;
-    if time > limits::UNTIL {
-        return Err(format!("a run is at most {} long", limits::UNTIL));
-    }
-    Ok(time)
 }
 
 /// Parses `N` or `A..B`.

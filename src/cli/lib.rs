@@ -1,37 +1,36 @@
 //! The command line: runs, checks, searches and exports scenarios without the page, so that a
 //! project can have scenarios among its tests. [`run()`] is the whole program.
 //!
-//! It is compiled natively only.
+//! A command turns its arguments into a request, usually for the crate `operations`, and prints the result. It is
+//! compiled natively only.
 
 mod args;
 mod commands;
 mod compat;
-mod contents;
-mod crash;
-mod document;
-mod errors;
+mod context;
 mod flags;
 mod help;
 mod json;
-mod markdown;
 mod metrics;
 mod output;
-mod parallel;
-mod picture;
 mod pipe;
 mod progress;
 pub mod report;
+mod runs;
 mod source;
-mod stamp;
+#[cfg(test)]
+mod tests;
 
 use std::io::{self, BufWriter, Read, Write};
 use std::process::ExitCode;
 
 use args::Request;
-pub use crash::silence_panics;
-use errors::Errors;
+use context::{Context, Exit, Failure};
+use operations::crash;
+pub use operations::crash::silence_panics;
+use operations::progress::Progress;
 use pipe::Pipe;
-use progress::Progress;
+use progress::Terminal;
 
 use catalogue::Catalogue;
 
@@ -45,35 +44,6 @@ pub struct Io<'a> {
     pub err: &'a mut dyn Write,
 }
 
-/// What a command works with: the patterns, the progress line and the streams.
-struct Context<'a> {
-    catalogue: &'a Catalogue,
-    progress: Progress,
-    /// Whether the command is the whole process, and the streams are its standard ones.
-    is_process: bool,
-    input: &'a mut dyn Read,
-    out: &'a mut dyn Write,
-    err: &'a mut dyn Write,
-}
-
-/// How a command ends if there is no error.
-enum Exit {
-    /// Exit status 0.
-    Passed,
-    /// Exit status 1: a property is violated, or another check failed.
-    Failed,
-}
-
-/// An error that ends a command with exit status 2.
-enum Failure {
-    /// Error messages that are still to be printed.
-    Messages(Errors),
-    /// The error messages were printed already.
-    Reported,
-    /// The output cannot be written, or was flushed after its reader had closed it: see [`pipe`].
-    Output(io::Error),
-}
-
 /// The whole program: runs the command in the arguments of the process on its standard streams.
 ///
 /// A program with its own patterns calls this from `main`. It also calls [`silence_panics`],
@@ -83,12 +53,12 @@ pub fn run(catalogue: &Catalogue) -> ExitCode {
     // An argument that is not UTF-8 matches no name, and is rejected like any other unknown one.
     let args: Vec<String> =
         std::env::args_os().skip(1).map(|arg| arg.to_string_lossy().into_owned()).collect();
-    let progress = Progress::on_stderr();
-    let out = &mut BufWriter::new(progress.guard_stdout());
-    let err = &mut progress.guard(io::stderr());
+    let terminal = Terminal::on_stderr();
+    let out = &mut BufWriter::new(terminal.guard_stdout());
+    let err = &mut terminal.guard(io::stderr());
     // The streams are not locked, because `mcp` uses them from other threads.
     let mut io = Io { input: &mut io::stdin(), out, err };
-    ExitCode::from(execute(catalogue, Some(progress), &args, &mut io))
+    ExitCode::from(execute(catalogue, Some(terminal.progress()), &args, &mut io))
 }
 
 /// Runs a command with the built-in patterns, like [`main_with`].
@@ -133,26 +103,9 @@ fn dispatch(args: &[String], cx: &mut Context) -> Result<Exit, Failure> {
             Ok(Exit::Passed)
         }
         Request::Run { command, operands } => {
-            let names = operands.iter().map(|operand| source::name(operand));
-            crash::guard(|| names.collect::<Vec<_>>().join(" and "), || command.run(cx))
+            let names: Vec<String> = operands.iter().map(|operand| source::name(operand)).collect();
+            crash::catch(|| command.run(args::definition, cx))
+                .map_err(|reason| crash::problem(&names.join(" and "), &reason))?
         }
-    }
-}
-
-impl From<io::Error> for Failure {
-    fn from(error: io::Error) -> Failure {
-        Failure::Output(error)
-    }
-}
-
-impl From<String> for Failure {
-    fn from(sentence: String) -> Failure {
-        Failure::Messages(sentence.into())
-    }
-}
-
-impl From<Errors> for Failure {
-    fn from(errors: Errors) -> Failure {
-        Failure::Messages(errors)
     }
 }

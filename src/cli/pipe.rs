@@ -5,7 +5,7 @@
 
 use std::io::{self, BufWriter, ErrorKind, Write};
 
-use super::Failure;
+use crate::context::Failure;
 
 /// A stream that discards what is written after its reader has closed it.
 pub struct Pipe<'a> {

@@ -1,7 +1,7 @@
 //! A line of progress on the standard error, if that is a terminal.
 //!
-//! A command starts a [`Task`] and updates it. A background thread draws it once the command has
-//! printed nothing for [`DELAY`]. The streams from [`Progress::guard`] erase the line before they
+//! A command starts a task and updates it. A background thread draws it once the command has
+//! printed nothing for [`DELAY`]. The streams from [`Terminal::guard`] erase the line before they
 //! write, so that commands need not think of it.
 #![allow(clippy::disallowed_types, reason = "progress is shown in real time")]
 
@@ -11,6 +11,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use operations::progress::{Amount, Observer, Progress};
 
 /// How long a task runs without output before its progress appears.
 const DELAY: Duration = Duration::from_millis(500);
@@ -20,7 +21,7 @@ const TICK: Duration = Duration::from_millis(100);
 
 /// Where progress is shown. By default, nowhere.
 #[derive(Clone, Default)]
-pub struct Progress(Option<Arc<Mutex<Screen>>>);
+pub struct Terminal(Option<Arc<Mutex<Screen>>>);
 
 /// The progress line of the terminal.
 struct Screen {
@@ -39,21 +40,18 @@ struct TaskState {
     began: Instant,
     done: u64,
     /// The amount of work and its unit, if it is known.
-    total: Option<(u64, &'static str)>,
+    total: Option<Amount>,
     detail: String,
 }
 
-/// Work in progress. Dropping it erases its line. There is one task at a time.
-pub struct Task(Progress);
-
-impl Progress {
+impl Terminal {
     /// Shows progress on the standard error if that is a terminal.
-    pub fn on_stderr() -> Progress {
+    pub fn on_stderr() -> Terminal {
         if !io::stderr().is_terminal() {
-            return Progress::default();
+            return Terminal::default();
         }
-        let progress = Progress::on(Box::new(ProgressDrawTarget::stderr));
-        let screen = progress.0.as_ref().map(Arc::downgrade).unwrap_or_default();
+        let terminal = Terminal::on(Box::new(ProgressDrawTarget::stderr));
+        let screen = terminal.0.as_ref().map(Arc::downgrade).unwrap_or_default();
         thread::spawn(move || {
             while let Some(screen) = screen.upgrade() {
                 lock(&screen).draw(Instant::now());
@@ -61,45 +59,36 @@ impl Progress {
                 thread::sleep(TICK);
             }
         });
-        progress
+        terminal
     }
 
-    fn on(target: Box<dyn Fn() -> ProgressDrawTarget + Send>) -> Progress {
+    fn on(target: Box<dyn Fn() -> ProgressDrawTarget + Send>) -> Terminal {
         let quiet_since = Instant::now();
         let screen = Screen { task: None, bar: None, quiet_since, is_mid_line: false, target };
-        Progress(Some(Arc::new(Mutex::new(screen))))
+        Terminal(Some(Arc::new(Mutex::new(screen))))
     }
 
-    /// Starts a task of unknown length, which has a spinner.
-    pub fn spinner(&self, label: &'static str) -> Task {
-        self.start(label, None)
-    }
-
-    /// Starts a task of `total` units, which has a bar; a single unit has a spinner.
-    pub fn bar(&self, label: &'static str, total: u64, unit: &'static str) -> Task {
-        self.start(label, (total > 1).then_some((total, unit)))
-    }
-
-    fn start(&self, label: &'static str, total: Option<(u64, &'static str)>) -> Task {
-        if let Some(mut screen) = self.screen() {
-            let began = Instant::now();
-            screen.erase();
-            screen.quiet_since = began;
-            screen.task = Some(TaskState { label, began, done: 0, total, detail: String::new() });
-        }
-        Task(self.clone())
+    /// Where commands start their tasks.
+    pub fn progress(&self) -> Progress {
+        if self.0.is_some() { Progress::to(Arc::new(self.clone())) } else { Progress::default() }
     }
 
     /// Wraps a stream that may write to the same terminal.
     pub fn guard<W: Write>(&self, stream: W) -> Guarded<W> {
-        Guarded { stream, progress: self.clone() }
+        Guarded { stream, terminal: self.clone() }
     }
 
     /// Wraps the standard output. Progress stays visible while it is redirected to a file.
     pub fn guard_stdout(&self) -> Guarded<io::Stdout> {
         let is_shared = self.0.is_some() && (io::stdout().is_terminal() || stdout_is_pipe());
-        let progress = if is_shared { self.clone() } else { Progress::default() };
-        progress.guard(io::stdout())
+        let terminal = if is_shared { self.clone() } else { Terminal::default() };
+        terminal.guard(io::stdout())
+    }
+
+    fn update(&self, change: impl FnOnce(&mut TaskState)) {
+        if let Some(task) = self.screen().as_mut().and_then(|screen| screen.task.as_mut()) {
+            change(task);
+        }
     }
 
     fn screen(&self) -> Option<MutexGuard<'_, Screen>> {
@@ -121,37 +110,26 @@ fn stdout_is_pipe() -> bool {
     metadata.map_or(true, is_pipe)
 }
 
-impl Task {
-    /// Counts one unit of work.
-    pub fn advance(&self) {
+impl Observer for Terminal {
+    fn begin(&self, label: &'static str, total: Option<Amount>) {
+        if let Some(mut screen) = self.screen() {
+            let began = Instant::now();
+            screen.erase();
+            screen.quiet_since = began;
+            screen.task = Some(TaskState { label, began, done: 0, total, detail: String::new() });
+        }
+    }
+
+    fn advance(&self) {
         self.update(|task| task.done += 1);
     }
 
-    /// Sets the text at the end of the line. It is only computed if there is a terminal.
-    pub fn detail(&self, text: impl FnOnce() -> String) {
-        self.update(|task| task.detail = text());
+    fn detail(&self, text: String) {
+        self.update(|task| task.detail = text);
     }
 
-    /// Like [`Task::detail`], for one of the units. It is left out if there are several, because
-    /// they run at the same time.
-    pub fn unit_detail(&self, text: impl FnOnce() -> String) {
-        self.update(|task| {
-            if task.total.is_none() {
-                task.detail = text();
-            }
-        });
-    }
-
-    fn update(&self, change: impl FnOnce(&mut TaskState)) {
-        if let Some(task) = self.0.screen().as_mut().and_then(|screen| screen.task.as_mut()) {
-            change(task);
-        }
-    }
-}
-
-impl Drop for Task {
-    fn drop(&mut self) {
-        if let Some(mut screen) = self.0.screen() {
+    fn end(&self) {
+        if let Some(mut screen) = self.screen() {
             screen.erase();
             screen.task = None;
         }
@@ -180,12 +158,14 @@ impl Screen {
 impl TaskState {
     fn new_bar(&self, target: ProgressDrawTarget) -> ProgressBar {
         let amount = match self.total {
-            Some((_, unit)) => format!("[{{bar:20}}] {{human_pos}} of {{human_len}} {unit}"),
+            Some(Amount { unit, .. }) => {
+                format!("[{{bar:20}}] {{human_pos}} of {{human_len}} {unit}")
+            }
             None => "{spinner}".into(),
         };
         let template = format!("{} {amount} ({{elapsed}}) {{wide_msg}}", self.label);
         let style = ProgressStyle::with_template(&template).expect("a valid template");
-        ProgressBar::with_draw_target(self.total.map(|(total, _)| total), target)
+        ProgressBar::with_draw_target(self.total.map(|total| total.count), target)
             .with_style(style.progress_chars("=> ").tick_chars("-\\|/ "))
             .with_position(self.done)
             .with_elapsed(self.began.elapsed())
@@ -195,12 +175,12 @@ impl TaskState {
 /// A stream that erases the progress line before it writes.
 pub struct Guarded<W> {
     stream: W,
-    progress: Progress,
+    terminal: Terminal,
 }
 
 impl<W: Write> Write for Guarded<W> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let Some(mut screen) = self.progress.screen() else { return self.stream.write(bytes) };
+        let Some(mut screen) = self.terminal.screen() else { return self.stream.write(bytes) };
         screen.erase();
         let written = self.stream.write(bytes)?;
         screen.quiet_since = Instant::now();

@@ -3,82 +3,43 @@
 use std::fs;
 use std::io::Read;
 
-use super::contents::{self, Contents};
-use super::document::{Block, Expected};
-use super::{Context, Errors, Failure, stamp};
-
+use crate::context::{Context, Failure};
 use catalogue::Catalogue;
+use operations::contents::{self, Contents};
+use operations::problems::Problems;
+use operations::source::{Source, parse};
+use operations::{files, stamp};
 use run::entry::Entry;
 use run::syntax::shown;
 use scenario::address::{self, Address};
-use scenario::link::{Link, LinkTarget, fragment};
-use scenario::{BranchId, Scenario, ScriptError, encoding};
+use scenario::link::{Link, fragment};
+use scenario::{BranchId, Scenario, ScriptError};
 
-/// A scenario, its source, and the time in its link.
-#[derive(Clone)]
-pub struct Source {
-    /// Its name in messages: the file's name, `link` or `-`; for a block of a document, `file:line`.
-    pub name: String,
-    /// The file's name, `link` or `-`.
-    pub file: String,
-    /// Its block, if it is in a document.
-    pub block: Option<Block>,
-    pub scenario: Scenario,
-    /// The time and the branch that the link selects.
-    pub moment: Option<LinkTarget>,
-    /// Whether its run differs from the one that the link was made with.
-    pub differs: bool,
+/// The branch that the flag selects, or else the link; the trunk if neither does. If the link selects a branch that
+/// does not exist, this prints a warning and returns the trunk.
+pub fn branch(source: &Source, flag: Option<&str>, cx: &mut Context) -> Result<BranchId, Failure> {
+    if let Some(word) = flag {
+        return Ok(source.find_branch(word)?);
+    }
+    let linked = source.moment.as_ref().and_then(|moment| moment.branch.as_deref());
+    match linked.map(|word| source.find_branch(word)) {
+        Some(Ok(branch)) => Ok(branch),
+        Some(Err(warning)) => {
+            writeln!(cx.err, "{warning}")?;
+            Ok(BranchId::Trunk)
+        }
+        None => Ok(BranchId::Trunk),
+    }
 }
 
-impl Source {
-    /// The violation that its block expects.
-    pub fn expected(&self) -> Option<&Expected> {
-        self.block.as_ref()?.attributes.expected.as_ref()
-    }
-
-    /// The branch that the flag selects, or else the link; the trunk if neither does. If the link
-    /// selects a branch that does not exist, this prints a warning and returns the trunk.
-    pub fn branch(&self, flag: Option<&str>, cx: &mut Context) -> Result<BranchId, Failure> {
-        if let Some(branch) = self.find_branch(flag)? {
-            return Ok(branch);
-        }
-        let linked = self.moment.as_ref().and_then(|moment| moment.branch.as_deref());
-        match linked.map(|word| self.scenario.find(word)) {
-            Some(Ok(branch)) => Ok(branch),
-            Some(Err(sentence)) => {
-                writeln!(cx.err, "{}: {sentence}", self.name)?;
-                Ok(BranchId::Trunk)
-            }
-            None => Ok(BranchId::Trunk),
-        }
-    }
-
-    /// The scenario of the branch that the flag or the link selects, and its name in messages.
-    pub fn selected(
-        &self,
-        flag: Option<&str>,
-        cx: &mut Context,
-    ) -> Result<(String, Scenario), Failure> {
-        let (name, scenario) = self.scenario(self.branch(flag, cx)?);
-        Ok((name, scenario.clone()))
-    }
-
-    /// The branch that a flag selects.
-    pub fn find_branch(&self, flag: Option<&str>) -> Result<Option<BranchId>, Failure> {
-        let Some(word) = flag else { return Ok(None) };
-        let branch = self.scenario.find(word);
-        Ok(Some(branch.map_err(|sentence| format!("{}: {sentence}", self.name))?))
-    }
-
-    /// The scenario of a branch, and its name in messages.
-    pub fn scenario(&self, branch: BranchId) -> (String, &Scenario) {
-        let scenario = self.scenario.branch(branch).unwrap_or(&self.scenario);
-        let name = match branch {
-            BranchId::Trunk => self.name.clone(),
-            BranchId::Branch(_) => format!("{} ({})", self.name, self.scenario.branch_name(branch)),
-        };
-        (name, scenario)
-    }
+/// The scenario of the branch that the flag or the link selects, and its name in messages.
+pub fn selected(
+    source: &Source,
+    flag: Option<&str>,
+    cx: &mut Context,
+) -> Result<(String, Scenario), Failure> {
+    let (name, scenario) = source.scenario(branch(source, flag, cx)?);
+    Ok((name, scenario.clone()))
 }
 
 /// Reads one scenario from a file, a document, a link, or `-`.
@@ -94,15 +55,15 @@ pub fn read_file(
     argument: &str,
     input: &mut dyn Read,
     catalogue: &Catalogue,
-) -> Result<Source, Errors> {
-    Contents::read(argument, input)?.only()?.parse(catalogue)
+) -> Result<Source, Problems> {
+    Contents::read(argument, input)?.only()?.parse(catalogue.entries())
 }
 
 /// Reads the scenario in an argument, or all of its document: at least one. It fails with the errors of all.
 pub fn read_all(argument: &str, cx: &mut Context) -> Result<Vec<Source>, Failure> {
     match read_address(argument, cx)? {
         Some(source) => Ok(vec![source]),
-        None => Ok(Contents::read(argument, cx.input)?.parse_all(cx.catalogue)?),
+        None => Ok(Contents::read(argument, cx.input)?.parse_all(cx.catalogue.entries())?),
     }
 }
 
@@ -111,23 +72,29 @@ pub fn read_all(argument: &str, cx: &mut Context) -> Result<Vec<Source>, Failure
 pub fn read_each(
     arguments: &[String],
     cx: &mut Context,
-) -> Result<Vec<Result<Source, Failure>>, Failure> {
+) -> Result<Vec<Result<Source, Problems>>, Failure> {
     let (mut sources, mut skipped) = (Vec::new(), Vec::new());
     for argument in arguments {
         if let Some(source) = read_address(argument, cx).transpose() {
-            sources.push(source);
+            sources.push(match source {
+                Ok(source) => Ok(source),
+                Err(Failure::Messages(problems)) => Err(problems),
+                Err(failure) => return Err(failure),
+            });
             continue;
         }
         match Contents::read(argument, cx.input) {
             Ok(contents) => {
                 skipped.extend(contents.absence());
-                sources.extend(contents.sections().map(|it| Ok(it.parse(cx.catalogue)?)));
+                sources.extend(
+                    contents.sections().map(|section| section.parse(cx.catalogue.entries())),
+                );
             }
-            Err(errors) => sources.push(Err(errors.into())),
+            Err(errors) => sources.push(Err(errors)),
         }
     }
     if sources.is_empty() {
-        return Err(Errors(skipped).into());
+        return Err(Problems::from_iter(skipped).into());
     }
     for sentence in skipped {
         writeln!(cx.err, "{sentence}, so it is skipped")?;
@@ -166,9 +133,9 @@ pub fn subject(
             return Err(format!("{given} is a pattern: --branch needs a scenario").into());
         }
         Some(entry) => of_pattern(entry).map_err(|error| {
-            Errors(error.to_string().lines().map(|it| format!("{given}: {it}")).collect())
+            Problems::from_iter(error.to_string().lines().map(String::from)).about(given)
         })?,
-        None => read(given, cx)?.selected(branch, cx)?.1,
+        None => selected(&read(given, cx)?, branch, cx)?.1,
     };
     for safeguard in without {
         scenario.set_safeguard(safeguard, false)?;
@@ -180,31 +147,14 @@ pub fn subject(
 pub fn open(address: &str, cx: &mut Context) -> Result<Source, Failure> {
     let fragment = &*address::expand(fragment(address).unwrap_or(address), cx.catalogue.entries())?;
     let Link { text, moment } = Link::decode(fragment).map_err(|error| error.to_string())?;
-    let scenario = parse(&text, "link", 0, cx.catalogue)?;
+    let scenario = parse(&text, "link", 0, cx.catalogue.entries())?;
     let _task = cx.progress.spinner("verifying the link");
     let first = stamp::check_main_run(fragment, &scenario, moment.as_ref());
-    for warning in first.iter().chain(&stamp::check_compared_run(fragment, cx.catalogue)) {
+    for warning in first.iter().chain(&stamp::check_compared_run(fragment, cx.catalogue.entries()))
+    {
         writeln!(cx.err, "link: warning: {warning}")?;
     }
-    Ok(Source {
-        name: "link".into(),
-        file: "link".into(),
-        block: None,
-        scenario,
-        moment,
-        differs: first.is_some(),
-    })
-}
-
-/// Reads a scenario; errors have their position as `name:line:column`.
-pub fn parse(
-    text: &str,
-    name: &str,
-    line_offset: u32,
-    catalogue: &Catalogue,
-) -> Result<Scenario, Errors> {
-    Scenario::parse(text, catalogue.entries())
-        .map_err(|error| Errors::of_scenario(&error, name, line_offset))
+    Ok(Source { moment, differs: first.is_some(), ..Source::named("link", scenario) })
 }
 
 /// The longest history that is read: some millions of events.
@@ -212,39 +162,7 @@ const HISTORY_BYTES: u64 = 256 << 20;
 
 /// Reads a history of another system's clients from a file or `-`.
 pub fn read_history(argument: &str, cx: &mut Context) -> Result<String, String> {
-    read_text(argument, cx.input, HISTORY_BYTES, "256 MiB, the limit for histories")
-}
-
-/// The text of a file or of `-`, of at most `bytes` bytes; `limit` describes that size in the error.
-pub fn read_text(
-    argument: &str,
-    input: &mut dyn Read,
-    bytes: u64,
-    limit: &str,
-) -> Result<String, String> {
-    decode(argument, &read_bytes(argument, input, bytes)?, bytes, limit)
-}
-
-/// The bytes of a file or of `-`, up to the first one beyond a limit.
-pub fn read_bytes(argument: &str, input: &mut dyn Read, bytes: u64) -> Result<Vec<u8>, String> {
-    let mut text = Vec::new();
-    let read = if argument == "-" {
-        input.take(bytes + 1).read_to_end(&mut text)
-    } else {
-        let file = fs::File::open(argument);
-        let file = file.map_err(|error| format!("{argument} cannot be opened: {error}"))?;
-        file.take(bytes + 1).read_to_end(&mut text)
-    };
-    read.map_err(|error| format!("{argument} cannot be read: {error}"))?;
-    Ok(text)
-}
-
-/// The text in what [`read_bytes`] has read; the arguments are those of [`read_text`].
-pub fn decode(argument: &str, text: &[u8], bytes: u64, limit: &str) -> Result<String, String> {
-    if text.len() as u64 > bytes {
-        return Err(format!("{argument} is longer than {limit}"));
-    }
-    encoding::decode(text).map_err(|cause| format!("{argument} {cause}"))
+    files::read_text(argument, cx.input, HISTORY_BYTES, "256 MiB, the limit for histories")
 }
 
 /// What messages call the scenario in an argument.

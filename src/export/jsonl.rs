@@ -5,13 +5,14 @@
 use std::io::{self, Write};
 use std::sync::Arc;
 
+use super::rows::{IdleRow, PropertyRow, StateRow};
 use super::{Excerpt, Goal, json, metrics};
 use kernel::ids::{Names, RecordId};
 use kernel::narrate::Line;
 use kernel::record::{EventKind, Record};
 use run::Sim;
 use run::assessment::Assessment;
-use run::frame::{PropertyFrame, PropertyStatus};
+use run::frame::PropertyFrame;
 use run::syntax;
 use scenario::Scenario;
 use serde::Serialize;
@@ -117,32 +118,15 @@ pub fn assessment(row: &mut json::Object, it: &Assessment, names: &Names) -> io:
 
 /// Writes those of these fields that a frame has.
 pub fn property(row: &mut json::Object, property: &PropertyFrame) -> io::Result<()> {
-    let (status, why, breach) = match &property.status {
-        PropertyStatus::Holds => ("holds", None, None),
-        PropertyStatus::Pending(awaited) => ("not yet", Some(awaited.as_str()), None),
-        PropertyStatus::Stuck { awaited, .. } => ("stuck", Some(awaited.as_str()), None),
-        PropertyStatus::Violated(breach) => {
-            let status = match property.limit {
-                Some(_) => "known limit",
-                None if property.beyond => "outside its claims",
-                None => "violated",
-            };
-            (status, Some(breach.why.as_str()), Some(breach))
-        }
-    };
-    let since = match property.status {
-        PropertyStatus::Stuck { since, .. } => Some(since.0),
-        PropertyStatus::Holds | PropertyStatus::Pending(_) | PropertyStatus::Violated(_) => None,
-    };
+    let property = PropertyRow::of(property);
     row.text("id", property.id)?;
     row.text("name", property.name)?;
     row.text("source", property.source)?;
-    row.text("standing", status)?;
-    row.maybe_text("why", why)?;
-    row.maybe_number("at", breach.map(|it| it.at.0).or(since))?;
-    row.maybe_number("record", breach.map(|it| it.record.0))?;
-    let blame = breach.map(|it| it.blame.as_slice()).unwrap_or_default();
-    row.array("blame", blame, |out, id| write!(out, "{}", id.0))
+    row.text("standing", property.standing)?;
+    row.maybe_text("why", property.why.as_deref())?;
+    row.maybe_number("at", property.at)?;
+    row.maybe_number("record", property.record)?;
+    row.array("blame", property.blame, |out, id| write!(out, "{id}"))
 }
 
 fn end(out: &mut dyn Write, excerpt: &Excerpt) -> io::Result<()> {
@@ -168,23 +152,14 @@ pub fn remarks(row: &mut json::Object, sim: &dyn Sim) -> io::Result<()> {
 
 /// Writes the field for the actions that had no effect up to the cursor, or come after the end.
 pub fn idle(row: &mut json::Object, sim: &dyn Sim, scenario: &Scenario) -> io::Result<()> {
-    let actions = sim.actions();
-    let computed_later = |at| at > sim.now() && at <= scenario.until;
-    let mut idle = run::idle::idle(sim, scenario.until);
-    idle.retain(|it| !computed_later(actions[it.index].at));
-    row.array("idle", idle, |out, it| {
-        json::object(out, |row| {
-            row.number("at", actions[it.index].at.0)?;
-            row.text("action", &syntax::write(&actions[it.index].action, sim.names()))?;
-            row.text("why", &it.why)
-        })
-    })
+    row.array("idle", IdleRow::all(sim, scenario), |out, action| json::value(out, &action))
 }
 
 /// Writes the fields for the state of a run at its cursor.
 pub fn write_state(row: &mut json::Object, sim: &dyn Sim) -> io::Result<()> {
-    row.number("at", sim.now().0)?;
-    row.number("records", sim.position())?;
-    row.number("engine", kernel::REVISION)?;
-    row.text("digest", &format!("{:016x}", sim.digest()))
+    let state = StateRow::of(sim);
+    row.number("at", state.at)?;
+    row.number("records", state.records)?;
+    row.number("engine", state.engine)?;
+    row.text("digest", &state.digest)
 }

@@ -17,6 +17,7 @@ pub mod metrics;
 pub mod otlp;
 pub mod perfetto;
 pub mod plantuml;
+pub mod rows;
 pub mod sequence;
 mod sheet;
 pub mod shiviz;

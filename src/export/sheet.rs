@@ -36,13 +36,23 @@ pub(crate) fn begin(
     when: &str,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let (sim, title) = (&*excerpt.sim, escape(&excerpt.title()));
+    let title = escape(&excerpt.title());
     let (width, height, Palette { paper, ink, .. }) =
         (width as u32, height as u32, excerpt.palette);
     writeln!(
         out,
         r#"<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{height}" viewBox="0 0 {width} {height}" role="img" aria-label="{title}, {when}" font-family="Inter, system-ui, sans-serif" fill="{ink}">"#
     )?;
+    writeln!(out, "<title>{title}</title>\n<desc>{}</desc>", escape(&description(excerpt, when)))?;
+    if let Some(link) = link(excerpt) {
+        writeln!(out, "<metadata>{}</metadata>", escape(&link))?;
+    }
+    writeln!(out, r#"<rect width="{width}" height="{height}" fill="{paper}"/>"#)
+}
+
+/// The text equivalent of a document.
+pub(crate) fn description(excerpt: &Excerpt, when: &str) -> String {
+    let sim = &*excerpt.sim;
     let mut description = format!("{} {when}.", sim.info().name);
     if let Some(it) = sim.figure() {
         description += &format!(" {}.", sim.labels().sentence(&it.sentence));
@@ -50,11 +60,7 @@ pub(crate) fn begin(
         figure::describe(&items).for_each(|line| description += &format!(" {line}."));
     }
     description.extend(excerpt.omitted().map(|it| format!(" {it}")));
-    writeln!(out, "<title>{title}</title>\n<desc>{}</desc>", escape(&description))?;
-    if let Some(link) = link(excerpt) {
-        writeln!(out, "<metadata>{}</metadata>", escape(&link))?;
-    }
-    writeln!(out, r#"<rect width="{width}" height="{height}" fill="{paper}"/>"#)
+    description
 }
 
 /// The link to the excerpt's last moment, if the scenario is short enough.

@@ -70,6 +70,11 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     )
 }
 
+/// The text equivalent of the picture that [`write()`] has made of an excerpt.
+pub fn description(excerpt: &Excerpt) -> String {
+    sheet::description(excerpt, &format!("at {}", clock(excerpt.sim.now())))
+}
+
 /// The size of the cluster on a stage that begins at a height, and the area of the figure beside it.
 pub(crate) fn halves(sim: &dyn Sim, top: f64) -> ((f64, f64), Rect) {
     let left = if sim.figure().is_some() { STAGE.0 / 2.0 } else { STAGE.0 };

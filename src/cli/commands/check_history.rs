@@ -8,7 +8,8 @@ use std::fmt;
 use indicatif::HumanCount;
 use serde::Serialize;
 
-use crate::{Context, Exit, Failure, flags, source};
+use crate::context::{Context, Exit, Failure};
+use crate::{flags, source};
 use ::run::syntax::unknown_name_error;
 use check::history::Value;
 use check::import::edn;

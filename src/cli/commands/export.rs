@@ -3,13 +3,14 @@
 
 use std::io::Write;
 
-use super::run;
+use crate::context::{Context, Exit, Failure};
 use crate::flags::{self, RecordLimit};
 use crate::output::OutputFile;
-use crate::source::{self, Source};
-use crate::{Context, Exit, Failure, pipe};
+use crate::{pipe, runs, source};
 use export::{BYTES_MAX, Counted, Excerpt, FORMATS, Format, Subject};
 use kernel::time::Time;
+use operations::runs::reach;
+use operations::source::Source;
 use scenario::{End, Scenario, stories};
 
 /// Converts a run for other tools: pictures, diagrams, traces, histories
@@ -66,12 +67,12 @@ pub fn export(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let (argument, format) = (&args.scenario, args.format);
     let file = args.output.as_deref().map(|path| OutputFile::new(path, argument)).transpose()?;
     let source = source::read(argument, cx)?;
-    let (name, scenario) = source.scenario(source.branch(args.branch.as_deref(), cx)?);
+    let (name, scenario) = source.scenario(source::branch(&source, args.branch.as_deref(), cx)?);
     let window = Window::of(args, &source, scenario)?;
-    let mut sim = run::start(args.limit, scenario, &name, false)?;
+    let mut sim = runs::start(args.limit, scenario, &name, false)?;
     let task = cx.progress.spinner("exporting");
-    let ending = run::reach(&window.end, sim.as_mut(), &task);
-    let ending = ending.map_err(|reason| run::limit_error(&name, &reason))?;
+    let ending = reach(&window.end, sim.as_mut(), &task);
+    let ending = ending.map_err(|reason| runs::limit_error(&name, &reason))?;
     let edited = stories::is_edited(scenario, cx.catalogue.entries());
     let excerpt = Excerpt::new(sim.as_mut(), scenario, window.from).edited(edited);
     let mut excerpt = excerpt.ending(&window.end, Some(&ending));
@@ -125,7 +126,7 @@ impl Window {
             );
         }
         let from = from.unwrap_or(Time::ZERO);
-        let end = run::end("--to", args.to.as_deref(), scenario)?;
+        let end = runs::end("--to", args.to.as_deref(), scenario)?;
         if from > end.until {
             return Err(format!("{from} is after the end of the run at {}", end.until).into());
         }

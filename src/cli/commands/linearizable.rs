@@ -6,7 +6,8 @@ use std::collections::BTreeSet;
 
 use serde::Serialize;
 
-use crate::{Context, Exit, Failure, flags, source};
+use crate::context::{Context, Exit, Failure};
+use crate::{flags, source};
 use check::history::{self, Call, NEVER, Operation, Value};
 use check::import;
 use check::import::History;

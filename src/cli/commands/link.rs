@@ -1,8 +1,9 @@
 //! The commands `link` and `unlink`: convert scenarios to links and back.
 
+use crate::context::{Context, Exit, Failure};
 use crate::flags::{self, BaseUrl};
-use crate::source::{self, Source};
-use crate::{Context, Exit, Failure};
+use crate::source;
+use operations::source::Source;
 
 use kernel::REVISION;
 use kernel::time::Time;
@@ -59,7 +60,7 @@ const RESTAMPED: &str =
 
 pub fn link(args: &LinkArgs, cx: &mut Context) -> Result<Exit, Failure> {
     let source = source::read(&args.scenario, cx)?;
-    let branch = source.branch(args.branch.as_deref(), cx)?;
+    let branch = source::branch(&source, args.branch.as_deref(), cx)?;
     let at = args.at.or(source.moment.as_ref().map(|moment| moment.at));
     let moment = match (at, branch) {
         (None, BranchId::Trunk) => None,
@@ -77,7 +78,7 @@ pub fn link(args: &LinkArgs, cx: &mut Context) -> Result<Exit, Failure> {
         }
     };
     let fragment = fragment.map_err(|error| error.to_string())?;
-    let fragment = crate::stamp::with_checkpoints(fragment, cx.catalogue);
+    let fragment = operations::stamp::with_checkpoints(fragment, cx.catalogue.entries());
     let base = args.base.base.as_deref().unwrap_or_default();
     if base.contains('#') {
         return Err(format!("The address {base} already has a fragment").into());
@@ -119,7 +120,7 @@ fn compared_scenario(
     at: Option<Time>,
     cx: &mut Context,
 ) -> Result<ComparedScenario, Failure> {
-    let branch = source.branch(None, cx)?;
+    let branch = source::branch(&source, None, cx)?;
     let target = link_target(&source, branch, at.unwrap_or_default(), cx)?;
     if source.differs {
         writeln!(cx.err, "{RESTAMPED}")?;

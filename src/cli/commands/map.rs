@@ -3,13 +3,14 @@
 use std::io::Write;
 use std::ops::{ControlFlow, Range};
 
-use crate::contents::{Contents, Section};
+use crate::context::{Context, Exit, Failure};
 use crate::flags::{self, Threads};
-use crate::parallel;
-use crate::{Context, Errors, Exit, Failure, crash};
 use catalogue::Catalogue;
 use export::json;
 use kernel::ids::Seed;
+use operations::contents::{Contents, Section};
+use operations::problems::Problems;
+use operations::{crash, parallel};
 use run::syntax::unknown_name_error;
 use scenario::{Scenario, template};
 use search::recovery::{Recoveries, Recovery, Stability, recovery};
@@ -117,7 +118,7 @@ pub fn map(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     };
     let total = cells.len() as u64 * seeds_per_cell;
     let task = cx.progress.bar("mapping", total, "runs");
-    parallel::for_each(0..total, args.threads.count(), work, |(index, run)| {
+    parallel::for_each::<_, Failure>(0..total, args.threads.count(), work, |(index, run)| {
         let (cell, seed) = cell_and_seed(index);
         cells[cell].count(seed, run?);
         task.advance();
@@ -165,13 +166,13 @@ impl<'a> Cell<'a> {
         catalogue: &Catalogue,
     ) -> Result<Cell<'a>, Failure> {
         let filled = template::fill(section.text(), &values);
-        let scenario = section.parse_text(&filled, catalogue).and_then(|scenario| {
+        let scenario = section.parse_text(&filled, catalogue.entries()).and_then(|scenario| {
             scenario.start().map_err(|reason| format!("{}: {reason}", section.name()))?;
             Ok(scenario)
         });
         let with = |error| format!("With {}, {error}", describe(&values));
         let scenario =
-            scenario.map_err(|errors| Errors(errors.0.into_iter().map(with).collect()))?;
+            scenario.map_err(|errors| Problems::from_iter(errors.0.into_iter().map(with)))?;
         Ok(Cell { values, scenario, runs: Recoveries::default(), first: None })
     }
 

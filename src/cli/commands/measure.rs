@@ -3,11 +3,12 @@
 use std::io::{self, Write};
 use std::ops::ControlFlow;
 
-use crate::parallel::{cores, for_each};
-use crate::{Context, Exit, Failure, flags};
+use crate::context::{Context, Exit, Failure};
+use crate::flags;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use compare::measured::{Column, ComparisonTable, Grid, Measurement, RUNS, Summary, TABLES, Unit};
 use export::json;
+use operations::parallel::{cores, for_each};
 use run::entry::Entry;
 
 /// Measures patterns and compares them in a table
@@ -79,7 +80,7 @@ pub fn measure(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
         }
     };
     let (mut summaries, mut measurements) = (Vec::new(), Vec::new());
-    for_each(0..cells.len() as u64, cores(), work, |measured| {
+    for_each::<_, Failure>(0..cells.len() as u64, cores(), work, |measured| {
         let (summary, measurement) = measured?;
         summaries.push(summary);
         measurements.push(measurement);

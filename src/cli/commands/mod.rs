@@ -1,4 +1,4 @@
-//! The commands, one file each: arguments, behaviour and output.
+//! The commands, one file or folder each: arguments and output.
 //!
 //! The doc comments of a command's arguments are its help. `DESCRIPTION` is printed above them, and
 //! `NOTES` below.
@@ -6,7 +6,8 @@
 mod check;
 mod check_history;
 mod compare;
-pub mod explore;
+mod digest;
+mod explore;
 mod export;
 mod fix;
 mod import;
@@ -14,20 +15,20 @@ mod linearizable;
 mod link;
 mod map;
 mod mcp;
+mod mdbook;
 mod measure;
 mod open;
 mod render;
 mod review;
 mod run;
 mod search;
-mod seeds;
 mod setup;
 mod show;
-pub mod shrink;
+mod shrink;
 mod when;
 mod why;
 
-use crate::{Context, Exit, Failure};
+use crate::context::{Context, Exit, Failure};
 
 /// Faultline runs distributed-system patterns as real protocols on one deterministic simulator
 #[derive(clap::Parser)]
@@ -38,10 +39,10 @@ pub enum Command {
     Show(show::ShowArgs),
     Measure(measure::Args),
     Run(run::Args),
-    Check(check::CheckArgs),
+    Check(check::Args),
     Compare(compare::Args),
     Map(map::Args),
-    Digest(check::DigestArgs),
+    Digest(digest::Args),
     Search(search::Args),
     Explore(explore::Args),
     Shrink(shrink::Args),
@@ -50,7 +51,7 @@ pub enum Command {
     Unlink(link::UnlinkArgs),
     Export(export::Args),
     Render(render::Args),
-    Mdbook(render::mdbook::Args),
+    Mdbook(mdbook::Args),
     Import(import::Args),
     Review(review::Args),
     Why(why::Args),
@@ -86,7 +87,12 @@ history is invalid; 2 an error in the command or its input, or a bug in Faultlin
 reported in one sentence.";
 
 impl Command {
-    pub fn run(&self, cx: &mut Context) -> Result<Exit, Failure> {
+    /// `definition` makes that of the whole command line, for completions and man pages.
+    pub fn run(
+        &self,
+        definition: fn() -> clap::Command,
+        cx: &mut Context,
+    ) -> Result<Exit, Failure> {
         match self {
             Command::Open(args) => open::open(args, cx),
             Command::List(args) => show::list(args, cx),
@@ -96,7 +102,7 @@ impl Command {
             Command::Check(args) => check::check(args, cx),
             Command::Compare(args) => compare::compare(args, cx),
             Command::Map(args) => map::map(args, cx),
-            Command::Digest(args) => check::digest(args, cx),
+            Command::Digest(args) => digest::digest(args, cx),
             Command::Search(args) => search::search(args, cx),
             Command::Explore(args) => explore::explore(args, cx),
             Command::Shrink(args) => shrink::shrink(args, cx),
@@ -109,12 +115,12 @@ impl Command {
             Command::Unlink(args) => link::unlink(args, cx),
             Command::Export(args) => export::export(args, cx),
             Command::Render(args) => render::render(args, cx),
-            Command::Mdbook(args) => render::mdbook::mdbook(args, cx),
+            Command::Mdbook(args) => mdbook::mdbook(args, cx),
             Command::Import(args) => import::import(args, cx),
             Command::Linearizable(args) => linearizable::linearizable(args, cx),
             Command::CheckHistory(args) => check_history::check_history(args, cx),
-            Command::Completions(args) => setup::completions(args, cx),
-            Command::Man(args) => setup::man(args, cx),
+            Command::Completions(args) => setup::completions(args, definition(), cx),
+            Command::Man(args) => setup::man(args, definition(), cx),
         }
     }
 }

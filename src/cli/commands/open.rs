@@ -3,9 +3,12 @@
 use std::io;
 use std::path::Path;
 
-use crate::{Context, Errors, Exit, Failure, contents, flags, source};
+use crate::context::{Context, Exit, Failure};
+use crate::{flags, source};
 use catalogue::Catalogue;
 use open::{Content, Options};
+use operations::contents;
+use operations::problems::Problems;
 use scenario::link::{Link, fragment};
 
 /// Opens the page in the browser, with a scenario if you name one
@@ -59,7 +62,11 @@ pub fn open(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
 }
 
 /// The fragment of the link to the scenario in a file, or in `input` if the name is `-`.
-fn link_of(name: &str, input: &mut dyn io::Read, catalogue: &Catalogue) -> Result<String, Errors> {
+fn link_of(
+    name: &str,
+    input: &mut dyn io::Read,
+    catalogue: &Catalogue,
+) -> Result<String, Problems> {
     let text = source::read_file(name, input, catalogue)?.scenario.to_text();
     Link { text, moment: None }.encode().map_err(|error| format!("{name}: {error}").into())
 }

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use clap::builder::PossibleValuesParser;
 use clap_complete::Shell;
 
-use crate::{Context, Exit, Failure, args};
+use crate::context::{Context, Exit, Failure};
 
 /// Prints a script that completes commands and flags in a shell
 #[derive(clap::Args)]
@@ -39,10 +39,14 @@ For example:
     faultline man --dir ~/.local/share/man/man1
     man faultline-search";
 
-pub fn completions(args: &CompletionsArgs, cx: &mut Context) -> Result<Exit, Failure> {
+pub fn completions(
+    args: &CompletionsArgs,
+    definition: clap::Command,
+    cx: &mut Context,
+) -> Result<Exit, Failure> {
     let ids = PossibleValuesParser::new(cx.catalogue.entries().iter().map(|it| it.info.id));
-    let mut definition = args::definition()
-        .mut_subcommand("show", |show| show.mut_arg("id", |id| id.value_parser(ids)));
+    let mut definition =
+        definition.mut_subcommand("show", |show| show.mut_arg("id", |id| id.value_parser(ids)));
     // The generator panics if it cannot write, so it gets a buffer.
     let mut script = Vec::new();
     clap_complete::generate(args.shell, &mut definition, "faultline", &mut script);
@@ -50,8 +54,8 @@ pub fn completions(args: &CompletionsArgs, cx: &mut Context) -> Result<Exit, Fai
     Ok(Exit::Passed)
 }
 
-pub fn man(args: &ManArgs, cx: &mut Context) -> Result<Exit, Failure> {
-    let definition = args::definition().disable_help_subcommand(true);
+pub fn man(args: &ManArgs, definition: clap::Command, cx: &mut Context) -> Result<Exit, Failure> {
+    let definition = definition.disable_help_subcommand(true);
     match &args.dir {
         None => clap_mangen::Man::new(definition).render(cx.out)?,
         Some(dir) => fs::create_dir_all(dir)

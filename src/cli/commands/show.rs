@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use crate::{Context, Exit, Failure};
+use crate::context::{Context, Exit, Failure};
 use export::json;
 
 use pattern::value::ParamKind;
@@ -58,7 +58,7 @@ pub fn list(args: &ListArgs, cx: &mut Context) -> Result<Exit, Failure> {
             json::object(cx.out, |it| write_summary(it, entry))?;
             writeln!(cx.out)?;
         } else {
-            writeln!(cx.out, "{:<12} {}: {}", entry.info.id, entry.info.name, entry.info.summary)?;
+            writeln!(cx.out, "{}", summary(entry))?;
         }
     }
     Ok(Exit::Passed)
@@ -79,7 +79,13 @@ pub fn show(args: &ShowArgs, cx: &mut Context) -> Result<Exit, Failure> {
     Ok(Exit::Passed)
 }
 
-fn print(entry: &Entry, out: &mut dyn Write) -> io::Result<()> {
+/// The line of a pattern in the list.
+pub fn summary(Entry { info, .. }: &Entry) -> String {
+    format!("{:<12} {}: {}", info.id, info.name, info.summary)
+}
+
+/// Prints all that a pattern declares.
+pub fn print(entry: &Entry, out: &mut dyn Write) -> io::Result<()> {
     let Entry { info, .. } = entry;
     let row = |out: &mut dyn Write, word: &str, help: &str| writeln!(out, "  {word:<34} {help}");
     writeln!(out, "{}: {}", info.name, info.summary)?;

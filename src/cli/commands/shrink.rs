@@ -1,9 +1,11 @@
 //! The command `shrink`, and the output of shrunk scenarios: a scenario file in which everything
 //! else is a comment. The link is a comment too, because its fragment begins with `#`.
 
+use crate::context::{Context, Exit, Failure};
 use crate::flags::{self, BaseUrl, ShrinkDesign};
-use crate::{Context, Exit, Failure, crash, source};
+use crate::source;
 use indicatif::HumanCount;
+use operations::crash;
 use scenario::Scenario;
 use scenario::link::Link;
 use search::shrink::{RECORDS, Shrink};
@@ -70,7 +72,7 @@ pub fn minimize(
     let task = cx.progress.spinner("shrinking");
     let mut attempts = 0;
     let name = || format!("{}, while shrinking a violation of {property}", scenario.info().id);
-    while let Some(progress) = crash::guard(name, || Ok::<_, Failure>(shrink.next()))? {
+    while let Some(progress) = crash::guard(name, || Ok::<_, String>(shrink.next()))? {
         attempts = progress.attempts;
         task.detail(|| format!("{attempts} attempts, {} actions left", progress.actions));
     }
@@ -121,7 +123,7 @@ pub fn print(scenario: &Scenario, base: &BaseUrl, cx: &mut Context) -> Result<()
 
 pub fn shrink(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let source = source::read(&args.scenario, cx)?;
-    let (name, scenario) = source.selected(args.branch.as_deref(), cx)?;
+    let (name, scenario) = source::selected(&source, args.branch.as_deref(), cx)?;
     let property = match &args.property {
         Some(id) => id.clone(),
         None => {

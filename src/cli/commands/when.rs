@@ -3,11 +3,12 @@
 use std::io::{self, Write};
 use std::ops::{ControlFlow, Range};
 
+use crate::context::{Context, Exit, Failure};
 use crate::flags::{self, Threads};
-use crate::parallel;
-use crate::{Context, Exit, Failure, source};
+use crate::source;
 use export::{Excerpt, json};
 use kernel::time::{Duration, Time};
+use operations::parallel;
 use run::syntax;
 use scenario::Scenario;
 use search::reruns::{RerunAnalysis, ViolationRate};
@@ -63,7 +64,7 @@ const BAR_WIDTH: u64 = 40;
 
 pub fn when(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let source = source::read(&args.scenario, cx)?;
-    let (name, scenario) = source.selected(args.branch.as_deref(), cx)?;
+    let (name, scenario) = source::selected(&source, args.branch.as_deref(), cx)?;
     let property = args.property.as_deref();
     let known = (scenario.pattern.properties)(&scenario.setup);
     if let Some(id) = property.filter(|id| known.iter().all(|(known, _)| known != id)) {
@@ -89,7 +90,7 @@ pub fn when(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
         let rerun = |index: u64| futures.rate_at(moments[index as usize], seeds.clone());
         let task = progress.bar("rerunning", moments.len() as u64, "moments");
         let mut shares = Vec::new();
-        parallel::for_each(0..moments.len() as u64, threads, rerun, |share| {
+        parallel::for_each::<_, Failure>(0..moments.len() as u64, threads, rerun, |share| {
             let share = share?;
             report(&share, out)?;
             shares.push(share);

@@ -47,49 +47,49 @@ impl TermLike for Line {
     }
 }
 
-fn terminal() -> (Progress, Line) {
+fn terminal() -> (Terminal, Line) {
     let line = Line::default();
     let shared = line.clone();
     let target = move || ProgressDrawTarget::term_like(Box::new(shared.clone()));
-    (Progress::on(Box::new(target)), line)
+    (Terminal::on(Box::new(target)), line)
 }
 
 /// Draws as if the command had been quiet for so long.
-fn draw_after(progress: &Progress, quiet: Duration) {
-    let mut screen = progress.screen().expect("a terminal");
+fn draw_after(terminal: &Terminal, quiet: Duration) {
+    let mut screen = terminal.screen().expect("a terminal");
     let now = screen.quiet_since + quiet;
     screen.draw(now);
 }
 
 #[test]
 fn progress_appears_after_the_delay_and_ends_with_its_task() {
-    let (progress, line) = terminal();
-    let task = progress.bar("searching", 2_000, "schedules");
+    let (terminal, line) = terminal();
+    let task = terminal.progress().bar("searching", 2_000, "schedules");
     task.advance();
     task.detail(|| "1 found".into());
     task.unit_detail(|| "of one schedule".into());
-    draw_after(&progress, DELAY / 2);
+    draw_after(&terminal, DELAY / 2);
     assert_eq!(line.text(), "");
-    draw_after(&progress, DELAY);
+    draw_after(&terminal, DELAY);
     let text = line.text();
     assert!(text.contains("] 1 of 2,000 schedules (") && text.ends_with("1 found"), "{text}");
     drop(task);
-    draw_after(&progress, DELAY);
+    draw_after(&terminal, DELAY);
     assert_eq!(line.text(), "");
 }
 
 #[test]
 fn output_erases_progress_until_its_line_is_complete() {
-    let (progress, line) = terminal();
-    let _task = progress.spinner("running");
-    draw_after(&progress, DELAY);
+    let (terminal, line) = terminal();
+    let _task = terminal.progress().spinner("running");
+    draw_after(&terminal, DELAY);
     assert!(line.text().starts_with("running "));
-    let mut out = progress.guard(Vec::new());
+    let mut out = terminal.guard(Vec::new());
     write!(out, "half a").expect("a buffer");
-    draw_after(&progress, DELAY);
+    draw_after(&terminal, DELAY);
     assert_eq!(line.text(), "");
     writeln!(out, " line").expect("a buffer");
-    draw_after(&progress, DELAY);
+    draw_after(&terminal, DELAY);
     assert!(line.text().starts_with("running "));
     assert_eq!(out.stream, b"half a line\n");
 }

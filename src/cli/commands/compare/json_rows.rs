@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use super::{ComparedRun, Differences, LETTERS, letter};
+use super::sides::{ComparedRun, Differences, LETTERS, letter};
 use compare::statistics::Statistic;
 use compare::{AnswerDifference, Cause, Divergence};
 use export::json;

@@ -1,20 +1,21 @@
 //! The command `compare`: compares two runs, as text or as lines of JSON.
 
 mod json_rows;
+mod sides;
 mod text;
 
-use super::run;
+use crate::context::{Context, Exit, Failure};
 use crate::flags::RecordLimit;
-use crate::progress::Task;
-use crate::source::{self, Source};
-use crate::{Context, Exit, Failure, contents};
+use crate::{runs, source};
 use ::run::Sim;
-use ::run::assessment::Assessment;
 use compare::statistics::{RunStatistics, Statistic, statistics};
-use compare::{AnswerDifference, Comparison, Side, answer_differences, result_differences};
-use kernel::ids::Names;
-use kernel::time::Time;
-use scenario::{BranchId, Difference, Scenario, differences};
+use compare::{answer_differences, result_differences};
+use operations::contents;
+use operations::progress::Task;
+use operations::runs::reach;
+use operations::source::Source;
+use scenario::{BranchId, Scenario, differences};
+use sides::{ComparedRun, Differences};
 
 /// Compares two runs: their first differences, the causes, and the results
 #[derive(clap::Args)]
@@ -68,30 +69,6 @@ const USAGE: &str = "faultline compare [OPTIONS] <A> <B>
        faultline compare [OPTIONS] <DOCUMENT>
        faultline compare [OPTIONS] --branch <NAME> <FILE|LINK|->";
 
-/// The names of the two sides.
-const LETTERS: [&str; 2] = ["A", "B"];
-
-/// A run to compare, and its name in messages.
-struct ComparedRun {
-    name: String,
-    scenario: Scenario,
-    /// Where its run ends.
-    until: Time,
-}
-
-/// All differences of two runs.
-struct Differences {
-    settings: Vec<Difference>,
-    runs: Comparison,
-    properties: Vec<[Option<Assessment>; 2]>,
-    /// The names of the nodes on both sides.
-    names: [Names; 2],
-    answers: Vec<AnswerDifference>,
-    metrics: Vec<Statistic>,
-    /// The time up to which the runs were compared.
-    until: Time,
-}
-
 pub fn compare(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let scenarios = read_scenarios(args, cx)?;
     let task = cx.progress.spinner("comparing");
@@ -134,7 +111,7 @@ fn read_scenarios(args: &Args, cx: &mut Context) -> Result<[(String, Scenario); 
                 return Err("The standard input is one scenario, not two".to_string().into());
             }
             let mut read = |argument: &str| -> Result<(String, Scenario), Failure> {
-                source::read(argument, cx)?.selected(None, cx)
+                source::selected(&source::read(argument, cx)?, None, cx)
             };
             Ok([read(a)?, read(b)?])
         }
@@ -143,14 +120,19 @@ fn read_scenarios(args: &Args, cx: &mut Context) -> Result<[(String, Scenario); 
                 source::read(one, cx)?
             } else {
                 match source::read_all(one, cx)?.as_slice() {
-                    [a, b] => return Ok([a.selected(None, cx)?, b.selected(None, cx)?]),
+                    [a, b] => {
+                        return Ok([source::selected(a, None, cx)?, source::selected(b, None, cx)?]);
+                    }
                     [source] => source.clone(),
                     sources => return Err(needs_two_blocks(one, sources).into()),
                 }
             };
             // A link may name the branch.
-            let branch = source.branch(args.branch.as_deref(), cx)?;
-            let against = source.find_branch(args.against.as_deref())?.unwrap_or_default();
+            let branch = source::branch(&source, args.branch.as_deref(), cx)?;
+            let against = args
+                .against
+                .as_deref()
+                .map_or(Ok(BranchId::Trunk), |word| source.find_branch(word))?;
             if branch == BranchId::Trunk && args.branch.is_none() {
                 return Err(needs_branch(&source).into());
             }
@@ -186,14 +168,9 @@ fn run_to_end(
     scenario: Scenario,
     task: &Task,
 ) -> Result<(ComparedRun, Box<dyn Sim>), Failure> {
-    let mut sim = run::start(args.limit, &scenario, &name, false)?;
-    let end = run::end("--until", args.until.as_deref(), &scenario)?;
-    run::reach(&end, sim.as_mut(), task).map_err(|reason| run::limit_error(&name, &reason))?;
+    let mut sim = runs::start(args.limit, &scenario, &name, false)?;
+    let end = runs::end("--until", args.until.as_deref(), &scenario)?;
+    reach(&end, sim.as_mut(), task).map_err(|reason| runs::limit_error(&name, &reason))?;
     let until = sim.now();
     Ok((ComparedRun { name, scenario, until }, sim))
-}
-
-/// The letter of a side.
-fn letter(side: Side) -> &'static str {
-    LETTERS[side.index()]
 }

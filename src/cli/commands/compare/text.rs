@@ -2,12 +2,12 @@
 
 use std::io::{self, Write};
 
-use super::{ComparedRun, Differences, LETTERS, letter};
-use crate::report;
+use super::sides::{ComparedRun, Differences, LETTERS, letter};
 use compare::statistics::Unit;
 use compare::statistics::title;
 use compare::{AnswerDifference, Cause, Divergence, NodeDivergence, Side};
 use kernel::time::Duration;
+use operations::verdicts;
 use pattern::labels::Labels;
 use run::assessment::Assessment;
 use scenario::Difference;
@@ -185,7 +185,7 @@ fn status(
     let id = sides.iter().flatten().next().map_or("", |it| it.property.id);
     writeln!(out, "  {id}")?;
     for ((letter, property), labels) in LETTERS.iter().zip(sides).zip(labels) {
-        let status = property.as_ref().map(|it| labels.substitute(&report::result(it)));
+        let status = property.as_ref().map(|it| labels.substitute(&verdicts::result(it)));
         writeln!(out, "    {letter}  {}", status.as_deref().unwrap_or("no such property"))?;
     }
     Ok(())

@@ -1,14 +1,15 @@
 //! The command `explore`: tries all branches of a small configuration, breadth first.
 
+mod json_rows;
 mod omissions;
 
 use super::shrink;
+use crate::context::{Context, Exit, Failure};
 use crate::flags::{self, BaseUrl, Threads};
-use crate::{Context, Exit, Failure, json, source};
+use crate::source;
 
-use ::explore::coverage::Coverage;
 use indicatif::HumanCount;
-pub use omissions::Omission;
+use omissions::Explored;
 use run::exploration::{
     Bounds, Budget, ErrorTrace, Exploration, ExplorationEnd, ExplorationOptions, Progress,
 };
@@ -101,28 +102,6 @@ pub fn explore(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     report(&Explored { exploration, coverage, omitted }, &scenario, args, cx)
 }
 
-/// The result of an exploration, and what it has left out.
-pub struct Explored {
-    pub exploration: Exploration,
-    pub coverage: Coverage,
-    pub omitted: Vec<Omission>,
-}
-
-impl Explored {
-    /// Why the absence of violations proves little, if that is so.
-    pub fn inconclusive(&self) -> Option<&'static str> {
-        if matches!(self.exploration.verdict, ExplorationEnd::Violated(_)) {
-            None
-        } else if self.coverage.checked.is_empty() {
-            Some("no property was checked")
-        } else {
-            self.coverage
-                .depends_on_time()
-                .then_some("this pattern reads clocks, which did not advance")
-        }
-    }
-}
-
 /// The scenario to explore: a given one, or the smallest cluster of a pattern.
 fn scenario(args: &Args, cx: &mut Context) -> Result<Scenario, Failure> {
     let given = &args.subject;
@@ -181,7 +160,7 @@ fn report(
     let counterexample = violation.map(|violation| scenario.counterexample(violation));
     if args.json {
         let text = counterexample.as_ref().map(Scenario::to_text);
-        json::explored(cx.out, explored, text)?;
+        json_rows::explored(cx.out, explored, text)?;
     } else if let (Some(violation), Some(counterexample)) = (violation, &counterexample) {
         let ErrorTrace { property, why, confirmed, .. } = &**violation;
         let steps = counterexample.setup.actions.len();

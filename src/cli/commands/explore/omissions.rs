@@ -112,3 +112,25 @@ fn ignored(scenario: &Scenario) -> Option<String> {
 fn count(number: u32, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }
+
+/// The result of an exploration, and what it has left out.
+pub struct Explored {
+    pub exploration: Exploration,
+    pub coverage: Coverage,
+    pub omitted: Vec<Omission>,
+}
+
+impl Explored {
+    /// Why the absence of violations proves little, if that is so.
+    pub fn inconclusive(&self) -> Option<&'static str> {
+        if matches!(self.exploration.verdict, ExplorationEnd::Violated(_)) {
+            None
+        } else if self.coverage.checked.is_empty() {
+            Some("no property was checked")
+        } else {
+            self.coverage
+                .depends_on_time()
+                .then_some("this pattern reads clocks, which did not advance")
+        }
+    }
+}

@@ -1,19 +1,14 @@
 //! The command `fix`: small changes with which a design keeps its promises, ranked, each with its price.
 
-mod json_rows;
 pub mod text;
 
-use std::ops::ControlFlow;
-
+use crate::context::{Context, Exit, Failure};
 use crate::flags::{self, Threads};
 use crate::output::OutputFile;
-use crate::progress::Progress;
-use crate::{Context, Exit, Failure, crash, parallel, source};
-use ::review::fix::{Options, Report, Search, Trial, perform};
-use ::search::shard::Shard;
-use catalogue::Catalogue;
-use indicatif::HumanCount;
-use scenario::Scenario;
+use crate::{json, source};
+use operations::crash;
+use operations::fix::{self, Options, Outcome, Request};
+use search::shard::Shard;
 
 /// Finds small changes with which a design keeps its promises
 #[derive(clap::Args)]
@@ -79,7 +74,8 @@ JSON output:
 
     FIGURES: {"loads":[{"name","requests","ended","succeeded","p99"}],"replicas","dead_letters"}"#;
 
-const MILLION: u64 = 1_000_000;
+/// The unit of the budget, in records.
+pub const MILLION: u64 = 1_000_000;
 
 pub fn fix(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     if args.repair.is_some() && !args.print && args.output.is_none() {
@@ -88,32 +84,35 @@ pub fn fix(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let output =
         args.output.as_deref().map(|it| OutputFile::new(it, &args.scenario)).transpose()?;
     let source = source::read(&args.scenario, cx)?;
-    let (name, scenario) = source.selected(args.branch.as_deref(), cx)?;
+    let (name, scenario) = source::selected(&source, args.branch.as_deref(), cx)?;
     let options = Options {
         runs: args.seeds.into(),
         budget: u64::from(args.budget) * MILLION,
         shard: args.shard.unwrap_or(Shard::WHOLE),
     };
-    let report =
-        search(&scenario, &name, options, args.threads.count(), cx.catalogue, &cx.progress)?;
+    let request = Request { scenario: &scenario, options };
+    let environment = cx.environment(args.threads.count());
+    let report = crash::guard(|| name.clone(), || fix::run(&request, &environment))
+        .map_err(|problems| problems.about(&name))?;
+
     if args.json {
-        json_rows::print(&report, cx.out)?;
+        report.rows().iter().try_for_each(|row| json::line(cx.out, row))?;
     } else if args.markdown {
-        text::print_markdown(&report, &scenario, cx.out)?;
+        text::print_markdown(&report, cx.out)?;
     } else if args.print {
-        text::print(&report, &scenario, cx.err)?;
+        text::print(&report, cx.err)?;
     } else {
-        text::print(&report, &scenario, cx.out)?;
+        text::print(&report, cx.out)?;
     }
-    if report.broken.is_some() && report.repairs.is_empty() {
+    if report.outcome() == Outcome::NoRepair {
         return Ok(Exit::Failed);
     }
-    let number = args.repair.unwrap_or(1);
-    let repaired = match report.repairs.get(number as usize - 1) {
-        Some(repair) => repair.scenario.to_text(),
-        None if report.broken.is_none() => scenario.to_text(),
-        None => return Err(format!("--repair: there is no repair {number}").into()),
-    };
+
+    let rank = args.repair.unwrap_or(1) as usize;
+    let repaired = report
+        .repaired(rank)
+        .ok_or_else(|| format!("--repair: there is no repair {rank}"))?
+        .to_text();
     if args.print {
         write!(cx.out, "{repaired}")?;
     }
@@ -121,37 +120,4 @@ pub fn fix(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
         output.write(|out| out.write_all(repaired.as_bytes()))?;
     }
     Ok(Exit::Passed)
-}
-
-/// Carries out the trials of each round on all threads.
-pub fn search(
-    scenario: &Scenario,
-    name: &str,
-    options: Options,
-    threads: usize,
-    catalogue: &Catalogue,
-    progress: &Progress,
-) -> Result<Report, Failure> {
-    let mut search =
-        Search::new(scenario, options).map_err(|reason| format!("{name}: {reason}"))?;
-    let (task, patterns) = (progress.spinner("repairing"), catalogue.entries());
-    let run = |Trial { order, text, .. }: &Trial| {
-        Scenario::parse(text, patterns).map_or_else(|it| it.to_string(), |it| perform(order, &it))
-    };
-    while !search.is_done() {
-        let trials: Vec<Trial> = std::iter::from_fn(|| search.next_trial()).collect();
-        parallel::for_each(
-            0..trials.len() as u64,
-            threads.min(trials.len()),
-            |index| (trials[index as usize].id, crash::catch(|| run(&trials[index as usize]))),
-            |(id, result)| {
-                search.take(id, &result.map_err(|reason| crash::sentence(name, &reason))?);
-                let progress = search.progress();
-                task.detail(|| format!("{}, {} runs", progress.stage, HumanCount(progress.runs)));
-                Ok(ControlFlow::Continue(()))
-            },
-        )?;
-    }
-    let report = search.report();
-    report.error.clone().map_or(Ok(report), |reason| Err(format!("{name}: {reason}").into()))
 }

@@ -4,9 +4,11 @@ use std::fs;
 use std::io;
 use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 
-use crate::{Context, Failure, source};
+use super::list::some;
+use crate::context::{Context, Failure};
 use ::import::{File, is_manifest, limits};
 use ::run::syntax::shown;
+use operations::files::read_text;
 
 /// The names of Compose files, in the order in which Docker Compose prefers them.
 const COMPOSE: [&str; 4] =
@@ -29,7 +31,7 @@ pub fn read(arguments: &[String], cx: &mut Context) -> Result<Vec<File>, Failure
             let fits = files.len() <= limits::FILES && bytes <= limits::TRACE_BYTES;
             if fits && files.iter().all(|it| it.name != path) {
                 let limit = format!("{} MiB, the limit for imports", limits::TRACE_BYTES >> 20);
-                let text = source::read_text(&name, cx.input, limits::TRACE_BYTES as u64, &limit)?;
+                let text = read_text(&name, cx.input, limits::TRACE_BYTES as u64, &limit)?;
                 files.push(File::new(path, text));
             }
         }
@@ -40,8 +42,7 @@ pub fn read(arguments: &[String], cx: &mut Context) -> Result<Vec<File>, Failure
 /// The text of a file that the user has not named. Reading a device or a pipe could take forever.
 pub fn referenced(path: &str) -> Option<String> {
     let is_regular = path != "-" && fs::metadata(path).is_ok_and(|it| it.is_file());
-    is_regular
-        .then(|| source::read_text(path, &mut io::empty(), limits::TEXT_BYTES as u64, "").ok())?
+    is_regular.then(|| read_text(path, &mut io::empty(), limits::TEXT_BYTES as u64, "").ok())?
 }
 
 /// The Compose file of a folder with its override, or else its manifests.
@@ -59,7 +60,7 @@ fn of_folder(name: &str, cx: &mut Context) -> Result<Vec<String>, Failure> {
     };
     let list = |paths: &[PathBuf]| {
         let relative = |it: &PathBuf| it.strip_prefix(folder).unwrap_or(it).display().to_string();
-        super::some(paths.iter().map(relative).collect())
+        some(paths.iter().map(relative).collect())
     };
     let render = "import the output of `helm template` or `kubectl kustomize`";
     if paths.is_empty() && omitted.is_empty() {

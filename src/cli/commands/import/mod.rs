@@ -1,14 +1,17 @@
 //! The command `import`: makes a design from the files of other tools, and compares its run with a trace.
 
 mod files;
+mod list;
 
 use std::num::NonZeroUsize;
 
-use crate::{Context, Exit, Failure, source};
+use crate::context::{Context, Exit, Failure};
 use ::compare::services::{Service, services};
 use ::import::{Kind, Options, Report, import_files};
 use ::run::syntax::shown;
 use kernel::time::{Duration, Time};
+pub use list::some;
+use operations::source;
 
 /// Makes a design from diagrams, Compose files, Kubernetes manifests or traces
 #[derive(clap::Args)]
@@ -128,15 +131,6 @@ fn hints(report: &Report, args: &Args) -> Vec<String> {
     hints
 }
 
-/// A list that fits into a line or two.
-pub fn some(mut items: Vec<String>) -> String {
-    if items.len() > 8 {
-        let more = items.split_off(7).len();
-        items.push(format!("and {more} more"));
-    }
-    items.join(", ")
-}
-
 fn print_parts(report: &Report, cx: &mut Context) -> Result<(), Failure> {
     let width = report.parts.iter().map(|it| it.name.len()).fold(4, usize::max);
     let rows = report.parts.iter().map(|it| (&*it.name, it.kind.word(), &*it.why));
@@ -148,7 +142,7 @@ fn print_parts(report: &Report, cx: &mut Context) -> Result<(), Failure> {
 
 /// Prints how long the services take in the trace and in a run of the design.
 fn compare(file: &str, text: &str, cx: &mut Context) -> Result<Exit, Failure> {
-    let scenario = source::parse(text, file, 0, cx.catalogue)?;
+    let scenario = source::parse(text, file, 0, cx.catalogue.entries())?;
     let mut sim = scenario.start().map_err(|reason| format!("{file}: {reason}"))?;
     // A busy design reaches the maximum number of records earlier, which is long enough too.
     let _ = sim.seek(COMPARISON_LENGTH);

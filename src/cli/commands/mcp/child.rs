@@ -15,9 +15,11 @@ use tokio::sync::Semaphore;
 
 use super::answer::{self, Outcome};
 use super::arguments::Arguments;
-use super::tools::{self, Call, Tool};
-use crate::progress::Progress;
-use crate::{Context, Failure, crash};
+use super::call::Call;
+use super::tools::{self, Tool};
+use crate::context::{Context, Failure};
+use operations::crash;
+use operations::progress::Progress;
 
 /// The most calls that run at the same time. Others wait.
 const CALLS: usize = 4;
@@ -125,7 +127,9 @@ pub fn answer_call(base: &str, cx: &mut Context) -> Result<(), Failure> {
         err: &mut warnings,
     };
     let call = Call { arguments: &arguments, base };
-    let outcome = match crash::guard(|| tool.name.into(), || (tool.run)(call, quiet)) {
+    let result = crash::catch(|| (tool.run)(call, quiet))
+        .unwrap_or_else(|reason| Err(crash::problem(tool.name, &reason).into()));
+    let outcome = match result {
         Ok(answer) => Ok(answer.line(String::from_utf8_lossy(&warnings))),
         Err(Failure::Messages(errors)) => Err(errors.to_string()),
         Err(Failure::Reported) => Err(String::from_utf8_lossy(&warnings).into()),

@@ -3,9 +3,9 @@
 use serde_json::Value;
 
 use super::answer::{Answer, Attachment};
-use super::tools::Call;
+use super::call::Call;
 use crate::commands::import::{kind, some, variable};
-use crate::{Context, Failure};
+use crate::context::{Context, Failure};
 use import::{File, Options, import_files};
 use run::syntax::shown;
 

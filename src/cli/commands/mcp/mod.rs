@@ -5,6 +5,7 @@
 
 mod answer;
 mod arguments;
+mod call;
 mod child;
 mod import;
 mod picture;
@@ -17,9 +18,10 @@ mod tools;
 
 use std::time::Duration;
 
-use crate::flags::{self, page_address};
-use crate::{Context, Exit, Failure};
+use crate::context::{Context, Exit, Failure};
+use crate::flags;
 use child::Launcher;
+use operations::address::page_address;
 
 /// Serves tools to AI assistants with the Model Context Protocol
 #[derive(clap::Args)]

@@ -5,13 +5,14 @@
 //! hundreds of kilobytes would fill a model's context.
 
 use super::answer::{Answer, Attachment};
+use super::call::Call;
 use super::subject::Subject;
-use super::tools::Call;
-use crate::flags::{self, LOCAL_PAGE};
-use crate::picture::{Shot, Theme, draw, link, verdict};
-use crate::{Context, Failure};
+use crate::context::{Context, Failure};
+use crate::flags;
 use kernel::host::Status;
 use kernel::time::Time;
+use operations::address::LOCAL_PAGE;
+use operations::picture::{Shot, Theme, draw, link, verdict};
 use pattern::architecture::{Architecture, Kind};
 use scenario::{End, Scenario};
 
@@ -31,28 +32,18 @@ pub fn picture(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
         Err(reason) => answer.line(format!("\nNo link: {reason}")),
     };
     let theme = if call.arguments.is_on("dark") { Theme::Dark } else { Theme::Light };
-    let svg = || {
-        let bytes = draw(&scenario, theme, Shot { at, animated: false }, cx.catalogue);
-        bytes.map(|it| String::from_utf8_lossy(&it).into_owned())
-    };
+    let picture = || draw(&scenario, theme, Shot { at, animated: false }, cx.catalogue.entries());
     Ok(match (format, scenario.architecture()) {
         ("text", Some(design)) => answer
             .next("show the user the link, and the flowchart below in a mermaid block.")
             .attach(Attachment::Text(flowchart(&scenario, &design, at)?)),
         ("text", None) => {
-            answer.line(format!("\n{}", description(&svg()?))).next("show the user the link.")
+            answer.line(format!("\n{}", picture()?.description)).next("show the user the link.")
         }
         _ => answer
             .next("save the attached SVG to a file, and show the user the link.")
-            .attach(Attachment::Svg(svg()?)),
+            .attach(Attachment::Svg(String::from_utf8_lossy(&picture()?.svg).into())),
     })
-}
-
-/// The text equivalent that a picture has for screen readers.
-fn description(svg: &str) -> String {
-    let text = svg.split_once("<desc>").and_then(|(_, rest)| rest.split_once("</desc>"));
-    let text = text.map_or("", |(text, _)| text);
-    text.replace("&lt;", "<").replace("&gt;", ">").replace("&quot;", "\"").replace("&amp;", "&")
 }
 
 /// The blocks and edges of a design, with the nodes that are down at a time or at the end.

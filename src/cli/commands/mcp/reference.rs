@@ -5,9 +5,9 @@
 use pulldown_cmark::{Event, HeadingLevel, Parser, Tag};
 
 use super::answer::{Answer, Attachment};
-use super::subject::command;
-use super::tools::Call;
-use crate::{Context, Failure};
+use super::call::Call;
+use crate::commands::show;
+use crate::context::{Context, Failure};
 use run::entry::Entry;
 use run::syntax::{nearest, quoted, unknown_name_error};
 use scenario::{address, stories};
@@ -33,10 +33,12 @@ pub fn reference(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
     let (id, story) = name.split_once('/').unwrap_or((name, ""));
     if name == "patterns" {
         let advice = "reference with a pattern's id, for its parameters and stories.";
-        return Ok(Answer::new(command(&["list"], "", cx)?.out).next(advice));
+        let lines: Vec<String> =
+            cx.catalogue.entries().iter().copied().map(show::summary).collect();
+        return Ok(Answer::new(lines.join("\n")).next(advice));
     } else if let Some(entry) = cx.catalogue.get(id) {
         return match (story, name == topic) {
-            ("", true) => pattern(entry, cx),
+            ("", true) => pattern(entry),
             ("", false) => part(&prose(entry), heading),
             (story, _) => self::story(entry, story),
         };
@@ -125,9 +127,12 @@ fn title(story: &str) -> &str {
     story.lines().find_map(|line| line.strip_prefix("title ")).unwrap_or_default()
 }
 
-fn pattern(entry: &Entry, cx: &mut Context) -> Result<Answer, Failure> {
+fn pattern(entry: &Entry) -> Result<Answer, Failure> {
     let id = entry.info.id;
-    let mut answer = Answer::new(command(&["show", "--", id], "", cx)?.out).line("\nStories");
+    let mut declaration = Vec::new();
+    show::print(entry, &mut declaration)?;
+
+    let mut answer = Answer::new(String::from_utf8_lossy(&declaration)).line("\nStories");
     for (story, text) in stories_of(entry) {
         answer = answer.line(format!("  {id}/{story}: {}", title(&text)));
     }

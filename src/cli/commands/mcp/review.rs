@@ -1,12 +1,12 @@
 //! The tool `review`: the faults that break each promise, under the names that the other tools accept.
 
-use std::ops::Range;
-
 use super::answer::Answer;
-use super::subject::Subject;
-use super::tools::{Call, threads};
-use crate::{Context, Failure, parallel};
-use review::faults::{Cell, Options, Plan, Table};
+use super::call::{Call, threads};
+use super::subject::{NAME, Subject};
+use crate::context::{Context, Failure};
+use operations::review::{Options, Report, Request};
+use review::faults::Cell;
+use search::shard::Shard;
 
 /// The most faults that are listed for a promise.
 const LISTED: usize = 60;
@@ -14,29 +14,17 @@ const LISTED: usize = 60;
 pub fn review(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
     let scenario = Subject::read(call, cx)?.scenario;
     let options = Options { seeds: call.arguments.number("seeds").map(|it| 0..it), outage: None };
-    let mut table = Table::new(Plan::new(&scenario, &options)?);
-    let singles = table.singles() as u64;
-    run(&mut table, 0..singles)?;
-    if call.arguments.is_on("pairs") {
-        table.add_pairs();
-        let pairs = singles..table.size() as u64;
-        run(&mut table, pairs)?;
-    }
-    Ok(report(&table))
+    let pairs = call.arguments.is_on("pairs");
+    let request = Request { scenario: &scenario, options, pairs, shard: Shard::WHOLE };
+
+    let report = operations::review::run(&request, &cx.environment(threads()));
+    Ok(answer(&report.map_err(|error| error.into_problems(NAME))?))
 }
 
-fn run(table: &mut Table, experiments: Range<u64>) -> Result<(), Failure> {
-    let work = |index| Ok(table.plan.run(table.faults(Some(index as usize)))?);
-    let results = parallel::collect(experiments.clone(), threads(), work)?;
-    experiments.zip(results).for_each(|(index, runs)| table.set(index as usize, Some(runs)));
-    Ok(())
-}
-
-fn report(table: &Table) -> Answer {
+fn answer(report: &Report) -> Answer {
+    let table = &report.table;
     let plan = &table.plan;
-    // Recovery is the first property, and the design's own promises matter more.
-    let properties = || (1..plan.properties.len()).chain([0]);
-    let is_broken_anyway = properties().any(|it| !plan.counts(it));
+    let is_broken_anyway = report.properties().any(|it| !plan.counts(it));
     let mut verdict = vec![table.summary()];
     verdict.extend(table.summary_of_pairs());
     if is_broken_anyway && table.size() > 0 {
@@ -49,7 +37,7 @@ fn report(table: &Table) -> Answer {
     }
     let name = |cell: &Cell| plan.describe(table.faults(cell.experiment));
     let mut first = None;
-    for property in properties() {
+    for property in report.properties() {
         let (id, promise) = plan.properties[property];
         answer = answer.line(format!("\n{id}: {promise}"));
         if !plan.counts(property) {

@@ -1,10 +1,17 @@
-//! The tools `check`, `why` and `fix`: the reports of their commands, between a verdict and the next step.
+//! The tools `check`, `why` and `fix`: the reports of their operations, between a verdict and the next step.
 
 use super::answer::{Answer, Attachment};
-use super::subject::{Subject, command, sources};
-use super::tools::{Call, threads};
-use crate::commands::check::{CheckArgs, check_sources};
-use crate::{Context, Exit, Failure};
+use super::call::{Call, threads};
+use super::subject::{NAME, Subject, sources};
+use crate::commands::check::{check_sources, lines, print};
+use crate::commands::fix::MILLION;
+use crate::commands::fix::text::details;
+use crate::commands::why::text::plain;
+use crate::context::{Context, Failure};
+use operations::fix::Outcome;
+use operations::source::Source;
+use operations::{check, fix, why};
+use search::shard::Shard;
 
 /// The defaults of `fix`, which are lower than the command's so that a call ends within its time.
 const FIX_SEEDS: u64 = 20;
@@ -12,33 +19,34 @@ const FIX_BUDGET: u64 = 60;
 
 pub fn check(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
     let (sources, branch) = match call.arguments.text("fault") {
-        Some(_) => (vec![Subject::read(call, cx)?.into_source()], None),
+        Some(_) => (vec![Source::named(NAME, Subject::read(call, cx)?.scenario)], None),
         None => (sources(call, cx)?, call.arguments.text("branch")),
     };
     let has_design = sources.iter().any(|it| it.scenario.architecture().is_some());
     let names = sources.iter().filter_map(|it| Some((it.block.as_ref()?, &it.name)));
     let names: Vec<String> =
         names.map(|(block, place)| format!("{} at {place}", block.name)).collect();
-    let mut out = Vec::new();
-    let (catalogue, progress) = (cx.catalogue, cx.progress.clone());
-    let captured = &mut Context {
-        catalogue,
-        progress,
-        is_process: false,
-        input: cx.input,
-        out: &mut out,
-        err: cx.err,
-    };
-    let result = check_sources(sources.into_iter().map(Ok), &CheckArgs::live(branch), captured);
-    let report = String::from_utf8_lossy(&out);
+
+    let sources: Vec<_> = sources.into_iter().map(Ok).collect();
+    let options = check::Options { live: true, ..Default::default() };
+    let mut reports = Vec::new();
+    let result = check_sources(&sources, branch, options, cx, &mut |name, report, _| {
+        reports.push((name.to_string(), report));
+        Ok(())
+    });
     // What was checked before a run reached a limit belongs to the error.
     if result.is_err() {
-        write!(cx.err, "{report}")?;
+        reports.iter().try_for_each(|(name, report)| print(name, report, cx.err))?;
     }
-    let passed = matches!(result?, Exit::Passed);
-    let lines: Vec<&str> =
-        report.lines().map(|it| it.strip_prefix("scenario: ").unwrap_or(it)).collect();
-    let mut answer = Answer::new(if passed { "Passed." } else { "Failed." }).line(lines.join("\n"));
+    let passed = result?;
+
+    let mut answer = Answer::new(if passed { "Passed." } else { "Failed." });
+    for (name, report) in &reports {
+        for line in lines(report) {
+            // Only blocks and branches need their names.
+            answer = answer.line(if name == NAME { line } else { format!("{name}: {line}") });
+        }
+    }
     if names.len() > 1 {
         answer = answer.line(format!("Blocks: {}.", names.join(", ")));
     }
@@ -50,51 +58,49 @@ pub fn check(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
 }
 
 pub fn why(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
-    let text = Subject::read(call, cx)?.scenario.to_text();
-    let threads = format!("--threads={}", threads());
+    let scenario = &Subject::read(call, cx)?.scenario;
     let property = call.arguments.text("property");
-    let flag = property.map(|id| format!("--property={id}"));
-    let mut args = vec!["why", &threads, "-"];
-    args.extend(flag.as_deref());
-    args.extend(call.arguments.is_on("trace").then_some("--trace"));
-    let printed = command(&args, &text, cx)?;
-    Ok(if printed.passed {
+    let trace = call.arguments.is_on("trace");
+    let request = why::Request { scenario, property, trace, shard: Shard::WHOLE };
+    let report = why::run(&request, &cx.environment(threads()))
+        .map_err(|error| error.into_problems(NAME))?;
+
+    Ok(if report.chains.is_empty() {
         let verdict =
             property.map_or("No promise breaks".into(), |id| format!("{id} does not break"));
         Answer::new(format!("{verdict} in this run."))
             .next("review, for the faults that break one.")
     } else {
         Answer::new("The design breaks a promise in this run.")
-            .line(format!("\n{}", printed.out))
+            .line(format!("\n{}", plain(&report)))
             .next("fix, with the same scenario and fault.")
     })
 }
 
 pub fn fix(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
-    let text = Subject::read(call, cx)?.scenario.to_text();
+    let scenario = &Subject::read(call, cx)?.scenario;
     let number = |name, default| call.arguments.number(name).unwrap_or(default);
-    let repair = number("repair", 1);
-    let flags = [
-        format!("--threads={}", threads()),
-        format!("--seeds={}", number("seeds", FIX_SEEDS)),
-        format!("--budget={}", number("budget", FIX_BUDGET)),
-        format!("--repair={repair}"),
-    ];
-    let args = ["fix", "--print", "-"].into_iter().chain(flags.iter().map(String::as_str));
-    let printed = command(&args.collect::<Vec<_>>(), &text, cx)?;
-    // The command's report ends with its summary, and has nothing else if no promise broke.
-    let report = printed.err.trim_end();
-    let Some((details, summary)) = report.rsplit_once('\n') else {
-        return Ok(
-            Answer::new(report).next("review, then fix with one of the faults that it finds.")
-        );
+    let options = fix::Options {
+        runs: number("seeds", FIX_SEEDS),
+        budget: number("budget", FIX_BUDGET) * MILLION,
+        shard: Shard::WHOLE,
     };
-    let answer = Answer::new(summary).line(format!("\n{details}"));
-    if !printed.passed {
+    let report = fix::run(&fix::Request { scenario, options }, &cx.environment(threads()))?;
+
+    let answer = Answer::new(report.found.summary());
+    let Some(details) = details(&report) else {
+        return Ok(answer.next("review, then fix with one of the faults that it finds."));
+    };
+    let answer = answer.line(format!("\n{details}"));
+    if report.outcome() == Outcome::NoRepair {
         return Ok(answer.next(
             "fix with a larger budget; or why, then change the design or the promise yourself and check it.",
         ));
     }
+
+    let repair = number("repair", 1) as usize;
+    let repaired =
+        report.repaired(repair).ok_or_else(|| format!("repair: there is no repair {repair}"))?;
     let mut advice = format!(
         "check, with the design below as the scenario and no fault; then review it for other faults. It has repair {repair}"
     );
@@ -104,5 +110,5 @@ pub fn fix(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
         }
         None => ".",
     };
-    Ok(answer.next(advice).attach(Attachment::Text(printed.out)))
+    Ok(answer.next(advice).attach(Attachment::Text(repaired.to_text())))
 }

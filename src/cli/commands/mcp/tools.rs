@@ -2,9 +2,10 @@
 
 use super::answer::Answer;
 use super::arguments::Kind::{Files, Number, OneOf, Switch, Text, Texts};
-use super::arguments::{Arguments, Parameter, optional, required};
+use super::arguments::{Parameter, optional, required};
+use super::call::Call;
 use super::{import, picture, reference, review, runs};
-use crate::{Context, Failure, parallel};
+use crate::context::{Context, Failure};
 use run::syntax::unknown_name_error;
 
 pub struct Tool {
@@ -17,22 +18,9 @@ pub struct Tool {
     pub run: fn(Call, &mut Context) -> Result<Answer, Failure>,
 }
 
-/// What a tool is given.
-#[derive(Clone, Copy)]
-pub struct Call<'a> {
-    pub arguments: &'a Arguments,
-    /// The address of the page, for links.
-    pub base: &'a str,
-}
-
 pub fn find(name: &str) -> Result<&'static Tool, String> {
     let unknown = || unknown_name_error("tool", name, TOOLS.iter().map(|it| it.name));
     TOOLS.iter().find(|it| it.name == name).ok_or_else(unknown)
-}
-
-/// The threads of a search. Each holds a run, so more would make the memory limit depend on the machine.
-pub fn threads() -> usize {
-    parallel::cores().min(4)
 }
 
 const SCENARIO: Parameter = required(

@@ -2,8 +2,9 @@
 
 use std::io::{self, Write};
 
-use crate::markdown::{self, escape};
-use review::faults::{Cell, Mode, Table};
+use operations::markdown::{self, escape};
+use operations::review::Report;
+use review::faults::{Cell, Mode};
 use scenario::link::Link;
 
 /// What stands for a table without rows.
@@ -17,7 +18,8 @@ enum Section {
     Grid(Vec<&'static str>, Vec<(String, Vec<Option<Cell>>)>),
 }
 
-fn sections(table: &Table) -> Vec<Section> {
+fn sections(report: &Report) -> Vec<Section> {
+    let table = &report.table;
     let plan = &table.plan;
     let mut lines = vec![table.summary()];
     let points = table.single_points_of_failure();
@@ -26,8 +28,7 @@ fn sections(table: &Table) -> Vec<Section> {
     }
     lines.extend(table.summary_of_pairs());
     let mut sections = vec![Section::Paragraph(lines.join("\n"))];
-    // Recovery is the first property, and the design's own promises matter more.
-    for property in (1..plan.properties.len()).chain([0]) {
+    for property in report.properties() {
         sections.push(Section::Heading(plan.properties[property].1.into()));
         if !plan.counts(property) {
             let row = ("without any fault".into(), vec![table.cell(None, Some(property))]);
@@ -50,9 +51,9 @@ fn sections(table: &Table) -> Vec<Section> {
 }
 
 /// Prints the report with aligned columns.
-pub fn print(table: &Table, out: &mut dyn Write) -> io::Result<()> {
+pub fn print(report: &Report, out: &mut dyn Write) -> io::Result<()> {
     let mut before = "";
-    for section in sections(table) {
+    for section in sections(report) {
         write!(out, "{before}")?;
         before = if matches!(section, Section::Heading(_)) { "" } else { "\n" };
         match section {
@@ -76,15 +77,15 @@ pub fn print(table: &Table, out: &mut dyn Write) -> io::Result<()> {
 }
 
 /// Prints the report as Markdown. With the address of the page, the cells that broke are links.
-pub fn print_markdown(table: &Table, base: Option<&str>, out: &mut dyn Write) -> io::Result<()> {
+pub fn print_markdown(report: &Report, base: Option<&str>, out: &mut dyn Write) -> io::Result<()> {
     let link = |cell: &Cell| {
         let base = base.filter(|_| !cell.holds())?;
-        let link = Link { text: table.example(cell)?.0.to_text(), moment: None };
+        let link = Link { text: report.table.example(cell)?.0.to_text(), moment: None };
         Some(markdown::link(&cell.label(), &format!("{base}{}", link.encode().ok()?)))
     };
     let label = |cell: &Cell| link(cell).unwrap_or_else(|| cell.label());
     writeln!(out, "## What breaks it?")?;
-    for section in sections(table) {
+    for section in sections(report) {
         match section {
             Section::Heading(text) => writeln!(out, "\n### {}", escape(&text))?,
             Section::Paragraph(text) => {

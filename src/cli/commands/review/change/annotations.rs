@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use super::findings::{Design, Level};
+use operations::change::findings::{Design, Level};
 use run::syntax::shown;
 
 /// Prints a command for each error and each finding of a design.
@@ -13,9 +13,8 @@ pub fn print(design: &Design, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "::{level} file={file},line={line},title={title}::{}", data(&shown(message)))
     };
     for error in &design.errors {
-        let position = error.strip_prefix(&shown(&design.file)).and_then(|it| it.strip_prefix(':'));
-        let line = position.and_then(|it| it.split(':').next()?.parse().ok());
-        annotate(Level::Error, line.or(design.line).unwrap_or(1), "Not reviewed", error)?;
+        let line = error.line().or(design.line).unwrap_or(1);
+        annotate(Level::Error, line, "Not reviewed", &error.to_string())?;
     }
     for finding in design.findings() {
         let mut message =
@@ -28,7 +27,7 @@ pub fn print(design: &Design, out: &mut dyn Write) -> io::Result<()> {
                 design.fix.iter().map(|it| format!(" Suggested fix: {}", it.changes.join("; "))),
             );
         }
-        annotate(finding.level, finding.line, finding.label, &message)?;
+        annotate(finding.level, finding.line, finding.label.name(), &message)?;
     }
     Ok(())
 }

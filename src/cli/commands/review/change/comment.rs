@@ -1,11 +1,9 @@
 //! The review as one Markdown comment: the verdict, a few lines for each design, and folded details.
 
-use super::findings::{Chain, Design, FaultChange, Level, Status, share};
-use super::noise::{Shift, Tally, Trend};
-use super::promises::Edit;
-use super::seeds::Metrics;
-use crate::markdown::{escape, fenced, link};
 use kernel::time::Time;
+use operations::change::findings::{Chain, Design, FaultChange, Label, Level, Status, share};
+use operations::change::{Edit, Metrics, Shift, Tally, Trend};
+use operations::markdown::{escape, fenced, link};
 use review::why::words::{count, time};
 
 /// GitHub takes 65,536 characters. This leaves room for the last lines, and for what an Action adds.
@@ -81,11 +79,11 @@ fn verdict(designs: &[&Design]) -> String {
     let labelled = |label| findings.iter().filter(|it| it.label == label).count();
     let bad_news = [
         (failed, "design", "could not be reviewed"),
-        (labelled("Broken"), "new or stricter promise", "broken"),
-        (labelled("Breaks more often"), "promise", "broken more often"),
-        (labelled("New failure mode"), "promise", "with a new failure mode"),
-        (labelled("Vulnerable"), "new promise", "broken by single faults"),
-        (labelled("Broken as expected"), "promise", "broken as expected"),
+        (labelled(Label::Broken), "new or stricter promise", "broken"),
+        (labelled(Label::BreaksMoreOften), "promise", "broken more often"),
+        (labelled(Label::NewFailureMode), "promise", "with a new failure mode"),
+        (labelled(Label::Vulnerable), "new promise", "broken by single faults"),
+        (labelled(Label::BrokenAsExpected), "promise", "broken as expected"),
     ];
     let first = match regressions {
         0 => bad_news.iter().all(|it| it.0 == 0).then(|| "no promise is newly broken".into()),
@@ -93,7 +91,7 @@ fn verdict(designs: &[&Design]) -> String {
     };
     let others = bad_news.into_iter().chain([
         (relaxed.count(), "promise", "weakened or removed"),
-        (labelled("No longer exercised"), "promise", "no longer exercised"),
+        (labelled(Label::NoLongerExercised), "promise", "no longer exercised"),
         (with_status(Status::Deleted), "design", "deleted"),
         (with_status(Status::Ignored), "design", "now ignored"),
         (fixed.count(), "promise", "fixed"),
@@ -129,10 +127,11 @@ fn items(design: &Design, detail: Detail) -> Vec<String> {
     let labelled = |label: &str, text: &str| format!("**{label}:** {}", escape(text));
     let mut findings = design.findings();
     // A new design has its single faults in one line, below.
-    findings.retain(|it| design.status != Status::New || it.label != "Vulnerable");
-    let errors = design.errors.iter().map(|it| labelled("Not reviewed", it));
-    let mut items =
-        capped(errors.chain(findings.iter().map(|it| labelled(it.label, &it.sentence))).collect());
+    findings.retain(|it| design.status != Status::New || it.label != Label::Vulnerable);
+    let errors = design.errors.iter().map(|error| labelled("Not reviewed", &error.to_string()));
+    let mut items = capped(
+        errors.chain(findings.iter().map(|it| labelled(it.label.name(), &it.sentence))).collect(),
+    );
     let is_quiet = items.is_empty() && design.status == Status::Changed;
     let mut causes = Vec::new();
     if let Some(chain) = design.chains.first() {
@@ -149,7 +148,8 @@ fn items(design: &Design, detail: Detail) -> Vec<String> {
         let warning = fix.warning.as_ref().map(|it| format!(" (but {it})")).unwrap_or_default();
         causes.push(labelled("Suggested fix", &(fix.changes.join("; ") + &warning)));
     }
-    let is_broken = |label| matches!(label, "Newly broken" | "Broken" | "Breaks more often");
+    let is_broken =
+        |label| matches!(label, Label::NewlyBroken | Label::Broken | Label::BreaksMoreOften);
     let last_broken = findings.iter().rposition(|it| is_broken(it.label));
     let at = last_broken.map_or(0, |it| it + 1).min(items.len());
     items.splice(at..at, causes);

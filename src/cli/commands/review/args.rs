@@ -1,0 +1,156 @@
+//! The arguments and the help of `review`.
+
+use std::ops::Range;
+
+use crate::flags::{self, BaseUrl, Threads};
+use kernel::time::{Duration, Time};
+use operations::review::Options;
+use search::shard::Shard;
+
+/// Shows which faults break the promises of a design, or what a change breaks
+#[derive(clap::Args)]
+#[command(long_about = DESCRIPTION, after_help = NOTES, override_usage = USAGE)]
+pub struct Args {
+    /// A scenario with a design; with --base REV, any files and folders
+    #[arg(value_name = "FILE|LINK|-")]
+    pub paths: Vec<String>,
+    /// Compares the designs with their versions in git, at the merge base of REV and HEAD. A value
+    /// that is an address means --page
+    #[arg(long, value_name = "REV")]
+    base: Option<String>,
+    /// With --base REV, also prints annotations for GitHub Actions on the standard error
+    #[arg(long)]
+    pub annotations: bool,
+    /// Reviews this branch instead of the trunk
+    #[arg(long, value_name = "NAME")]
+    pub branch: Option<String>,
+    /// Also tries pairs of faults that are harmless alone
+    #[arg(long)]
+    pub pairs: bool,
+    /// The seeds from 0 to N-1, or from A to B-1; default: up to 5, fewer for a design that takes
+    /// long to simulate
+    #[arg(long, value_name = "N|A..B", value_parser = flags::nonempty_seeds)]
+    seeds: Option<Range<u64>>,
+    /// How long each fault lasts; default: 5s
+    #[arg(long = "for", value_name = "TIME", value_parser = flags::time)]
+    outage: Option<Time>,
+    /// Divides the faults into N parts and tries only the I-th
+    #[arg(long, value_name = "I/N")]
+    pub shard: Option<Shard>,
+    #[command(flatten)]
+    pub threads: Threads,
+    /// Prints the scenario of one cell instead of the tables: "db down", or "a slow and b down"
+    #[arg(long, value_name = "FAULT", conflicts_with_all = ["markdown", "json", "pairs", "shard"])]
+    pub show: Option<String>,
+    /// Prints the tables as Markdown; with --page, each cell is a link to its run
+    #[arg(long, conflicts_with = "json")]
+    pub markdown: bool,
+    /// Prints a JSON object per line
+    #[arg(long)]
+    pub json: bool,
+    /// The address of the page, for links; with --base REV, the default is that of `faultline open`
+    #[arg(long, value_name = "URL")]
+    pub page: Option<String>,
+}
+
+const USAGE: &str = "faultline review [OPTIONS] <FILE|LINK|->
+       faultline review [OPTIONS] --base <REV> [PATH]...";
+
+const DESCRIPTION: &str = "
+Each block, one of its replicas, each edge, zone and region fails in turn, is repaired, and runs
+on until the promises are decided. The scenario's own faults are left out.
+
+    down       the machines crash
+    slow       each step of work takes 3 s; on an edge, each message takes 1 s
+    failing    half of the requests fail; an edge loses 20% of its messages
+    cut off    the network loses everything to and from it
+    restarted  the machines crash, and are back after 500 ms
+
+There is a table for each promise, with single points of failure first. A cell says in how many
+seeds the promise broke; ? means that it was still undecided. A promise that breaks without any
+fault is reported as such, and no fault is blamed for it.
+
+With --base REV, it compares each scenario file and each block of a document that has changed with
+its earlier version, and prints a Markdown comment for a pull request: the promises that changed,
+the single faults that newly break them, success rate and p99, the cause, and a fix.";
+
+const NOTES: &str = r#"
+The exit status is 1 if a promise breaks, else 0. The results do not depend on the number of
+threads, and the faults of all shards together are those of the whole review.
+
+    faultline review shop.faultline --show "db down" | faultline why -
+
+JSON output, with a line for the baseline and for each fault or pair:
+
+    {"type":"baseline"|"fault"|"pair","name","faults":[{"target","scope","mode"}],"runs",
+     "promises":[{"property","name","broken":runs,"undecided":runs,
+                  "scenario":text, or null if it held in all runs}]}
+
+With --base REV, the exit status is 1 only if a promise that held before breaks, and its block does
+not expect that; it is 2 if a design cannot be reviewed. In the JSON output, each pair is
+[before,after], RUNS is {"broken","undecided","runs"} or null, and times are in microseconds:
+
+    {"type":"design","file","block","branch","line","was","link","notes","errors",
+     "status":"changed"|"new"|"deleted"|"ignored"|"equivalent",
+     "promises":[{"property","name","line","edit","claims":pair,"runs":pair of RUNS,"trend",
+                  "no_longer_exercised","expected","regression"}],
+     "faults":[{"fault","property","name","trend","runs":pair of RUNS,"regression","link"}],
+     "single_faults":{"tried":pair,"breaking":pair,"not_counted"} or null,
+     "metrics":[{"load","faults","seeds","success":SHIFT,"p99":SHIFT}],
+     "chains":[{"property","name","fault","why","cause","steps":[{"at","text","detail"}],"link"}],
+     "fix":{"changes","diff","warning","price"} or null}
+    {"type":"summary","base":commit,"designs","regressions","errors"}
+
+    SHIFT: {"before","after","noise","moved"}
+    edit:  unchanged, added, removed, weakened, tightened or changed
+    trend: newly broken, breaks more often, fixed, breaks less often or same"#;
+
+impl Args {
+    pub fn options(&self) -> Options {
+        Options { seeds: self.seeds.clone(), outage: self.outage.map(|it| Duration(it.0)) }
+    }
+
+    /// The value of `--base`, unless it is an address: one with a scheme or a port, or a path that no revision can be.
+    pub fn revision(&self) -> Option<&str> {
+        let is_address = |it: &str| {
+            let has_port = it.split_once(':').is_some_and(|(host, rest)| {
+                !host.contains('{') && rest.starts_with(|it: char| it.is_ascii_digit())
+            });
+            let is_path = it.starts_with(['/', '.']) || it.ends_with('/') || it.ends_with(".html");
+            it.contains("://") || has_port || is_path
+        };
+        self.base.as_deref().filter(|it| !is_address(it))
+    }
+
+    /// The address of the page, if `--base` is no revision.
+    pub fn address(&self) -> BaseUrl {
+        BaseUrl { base: self.page.clone().or(self.base.clone()) }
+    }
+
+    /// Fails if the arguments mix the review of a design with that of a change.
+    pub fn check(&self) -> Result<(), String> {
+        if self.revision().is_some() {
+            let flags = [
+                ("--branch", self.branch.is_some()),
+                ("--pairs", self.pairs),
+                ("--shard", self.shard.is_some()),
+                ("--show", self.show.is_some()),
+            ];
+            return flags.iter().find(|it| it.1).map_or(Ok(()), |(flag, _)| {
+                Err(format!("The flags {flag} and --base REV cannot be used together"))
+            });
+        }
+        match &self.paths[..] {
+            _ if self.annotations => Err("--annotations needs --base with a git revision".into()),
+            _ if self.base.is_some() && self.page.is_some() => {
+                Err("--base and --page both name the page's address: keep --page".into())
+            }
+            [] => Err("Expected a scenario with a design, or --base with a git revision".into()),
+            [_] => Ok(()),
+            [_, other, ..] => Err(format!(
+                "Unexpected argument {}: without --base REV, review takes only one",
+                ::run::syntax::quoted(other)
+            )),
+        }
+    }
+}

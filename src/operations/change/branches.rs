@@ -1,0 +1,119 @@
+//! Pairs the trunk and the branches of a scenario with their earlier versions, and has those compared that differ.
+
+use super::findings::{Design, Status, place};
+use super::lab::Lab;
+use super::versions::Version;
+use super::{promises, renames, seeds};
+use crate::crash;
+use crate::problems::Problems;
+use scenario::Scenario;
+
+impl Lab<'_> {
+    /// The review of a scenario's trunk, and of each branch that has changed.
+    pub fn review(self, old: Option<&Version>, new: Option<&Version>) -> Vec<Design> {
+        let gone =
+            if new.is_some_and(Version::is_ignored) { Status::Ignored } else { Status::Deleted };
+        let new = new.filter(|it| !it.is_ignored());
+        let Some(version) = new.or(old) else { return Vec::new() };
+        let name = &place(&version.path, version.name());
+        let blank = |status| Design {
+            file: version.path.clone(),
+            block: version.name().map(String::from),
+            line: new.map(Version::line),
+            status,
+            was: old.map(|it| place(&it.path, it.name())).filter(|it| it != name),
+            ..Design::default()
+        };
+        let before = old.map(|it| self.runnable(it));
+        let after = match new.map(|it| it.parse(self.patterns)) {
+            Some(Ok(after)) => after,
+            Some(Err(errors)) => {
+                let status = if old.is_some() { Status::Changed } else { Status::New };
+                return vec![Design { errors: errors.0, ..blank(status) }];
+            }
+            None => {
+                return vec![deleted(blank(gone), before.and_then(Result::ok).as_ref())];
+            }
+        };
+        let note = before.as_ref().and_then(|it| it.as_ref().err()).map(|reason| {
+            format!("The base version no longer runs, so this one is reviewed as new ({reason}).")
+        });
+        let before = before.and_then(Result::ok);
+        let keeps_expectation = old.is_some_and(|it| it.expected() == version.expected());
+        let mut designs = Vec::new();
+        let branches = after.branches.iter().map(|it| (Some(&it.name), &it.scenario));
+        for (branch, scenario) in [(None, &after)].into_iter().chain(branches) {
+            let earlier = before.as_ref().and_then(|it| match branch {
+                Some(name) => it.branches.iter().find(|it| it.name == *name).map(|it| &it.scenario),
+                None => Some(it),
+            });
+            let renamed =
+                earlier.and_then(|it| crash::catch(|| renames::apply(it, scenario)).ok()?);
+            let earlier = renamed.as_ref().map(|it| &it.0).or(earlier);
+            let status = match earlier {
+                Some(it) if keeps_expectation && runs_alike(it, scenario) => Status::Equivalent,
+                Some(_) => Status::Changed,
+                None => Status::New,
+            };
+            let mut design = Design { branch: branch.cloned(), ..blank(status) };
+            design.notes.extend(note.clone().filter(|_| branch.is_none()));
+            design.notes.extend(renamed.as_ref().map(|it| it.1.clone()));
+            if status != Status::Equivalent {
+                // Single faults replace a scenario's own, so a branch with the trunk's design has its results.
+                let tries_faults =
+                    branch.is_none() || scenario.setup.statements != after.setup.statements;
+                let lab = Lab { name, ..self };
+                let compare =
+                    || lab.compare(&mut design, version, (earlier, scenario), tries_faults);
+                if let Err(problems) = crash::guard(|| name.clone(), compare) {
+                    let Problems(errors) = problems.about(name);
+                    design = Design { branch: branch.cloned(), errors, ..blank(status) };
+                }
+            }
+            designs.push(design);
+        }
+        for branch in before.iter().flat_map(|it| &it.branches) {
+            if after.branches.iter().all(|it| it.name != branch.name) {
+                designs
+                    .push(Design { branch: Some(branch.name.clone()), ..blank(Status::Deleted) });
+            }
+        }
+        // What has not changed is listed only if that is all there is to say.
+        let is_equivalent = |it: &Design| it.status == Status::Equivalent;
+        match designs.iter().all(is_equivalent) {
+            true => designs.truncate(1),
+            false => designs.retain(|it| !is_equivalent(it)),
+        }
+        designs
+    }
+
+    /// An earlier version, if this release can still read and run it; else the first reason why not.
+    fn runnable(self, version: &Version) -> Result<Scenario, String> {
+        let first =
+            |errors: Problems| errors.0.first().map(ToString::to_string).unwrap_or_default();
+        let scenario = version.parse(self.patterns).map_err(first)?;
+        crash::catch(|| seeds::sample(&scenario, 0))??;
+        Ok(scenario)
+    }
+}
+
+/// The review of a deleted or ignored design, which says what is no longer promised.
+fn deleted(mut design: Design, scenario: Option<&Scenario>) -> Design {
+    let written =
+        scenario.map(promises::of).into_iter().flatten().filter(|it| it.position.is_some());
+    let names: Vec<String> = written.map(|it| format!("“{}”", it.name)).collect();
+    if !names.is_empty() {
+        design.notes.push(format!("It promised {}.", names.join(", ")));
+    }
+    design
+}
+
+/// Whether two scenarios differ at most in titles, notes and the comments on their own lines.
+fn runs_alike(a: &Scenario, b: &Scenario) -> bool {
+    let essence = |it: &Scenario| {
+        let mut setup = it.setup.clone();
+        setup.statements.retain(|it| !it.trim_start().starts_with('#') && !it.is_empty());
+        (it.pattern.info.id, setup, it.until, it.goal)
+    };
+    essence(a) == essence(b)
+}

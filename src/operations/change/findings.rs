@@ -1,0 +1,410 @@
+//! What a change does to a design, as data, and in the sentences that the comment and the annotations
+//! share. All texts here are plain, and contain the user's names.
+
+use super::noise::{Shift, Tally, Trend};
+use super::promises::Edit;
+use super::seeds::Metrics;
+use crate::problems::Problem;
+use kernel::time::Duration;
+use review::why::words::{count, duration};
+use serde::Serialize;
+
+/// The most faults that a sentence names.
+const FAULTS_NAMED: usize = 3;
+
+/// The review of a design, or of one of its branches.
+#[derive(Default, Serialize)]
+#[serde(tag = "type", rename = "design")]
+pub struct Design {
+    /// Its path in the repository.
+    pub file: String,
+    /// The name of its block, in a document.
+    pub block: Option<String>,
+    /// `None` for the trunk.
+    pub branch: Option<String>,
+    /// `None` if it is deleted or ignored.
+    pub line: Option<u32>,
+    /// What the change did to it.
+    pub status: Status,
+    /// Its earlier file and block, if it was moved or renamed.
+    pub was: Option<String>,
+    /// Opens both versions side by side.
+    pub link: Option<String>,
+    /// The promises of either version.
+    pub promises: Vec<PromiseChange>,
+    /// The results that differ under single faults, regressions first.
+    pub faults: Vec<FaultChange>,
+    /// `None` if no faults were tried.
+    pub single_faults: Option<SingleFaults>,
+    /// Those of each load, with and without the scenario's faults.
+    pub metrics: Vec<Metrics>,
+    /// Why the promises break that have become worse.
+    pub chains: Vec<Chain>,
+    /// A repair, if a short search has found one.
+    pub fix: Option<Fix>,
+    /// Sentences about how it was compared.
+    pub notes: Vec<String>,
+    /// Why it cannot be reviewed.
+    pub errors: Vec<Problem>,
+}
+
+/// What a change did to a design.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Status {
+    /// Both versions exist, and may run differently.
+    #[default]
+    Changed,
+    /// It has no earlier version that runs.
+    New,
+    /// It has no later version.
+    Deleted,
+    /// Its block has got the attribute `ignore`.
+    Ignored,
+    /// Its runs are the same as before.
+    Equivalent,
+}
+
+/// A promise before and after the change. If a stricter one also breaks with its earlier claim, its name and its
+/// results are those of that claim.
+#[derive(Serialize)]
+pub struct PromiseChange {
+    /// The id of the promise.
+    pub property: &'static str,
+    /// The promise in words.
+    pub name: &'static str,
+    /// The line of its statement, or else of its design.
+    pub line: u32,
+    /// What the change did to its statement.
+    pub edit: Edit,
+    /// Its statement before and after.
+    pub claims: [Option<String>; 2],
+    /// Its results in the scenario as it is written, before and after.
+    pub runs: [Option<Tally>; 2],
+    /// How those results differ.
+    pub trend: Trend,
+    /// Whether some run exercised it before, and none does now.
+    pub no_longer_exercised: bool,
+    /// Whether the block expects it to break.
+    pub expected: bool,
+    /// Whether it held before and breaks now, as written or under a single fault, without being expected to.
+    pub regression: bool,
+}
+
+/// A promise whose result under a single fault has changed.
+#[derive(Serialize)]
+pub struct FaultChange {
+    /// `None` for the design without any fault.
+    pub fault: Option<String>,
+    /// The id of the promise.
+    pub property: &'static str,
+    /// The promise in words.
+    pub name: &'static str,
+    /// How its results differ.
+    pub trend: Trend,
+    /// Its results before and after.
+    pub runs: [Option<Tally>; 2],
+    /// Whether it held before, and breaks now without being expected to.
+    pub regression: bool,
+    /// Opens a run that breaks it.
+    pub link: Option<String>,
+}
+
+/// How many single faults were tried, and how many broke a promise, before and after.
+#[derive(Serialize)]
+pub struct SingleFaults {
+    /// `None` for a version that does not exist.
+    pub tried: [Option<usize>; 2],
+    /// Those that broke a promise that is counted.
+    pub breaking: [Option<usize>; 2],
+    /// The names of the promises that break without any fault in either version.
+    pub not_counted: Vec<&'static str>,
+}
+
+/// Why a promise breaks.
+#[derive(Serialize)]
+pub struct Chain {
+    /// The id of the promise.
+    pub property: &'static str,
+    /// The promise in words.
+    pub name: &'static str,
+    /// `None` for the scenario as it is written.
+    pub fault: Option<String>,
+    /// The violation as a clause.
+    pub why: String,
+    /// A clause that can follow “because”.
+    pub cause: String,
+    /// From the fault to the violation.
+    pub steps: Vec<Step>,
+    /// Opens both versions at the violation.
+    pub link: Option<String>,
+}
+
+/// A step of a chain.
+#[derive(Serialize)]
+pub struct Step {
+    /// When it began, in microseconds.
+    pub at: u64,
+    /// What happened.
+    pub text: String,
+    /// What made it possible.
+    pub detail: String,
+}
+
+/// The best repair for the first chain.
+#[derive(Serialize)]
+pub struct Fix {
+    /// Its edits, in a line for each block, edge or operation.
+    pub changes: Vec<String>,
+    /// The statements that it removes and adds.
+    pub diff: Vec<String>,
+    /// What it makes worse.
+    pub warning: Option<String>,
+    /// What it achieves and costs.
+    pub price: Vec<String>,
+}
+
+/// How much a finding matters, the most first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Level {
+    /// It fails the review.
+    Error,
+    /// It needs a reviewer's decision.
+    Warning,
+    /// It is for information.
+    Notice,
+}
+
+/// What a finding says about its promise.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Label {
+    /// It held before, and that was binding.
+    NewlyBroken,
+    /// It has become worse, as its block expects.
+    BrokenAsExpected,
+    /// It is new, and only single faults break it.
+    Vulnerable,
+    /// It is new or stricter, and breaks.
+    Broken,
+    /// It breaks when a new part fails.
+    NewFailureMode,
+    /// It broke before, but in fewer runs.
+    BreaksMoreOften,
+    /// No run tests it any more.
+    NoLongerExercised,
+    /// It breaks as it did before.
+    StillBroken,
+    /// It holds now, but claims less.
+    HoldsAsReworded,
+    /// It holds now.
+    Fixed,
+    /// It breaks in fewer runs, or under fewer faults.
+    Improved,
+    /// Its statement is new.
+    Added,
+    /// Its statement is gone.
+    Removed,
+    /// It claims less.
+    Weakened,
+    /// It claims more.
+    Tightened,
+    /// One of its limits is weaker, and another stricter.
+    Changed,
+}
+
+impl Label {
+    /// The words before the finding's sentence.
+    pub fn name(self) -> &'static str {
+        match self {
+            Label::NewlyBroken => "Newly broken",
+            Label::BrokenAsExpected => "Broken as expected",
+            Label::Vulnerable => "Vulnerable",
+            Label::Broken => "Broken",
+            Label::NewFailureMode => "New failure mode",
+            Label::BreaksMoreOften => "Breaks more often",
+            Label::NoLongerExercised => "No longer exercised",
+            Label::StillBroken => "Still broken",
+            Label::HoldsAsReworded => "Holds as reworded",
+            Label::Fixed => "Fixed",
+            Label::Improved => "Improved",
+            Label::Added => "Added",
+            Label::Removed => "Removed",
+            Label::Weakened => "Weakened",
+            Label::Tightened => "Tightened",
+            Label::Changed => "Changed",
+        }
+    }
+}
+
+/// Something that a reviewer should know about a promise.
+pub struct Finding {
+    /// How much it matters.
+    pub level: Level,
+    /// Its kind.
+    pub label: Label,
+    /// The promise, and where this happens to it.
+    pub sentence: String,
+    /// The line of the promise.
+    pub line: u32,
+    /// The id of the promise.
+    pub property: &'static str,
+}
+
+impl Design {
+    /// Its file, block and branch.
+    pub fn name(&self) -> String {
+        let branch = self.branch.as_ref().map(|it| format!(" ({it})")).unwrap_or_default();
+        place(&self.file, self.block.as_deref()) + &branch
+    }
+
+    /// The number of its promises that fail the review.
+    pub fn regressions(&self) -> usize {
+        self.promises.iter().filter(|it| it.regression).count()
+    }
+
+    /// The findings about its promises, the gravest first.
+    pub fn findings(&self) -> Vec<Finding> {
+        let mut findings = Vec::new();
+        for promise in &self.promises {
+            let (line, property) = (promise.line, promise.property);
+            let edit = promise.describe_edit().filter(|_| self.status == Status::Changed);
+            let all = self.describe_results(promise).into_iter().chain(edit);
+            findings.extend(all.map(|(level, label, sentence)| Finding {
+                level,
+                label,
+                sentence,
+                line,
+                property,
+            }));
+        }
+        findings.sort_by_key(|it| it.level);
+        findings
+    }
+
+    fn describe_results(&self, promise: &PromiseChange) -> Vec<(Level, Label, String)> {
+        let PromiseChange { name, trend, runs: [before, Some(after)], .. } = *promise else {
+            return Vec::new();
+        };
+        let faults = |fits: &dyn Fn(&FaultChange) -> bool| -> Vec<&FaultChange> {
+            self.faults.iter().filter(|it| it.property == promise.property && fits(it)).collect()
+        };
+        let sentence = |verb: &str, is_as_written: bool, faults: Vec<&FaultChange>| {
+            let earlier = before.map(|it| format!(", {} before", share(it))).unwrap_or_default();
+            let written =
+                format!("in the scenario as written (broken in {} runs{earlier})", share(after));
+            let places: Vec<String> =
+                is_as_written.then_some(written).into_iter().chain(under(&faults)).collect();
+            (!places.is_empty()).then(|| format!("“{name}” {verb} {}.", places.join(", and ")))
+        };
+        let is_worse = |it| matches!(it, Trend::Broke | Trend::Worse);
+        let is_only_untried =
+            !is_worse(trend) && faults(&|it| is_worse(it.trend) && it.runs[0].is_some()).is_empty();
+        let needs_fault = after.broken == 0 && faults(&|it| it.fault.is_none()).is_empty();
+        let (level, label) = match promise.edit {
+            _ if promise.regression => (Level::Error, Label::NewlyBroken),
+            _ if promise.expected => (Level::Notice, Label::BrokenAsExpected),
+            Edit::Added if needs_fault => (Level::Notice, Label::Vulnerable),
+            Edit::Added | Edit::Tightened | Edit::Changed => (Level::Warning, Label::Broken),
+            _ if is_only_untried => (Level::Notice, Label::NewFailureMode),
+            _ => (Level::Warning, Label::BreaksMoreOften),
+        };
+        let is_blamed =
+            |it: &FaultChange| is_worse(it.trend) && it.regression == promise.regression;
+        let worse = sentence("breaks", is_worse(trend), faults(&is_blamed));
+        let fixed =
+            sentence("now holds", trend == Trend::Fixed, faults(&|it| it.trend == Trend::Fixed));
+        let better = sentence(
+            "breaks less often",
+            trend == Trend::Better,
+            faults(&|it| it.trend == Trend::Better),
+        );
+        let is_still_broken = trend == Trend::Same && after.broken > 0 && !promise.expected;
+        let still = sentence("breaks", is_still_broken, Vec::new());
+        let idle = promise.no_longer_exercised.then(|| format!("No run tests “{name}” any more."));
+        let was_weakened = matches!(promise.edit, Edit::Weakened | Edit::Changed);
+        let mended = match after.broken {
+            _ if was_weakened => Label::HoldsAsReworded,
+            0 => Label::Fixed,
+            _ => Label::Improved,
+        };
+        let all = [
+            (level, label, worse),
+            (Level::Warning, Label::NoLongerExercised, idle),
+            (Level::Notice, Label::StillBroken, still),
+            (Level::Notice, mended, fixed),
+            (Level::Notice, Label::Improved, better),
+        ];
+        all.into_iter().filter_map(|(level, label, it)| Some((level, label, it?))).collect()
+    }
+}
+
+impl Chain {
+    /// Whether its cause says no more than the name of its fault, as “api is down” or “api crashes” for `api down`.
+    pub fn is_circular(&self) -> bool {
+        let Some(fault) = &self.fault else { return false };
+        let is_known =
+            |word| ["is", "are"].contains(&word) || fault.split(' ').any(|it| it == word);
+        let injected = self.steps.first().map(|it| it.text.to_lowercase()).unwrap_or_default();
+        self.cause.split(' ').all(is_known) || injected.contains(&self.cause.to_lowercase())
+    }
+}
+
+impl PromiseChange {
+    fn describe_edit(&self) -> Option<(Level, Label, String)> {
+        let (level, label) = match self.edit {
+            Edit::Unchanged => return None,
+            Edit::Added => (Level::Notice, Label::Added),
+            Edit::Removed => (Level::Warning, Label::Removed),
+            Edit::Weakened => (Level::Warning, Label::Weakened),
+            Edit::Tightened => (Level::Notice, Label::Tightened),
+            Edit::Changed => (Level::Warning, Label::Changed),
+        };
+        let sentence = match &self.claims {
+            [Some(before), Some(after)] => format!("“{before}” is now “{after}”."),
+            _ => format!("“{}”.", self.name),
+        };
+        Some((level, label, sentence))
+    }
+}
+
+/// Under which faults something happens.
+fn under(changes: &[&FaultChange]) -> Option<String> {
+    let names: Vec<&str> = changes.iter().filter_map(|it| it.fault.as_deref()).collect();
+    if names.len() < changes.len() {
+        return Some("without any fault".into());
+    }
+    let listed = match names.split_at_checked(FAULTS_NAMED) {
+        Some((first, rest @ [_, _, ..])) => format!("{} and {} more", first.join(", "), rest.len()),
+        _ => names.join(", "),
+    };
+    (!names.is_empty()).then(|| format!("under {}: {listed}", count(names.len(), "single fault")))
+}
+
+/// A file, or a block as `FILE#NAME`.
+pub(super) fn place(file: &str, block: Option<&str>) -> String {
+    block.map_or(file.into(), |it| format!("{file}#{it}"))
+}
+
+/// The broken runs in words: `2 of 5`.
+pub fn share(tally: Tally) -> String {
+    format!("{} of {}", tally.broken, tally.runs)
+}
+
+impl Metrics {
+    /// Under which faults they were measured, in words.
+    pub fn condition(&self) -> &'static str {
+        if self.faults { "with the scenario's faults" } else { "without faults" }
+    }
+
+    /// The name of each metric, its shift, and its values before and after in words.
+    pub fn shifts(&self) -> [(&'static str, Shift, [String; 2]); 2] {
+        // Rounding down keeps a few failures from showing as 100%.
+        let percent = |it: f64| format!("{}%", (it * 10_000.0 + 1e-6).floor() / 100.0);
+        let latency = |it: f64| duration(Duration(it as u64));
+        let (success, p99) = (self.success, self.p99);
+        [
+            ("success rate", success, [success.before, success.after].map(percent)),
+            ("p99", p99, [p99.before, p99.after].map(latency)),
+        ]
+    }
+}

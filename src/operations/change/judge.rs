@@ -1,0 +1,327 @@
+//! Compares two versions of a scenario: its promises, its single faults and its metrics; then explains what broke,
+//! and looks for a fix.
+
+use super::faults::{self, Difference};
+use super::findings::{Chain, Design, FaultChange, Fix, PromiseChange, Step};
+use super::lab::Lab;
+use super::noise::Trend;
+use super::promises::{self, Edit, Match, Promise};
+use super::seeds::{self, Sample, reseeded, tally};
+use super::versions::Version;
+use crate::environment::Environment;
+use crate::fix;
+use crate::problems::Problems;
+use kernel::time::Time;
+use review::faults::workload;
+use review::why;
+use scenario::Scenario;
+use scenario::link::{ComparedScenario, Link, LinkTarget};
+
+/// The most promises of a design that are explained.
+const CHAINS: usize = 3;
+/// The fresh seeds that confirm a fix, and the records that its search may take: a quarter of those of `fix`.
+const FIX: (u64, u64) = (50, 30_000_000);
+
+/// A run that breaks a promise.
+struct Example {
+    promise: Promise,
+    fault: Option<String>,
+    after: Scenario,
+    before: Option<Scenario>,
+    is_regression: bool,
+}
+
+/// The runs of both versions as they are written; the earlier one has none if the design is new.
+type Samples = [Vec<Sample>; 2];
+
+impl Lab<'_> {
+    /// Fills in the review of a design. Single faults are tried only if `tries_faults`.
+    pub fn compare(
+        &self,
+        design: &mut Design,
+        version: &Version,
+        (before, after): (Option<&Scenario>, &Scenario),
+        tries_faults: bool,
+    ) -> Result<(), Problems> {
+        let (matches, mut examples) = self.judge(design, version, (before, after), tries_faults)?;
+        // A stricter promise has never held, but its earlier claim may have, and still has to.
+        if let Some(lenient) = promises::with_earlier_claims(after, &matches) {
+            let mut other = Design { branch: design.branch.clone(), ..Design::default() };
+            let (_, mut found) =
+                self.judge(&mut other, version, (before, &lenient), tries_faults)?;
+            for (promise, earlier) in design.promises.iter_mut().zip(other.promises) {
+                if !promise.edit.is_stricter() || promise.expected || !earlier.regression {
+                    continue;
+                }
+                let id = promise.property;
+                design.faults.retain(|it| it.property != id);
+                design.faults.extend(other.faults.extract_if(.., |it| it.property == id));
+                examples.retain(|it| it.promise.id != id);
+                examples.extend(found.extract_if(.., |it| it.promise.id == id));
+                let (edit, line, claims) = (promise.edit, promise.line, promise.claims.clone());
+                *promise = PromiseChange { edit, line, claims, ..earlier };
+            }
+        }
+        design.faults.sort_by_key(|it| (!it.regression, it.trend));
+        design.link = self.link(before, after, None);
+        examples.sort_by_key(|it| !it.is_regression);
+        examples.truncate(CHAINS);
+        if after.architecture().is_some() {
+            let chains =
+                self.each(0..examples.len() as u64, |it| self.chain(&examples[it as usize]))?;
+            design.chains = chains.into_iter().flatten().collect();
+            if !examples.is_empty() {
+                self.repair(design, &examples)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Fills in the results of the promises, and returns them with a run for each that has become worse.
+    fn judge(
+        &self,
+        design: &mut Design,
+        version: &Version,
+        (before, after): (Option<&Scenario>, &Scenario),
+        tries_faults: bool,
+    ) -> Result<(Vec<Match>, Vec<Example>), Problems> {
+        let earlier = before.map(promises::of).unwrap_or_default();
+        let matches = promises::matched(earlier, promises::of(after));
+        let mut samples = self.measure(design, before, after)?;
+        let mut examples = Vec::new();
+        for it in &matches {
+            self.confirm(&mut samples, before, after, it)?;
+            let promise = as_written(it, &samples, version, design.branch.is_none());
+            let is_news = matches!(promise.trend, Trend::Broke | Trend::Worse) && !promise.expected;
+            if let Some(written) = it.after.clone().filter(|_| is_news) {
+                let sample = samples[1].iter().find(|it| it.breaks(written.index));
+                examples.extend(sample.map(|sample| Example {
+                    promise: written,
+                    fault: None,
+                    after: reseeded(after, sample.seed),
+                    before: before.map(|it| reseeded(it, sample.seed)),
+                    is_regression: promise.regression,
+                }));
+            }
+            design.promises.push(promise);
+        }
+        if tries_faults && after.architecture().is_some() {
+            let new = self.trials(after, None)?;
+            let old = before.filter(|it| it.architecture().is_some());
+            let old = old.map(|it| self.trials(it, Some(&new))).transpose()?;
+            design.single_faults = Some(faults::count(old.as_ref(), &new, &matches));
+            for it in self.differences(old.as_ref(), &new, &matches)? {
+                self.add_difference(design, it, &matches, &mut examples);
+            }
+        }
+        Ok((matches, examples))
+    }
+
+    /// Runs both versions as they are written, and compares their metrics with and without their faults.
+    fn measure(
+        &self,
+        design: &mut Design,
+        before: Option<&Scenario>,
+        after: &Scenario,
+    ) -> Result<Samples, Problems> {
+        let offsets = self.offsets(after)?;
+        let samples = |it: &Scenario| self.samples(it, offsets.clone());
+        let new = samples(after)?;
+        let Some(before) = before else { return Ok([Vec::new(), new]) };
+        let old = samples(before)?;
+        if after.architecture().is_some() {
+            let calm = [before, after].map(workload);
+            let has_faults = calm[0].setup.actions != before.setup.actions
+                || calm[1].setup.actions != after.setup.actions;
+            design.metrics = seeds::metrics(&old, &new, has_faults);
+            if has_faults {
+                design.metrics.extend(seeds::metrics(
+                    &samples(&calm[0])?,
+                    &samples(&calm[1])?,
+                    false,
+                ));
+            }
+        }
+        let actions = |it: &Scenario| it.write_actions(&it.setup.actions);
+        if actions(before) != actions(after) || before.until != after.until {
+            let note =
+                "The scenario's actions or its end have changed, which also affects its results.";
+            design.notes.push(note.into());
+        }
+        Ok([old, new])
+    }
+
+    /// If only one version has broken a promise, runs the other under further seeds.
+    fn confirm(
+        &self,
+        samples: &mut Samples,
+        before: Option<&Scenario>,
+        after: &Scenario,
+        promise: &Match,
+    ) -> Result<(), Problems> {
+        let (Some(before), Some(old), Some(new)) = (before, &promise.before, &promise.after) else {
+            return Ok(());
+        };
+        let first = self.options.seeds.as_ref().map_or(0, |it| it.start);
+        for (side, scenario) in [before, after].into_iter().enumerate() {
+            let tallies = [tally(&samples[0], old.index), tally(&samples[1], new.index)];
+            let further = [tallies[side].runs, tallies[side].runs_needed(tallies[1 - side])];
+            let [start, end] = further.map(|it| first.saturating_add(it));
+            samples[side].extend(self.samples(scenario, start..end)?);
+        }
+        Ok(())
+    }
+
+    fn add_difference(
+        &self,
+        design: &mut Design,
+        difference: Difference,
+        matches: &[Match],
+        examples: &mut Vec<Example>,
+    ) {
+        let Difference { promise: index, fault, trend, before, after, held, example, .. } =
+            difference;
+        let (promise, Some(written)) = (&mut design.promises[index], &matches[index].after) else {
+            return;
+        };
+        let is_vacuous = promise.no_longer_exercised && trend >= Trend::Fixed;
+        // A scenario without faults has just said the same.
+        let is_repeated = fault.is_none() && trend == promise.trend;
+        if is_vacuous || is_repeated {
+            return;
+        }
+        let regression = held && trend == Trend::Broke && is_binding(promise);
+        let link = example.as_ref().and_then(|it| self.link(it.1.as_ref(), &it.0, None));
+        if let Some((after, before)) = example.filter(|_| regression && !promise.regression) {
+            examples.retain(|it| it.promise.index != written.index);
+            let (promise, fault) = (written.clone(), fault.clone());
+            examples.push(Example { promise, fault, after, before, is_regression: true });
+        }
+        promise.regression |= regression;
+        let (property, name, runs) = (written.id, written.name, [before, Some(after)]);
+        design.faults.push(FaultChange { fault, property, name, trend, runs, regression, link });
+    }
+
+    fn chain(&self, example: &Example) -> Result<Option<Chain>, String> {
+        let Example { promise, fault, after, before, .. } = example;
+        let step = |it: why::Step| Step { at: it.at.0, text: it.text, detail: it.detail };
+        Ok(why::explanation(after, promise.index)?.map(|it| Chain {
+            property: promise.id,
+            name: promise.name,
+            fault: fault.clone(),
+            why: it.symptom,
+            cause: it.chain.cause,
+            steps: it.chain.steps.into_iter().map(step).collect(),
+            link: self.link(before.as_ref(), after, Some(it.at)),
+        }))
+    }
+
+    /// Looks for a fix of the first example. It need not mend the promises that this run breaks for older reasons.
+    fn repair(&self, design: &mut Design, examples: &[Example]) -> Result<(), Problems> {
+        let mut scenario = examples[0].after.clone();
+        let runs = self.samples(&scenario, 0..super::noise::SEEDS_MIN as u64)?;
+        let mut excused = promises::of(&scenario);
+        excused.retain(|it| tally(&runs, it.index).broken > 0);
+        let fault = &examples[0].fault;
+        let explained = examples.iter().filter(|it| it.fault == *fault).map(|it| it.promise.id);
+        let regressed = design.faults.iter().filter(|it| it.regression && it.fault == *fault);
+        let aims: Vec<&str> = explained.chain(regressed.map(|it| it.property)).collect();
+        excused.retain(|it| !aims.contains(&it.id));
+        let is_excused = |claim: &str| excused.iter().any(|it| it.claim == claim);
+        scenario.setup.statements.retain(|it| !promises::claim(it).is_some_and(is_excused));
+        let options = review::fix::Options { runs: FIX.0, budget: FIX.1, ..Default::default() };
+        let environment = Environment::quiet(self.patterns, self.threads);
+        let report = fix::run(&fix::Request { scenario: &scenario, options }, &environment)?.found;
+        let is_relevant = report.broken.is_some_and(|it| it.is_as_written);
+        design.fix = report.repairs.into_iter().next().filter(|_| is_relevant).map(|mut it| {
+            // The actions of a single fault are not the user's, so it is no news that a repair rewrites them.
+            it.rewritten_action.take_if(|_| fault.is_some());
+            Fix {
+                changes: it.lines(),
+                diff: fix::words::difference(&scenario, &it.scenario),
+                warning: it.warning(),
+                price: fix::words::price(&it),
+            }
+        });
+        if design.fix.is_none() {
+            design.notes.push("A short search found no fix of up to three edits.".into());
+        }
+        Ok(())
+    }
+
+    /// The link that opens both versions side by side, or the only one; `None` if it would be too long.
+    fn link(
+        &self,
+        before: Option<&Scenario>,
+        after: &Scenario,
+        at: Option<Time>,
+    ) -> Option<String> {
+        let text = |scenario: &Scenario, title: &str| {
+            Scenario { title: title.into(), ..reseeded(scenario, scenario.setup.seed) }.to_text()
+        };
+        let at =
+            at.map(|at| before.into_iter().chain([after]).map(|it| it.until).fold(at, Time::min));
+        let moment = at.map(|at| LinkTarget { at, branch: None, selected: None, stamp: None });
+        let fragment = match before {
+            None => Link { text: text(after, &after.title), moment }.encode(),
+            Some(before) => {
+                let with =
+                    ComparedScenario { text: text(after, "After"), branch: None, digest: None };
+                Link { text: text(before, "Before"), moment }
+                    .encode()
+                    .and_then(|it| with.add_to(&it))
+            }
+        };
+        Some(format!("{}{}", self.page, fragment.ok()?))
+    }
+}
+
+/// Whether it is a regression if this promise breaks where it held. A stricter promise has never held.
+fn is_binding(promise: &PromiseChange) -> bool {
+    matches!(promise.edit, Edit::Unchanged | Edit::Weakened) && !promise.expected
+}
+
+/// What became of a promise in the scenario as it is written.
+fn as_written(it: &Match, samples: &Samples, version: &Version, is_trunk: bool) -> PromiseChange {
+    let sides = [(&it.before, &samples[0]), (&it.after, &samples[1])];
+    let sides = sides.map(|(promise, samples)| promise.as_ref().map(|it| (it.index, samples)));
+    let runs = sides.map(|it| it.map(|(index, samples)| tally(samples, index)));
+    let is_exercised =
+        sides.map(|side| side.map(|(index, samples)| samples.iter().any(|it| it.exercises(index))));
+    let no_longer_exercised = is_exercised == [Some(true), Some(false)];
+    let trend = match runs {
+        [before, Some(after)] if !no_longer_exercised => {
+            Trend::of(before.unwrap_or_default(), after)
+        }
+        _ => Trend::Same,
+    };
+    let (property, name) =
+        it.after.iter().chain(&it.before).next().map_or(("", ""), |it| (it.id, it.name));
+    let position = it.after.as_ref().and_then(|it| it.position).filter(|_| is_trunk);
+    let line = position.and_then(|it| version.lines_of_promises().get(it).copied());
+    // `expect=violation` is about the scenario as it is written, and says nothing about the promises that hold there.
+    let is_broken = runs[1].is_some_and(|it| it.broken > 0);
+    let expected =
+        version.expected().iter().any(|it| *it == property || *it == "violation" && is_broken);
+    let mut promise = PromiseChange {
+        property,
+        name,
+        line: line.unwrap_or(version.line()),
+        edit: it.edit,
+        claims: [&it.before, &it.after].map(|it| it.as_ref().map(|it| it.claim.clone())),
+        runs,
+        trend,
+        no_longer_exercised,
+        expected: expected && it.after.is_some(),
+        regression: false,
+    };
+    // The first seed is the scenario's own, with which `check` passed.
+    let breaks_first = sides.map(|it| it.is_some_and(|(index, samples)| samples[0].breaks(index)));
+    let is_clear = trend == Trend::Worse || runs[0].is_some_and(|it| it.broken == 0);
+    let is_new = trend == Trend::Broke || is_clear && breaks_first == [false, true];
+    if is_new {
+        promise.trend = Trend::Broke;
+    }
+    promise.regression = is_new && is_binding(&promise);
+    promise
+}

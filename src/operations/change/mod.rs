@@ -1,0 +1,77 @@
+//! What a change does to the designs in a git repository.
+//!
+//! `versions` pairs the scenarios that [`git`] reports as changed, and `branches` their branches. `renames` gives both
+//! the same names. `judge` compares each pair by its `promises`, its runs under many `seeds` and its single `faults`,
+//! and `noise` says which differences count. The result is [`findings`].
+
+mod branches;
+mod faults;
+pub mod findings;
+pub mod git;
+mod judge;
+mod lab;
+mod noise;
+mod promises;
+mod renames;
+mod seeds;
+mod versions;
+
+pub use noise::{Shift, Tally, Trend};
+pub use promises::Edit;
+pub use seeds::Metrics;
+
+use crate::environment::Environment;
+use crate::problems::Problem;
+use findings::Design;
+use git::Repository;
+use lab::Lab;
+use review::faults::Options;
+use serde::Serialize;
+
+/// A change to review.
+pub struct Request<'a> {
+    /// The working tree, and the commit that it is compared with.
+    pub repository: &'a Repository,
+    /// Files, folders or `FILE#NAME`; without any, the whole repository.
+    pub paths: &'a [String],
+    /// The seeds, and how long a single fault lasts.
+    pub options: Options,
+    /// The address of the page, for links.
+    pub page: &'a str,
+}
+
+/// The review of a change.
+#[derive(Serialize)]
+pub struct Report {
+    /// The commit that it is compared with.
+    pub base: String,
+    /// The designs and branches that have changed, including those that cannot be reviewed.
+    pub designs: Vec<Design>,
+}
+
+/// Reviews a change. The error says why its files cannot be listed.
+pub fn run(request: &Request, environment: &Environment) -> Result<Report, String> {
+    let pairs = versions::changed(request.repository, request.paths)?;
+    let Environment { patterns, threads, .. } = *environment;
+    let lab = Lab { name: "", patterns, options: &request.options, threads, page: request.page };
+
+    let task = environment.progress.bar("reviewing", pairs.len() as u64, "designs");
+    let mut designs = Vec::new();
+    for (before, after) in &pairs {
+        designs.extend(lab.review(before.as_ref(), after.as_ref()));
+        task.advance();
+    }
+    Ok(Report { base: request.repository.commit.clone(), designs })
+}
+
+impl Report {
+    /// The number of promises that held before, and break now without being expected to.
+    pub fn regressions(&self) -> usize {
+        self.designs.iter().map(Design::regressions).sum()
+    }
+
+    /// Why some designs cannot be reviewed.
+    pub fn errors(&self) -> Vec<Problem> {
+        self.designs.iter().flat_map(|design| design.errors.clone()).collect()
+    }
+}

@@ -1,0 +1,126 @@
+//! Runs the versions of a scenario as they are written, under many seeds: their verdicts, success rates and latencies.
+
+use std::ops::Range;
+
+use super::lab::Lab;
+use super::noise::{SEEDS_MIN, Shift, Tally};
+use crate::problems::Problems;
+use kernel::ids::Seed;
+use review::fix::Load;
+use review::trial;
+use run::assessment::PropertyResult::{
+    self, NotApplicable, NotExercised, Pending, Stuck, Violated,
+};
+use scenario::Scenario;
+use search::violation::run_until_decided;
+use serde::Serialize;
+
+/// The most seeds that are chosen.
+const SEEDS_MAX: u64 = 20;
+/// The records that they may take together.
+const BUDGET: u64 = 10_000_000;
+/// Histograms of latencies are accurate to 1 %, in each of two versions.
+const LATENCY_RESOLUTION: f64 = 0.02;
+/// A success rate is shown to a hundredth of a percent.
+const RATE_RESOLUTION: f64 = 0.0001;
+
+/// The result of a run.
+pub struct Sample {
+    pub seed: Seed,
+    /// The result of each property.
+    results: Vec<PropertyResult>,
+    loads: Vec<Load>,
+    records: u64,
+}
+
+/// How the metrics of a load moved.
+#[derive(Serialize)]
+pub struct Metrics {
+    /// The name of the load.
+    pub load: String,
+    /// Whether the runs have faults, or other actions than requests.
+    pub faults: bool,
+    /// The number of seeds under which both versions have them.
+    pub seeds: usize,
+    /// The share of the requests that ended.
+    pub success: Shift,
+    /// In microseconds.
+    pub p99: Shift,
+}
+
+/// The scenario under another seed.
+pub fn reseeded(scenario: &Scenario, seed: Seed) -> Scenario {
+    let mut scenario = Scenario { branches: Vec::new(), ..scenario.clone() };
+    scenario.setup.seed = seed;
+    scenario
+}
+
+/// Runs a scenario under the seed that is `offset` after its own.
+pub fn sample(scenario: &Scenario, offset: u64) -> Result<Sample, String> {
+    let seed = Seed(scenario.setup.seed.0.wrapping_add(offset));
+    let mut sim = match scenario.goal {
+        Some(_) => reseeded(scenario, seed).start()?,
+        None => trial::start(scenario, seed)?,
+    };
+    scenario.end().reach(sim.as_mut())?;
+    let loads = sim.statistics().iter().filter(|it| it.kind == "load").map(Load::of).collect();
+    if scenario.goal.is_none() {
+        run_until_decided(sim.as_mut(), scenario.until)?;
+    }
+    let results = sim.assess().iter().map(|it| it.result).collect();
+    Ok(Sample { seed, results, loads, records: sim.position().into() })
+}
+
+impl Sample {
+    /// Whether a property is violated or stuck, and the pattern does not excuse that.
+    pub fn breaks(&self, property: usize) -> bool {
+        matches!(self.results.get(property), Some(Violated | Stuck))
+    }
+
+    /// Whether a property applies, and its subject has occurred.
+    pub fn exercises(&self, property: usize) -> bool {
+        !matches!(self.results.get(property), None | Some(NotExercised | NotApplicable))
+    }
+}
+
+pub fn tally(samples: &[Sample], property: usize) -> Tally {
+    let is_pending = |it: &Sample| it.results.get(property) == Some(&Pending);
+    Tally::of(samples.iter().map(|it| (it.breaks(property), is_pending(it))))
+}
+
+impl Lab<'_> {
+    /// The offsets of the seeds: those of the request, or as many as fit into the budget.
+    pub fn offsets(&self, scenario: &Scenario) -> Result<Range<u64>, Problems> {
+        if let Some(seeds) = &self.options.seeds {
+            return Ok(seeds.clone());
+        }
+        Ok(0..(BUDGET / sample(scenario, 0)?.records.max(1)).clamp(SEEDS_MIN as u64, SEEDS_MAX))
+    }
+
+    pub fn samples(
+        &self,
+        scenario: &Scenario,
+        offsets: Range<u64>,
+    ) -> Result<Vec<Sample>, Problems> {
+        self.each(offsets, |offset| sample(scenario, offset))
+    }
+}
+
+/// The metrics of the loads that both versions have.
+pub fn metrics(before: &[Sample], after: &[Sample], faults: bool) -> Vec<Metrics> {
+    let of_load = |load: &Load| {
+        let values = |sample: &Sample| {
+            let it = sample.loads.iter().find(|it| it.name == load.name && it.ended > 0)?;
+            Some([it.succeeded as f64 / it.ended as f64, it.p99? as f64])
+        };
+        let runs = before.iter().zip(after).filter_map(|(a, b)| values(a).zip(values(b)));
+        let runs: Vec<_> = runs.collect();
+        let shift = |metric: usize, resolution| {
+            let pairs: Vec<_> = runs.iter().map(|(a, b)| (a[metric], b[metric])).collect();
+            Shift::of(&pairs, resolution)
+        };
+        let (success, p99) = (shift(0, RATE_RESOLUTION)?, shift(1, LATENCY_RESOLUTION)?);
+        Some(Metrics { load: load.name.clone(), faults, seeds: runs.len(), success, p99 })
+    };
+    after.iter().take(1).flat_map(|it| &it.loads).filter_map(of_load).collect()
+}

@@ -1,0 +1,226 @@
+//! Finds the scenarios in the changed files, and pairs each with its earlier version, even if it was moved or renamed.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::io;
+
+use super::git::Repository;
+use super::promises;
+use crate::document::{self, Block};
+use crate::environment::Patterns;
+use crate::problems::Problems;
+use crate::{contents, files};
+use scenario::Scenario;
+
+/// The percentage of their lines that two versions share, at least, if nothing else says that they belong together.
+const SIMILAR: usize = 50;
+
+/// A scenario file or a block of a document, at one time.
+pub struct Version {
+    /// Its file's path in the repository.
+    pub path: String,
+    pub block: Option<Block>,
+    /// The error says why the file cannot be read.
+    text: Result<String, String>,
+}
+
+/// A scenario before and after the change; one of them may be missing.
+pub type Pair = (Option<Version>, Option<Version>);
+
+/// A file or folder that the user has named, and the block in `FILE#NAME`.
+struct Selection<'a> {
+    given: &'a str,
+    path: String,
+    block: Option<&'a str>,
+}
+
+/// The scenarios that have changed among these paths; without any, in the whole repository.
+pub fn changed(repository: &Repository, paths: &[String]) -> Result<Vec<Pair>, String> {
+    let selections = paths.iter().map(|it| Selection::of(it, repository));
+    let selections = selections.collect::<Result<Vec<_>, _>>()?;
+    let mut files = repository.changed()?;
+    files.retain(|it| it.ends_with(".faultline") || document::has_extension(it));
+    // A file that is named can have any extension, and can be one that git ignores.
+    files.extend(selections.iter().map(|it| it.path.clone()));
+    let (mut before, mut after) = (Vec::new(), Vec::new());
+    for path in &files {
+        if let Some(blob) = repository.files.get(path) {
+            let bytes = match blob.size > document::BYTES {
+                true => Err(format!("{path} is longer than {}", document::LIMIT)),
+                false => Ok(repository.read(blob)?),
+            };
+            before.extend(Version::all(path, bytes));
+        }
+        // A symbolic link could lead out of the repository, and errors quote what they read.
+        let file = repository.root.join(path);
+        if fs::symlink_metadata(&file).is_ok_and(|it| it.is_file()) && !is_behind_link(&file) {
+            let bytes =
+                files::read_bytes(&file.to_string_lossy(), &mut io::empty(), document::BYTES);
+            after.extend(Version::all(path, bytes));
+        }
+    }
+    let [(ignored_before, before), (mut ignored, after)]: [(Vec<_>, Vec<_>); 2] =
+        [before, after].map(|it| it.into_iter().partition(Version::is_ignored));
+    for selection in selections.iter().filter(|it| it.block.is_some()) {
+        if !before.iter().chain(&after).any(|it| selection.has(it)) {
+            return Err(format!("{}: there is no such block, now or in the base", selection.given));
+        }
+    }
+    let (gone, mut pairs): (Vec<Pair>, Vec<Pair>) =
+        paired(before, after).into_iter().partition(|it| it.1.is_none());
+    // These are paired last, so that an ignored copy never takes the place of a block that runs.
+    ignored
+        .retain(|new| !ignored_before.iter().any(|it| it.path == new.path && it.text == new.text));
+    let gone = paired(gone.into_iter().filter_map(|it| it.0).collect(), ignored);
+    pairs.extend(gone.into_iter().filter(|it| it.0.is_some()));
+    pairs.retain(|(before, after)| {
+        let is_selected = |it| selections.is_empty() || selections.iter().any(|one| one.has(it));
+        let is_same = |(a, b): (&Version, &Version)| a.path == b.path && a.has_text_of(b);
+        before.iter().chain(after).any(is_selected)
+            && !before.as_ref().zip(after.as_ref()).is_some_and(is_same)
+    });
+    Ok(pairs)
+}
+
+fn is_behind_link(file: &std::path::Path) -> bool {
+    file.canonicalize().is_ok_and(|it| it.parent() != file.parent())
+}
+
+impl<'a> Selection<'a> {
+    fn of(given: &'a str, repository: &Repository) -> Result<Selection<'a>, String> {
+        let (file, block) = contents::split(given);
+        let path = repository.path_of(file);
+        let path = path.ok_or_else(|| format!("{file} is outside this git repository"))?;
+        let selection = Selection { given, path, block };
+        if fs::metadata(file).is_err() && !repository.files.keys().any(|it| selection.contains(it))
+        {
+            return Err(format!("{file} does not exist, now or in the base"));
+        }
+        Ok(selection)
+    }
+
+    fn contains(&self, path: &str) -> bool {
+        let rest = path.strip_prefix(&self.path);
+        self.path.is_empty() || rest.is_some_and(|it| it.is_empty() || it.starts_with('/'))
+    }
+
+    fn has(&self, version: &Version) -> bool {
+        self.contains(&version.path) && self.block.is_none_or(|it| version.name() == Some(it))
+    }
+}
+
+impl Version {
+    /// The scenarios in a file.
+    fn all(path: &str, bytes: Result<Vec<u8>, String>) -> Vec<Version> {
+        let text = bytes.and_then(|it| files::decode(path, &it, document::BYTES, document::LIMIT));
+        match text {
+            Ok(text) if document::is_document(path, &text) => {
+                let version = |it: Block| Version {
+                    path: path.into(),
+                    text: Ok(it.text.clone()),
+                    block: Some(it),
+                };
+                document::blocks(&text).into_iter().map(version).collect()
+            }
+            text => vec![Version { path: path.into(), block: None, text }],
+        }
+    }
+
+    pub fn parse(&self, patterns: Patterns) -> Result<Scenario, Problems> {
+        if let Some(block) = &self.block {
+            return block.parse(&self.path, patterns);
+        }
+        let contents = contents::Contents::of(&self.path, &self.text.clone()?, None)?;
+        Ok(contents.only()?.parse(patterns)?.scenario)
+    }
+
+    /// The name of its block.
+    pub fn name(&self) -> Option<&str> {
+        self.block.as_ref().map(|it| it.name.as_str())
+    }
+
+    /// Whether its block has the attribute `ignore`.
+    pub fn is_ignored(&self) -> bool {
+        self.block.as_ref().is_some_and(|it| it.attributes.ignore)
+    }
+
+    /// The line of its opening fence, or the first of its file.
+    pub fn line(&self) -> u32 {
+        self.block.as_ref().map_or(1, |it| it.line)
+    }
+
+    /// The line in its file of each promise.
+    pub fn lines_of_promises(&self) -> Vec<u32> {
+        let lines = self.lines().zip(self.block.as_ref().map_or(1, |it| it.line + 1)..);
+        lines.filter(|it| promises::claim(it.0).is_some()).map(|it| it.1).collect()
+    }
+
+    /// The words after `expect=`.
+    pub fn expected(&self) -> Vec<&str> {
+        let expected = self.block.as_ref().and_then(|it| it.attributes.expected.as_ref());
+        expected.map(|it| it.words()).unwrap_or_default()
+    }
+
+    fn lines(&self) -> impl Iterator<Item = &str> {
+        self.text.iter().flat_map(|it| it.lines()).map(str::trim)
+    }
+
+    fn has_text_of(&self, other: &Version) -> bool {
+        let is_sound = |it: &Version| it.block.iter().all(|it| it.check_fence("").is_ok());
+        self.text == other.text
+            && self.expected() == other.expected()
+            && self.is_ignored() == other.is_ignored()
+            && is_sound(self) == is_sound(other)
+    }
+
+    /// The percentage of their lines that two versions share, apart from those that every design has.
+    fn similarity(&self, other: &Version) -> usize {
+        let is_telling =
+            |it: &&str| !["", "pattern design"].contains(it) && !it.starts_with("faultline ");
+        let [a, b] = [self, other].map(|it| it.lines().filter(is_telling).collect::<BTreeSet<_>>());
+        200 * a.intersection(&b).count() / (a.len() + b.len()).max(1)
+    }
+}
+
+/// Pairs versions by the surest evidence first. The number of a block says little, since blocks can be inserted.
+fn paired(before: Vec<Version>, after: Vec<Version>) -> Vec<Pair> {
+    let has_place_of = |a: &Version, b: &Version| a.path == b.path && a.name() == b.name();
+    let is_numbered = |it: &Version| {
+        it.block
+            .as_ref()
+            .is_some_and(|it| it.attributes.id.is_none() && it.name.parse::<u32>().is_ok())
+    };
+    let similarity = |a: &Version, b: &Version| Some(a.similarity(b)).filter(|it| *it >= SIMILAR);
+    type Rule<'a> = &'a dyn Fn(&Version, &Version) -> Option<usize>;
+    let rules: [Rule; 7] = [
+        &|a, b| (has_place_of(a, b) && !is_numbered(a)).then_some(0),
+        &|a, b| (a.path == b.path && a.text == b.text).then_some(0),
+        &|a, b| (a.text == b.text).then_some(0),
+        &|a, b| {
+            (a.name() == b.name() && a.name().is_some() && !is_numbered(a))
+                .then(|| similarity(a, b))?
+        },
+        &|a, b| (a.path == b.path).then(|| similarity(a, b))?,
+        &similarity,
+        &|a, b| has_place_of(a, b).then_some(0),
+    ];
+    let mut pairs: Vec<Pair> = after.into_iter().map(|it| (None, Some(it))).collect();
+    let mut before: Vec<Option<Version>> = before.into_iter().map(Some).collect();
+    for rule in rules {
+        let mut candidates = Vec::new();
+        for (new, pair) in pairs.iter().enumerate() {
+            let (None, Some(after)) = pair else { continue };
+            let score =
+                |(old, it): (usize, &Option<Version>)| Some((rule(it.as_ref()?, after)?, old, new));
+            candidates.extend(before.iter().enumerate().filter_map(score));
+        }
+        candidates.sort_by_key(|it| std::cmp::Reverse(it.0));
+        for (_, old, new) in candidates {
+            if pairs[new].0.is_none() {
+                pairs[new].0 = before[old].take();
+            }
+        }
+    }
+    pairs.extend(before.into_iter().flatten().map(|it| (Some(it), None)));
+    pairs
+}

@@ -1,0 +1,274 @@
+//! Runs a scenario once, as it is written, and decides whether it passes.
+
+use std::ops::ControlFlow;
+
+use crate::document::Expected;
+use crate::environment::Environment;
+use crate::problems::Problems;
+use crate::progress::Task;
+use crate::source::{Origin, Source};
+use crate::{crash, parallel, runs, verdicts};
+use export::rows::{IdleRow, PropertyRow, StateRow};
+use run::Sim;
+use run::assessment::{Assessment, PropertyResult};
+use scenario::{BranchId, End, Ending, Scenario};
+use serde::{Serialize, Serializer};
+
+/// One run to check.
+pub struct Request<'a> {
+    source: &'a Source,
+    branch: BranchId,
+    options: Options<'a>,
+}
+
+/// How far a run goes, and what makes it fail. By default, only a violation does, or a missing one that its block expects.
+#[derive(Clone, Copy, Default)]
+pub struct Options<'a> {
+    /// Also fails if a property is stuck, or the run misses the condition that should end it.
+    pub live: bool,
+    /// Also fails if a property is broken outside the fault model, an action has no effect, or a promise is not
+    /// exercised.
+    pub strict: bool,
+    /// A time or a condition that replaces the scenario's end.
+    pub until: Option<&'a str>,
+    /// Replaces the default limit of records.
+    pub records: Option<u32>,
+}
+
+/// Why a run has no report.
+pub enum Error {
+    /// [`Options::until`] is not an end of this scenario.
+    InvalidEnd(String),
+    /// It is certain to exceed its limit of records.
+    TooLong(String),
+    /// It cannot start, or has panicked.
+    Failed(Problems),
+}
+
+/// The result of a run.
+#[derive(Serialize)]
+#[serde(tag = "type", rename = "check")]
+pub struct Report {
+    #[serde(flatten)]
+    origin: Origin,
+    /// Whether it has reached its end, and nothing has failed.
+    pub passed: bool,
+    /// Where it has ended.
+    #[serde(flatten)]
+    pub state: StateRow,
+    /// Only for a block of a document.
+    #[serde(flatten)]
+    pub expectation: Option<Expectation>,
+    /// The condition that was to end it.
+    awaited: Option<String>,
+    /// The record with which that became true.
+    reached: Option<u32>,
+    remarks: Vec<String>,
+    idle: Vec<IdleRow>,
+    /// All its properties.
+    pub properties: Vec<Property>,
+    /// The limit that has stopped it before its end, if any.
+    #[serde(skip)]
+    pub stopped: Option<String>,
+    /// The same results for readers.
+    #[serde(skip)]
+    pub sentences: Sentences,
+}
+
+/// The violations that a block expects.
+#[derive(Serialize)]
+pub struct Expectation {
+    expected: Vec<String>,
+    /// A sentence for each that did not occur.
+    pub unmet: Vec<String>,
+}
+
+/// A property at the end of the run.
+#[derive(Serialize)]
+pub struct Property {
+    #[serde(flatten)]
+    status: PropertyRow,
+    /// Its result.
+    #[serde(serialize_with = "result_name")]
+    pub result: PropertyResult,
+    reason: Option<String>,
+    nodes: Vec<String>,
+    /// Whether it is broken as its block expects.
+    #[serde(skip)]
+    pub is_expected: bool,
+    /// The property and its result, with the names that the scenario gives to nodes.
+    #[serde(skip)]
+    pub sentence: String,
+}
+
+/// What there is to say about a run besides the result of each property.
+pub struct Sentences {
+    /// Whether the condition that should end it became true.
+    pub ending: Option<String>,
+    /// Adjusted parameters, or warnings about a design.
+    pub remarks: Vec<String>,
+    /// The actions without effect.
+    pub idle: Vec<String>,
+    /// How many properties have each result, if nothing has failed as far as the run got.
+    pub summary: Option<String>,
+}
+
+/// Checks one run.
+pub fn run(request: &Request, task: &Task) -> Result<Report, Error> {
+    let (name, scenario) = request.source.scenario(request.branch);
+    let end = match request.options.until {
+        Some(text) => scenario.read_end(text).map_err(|error| Error::InvalidEnd(error.message))?,
+        None => scenario.end(),
+    };
+
+    let mut sim = runs::start(scenario, request.options.records, end.goal.is_none())
+        .map_err(|reason| Error::Failed(Problems::from(reason).about(&name)))?;
+    runs::refuse_if_too_long(&end, sim.as_ref()).map_err(Error::TooLong)?;
+    let ending = runs::reach(&end, sim.as_mut(), task);
+
+    let assessments = sim.assess();
+    Ok(FinishedRun { request, scenario, sim: sim.as_ref(), assessments, end, ending }.report())
+}
+
+/// Checks runs in parallel, and goes on after one has failed or panicked. `present` gets the name and the result of
+/// each, in order, as soon as it is known.
+pub fn run_all<E>(
+    requests: &[Request],
+    environment: &Environment,
+    mut present: impl FnMut(&str, Result<Report, Error>) -> Result<(), E>,
+) -> Result<(), E> {
+    let task = environment.progress.bar("checking", requests.len() as u64, "runs");
+    let check = |index: u64| {
+        let request = &requests[index as usize];
+        let (name, _) = request.source.scenario(request.branch);
+        let result = crash::catch(|| run(request, &task))
+            .unwrap_or_else(|reason| Err(Error::Failed(crash::problem(&name, &reason))));
+        task.advance();
+        (name, result)
+    };
+
+    parallel::for_each(0..requests.len() as u64, environment.threads, check, |(name, result)| {
+        present(&name, result).map(ControlFlow::Continue)
+    })
+}
+
+impl<'a> Request<'a> {
+    /// The request for the branch with this name or number, or else those for the trunk and all branches.
+    pub fn for_branches(
+        source: &'a Source,
+        only: Option<&str>,
+        options: Options<'a>,
+    ) -> Result<Vec<Request<'a>>, Problems> {
+        let request = |branch| Request { source, branch, options };
+        Ok(match only {
+            Some(word) => vec![request(source.find_branch(word)?)],
+            None => source.scenario.branch_ids().map(request).collect(),
+        })
+    }
+}
+
+/// A run at its end, or at the limit that has stopped it.
+struct FinishedRun<'a> {
+    request: &'a Request<'a>,
+    scenario: &'a Scenario,
+    sim: &'a dyn Sim,
+    assessments: Vec<Assessment>,
+    end: End,
+    ending: Result<Ending, String>,
+}
+
+impl FinishedRun<'_> {
+    fn report(&self) -> Report {
+        let FinishedRun { request, scenario, sim, end, .. } = *self;
+        let ending = self.ending.as_ref().ok();
+        let fails = self.fails();
+
+        let expected = request.source.expected().map_or_else(Vec::new, Expected::words);
+        let expectation = request.source.block.is_some().then(|| Expectation {
+            expected: expected.into_iter().map(String::from).collect(),
+            unmet: self.unmet(),
+        });
+
+        Report {
+            origin: request.source.origin(request.branch),
+            passed: !fails && ending.is_some(),
+            state: StateRow::of(sim),
+            expectation,
+            awaited: end.goal.map(|goal| scenario.condition_in_words(&goal)),
+            reached: match ending {
+                Some(Ending::Reached(record)) => Some(record.0),
+                _ => None,
+            },
+            remarks: sim.remarks().to_vec(),
+            idle: IdleRow::all(sim, scenario),
+            properties: self
+                .assessments
+                .iter()
+                .map(|assessment| self.property(assessment))
+                .collect(),
+            stopped: self.ending.as_ref().err().cloned(),
+            sentences: Sentences {
+                ending: ending.and_then(|ending| verdicts::ending(scenario, &end, ending)),
+                remarks: verdicts::remarks(sim, scenario).collect(),
+                idle: verdicts::idle(sim, scenario),
+                summary: (!fails).then(|| verdicts::summary(&self.assessments, sim.now())),
+            },
+        }
+    }
+
+    fn fails(&self) -> bool {
+        let unexpected = || self.assessments.iter().filter(|assessment| !self.expects(assessment));
+        let has = |result| unexpected().any(|assessment| assessment.result == result);
+
+        let fails_live =
+            self.ending == Ok(Ending::Missed) || unexpected().any(Assessment::is_stuck);
+        let fails_strict = has(PropertyResult::OutsideFaultModel)
+            || self.has_unexercised_promise()
+            || !run::idle::idle(self.sim, self.scenario.until).is_empty();
+
+        let Options { live, strict, .. } = self.request.options;
+        has(PropertyResult::Violated)
+            || !self.unmet().is_empty()
+            || live && fails_live
+            || strict && fails_strict
+    }
+
+    /// Whether a property that the scenario declares, and not its pattern, is not exercised.
+    fn has_unexercised_promise(&self) -> bool {
+        let built_in = (self.scenario.pattern.properties)(&Default::default());
+        // The default statements of a pattern can have promises too.
+        let is_declared =
+            |id: &str| id.starts_with("promise-") || built_in.iter().all(|(known, _)| *known != id);
+
+        let mut promises =
+            self.assessments.iter().filter(|assessment| is_declared(assessment.property.id));
+        promises.any(|promise| promise.result == PropertyResult::NotExercised)
+    }
+
+    fn expects(&self, assessment: &Assessment) -> bool {
+        self.request.source.expected().is_some_and(|expected| expected.covers(assessment))
+    }
+
+    fn unmet(&self) -> Vec<String> {
+        // A branch may show the remedy, and a run that was stopped may not have got that far.
+        let is_required = self.request.branch == BranchId::Trunk && self.ending.is_ok();
+        let required = self.request.source.expected().filter(|_| is_required);
+        required.map_or_else(Vec::new, |expected| expected.unmet(&self.assessments))
+    }
+
+    fn property(&self, assessment: &Assessment) -> Property {
+        let nodes = assessment.violation.iter().flat_map(|violation| &violation.nodes);
+        Property {
+            status: PropertyRow::of(&assessment.property),
+            result: assessment.result,
+            reason: assessment.reason.clone(),
+            nodes: nodes.map(|id| self.sim.names().of(*id).into()).collect(),
+            is_expected: self.expects(assessment),
+            sentence: verdicts::named_result(assessment, self.sim, self.scenario),
+        }
+    }
+}
+
+fn result_name<S: Serializer>(result: &PropertyResult, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_str(result.name())
+}

@@ -1,0 +1,84 @@
+//! Markdown documents: the scenarios in their fenced `faultline` blocks.
+
+mod attributes;
+mod block;
+mod expected;
+mod fences;
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use attributes::NAME_CHARS;
+use block::first_statement;
+
+pub use attributes::Attributes;
+pub use block::Block;
+pub use expected::Expected;
+
+/// The size of the longest document that is read.
+pub const BYTES: u64 = 8 << 20;
+
+/// That limit, in errors.
+pub const LIMIT: &str = "8 MiB, the limit for documents";
+
+/// The most blocks in a document.
+const BLOCKS: usize = 1_000;
+
+/// The blocks of a document in their order, including those with `ignore`. The text may have a byte order mark
+/// and any line ends. A block's errors are reported by [`Block::parse`].
+pub fn blocks(text: &str) -> Vec<Block> {
+    let mut blocks = fences::find(text, BLOCKS + 1);
+    let mut lines_by_name = BTreeMap::new();
+    for (block, number) in blocks.iter_mut().zip(1..) {
+        let name = block.attributes.id.clone().or_else(|| name_from_title(&block.text));
+        block.name = name.unwrap_or_else(|| number.to_string());
+        if number > BLOCKS {
+            block.attributes.ignore = false;
+            block.error = Some((block.column, "A document has at most 1,000 blocks".into()));
+        }
+        if block.attributes.ignore {
+            continue;
+        }
+        // Some file systems ignore case.
+        let first = *lines_by_name.entry(block.name.to_lowercase()).or_insert(block.line);
+        if first != block.line {
+            let name = &block.name;
+            let sentence = format!(
+                "The block on line {first} is also named “{name}”: give this one another name with id=NAME"
+            );
+            block.error.get_or_insert((block.column, sentence));
+        }
+    }
+    blocks
+}
+
+/// Whether a text is a document. One that begins like a scenario never is; any other is if its file has an
+/// extension of Markdown, or if it has a block.
+pub fn is_document(file: &str, text: &str) -> bool {
+    let is_version = |line: &str| {
+        let words: Vec<_> = line.split_whitespace().take(3).collect();
+        matches!(words[..], ["faultline", version] if version.parse::<u32>().is_ok())
+    };
+    !first_statement(text).is_some_and(is_version)
+        && (has_extension(file) || !fences::find(text, 1).is_empty())
+}
+
+/// Whether a file's name ends like that of a Markdown document.
+pub fn has_extension(file: &str) -> bool {
+    let extension = Path::new(file).extension().unwrap_or_default();
+    ["md", "markdown", "mdx"].iter().any(|it| extension.eq_ignore_ascii_case(it))
+}
+
+/// The name for a scenario with a title: `a-call-the-provider` for `A: call the provider`.
+fn name_from_title(text: &str) -> Option<String> {
+    // `title = x` assigns to a variable of a design.
+    let after = |keyword: &str, line: &str| {
+        let (first, rest) = line.trim().split_once(char::is_whitespace)?;
+        (first == keyword && !rest.trim_start().starts_with('=')).then(|| rest.to_lowercase())
+    };
+    let mut trunk = text.lines().take_while(|line| after("branch", line).is_none());
+    let title = trunk.find_map(|line| after("title", line))?.replace(['\'', '’'], "");
+    let words = title.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty());
+    let name: String = words.collect::<Vec<_>>().join("-").chars().take(NAME_CHARS).collect();
+    (!name.is_empty()).then(|| name.trim_end_matches('-').into())
+}

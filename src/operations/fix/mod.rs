@@ -1,0 +1,107 @@
+//! What fixes a design: runs the trials of a search for repairs on all threads.
+
+mod rows;
+pub mod words;
+
+use std::convert::Infallible;
+use std::ops::ControlFlow;
+
+use crate::environment::Environment;
+use crate::parallel;
+pub use review::fix::Options;
+use review::fix::{Search, Trial, perform};
+use review::why::words::count;
+use scenario::Scenario;
+use serde::{Serialize, Serializer};
+
+/// A design to repair.
+pub struct Request<'a> {
+    /// The design with its faults. If it breaks nothing, random faults are added.
+    pub scenario: &'a Scenario,
+    /// How much the search may do.
+    pub options: Options,
+}
+
+/// The result of a search. It is serialized as the list of its [rows](Report::rows).
+pub struct Report {
+    /// The scenario before any repair.
+    pub original: Scenario,
+    /// The violation and its repairs, as the page gets them too.
+    pub found: review::fix::Report,
+}
+
+/// How a search has ended.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Outcome {
+    /// No promise broke.
+    NothingToRepair,
+    /// There is at least one repair.
+    Repaired,
+    /// A promise broke, and no change has helped.
+    NoRepair,
+}
+
+/// Searches for repairs. The error says why the scenario cannot be repaired.
+pub fn run(request: &Request, environment: &Environment) -> Result<Report, String> {
+    if request.options.runs == 0 {
+        return Err("A search for repairs needs at least one run".into());
+    }
+    let mut search = Search::new(request.scenario, request.options)?;
+    let task = environment.progress.spinner("repairing");
+
+    while !search.is_done() {
+        let round: Vec<Trial> = std::iter::from_fn(|| search.next_trial()).collect();
+        let run = |index: u64| {
+            let Trial { id, order, text } = &round[index as usize];
+            let scenario = Scenario::parse(text, environment.patterns);
+            (
+                *id,
+                scenario
+                    .map_or_else(|error| error.to_string(), |scenario| perform(order, &scenario)),
+            )
+        };
+        let take = |(id, result): (u64, String)| {
+            search.take(id, &result);
+            let progress = search.progress();
+            task.detail(|| format!("{}, {}", progress.stage, count(progress.runs, "run")));
+            Ok::<_, Infallible>(ControlFlow::Continue(()))
+        };
+        let Ok(()) = parallel::for_each(0..round.len() as u64, environment.threads, run, take);
+    }
+
+    let found = search.report();
+    match found.error {
+        Some(reason) => Err(reason),
+        None => Ok(Report { original: request.scenario.clone(), found }),
+    }
+}
+
+impl Report {
+    /// How the search has ended.
+    pub fn outcome(&self) -> Outcome {
+        match self.found.broken {
+            None => Outcome::NothingToRepair,
+            Some(_) if self.found.repairs.is_empty() => Outcome::NoRepair,
+            Some(_) => Outcome::Repaired,
+        }
+    }
+
+    /// The scenario with the repair of this rank, counted from 1; the original if there is nothing to repair.
+    pub fn repaired(&self, rank: usize) -> Option<&Scenario> {
+        match self.outcome() {
+            Outcome::NothingToRepair => Some(&self.original),
+            _ => Some(&self.found.repairs.get(rank.checked_sub(1)?)?.scenario),
+        }
+    }
+
+    /// The violation, the repairs, the changes that did not help, and the totals.
+    pub fn rows(&self) -> Vec<impl Serialize> {
+        rows::of(&self.found)
+    }
+}
+
+impl Serialize for Report {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        self.rows().serialize(serializer)
+    }
+}

@@ -1,0 +1,100 @@
+//! The serialized form of a search for repairs; the help of `faultline fix` documents it.
+
+use pattern::tactics::Edit;
+use review::fix::{Figures, Load, Report};
+use serde::Serialize;
+
+#[derive(Serialize)]
+#[serde(tag = "type", rename_all = "lowercase")]
+pub enum Row<'a> {
+    Violation {
+        name: &'a str,
+        at: u64,
+        why: &'a str,
+        as_written: bool,
+        scenario: String,
+        not_checked: &'a [String],
+        with_faults: Option<Metrics<'a>>,
+        without_faults: Metrics<'a>,
+    },
+    Repair {
+        rank: usize,
+        tactics: &'a [String],
+        edits: Vec<EditRow<'a>>,
+        runs: u64,
+        undecided: u64,
+        warning: Option<String>,
+        scenario: String,
+        with_faults: Option<Metrics<'a>>,
+        without_faults: Metrics<'a>,
+    },
+    Attempt {
+        changes: &'a [String],
+        why: &'a str,
+    },
+    Summary {
+        repairs: usize,
+        changes: u64,
+        runs: u64,
+        records: u64,
+    },
+}
+
+#[derive(Serialize)]
+pub struct EditRow<'a> {
+    subject: &'a str,
+    key: &'a str,
+    value: &'a str,
+    text: &'a str,
+}
+
+#[derive(Serialize)]
+pub struct Metrics<'a> {
+    loads: &'a [Load],
+    replicas: u64,
+    dead_letters: u64,
+}
+
+pub fn of(report: &Report) -> Vec<Row<'_>> {
+    let violation = report.broken.iter().map(|broken| Row::Violation {
+        name: &broken.name,
+        at: broken.at.0,
+        why: &broken.reason,
+        as_written: broken.is_as_written,
+        scenario: broken.scenario.to_text(),
+        not_checked: &report.unjudged,
+        with_faults: report.faulty.as_ref().map(metrics),
+        without_faults: metrics(&report.calm),
+    });
+    let repairs = (1..).zip(&report.repairs).map(|(rank, repair)| Row::Repair {
+        rank,
+        tactics: &repair.tactics,
+        edits: repair.edits.iter().map(edit).collect(),
+        runs: repair.runs,
+        undecided: repair.undecided,
+        warning: repair.warning(),
+        scenario: repair.scenario.to_text(),
+        with_faults: repair.faulty.as_ref().map(metrics),
+        without_faults: metrics(&repair.calm),
+    });
+    let attempts = report
+        .unhelpful
+        .iter()
+        .map(|attempt| Row::Attempt { changes: &attempt.lines, why: &attempt.reason });
+
+    let Report { changes, runs, records, .. } = *report;
+    let summary = Row::Summary { repairs: report.repairs.len(), changes, runs, records };
+    violation.chain(repairs).chain(attempts).chain([summary]).collect()
+}
+
+fn edit(Edit { subject, key, value, text }: &Edit) -> EditRow<'_> {
+    EditRow { subject: subject.trim_end_matches(':'), key, value, text }
+}
+
+fn metrics(figures: &Figures) -> Metrics<'_> {
+    Metrics {
+        loads: &figures.loads,
+        replicas: figures.replicas,
+        dead_letters: figures.dead_letters,
+    }
+}

@@ -1,0 +1,63 @@
+//! A violation and its repairs in plain sentences, which all formats share.
+
+use review::fix::{Broken, Figures, Repair, Report};
+use scenario::Scenario;
+
+/// What is broken, and under which faults.
+pub fn violation(broken: &Broken, report: &Report) -> Vec<String> {
+    let Broken { name, reason, at, scenario, .. } = broken;
+    let mut lines = vec![format!("“{name}” breaks at {at}: {reason}.")];
+    if !broken.is_as_written {
+        let mut actions = scenario.write_actions(&scenario.setup.actions);
+        actions.retain(|it| !it.1.ends_with(" request"));
+        let listed: Vec<String> =
+            actions.iter().map(|(at, text)| format!("at {at} {text}")).collect();
+        lines.push(match listed.len() {
+            1..=5 => {
+                format!("It holds as written, but not after these faults: {}.", listed.join("; "))
+            }
+            _ => "It holds as written, but not under random faults.".into(),
+        });
+    }
+    if !report.unjudged.is_empty() {
+        let faults = if broken.is_as_written { "a fault that never ends" } else { "random faults" };
+        lines.push(format!("Not checked under {faults}: “{}”.", report.unjudged.join("”, “")));
+    }
+    lines
+}
+
+/// The success rates and latencies with and without the faults.
+pub fn figures(faulty: Option<&Figures>, calm: &Figures) -> Vec<String> {
+    match faulty {
+        Some(faulty) => {
+            vec![
+                format!("With faults: {}", faulty.sentence()),
+                format!("Without: {}", calm.sentence()),
+            ]
+        }
+        None => vec![format!("Requests: {}", calm.sentence())],
+    }
+}
+
+/// What a repair achieves and costs, and how many runs support it.
+pub fn price(repair: &Repair) -> Vec<String> {
+    let mut lines = figures(repair.faulty.as_ref(), &repair.calm);
+    if repair.more_replicas > 0 {
+        let now = repair.calm.replicas;
+        lines.push(format!("Replicas: {now} instead of {}", now - repair.more_replicas));
+    }
+    lines.extend(repair.warning().map(|it| format!("But: {it}")));
+    lines.push(repair.support());
+    lines
+}
+
+/// The statements that a repair removes, then those that it adds, each after its sign.
+pub fn difference(before: &Scenario, after: &Scenario) -> Vec<String> {
+    let mut added: Vec<&String> = after.setup.statements.iter().collect();
+    let is_gone = |line: &&String| {
+        added.iter().position(|it| it == line).map(|it| added.remove(it)).is_none()
+    };
+    let removed: Vec<String> =
+        before.setup.statements.iter().filter(is_gone).map(|it| format!("- {it}")).collect();
+    removed.into_iter().chain(added.iter().map(|it| format!("+ {it}"))).collect()
+}

@@ -1,0 +1,90 @@
+//! Parallel work on a range of indices, such as seeds. Each thread takes the next free index, but results are
+//! reported in order.
+
+use std::collections::BTreeMap;
+use std::ops::{ControlFlow, Range};
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::mpsc;
+use std::thread;
+
+/// The results of the work for all indices, in order; or the first error.
+pub fn collect<T: Send, E: Send>(
+    indices: Range<u64>,
+    threads: usize,
+    work: impl Fn(u64) -> Result<T, E> + Sync,
+) -> Result<Vec<T>, E> {
+    let mut results = Vec::new();
+    for_each(indices, threads, work, |result| {
+        results.push(result?);
+        Ok(ControlFlow::Continue(()))
+    })?;
+    Ok(results)
+}
+
+/// Does the work for each index on up to `threads` threads. Calls `report` with each result, in order, until it
+/// breaks. If the work panics, the panic resumes on the calling thread after all earlier results were reported.
+pub fn for_each<T: Send, E>(
+    indices: Range<u64>,
+    threads: usize,
+    work: impl Fn(u64) -> T + Sync,
+    mut report: impl FnMut(T) -> Result<ControlFlow<()>, E>,
+) -> Result<(), E> {
+    let count = indices.end.saturating_sub(indices.start);
+    let threads = (threads.max(1) as u64).min(count);
+
+    let next = AtomicU64::new(indices.start);
+    let (sender, results) = mpsc::channel();
+    thread::scope(|scope| {
+        for _ in 0..threads {
+            let (sender, next, work) = (sender.clone(), &next, &work);
+            scope.spawn(move || {
+                loop {
+                    let index = next.fetch_add(1, Relaxed);
+                    let result = || catch_unwind(AssertUnwindSafe(|| work(index)));
+                    // The receiver is closed once there are enough results.
+                    if index >= indices.end || sender.send((index, result())).is_err() {
+                        return;
+                    }
+                }
+            });
+        }
+        drop(sender);
+        // Results that have to wait for those of earlier indices.
+        let mut pending = BTreeMap::new();
+        let mut expected = indices.start;
+        for (index, result) in results {
+            pending.insert(index, result);
+            while let Some(result) = pending.remove(&expected) {
+                expected += 1;
+                if report(result.unwrap_or_else(|panic| resume_unwind(panic)))?.is_break() {
+                    return Ok(());
+                }
+            }
+        }
+        Ok(())
+    })
+}
+
+/// The number of threads that run at the same time on this machine.
+pub fn cores() -> usize {
+    thread::available_parallelism().map_or(1, usize::from)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_panic_of_a_thread_reaches_the_caller_after_the_earlier_results() {
+        let mut reported = Vec::new();
+        let work = |number| if number == 5 { panic!("at {number}") } else { number };
+        let reason = crate::crash::catch(|| {
+            for_each(0..u64::MAX, 3, work, |number| {
+                reported.push(number);
+                Ok::<_, ()>(ControlFlow::Continue(()))
+            })
+        });
+        assert_eq!((reason.err().as_deref(), reported), (Some("at 5"), vec![0, 1, 2, 3, 4]));
+    }
+}

@@ -1,0 +1,123 @@
+//! A run for readers of documents, comments and conversations: its picture, its verdict and its link.
+
+use export::{Excerpt, FORMATS, animated, svg};
+use kernel::time::{Duration, Time};
+use run::Sim;
+use run::assessment::Assessment;
+use scenario::link::{Link, LinkTarget};
+use scenario::{End, Ending, Scenario, stories};
+use view::image::svg::{DARK, LIGHT};
+use view::text::capital;
+
+use crate::environment::Patterns;
+use crate::{runs, verdicts};
+
+/// The colours of a picture.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Theme {
+    /// For a light background.
+    Light,
+    /// For a dark background.
+    Dark,
+}
+
+/// What a picture shows. The default is a still of the end of the run.
+#[derive(Clone, Copy, Default)]
+pub struct Shot {
+    /// The time of a still, or the time at which an animation ends.
+    pub at: Option<Time>,
+    /// Whether it is an animation.
+    pub animated: bool,
+}
+
+/// A run as it is drawn.
+pub struct Picture {
+    /// The SVG document.
+    pub svg: Vec<u8>,
+    /// The text equivalent of its last moment.
+    pub description: String,
+}
+
+/// Draws a scenario's run as SVG. The same arguments give the same bytes.
+pub fn draw(
+    scenario: &Scenario,
+    theme: Theme,
+    shot: Shot,
+    patterns: Patterns,
+) -> Result<Picture, String> {
+    let end = shot.at.map_or(scenario.end(), |until| End { until, goal: None });
+    let (mut sim, ending) = run_to(scenario, &end)?;
+    let from = if shot.animated { film_start(sim.as_mut(), scenario, shot)? } else { None };
+    let mut excerpt = Excerpt::new(sim.as_mut(), scenario, from.unwrap_or(Time::ZERO))
+        .edited(stories::is_edited(scenario, patterns))
+        .ending(&end, Some(&ending))
+        .in_colours(if theme == Theme::Dark { DARK } else { LIGHT });
+    let write = if from.is_some() { animated::write } else { svg::write };
+    let mut picture = Vec::new();
+    write(&mut excerpt, &mut picture).map_err(|error| error.to_string())?;
+    Ok(Picture { svg: picture, description: svg::description(&excerpt) })
+}
+
+fn run_to(scenario: &Scenario, end: &End) -> Result<(Box<dyn Sim>, Ending), String> {
+    let mut sim = scenario.start()?;
+    if scenario.architecture().is_some() {
+        // The picture of a design needs only metrics, so its run may be longer than its records allow.
+        sim.keep_window();
+    }
+    runs::refuse_if_too_long(end, sim.as_ref())?;
+    let ending = end.reach(sim.as_mut())?;
+    Ok((sim, ending))
+}
+
+/// When the animation of a run starts; `None` if there is nothing to animate. Of a run with too many messages, it
+/// shows the last ones before the first violation, to which the cursor moves, or else before the end.
+fn film_start(sim: &mut dyn Sim, scenario: &Scenario, shot: Shot) -> Result<Option<Time>, String> {
+    if scenario.architecture().is_some() {
+        return Ok((sim.now() > Time::ZERO).then_some(Time::ZERO));
+    }
+    let format = FORMATS.iter().find(|it| it.subject == export::Subject::Film);
+    let fits = |sim: &mut dyn Sim, from| {
+        format.is_some_and(|it| Excerpt::new(sim, scenario, from).refusal(it).is_none())
+    };
+    if shot.at.is_none() && !fits(sim, Time::ZERO) {
+        let violations = sim.assess().into_iter().filter(|it| !it.is_stuck());
+        if let Some(at) = violations.filter_map(|it| it.broken_at()).min() {
+            sim.seek(at)?;
+        }
+    }
+    let length = sim.now().since(Time::ZERO).0;
+    let spans = std::iter::successors(Some(length), |span| (*span > 0).then(|| span * 3 / 4));
+    Ok(spans.map(|span| Time::ZERO + Duration(length - span)).find(|from| fits(sim, *from)))
+}
+
+/// The result of a whole run. Its texts are plain, and contain the user's names.
+pub struct Verdict {
+    /// The results of all properties in one sentence, with its full stop.
+    pub sentence: String,
+    /// A line for each broken property, the gravest first, and for an expected ending that the run has missed.
+    pub broken: Vec<String>,
+    /// The result of each property.
+    pub assessments: Vec<Assessment>,
+}
+
+/// Runs a scenario to its end.
+pub fn verdict(scenario: &Scenario) -> Result<Verdict, String> {
+    let (sim, ending) = run_to(scenario, &scenario.end())?;
+    let assessments = sim.assess();
+    let mut broken: Vec<_> = assessments.iter().filter(|it| it.result.is_broken()).collect();
+    broken.sort_by_key(|it| (std::cmp::Reverse(it.result), it.broken_at()));
+    let line = |it| capital(&verdicts::named_result(it, sim.as_ref(), scenario));
+    let missed =
+        verdicts::ending(scenario, &scenario.end(), &ending).filter(|_| ending == Ending::Missed);
+    let broken = broken.into_iter().map(line).chain(missed.as_deref().map(capital)).collect();
+    let sentence = capital(&verdicts::summary(&assessments, sim.now())) + ".";
+    Ok(Verdict { sentence, broken, assessments })
+}
+
+/// The link that opens a scenario on the page at `base`, at a time or else at its start. It records no digest, so it
+/// changes only with the scenario.
+pub fn link(scenario: &Scenario, base: &str, at: Option<Time>) -> Result<String, String> {
+    let moment = at.map(|at| LinkTarget { at, branch: None, selected: None, stamp: None });
+    let fragment = Link { text: scenario.to_text(), moment }.encode();
+    Ok(format!("{base}{}", fragment.map_err(|error| error.to_string())?))
+}

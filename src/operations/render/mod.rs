@@ -1,0 +1,109 @@
+//! Writes a picture, the verdict and a link below each block of a Markdown document.
+//!
+//! A `draft` runs and draws the blocks, and finds their earlier outputs by their `markers`. A `plan` compares it with
+//! the document and its `folder` of pictures. Only when all documents have a plan does `splice` replace their lines.
+//! A [`chapter`] of a book gets the same edits in memory.
+
+pub mod chapter;
+mod draft;
+mod folder;
+mod markers;
+mod plan;
+mod splice;
+
+use std::collections::BTreeSet;
+use std::fs;
+
+use crate::environment::Environment;
+use crate::problems::{Problem, Problems};
+use plan::Plan;
+use serde::Serialize;
+
+/// Documents to render.
+pub struct Request<'a> {
+    /// Their paths.
+    pub documents: &'a [String],
+    /// The address of the page; by default, links keep theirs.
+    pub page: Option<&'a str>,
+    /// Writes nothing.
+    pub dry_run: bool,
+}
+
+/// What became of the documents.
+#[derive(Default, Serialize)]
+pub struct Report {
+    /// Each document once, up to the first that could not be written.
+    pub documents: Vec<Document>,
+    /// Why that one could not.
+    pub write_error: Option<String>,
+}
+
+/// What became of a document.
+#[derive(Serialize)]
+pub struct Document {
+    /// Its path, as it was given.
+    pub path: String,
+    /// Its state now.
+    pub status: Status,
+}
+
+/// The state of a document.
+#[derive(Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Status {
+    /// It has nothing to render.
+    NoBlocks,
+    /// Nothing had to change.
+    UpToDate,
+    /// It has been written.
+    Updated,
+    /// A dry run has found these places out of date.
+    Outdated(Vec<String>),
+}
+
+/// Renders documents. If it fails, it has the errors of all of them, and has written nothing.
+pub fn run(request: &Request, environment: &Environment) -> Result<Report, Problems> {
+    let mut report = Report::default();
+    for plan in plans(request, environment)? {
+        let status = if plan.outdated.is_empty() {
+            if plan.folder.pictures.is_empty() { Status::NoBlocks } else { Status::UpToDate }
+        } else if request.dry_run {
+            Status::Outdated(plan.outdated)
+        } else if let Err(reason) = plan.write() {
+            report.write_error = Some(reason);
+            break;
+        } else {
+            Status::Updated
+        };
+        report.documents.push(Document { path: plan.name.into(), status });
+    }
+    Ok(report)
+}
+
+fn plans<'a>(request: &Request<'a>, environment: &Environment) -> Result<Vec<Plan<'a>>, Problems> {
+    let mut seen = BTreeSet::new();
+    let is_new =
+        |path: &&String| seen.insert(fs::canonicalize(path).unwrap_or_else(|_| path.into()));
+
+    let mut plans = Vec::new();
+    let mut problems = Vec::new();
+    for path in request.documents.iter().filter(is_new) {
+        match Plan::of(path, request.page, environment) {
+            Ok(plan) => plans.push(plan),
+            Err(Problems(found)) => problems.extend(found),
+        }
+    }
+
+    if !request.dry_run {
+        problems
+            .extend(plans.iter().filter_map(|plan| plan.check_writable().err()).map(Problem::from));
+    }
+    if problems.is_empty() { Ok(plans) } else { Err(Problems(problems)) }
+}
+
+impl Report {
+    /// Whether a dry run has found anything out of date.
+    pub fn is_outdated(&self) -> bool {
+        self.documents.iter().any(|document| matches!(document.status, Status::Outdated(_)))
+    }
+}

@@ -1,6 +1,7 @@
 //! The project's own files: dependencies between crates, versions, the manual, and rules for text.
 
 mod arrows;
+mod imports;
 mod manual;
 mod text;
 mod versions;

@@ -1,16 +1,19 @@
-//! Tests that no modules of the page import each other in a circle.
+//! Tests that the modules of the page, the command line and the operations have no import cycles.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 
+/// The source of each module, by its path. That of the root is empty.
+type Sources = BTreeMap<String, String>;
+
 /// The imported modules of each module.
 type Graph = BTreeMap<String, BTreeSet<String>>;
 
 /// The sources of all modules of a crate, by path. Folders in `without` are skipped.
-fn modules(root: &Path, without: &[&str]) -> BTreeMap<String, String> {
+fn modules(root: &str, without: &[&str]) -> Sources {
     let mut modules = BTreeMap::new();
-    let mut folders = vec![(root.to_path_buf(), String::new())];
+    let mut folders = vec![(Path::new(env!("CARGO_MANIFEST_DIR")).join(root), String::new())];
     while let Some((folder, path)) = folders.pop() {
         for entry in fs::read_dir(&folder).expect("a folder") {
             let file = entry.expect("an entry").path();
@@ -47,7 +50,7 @@ fn paths(tree: &str, before: &str, into: &mut Vec<String>) {
         return;
     };
     let (mut depth, mut start) = (0, 0);
-    let group = group.trim_end().trim_end_matches('}');
+    let group = group.trim_end().strip_suffix('}').unwrap_or(group);
     let before = format!("{before}{base}");
     for (at, letter) in group.char_indices() {
         match letter {
@@ -75,10 +78,11 @@ fn named(module: &str, source: &str) -> Vec<String> {
             paths(tree, "", &mut named);
         }
     }
-    for (at, _) in code.match_indices("crate::") {
+    for (at, _) in code.match_indices("crate::").chain(code.match_indices("super::")) {
         let letters =
             code[at..].chars().take_while(|it| it.is_alphanumeric() || "_:".contains(*it));
-        named.push(letters.collect());
+        // The paths in a group were found above.
+        named.extend(Some(letters.collect::<String>()).filter(|path| !path.ends_with(':')));
     }
     let parents: Vec<&str> = module.split("::").collect();
     let absolute = |path: String| match path.strip_prefix("crate::") {
@@ -92,20 +96,35 @@ fn named(module: &str, source: &str) -> Vec<String> {
     named.into_iter().map(absolute).collect()
 }
 
-fn graph(root: &Path, without: &[&str]) -> Graph {
-    let modules = modules(root, without);
-    let find = |path: &str| {
-        let mut path = path.trim_matches(':');
-        while !modules.contains_key(path) {
-            path = path.rsplit_once("::")?.0;
-        }
-        Some(path.to_string())
-    };
+/// The module in which a path ends.
+fn module_of(path: &str, modules: &Sources) -> String {
+    let mut path = path.trim_matches(':');
+    while !path.is_empty() && !modules.contains_key(path) {
+        path = parent(path);
+    }
+    path.into()
+}
+
+fn parent(path: &str) -> &str {
+    path.rsplit_once("::").map_or("", |(parent, _)| parent)
+}
+
+/// What each module names with `crate` or `super`.
+fn graph(modules: &Sources) -> Graph {
     let imports = |(module, source): (&String, &String)| {
-        let all = named(module, source).into_iter().filter_map(|it| find(&it));
-        (module.clone(), all.filter(|it| it != module && !it.is_empty()).collect())
+        let used = named(module, source).into_iter().map(|path| module_of(&path, modules));
+        (module.clone(), used.filter(|used| used != module).collect())
     };
     modules.iter().map(imports).collect()
+}
+
+/// A stricter graph, in which each module also uses its children. So none may take an item from a module above it.
+fn with_children(mut graph: Graph) -> Graph {
+    let children: Vec<String> = graph.keys().filter(|module| !module.is_empty()).cloned().collect();
+    for child in children {
+        graph.entry(parent(&child).into()).or_default().insert(child);
+    }
+    graph
 }
 
 /// The modules that import themselves directly or indirectly.
@@ -128,21 +147,35 @@ fn in_circles(graph: &Graph) -> Vec<String> {
 
 #[test]
 fn the_core_has_no_circle_of_imports() {
-    let graph = graph(Path::new(env!("CARGO_MANIFEST_DIR")), &["tests"]);
+    let graph = graph(&modules("src/page/core", &["tests"]));
     assert!(graph["update"].contains("model") && graph["model"].contains("panes"), "{graph:?}");
     assert_eq!(in_circles(&graph), Vec::<String>::new());
 }
 
 #[test]
 fn the_page_has_no_circle_of_imports() {
-    let graph = graph(&Path::new(env!("CARGO_MANIFEST_DIR")).join(".."), &["core"]);
+    let graph = graph(&modules("src/page", &["core"]));
     assert!(graph["app"].contains("dom::screen"), "{graph:?}");
     assert_eq!(in_circles(&graph), Vec::<String>::new());
 }
 
 #[test]
+fn the_command_line_has_no_circle_of_imports() {
+    let graph = with_children(graph(&modules("src/cli", &[])));
+    assert!(graph["commands::check"].contains("context"), "{graph:?}");
+    assert_eq!(in_circles(&graph), Vec::<String>::new());
+}
+
+#[test]
+fn the_operations_have_no_circle_of_imports() {
+    let graph = with_children(graph(&modules("src/operations", &[])));
+    assert!(graph["change::judge"].contains("fix"), "{graph:?}");
+    assert_eq!(in_circles(&graph), Vec::<String>::new());
+}
+
+#[test]
 fn the_browser_layer_knows_no_view() {
-    let graph = graph(&Path::new(env!("CARGO_MANIFEST_DIR")).join(".."), &["core"]);
+    let graph = graph(&modules("src/page", &["core"]));
     for (module, imports) in graph.iter().filter(|(module, _)| module.starts_with("dom")) {
         let upwards = imports.iter().filter(|it| !it.starts_with("dom"));
         assert_eq!(upwards.collect::<Vec<_>>(), Vec::<&String>::new(), "{module}");
@@ -159,4 +192,16 @@ fn a_circle_is_found() {
     ]);
     assert_eq!(in_circles(&graph), ["a", "b"]);
     assert!(named("a::b", "use super::c::{D, e::F};").contains(&"a::c::D".to_string()));
+}
+
+#[test]
+fn an_item_of_a_parent_closes_a_circle() {
+    let circles = |source: &str| {
+        let sources = [("", ""), ("a", ""), ("a::b", source), ("a::c", "")];
+        let sources = sources.map(|(module, source)| (module.into(), source.into()));
+        in_circles(&with_children(graph(&sources.into())))
+    };
+    assert_eq!(circles("fn f() { super::helper() }"), ["a", "a::b"]);
+    assert_eq!(circles("use crate::{Context, a::c};"), ["", "a", "a::b"]);
+    assert!(circles("use super::{c, c::Item};").is_empty());
 }

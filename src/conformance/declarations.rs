@@ -95,7 +95,8 @@ fn charts(info: &Info, check: &mut dyn FnMut(bool, String)) {
 }
 
 fn sections(entry: &Entry, check: &mut dyn FnMut(bool, String)) {
-    let mut rest = entry.info.doc;
+    let document = entry.info.doc.replace("\r\n", "\n");
+    let mut rest = document.as_str();
     for heading in SECTIONS {
         match rest.split_once(heading) {
             Some((_, after)) => rest = after,

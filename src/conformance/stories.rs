@@ -46,10 +46,11 @@ pub(crate) fn are_canonical(suite: &Conformance, failures: &mut Failures) {
     failures.require(first, || "its first story lacks a safeguard".into());
     let titles: BTreeSet<&str> = printed.iter().map(|it| it.title.as_str()).collect();
     failures.require(titles.len() == printed.len(), || "two stories share a title".into());
+    let document = entry.info.doc.replace("\r\n", "\n");
     for story in &printed {
         let block = format!("\n{}```", story.to_text());
         let title = &story.title;
-        let written = entry.info.doc.contains(&block);
+        let written = document.contains(&block);
         failures.require(written, || format!("“{title}” is to be written\n{block}"));
         let own = story.pattern.info.id == entry.info.id;
         failures.require(own, || format!("“{title}” is of another pattern"));

@@ -61,3 +61,17 @@ pub fn find(line: &str, words: &str) -> Option<usize> {
         !inside(before.chars().next_back()) && !inside(after.chars().next())
     })
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn notes_read_the_same_when_saved_on_windows() {
+        let text = "title A\n\nat 1s note n0 It leads\n  n0 is Leader\n";
+        let expected =
+            [Proof { title: "A", note: "at 1s note n0 It leads", facts: vec!["n0 is Leader"] }];
+        assert_eq!(proofs(text), expected);
+        assert_eq!(proofs(&text.replace('\n', "\r\n")), expected);
+    }
+}

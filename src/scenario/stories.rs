@@ -1,21 +1,27 @@
 //! Stories: the scenarios in the `faultline` code blocks of a pattern's documentation.
 //!
-//! Only fenced blocks are recognised, no other Markdown. The page offers stories, and the tests run
-//! them.
+//! The page offers stories, and the tests run them.
 
 use super::{Scenario, ScriptError, same_run_until};
+use commonmark::Fence;
 use kernel::time::Time;
 use run::entry::Entry;
+
+/// The language of a story's fence.
+const LANGUAGE: &str = "faultline";
+
+fn story_fences(document: &str) -> impl Iterator<Item = Fence<'_>> {
+    commonmark::fences(document).into_iter().filter(|fence| fence.language() == LANGUAGE)
+}
 
 /// Parses all stories of a document. Errors have the line numbers of the document.
 pub fn stories(
     document: &str,
     catalog: &'static [&'static Entry],
 ) -> impl Iterator<Item = Result<Scenario, ScriptError>> {
-    let story_pieces = pieces(document).into_iter().filter(Piece::is_story);
-    story_pieces.map(move |piece| {
-        Scenario::parse(&piece.text, catalog)
-            .map_err(|error| ScriptError { line: error.line + piece.line, ..error })
+    story_fences(document).map(move |fence| {
+        Scenario::parse(&fence.text, catalog)
+            .map_err(|error| ScriptError { line: error.line + fence.line, ..error })
     })
 }
 
@@ -28,10 +34,11 @@ pub fn is_edited(scenario: &Scenario, catalog: &'static [&'static Entry]) -> boo
 
 /// The lesson of a story: the quotation below its block.
 pub fn lesson(document: &str, title: &str) -> Option<String> {
-    let (_, story) = document.split_once(&format!("\ntitle {title}\n"))?;
-    let (_, below) = story.split_once("\n```\n")?;
-    let lines: Vec<&str> =
-        below.trim_start().lines().map_while(|line| line.strip_prefix("> ")).collect();
+    let is_title = |line: &str| line.strip_prefix("title ") == Some(title);
+    let story = story_fences(document).find(|fence| fence.text.lines().any(is_title))?;
+
+    let below = commonmark::lines(document[story.range.end..].trim_start());
+    let lines: Vec<&str> = below.map_while(|line| line.strip_prefix("> ")).collect();
     (!lines.is_empty()).then(|| lines.join(" "))
 }
 
@@ -66,10 +73,9 @@ pub enum StoryRole {
 /// The attributes of all stories of a document, in the order of [`stories`].
 #[doc(hidden)]
 pub fn attributes(document: &str) -> Vec<Attributes<'_>> {
-    let lines: Vec<&str> = document.lines().collect();
-    let read = |piece: &Piece| {
+    let attributes = story_fences(document).map(|fence| {
         let mut attributes = Attributes::default();
-        for word in lines[piece.line as usize - 1].split_whitespace() {
+        for word in fence.info.split_whitespace() {
             match word.split_once('=').unwrap_or((word, "")) {
                 ("id", id) => attributes.id = id,
                 ("fix", id) => attributes.fix = Some(id),
@@ -82,8 +88,8 @@ pub fn attributes(document: &str) -> Vec<Attributes<'_>> {
             }
         }
         attributes
-    };
-    pieces(document).iter().filter(|it| it.is_story()).map(read).collect()
+    });
+    attributes.collect()
 }
 
 /// A part of a document: text, or a fenced block.
@@ -100,41 +106,27 @@ pub struct Piece<'a> {
 impl Piece<'_> {
     /// Whether it is a scenario.
     pub fn is_story(&self) -> bool {
-        self.language == Some("faultline")
+        self.language == Some(LANGUAGE)
     }
 }
 
 /// Splits a document into its parts.
 pub fn pieces(document: &str) -> Vec<Piece<'_>> {
-    let mut pieces: Vec<Piece> = Vec::new();
-    // The fence that ends the current block.
-    let mut open: Option<&str> = None;
-    for (line, number) in document.lines().zip(1..) {
-        let mark = line.trim();
-        match open {
-            Some(fence) if mark.starts_with(fence) && mark.trim_matches('`').is_empty() => {
-                open = None;
-                pieces.push(Piece { line: number, language: None, text: String::new() });
-                continue;
-            }
-            None if mark.starts_with("```") => {
-                let language = mark.trim_start_matches('`');
-                open = Some(&mark[..mark.len() - language.len()]);
-                let language = Some(language.split_whitespace().next().unwrap_or_default());
-                pieces.push(Piece { line: number, language, text: String::new() });
-                continue;
-            }
-            None if pieces.is_empty() => {
-                pieces.push(Piece { line: 0, language: None, text: String::new() });
-            }
-            // Another line of the current part.
-            Some(_) | None => {}
-        }
-        if let Some(piece) = pieces.last_mut() {
-            piece.text += line;
-            piece.text.push('\n');
-        }
+    let lines: Vec<&str> = commonmark::lines(document).collect();
+    let prose = |from: u32, to: usize| {
+        let text = lines.iter().take(to).skip(from as usize).flat_map(|line| [line, "\n"]);
+        Piece { line: from, language: None, text: text.collect() }
+    };
+
+    let mut pieces = Vec::new();
+    let mut last_line = 0;
+    for fence in commonmark::fences(document) {
+        pieces.push(prose(last_line, fence.line as usize - 1));
+        last_line = fence.last_line();
+        pieces.push(Piece { line: fence.line, language: Some(fence.language()), text: fence.text });
     }
+    pieces.push(prose(last_line, lines.len()));
+
     pieces.retain(|piece| piece.language.is_some() || !piece.text.trim().is_empty());
     pieces
 }
@@ -167,6 +159,24 @@ mod tests {
         assert_eq!(lesson(document, "A").as_deref(), Some("One sentence, two lines."));
         assert_eq!(lesson(document, "B"), None);
         assert_eq!(lesson(document, "C"), None);
+    }
+
+    #[test]
+    fn stories_read_the_same_with_any_line_ending() {
+        for entry in catalogue::ALL {
+            let original = entry.info.doc;
+            for ending in ["\r\n", "\r"] {
+                let saved = original.lines().collect::<Vec<_>>().join(ending);
+                assert_eq!(pieces(&saved), pieces(original));
+                assert_eq!(attributes(&saved), attributes(original));
+
+                for story in stories(&saved, catalogue::ALL) {
+                    let title = story.expect("a story").title;
+                    let expected = lesson(original, &title).expect("a lesson");
+                    assert_eq!(lesson(&saved, &title), Some(expected));
+                }
+            }
+        }
     }
 
     #[test]

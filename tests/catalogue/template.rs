@@ -10,6 +10,7 @@ mod pattern;
 
 use faultline::cli::report;
 use faultline::kernel::record::EventKind;
+use faultline::pattern::declare::Info;
 use faultline::run::entry::Entry;
 use faultline::run::frame::PropertyStatus;
 use faultline::scenario::Scenario;
@@ -27,6 +28,15 @@ fn suite() -> Conformance {
 #[test]
 fn it_passes_the_tests_of_all_patterns() {
     suite().check_all().unwrap();
+}
+
+#[test]
+fn it_passes_them_when_its_files_are_saved_with_crlf() {
+    let with_crlf = |text: &str| text.lines().flat_map(|line| [line, "\r\n"]).collect::<String>();
+    let info = Box::leak(Box::new(Info { doc: with_crlf(ALL[0].info.doc).leak(), ..*ALL[0].info }));
+    let entry = Box::leak(Box::new(Entry { info, ..*ALL[0] }));
+
+    Conformance::of_variant(entry).notes(&with_crlf(NOTES)).check_all().unwrap();
 }
 
 #[test]

@@ -47,7 +47,9 @@ macro_rules! gallery {
 /// The lines of a document's first story between `pattern` and `seed`.
 fn first_design(doc: &'static str) -> &'static str {
     let statements = doc.split_once("\npattern ").and_then(|(_, rest)| rest.split_once('\n'));
-    statements.and_then(|(_, rest)| rest.split_once("\nseed ")).map_or("", |(design, _)| design)
+    statements
+        .and_then(|(_, rest)| rest.split_once("\nseed "))
+        .map_or("", |(design, _)| design.trim_end())
 }
 
 gallery! {

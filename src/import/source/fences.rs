@@ -1,4 +1,7 @@
 //! Finds the blocks of code in a document: Markdown and its dialects, HTML, AsciiDoc, reStructuredText, Org.
+//!
+//! A pasted text does not say which markup it is, so each line is tried as the start of any kind of block. Fences
+//! are read by [`commonmark`], also where only a dialect allows them: indented in MkDocs, or between tags in MDX.
 
 use std::ops::Range;
 
@@ -22,8 +25,10 @@ pub struct Block<'a> {
 /// What ends a block.
 #[derive(Clone, Copy)]
 enum End<'a> {
-    /// A line of at least so many of this character, which is indented at most three columns more than the fence.
-    Fence(char, usize),
+    /// What closes the Markdown fence that this line opens.
+    Fence(&'a str),
+    /// A line of at least so many of this character, which is indented at most three columns more than the first.
+    Delimiter(char, usize),
     /// This text, anywhere in a line.
     Mark(&'a str),
     /// This tag. The content is HTML.
@@ -95,16 +100,14 @@ fn opening<'a>(line: &'a str, previous: &'a str) -> Option<(&'a str, End<'a>, us
     let (count, info) = (line.len() - info.len(), info.trim());
     let is_mermaid = |text| language(text).eq_ignore_ascii_case("mermaid");
     let (language, end) = match mark {
-        '`' if count >= 3 && !info.contains('`') => (language(info), End::Fence(mark, count)),
         // Without a language, tildes directly below a text underline a heading of reStructuredText.
-        '~' if count >= 3 && !(info.is_empty() && count > 3 && count == previous.len()) => {
-            (language(info), End::Fence(mark, count))
-        }
+        '~' if info.is_empty() && count > 3 && count == previous.len() => return None,
+        '`' | '~' => (language(commonmark::opening(line)?), End::Fence(line.trim_end())),
         // Other names after colons are admonitions, which may contain blocks.
-        ':' if count >= 3 && is_mermaid(info) => ("mermaid", End::Fence(mark, 3)),
+        ':' if count >= 3 && is_mermaid(info) => ("mermaid", End::Delimiter(mark, 3)),
         '-' | '.' if count >= 4 && info.is_empty() => {
             let style = previous.strip_prefix('[')?.strip_suffix(']')?;
-            (language(style.trim_start_matches("source")), End::Fence(mark, count))
+            (language(style.trim_start_matches("source")), End::Delimiter(mark, count))
         }
         '.' if count == 2 => match info.split_once("::")? {
             ("code" | "code-block" | "sourcecode", name) => (language(name), End::Dedent),
@@ -166,11 +169,20 @@ fn indentation(line: &str) -> usize {
 fn extent(text: &str, margin: &str, end: End) -> (usize, usize) {
     let depth = margin.matches('>').count();
     let column = margin.rsplit('>').next().unwrap_or_default().len();
+    let closing_fence = if let End::Fence(opening) = end {
+        let lines = text.lines().map_while(|line| unquoted(line, depth));
+        let dedented = lines.map(|line| line[column.min(indentation(line))..].trim_end());
+        commonmark::closing([opening].into_iter().chain(dedented))
+    } else {
+        None
+    };
+
     let mut length = 0;
-    for whole in text.split_inclusive('\n') {
+    for (whole, index) in text.split_inclusive('\n').zip(1..) {
         let Some(line) = unquoted(whole, depth) else { break };
         let closing = match end {
-            End::Fence(mark, count) => {
+            End::Fence(_) => (closing_fence == Some(index)).then_some(0),
+            End::Delimiter(mark, count) => {
                 let fence = line.trim();
                 let closes = fence.len() >= count && fence.chars().all(|c| c == mark);
                 (closes && indentation(line) < column + 4).then_some(0)

@@ -36,6 +36,8 @@ fn every_kind_of_fence_gives_the_same_block() {
         format!("1. ```mermaid\n{deep}   ```\n2. Next\n"),
         indented(&format!("```mermaid\n{FLOW}```"), "    "),
         indented(&format!("```mermaid\n{FLOW}"), "> > ") + "\nAfter the quotation --> text",
+        format!("!!! note\n{}", indented(&format!("```mermaid\n{FLOW}```"), "\t")),
+        format!("<Tab>\n```mermaid\n\n{FLOW}```\t\n</Tab>\n"),
         format!("::: mermaid\n{FLOW}:::\n"),
         format!(":::tip\n```mermaid\n{FLOW}```\n:::\n"),
         format!("<div class=\"wide mermaid\">\n{FLOW}</div>\n"),

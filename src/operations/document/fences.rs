@@ -1,8 +1,6 @@
-//! Finds the fenced `faultline` blocks of a document as CommonMark does, with their positions.
+//! Selects the `faultline` blocks among the fences of a document, and reads their opening lines.
 
-use std::ops::Range;
-
-use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag};
+use commonmark::Fence;
 
 use super::attributes::Attributes;
 use super::block::Block;
@@ -10,76 +8,40 @@ use super::block::Block;
 const LANGUAGE: &str = "faultline";
 
 /// The first `limit` blocks, still without names.
-pub fn find(original: &str, limit: usize) -> Vec<Block> {
-    let start = original.len() - original.trim_start_matches('\u{feff}').len();
-    let document = &with_line_feeds(&original[start..]);
-    let mut events = Parser::new_ext(document, Options::ENABLE_FOOTNOTES).into_offset_iter();
-    let (mut blocks, mut line, mut counted) = (Vec::new(), 1, 0);
-    while let Some((event, range)) = events.next().filter(|_| blocks.len() < limit) {
-        if !matches!(event, Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(_)))) {
-            continue;
-        }
-        let mut text = String::new();
-        while let Some((Event::Text(part), _)) = events.next() {
-            text += &part;
-        }
-        line += document[counted..range.start].matches('\n').count() as u32;
-        counted = range.start;
-        if let Some(mut block) = read(document, range, line, text.replace("\r\n", "\n")) {
-            block.range = start + block.range.start..start + block.range.end;
-            blocks.push(block);
-        }
-    }
-    blocks
+pub fn find(document: &str, limit: usize) -> Vec<Block> {
+    commonmark::fences(document).into_iter().filter_map(read).take(limit).collect()
 }
 
-/// The text with `\n` for each `\r` that is a line end by itself, which the parser does not know. All bytes keep
-/// their positions.
-fn with_line_feeds(text: &str) -> String {
-    text.split("\r\n").map(|part| part.replace('\r', "\n")).collect::<Vec<_>>().join("\r\n")
-}
-
-/// The block for the fenced code in a range, if its language is ours or if it has swallowed such a block.
-fn read(document: &str, range: Range<usize>, line: u32, text: String) -> Option<Block> {
-    let code = document[range.clone()].trim_end_matches(['\r', '\n']);
-    let opening = code.lines().next()?;
-    let info = opening.trim_start_matches(opening.chars().next()?);
-    let fence = &opening[..opening.len() - info.len()];
-    let line_start = document[..range.start].rfind('\n').map_or(0, |at| at + 1);
-    let before = &document[line_start..range.start];
-    let column = before.chars().count() as u32 + 1;
+/// The block for a fence, if its language is ours or if it has swallowed such a block.
+fn read(fence: Fence) -> Option<Block> {
+    let Fence { before, marker, info, .. } = fence;
 
     // A fence that lacks its end takes the next opening fence for text.
-    let mut inner_fences = text.lines().filter_map(|line| line.strip_prefix(fence));
-    let attributes = after_language(info);
-    let is_closed = match attributes {
-        Some(_) => {
-            let mut rest = code.lines().skip(1 + text.lines().count());
-            inner_fences.next().is_none() && rest.any(|it| it.trim_end().ends_with(fence))
-        }
-        None if inner_fences.any(|info| after_language(info).is_some()) => false,
+    let mut inner_fences = fence.text.lines().filter_map(|line| line.strip_prefix(marker));
+    let (attributes, is_closed) = match after_language(info) {
+        Some(attributes) => (attributes, fence.is_closed && inner_fences.next().is_none()),
+        None if inner_fences.any(|info| after_language(info).is_some()) => ("", false),
         None => return None,
     };
-    let attributes = attributes.unwrap_or_default();
-    let offset = opening[..opening.len() - attributes.len()].chars().count() as u32;
+
+    let width = |text: &str| text.chars().count() as u32;
+    let column = width(before) + 1;
+    let offset = width(marker) + width(info) - width(attributes);
     let (mut attributes, mut error) = Attributes::read(attributes, column + offset);
     if !is_closed {
         attributes.ignore = false;
-        error = Some((column, format!("This block is not closed: end it with a line {fence}")));
+        error = Some((column, format!("This block is not closed: end it with a line {marker}")));
     }
-    let width = |line: &str| line.chars().count() as i32;
-    let shifts = code.lines().skip(1).zip(text.lines()).map(|(a, b)| width(a) - width(b)).collect();
-    let prefix = continuation(before);
-    let range = range.start..range.start + code.len();
+
     Some(Block {
-        text,
-        line,
-        range,
-        prefix,
+        shifts: fence.shifts(),
+        text: fence.text,
+        line: fence.line,
+        range: fence.range,
+        prefix: continuation(before),
         name: String::new(),
         attributes,
         column,
-        shifts,
         error,
     })
 }

@@ -52,8 +52,9 @@ fn block(text: &str) -> &str {
         return text;
     }
     let rest = &text[start..];
-    let fence = |line: &&str| !line.trim_start().starts_with("```");
-    let length: usize = rest.split_inclusive('\n').take_while(fence).map(str::len).sum();
+    // A pasted excerpt may lack the opening fence, so any fence ends the scenario.
+    let is_content = |line: &&str| commonmark::opening(line).is_none();
+    let length: usize = rest.split_inclusive('\n').take_while(is_content).map(str::len).sum();
     &rest[..length]
 }
 
@@ -79,10 +80,11 @@ mod tests {
     fn a_scenario_is_taken_bare_in_a_block_and_as_a_link() {
         let packed = Link { text: RAFT.into(), moment: None }.encode().expect("short");
         let fenced = format!("# A review\n\nSee:\n\n```faultline\n{RAFT}```\n\nAnd so on.\n");
+        let tildes = fenced.replace("```", "~~~").replace('\n', "\r\n");
         let commented = format!("# Ours\n\n{RAFT}");
         let marked = format!("\u{feff}{RAFT}");
         let linked = format!("https://example.org/faultline/{packed}\n");
-        for text in [RAFT, &fenced, &commented, &marked, &linked, &packed] {
+        for text in [RAFT, &fenced, &tildes, &commented, &marked, &linked, &packed] {
             assert_eq!(title(text).as_deref(), Ok("A test"), "{text}");
             assert!(is_meant(text), "{text}");
         }

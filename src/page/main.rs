@@ -34,7 +34,9 @@ fn main() {
     // Yew would replace a hook that it does not know of.
     yew::set_custom_panic_hook(Box::new(report));
     // The same binary runs in workers, which have no window.
-    let Some(window) = dom::browser::window() else { return worker::serve() };
+    let Some(window) = dom::browser::window() else {
+        return wasm_bindgen_futures::spawn_local(worker::serve());
+    };
     let element = window.document().and_then(|document| document.get_element_by_id("app"));
     let Some(element) = element else { return };
     dom::embed::begin();

@@ -49,11 +49,12 @@ async function inWorker({ js, binary, count, text }) {
   worker.postMessage({ js, module });
   await heard();
   const began = performance.now();
-  worker.postMessage(`try 0 ${count} *\n${text}`);
+  worker.postMessage(JSON.stringify({ Try: { seeds: { start: 0, end: count }, text } }));
   for (let tried = 0; tried < count; ) {
-    const [kind, more] = (await heard()).split(" ");
-    if (kind !== "tried") throw new Error(`the worker says: ${kind} ${more}`);
-    tried += Number(more);
+    const message = await heard();
+    const progress = JSON.parse(message)?.Response?.Tried;
+    if (!progress) throw new Error(`the worker says: ${message}`);
+    tried += progress.count;
   }
   const seconds = (performance.now() - began) / 1_000;
   worker.terminate();

@@ -7,6 +7,7 @@ import { begin, ended, state, BREAKABLE } from "./search.mjs";
 import { RAFT, written } from "./page.mjs";
 
 const WORKER = "**/static/worker.js";
+const SAY_READY = 'self.postMessage(JSON.stringify({ Response: "Ready" }))';
 
 /** Counts the running workers of a page. */
 const workers = (page) => page.workers().length;
@@ -99,7 +100,7 @@ test.describe("if workers fail", () => {
 
   test("a worker that does not answer is stopped, and the page says so", async ({ page }) => {
     // It starts, but never answers.
-    const silent = 'self.onmessage = () => { self.onmessage = null; self.postMessage("ready "); for (;;); };';
+    const silent = `self.onmessage = () => { self.onmessage = null; ${SAY_READY}; for (;;); };`;
     await page.route(WORKER, (route) =>
       route.fulfill({ contentType: "text/javascript", body: silent }),
     );
@@ -114,8 +115,8 @@ test.describe("if workers fail", () => {
 
   test("a panic in a worker ends the search with its reason", async ({ page }) => {
     const panics = `self.onmessage = () => {
-      self.onmessage = () => self.postMessage("panicked index out of bounds");
-      self.postMessage("ready ");
+      self.onmessage = () => self.postMessage(JSON.stringify({ Panicked: "index out of bounds" }));
+      ${SAY_READY};
     };`;
     await page.route(WORKER, (route) => route.fulfill({ contentType: "text/javascript", body: panics }));
     await open(page, written(RAFT));
@@ -127,7 +128,7 @@ test.describe("if workers fail", () => {
   test("a worker that fails ends the search with a message", async ({ page }) => {
     const broken = `self.onmessage = () => {
       self.onmessage = () => { throw new Error("broken"); };
-      self.postMessage("ready ");
+      ${SAY_READY};
     };`;
     await page.route(WORKER, (route) =>
       route.fulfill({ contentType: "text/javascript", body: broken }),

@@ -104,6 +104,7 @@ impl JobState for ChartRuns {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::workers::messages::{decode, encode};
     use crate::workers::task::Task;
     use kernel::ids::Seed;
 
@@ -122,13 +123,12 @@ mod tests {
             // The last one answers first.
             for (worker, task) in (0..workers).zip(&mut tasks).rev() {
                 if task.is_none() {
-                    let request = runs.ask(worker).map(|it| Request::read(&it.write()));
+                    let request = runs.ask(worker).map(|it| decode(&encode(&it)));
                     *task = request
                         .map(|it| Task::begin(it.expect("it can be read")).expect("it can be run"));
                 }
                 let Some(working) = task else { continue };
-                let response =
-                    Response::read(&working.work(&|| true).write()).expect("it can be read");
+                let response = decode(&encode(&working.work(&|| true))).expect("it can be read");
                 if runs.receive(worker, response) {
                     *task = None;
                 }

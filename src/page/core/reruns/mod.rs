@@ -212,6 +212,7 @@ impl JobState for Reruns {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::workers::messages::{decode, encode};
     use crate::workers::task::Task;
 
     const STORM: &str = "faultline 1\npattern design\nload users open 70/s\n  do server.ask\nservice server workers=1\n  on \
@@ -221,7 +222,7 @@ mod tests {
     /// Does what the workers do.
     fn work(reruns: &mut Reruns) {
         while let Some(request) = reruns.ask(1) {
-            let read = Request::read(&request.write()).expect("a worker can read it");
+            let read = decode(&encode(&request)).expect("a worker can read it");
             let mut task = Task::begin(read).expect("it can be run");
             while !reruns.receive(1, task.work(&|| true)) {}
             assert!(task.is_done());

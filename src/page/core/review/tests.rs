@@ -12,7 +12,7 @@ use crate::review::shown::{FaultTable, ReviewPanel};
 use crate::review::update::REVIEWER;
 use crate::startup::update::StartupSources;
 use crate::update::update;
-use crate::workers::messages::{Request, Response};
+use crate::workers::messages::{Response, decode, encode};
 use crate::workers::pool::{Job, PAGE, WorkerEvent};
 use crate::workers::task::Task;
 use scenario::Scenario;
@@ -66,9 +66,9 @@ impl Page {
                     self.events.extend(ids.into_iter().map(ready));
                 }
                 Effect::AskWorker(job, id, request) => {
-                    let request = Request::read(&request.write()).expect("a request");
+                    let request = decode(&encode(&request)).expect("a request");
                     let response = Task::begin(request).expect("it is valid").work(&|| false);
-                    let response = Response::read(&response.write()).expect("a response");
+                    let response = decode(&encode(&response)).expect("a response");
                     self.events.push_back((job, WorkerEvent::Responded(id, response)));
                 }
                 Effect::DismissWorkers(job) => self.events.retain(|it| it.0 != job),

@@ -140,6 +140,7 @@ impl JobState for MeasuredTable {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::workers::messages::{decode, encode};
     use crate::workers::task::Task;
 
     #[test]
@@ -149,7 +150,7 @@ mod tests {
         let table = tables.get_or_add(3);
         while let Some(request) = table.ask(7) {
             assert_eq!(table.conclusion(), None);
-            let read = Request::read(&request.write()).expect("a worker can read it");
+            let read = decode(&encode(&request)).expect("a worker can read it");
             let mut task = Task::begin(read).expect("it can be measured");
             while !table.receive(7, task.work(&|| true)) {}
             assert!(task.is_done());

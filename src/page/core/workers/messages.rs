@@ -1,15 +1,19 @@
-//! The messages between the page and its workers: a line of fields, then free text.
+//! The messages between the page and its workers, which travel as JSON.
 //!
 //! Both ends are the same program, so the format needs no version.
 
+use super::remote;
+use catalogue::Card;
 use compare::measured::Summary;
 use kernel::time::Time;
 use search::recovery::Recoveries;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 use std::ops::Range;
 use view::charts::bands::ChartedSeed;
 
 /// A request to a worker.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Request {
     /// Try a scenario with the faults of some seeds, in order.
     Try {
@@ -34,6 +38,7 @@ pub enum Request {
     /// Draw other futures of a scenario from a moment on, and count those that violate a property.
     Futures {
         /// The moment.
+        #[serde(with = "remote::TimeDef")]
         at: Time,
         /// The seeds of the futures.
         seeds: Range<u64>,
@@ -58,15 +63,25 @@ pub enum Request {
     },
     /// Do a part of the review of a design.
     Review {
-        /// What to do, in one line.
+        /// What to do. It is encoded separately, like its result, so that the code for both stays in the
+        /// chunks of the review.
         order: String,
         /// The scenario.
         text: String,
     },
 }
 
+/// A message from a worker.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Reply {
+    /// It responds.
+    Response(Response),
+    /// It has panicked for this reason, and sends nothing more.
+    Panicked(String),
+}
+
 /// A response of a worker. A request gets several responses; the last one says that it is done.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Response {
     /// The worker has started and is idle.
     Ready,
@@ -75,6 +90,7 @@ pub enum Response {
         /// How many.
         count: u64,
         /// The total virtual time of their runs.
+        #[serde(with = "remote::TimeDef")]
         simulated: Time,
         /// In how many a property was violated only after a fault that the pattern does not claim to
         /// survive.
@@ -98,6 +114,7 @@ pub enum Response {
     /// It has measured a cell of a table.
     Measured {
         /// The values of its runs.
+        #[serde(with = "remote::SummaryDef")]
         summary: Summary,
         /// The scenario of the run that stands for them.
         text: String,
@@ -105,6 +122,7 @@ pub enum Response {
     /// It has repeated a run with other seeds.
     Reran {
         /// What has become of the runs so far.
+        #[serde(with = "remote::RecoveriesDef")]
         runs: Recoveries,
         /// Whether it has finished.
         done: bool,
@@ -112,6 +130,7 @@ pub enum Response {
     /// It has charted some more runs, or is in the middle of one.
     Charted {
         /// The finished runs.
+        #[serde(with = "remote::charted_seeds")]
         runs: Vec<ChartedSeed>,
     },
     /// It has done a part of a review, with this result.
@@ -121,7 +140,7 @@ pub enum Response {
 }
 
 /// A violation, and the scenario that causes it.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CounterExample {
     /// The seed of the faults.
     pub seed: u64,
@@ -130,6 +149,7 @@ pub struct CounterExample {
     /// The property as a sentence.
     pub name: String,
     /// The time of the violation.
+    #[serde(with = "remote::TimeDef")]
     pub at: Time,
     /// The reason, as a sentence.
     pub reason: String,
@@ -137,204 +157,30 @@ pub struct CounterExample {
     pub text: String,
 }
 
-/// Stands for any property.
-const ANY: &str = "*";
-
 impl Request {
-    /// Encodes the request as a message.
-    pub fn write(&self) -> String {
+    /// The patterns that it needs and that are not loaded yet.
+    pub fn missing_patterns(&self) -> Vec<&'static Card> {
         match self {
-            Request::Try { seeds, property, text } => {
-                let property = property.as_deref().unwrap_or(ANY);
-                format!("try {} {} {property}\n{text}", seeds.start, seeds.end)
-            }
-            Request::Shrink(found) => format!("shrink {}", found.write()),
-            // The last words name a pattern as in a scenario, so that the worker loads it.
-            Request::Measure { table, column, pattern } => {
-                format!("measure {table} {column} pattern {pattern}")
-            }
-            Request::Futures { at, seeds, property, text } => {
-                format!("futures {} {} {} {property}\n{text}", seeds.start, seeds.end, at.micros())
-            }
-            Request::Recover { seeds, text } => {
-                format!("recover {} {}\n{text}", seeds.start, seeds.end)
-            }
-            Request::Charts { seeds, text } => {
-                format!("charts {} {}\n{text}", seeds.start, seeds.end)
-            }
-            Request::Review { order, text } => format!("review {order}\n{text}"),
-        }
-    }
-
-    /// Decodes a message; `None` if it is not a request.
-    pub fn read(message: &str) -> Option<Request> {
-        let (kind, rest) = message.split_once(' ')?;
-        match kind {
-            "try" => {
-                let (line, text) = rest.split_once('\n')?;
-                let mut words = line.split(' ');
-                let seeds = number(&mut words)?..number(&mut words)?;
-                let property = words.next().filter(|id| *id != ANY).map(str::to_string);
-                Some(Request::Try { seeds, property, text: text.into() })
-            }
-            "shrink" => CounterExample::read(rest).map(Request::Shrink),
-            "review" => {
-                let (order, text) = rest.split_once('\n')?;
-                Some(Request::Review { order: order.into(), text: text.into() })
-            }
-            "measure" => {
-                let mut words = rest.split(' ');
-                let (table, column) = (number(&mut words)?, number(&mut words)?);
-                Some(Request::Measure { table, column, pattern: words.nth(1)?.into() })
-            }
-            "futures" | "recover" | "charts" => {
-                let (line, text) = rest.split_once('\n')?;
-                let mut words = line.split(' ');
-                let (seeds, text) = (number(&mut words)?..number(&mut words)?, text.into());
-                match kind {
-                    "recover" => return Some(Request::Recover { seeds, text }),
-                    "charts" => return Some(Request::Charts { seeds, text }),
-                    _ => {}
-                }
-                let (at, property) = (Time(number(&mut words)?), words.next()?.into());
-                Some(Request::Futures { at, seeds, property, text })
-            }
-            // A message from another program.
-            _ => None,
+            Request::Measure { pattern, .. } => catalogue::missing_pattern(pattern),
+            Request::Try { text, .. }
+            | Request::Shrink(CounterExample { text, .. })
+            | Request::Futures { text, .. }
+            | Request::Recover { text, .. }
+            | Request::Charts { text, .. }
+            | Request::Review { text, .. } => catalogue::missing(text),
         }
     }
 }
 
-impl Response {
-    /// What a worker sends when it has started.
-    pub const READY: &str = "ready ";
-
-    /// The message that refuses a request.
-    pub fn refuse(sentence: &str) -> String {
-        format!("refused {sentence}")
-    }
-
-    /// Encodes the answer as a message.
-    pub fn write(&self) -> String {
-        match self {
-            Response::Ready => Response::READY.into(),
-            Response::Tried { count, simulated, beyond, found } => {
-                let found = found.as_ref().map(|found| format!(" {}", found.write()));
-                format!(
-                    "tried {count} {} {beyond}{}",
-                    simulated.micros(),
-                    found.unwrap_or_default()
-                )
-            }
-            Response::Smaller { attempts, limit, done, smallest } => {
-                format!("smaller {attempts} {limit} {} {}", u8::from(*done), smallest.write())
-            }
-            Response::Measuring => "measuring ".into(),
-            Response::Measured { summary, text } => {
-                let [min, median, max] = summary.values.unwrap_or_default();
-                format!(
-                    "measured {} {} {min} {median} {max}\n{text}",
-                    summary.runs, summary.occurred
-                )
-            }
-            Response::Reran { runs: Recoveries { seeds, unharmed, recovered }, done } => {
-                format!("repeated {seeds} {unharmed} {recovered} {}", u8::from(*done))
-            }
-            Response::Charted { runs } => {
-                let runs: Vec<String> = runs.iter().map(write_charted).collect();
-                format!("charted {}", runs.join("\n"))
-            }
-            Response::Reviewed(result) => format!("reviewed {result}"),
-            Response::Refused(sentence) => Response::refuse(sentence),
-        }
-    }
-
-    /// Decodes a message; `None` if it is not an answer.
-    pub fn read(message: &str) -> Option<Response> {
-        let (kind, rest) = message.split_once(' ')?;
-        match kind {
-            "ready" => Some(Response::Ready),
-            "tried" => {
-                let mut words = rest.splitn(4, ' ');
-                let (count, simulated) = (number(&mut words)?, Time(number(&mut words)?));
-                let beyond = number(&mut words)?;
-                let found = match words.next() {
-                    Some(rest) => Some(CounterExample::read(rest)?),
-                    None => None,
-                };
-                Some(Response::Tried { count, simulated, beyond, found })
-            }
-            "smaller" => {
-                let mut words = rest.splitn(4, ' ');
-                let (attempts, limit) = (number(&mut words)?, number(&mut words)?);
-                let done = number(&mut words)? == 1;
-                let smallest = CounterExample::read(words.next()?)?;
-                Some(Response::Smaller { attempts, limit, done, smallest })
-            }
-            "measuring" => Some(Response::Measuring),
-            "measured" => {
-                let (line, text) = rest.split_once('\n')?;
-                let mut words = line.split(' ');
-                let mut next = || number(&mut words);
-                let (runs, occurred, values) = (next()?, next()?, [next()?, next()?, next()?]);
-                let summary =
-                    Summary::new(runs as u32, occurred as u32, (occurred > 0).then_some(values));
-                Some(Response::Measured { summary, text: text.into() })
-            }
-            "repeated" => {
-                let mut words = rest.split(' ');
-                let (seeds, unharmed) = (number(&mut words)?, number(&mut words)?);
-                let runs = Recoveries { seeds, unharmed, recovered: number(&mut words)? };
-                Some(Response::Reran { runs, done: number(&mut words)? == 1 })
-            }
-            "charted" => {
-                let runs: Option<_> = rest.lines().map(read_charted).collect();
-                Some(Response::Charted { runs: runs? })
-            }
-            "reviewed" => Some(Response::Reviewed(rest.into())),
-            "refused" => Some(Response::Refused(rest.into())),
-            // A message from another program.
-            _ => None,
-        }
-    }
+/// Encodes a message.
+pub fn encode(message: &impl Serialize) -> String {
+    // This cannot fail: there are no maps.
+    serde_json::to_string(message).unwrap_or_default()
 }
 
-impl CounterExample {
-    fn write(&self) -> String {
-        let CounterExample { seed, property, name, at, reason, text } = self;
-        // The format allows one line per field.
-        let reason = reason.replace('\n', " ");
-        format!("{seed} {property} {}\n{name}\n{reason}\n{text}", at.micros())
-    }
-
-    fn read(message: &str) -> Option<CounterExample> {
-        let mut lines = message.splitn(4, '\n');
-        let mut words = lines.next()?.split(' ');
-        let (seed, property) = (number(&mut words)?, words.next()?.into());
-        let at = Time(number(&mut words)?);
-        let (name, reason) = (lines.next()?.into(), lines.next()?.into());
-        Some(CounterExample { seed, property, name, at, reason, text: lines.next()?.into() })
-    }
-}
-
-/// A line with the seed and the values of a run. A hyphen stands for a missing value.
-fn write_charted(run: &ChartedSeed) -> String {
-    let mut line = run.seed.to_string();
-    for value in &run.values {
-        line += " ";
-        line += &value.map_or("-".into(), |it| it.to_string());
-    }
-    line
-}
-
-fn read_charted(line: &str) -> Option<ChartedSeed> {
-    let mut words = line.split(' ');
-    let seed = number(&mut words)?;
-    Some(ChartedSeed { seed, values: words.map(|word| word.parse().ok()).collect() })
-}
-
-fn number<'a>(words: &mut impl Iterator<Item = &'a str>) -> Option<u64> {
-    words.next()?.parse().ok()
+/// Decodes a message; `None` if it is of another type, or from another program.
+pub fn decode<T: DeserializeOwned>(message: &str) -> Option<T> {
+    serde_json::from_str(message).ok()
 }
 
 #[cfg(test)]
@@ -347,7 +193,7 @@ mod tests {
             property: "election-safety".into(),
             name: "At most one leader in a term".into(),
             at: Time(1_200_000),
-            reason: "n0 and n1 both lead term 2".into(),
+            reason: "n0 and n1 both lead\nterm 2".into(),
             text: "faultline 1\npattern raft\nat 1s crash n0\nuntil 2s\n".into(),
         }
     }
@@ -370,7 +216,7 @@ mod tests {
             Request::Recover { seeds: 2..4, text: "faultline 1\n".into() },
             Request::Charts { seeds: 2..4, text: "faultline 1\n".into() },
         ] {
-            assert_eq!(Request::read(&request.write()), Some(request));
+            assert_eq!(decode(&encode(&request)), Some(request));
         }
     }
 
@@ -402,17 +248,15 @@ mod tests {
             },
             Response::Refused("There is no node “n9”.".into()),
         ] {
-            assert_eq!(Response::read(&response.write()), Some(response));
+            assert_eq!(decode(&encode(&response)), Some(response));
         }
     }
 
     #[test]
     fn a_truncated_message_is_rejected() {
-        for message in
-            ["", "try", "try 1", "try 1 2 *", "tried 1", "smaller 1 1", "shrink 1 x", "measure 1 2"]
-        {
-            assert_eq!(Request::read(message), None, "{message}");
-            assert_eq!(Response::read(message), None, "{message}");
+        let message = encode(&Request::Shrink(found()));
+        for length in 0..message.len() {
+            assert_eq!(decode::<Request>(&message[..length]), None);
         }
     }
 }

@@ -2,5 +2,6 @@
 
 pub mod messages;
 pub mod pool;
+mod remote;
 pub mod task;
 pub mod update;

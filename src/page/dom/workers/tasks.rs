@@ -5,25 +5,26 @@
 #![allow(unsafe_code)]
 
 use crate::dom::browser::lasting;
-use page_core::loading;
-use page_core::workers::messages::{Request, Response};
+use page_core::workers::messages::{Reply, Request, Response, decode, encode};
 use page_core::workers::task::Task;
+use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen_futures::spawn_local;
 use wasm_split_helpers::{SplitLoaderError, wasm_split};
+use web_sys::DedicatedWorkerGlobalScope;
 
 /// How long a worker works before it reports its progress, in milliseconds.
 const PORTION_MS: f64 = 100.0;
 
 /// The functions of this chunk.
 pub struct Tasks {
-    /// The patterns that a message names and that are not loaded yet.
-    pub missing: fn(&str) -> Vec<&'static catalogue::Card>,
-    /// Carries out the request in a message to a worker, and sends messages with the answers.
-    pub serve: fn(&str, Say<'_>),
+    /// In a worker: sends a message to the page.
+    pub reply: fn(Reply),
+    /// In a worker: carries out the request in a message, and sends the responses.
+    pub serve: fn(&str),
     /// Carries out a request in portions of so many milliseconds, one for each answer that is taken.
     pub answers: fn(Request, f64) -> Responses,
 }
 
-type Say<'a> = &'a dyn Fn(&str);
 type Responses = Box<dyn Iterator<Item = Response>>;
 
 /// Loads this chunk; the error is a sentence.
@@ -33,14 +34,29 @@ pub async fn load() -> Result<&'static Tasks, String> {
 
 #[wasm_split(search, fallible)]
 fn search() -> Result<&'static Tasks, SplitLoaderError> {
-    static TASKS: Tasks = Tasks { missing: loading::missing_in, serve, answers };
+    static TASKS: Tasks = Tasks { reply, serve, answers };
     Ok(&TASKS)
 }
 
-fn serve(message: &str, say: Say<'_>) {
+/// In a worker: posts a value to the page.
+pub fn post(value: &JsValue) {
+    // This cannot fail for texts or null.
+    let _ = js_sys::global().unchecked_into::<DedicatedWorkerGlobalScope>().post_message(value);
+}
+
+fn reply(reply: Reply) {
+    post(&encode(&reply).into());
+}
+
+fn serve(message: &str) {
     // Other programs may send other messages.
-    let Some(request) = Request::read(message) else { return };
-    answers(request, PORTION_MS).for_each(|response| say(&response.write()));
+    let Some(request) = decode::<Request>(message) else { return };
+    spawn_local(async move {
+        match catalogue::load(request.missing_patterns()).await {
+            Ok(()) => answers(request, PORTION_MS).map(Reply::Response).for_each(reply),
+            Err(sentence) => reply(Reply::Response(Response::Refused(sentence))),
+        }
+    });
 }
 
 fn answers(request: Request, portion_ms: f64) -> Responses {

@@ -10,7 +10,7 @@ use crate::dom::workers::tasks;
 use gloo_timers::callback::{Interval, Timeout};
 use gloo_timers::future::TimeoutFuture;
 use js_sys::{Object, Reflect};
-use page_core::workers::messages::{Request, Response};
+use page_core::workers::messages::{Reply, Request, Response, decode, encode};
 use page_core::workers::pool::{PAGE, WorkerEvent};
 use std::rc::{Rc, Weak};
 use wasm_bindgen::prelude::*;
@@ -26,9 +26,6 @@ const PORTION_MS: f64 = 12.0;
 
 /// The interval at which the workers are checked.
 const TICK_MS: u32 = 1_000;
-
-/// The beginning of the last message of a worker that has panicked; the reason follows.
-pub const PANICKED: &str = "panicked ";
 
 /// The workers of a search.
 pub struct WebWorkers {
@@ -72,7 +69,7 @@ impl WebWorkers {
         match self.workers.iter_mut().find(|it| it.0 == id) {
             Some((_, WorkerHost::Worker(worker, _))) => {
                 // This cannot fail for texts.
-                let _ = worker.post_message(&request.write().into());
+                let _ = worker.post_message(&encode(&request).into());
             }
             Some((_, WorkerHost::Page(wanted))) => {
                 let wanted = wanted.insert(Rc::new(()));
@@ -139,14 +136,11 @@ fn worker(id: u32, report: &Callback<WorkerEvent>) -> Option<WorkerHost> {
     let (on_message, on_error) = (report.clone(), report.clone());
     let listeners = [
         Listener::on(&worker, "message", move |event| {
-            let message = text_of(&event).unwrap_or_default();
-            let response = Response::read(&message);
-            let broken = match message.strip_prefix(PANICKED) {
-                Some(reason) => WorkerEvent::Panicked(id, reason.into()),
+            on_message.emit(match text_of(&event).and_then(|message| decode(&message)) {
+                Some(Reply::Response(response)) => WorkerEvent::Responded(id, response),
+                Some(Reply::Panicked(reason)) => WorkerEvent::Panicked(id, reason),
                 None => WorkerEvent::Failed(id),
-            };
-            on_message
-                .emit(response.map_or(broken, |response| WorkerEvent::Responded(id, response)));
+            });
         }),
         Listener::on(&worker, "error", move |_| on_error.emit(WorkerEvent::Failed(id))),
     ];

@@ -1,0 +1,55 @@
+//! Serde's remote definitions for the library's types in messages. Deriving on the types themselves would make
+//! their encoding a part of the public API.
+
+use compare::measured::Summary;
+use kernel::time::Time;
+use search::recovery::Recoveries;
+use serde::{Deserialize, Serialize};
+
+#[derive(Serialize, Deserialize)]
+#[serde(remote = "Time")]
+#[repr(C, packed(4))] // Like `Time`, whose field cannot be borrowed.
+pub struct TimeDef(u64);
+
+#[derive(Serialize, Deserialize)]
+#[serde(remote = "Recoveries")]
+pub struct RecoveriesDef {
+    seeds: u64,
+    unharmed: u64,
+    recovered: u64,
+}
+
+#[derive(Serialize, Deserialize)]
+#[serde(remote = "Summary")]
+pub struct SummaryDef {
+    // A getter makes serde construct the type through `From`, as a non-exhaustive one requires.
+    #[serde(getter = "runs")]
+    runs: u32,
+    occurred: u32,
+    values: Option<[u64; 3]>,
+}
+
+fn runs(summary: &Summary) -> u32 {
+    summary.runs
+}
+
+impl From<SummaryDef> for Summary {
+    fn from(SummaryDef { runs, occurred, values }: SummaryDef) -> Summary {
+        Summary::new(runs, occurred, values)
+    }
+}
+
+/// Pairs of a seed and its values, since a remote definition does not apply inside a list.
+pub mod charted_seeds {
+    use serde::{Deserialize, Deserializer, Serializer};
+    use view::charts::bands::ChartedSeed;
+
+    pub fn serialize<S: Serializer>(runs: &[ChartedSeed], to: S) -> Result<S::Ok, S::Error> {
+        to.collect_seq(runs.iter().map(|run| (run.seed, &run.values)))
+    }
+
+    pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<ChartedSeed>, D::Error> {
+        let pairs = Vec::deserialize(from)?.into_iter();
+        Ok(pairs.map(|(seed, values)| ChartedSeed { seed, values }).collect())
+    }
+}

@@ -1,12 +1,21 @@
-//! The HTTP server: one thread and one request for each connection.
+//! The HTTP server: what it answers to whom. `hyper` speaks the protocol, on one background thread.
 
-use std::borrow::Cow;
-use std::io::{self, Read, Write};
-use std::net::{TcpListener, TcpStream};
+use std::convert::Infallible;
 use std::sync::{Arc, Mutex, PoisonError};
-use std::thread;
 use std::time::Duration;
+use std::{future, io, net, thread};
 
+use http_body_util::Full;
+use hyper::body::{Bytes, Incoming};
+use hyper::header::{ALLOW, CACHE_CONTROL, CONTENT_TYPE, HOST, HeaderValue};
+use hyper::server::conn::http1;
+use hyper::service::service_fn;
+use hyper::{HeaderMap, Method, Request, Response, StatusCode};
+use hyper_util::rt::{TokioIo, TokioTimer};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::{runtime, time};
+
+use crate::Error;
 use crate::page::Page;
 use crate::watch::FileState;
 
@@ -17,33 +26,31 @@ const RELOAD_SCRIPT: &str = include_str!("reload.js");
 /// programs that have used this host name.
 const HEAD_BYTES: usize = 64 * 1024;
 
-/// How long a client may stay silent, or leave the response unread.
-const TIMEOUT: Duration = Duration::from_secs(30);
+/// How long a client may take to send its request.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// How long a connection may last. It carries one response, which a client may leave unread.
+const CONNECTION_TIMEOUT: Duration = Duration::from_secs(120);
+
+/// The pause after a failure to accept a connection, as when no file descriptor is free.
+const ACCEPT_BACKOFF: Duration = Duration::from_millis(100);
 
 /// A page, and the file that it follows.
 pub struct Server {
     page: Page,
-    /// The page's security headers.
-    headers: String,
+    /// The headers of every response.
+    headers: HeaderMap,
     /// `None` if no file is watched.
     file: Mutex<Option<FileState>>,
 }
 
-struct Response<'a> {
-    status: &'static str,
-    media_type: &'static str,
-    body: Cow<'a, [u8]>,
-}
-
-impl Response<'_> {
-    fn error(status: &'static str, sentence: &'static str) -> Self {
-        Response { status, media_type: media_type(".txt"), body: sentence.as_bytes().into() }
-    }
-}
-
 impl Server {
-    pub fn new(page: Page) -> Server {
-        Server { headers: page.headers(), page, file: Mutex::new(None) }
+    pub fn new(page: Page) -> Result<Server, Error> {
+        let mut headers = page.headers()?;
+        headers.insert("cross-origin-resource-policy", HeaderValue::from_static("same-origin"));
+        headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
+        headers.insert(ALLOW, HeaderValue::from_static("GET, HEAD"));
+        Ok(Server { page, headers, file: Mutex::new(None) })
     }
 
     /// Sets what open pages learn about the watched file.
@@ -52,79 +59,82 @@ impl Server {
     }
 
     /// Answers requests in the background, until the program ends.
-    pub fn spawn(self: Arc<Self>, listener: TcpListener) {
-        thread::spawn(move || {
-            for stream in listener.incoming().flatten() {
-                let server = Arc::clone(&self);
-                // A failure only concerns this connection, which is closed.
-                let _ = thread::Builder::new().spawn(move || server.handle(stream));
-            }
-        });
-    }
-
-    fn handle(&self, mut stream: TcpStream) -> io::Result<()> {
-        stream.set_read_timeout(Some(TIMEOUT))?;
-        stream.set_write_timeout(Some(TIMEOUT))?;
-        stream.set_nodelay(true)?;
-        let mut buffer = vec![0; HEAD_BYTES];
-        let mut filled = 0;
-        let (response, is_head) = loop {
-            match stream.read(&mut buffer[filled..])? {
-                0 => return Ok(()),
-                count => filled += count,
-            }
-            let mut headers = [httparse::EMPTY_HEADER; 100];
-            let mut request = httparse::Request::new(&mut headers);
-            match request.parse(&buffer[..filled]) {
-                Ok(httparse::Status::Complete(_)) => {
-                    break (self.respond(&request), request.method == Some("HEAD"));
-                }
-                Ok(httparse::Status::Partial) if filled < HEAD_BYTES => {}
-                _ => {
-                    let sentence = "The request is malformed, or longer than 64 KiB.\n";
-                    break (Response::error("400 Bad Request", sentence), false);
-                }
-            }
+    pub fn spawn(self: Arc<Self>, listener: net::TcpListener) -> io::Result<()> {
+        let runtime = runtime::Builder::new_current_thread().enable_all().build()?;
+        listener.set_nonblocking(true)?;
+        let listener = {
+            let _context = runtime.enter();
+            TcpListener::from_std(listener)?
         };
-        let Response { status, media_type, body } = response;
-        let head = format!(
-            "HTTP/1.1 {status}\r\nContent-Type: {media_type}\r\nContent-Length: {}\r\n{}\
-             Cross-Origin-Resource-Policy: same-origin\r\nCache-Control: no-store\r\n\
-             Allow: GET, HEAD\r\nConnection: close\r\n\r\n",
-            body.len(),
-            self.headers
-        );
-        stream.write_all(head.as_bytes())?;
-        if is_head { Ok(()) } else { stream.write_all(&body) }
+
+        thread::Builder::new().spawn(move || runtime.block_on(self.accept(listener)))?;
+        Ok(())
     }
 
-    fn respond(&self, request: &httparse::Request) -> Response<'_> {
-        let host = request.headers.iter().find(|header| header.name.eq_ignore_ascii_case("host"));
-        if !host.is_some_and(|header| is_loopback(header.value)) {
-            return Response::error("403 Forbidden", "Use the address that was printed.\n");
-        }
-        if !matches!(request.method, Some("GET" | "HEAD")) {
-            return Response::error("405 Method Not Allowed", "Files can only be read.\n");
-        }
-        let path = request.path.and_then(|target| target.split('?').next()?.strip_prefix('/'));
-        let name = path.map(|path| if path.is_empty() { "index.html" } else { path });
-        match name.and_then(|name| Some((media_type(name), self.content(name)?))) {
-            Some((media_type, body)) => Response { status: "200 OK", media_type, body },
-            None => Response::error("404 Not Found", "There is no such file.\n"),
+    async fn accept(self: Arc<Self>, listener: TcpListener) {
+        loop {
+            match listener.accept().await {
+                Ok((stream, _)) => drop(tokio::spawn(Arc::clone(&self).serve(stream))),
+                Err(_) => time::sleep(ACCEPT_BACKOFF).await,
+            }
         }
     }
 
-    fn content(&self, name: &str) -> Option<Cow<'_, [u8]>> {
+    async fn serve(self: Arc<Self>, stream: TcpStream) {
+        let respond = |request| future::ready(Ok::<_, Infallible>(self.respond(&request)));
+        let connection = http1::Builder::new()
+            .timer(TokioTimer::new())
+            .header_read_timeout(REQUEST_TIMEOUT)
+            .max_buf_size(HEAD_BYTES)
+            .keep_alive(false)
+            .half_close(true)
+            .title_case_headers(true)
+            .auto_date_header(false)
+            .serve_connection(TokioIo::new(stream), service_fn(respond));
+
+        // A failure only concerns this connection, which is closed.
+        let _ = time::timeout(CONNECTION_TIMEOUT, connection).await;
+    }
+
+    fn respond(&self, request: &Request<Incoming>) -> Response<Full<Bytes>> {
+        let error = |status, sentence: &'static str| self.response(status, ".txt", sentence.into());
+        if !request.headers().get(HOST).is_some_and(|host| is_loopback(host.as_bytes())) {
+            return error(StatusCode::FORBIDDEN, "Use the address that was printed.\n");
+        }
+        if !matches!(*request.method(), Method::GET | Method::HEAD) {
+            return error(StatusCode::METHOD_NOT_ALLOWED, "Files can only be read.\n");
+        }
+
+        let name = match request.uri().path() {
+            "/" => "index.html",
+            path => path.strip_prefix('/').unwrap_or_default(),
+        };
+        match self.content(name) {
+            Some(body) => self.response(StatusCode::OK, name, body),
+            None => error(StatusCode::NOT_FOUND, "There is no such file.\n"),
+        }
+    }
+
+    /// A response with the media type of a file with this name.
+    fn response(&self, status: StatusCode, name: &str, body: Bytes) -> Response<Full<Bytes>> {
+        let mut response = Response::new(Full::new(body));
+        *response.status_mut() = status;
+        *response.headers_mut() = self.headers.clone();
+        response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static(media_type(name)));
+        response
+    }
+
+    fn content(&self, name: &str) -> Option<Bytes> {
         let file = self.file.lock().unwrap_or_else(PoisonError::into_inner).clone();
         Some(match (name, file) {
-            ("index.html", Some(state)) => with_script(self.page.file(name)?, &state).into(),
-            ("open/reload.js", _) => RELOAD_SCRIPT.as_bytes().into(),
+            ("index.html", Some(state)) => with_script(&self.page.file(name)?, &state).into(),
+            ("open/reload.js", _) => RELOAD_SCRIPT.into(),
             ("open/state.json", Some(FileState { link, error })) => {
-                serde_json::json!({ "link": link, "error": error }).to_string().into_bytes().into()
+                serde_json::json!({ "link": link, "error": error }).to_string().into()
             }
             // A published site lists the releases that it keeps; this one keeps none.
-            ("releases.json", _) => b"[]".into(),
-            _ => self.page.file(name)?.into(),
+            ("releases.json", _) => "[]".into(),
+            _ => self.page.file(name)?,
         })
     }
 }

@@ -93,11 +93,13 @@ pub fn serve(
     };
     // A port that is taken is reported before a build that takes minutes.
     let (listener, port) = listen(options.port, DEFAULT_PORT, err)?;
-    let server = Arc::new(Server::new(Page::find(err)?));
+    let server = Arc::new(Server::new(Page::find(err)?)?);
     if let Some(watcher) = &mut watcher {
         server.publish(watcher.load(err));
     }
-    Arc::clone(&server).spawn(listener);
+    Arc::clone(&server)
+        .spawn(listener)
+        .map_err(|error| Error(format!("The server cannot be started: {error}")))?;
 
     // The server goes on if nobody reads its output any more, so errors of writing are ignored.
     let address = format!("http://{}:{port}/{fragment}", Ipv4Addr::LOCALHOST);

@@ -1,11 +1,13 @@
 //! The files of the built page, in memory. Requests are answered from here and never touch the
 //! disk, so no path can lead outside the page.
 
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::io::Write;
 use std::path::Path;
 use std::{env, fs};
+
+use hyper::HeaderMap;
+use hyper::body::Bytes;
 
 use crate::files::{self, PAGE_VARIABLE};
 use crate::{Error, cache};
@@ -14,7 +16,7 @@ use crate::{Error, cache};
 const EMBEDDED: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/embedded.rs"));
 
 /// A built page.
-pub struct Page(BTreeMap<String, Cow<'static, [u8]>>);
+pub struct Page(BTreeMap<String, Bytes>);
 
 impl Page {
     /// The page that the environment names, or the embedded one, or the one in the cache.
@@ -44,15 +46,23 @@ impl Page {
     }
 
     /// The content of a file.
-    pub fn file(&self, name: &str) -> Option<&[u8]> {
-        self.0.get(name).map(|bytes| &**bytes)
+    pub fn file(&self, name: &str) -> Option<Bytes> {
+        self.0.get(name).cloned()
     }
 
-    /// The security headers that the page asks its hosts to send with every file, as lines of HTTP.
-    pub fn headers(&self) -> String {
-        let rules = String::from_utf8_lossy(self.file("_headers").unwrap_or_default());
+    /// The security headers that the page asks its hosts to send with every file.
+    pub fn headers(&self) -> Result<HeaderMap, Error> {
+        let file = self.file("_headers").unwrap_or_default();
+        let rules = String::from_utf8_lossy(&file);
         let for_all = rules.lines().skip_while(|line| *line != "/*").skip(1);
-        let headers = for_all.take_while(|line| line.starts_with(' '));
-        headers.map(|line| format!("{}\r\n", line.trim())).collect()
+        let lines = for_all.take_while(|line| line.starts_with(' ')).map(str::trim);
+
+        let parse = |line: &str| {
+            let (name, value) = line.split_once(':')?;
+            Some((name.parse().ok()?, value.trim().parse().ok()?))
+        };
+        let invalid =
+            |line| Error(format!("The page's file _headers has an invalid header: {line}"));
+        lines.map(|line| parse(line).ok_or_else(|| invalid(line))).collect()
     }
 }

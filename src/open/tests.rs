@@ -38,10 +38,11 @@ impl Running {
         let folder = TempDir::new().unwrap();
         write(&folder.path().join("page"), &PAGE);
         write(folder.path(), &[("private.txt", "private")]);
-        let server = Arc::new(Server::new(Page::read(&folder.path().join("page")).unwrap()));
+        let page = Page::read(&folder.path().join("page")).unwrap();
+        let server = Arc::new(Server::new(page).unwrap());
         let (listener, port) = listen(Some(0), 0, &mut io::sink()).unwrap();
         assert!(listener.local_addr().unwrap().ip().is_loopback());
-        Arc::clone(&server).spawn(listener);
+        Arc::clone(&server).spawn(listener).unwrap();
         Running { server, port, _folder: folder }
     }
 
@@ -73,8 +74,15 @@ fn files_have_their_type_and_the_headers_of_the_page() {
     let _idle: Vec<TcpStream> = (0..10).map(|_| running.connect()).collect();
     let wasm = running.get("/parts/raft.wasm?x=1");
     assert_status(&wasm, 200);
-    assert!(wasm.contains("\r\nContent-Type: application/wasm\r\nContent-Length: 4\r\n"), "{wasm}");
-    assert!(wasm.contains("\r\nContent-Security-Policy: default-src 'none'\r\n"), "{wasm}");
+    for header in [
+        "Content-Type: application/wasm",
+        "Content-Length: 4",
+        "Content-Security-Policy: default-src 'none'",
+        "Cross-Origin-Resource-Policy: same-origin",
+        "Cache-Control: no-store",
+    ] {
+        assert!(wasm.lines().any(|line| line == header), "{header} in {wasm}");
+    }
     assert!(wasm.ends_with("\r\n\r\n\0asm") && !wasm.contains("Other"), "{wasm}");
     assert!(running.get("/").ends_with(PAGE[0].1));
     let head = running.send("HEAD /parts/raft.wasm HTTP/1.1\r\nhost: localhost\r\n\r\n");
@@ -84,11 +92,20 @@ fn files_have_their_type_and_the_headers_of_the_page() {
 #[test]
 fn only_the_files_of_the_page_are_served() {
     let running = Running::start();
-    let outside = ["/../private.txt", "/%2e%2e/private.txt", "/..\\private.txt", "../private.txt"];
+    let outside = ["/../private.txt", "/%2e%2e/private.txt", "/..\\private.txt"];
     let left_out = ["/parts", "/.htaccess", "/parts/raft.wasm.br", "/open/state.json"];
     for path in outside.iter().chain(&left_out) {
         assert_status(&running.get(path), 404);
     }
+    assert_status(&running.get("../private.txt"), 400);
+}
+
+#[test]
+fn a_page_with_an_invalid_security_header_is_not_served() {
+    let folder = TempDir::new().unwrap();
+    write(folder.path(), &[PAGE[0], ("_headers", "/*\n  No colon\n")]);
+    let error = Server::new(Page::read(folder.path()).unwrap()).err().unwrap();
+    assert!(error.0.ends_with("invalid header: No colon"), "{error}");
 }
 
 #[test]
@@ -99,7 +116,12 @@ fn other_hosts_other_methods_and_malformed_requests_are_rejected() {
     }
     assert_status(&running.send("PUT / HTTP/1.1\r\nHost: localhost\r\n\r\n"), 405);
     assert_status(&running.send("\u{1}\u{2}\r\n\r\n"), 400);
-    assert_status(&running.send(&format!("GET /{}", "a".repeat(64 * 1024 - 5))), 400);
+    assert_status(&running.send(&format!("GET /{}", "a".repeat(64 * 1024 - 5))), 431);
+    let cookie = format!("Cookie: {}", "a".repeat(60 * 1024));
+    assert_status(
+        &running.send(&format!("GET / HTTP/1.1\r\nHost: localhost\r\n{cookie}\r\n\r\n")),
+        200,
+    );
     assert_status(&running.get("/"), 200);
 }
 

@@ -2,7 +2,7 @@
 // in tiers.
 
 import { test, expect, open } from "./fixtures.mjs";
-import { actions, drag, menu, seek, show, write, written } from "./page.mjs";
+import { actions, drag, menu, moment, seek, show, write, written } from "./page.mjs";
 
 const CROWD = "faultline 1\npattern retry clients=1000\nseed k3f9\nuntil 3s\n";
 const HOST = "faultline 1\npattern heartbeat workers=10000\nseed k3f9\nuntil 3s\n";
@@ -15,6 +15,13 @@ async function handle(page) {
   const { x, y, width } = await box(page).first().boundingBox();
   return { x: x + width / 2, y: y + 18 };
 }
+
+/**
+ * Waits until the cursor is at a time. With ten thousand workers, that takes several animation frames.
+ * @param {import("@playwright/test").Page} page
+ * @param {number} micros
+ */
+const arrival = (page, micros) => expect.poll(async () => (await moment(page)).now).toBe(micros);
 
 test("a thousand clients are a box with counts and a few of them", async ({ page }) => {
   await open(page, `${written(CROWD)}&t=1s`);
@@ -57,6 +64,7 @@ test("a node group that is dragged away is cut off with all its members, and hea
 
 test("ten thousand workers are entered as text, not in a list, and the page does not grow", async ({ page }) => {
   await open(page, `${written(HOST)}&t=0.5s`);
+  await arrival(page, 500_000);
   const size = () => page.evaluate(() => document.querySelectorAll("*").length);
   expect(await size()).toBeLessThan(2_500);
   await show(page, "Inspect");
@@ -65,6 +73,18 @@ test("ten thousand workers are entered as text, not in a list, and the page does
   await expect(page.locator('[data-node="w9876"]')).toBeVisible();
   await seek(page, 1.5);
   expect(await size()).toBeLessThan(2_500);
+});
+
+test("a paused stage keeps no elements from a moment with more messages", async ({ page }) => {
+  const messages = page.locator("#flights > *");
+  await open(page, `${written(HOST)}&t=0.421481s`);
+  await arrival(page, 421_481);
+  expect(await messages.count()).toBe(300);
+
+  await open(page, `${written(HOST)}&t=0.5s`);
+  await arrival(page, 500_000);
+  await expect(page.locator("#sampled")).toHaveText("1 in 2 messages shown");
+  expect(await messages.count()).toBe(173);
 });
 
 test("a partition into ten thousand groups is drawn with few elements", async ({ page }) => {

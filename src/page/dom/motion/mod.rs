@@ -28,7 +28,7 @@ use web_sys::{Element, SvgAnimatedNumber, SvgGeometryElement, SvgsvgElement};
 /// The number of steps in which the ring of a timer is drawn, each less than a pixel.
 const RING_STEPS: u64 = 200;
 
-/// There are at most twice as many slots as messages, and so many more.
+/// Slots are added until there are twice as many as messages, and so many more.
 const SPARE: usize = 32;
 
 /// The maximum number of crosses.
@@ -46,6 +46,7 @@ pub struct Motion {
     used: Vec<(MessageId, usize, usize)>,
     /// One message in this many is drawn.
     share: u32,
+    /// The indexes of the hidden slots. Only a run that plays keeps any.
     free: Vec<usize>,
     crosses: Vec<Cross>,
     /// The number of records and the edition of the frame whose messages the slots show.
@@ -98,7 +99,7 @@ impl Motion {
         words.set_text_content(None);
         self.captions = Captions::default();
         self.share = 0;
-        if self.slots.is_empty() {
+        if self.elements.is_none() {
             // Removes the messages of another run.
             flights.set_text_content(None);
             crosses.set_text_content(None);
@@ -158,6 +159,9 @@ impl Motion {
         if self.drawn != Some(key) {
             self.assign(moment);
             self.drawn = Some(key);
+        }
+        if !moment.playing {
+            self.remove_free_slots();
         }
         if !self.laid_out.as_ref().is_some_and(|layout| Rc::ptr_eq(layout, moment.layout)) {
             self.laid_out = Some(Rc::clone(moment.layout));
@@ -228,6 +232,20 @@ impl Motion {
         // This comes last, because most freed slots already show another message.
         for index in &self.free {
             self.slots[*index].hide();
+        }
+    }
+
+    /// Without this, the page would keep the size of the busiest moment that was ever drawn. Which moments a long
+    /// seek draws on its way depends on timing.
+    fn remove_free_slots(&mut self) {
+        while let Some(removed) = self.free.pop() {
+            self.slots.swap_remove(removed).element.remove();
+
+            let moved = self.slots.len();
+            let mut indexes = self.used.iter_mut().map(|(_, index, _)| index).chain(&mut self.free);
+            if let Some(index) = indexes.find(|index| **index == moved) {
+                *index = removed;
+            }
         }
     }
 

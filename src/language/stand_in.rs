@@ -5,9 +5,9 @@
 use run::diagnostic::Located;
 use run::parser::StandIn;
 
-use crate::model;
 use crate::text::tree::{Act, Name, Step, Tree};
 use crate::text::{self, print};
+use crate::{limits, model};
 
 /// The words of actions that depend on steps and edges: faults of one operation, projections, and key stores.
 const NEED_STEPS: [&str; 3] = ["on", "rebuild", "keys"];
@@ -26,6 +26,10 @@ pub fn of(lines: &[&str], errors: &[Located]) -> Option<StandIn> {
     for block in blocks.iter_mut().filter(|block| has_error(&block.name)) {
         block.settings.given.clear();
         doubtful.push(block.name.text.clone());
+    }
+    // Each action is searched for each of these names, so their number has to be bounded.
+    if doubtful.len() > limits::BLOCKS {
+        return None;
     }
     if !doubtful.is_empty() || regions.iter().any(|region| has_error(&region.name)) {
         doubtful.extend(NEED_PLACES.map(String::from));

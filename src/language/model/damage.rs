@@ -1,5 +1,7 @@
 //! What the syntax tree may lack because of errors. That something is missing there is no further error.
 
+use std::collections::BTreeSet;
+
 use run::diagnostic::Located;
 
 use super::BlockId;
@@ -12,7 +14,8 @@ const FREESTANDING: [&str; 4] = ["region", "distance", "edge", "promise"];
 
 /// Where a text has errors.
 pub struct Damage<'a> {
-    tree: &'a Tree,
+    /// The regions whose declaration has one, and the names on lines that could not be read.
+    regions: BTreeSet<&'a str>,
     /// For each line, whether it has one.
     lines: Vec<bool>,
     /// For each block, whether its declaration or its operations have one.
@@ -44,7 +47,12 @@ impl<'a> Damage<'a> {
                     || matches!(block.kind, Kind::Store | Kind::Broker);
             }
         }
-        Damage { tree, lines, blocks }
+
+        let mut regions = BTreeSet::new();
+        regions.extend(tree.unread.iter().map(String::as_str));
+        let damaged = tree.regions.iter().filter(|region| lines[region.name.position.line]);
+        regions.extend(damaged.map(|region| region.name.text.as_str()));
+        Damage { regions, lines, blocks }
     }
 
     /// Whether the statement at a position may lack a setting.
@@ -59,10 +67,8 @@ impl<'a> Damage<'a> {
 
     /// Whether a region or a zone may be declared on a line with an error.
     pub fn may_lack_place(&self, place: &Name) -> bool {
-        let regions = self.tree.regions.iter().map(|region| &region.name);
-        let damaged = regions.filter(|name| self.may_lack_settings(name.position));
-        let mut names = damaged.map(|name| &name.text).chain(&self.tree.unread);
         // The name of a zone begins with that of its region.
-        names.any(|region| place.text.starts_with(region))
+        let mut prefixes = (1..=place.text.len()).filter_map(|end| place.text.get(..end));
+        prefixes.any(|prefix| self.regions.contains(prefix))
     }
 }

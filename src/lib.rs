@@ -40,6 +40,41 @@
 //! # Ok::<(), faultline::Error>(())
 //! ```
 //!
+//! # Review a design
+//!
+//! A [`Review`] finds the faults that break the promises of a design. Each broken promise comes with a scenario, which
+//! [`Why`] explains and [`Fix`] repairs.
+//!
+//! ```
+//! use faultline::{Fix, Review, Scenario, Why};
+//!
+//! let design: Scenario = "
+//! faultline 2
+//! pattern design
+//! load users open 10/s
+//!   do api.checkout
+//! service api replicas=2
+//!   on checkout: pay.charge
+//! service pay
+//!   on charge: work 5ms; fact charged
+//! edge api -> pay timeout=200ms retry=2
+//! promise charged at most once
+//! ".parse()?;
+//!
+//! let review = Review::new(&design).seeds(0..1).run()?;
+//! let lossy = review.experiments.iter().find(|tried| tried.faults == ["api -> pay failing"]);
+//! let broken = &lossy.expect("each edge fails in turn").broken[0];
+//!
+//! for explanation in Why::new(&broken.scenario).run()?.explanations {
+//!     println!("{}, because {}", explanation.message, explanation.cause);
+//! }
+//!
+//! let repairs = Fix::new(&broken.scenario).runs(5).run()?.repairs;
+//! println!("{}", repairs[0].changes.join("\n"));
+//! assert!(repairs[0].scenario.run()?.violations().is_empty());
+//! # Ok::<(), faultline::Error>(())
+//! ```
+//!
 //! # Write a pattern
 //!
 //! [`prelude`] has what a pattern needs, and [`testing`] the tests that it must pass. Add it to a
@@ -56,9 +91,12 @@ mod compat;
 mod facade;
 
 pub use facade::error::Error;
+pub use facade::fix::{Fix, FixReport, Repair};
+pub use facade::review::{BrokenPromise, Experiment, Review, ReviewReport};
 pub use facade::scenario::Scenario;
 pub use facade::search::{Counterexample, Exploration, ExplorationReport, Search, SearchReport};
 pub use facade::simulation::{NodeState, Simulation};
+pub use facade::why::{CausalStep, Explanation, Why, WhyReport};
 
 #[doc(inline)]
 pub use {

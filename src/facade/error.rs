@@ -3,6 +3,7 @@
 use std::{fmt, io};
 
 use crate::{LinkError, ParseError, Time};
+use operations::error::{Error as OperationError, UnknownName};
 
 /// Why a call failed. Each is displayed as one sentence for a user; a scenario with several errors has
 /// a line for each.
@@ -48,6 +49,17 @@ pub(crate) fn lookup<'a>(
     let known: Vec<String> = known.into_iter().map(String::from).collect();
     let index = known.iter().position(|it| it == name);
     index.ok_or_else(|| Error::UnknownName { kind, name: name.into(), known })
+}
+
+/// The error of an operation. A panic in a pattern stays a panic, as in all other calls of the library.
+pub(crate) fn from_operation(error: OperationError) -> Error {
+    match error {
+        OperationError::Invalid(reason) => Error::Invalid(reason),
+        OperationError::UnknownName(UnknownName { kind, name, known }) => {
+            Error::UnknownName { kind, name, known }
+        }
+        OperationError::Panicked { faults, reason } => panic!("with {faults}: {reason}"),
+    }
 }
 
 impl fmt::Display for Error {

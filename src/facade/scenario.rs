@@ -6,6 +6,7 @@ use std::str::FromStr;
 use super::error::lookup;
 use crate::{Catalogue, Error, Simulation, Time};
 use kernel::ids::Seed;
+use operations::environment::Environment;
 use scenario::link::{Link, fragment};
 
 /// A pattern with its parameters, and the faults and inputs of a run. It determines the run completely.
@@ -102,6 +103,11 @@ impl Scenario {
     /// Another scenario with the same catalogue.
     pub(crate) fn with(&self, inner: scenario::Scenario) -> Scenario {
         Scenario { inner, catalogue: self.catalogue.clone() }
+    }
+
+    /// The environment for an operation on it.
+    pub(crate) fn environment(&self, threads: usize) -> Environment {
+        Environment::quiet(self.catalogue.entries(), threads)
     }
 
     /// The id of a property, as the pattern declares it.

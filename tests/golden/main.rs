@@ -12,6 +12,7 @@ mod faults;
 mod formats;
 mod language;
 mod library;
+mod library_reviews;
 mod links;
 mod project;
 mod runs;

@@ -50,7 +50,7 @@ pub struct Report {
 #[derive(Clone, Debug)]
 pub struct Broken {
     /// The index of the property.
-    pub(super) property: usize,
+    pub property: usize,
     /// The property as a sentence.
     pub name: String,
     /// What is wrong.

@@ -121,7 +121,10 @@ fn read_scenarios(args: &Args, cx: &mut Context) -> Result<[(String, Scenario); 
             } else {
                 match source::read_all(one, cx)?.as_slice() {
                     [a, b] => {
-                        return Ok([source::selected(a, None, cx)?, source::selected(b, None, cx)?]);
+                        return Ok([
+                            source::selected(a, None, cx)?,
+                            source::selected(b, None, cx)?,
+                        ]);
                     }
                     [source] => source.clone(),
                     sources => return Err(needs_two_blocks(one, sources).into()),

@@ -1,0 +1,94 @@
+//! What fixes a design, as the facade offers it.
+
+use crate::{Counterexample, Error, Scenario};
+use operations::fix::{self, Options, Request};
+
+/// Searches for small changes with which a design keeps its promises, like `faultline fix`.
+///
+/// If the scenario breaks nothing as it is written, random faults are added. See the
+/// [example](crate#review-a-design).
+#[derive(Clone, Debug)]
+#[must_use]
+pub struct Fix {
+    scenario: Scenario,
+    options: Options,
+    threads: usize,
+}
+
+/// The result of a [`Fix`].
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct FixReport {
+    /// The violation that was to be repaired; `None` if no promise broke.
+    pub counterexample: Option<Counterexample>,
+    /// The repairs that were found, the best first.
+    pub repairs: Vec<Repair>,
+}
+
+/// A change with which the promises have held. That is evidence, not a proof.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Repair {
+    /// What it changes, for people: a line for each block, edge or operation.
+    pub changes: Vec<String>,
+    /// The given scenario with the change.
+    pub scenario: Scenario,
+    /// The number of runs with fresh seeds, none of which broke a promise.
+    pub runs: u64,
+    /// How many of them ended before every promise was decided.
+    pub undecided: u64,
+    /// What it makes worse, such as the latency without faults.
+    pub warning: Option<String>,
+}
+
+impl Fix {
+    /// A search on one thread, with the defaults of the command.
+    pub fn new(scenario: &Scenario) -> Fix {
+        Fix { scenario: scenario.clone(), options: Options::default(), threads: 1 }
+    }
+
+    /// Confirms each repair with so many runs under fresh seeds, as far as the records allow. The best one may get more.
+    pub fn runs(mut self, runs: u32) -> Fix {
+        self.options.runs = runs.into();
+        self
+    }
+
+    /// Starts no more runs after so many simulated records. Unlike a timeout, this gives the same result on every
+    /// machine.
+    pub fn max_records(mut self, records: u64) -> Fix {
+        self.options.budget = records;
+        self
+    }
+
+    /// Sets the number of threads, on which the result does not depend.
+    pub fn threads(self, threads: usize) -> Fix {
+        Fix { threads, ..self }
+    }
+
+    /// Looks for a violation, and tries changes against it.
+    ///
+    /// # Errors
+    ///
+    /// [`Error::Invalid`] if the scenario is not a design or cannot run, or if there are too few runs or records.
+    pub fn run(self) -> Result<FixReport, Error> {
+        let Fix { scenario, options, threads } = self;
+        let request = Request { scenario: &scenario.inner, options };
+        let found =
+            fix::run(&request, &scenario.environment(threads)).map_err(Error::Invalid)?.found;
+
+        let properties = (scenario.inner.pattern.properties)(&scenario.inner.setup);
+        let counterexample = found.broken.map(|broken| Counterexample {
+            property: properties[broken.property].0,
+            message: broken.reason,
+            scenario: scenario.with(broken.scenario),
+        });
+        let repairs = found.repairs.into_iter().map(|repair| Repair {
+            changes: repair.lines(),
+            runs: repair.runs,
+            undecided: repair.undecided,
+            warning: repair.warning(),
+            scenario: scenario.with(repair.scenario),
+        });
+        Ok(FixReport { counterexample, repairs: repairs.collect() })
+    }
+}

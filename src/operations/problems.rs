@@ -3,7 +3,7 @@
 use std::fmt;
 
 use run::syntax::shown;
-use scenario::ScriptError;
+use scenario::diagnostics::{Diagnostic, Diagnostics};
 use serde::{Serialize, Serializer};
 
 /// One error. It is displayed and serialized as `subject:line:column: message`.
@@ -42,18 +42,16 @@ impl Problem {
 impl Problems {
     /// The errors of a scenario. `in_file` turns a position in the scenario into one in its file.
     pub(crate) fn of_scenario(
-        error: &ScriptError,
+        diagnostics: &Diagnostics,
         file: &str,
         in_file: impl Fn(Position) -> Position,
     ) -> Problems {
-        let located = |text: &str| {
-            let (position, message) = text.strip_prefix("Line ")?.split_once(": ")?;
-            let (line, column) = position.split_once(", column ")?;
-            let position = Position { line: line.parse().ok()?, column: column.parse().ok()? };
-            Some(Problem::at(file, in_file(position), message.into()))
-        };
-        let each = |text| located(text).unwrap_or_else(|| text.to_string().into());
-        Problems(error.to_string().split('\n').map(each).collect()).about(file)
+        let located = diagnostics.listed().iter().map(|Diagnostic { span, message, .. }| {
+            let position = in_file(Position { line: span.line, column: span.column });
+            Problem::at(file, position, message.to_string())
+        });
+        let omitted = diagnostics.omitted().map(|omitted| omitted.to_string().into());
+        Problems(located.chain(omitted).collect()).about(file)
     }
 
     /// Attributes those that have no subject yet to a file or a run.

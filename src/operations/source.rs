@@ -4,7 +4,7 @@ use crate::document::{Block, Expected};
 use crate::environment::Patterns;
 use crate::problems::{Position, Problems};
 use scenario::link::LinkTarget;
-use scenario::{BranchId, Scenario};
+use scenario::{BranchId, Scenario, diagnostics};
 use serde::Serialize;
 
 /// A scenario, its source, and the time in its link.
@@ -87,5 +87,5 @@ pub fn parse(
     patterns: Patterns,
 ) -> Result<Scenario, Problems> {
     let in_file = |at: Position| Position { line: at.line.saturating_add(line_offset), ..at };
-    Scenario::parse(text, patterns).map_err(|error| Problems::of_scenario(&error, file, in_file))
+    diagnostics::parse(text, patterns).map_err(|error| Problems::of_scenario(&error, file, in_file))
 }

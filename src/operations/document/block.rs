@@ -7,7 +7,7 @@ use super::expected::Expected;
 use crate::environment::Patterns;
 use crate::problems::{Position, Problem, Problems};
 use run::syntax::unknown_name_error;
-use scenario::{Scenario, limits};
+use scenario::{Scenario, diagnostics, limits};
 
 /// A fenced `faultline` block.
 #[derive(Clone)]
@@ -54,11 +54,11 @@ impl Block {
             );
             return Err(self.error_at(file, self.column, &sentence));
         }
-        let scenario = Scenario::parse(text, patterns).map_err(|error| {
+        let scenario = diagnostics::parse(text, patterns).map_err(|error| {
             // Messages refer to other lines too, so the parser has to count as the document does.
             let padding = (self.line as usize).min(limits::TEXT_BYTES.saturating_sub(text.len()));
             let padded = "\n".repeat(padding) + text;
-            let error = Scenario::parse(&padded, patterns).err().unwrap_or(error);
+            let error = diagnostics::parse(&padded, patterns).err().unwrap_or(error);
             Problems::of_scenario(&error, file, |Position { line, column }| {
                 // An error of the whole text is reported on its first line, here one of the padding.
                 let Some(index) = (line as usize).checked_sub(padding + 1) else {

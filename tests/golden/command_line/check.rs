@@ -143,3 +143,17 @@ fn results_are_in_the_order_of_the_scenarios_whichever_ends_first() {
     let all = out(&["digest", "--batch", "-"], &scenarios.join("---\n"));
     assert_eq!(all, each.collect::<String>());
 }
+
+#[test]
+fn errors_in_a_design_and_in_an_action_are_reported_together() {
+    let scenario = "faultline 2\npattern design\nload users open 10/s\n  do read orders\n\
+                    store orders replicsa=2\nat 1s crahs orders\n";
+    let document = format!("# Orders\n\n> ```faultline\n> {}```\n", scenario.replace('\n', "\n> "));
+
+    for (text, expected) in [(scenario, ["-:5:14:", "-:6:7:"]), (&document, ["-:8:16:", "-:9:9:"])]
+    {
+        let (status, _, errors) = printed(&["check", "-"], text);
+        let places: Vec<&str> = errors.lines().filter_map(|line| line.split(' ').next()).collect();
+        assert_eq!((status, places), (Some(2), expected.to_vec()), "{errors}");
+    }
+}

@@ -5,6 +5,7 @@ use std::ops::Range;
 use crate::environment::Environment;
 use crate::error::{Error, UnknownName};
 use crate::{crash, parallel};
+use language::promises::PromiseId;
 pub use review::faults::Options;
 use review::faults::{Fault, Plan, Table};
 use scenario::Scenario;
@@ -163,7 +164,8 @@ impl Report {
 
     /// The indices of the properties in the order for readers: the design's own promises, then recovery.
     pub fn properties(&self) -> impl Iterator<Item = usize> {
-        (1..self.table.plan.properties.len()).chain([0])
+        let PromiseId(recovery) = PromiseId::RECOVERY;
+        (recovery + 1..self.table.plan.properties.len()).chain([recovery])
     }
 
     /// The baseline, then the single faults and the pairs that have run.

@@ -5,6 +5,7 @@ use crate::error::{Error, UnknownName};
 use crate::parallel;
 use kernel::ids::Names;
 use kernel::time::{Duration, Time};
+use language::promises::PromiseId;
 use pattern::architecture::Architecture;
 use review::why::follow::{Choice, Follower};
 use review::why::waterfall::Row;
@@ -180,7 +181,7 @@ impl Explainer<'_> {
         Ok(Some(Chain {
             property: self.ids[property],
             name: explanation.broken,
-            is_stuck: property == 0,
+            is_stuck: PromiseId(property) == PromiseId::RECOVERY,
             at: explanation.at,
             symptom: explanation.symptom,
             cause: explanation.chain.cause,

@@ -100,7 +100,7 @@ impl Lab<'_> {
 /// The review of a deleted or ignored design, which says what is no longer promised.
 fn deleted(mut design: Design, scenario: Option<&Scenario>) -> Design {
     let written =
-        scenario.map(promises::of).into_iter().flatten().filter(|it| it.position.is_some());
+        scenario.map(promises::of).into_iter().flatten().filter(|it| it.position().is_some());
     let names: Vec<String> = written.map(|it| format!("“{}”", it.name)).collect();
     if !names.is_empty() {
         design.notes.push(format!("It promised {}.", names.join(", ")));

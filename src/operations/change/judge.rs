@@ -227,8 +227,8 @@ impl Lab<'_> {
         let regressed = design.faults.iter().filter(|it| it.regression && it.fault == *fault);
         let aims: Vec<&str> = explained.chain(regressed.map(|it| it.property)).collect();
         excused.retain(|it| !aims.contains(&it.id));
-        let is_excused = |claim: &str| excused.iter().any(|it| it.claim == claim);
-        scenario.setup.statements.retain(|it| !promises::claim(it).is_some_and(is_excused));
+        promises::remove(&mut scenario, &excused);
+
         let options = review::fix::Options { runs: FIX.0, budget: FIX.1, ..Default::default() };
         let environment = Environment::quiet(self.patterns, self.threads);
         let report = fix::run(&fix::Request { scenario: &scenario, options }, &environment)?.found;
@@ -297,7 +297,7 @@ fn as_written(it: &Match, samples: &Samples, version: &Version, is_trunk: bool) 
     };
     let (property, name) =
         it.after.iter().chain(&it.before).next().map_or(("", ""), |it| (it.id, it.name));
-    let position = it.after.as_ref().and_then(|it| it.position).filter(|_| is_trunk);
+    let position = it.after.as_ref().and_then(Promise::position).filter(|_| is_trunk);
     let line = position.and_then(|it| version.lines_of_promises().get(it).copied());
     // `expect=violation` is about the scenario as it is written, and says nothing about the promises that hold there.
     let is_broken = runs[1].is_some_and(|it| it.broken > 0);
@@ -308,7 +308,7 @@ fn as_written(it: &Match, samples: &Samples, version: &Version, is_trunk: bool) 
         name,
         line: line.unwrap_or(version.line()),
         edit: it.edit,
-        claims: [&it.before, &it.after].map(|it| it.as_ref().map(|it| it.claim.clone())),
+        claims: [&it.before, &it.after].map(|it| it.as_ref().map(Promise::claim)),
         runs,
         trend,
         no_longer_exercised,

@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 
 use super::seeds;
+use language::text::tree::Tree;
+use language::text::{self, print};
 use pattern::architecture::{Architecture, Kind};
 use pattern::editor::Change;
 use scenario::Scenario;
@@ -52,6 +54,9 @@ fn surest(removed: &[Unpaired], added: &[Unpaired]) -> Option<(String, String)> 
 fn unpaired(scenario: &Scenario, other: &Scenario) -> Option<Vec<Unpaired>> {
     let (Architecture { blocks, edges, .. }, other) =
         (scenario.architecture()?, other.architecture()?);
+    let lines: Vec<&str> = scenario.setup.statements.iter().map(String::as_str).collect();
+    let (tree, _) = text::parse(&lines, &[]);
+
     let is_shared = |index: usize| other.blocks.iter().any(|it| it.name == blocks[index].name);
     let neighbour = |index: usize| match is_shared(index) {
         true => blocks[index].name.clone(),
@@ -61,18 +66,14 @@ fn unpaired(scenario: &Scenario, other: &Scenario) -> Option<Vec<Unpaired>> {
         let callers = edges.iter().filter(|it| it.to == index).map(|it| neighbour(it.from));
         let callees = edges.iter().filter(|it| it.from == index).map(|it| neighbour(it.to));
         let name = blocks[index].name.clone();
-        let (kind, body) = (blocks[index].kind, body(scenario, &name));
+        let (kind, body) = (blocks[index].kind, body(&tree, &name));
         Unpaired { name, kind, neighbours: [callers.collect(), callees.collect()], body }
     };
     Some((0..blocks.len()).filter(|it| !is_shared(*it)).map(describe).collect())
 }
 
-/// The indented lines below the declaration of a block.
-fn body(scenario: &Scenario, name: &str) -> Vec<String> {
-    let declares = |line: &str| {
-        let mut words = line.split(' ');
-        !matches!(words.next(), Some("" | "#" | "edge" | "promise")) && words.next() == Some(name)
-    };
-    let below = scenario.setup.statements.iter().skip_while(|it| !declares(it)).skip(1);
-    below.take_while(|it| it.starts_with(' ')).cloned().collect()
+/// The operations of a block in their canonical form.
+fn body(tree: &Tree, name: &str) -> Vec<String> {
+    let block = tree.blocks.iter().find(|block| block.name.text == name);
+    block.map_or_else(Vec::new, |block| print::operations(tree, block))
 }

@@ -5,7 +5,6 @@ use std::fs;
 use std::io;
 
 use super::git::Repository;
-use super::promises;
 use crate::document::{self, Block};
 use crate::environment::Patterns;
 use crate::problems::Problems;
@@ -151,8 +150,9 @@ impl Version {
 
     /// The line in its file of each promise.
     pub fn lines_of_promises(&self) -> Vec<u32> {
-        let lines = self.lines().zip(self.block.as_ref().map_or(1, |it| it.line + 1)..);
-        lines.filter(|it| promises::claim(it.0).is_some()).map(|it| it.1).collect()
+        let first = self.block.as_ref().map_or(1, |block| block.line + 1);
+        let lines: Vec<&str> = self.lines().collect();
+        language::promises::lines(&lines).into_iter().map(|index| first + index as u32).collect()
     }
 
     /// The words after `expect=`.

@@ -1,5 +1,7 @@
 //! A violation and its repairs in plain sentences, which all formats share.
 
+use kernel::action::Action;
+use language::input::Input;
 use review::fix::{Broken, Figures, Repair, Report};
 use scenario::Scenario;
 
@@ -8,8 +10,9 @@ pub fn violation(broken: &Broken, report: &Report) -> Vec<String> {
     let Broken { name, reason, at, scenario, .. } = broken;
     let mut lines = vec![format!("“{name}” breaks at {at}: {reason}.")];
     if !broken.is_as_written {
-        let mut actions = scenario.write_actions(&scenario.setup.actions);
-        actions.retain(|it| !it.1.ends_with(" request"));
+        let mut faults = scenario.setup.actions.clone();
+        faults.retain(|timed| !is_request(&timed.action));
+        let actions = scenario.write_actions(&faults);
         let listed: Vec<String> =
             actions.iter().map(|(at, text)| format!("at {at} {text}")).collect();
         lines.push(match listed.len() {
@@ -24,6 +27,10 @@ pub fn violation(broken: &Broken, report: &Report) -> Vec<String> {
         lines.push(format!("Not checked under {faults}: “{}”.", report.unjudged.join("”, “")));
     }
     lines
+}
+
+fn is_request(action: &Action) -> bool {
+    matches!(action, Action::Input(_, text) if Input::parse(text) == Ok(Input::Request))
 }
 
 /// The success rates and latencies with and without the faults.
@@ -49,6 +56,11 @@ pub fn price(repair: &Repair) -> Vec<String> {
     lines.extend(repair.warning().map(|it| format!("But: {it}")));
     lines.push(repair.support());
     lines
+}
+
+/// Whether a repair changes the steps of an operation, which its own lines only summarise.
+pub fn changes_steps(repair: &Repair) -> bool {
+    repair.edits.iter().any(language::edit::changes_steps)
 }
 
 /// The statements that a repair removes, then those that it adds, each after its sign.

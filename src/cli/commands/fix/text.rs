@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 
 use operations::fix::Report;
-use operations::fix::words::{difference, figures, price, violation};
+use operations::fix::words::{changes_steps, difference, figures, price, violation};
 use operations::markdown::{escape, fenced};
 use run::syntax::shown;
 
@@ -26,8 +26,7 @@ pub fn details(Report { original, found }: &Report) -> Option<String> {
 
     for (number, repair) in (1..).zip(&found.repairs) {
         lines.push(format!("\n{number}. {}", repair.lines().join("\n   ")));
-        let changes_steps = repair.edits.iter().any(|edit| edit.subject.ends_with(':'));
-        if changes_steps {
+        if changes_steps(repair) {
             lines.extend(indented(difference(original, &repair.scenario), 5));
         }
         lines.extend(indented(price(repair), 3));

@@ -4,6 +4,7 @@
 
 use kernel::ids::Seed;
 use kernel::time::{Duration, Time};
+use language::promises::PromiseId;
 use run::Sim;
 use run::assessment::{Assessment, PropertyResult};
 use scenario::Scenario;
@@ -45,6 +46,18 @@ impl Verdict {
 /// The verdict of each property at the cursor of a run.
 pub fn verdicts(sim: &dyn Sim) -> Vec<Verdict> {
     sim.assess().iter().map(Verdict::of).collect()
+}
+
+/// The broken properties in the order in which they are explained: the earliest first, but recovery last, since it is
+/// stuck from before the time at which that is known.
+pub fn broken_in_order(verdicts: &[Verdict]) -> Vec<usize> {
+    let mut broken: Vec<usize> =
+        (0..verdicts.len()).filter(|&index| verdicts[index].is_broken()).collect();
+    kernel::order::by_key(&mut broken, |&index| match verdicts[index] {
+        Verdict::Broken(at) if PromiseId(index) != PromiseId::RECOVERY => at.micros(),
+        _ => u64::MAX,
+    });
+    broken
 }
 
 /// A run that has ended.

@@ -9,8 +9,7 @@ use std::ops::ControlFlow;
 use crate::environment::Environment;
 use crate::parallel;
 pub use review::fix::Options;
-use review::fix::{Search, Trial, perform};
-use review::why::words::count;
+use review::fix::{Search, Trial, counted, perform};
 use scenario::Scenario;
 use serde::{Serialize, Serializer};
 
@@ -63,7 +62,7 @@ pub fn run(request: &Request, environment: &Environment) -> Result<Report, Strin
         let take = |(id, result): (u64, String)| {
             search.take(id, &result);
             let progress = search.progress();
-            task.detail(|| format!("{}, {}", progress.stage, count(progress.runs, "run")));
+            task.detail(|| format!("{}, {}", progress.stage, counted(progress.runs, "run")));
             Ok::<_, Infallible>(ControlFlow::Continue(()))
         };
         let Ok(()) = parallel::for_each(0..round.len() as u64, environment.threads, run, take);

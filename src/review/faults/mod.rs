@@ -13,4 +13,4 @@ mod tests;
 pub use fault::{Fault, Mode, Scope, Target};
 pub use plan::{PAIRS_MAX, Plan};
 pub use survey::{OUTAGE, Options, Run, Survey, workload};
-pub use table::{Cell, Row, Table};
+pub use table::{Cell, Outcome, Row, Table};

@@ -43,18 +43,43 @@ pub struct Row {
     pub cells: [Option<Cell>; 5],
 }
 
+/// What the runs of a cell amount to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Outcome {
+    /// It held in all.
+    Held,
+    /// It never broke, but was undecided in some.
+    Undecided,
+    /// It broke in some.
+    SometimesBroken,
+    /// It broke in all.
+    AlwaysBroken,
+}
+
 impl Cell {
+    /// What its runs amount to.
+    pub fn outcome(&self) -> Outcome {
+        match (self.broken, self.undecided) {
+            (0, 0) => Outcome::Held,
+            (0, _) => Outcome::Undecided,
+            (broken, _) if broken < self.runs => Outcome::SometimesBroken,
+            _ => Outcome::AlwaysBroken,
+        }
+    }
+
     /// Whether nothing broke, and nothing was undecided.
     pub fn holds(&self) -> bool {
-        self.broken + self.undecided == 0
+        self.outcome() == Outcome::Held
     }
 
     /// What a table says: `2/3` if it broke, `?` if it was undecided, and else `·`.
     pub fn label(&self) -> String {
-        match self {
-            _ if self.holds() => "·".into(),
-            Cell { broken: 0, .. } => "?".into(),
-            Cell { broken, runs, .. } => format!("{broken}/{runs}"),
+        match self.outcome() {
+            Outcome::Held => "·".into(),
+            Outcome::Undecided => "?".into(),
+            Outcome::SometimesBroken | Outcome::AlwaysBroken => {
+                format!("{}/{}", self.broken, self.runs)
+            }
         }
     }
 }

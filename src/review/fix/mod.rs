@@ -19,7 +19,7 @@ mod tests;
 
 pub use job::perform;
 pub use price::{Figures, Load};
-pub use report::{Attempt, Broken, Repair, Report};
+pub use report::{Attempt, Broken, Repair, Report, counted};
 pub use restate::restate;
 pub use search::Search;
 

@@ -113,7 +113,7 @@ fn lines(edits: &[Edit]) -> Vec<String> {
 }
 
 /// A number with its noun: `2,000 runs`.
-fn counted(count: u64, noun: &str) -> String {
+pub fn counted(count: u64, noun: &str) -> String {
     format!("{} {noun}{}", grouped(count), if count == 1 { "" } else { "s" })
 }
 
@@ -168,13 +168,17 @@ impl Repair {
 
     /// How many runs support it.
     pub fn support(&self) -> String {
+        self.support_after("Held")
+    }
+
+    fn support_after(&self, opening: &str) -> String {
         let kind = match self.faulty {
             Some(_) if self.has_random_faults => "random faults",
             Some(_) => "this fault",
             None => "fresh seeds",
         };
         let held = format!(
-            "Held in {} of {} with {kind}",
+            "{opening} in {} of {} with {kind}",
             grouped(self.runs - self.undecided),
             counted(self.runs, "run")
         );
@@ -202,6 +206,15 @@ impl Report {
             (.., 0) => format!("No repair found among {tried}."),
             (.., found) => format!("{} found among {tried}.", counted(found, "repair")),
         }
+    }
+
+    /// How many runs support each repair, if that is the same for all.
+    pub fn common_support(&self) -> Option<String> {
+        let (first, others) = self.repairs.split_first()?;
+        let is_common = others
+            .iter()
+            .all(|other| other.runs == first.runs && other.undecided == first.undecided);
+        is_common.then(|| first.support_after(if others.is_empty() { "Held" } else { "Each held" }))
     }
 
     /// The changes that did not help, in one sentence.

@@ -33,7 +33,7 @@ pub mod words;
 use kernel::time::Time;
 use scenario::Scenario;
 
-use crate::trial::{self, Verdict};
+use crate::trial;
 pub use chain::explanation;
 pub use mechanism::Mechanism;
 use system::System;
@@ -119,14 +119,9 @@ impl Test {
 pub fn broken(scenario: &Scenario) -> Result<Vec<usize>, String> {
     let trial = trial::run(scenario, scenario.setup.seed, &|_| false)?;
     let declared = System::of(scenario, trial.sim.roles())?.subjects.len();
-    let time = |(index, it): (usize, &Verdict)| {
-        if let Verdict::Broken(at) = it { Some((*at, index)) } else { None }
-    };
-    let mut broken: Vec<(Time, usize)> =
-        trial.verdicts.iter().enumerate().take(declared).filter_map(time).collect();
-    // Recovery is stuck from before the time at which that is known.
-    kernel::order::by_key(&mut broken, |it| if it.1 == 0 { u64::MAX } else { it.0.0 });
-    Ok(broken.into_iter().map(|it| it.1).collect())
+    let mut broken = trial::broken_in_order(&trial.verdicts);
+    broken.retain(|&property| property < declared);
+    Ok(broken)
 }
 
 /// The chain for a property, or else for the first one that the scenario breaks. `None` if that does not break.

@@ -5,7 +5,7 @@ use super::call::{Call, threads};
 use super::subject::{NAME, Subject};
 use crate::context::{Context, Failure};
 use operations::review::{Options, Report, Request};
-use review::faults::Cell;
+use review::faults::{Cell, Outcome};
 use search::shard::Shard;
 
 /// The most faults that are listed for a promise.
@@ -46,11 +46,12 @@ fn answer(report: &Report) -> Answer {
         }
         let singles = table.rows(Some(property)).into_iter().flat_map(|row| row.cells).flatten();
         let cells = singles.chain(table.breaking_pairs(Some(property))).filter(|it| !it.holds());
-        let (broken, undecided): (Vec<Cell>, Vec<Cell>) = cells.partition(|it| it.broken > 0);
+        let (broken, undecided): (Vec<Cell>, Vec<Cell>) =
+            cells.partition(|cell| cell.outcome() != Outcome::Undecided);
         first = first.or(broken.first().map(name));
-        let counted = |cell: &Cell| match cell.broken == cell.runs {
-            true => name(cell),
-            false => format!("{} (in {} of {} runs)", name(cell), cell.broken, cell.runs),
+        let counted = |cell: &Cell| match cell.outcome() {
+            Outcome::AlwaysBroken => name(cell),
+            _ => format!("{} (in {} of {} runs)", name(cell), cell.broken, cell.runs),
         };
         answer = match broken.is_empty() {
             true => answer.line("  No fault broke it."),

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use crate::review::crew::Status;
 use crate::review::faults::Faults;
 use crate::review::fixes::Fixes;
-use review::faults::{Cell, Row, Table};
+use review::faults::{Cell, Outcome, Row, Table};
 use review::why::Chain;
 use run::entry::Setup;
 
@@ -101,14 +101,11 @@ impl FixList {
             return FixList { status, permille: 0, summary, fixes, unhelpful };
         };
         let (progress, report) = (search.progress(), search.report());
-        let supports: Vec<String> = report.repairs.iter().map(|it| it.support()).collect();
-        let common = supports.first().filter(|first| supports.iter().all(|it| it == *first));
-        let common = common.filter(|_| status == Status::Done);
-        let summary = match (&status, common) {
+        let common = report.common_support().filter(|_| status == Status::Done);
+        let summary = match (&status, &common) {
             (Status::Running, _) => {
                 format!("{}: {} runs so far.", view::text::capital(progress.stage), progress.runs)
             }
-            (_, Some(support)) if supports.len() > 1 => support.replacen("Held", "Each held", 1),
             (_, Some(support)) => support.clone(),
             (Status::Done, None) => report.summary(),
             _ => format!("Stopped after {} runs.", progress.runs),
@@ -181,10 +178,10 @@ fn title(table: &Table, cell: &Cell) -> String {
         [] => "No fault".into(),
         faults => table.plan.describe(faults),
     };
-    let (result, count) = match cell {
-        _ if cell.holds() => ("held", cell.runs),
-        Cell { broken: 0, undecided, .. } => ("undecided", *undecided),
-        Cell { broken, .. } => ("broken", *broken),
+    let (result, count) = match cell.outcome() {
+        Outcome::Held => ("held", cell.runs),
+        Outcome::Undecided => ("undecided", cell.undecided),
+        Outcome::SometimesBroken | Outcome::AlwaysBroken => ("broken", cell.broken),
     };
     let mut title = format!("{faults}: {result} in {count} of {} seeds", cell.runs);
     for property in table.broken_by(cell.experiment).iter().filter_map(|it| it.property) {

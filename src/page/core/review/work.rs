@@ -2,7 +2,7 @@
 
 use kernel::time::Time;
 use review::faults::{Fault, Options, Plan, Survey};
-use review::trial::{self, Verdict};
+use review::trial;
 use review::why::{Chain, Step};
 use scenario::Scenario;
 use serde::de::DeserializeOwned;
@@ -48,13 +48,8 @@ fn explain(scenario: &Scenario) -> Result<Option<Chain>, String> {
     let mut sim = trial::start(scenario, scenario.setup.seed)?;
     // A run that reaches a limit is checked up to there.
     let _ = sim.seek(scenario.until);
-    let broken = trial::verdicts(sim.as_ref()).into_iter().enumerate().filter_map(|it| match it {
-        // Recovery is stuck from before the time at which that is known.
-        (0, Verdict::Broken(_)) => Some((Time::NEVER, 0)),
-        (property, Verdict::Broken(at)) => Some((at, property)),
-        _ => None,
-    });
-    broken.min().map_or(Ok(None), |(_, property)| review::why::explain(scenario, Some(property)))
+    let broken = trial::broken_in_order(&trial::verdicts(sim.as_ref()));
+    broken.first().map_or(Ok(None), |&property| review::why::explain(scenario, Some(property)))
 }
 
 fn flatten(chain: Chain) -> FlatChain {

@@ -6,7 +6,7 @@ use page_core::review::command::ReviewCommand;
 use page_core::review::crew::Status;
 use page_core::review::shown::{CellButton, FaultTable, OPEN_CELL};
 use page_core::workers::pool::Job;
-use review::faults::Mode;
+use review::faults::{Mode, Outcome};
 use yew::prelude::*;
 
 const TITLE: &str = "What breaks it?";
@@ -122,10 +122,10 @@ fn list(title: &'static str, rows: &[(String, CellButton)], act: &Callback<Revie
 
 fn cell(button: &CellButton, act: &Callback<ReviewCommand>) -> Html {
     let cell = button.cell;
-    let class = match cell.broken {
-        _ if cell.holds() => "held",
-        broken if broken == cell.runs => "always",
-        _ => "sometimes",
+    let class = match cell.outcome() {
+        Outcome::Held => "held",
+        Outcome::AlwaysBroken => "always",
+        Outcome::Undecided | Outcome::SometimesBroken => "sometimes",
     };
     html! {
         <button type="button" {class} title={button.title.clone()} aria-label={format!("{} {}", cell.label(), button.title)}

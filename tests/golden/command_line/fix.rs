@@ -66,3 +66,11 @@ fn mistakes_get_one_sentence() {
     assert!(refusal(&["fix", "-"], "faultline 1\npattern raft\n").contains("Only designs"));
     assert!(refusal(&["fix", "-", "--repair", "2"], RACE).contains("--print or --output"));
 }
+
+#[test]
+fn the_faults_of_a_block_named_request_are_listed() {
+    let design = include_str!("../../../src/review/fix/broken/transfer.faultline");
+    let design = design.replace("savings", "request");
+    let (_, report, _) = printed(&["fix", "-", "--seeds", "30", "--budget", "2"], &design);
+    assert!(report.contains("crash request."), "{report}");
+}

@@ -1,4 +1,4 @@
-//! The command `export`: writes a run in the formats of other tools. [`export`] describes the
+//! The command `export`: writes a run in the formats of other tools. [`::export`] describes the
 //! formats.
 
 use std::io::Write;

@@ -78,7 +78,8 @@ mod tests {
     #[test]
     fn a_panic_of_a_thread_reaches_the_caller_after_the_earlier_results() {
         let mut reported = Vec::new();
-        let work = |number| if number == 5 { panic!("at {number}") } else { number };
+        // `panic!` may print a backtrace, and the other threads would pile up results meanwhile.
+        let work = |number| if number == 5 { resume_unwind(Box::new("at 5")) } else { number };
         let reason = crate::crash::catch(|| {
             for_each(0..u64::MAX, 3, work, |number| {
                 reported.push(number);

@@ -105,6 +105,8 @@ pub struct Model {
     pub framed_ms: f64,
     /// The timestamp of the animation frame that was rendered last.
     pub rendered_ms: f64,
+    /// The timestamp at which the figures were last checked for changes.
+    pub figures_polled_ms: f64,
     /// Properties of the browser, and access to its clock and random numbers.
     pub browser: Browser,
     /// The steps that remain to open the page.
@@ -241,6 +243,7 @@ impl Model {
             snapshot_ms: 0.0,
             framed_ms: 0.0,
             rendered_ms: 0.0,
+            figures_polled_ms: 0.0,
             browser,
             opening: PendingStartup::default(),
             effects: Vec::new(),

@@ -17,11 +17,8 @@ use view::charts::waterfall::Waterfall;
 use view::timeline::{Timeline, metrics};
 
 impl Pane {
-    /// Whether rendering the stage and the timeline again would change nothing.
+    /// Whether rendering the stage and the timeline again would change nothing, apart from the figure.
     pub fn is_shown(&mut self) -> bool {
-        if self.draw_figure() {
-            return false;
-        }
         let frame = self.session.frame();
         let same = Rc::ptr_eq(&self.shown.frame, frame)
             || !self.is_design()

@@ -69,3 +69,29 @@ fn figure_size(cluster: (f64, f64)) -> (f64, f64) {
     let reduced = (width / LARGEST.0).min(height / LARGEST.1).max(1.0);
     (width * enlarged / reduced, height * enlarged / reduced)
 }
+
+#[cfg(test)]
+mod tests {
+    use crate::command::Command;
+    use crate::model::{Browser, Model};
+    use crate::startup::update::StartupSources;
+    use crate::update::update;
+    use std::collections::BTreeSet;
+
+    #[test]
+    fn playback_draws_the_figure_about_ten_times_a_second() {
+        let sources = StartupSources { fragment: None, stored: Vec::new(), tab: None };
+        let mut model =
+            Model::open(&sources, Browser { reduced_motion: false, ..Browser::still() });
+        update(&mut model, Command::Auto(false));
+
+        // Ten seconds of animation frames.
+        let mut drawn_at = BTreeSet::new();
+        for frame in 0..600 {
+            update(&mut model, Command::Frame(f64::from(frame) * 16.7));
+            let (_, at) = model.panes.active().figure.as_ref().expect("Raft has one").moment;
+            drawn_at.insert(at);
+        }
+        assert!((90..130).contains(&drawn_at.len()), "{} times", drawn_at.len());
+    }
+}

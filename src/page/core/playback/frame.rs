@@ -32,6 +32,16 @@ impl Model {
         due
     }
 
+    /// Whether a figure looks different. Only drawing it shows that, so this looks no more often than the stage
+    /// may be rendered.
+    pub fn poll_figures(&mut self, stamp_ms: f64) -> bool {
+        if stamp_ms - self.figures_polled_ms < RENDER_MS {
+            return false;
+        }
+        self.figures_polled_ms = stamp_ms;
+        self.panes.iter_mut().any(|pane| pane.draw_figure())
+    }
+
     /// An animation frame: moves the cursor and continues animations. True if the page has to be
     /// rendered. For most events it does not, because only the motion layer changes.
     pub fn frame(&mut self, stamp_ms: f64) -> bool {
@@ -83,6 +93,7 @@ impl Model {
         }
         if may_render {
             changed |= self.panes.iter_mut().any(|pane| !pane.is_shown());
+            changed |= self.poll_figures(stamp_ms);
             changed |= self.browser.embedded && self.playback.playing;
         }
         if changed {

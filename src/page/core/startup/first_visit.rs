@@ -57,7 +57,7 @@ impl Model {
         if !Rc::ptr_eq(&before, pane.session.frame()) {
             pane.follow_stage();
         }
-        glided || due && !pane.is_shown()
+        glided || due && (!pane.is_shown() || self.poll_figures(stamp_ms))
     }
 
     fn fit_stages(&mut self, measures: &Measures) -> bool {

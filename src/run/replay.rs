@@ -5,6 +5,7 @@ use kernel::host::Status;
 use kernel::ids::NodeId;
 use kernel::time::Time;
 use kernel::trace::Trace;
+use kernel::world::Env;
 use pattern::telemetry;
 use pattern::tracing::{Change, Event, Tracer};
 
@@ -97,18 +98,26 @@ impl TypedReplay {
         self.0.now()
     }
 
-    /// Like [`Replay::advance`].
+    /// Like [`Replay::advance`]. On arrival it also reports the deadlines that were missed since the last event.
     pub fn advance(
         &mut self,
         to: Time,
         records: u32,
         each: &mut dyn FnMut(Time, NodeId, telemetry::Event),
     ) -> bool {
-        self.0.run(to, records, &mut |at, machines, tracer| {
+        let has_arrived = self.0.run(to, records, &mut |at, machines, tracer| {
             for &(node, change) in machines {
                 each(at, node, telemetry::Event::Changed(change));
             }
             telemetry::drain(tracer, &mut |node, event| each(at, node, event));
-        })
+        });
+
+        // The checker's timers are not in the event queue.
+        if has_arrived {
+            let Replay { moment, config, trace, tracer, .. } = &mut self.0;
+            moment.world.run(&mut Env::new(moment.protocol.as_mut(), config, trace), to, u32::MAX);
+            telemetry::drain(tracer, &mut |node, event| each(to, node, event));
+        }
+        has_arrived
     }
 }

@@ -198,21 +198,17 @@ fn what_cannot_be_repaired_gets_no_repair() {
     assert_eq!(changes(&report), [""; 0]);
 }
 
-/// In the soak: the incidents and the designs above, each confirmed with 2,000 further runs.
+/// The incidents and the designs above, each confirmed with 2,000 further runs.
 #[test]
+#[ignore = "takes minutes, so the soak runs it"]
 fn most_of_twenty_broken_designs_are_repaired() {
-    let percent =
-        std::env::var("FAULTLINE_SEEDS").map_or(25, |it| it.parse().expect("a percentage"));
-    if percent <= 100 {
-        return;
-    }
     let incidents = catalogue::ALL.iter().filter(|it| it.info.family == "Incidents");
     let incidents =
         incidents.filter_map(|it| stories::stories(it.info.doc, catalogue::ALL).next()?.ok());
     let all: Vec<Scenario> = incidents.chain(BROKEN.map(|it| parse(it.1))).collect();
     let is_repaired = |scenario: &&Scenario| {
         let report = search(scenario, Options::default(), false);
-        let failure = report.repairs.first().and_then(|_| first_failure(&report, 5 * percent));
+        let failure = report.repairs.first().and_then(|_| first_failure(&report, 2_000));
         println!("{}: {:?}; fails with seed {failure:?}", scenario.title, changes(&report));
         !report.repairs.is_empty() && failure.is_none()
     };

@@ -77,8 +77,10 @@ fn no_file_is_too_long_to_read() {
     none(long.map(|file| format!("{}: past 600 lines", file.path)).collect());
 }
 
-/// The only reasons for which a test may be skipped.
+/// What a test may need as its reason for being skipped.
 const NEEDS: [&str; 3] = ["the corpora", "PostgreSQL", "mdBook"];
+/// The reason of a test that is too slow for the gate. The soak has to name it.
+const SLOW: &str = "\"takes minutes, so the soak runs it\"]";
 
 #[test]
 fn nothing_is_unfinished_or_switched_off() {
@@ -97,6 +99,7 @@ fn nothing_is_unfinished_or_switched_off() {
     let has_reason =
         |place: &str| NEEDS.iter().any(|it| place.ends_with(&format!("\"needs {it}\"]")));
     found.retain(|place| !(place.starts_with("tests/") && has_reason(place)));
+    found.retain(|place| !place.ends_with(SLOW));
     none(found);
 }
 

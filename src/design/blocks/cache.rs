@@ -92,7 +92,8 @@ impl Cache {
                 let handle = self.requests.insert(cx.next_serial(), pending);
                 let name =
                     if matches!(query.verb, Verb::LookUp | Verb::Get) { "get" } else { "put" };
-                cx.trace_received(handle, (&request.origin, query.key), name, pending.caller);
+                let kind = request.body.kind();
+                cx.trace_received(handle, (&request.origin, query.key), kind, name, pending.caller);
                 let latency = self.faults.latency(None).unwrap_or(declared.latency).draw(cx.rng());
                 cx.meters.own.requests += 1;
                 cx.add_timer(Timer::Work(handle), latency);

@@ -6,6 +6,7 @@ use common::window::{Outcome as Counted, Window};
 use kernel::time::{Duration, Time};
 use pattern::declare::Tone;
 use pattern::macros::states;
+use pattern::telemetry::OperationKind;
 use pattern::tracing::Source;
 use pattern::view::NodeView;
 
@@ -189,7 +190,8 @@ impl Load {
         let other = other.unwrap_or((key + 1) % declared.keys.count().max(2));
         let origin = Origin { request, key, other, order: request, trace, ..Origin::default() };
         let handle = self.runner.tasks.insert(cx.next_serial(), Task::new(0, origin, client, cx));
-        cx.trace_received(handle, (&origin, key), &cx.block.name, Source::Load);
+        let kind = OperationKind::Declared(0);
+        cx.trace_received(handle, (&origin, key), kind, &cx.block.name, Source::Load);
         cx.meters.own.requests += 1;
         cx.observe(Observation::Began(request));
         self.outcomes.0.begin(now, request);

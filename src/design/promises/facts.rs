@@ -47,6 +47,7 @@ impl Amounts {
 
     /// A violation by a fact and an earlier one of the same request.
     fn clash(&self, request: u32, what: String, at: &Occasion) -> Verdict {
+        at.blame_request(request);
         let earlier = self.recent.0.iter().rev().find(|it| it.0 == request);
         let reason = match earlier {
             Some((_, first, _)) if *first != at.node => {
@@ -197,6 +198,9 @@ impl Checks for Order {
         if order >= last {
             return Ok(());
         }
+        at.blame_request(request);
+        at.blame_request(other);
+        at.blame_key(key);
         let fact = &at.model.facts[usize::from(fact)];
         let reason = format!(
             "request {request} was {fact} at {} after request {other}, which came later for key {key}",

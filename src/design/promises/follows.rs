@@ -116,6 +116,7 @@ impl Checks for Follows {
         let (row, view) = (&self.rows[&key], at.model.block(view));
         let (value, awaited) = (row.view, row.awaited.front().map_or(row.source, |it| it.1));
         let name = at.cluster.name(view.node(view.shard_of(key) * view.replicas()));
+        at.blame_key(key);
         at.violation(format!(
             "key {key} is {value} at {name}, {within} after it should have become {awaited}"
         ))

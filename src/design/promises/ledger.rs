@@ -104,6 +104,7 @@ impl Deadlines {
         self.is_armed &= !at.cluster.is_deadline();
         match self.queue.front().copied() {
             Some(first) if at.cluster.is_deadline() && first.at <= at.cluster.now => {
+                at.blame_request(first.subject);
                 return Err(CheckFailure { why: reason(first), blame: vec![first.record.0] });
             }
             Some(first) if !std::mem::replace(&mut self.is_armed, true) => {

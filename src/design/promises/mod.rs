@@ -14,6 +14,7 @@ pub mod recovery;
 mod rows;
 pub mod subjects;
 
+use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{Hash, Hasher};
 
@@ -22,9 +23,10 @@ use kernel::ids::NodeId;
 use kernel::verdicts::Verdict;
 use pattern::declare::{Check, Cluster, Property};
 use pattern::scope::Scope;
+use pattern::telemetry::{self, Event, Witness};
 
 use crate::Design;
-use crate::model::{Block, BlockId, Claim, Model};
+use crate::model::{Block, BlockId, Claim, Key, Model};
 use crate::runtime::observation::{Fact, Observation};
 
 /// Declares recovery, and a property for each of the promises that a design can have.
@@ -53,7 +55,7 @@ const fn property<const NUMBER: usize>(id: &'static str) -> Property<Design> {
         },
         until: None,
         check: Check::<Design>::Always(|design, audit, cluster, id| {
-            audit.check(NUMBER - 1, &design.model, cluster, id)
+            audit.check(NUMBER - 1, design, cluster, id)
         }),
     }
 }
@@ -100,6 +102,8 @@ pub struct Occasion<'a> {
     cluster: &'a Cluster<'a, Design>,
     node: NodeId,
     is_exercised: &'a mut bool,
+    /// What a violation is about, for the tracer of a replay.
+    witness: Cell<Witness>,
 }
 
 impl Occasion<'_> {
@@ -118,6 +122,19 @@ impl Occasion<'_> {
     /// The name of its node, which a violation then concerns.
     fn name(&self) -> &str {
         self.cluster.name(self.node)
+    }
+
+    /// Notes the request that a violation is about. A second one is its rival.
+    fn blame_request(&self, request: u32) {
+        self.witness.update(|known| match known.request {
+            None => Witness { request: Some(request), ..known },
+            Some(_) => Witness { rival: Some(request), ..known },
+        });
+    }
+
+    /// Notes the key that a violation is about.
+    fn blame_key(&self, key: Key) {
+        self.witness.update(|known| Witness { key: Some(key), ..known });
     }
 
     fn violation(&self, reason: String) -> Verdict {
@@ -250,18 +267,26 @@ impl Audit {
     fn check(
         &mut self,
         index: usize,
-        model: &Model,
+        design: &Design,
         cluster: &Cluster<Design>,
         node: NodeId,
     ) -> Verdict {
         let Some(Watch { monitor, is_exercised }) = self.monitors.get_mut(index) else {
             return Ok(());
         };
-        let (checks, at) = (monitor.checks(), &mut Occasion { model, cluster, node, is_exercised });
-        if !cluster.is_deadline() {
-            self.news.iter().try_for_each(|news| checks.observe(news, at))?;
+        let checks = monitor.checks();
+        let witness = Cell::default();
+        let at = &mut Occasion { model: &design.model, cluster, node, is_exercised, witness };
+
+        let news = if cluster.is_deadline() { &[] } else { &self.news[..] };
+        let observed = news.iter().try_for_each(|news| checks.observe(news, at));
+        let verdict = observed.and_then(|()| checks.conclude(at));
+
+        if let (Err(_), Some(tracer)) = (&verdict, &design.tracer) {
+            let event = Event::Violated { property: index + 1, witness: at.witness.get() };
+            telemetry::report(tracer, node, event);
         }
-        checks.conclude(at)
+        verdict
     }
 
     #[inline(never)]

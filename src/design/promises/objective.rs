@@ -16,7 +16,6 @@ use pattern::declare::Cluster;
 use super::{Checks, Occasion};
 use crate::Design;
 use crate::model::{Model, Objective};
-use crate::runtime::failure::Reason;
 use crate::runtime::observation::Observation;
 
 /// The excess that chance can explain: this many standard deviations, plus this many requests.
@@ -177,10 +176,9 @@ impl Checks for ErrorBudget {
                     return Ok(());
                 };
                 self.open[index].has_ended = true;
-                let is_timeout = |it: Reason| matches!(it, Reason::Timeout | Reason::Deadline);
                 // A rejection is a response of a system that works, as a status 4xx is.
                 if error.is_some_and(|it| {
-                    is_timeout(it) || self.objective.0.counts_errors && !it.is_final()
+                    it.is_timeout() || self.objective.0.counts_errors && !it.is_final()
                 }) {
                     return self.miss(1, at);
                 }

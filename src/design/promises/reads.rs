@@ -60,6 +60,7 @@ impl Checks for OwnWrites {
                 };
                 at.exercise();
                 if seen.version < written {
+                    at.blame_request(*request);
                     let reason = match at.block().kind {
                         Kind::Store(_) => {
                             format!("request {request} did not find its own write at {}", at.name())
@@ -131,6 +132,8 @@ impl Checks for Staleness {
                 // A quorum can miss what was acknowledged while it was gathered.
                 if seen.version < write.version && write.at + self.bound + *gathered < now {
                     let (key, age) = (seen.key, now.since(write.at));
+                    at.blame_request(*request);
+                    at.blame_key(key);
                     let reason = format!(
                         "stale read: request {request} got key {key} from {} without a write of {age} ago",
                         at.name()

@@ -71,6 +71,9 @@ impl Checks for Writes {
                 *at.is_exercised |= commit.writes.iter().any(|it| it.is_update);
                 let lost = commit.writes.iter().find_map(|it| Some((it.key, it.overwrites?)));
                 at.cluster.violation_if(lost, |(key, other)| {
+                    at.blame_request(request);
+                    at.blame_request(other);
+                    at.blame_key(key);
                     format!("lost update: request {request} overwrote key {key} at {} without having read the write of request {other}", at.name())
                 })
             }
@@ -81,6 +84,8 @@ impl Checks for Writes {
                     .iter()
                     .find(|it| !it.is_deleted && !model::compare(it.after, comparison, bound));
                 at.cluster.violation_if(beyond, |it| {
+                    at.blame_request(request);
+                    at.blame_key(it.key);
                     format!("request {request} set key {} at {} to {}", it.key, at.name(), it.after)
                 })
             }
@@ -177,6 +182,7 @@ impl Checks for Durability {
         else {
             return Ok(());
         };
+        at.blame_request(request);
         let reason = match news {
             Observation::Promoted { .. } => format!(
                 "{} is the primary, and lacks the acknowledged write of request {request}",
@@ -203,6 +209,7 @@ impl Checks for Durability {
             .iter()
             .find(|(key, version)| !at.block().ids().any(|node| has(node, **key, **version)));
         at.cluster.violation_if(lost, |(key, _)| {
+            at.blame_key(*key);
             format!("{} had the last copy of an acknowledged write of key {key}", at.name())
         })
     }
@@ -238,6 +245,7 @@ impl Sum {
         match self.within {
             _ if sum == 0 => self.deadlines.settle(request),
             None => {
+                at.blame_request(request);
                 return at.violation(format!(
                     "request {request} changed the sum by {sum} at {}",
                     at.name()

@@ -1,6 +1,7 @@
 //! Reports spans, effects and changes to the tracer of a replay. Without one, these functions do nothing.
 
-use pattern::tracing::{Activity, Change, Effect, Event, Pool, Source};
+use pattern::telemetry::{self, Event, Operation, OperationKind, Reason};
+use pattern::tracing::{Activity, Change, Effect, Pool, Source};
 
 use super::calls::{Outgoing, Owner};
 use super::context::Context;
@@ -10,7 +11,9 @@ use super::keys::KeyQuery;
 use super::message::{Body, Caller, Origin, Outcome, Status};
 use super::observation::Observation;
 use super::slots::Handle;
-use crate::model::{EdgeId, FactId, Key};
+use super::statement::Verb;
+use crate::blocks::cache;
+use crate::model::{EdgeId, FactId, Key, Kind};
 
 impl From<Caller> for Source {
     fn from(Caller { node, call, attempt }: Caller) -> Source {
@@ -18,15 +21,55 @@ impl From<Caller> for Source {
     }
 }
 
-fn error_of(result: &Outcome) -> Option<&'static str> {
-    result.err().map(|it| it.reason.word())
+fn error_of(result: &Outcome) -> Option<Reason> {
+    result.err().map(|failure| failure.reason)
+}
+
+impl Body {
+    pub fn kind(&self) -> OperationKind {
+        match self {
+            Body::Operation(index, _) => OperationKind::Declared(*index),
+            Body::Publish(events) => events
+                .first()
+                .map_or(OperationKind::Housekeeping, |first| OperationKind::Event(first.topic)),
+            Body::Statement(statement) => statement.verb.kind(),
+            Body::Cache(query) => match query.verb {
+                cache::Verb::LookUp | cache::Verb::Get => OperationKind::Get,
+                cache::Verb::Put(_) | cache::Verb::Add(_) | cache::Verb::Insert(_) => {
+                    OperationKind::Put
+                }
+                cache::Verb::Invalidate => OperationKind::Invalidate,
+            },
+            Body::Key(KeyQuery::Claim { .. }) => OperationKind::ClaimKey,
+            Body::Key(KeyQuery::Finish(_)) => OperationKind::FinishKey,
+            Body::Key(KeyQuery::Restarted(_)) | Body::Rewind(_) | Body::Ping => {
+                OperationKind::Housekeeping
+            }
+        }
+    }
+}
+
+impl Verb {
+    pub fn kind(&self) -> OperationKind {
+        match self {
+            Verb::Read { .. } => OperationKind::Read,
+            Verb::Scan { .. } => OperationKind::Scan,
+            Verb::Lock { .. } => OperationKind::Lock,
+            Verb::LockTable => OperationKind::LockTable,
+            Verb::Write(_) => OperationKind::Write,
+            Verb::Acquire(_) => OperationKind::Acquire,
+            Verb::Release(_) => OperationKind::Release,
+            Verb::Prepare(..) => OperationKind::Prepare,
+            Verb::Commit(_) | Verb::Finish => OperationKind::Commit,
+        }
+    }
 }
 
 impl Context<'_, '_> {
     #[inline]
     pub fn trace(&self, event: impl FnOnce() -> Event) {
         if let Some(tracer) = self.tracer {
-            tracer.report(self.me(), event());
+            telemetry::report(tracer, self.me(), event());
         }
     }
 
@@ -35,16 +78,30 @@ impl Context<'_, '_> {
         &self,
         handle: Handle,
         (origin, key): (&Origin, Key),
-        operation: &str,
+        kind: OperationKind,
+        name: &str,
         source: impl Into<Source>,
     ) {
         self.trace(|| Event::Received {
             span: handle.serial,
             request: (!origin.is_probe()).then_some(origin.request),
             key,
-            operation: operation.into(),
+            operation: self.served(kind, name),
             source: source.into(),
         });
+    }
+
+    /// An operation that the node serves. The steps of a consumer stand for its broker's event.
+    fn served(&self, kind: OperationKind, name: &str) -> Operation {
+        if let OperationKind::Declared(index) = kind
+            && let Some(consumer) = self.block.operations[usize::from(index)].consumer
+            && let from = self.model.edge(consumer.edge).from
+            && let Kind::Broker(broker) = &self.model.block(from).kind
+        {
+            let event = broker.subscriptions[usize::from(consumer.subscription)].event;
+            return Operation::new(from, OperationKind::Event(event), name.into());
+        }
+        Operation::new(self.block_id(), kind, name.into())
     }
 
     pub fn trace_call(&self, handle: Handle, out: &Outgoing) {
@@ -57,8 +114,11 @@ impl Context<'_, '_> {
                     Owner::Task(it, _) | Owner::Aside(it) | Owner::Claim(it) => Some(it.serial),
                     _ => None,
                 },
-                callee: self.model.edge(out.edge).to,
-                operation: describe::call(self.model, out.edge, &out.body),
+                operation: Operation::new(
+                    self.model.edge(out.edge).to,
+                    out.body.kind(),
+                    describe::call(self.model, out.edge, &out.body),
+                ),
             }
         });
     }

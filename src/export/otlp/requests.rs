@@ -11,10 +11,13 @@ use crate::Excerpt;
 use kernel::digest::Digest;
 use kernel::ids::NodeId;
 use kernel::time::Time;
+use language::model::Model;
 use pattern::architecture::{Architecture, Block, Kind as BlockKind};
 use pattern::statistics::Phase;
-use pattern::tracing::{Event, Source};
+use pattern::telemetry::{Event, Operation, OperationKind, Reason};
+use pattern::tracing::Source;
 use review::why::traces::{self, SpanRef, Trace, Traces};
+use run::replay::TypedReplay;
 use view::text::count;
 
 /// The number of spans from which requests are sampled. They take about 25 MB.
@@ -23,7 +26,7 @@ const SPANS_MAX: usize = 50_000;
 /// Passes on the events from the start of an excerpt to its end, or a little beyond the one for which `each` returns
 /// false.
 fn replay(excerpt: &Excerpt, mut each: impl FnMut(Time, NodeId, Event) -> bool) {
-    let Some(mut replay) = excerpt.sim.replay(excerpt.from) else { return };
+    let Some(mut replay) = TypedReplay::of(&*excerpt.sim, excerpt.from) else { return };
     let mut continues = true;
     while continues {
         let has_arrived = replay.advance(excerpt.to(), crate::PORTION, &mut |at, node, event| {
@@ -74,8 +77,10 @@ pub(super) fn collect(
         }
         true
     });
+    let model = language::model_of(excerpt.scenario.pattern, &excerpt.scenario.setup);
+    let model = model.ok_or("Only designs have traces of requests")?;
     let mut spans = Vec::new();
-    traces.all().for_each(|trace| convert(trace, design, excerpt, &mut spans));
+    traces.all().for_each(|trace| convert(trace, design, &model, excerpt, &mut spans));
     let mut resources = resources(excerpt, design, &spans)?;
     if kept.len() < total {
         let billionths = kept.len() as u64 * 1_000_000_000 / total as u64;
@@ -162,7 +167,13 @@ fn keyword(kind: BlockKind) -> &'static str {
 }
 
 /// Appends the spans of one request.
-fn convert(trace: &Trace, design: &Architecture, excerpt: &Excerpt, out: &mut Vec<OtlpSpan>) {
+fn convert(
+    trace: &Trace,
+    design: &Architecture,
+    model: &Model,
+    excerpt: &Excerpt,
+    out: &mut Vec<OtlpSpan>,
+) {
     // For each span of the trace, the exported one that its children get: that of the first attempt of a call.
     let mut exported: Vec<Option<usize>> = Vec::new();
     for span in trace.refs() {
@@ -174,8 +185,9 @@ fn convert(trace: &Trace, design: &Architecture, excerpt: &Excerpt, out: &mut Ve
             continue;
         }
         exported.push(Some(out.len()));
-        let (kind, name, fields) = describe(span, design);
-        let mut push = |from, to: Time, error: Option<&str>, more: Attributes| {
+        let (kind, name, fields) = describe(span, design, model);
+        let mut push = |from, to: Time, error: Option<Reason>, more: Attributes| {
+            let error = error.map(Reason::word);
             let mut fields = [fields.clone(), more].concat();
             fields.extend(error.map(|it| ("error.type", it.into())));
             out.push(OtlpSpan {
@@ -210,8 +222,9 @@ fn convert(trace: &Trace, design: &Architecture, excerpt: &Excerpt, out: &mut Ve
 }
 
 /// The kind, the name and the attributes of a span.
-fn describe(span: SpanRef, design: &Architecture) -> (Kind, String, Attributes) {
-    let name = span.operation.clone();
+fn describe(span: SpanRef, design: &Architecture, model: &Model) -> (Kind, String, Attributes) {
+    let name = span.operation.to_string();
+    let method = method(&span.operation, model);
     match span.kind {
         traces::Kind::Request if span.parent.is_none() => (Kind::Client, name, Vec::new()),
         // A saga that continues after a restart.
@@ -222,25 +235,31 @@ fn describe(span: SpanRef, design: &Architecture) -> (Kind, String, Attributes) 
         }
         traces::Kind::Consumption(broker) => {
             let broker = &design.blocks[usize::from(broker)];
-            (Kind::Consumer, name, messaging(broker, &span.operation, "process"))
+            (Kind::Consumer, name, messaging(broker, method, "process"))
         }
         traces::Kind::Call { callee, is_awaited } => {
             let Some(callee) = design.blocks.get(usize::from(callee)) else {
                 return (Kind::Internal, name, Vec::new());
             };
-            let (kind, mut fields) = call(callee, &name);
+            let (kind, mut fields) = call(callee, method);
             fields.extend((!is_awaited).then(|| ("faultline.async", "true".into())));
             (kind, name, fields)
         }
     }
 }
 
-/// The kind and the attributes of a call, which is named like `pay.charge` or `write orders`.
-fn call(callee: &Block, name: &str) -> (Kind, Attributes) {
-    let operation = match name.split_once('.') {
-        Some((_, operation)) => operation,
-        None => name.rsplit_once(' ').map_or(name, |it| it.0),
-    };
+/// What an operation is called within its block: `charge`, `placed`, `write`.
+fn method<'a>(operation: &Operation, model: &'a Model) -> &'a str {
+    match operation.kind() {
+        OperationKind::Declared(index) | OperationKind::Event(index) => {
+            &model.block(operation.block()).operations[usize::from(index)].name
+        }
+        kind => kind.verb().unwrap_or_default(),
+    }
+}
+
+/// The kind and the attributes of a call.
+fn call(callee: &Block, operation: &str) -> (Kind, Attributes) {
     let database = |system| {
         [
             ("db.system.name", system),
@@ -249,7 +268,7 @@ fn call(callee: &Block, name: &str) -> (Kind, Attributes) {
         ]
     };
     let fields = match callee.kind {
-        BlockKind::Broker => return (Kind::Producer, messaging(callee, name, "send")),
+        BlockKind::Broker => return (Kind::Producer, messaging(callee, operation, "send")),
         BlockKind::Store => database("other_sql"),
         BlockKind::Cache => database("redis"),
         BlockKind::Load | BlockKind::Service | BlockKind::External => {
@@ -259,11 +278,11 @@ fn call(callee: &Block, name: &str) -> (Kind, Attributes) {
     (Kind::Client, with_peer(callee, fields))
 }
 
-/// The attributes for an event, which is named like `events.placed`.
+/// The attributes for an event.
 fn messaging(broker: &Block, event: &str, operation: &str) -> Attributes {
     let fields = [
         ("messaging.system", "faultline"),
-        ("messaging.destination.name", event.split_once('.').map_or(event, |it| it.1)),
+        ("messaging.destination.name", event),
         ("messaging.operation.type", operation),
     ];
     with_peer(broker, fields)

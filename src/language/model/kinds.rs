@@ -1,6 +1,6 @@
 //! The settings of each kind of block, of operations and of edges, with their defaults filled in.
 
-use common::backoff::Backoff;
+use common::backoff::{Backoff, Strategy};
 use common::breaker;
 use common::placement::Position;
 use kernel::action::Ppm;
@@ -196,6 +196,7 @@ pub struct Consumer {
 #[derive(Debug)]
 pub struct Policy {
     pub timeout: Duration,
+    pub has_default_timeout: bool,
     pub retries: u16,
     pub backoff: Backoff,
     /// Whether a response after the timeout of its attempt is ignored.
@@ -337,6 +338,11 @@ impl Service {
         }
     }
 
+    /// Whether a request needs a worker only for its steps of work.
+    pub fn is_async(&self) -> bool {
+        self.threads.workers == 0 && self.cores.workers > 0
+    }
+
     /// The workers that its utilisation and its queue are about.
     pub fn workers(&self) -> Capacity {
         if self.threads.workers > 0 { self.threads } else { self.cores }
@@ -438,6 +444,10 @@ impl Operation {
 }
 
 impl Policy {
+    pub fn retries_immediately(&self) -> bool {
+        matches!(self.backoff.strategy, Strategy::None | Strategy::Immediate)
+    }
+
     pub(super) fn of(settings: &Settings) -> Policy {
         let breaker = |trip: Trip| breaker::Config {
             trip: breaker::Trip::Window(trip.calls, trip.failures),
@@ -454,6 +464,7 @@ impl Policy {
         let has_checks = needs_health && eject.is_none() || settings.find("probe").is_some();
         Policy {
             timeout: settings.get("timeout"),
+            has_default_timeout: settings.find("timeout").is_none(),
             retries: settings.count("retries").unwrap_or(0),
             backoff: settings.get("backoff"),
             budget: settings.optional("budget"),

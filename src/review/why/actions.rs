@@ -1,15 +1,20 @@
 //! Says what an injected fault does.
 
 use kernel::action::{Action, LinkChange, Timed};
+use kernel::dist::Latency;
 use kernel::ids::NodeId;
-use kernel::time::Time;
+use kernel::time::{Duration, Time};
+use language::input::{self, Input};
+use language::model::{Arrivals, Instruction};
+use language::quantity::Delay;
 use pattern::architecture::Kind as Block;
 use scenario::Scenario;
 
 use super::Mechanism;
-use super::causes::{Fault, is_repair, nodes_of};
+use super::causes::{Fault, input_of, is_repair, nodes_of};
+use super::clause::{Clause, clause};
 use super::findings::Inquiry;
-use super::words::{self, duration, list, quantity};
+use super::words::{self, delay, duration, list};
 
 impl Inquiry<'_> {
     /// Adds a fault as a finding.
@@ -45,9 +50,9 @@ impl Inquiry<'_> {
                 nodes = to;
                 (
                     if is_both {
-                        format!("between {a} and {b}")
+                        clause!("between {a} and {b}")
                     } else {
-                        format!("from {a} to {b}")
+                        clause!("from {a} to {b}")
                     },
                     false,
                 )
@@ -56,56 +61,59 @@ impl Inquiry<'_> {
         };
         let block = self.nearest(&nodes);
         let is_one_block = nodes.iter().all(|it| system.block_of(*it) == block);
-        let verb = |one: &str, many: &str| format!("{who} {}", if is_plural { many } else { one });
+        let verb =
+            |one: &str, many: &str| clause!(who => " {}", if is_plural { many } else { one });
         let written = || {
             let lines = scenario.write_actions(&fault.actions);
-            format!("the action “{}” is carried out", lines.first().map_or("", |it| &it.1))
+            clause!("the action “{}” is carried out", lines.first().map_or("", |it| &it.1))
         };
         let text = match action {
             Action::Crash(_) => verb("crashes", "crash"),
             Action::Pause(_) => verb("pauses", "pause"),
             Action::Wipe(_) => verb("loses its disk", "lose their disks"),
             Action::Slow(_, by) => {
-                format!("{} {} more for each event", verb("needs", "need"), duration(*by))
+                clause!(verb("needs", "need") => " {} more for each event", duration(*by))
             }
             Action::Partition(sides) => {
                 // The smaller side is named, but a reader may have cut off the larger one.
                 let place = sides.iter().find_map(|it| self.place(it));
                 match place.filter(|_| self.place(&nodes).is_none()) {
-                    Some(place) => format!("a partition separates {who} from {place}"),
-                    None => format!("a partition cuts off {who}"),
+                    Some(place) => clause!("a partition separates {who} from {place}"),
+                    None => clause!("a partition cuts off {who}"),
                 }
             }
-            Action::Cut(_) => format!("the network loses all messages {who}"),
+            Action::Cut(_) => clause!("the network loses all messages {who}"),
             Action::Shape(_, LinkChange { latency: Some(it), loss: None, .. }) => {
-                format!("each message {who} takes {}", quantity(&it.to_string()))
+                clause!("each message {who} takes {}", delay(Delay::Latency(*it)))
             }
             Action::Shape(_, LinkChange { loss: Some(share), latency: None, .. }) => {
-                format!("the network loses {share} of the messages {who}")
+                clause!("the network loses {share} of the messages {who}")
             }
-            Action::Drop(_) => format!("a message {who} is lost"),
-            Action::Delay(_, by) => format!("a message {who} is delayed by {}", duration(*by)),
-            Action::Duplicate(_) => format!("a message {who} is duplicated"),
+            Action::Drop(_) => clause!("a message {who} is lost"),
+            Action::Delay(_, by) => clause!("a message {who} is delayed by {}", duration(*by)),
+            Action::Duplicate(_) => clause!("a message {who} is duplicated"),
             Action::Clog(_) | Action::Swizzle(..) => {
-                format!("the network holds the messages of {who}")
+                clause!("the network holds the messages of {who}")
             }
-            Action::Input(_, input) => {
-                self.input(input, (block, is_one_block), &verb).unwrap_or_else(written)
+            _ => {
+                let input = fault.input.as_ref();
+                input
+                    .and_then(|input| self.input(input, (block, is_one_block), &verb))
+                    .unwrap_or_else(written)
             }
-            _ => written(),
         };
         let cause = text.clone();
         let length = repair(fault, scenario).map(|end| duration(end.since(fault.at)));
         let text = match (length, action) {
-            (Some(length), Action::Crash(_)) => format!(
-                "{text}, and {} down for {length}",
-                if is_plural { "stay" } else { "stays" }
-            ),
+            (Some(length), Action::Crash(_)) => {
+                let verb = if is_plural { "stay" } else { "stays" };
+                clause!(text => ", and {verb} down for {length}")
+            }
             (
                 Some(length),
                 Action::Pause(_) | Action::Partition(_) | Action::Cut(_) | Action::Clog(_),
-            ) => format!("{text} for {length}"),
-            (Some(length), _) => format!("for {length}, {text}"),
+            ) => clause!(text => " for {length}"),
+            (Some(length), _) => clause!("for {length}, {text}"),
             (None, _) => text,
         };
         self.find(Mechanism::Fault, fault.at, block, text).cause(cause).edge = edge;
@@ -113,64 +121,70 @@ impl Inquiry<'_> {
 
     fn input(
         &self,
-        input: &str,
+        input: &Input,
         (block, is_one_block): (usize, bool),
-        verb: &dyn Fn(&str, &str) -> String,
-    ) -> Option<String> {
+        verb: &dyn Fn(&str, &str) -> Clause,
+    ) -> Option<Clause> {
         let (system, name) = (self.system, self.system.block(block));
-        let (input, operation) =
-            input.split_once(" on ").map_or((input, None), |it| (it.0, Some(it.1)));
-        let (word, value) = input.split_once(' ').unwrap_or((input, ""));
-        let of = operation.map(|it| format!(" for {it}")).unwrap_or_default();
-        Some(match word {
-            "latency" => {
-                // Without a latency of its own, a block takes as long as its steps do.
-                let declared = system.architecture.blocks[block].latency.as_ref();
-                let declared = declared.filter(|it| *it != "0ms");
-                let (time, who) = (quantity(value), verb("", ""));
-                match (declared, operation, system.kind(block)) {
-                    _ if !is_one_block => format!("each step of work at {who}takes {time}"),
-                    (Some(usual), None, _) => {
-                        let usual = quantity(usual.trim_end_matches('~'));
-                        format!("{} in {time} instead of {usual}", verb("responds", "respond"))
-                    }
-                    (_, _, Block::Store) => {
-                        format!("each {} at {who}takes {time}", operation.unwrap_or("statement"))
+        let of = match input {
+            Input::Fault(_, Some(operation)) => format!(" for {operation}"),
+            _ => String::new(),
+        };
+        Some(match input {
+            Input::Fault(input::Fault::Latency(latency), operation) => {
+                let (time, who) = (delay(*latency), verb("", ""));
+                let responds = verb("responds", "respond");
+                match (self.usual_latency(block), operation.as_deref(), system.kind(block)) {
+                    _ if !is_one_block => clause!("each step of work at {who}takes {time}"),
+                    (Some(usual), None, _) => clause!(responds => " in {time} instead of {usual}"),
+                    (_, operation, Block::Store) => {
+                        clause!("each {} at {who}takes {time}", operation.unwrap_or("statement"))
                     }
                     (_, None, Block::Cache | Block::Broker | Block::External) => {
-                        format!("{} in {time}", verb("responds", "respond"))
+                        clause!(responds => " in {time}")
                     }
                     (_, Some(operation), _) => {
-                        format!("each step of work in {operation} at {who}takes {time}")
+                        clause!("each step of work in {operation} at {who}takes {time}")
                     }
-                    (_, None, _) => format!("each step of work at {who}takes {time}"),
+                    (_, None, _) => clause!("each step of work at {who}takes {time}"),
                 }
             }
-            "errors" => format!(
-                "{} {} of the requests{of}",
-                verb("fails", "fail"),
-                value.split(' ').next()?
-            ),
-            "limit" => format!("{} only {value}{of}", verb("admits", "admit")),
-            "rate" => {
-                let usual = system.setting(block, "open").map(|it| format!(" instead of {it}"));
-                format!("requests from {name} arrive at {value}{}", usual.unwrap_or_default())
+            Input::Fault(input::Fault::Errors(share, _), _) => {
+                clause!(verb("fails", "fail") => " {share} of the requests{of}")
             }
-            "read-only" => verb("turns read-only", "turn read-only"),
-            "flush" => verb("loses all its entries", "lose all their entries"),
-            "deploy" => format!("a rolling deploy of {name} begins"),
-            "scale" => format!(
-                "{name} is scaled to {}",
-                words::count(value.rsplit(' ').next()?.parse::<u64>().ok()?, "replica")
-            ),
-            "promote" => verb("is promoted to primary", "are promoted to primary"),
-            "rebuild" => format!("{name} is emptied, to be rebuilt from its log"),
-            _ => return None,
+            Input::Fault(input::Fault::Limit(rate), _) => {
+                clause!(verb("admits", "admit") => " only {rate}{of}")
+            }
+            Input::Rate(rate) => {
+                let Arrivals::Open(usual) = system.load(block)?.arrivals else { return None };
+                clause!("requests from {name} arrive at {rate} instead of {usual}")
+            }
+            Input::ReadOnly => verb("turns read-only", "turn read-only"),
+            Input::Flush => verb("loses all its entries", "lose all their entries"),
+            Input::Deploy => clause!("a rolling deploy of {name} begins"),
+            Input::Scale(replicas) => {
+                clause!("{name} is scaled to {}", words::count(*replicas, "replica"))
+            }
+            Input::Promote => verb("is promoted to primary", "are promoted to primary"),
+            Input::Rebuild => clause!("{name} is emptied, to be rebuilt from its log"),
+            Input::Request | Input::Reset => return None,
         })
     }
 
+    /// The latency that an external dependency declares. Other blocks take as long as their steps do.
+    fn usual_latency(&self, block: usize) -> Option<String> {
+        let first = self.system.model.blocks[block].operations.first()?.program.first()?;
+        let (Instruction::Work(latency) | Instruction::Wait(latency)) = first else { return None };
+        match *latency {
+            _ if self.system.kind(block) != Block::External => None,
+            Delay::Latency(Latency::Fixed(Duration::ZERO)) => None,
+            Delay::Latency(Latency::LongTail(median)) => Some(duration(median)),
+            latency => Some(delay(latency)),
+        }
+    }
+
     /// What some nodes are called together, and whether that is a plural.
-    fn group(&self, nodes: &[NodeId]) -> (String, bool) {
+    fn group(&self, nodes: &[NodeId]) -> (Clause, bool) {
         let (system, mut nodes) = (self.system, nodes.to_vec());
         kernel::order::by_key(&mut nodes, |it| it.0.into());
         nodes.dedup();
@@ -179,21 +193,26 @@ impl Inquiry<'_> {
         }
         let is_whole =
             |block: usize| system.architecture.blocks[block].ids().all(|it| nodes.contains(&it));
-        let name = |node: &NodeId| match system.block_of(*node) {
-            block if is_whole(block) => system.block(block),
-            _ => system.node(*node),
-        };
-        let mut names: Vec<&str> = nodes.iter().map(name).collect();
-        names.dedup();
-        (list(&names), names.len() > 1)
+        let mut parts: Vec<(usize, Option<NodeId>)> = Vec::new();
+        for &node in &nodes {
+            let block = system.block_of(node);
+            parts.push((block, (!is_whole(block)).then_some(node)));
+        }
+        parts.dedup();
+
+        let names = parts
+            .iter()
+            .map(|(block, node)| node.map_or(system.block(*block), |node| system.node(node)));
+        let names: Vec<&str> = names.collect();
+        (clause!("{}", list(&names)), names.len() > 1)
     }
 
     /// The region or zone that consists of several nodes.
-    fn place(&self, nodes: &[NodeId]) -> Option<String> {
+    fn place(&self, nodes: &[NodeId]) -> Option<Clause> {
         let regions = self.system.architecture.regions.iter();
         let mut places = regions.flat_map(|it| [&it.whole].into_iter().chain(&it.zones));
         let place = places.find(|it| it.nodes == nodes && nodes.len() > 1)?;
-        Some(format!("the {} {}", place.kind, place.name))
+        Some(clause!("the {} {}", place.kind, place.name))
     }
 
     /// Of the blocks of some nodes, the one that the findings lead to, or else the first.
@@ -224,15 +243,11 @@ pub fn repair(fault: &Fault, scenario: &Scenario) -> Option<Time> {
             (Action::Partition(_) | Action::Cut(_) | Action::Clog(_), Action::Heal(links)) => {
                 links.is_empty() || has_all()
             }
-            (Action::Input(_, text), Action::Input(_, later)) => {
-                let lasts = ["latency", "errors", "limit", "rate", "read-only"]
-                    .iter()
-                    .any(|it| text.starts_with(it));
-                lasts
-                    && has_all()
-                    && (later == "reset" || text.starts_with("rate") && later.starts_with("rate"))
-            }
-            _ => false,
+            _ => match (&fault.input, input_of(&it.action, scenario)) {
+                (Some(Input::Fault(..) | Input::ReadOnly), Some(Input::Reset))
+                | (Some(Input::Rate(_)), Some(Input::Reset | Input::Rate(_))) => has_all(),
+                _ => false,
+            },
         }
     };
     scenario.setup.actions.iter().filter(|it| it.at > fault.at).find(ends).map(|it| it.at)

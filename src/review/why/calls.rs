@@ -2,12 +2,15 @@
 
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
+use language::input::{Fault, Input};
 use pattern::architecture::Kind as Block;
+use pattern::telemetry::Reason;
 use pattern::tracing::{Activity, Change, Pool};
 
 use super::Mechanism;
-use super::findings::Inquiry;
-use super::traces::{Attempt, CRASHED, Kind, REDIRECTED, RESET, Span, SpanRef};
+use super::clause::{Clause, clause};
+use super::findings::{Inquiry, errors};
+use super::traces::{Attempt, Kind, Span, SpanRef};
 use super::waits::{self, Piece, Wait};
 use super::words::{count, duration, percent};
 
@@ -15,21 +18,21 @@ use super::words::{count, duration, percent};
 pub const MANY: usize = 5;
 
 /// Whether an error means that a caller has stopped waiting.
-pub fn is_timeout(error: Option<&str>) -> bool {
-    matches!(error, Some("timeout" | "deadline exceeded"))
+pub fn is_timeout(error: Option<Reason>) -> bool {
+    error.is_some_and(Reason::is_timeout)
 }
 
 /// The last attempt of a call that has failed by a time with the error that has cost most time. A rate limit counts
 /// least: it is mostly the retries of other failures that reach it.
 fn costliest(call: SpanRef, until: Time) -> Option<usize> {
     let has_failed = |it: &Attempt| {
-        it.to.is_some() && it.end <= until && it.error.is_some_and(|it| it != REDIRECTED)
+        it.to.is_some() && it.end <= until && it.error.is_some_and(|it| it != Reason::Redirected)
     };
     let recent = || call.attempts.iter().enumerate().rev().take(64).filter(|it| has_failed(it.1));
-    let cost = |error: Option<&str>| {
+    let cost = |error: Option<Reason>| {
         let times =
             recent().filter(|it| it.1.error == error).map(|it| it.1.end.since(it.1.start).0);
-        (error != Some("rate limited"), times.sum::<u64>())
+        (error != Some(Reason::RateLimited), times.sum::<u64>())
     };
     recent().max_by_key(|it| (cost(it.1.error), it.0)).map(|it| it.0)
 }
@@ -69,11 +72,12 @@ impl<'a> Inquiry<'a> {
             }
             Wait::Replication => {
                 let (name, waited) = (self.system.node(span.node), duration(span.length(to)));
-                let text = format!("{name} waits {waited} for its replicas to confirm a statement");
-                let (system, mode) = (self.system, self.system.setting(block, "mode"));
+                let text = clause!("{name} waits {waited} for its replicas to confirm a statement");
+                let system = self.system;
+                let mode = system.store(block).map(|store| store.mode.word());
                 self.find(Mechanism::Replication, span.start, block, text)
-                    .detail(mode.map(|it| format!("{} has mode={it}", system.block(block))))
-                    .cause(format!("{name} waits for its replicas"));
+                    .detail(mode.map(|it| clause!("{} has mode={it}", system.block(block))))
+                    .cause(clause!("{name} waits for its replicas"));
             }
         }
     }
@@ -82,16 +86,17 @@ impl<'a> Inquiry<'a> {
         let calls = span.children().filter(|it| it.callee() == Some(callee)).count();
         let (from, to) = (self.system.block_of(span.node), self.system.block_of_role(callee));
         let names = (self.system.block(from), self.system.role(callee));
-        let text = format!("{} calls {} {calls} times for one request", names.0, names.1);
+        let text = clause!("{} calls {} {calls} times for one request", names.0, names.1);
         self.find(Mechanism::FanOut, span.start, from, text).edge(from, to).lasting();
     }
 
     /// Explains the error of the work of a node.
-    fn failure(&mut self, span: SpanRef<'a>, error: &'static str) {
+    fn failure(&mut self, span: SpanRef<'a>, error: Reason) {
         let is_awaited = |it: &SpanRef| matches!(it.kind, Kind::Call { is_awaited: true, .. });
         let failed = |it: &SpanRef| is_awaited(it) && it.error.is_some();
-        let is_own =
-            |it: &SpanRef| error == CRASHED || error == RESET && self.has_stopped(it.node, it.end);
+        let is_own = |it: &SpanRef| {
+            error == Reason::Crashed || error == Reason::Reset && self.has_stopped(it.node, it.end)
+        };
         if !is_own(&span)
             && let Some(call) = span.children().rfind(|it| failed(it) && it.error == Some(error))
         {
@@ -100,10 +105,11 @@ impl<'a> Inquiry<'a> {
         let (system, at) = (self.system, span.end);
         let (block, operation) = (system.block_of(span.node), &span.operation);
         let name = system.block(block);
+        let is_error_rate = |input: &Input| matches!(input, Input::Fault(Fault::Errors(..), _));
         match error {
-            CRASHED => {}
-            RESET => self.stopped(span.node, at, None),
-            "queue full" => {
+            Reason::Crashed => {}
+            Reason::Reset => self.stopped(span.node, at, None),
+            Reason::QueueFull => {
                 let queued = span.phases().filter_map(|it| match it.0 {
                     Activity::Queued(pool) => Some(pool),
                     _ => None,
@@ -111,39 +117,47 @@ impl<'a> Inquiry<'a> {
                 let pool = queued.last().unwrap_or_else(|| self.main_pool(span.node));
                 self.full_pool(span, pool, at, at);
             }
-            "deadline exceeded" | "lock timeout" => self.delay(span, span.start, at),
-            "write conflict" => self.conflicts(span),
-            "error" if self.is_injected("errors", block) => self.passed_on(span),
-            "error" => {
+            Reason::Deadline | Reason::LockTimeout => self.delay(span, span.start, at),
+            Reason::Conflict => self.conflicts(span),
+            Reason::Error if self.is_injected(block, is_error_rate) => self.passed_on(span),
+            Reason::Error => {
                 let seen = self.window(block, Time::ZERO, at);
-                let errors = seen.errors.iter().find(|it| it.0 == error).map_or(1, |it| it.1);
-                let text = format!("{name} fails {errors} of {}", count(seen.ended(), "request"));
+                let errors = errors(&seen, error).max(1);
+                let of_store = system.store(block).map(|store| store.reliability);
+                let declared =
+                    system.service(block).map(|service| service.reliability).or(of_store);
+                let share = declared.map(|declared| declared.errors).filter(|share| share.0 > 0);
+                let text = clause!("{name} fails {errors} of {}", count(seen.ended(), "request"));
                 self.find(Mechanism::Errors, self.first_like(span), block, text)
-                    .detail(
-                        system
-                            .setting(block, "errors")
-                            .filter(|it| !it.is_default)
-                            .map(|it| format!("it declares errors={it}")),
-                    )
-                    .cause(format!("{name} returns errors"));
+                    .detail(share.map(|share| clause!("it declares errors={share}")))
+                    .cause(clause!("{name} returns errors"));
             }
-            "read-only" if self.is_injected(error, block) => {}
+            Reason::ReadOnly if self.is_injected(block, |input| *input == Input::ReadOnly) => {}
             _ => {
                 let text = match error {
-                    "failed" => format!("a step of {operation} fails at {name}"),
-                    "rejected" => format!("a step of {operation} rejects the request at {name}"),
-                    "rate limited" => format!("{name} rejects calls of {operation} at its limit"),
-                    "deadlock" => format!("transactions deadlock at {name}, and one is aborted"),
-                    _ => format!("{name} fails the {operation} with “{error}”"),
+                    Reason::Failed => clause!("a step of {operation} fails at {name}"),
+                    Reason::Rejected => {
+                        clause!("a step of {operation} rejects the request at {name}")
+                    }
+                    Reason::RateLimited => {
+                        clause!("{name} rejects calls of {operation} at its limit")
+                    }
+                    Reason::Deadlock => {
+                        clause!("transactions deadlock at {name}, and one is aborted")
+                    }
+                    _ => clause!("{name} fails the {operation} with “{error}”"),
                 };
-                let mechanism =
-                    if error == "deadlock" { Mechanism::Deadlock } else { Mechanism::Rejection };
+                let mechanism = if error == Reason::Deadlock {
+                    Mechanism::Deadlock
+                } else {
+                    Mechanism::Rejection
+                };
                 self.find(mechanism, self.first_like(span), block, text).lasting();
                 match span.children().rfind(failed) {
-                    _ if error == "rate limited" => {
+                    _ if error == Reason::RateLimited => {
                         self.demand(block, at - Duration::secs(1), at, 5)
                     }
-                    Some(call) if error == "failed" => self.failed_call(call),
+                    Some(call) if error == Reason::Failed => self.failed_call(call),
                     _ => {}
                 }
             }
@@ -159,15 +173,15 @@ impl<'a> Inquiry<'a> {
             return;
         };
         let (calls, edge) = (count(seen.ended(), "call"), system.edge(from, to));
-        let text = format!(
+        let text = clause!(
             "{} of {calls} from {} to {} fail",
             seen.failures(),
             system.block(from),
             system.block(to)
         );
         let detail = match call.attempts.len() {
-            1 => format!("{edge} does not retry them"),
-            attempts => format!("{edge} gives up after {attempts} attempts"),
+            1 => clause!("{edge} does not retry them"),
+            attempts => clause!("{edge} gives up after {attempts} attempts"),
         };
         self.find(Mechanism::Errors, self.first_like(call), from, text)
             .edge(from, to)
@@ -193,38 +207,41 @@ impl<'a> Inquiry<'a> {
         let (caller, callee) = (system.block(from), system.role(role));
         let last = call.attempts.len().checked_sub(1);
         let no_retries = || {
-            let retries = system.policy(from, to, "retries").filter(|it| it.is_default);
-            retries.map(|_| format!("{} has no retries", system.edge(from, to)))
+            let retries = system.policy(from, to).filter(|policy| policy.retries == 0);
+            retries.map(|_| clause!("{} has no retries", system.edge(from, to)))
         };
         self.deepest = Some(to);
-        match (call.error.unwrap_or_default(), last.filter(|it| call.attempts[*it].to.is_some())) {
-            (CRASHED, _) => {}
-            (RESET, _) if self.has_stopped(call.node, at) => self.stopped(call.node, at, None),
+        let Some(error) = call.error else { return };
+        match (error, last.filter(|it| call.attempts[*it].to.is_some())) {
+            (Reason::Crashed, _) => {}
+            (Reason::Reset, _) if self.has_stopped(call.node, at) => {
+                self.stopped(call.node, at, None)
+            }
             (_, Some(last)) => self.failed_attempt(call, costliest(call, at).unwrap_or(last)),
-            ("pool timeout" | "deadline exceeded", _) => self.delay(call, call.start, at),
-            ("bulkhead full", _) => {
+            (Reason::PoolTimeout | Reason::Deadline, _) => self.delay(call, call.start, at),
+            (Reason::BulkheadFull, _) => {
                 let is_open =
                     |it: &Span| it.node == call.node && it.callee() == Some(role) && it.is_open(at);
                 let open = self.traces.spans(&is_open);
-                let text = format!(
+                let text = clause!(
                     "{} to {callee} fill the bulkhead of {caller}",
                     count(open.len(), "open call")
                 );
                 self.find(Mechanism::FullPool, self.first_like(call), from, text)
                     .edge(from, to)
-                    .detail("further calls fail immediately".to_string())
+                    .detail(clause!("further calls fail immediately"))
                     .lasting();
                 let oldest = open.into_iter().min_by_key(|it| it.start);
                 oldest.into_iter().for_each(|it| self.delay(it, it.start, at));
             }
-            ("no healthy replica", _) => self.no_replica(call, role),
+            (Reason::Unhealthy, _) => self.no_replica(call, role),
             (error, _) => {
                 let text = match error {
-                    "circuit open" => {
-                        format!("the circuit breaker of {caller} for {callee} is open")
+                    Reason::CircuitOpen => {
+                        clause!("the circuit breaker of {caller} for {callee} is open")
                     }
-                    "throttled" => format!("{caller} throttles its calls to {callee}"),
-                    _ => format!("{caller} delays calls to {callee} at its rate limit"),
+                    Reason::Throttled => clause!("{caller} throttles its calls to {callee}"),
+                    _ => clause!("{caller} delays calls to {callee} at its rate limit"),
                 };
                 self.find(Mechanism::Rejection, self.first_like(call), from, text)
                     .edge(from, to)
@@ -232,7 +249,7 @@ impl<'a> Inquiry<'a> {
                     .weight(4)
                     .lasting();
                 match error {
-                    "rate limited" => self.demand(from, at - Duration::secs(1), at, 5),
+                    Reason::RateLimited => self.demand(from, at - Duration::secs(1), at, 5),
                     _ => self.last_failure(call, role),
                 }
             }
@@ -259,9 +276,9 @@ impl<'a> Inquiry<'a> {
         self.deepest = Some(to);
         match (error, call.served(index)) {
             _ if self.is_exhausted() => {}
-            (Some("connection refused"), None) => self.stopped(node, end, Some(call)),
-            (Some("unavailable" | REDIRECTED), None) => {
-                let text = format!(
+            (Some(Reason::Refused), None) => self.stopped(node, end, Some(call)),
+            (Some(Reason::Unavailable | Reason::Redirected), None) => {
+                let text = clause!(
                     "{} finds no primary of {}",
                     self.system.block(from),
                     self.system.block(to)
@@ -278,11 +295,12 @@ impl<'a> Inquiry<'a> {
                 self.trouble(served, end);
             }
             (_, served) => {
-                let is_lost = served.is_none_or(|it| it.error == Some(CRASHED) && it.end <= end);
+                let is_lost =
+                    served.is_none_or(|it| it.error == Some(Reason::Crashed) && it.end <= end);
                 if !is_lost && call.trace.request.is_some() {
                     let (caller, callee) = (self.system.block(from), self.system.block(to));
                     let waited = duration(end.since(attempt.start));
-                    let text = format!("calls from {caller} to {callee} time out after {waited}");
+                    let text = clause!("calls from {caller} to {callee} time out after {waited}");
                     self.find(Mechanism::Timeout, self.first_like(call).min(end), from, text)
                         .edge(from, to)
                         .lasting();
@@ -298,7 +316,8 @@ impl<'a> Inquiry<'a> {
         let Some(last) = call.attempts.iter().rposition(|it| it.start < to) else { return };
         let current = call.attempts[last];
         let is_most = current.end.min(to).since(current.start.max(from)).0 * 2 >= to.since(from).0;
-        let failed = |it: &Attempt| it.end <= to && it.error.is_some_and(|it| it != REDIRECTED);
+        let failed =
+            |it: &Attempt| it.end <= to && it.error.is_some_and(|it| it != Reason::Redirected);
         let failures = call.attempts.iter().filter(|it| failed(it)).count();
         match costliest(call, to) {
             Some(index) if failed(&current) || !is_most => {
@@ -316,7 +335,7 @@ impl<'a> Inquiry<'a> {
         let Some(role) = call.callee() else { return };
         let (from, to) = (self.system.block_of(call.node), self.system.block_of_role(role));
         let (caller, callee) = (self.system.block(from), self.system.role(role));
-        let text = format!("{failures} attempts of a call from {caller} to {callee} fail in a row");
+        let text = clause!("{failures} attempts of a call from {caller} to {callee} fail in a row");
         self.find(Mechanism::Timeout, call.start, from, text).edge(from, to).lasting();
     }
 
@@ -328,10 +347,10 @@ impl<'a> Inquiry<'a> {
         self.deepest = Some(to);
         let served = call.served(index).filter(|it| it.start < until);
         let Some(served) = served else { return self.unreachable(call, index, until) };
-        if served.error == Some(CRASHED) && served.end <= until {
+        if served.error == Some(Reason::Crashed) && served.end <= until {
             let (name, timeout) = (system.node(node), self.timeout(from, to));
             let text =
-                format!("{name} goes down with a call from {} in progress", system.block(from));
+                clause!("{name} goes down with a call from {} in progress", system.block(from));
             self.find(Mechanism::Unreachable, served.end, to, text).edge(from, to).detail(timeout);
             return;
         }
@@ -343,8 +362,8 @@ impl<'a> Inquiry<'a> {
         if !self.run.causes.iter().any(|it| it.delays(call.node) || it.delays(node)) {
             let (caller, callee) = (system.block(from), system.block(to));
             let text = match is_timeout(call.attempts[index].error) {
-                true => format!("the response of {callee} does not reach {caller} in time"),
-                false => format!(
+                true => clause!("the response of {callee} does not reach {caller} in time"),
+                false => clause!(
                     "a call from {caller} to {callee} spends {} in the network",
                     duration(Duration(all.0 - inside.0))
                 ),
@@ -392,29 +411,30 @@ impl<'a> Inquiry<'a> {
         let text = match down {
             Some(_) if has_others && there > 0 => {
                 let share = percent(there as u64, recent.len() as u64);
-                format!("{caller} still sends {share}% of its calls to {name}, which is down")
+                clause!("{caller} still sends {share}% of its calls to {name}, which is down")
             }
-            Some(_) => format!("calls from {caller} to {name} get no response"),
-            None => format!("calls from {caller} do not reach {name} in time"),
+            Some(_) => clause!("calls from {caller} to {name} get no response"),
+            None => clause!("calls from {caller} do not reach {name} in time"),
         };
         let has_choice =
             system.kind(to) == Block::Service && system.architecture.blocks[to].nodes.len() > 1;
-        let detail = match (system.policy(from, to, "check"), system.policy(from, to, "eject")) {
+        let health = system.policy(from, to).map(|policy| (policy.check, policy.eject));
+        let detail = match health.unwrap_or_default() {
             _ if system.kind(to) == Block::Store => self.takeover(to).filter(|_| down.is_some()),
             (None, None) if has_choice && has_others => {
-                Some(format!("{edge} has no health check, and ejects no replica"))
+                Some(clause!("{edge} has no health check, and ejects no replica"))
             }
             (Some(every), _) if has_choice && has_others => {
-                Some(format!("its health check runs every {every}"))
+                Some(clause!("its health check runs every {}", duration(every)))
             }
             _ => None,
         };
         let cause = match down {
             Some(_) if has_others && has_choice => {
-                format!("{caller} keeps calling {name}, which is down")
+                clause!("{caller} keeps calling {name}, which is down")
             }
-            Some(_) => format!("{name} is down"),
-            None => format!("calls from {caller} do not reach {name}"),
+            Some(_) => clause!("{name} is down"),
+            None => clause!("calls from {caller} do not reach {name}"),
         };
         let first = recent
             .iter()
@@ -430,21 +450,19 @@ impl<'a> Inquiry<'a> {
     }
 
     /// How long a caller waits for a block, as a clause.
-    pub fn timeout(&self, from: usize, to: usize) -> String {
+    pub fn timeout(&self, from: usize, to: usize) -> Clause {
+        let Some(policy) = self.system.policy(from, to) else { return Clause::default() };
         let edge = self.system.edge(from, to);
-        match self.system.policy(from, to, "timeout") {
-            Some(it) if it.is_default => format!("{edge} sets no timeout, so it waits up to {it}"),
-            Some(it) => format!("{edge} waits up to {it} for each attempt"),
-            None => String::new(),
+        let timeout = duration(policy.timeout);
+        match policy.has_default_timeout {
+            true => clause!("{edge} sets no timeout, so it waits up to {timeout}"),
+            false => clause!("{edge} waits up to {timeout} for each attempt"),
         }
     }
 
     /// The pool in front of which the requests of a node wait.
     pub fn main_pool(&self, node: NodeId) -> Pool {
-        let is_async = self
-            .system
-            .setting(self.system.block_of(node), "async")
-            .is_some_and(|it| !it.is_default);
-        if is_async { Pool::Cores } else { Pool::Workers }
+        let service = self.system.service(self.system.block_of(node));
+        if service.is_some_and(|service| service.is_async()) { Pool::Cores } else { Pool::Workers }
     }
 }

@@ -5,6 +5,7 @@ use std::mem::discriminant;
 use kernel::action::{Action, Timed};
 use kernel::ids::{NodeId, Seed};
 use kernel::time::{Duration, Time};
+use language::input::Input;
 use run::Sim;
 use scenario::Scenario;
 
@@ -23,6 +24,14 @@ const RUNS: usize = 24;
 pub struct Fault {
     pub at: Time,
     pub actions: Vec<Timed>,
+    /// What they tell their nodes, if they are inputs.
+    pub input: Option<Input>,
+}
+
+/// What an action tells its node, if it is an input.
+pub fn input_of(action: &Action, scenario: &Scenario) -> Option<Input> {
+    let Action::Input(_, text) = action else { return None };
+    language::input_of(scenario.pattern, text)
 }
 
 /// The nodes that an action names.
@@ -50,8 +59,7 @@ pub fn is_repair(action: &Action, scenario: &Scenario) -> bool {
         Action::Shape(_, change) => network.with(*change) == network,
         Action::Restart(_) | Action::Resume(_) | Action::Heal(_) | Action::Unclog(_) => true,
         Action::Slow(_, by) => *by == Duration::ZERO,
-        Action::Input(_, text) => text == "reset",
-        _ => false,
+        _ => input_of(action, scenario) == Some(Input::Reset),
     }
 }
 
@@ -59,16 +67,14 @@ impl Fault {
     /// The faults of a scenario. Single requests are its workload.
     pub fn all(scenario: &Scenario, system: &System) -> Vec<Fault> {
         let mut faults: Vec<Fault> = Vec::new();
-        let is_request = |it: &Action| matches!(it, Action::Input(_, text) if text == "request");
-        for timed in scenario
-            .setup
-            .actions
-            .iter()
-            .filter(|it| !is_repair(&it.action, scenario) && !is_request(&it.action))
-        {
+        for timed in &scenario.setup.actions {
+            let input = input_of(&timed.action, scenario);
+            if input == Some(Input::Request) || is_repair(&timed.action, scenario) {
+                continue;
+            }
             match faults.last_mut().filter(|it| it.takes(timed, system)) {
                 Some(fault) => fault.actions.push(timed.clone()),
-                None => faults.push(Fault { at: timed.at, actions: vec![timed.clone()] }),
+                None => faults.push(Fault { at: timed.at, actions: vec![timed.clone()], input }),
             }
         }
         faults
@@ -90,12 +96,10 @@ impl Fault {
         is_alike && is_new && block(last) == block(next) && next.at <= last.at + TOGETHER
     }
 
-    /// Whether it is an input to a block that begins with a word.
-    pub fn is_input(&self, word: &str, block: usize, system: &System) -> bool {
-        self.actions.iter().any(|it| match &it.action {
-            Action::Input(node, text) => text.starts_with(word) && system.block_of(*node) == block,
-            _ => false,
-        })
+    /// What it tells the nodes of a block, if anything.
+    pub fn input_to(&self, block: usize, system: &System) -> Option<&Input> {
+        let mut nodes = self.actions.iter().flat_map(|timed| nodes_of(&timed.action));
+        self.input.as_ref().filter(|_| nodes.any(|node| system.block_of(node) == block))
     }
 
     /// Whether it delays the messages of a node.

@@ -1,10 +1,14 @@
 //! Puts a chain together: gathers the evidence, joins faults, findings and violation, and tests the first step.
 
 use kernel::time::{Duration, Time};
+use pattern::telemetry::{Event, Witness};
 use pattern::tracing::Subject;
+use run::Sim;
+use run::replay::TypedReplay;
 use scenario::{Scenario, limits};
 
 use super::causes::{Fault, Reruns};
+use super::clause::{Clause, clause};
 use super::findings::{self, Evidence, Finding, Inquiry};
 use super::symptoms::{self, Diagnosis, Symptom};
 use super::system::System;
@@ -27,11 +31,10 @@ pub fn explanation(scenario: &Scenario, property: usize) -> Result<Option<Explan
         |it: &[Verdict]| property > 0 && it.get(property).is_none_or(|it| it.is_broken());
     let sim = trial::run(scenario, scenario.setup.seed, &is_violated)?.sim;
     let (system, assessments) = (System::of(scenario, sim.roles())?, sim.assess());
-    let known = assessments.get(property).zip(system.subjects.get(property));
-    let Some((assessment, symptom)) = known.and_then(|it| Some((it.0, Symptom::of(it.0, it.1)?)))
-    else {
-        return Ok(None);
-    };
+    let Some(assessment) = assessments.get(property) else { return Ok(None) };
+    let Some(mut symptom) = Symptom::of(property, assessment, &system) else { return Ok(None) };
+    symptom.witness = witness(scenario, &symptom)?;
+
     // A violation can be found after the end, while a run waits for recovery.
     let end = scenario.until.max(symptom.at);
     let scenario =
@@ -76,7 +79,8 @@ pub fn explanation(scenario: &Scenario, property: usize) -> Result<Option<Explan
         (1, _) => "This is the injected fault.".into(),
         (count, _) => format!("This is one of {count} faults that are needed together."),
     };
-    let outcome = system.sentence(&test.as_ref().map(Test::outcome).unwrap_or_default());
+    let outcome =
+        Clause::new(test.as_ref().map(Test::outcome).unwrap_or_default(), false).sentence();
     let mut steps: Vec<Step> = findings.iter().map(|it| it.step(system)).collect();
     steps[0].detail = format!("{} {origin} {outcome}", steps[0].detail).trim().into();
     let written = causes.iter().flat_map(|it| scenario.write_actions(&it.actions));
@@ -106,7 +110,7 @@ fn join(
     if let [_, second] = &mut steps[..] {
         second.detail = match causes.len() - STEPS.1 {
             0 => "this injected fault is needed as well".into(),
-            more => format!(
+            more => clause!(
                 "this injected fault is needed as well, with {}",
                 words::count(more, "later one")
             ),
@@ -114,14 +118,14 @@ fn join(
     }
     let heaviest = found.iter().rev().max_by_key(|it| it.weight);
     let cause = heaviest.filter(|it| it.weight > 2 || steps.is_empty()).or(steps.first());
-    let cause = cause.map_or("the design allows it without any fault", |it| {
-        it.cause.as_ref().unwrap_or(&it.text)
+    let cause = cause.map_or("the design allows it without any fault".into(), |it| {
+        it.cause.as_ref().unwrap_or(&it.text).to_string()
     });
-    let (cause, first) = (cause.to_string(), causes.first().map_or(Time::ZERO, |it| it.at));
+    let first = causes.first().map_or(Time::ZERO, |it| it.at);
     steps.extend(findings::select(found.clone(), STEPS.0 - 1 - steps.len(), (first, symptom.at)));
     kernel::order::by_key(&mut steps, |it| it.at.0);
-    let last =
-        inquiry.find(Mechanism::Violation, symptom.at, diagnosis.block, symptom.message.clone());
+    let violation = symptom.clause(&evidence.system);
+    let last = inquiry.find(Mechanism::Violation, symptom.at, diagnosis.block, violation);
     steps.push(
         last.detail(diagnosis.remark.clone().or_else(|| aftermath(symptom, scenario))).clone(),
     );
@@ -129,10 +133,31 @@ fn join(
 }
 
 /// How long a load has failed to recover.
-fn aftermath(symptom: &Symptom, scenario: &Scenario) -> Option<String> {
+fn aftermath(symptom: &Symptom, scenario: &Scenario) -> Option<Clause> {
     let Subject::Recovery { .. } = symptom.subject else { return None };
     let last = scenario.setup.actions.iter().rfind(|it| it.at <= symptom.at)?;
-    Some(format!("that is {} after the last action", words::duration(symptom.at.since(last.at))))
+    Some(clause!("that is {} after the last action", words::duration(symptom.at.since(last.at))))
+}
+
+fn replay(sim: &dyn Sim) -> Result<TypedReplay, &'static str> {
+    TypedReplay::of(sim, Time::ZERO).ok_or("This pattern cannot be traced")
+}
+
+/// The requests and the key of a violation. They decide which traces of a long run are kept, so they need a replay
+/// of their own.
+fn witness(scenario: &Scenario, symptom: &Symptom) -> Result<Witness, String> {
+    let mut found = Witness::default();
+    // The promises about a load blame no single request.
+    if symptom.load.is_some() {
+        return Ok(found);
+    }
+
+    let sim = trial::start(scenario, scenario.setup.seed)?;
+    replay(sim.as_ref())?.advance(symptom.at, u32::MAX, &mut |_, _, event| match event {
+        Event::Violated { property, witness } if property == symptom.property => found = witness,
+        _ => {}
+    });
+    Ok(found)
 }
 
 /// Runs a scenario for its traces, and again for its metrics.
@@ -143,17 +168,17 @@ fn gather(
     causes: Vec<Fault>,
 ) -> Result<Evidence, String> {
     let mut sim = trial::start(scenario, scenario.setup.seed)?;
-    let mut replay = sim.replay(Time::ZERO).ok_or("This pattern cannot be traced")?;
+    let mut replay = replay(sim.as_ref())?;
     let end = scenario.until.max(symptom.at + Duration::secs(1));
     let mut horizon = end.min(symptom.at + AFTERMATH).min(limits::UNTIL);
-    let (mut traces, concerns) = (Traces::default(), symptom.concerns());
+    let mut traces = Traces::default();
     let (mut kept, mut room) = (Time::ZERO, SPANS);
     while !replay.advance(horizon, 20_000, &mut |at, node, event| traces.add(at, node, event)) {
         if traces.size > room && replay.now() > symptom.at {
             horizon = replay.now();
         } else if traces.size > room {
             kept = Time(kept.0.midpoint(replay.now().0));
-            traces.forget(kept, &concerns);
+            traces.forget(kept, &|trace| symptom.concerns(trace));
             room = SPANS.max(traces.size + SPANS / 4);
         }
     }

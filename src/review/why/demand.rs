@@ -1,12 +1,15 @@
 //! Explains why a block gets more requests than usual: retries, cache misses, conflicts, or more load.
 
 use kernel::time::{Duration, Time};
+use language::input::Input;
 use pattern::architecture::Kind as Block;
+use pattern::telemetry::{OperationKind, Reason};
 use run::monitor::Window;
 
 use super::Mechanism;
 use super::calls::MANY;
-use super::findings::Inquiry;
+use super::clause::{Clause, clause};
+use super::findings::{Inquiry, errors};
 use super::traces::SpanRef;
 use super::words::{self, per_second, percent, rate};
 
@@ -20,10 +23,6 @@ struct Traffic {
     part: usize,
     now: Window,
     usual: Option<Window>,
-}
-
-fn errors(window: &Window, reason: &str) -> u32 {
-    window.errors.iter().find(|it| it.0 == reason).map_or(0, |it| it.1)
 }
 
 impl<'a> Inquiry<'a> {
@@ -81,16 +80,15 @@ impl<'a> Inquiry<'a> {
         if !is_load {
             return Some(it.from);
         }
-        let varies = ["ramp", "burst", "daily"]
-            .iter()
-            .any(|key| self.system.setting(it.from, key).is_some());
+        let load = self.system.load(it.from)?;
+        let varies = load.ramp.is_some() || load.burst.is_some() || load.daily.is_some();
         if varies
-            && !self.is_injected("rate", it.from)
+            && !self.is_injected(it.from, |input| matches!(input, Input::Rate(_)))
             && !self.has_found(Mechanism::Surge, it.from)
         {
             let (now, usual) =
                 (rate(caller.requests, caller.span), rate(before.requests, before.span));
-            let text = format!("the load from {name} rises from {usual} to {now}");
+            let text = clause!("the load from {name} rises from {usual} to {now}");
             self.find(Mechanism::Surge, start, it.from, text).edge(it.from, to).weight(4);
         }
         None
@@ -115,7 +113,7 @@ impl<'a> Inquiry<'a> {
         let each = counts.get(counts.len() / 2).filter(|it| **it >= MANY as u64);
         if let Some(each) = each.filter(|_| !self.has_found(Mechanism::FanOut, it.from)) {
             let (name, callee) = (system.block(it.from), system.block(it.to));
-            let text = format!("{name} calls {callee} {each} times for one request");
+            let text = clause!("{name} calls {callee} {each} times for one request");
             self.find(Mechanism::FanOut, self.calm(Time::ZERO), it.from, text)
                 .edge(it.from, it.to)
                 .weight(5);
@@ -153,33 +151,32 @@ impl<'a> Inquiry<'a> {
             return;
         }
         let (caller, callee) = (system.block(*from), system.block(*to));
-        let is_hedged = system.policy(*from, *to, "hedge").is_some();
-        let retries = system.policy(*from, *to, "retries").filter(|it| !it.is_default);
-        let noun = match (system.kind(*from), is_hedged, &retries) {
+        let Some(policy) = system.policy(*from, *to) else { return };
+        let noun = match (system.kind(*from), policy.hedge, policy.retries) {
             (Block::Broker, ..) => "redeliveries",
-            (_, true, None) => "hedged requests",
+            (_, Some(_), 0) => "hedged requests",
             _ => "retries",
         };
         let (calls, attempts) = (rate(now.requests, now.span), rate(now.attempts, now.span));
-        let text =
-            format!("{noun} from {caller} raise the load on {callee} from {calls} to {attempts}");
-        let detail = retries.map(|retries| {
-            let backoff = system.policy(*from, *to, "backoff").is_some_and(|it| it.value == "none");
-            let lacks = match (backoff, system.policy(*from, *to, "budget")) {
+        let text = clause!(Clause::from(noun) => " from {caller} raise the load on {callee} from {calls} to {attempts}");
+        let detail = (policy.retries > 0).then(|| {
+            let lacks = match (policy.retries_immediately(), policy.budget) {
                 (true, None) => ", without back-off or a retry budget",
                 (true, Some(_)) => ", without back-off",
                 (false, None) => ", without a retry budget",
                 (false, Some(_)) => "",
             };
-            let times =
-                if retries.value == "1" { "1 retry".into() } else { format!("{retries} retries") };
-            format!("{} allows {times}{lacks}", system.edge(*from, *to))
+            let times = match policy.retries {
+                1 => "1 retry".into(),
+                retries => format!("{retries} retries"),
+            };
+            clause!("{} allows {times}{lacks}", system.edge(*from, *to))
         });
         let since = self.onset(it.part, at, &|it| it.retries() > 0);
         self.find(Mechanism::Retries, since, *from, text)
             .edge(*from, *to)
             .detail(detail)
-            .cause(format!("{noun} from {caller} keep {} overloaded", system.block(loaded)))
+            .cause(clause!(Clause::from(noun) => " from {caller} keep {} overloaded", system.block(loaded)))
             .weight(7);
     }
 
@@ -215,18 +212,20 @@ impl<'a> Inquiry<'a> {
             return false;
         }
         let text = match usual {
-            _ if lookups.1 == 0 => format!("{name} serves no lookups, so all go to {callee}"),
-            Some(usual) => format!("the hit rate of {name} falls from {usual}% to {now}%"),
-            None => format!("{name} starts cold, and hits {now}% of its lookups"),
+            _ if lookups.1 == 0 => clause!("{name} serves no lookups, so all go to {callee}"),
+            Some(usual) => clause!("the hit rate of {name} falls from {usual}% to {now}%"),
+            None => clause!("{name} starts cold, and hits {now}% of its lookups"),
         };
-        let is_scan = calls.iter().any(|it| it.operation.starts_with("scan "));
+        let is_scan = calls.iter().any(|it| it.operation.kind() == OperationKind::Scan);
         let shards = system.architecture.blocks[it.to].shards;
         let each = match shards {
-            2.. if is_scan => format!("each miss goes to all {shards} shards of {callee}"),
-            _ => format!("each miss goes to {callee}"),
+            2.. if is_scan => clause!("each miss goes to all {shards} shards of {callee}"),
+            _ => clause!("each miss goes to {callee}"),
         };
         let detail = match percent(it.now.failures(), it.now.ended()) {
-            share @ 50.. => format!("{each}, where {share}% of the calls fail and refill nothing"),
+            share @ 50.. => {
+                clause!(each => ", where {share}% of the calls fail and refill nothing")
+            }
             _ => each,
         };
         let is_cold = |it: &Window| {
@@ -235,19 +234,19 @@ impl<'a> Inquiry<'a> {
         self.find(Mechanism::ColdCache, self.onset(cache, at, &is_cold), cache, text)
             .edge(it.from, cache)
             .detail(detail)
-            .cause(format!("misses of the cold cache {name} overload {callee}"));
+            .cause(clause!("misses of the cold cache {name} overload {callee}"));
         true
     }
 
     /// Returns whether many calls along an edge end in write conflicts, and are repeated.
     fn many_conflicts(&mut self, it: &Traffic, caller: &Window, at: Time) -> bool {
-        let conflicts = errors(&it.now, "write conflict");
+        let conflicts = errors(&it.now, Reason::Conflict);
         if percent(conflicts, it.now.ended()) < 10 || conflicts < 3 {
             return false;
         }
         let (name, store) = (self.system.block(it.from), self.system.block(it.to));
         let calls = self.traces.spans(&|span| {
-            span.error == Some("write conflict") && span.callee().is_some() && span.end <= at
+            span.error == Some(Reason::Conflict) && span.callee().is_some() && span.end <= at
         });
         let next = |call: &SpanRef<'a>| {
             Some(call.parent()?.children().find(|it| it.index > call.index)?.start.since(call.end))
@@ -258,7 +257,7 @@ impl<'a> Inquiry<'a> {
         }
         let is_immediate = pauses.iter().all(|it| *it == Duration::ZERO);
         let how = if is_immediate { " immediately, without back-off" } else { "" };
-        let text = format!(
+        let text = clause!(
             "writes to {store} conflict at {}, and {name} retries them{how}",
             rate(conflicts, it.now.span)
         );
@@ -269,15 +268,15 @@ impl<'a> Inquiry<'a> {
         let instead =
             usual.filter(|it| *it < each).map(|it| format!(" instead of {}", words::tenths(it)));
         let since =
-            self.onset(it.part, at, &|it| percent(errors(it, "write conflict"), it.ended()) >= 10);
+            self.onset(it.part, at, &|it| percent(errors(it, Reason::Conflict), it.ended()) >= 10);
         self.find(Mechanism::Conflicts, since, it.from, text)
             .edge(it.from, it.to)
-            .detail(format!(
+            .detail(clause!(
                 "it makes {} calls for each request that it completes{}",
                 words::tenths(each),
                 instead.unwrap_or_default()
             ))
-            .cause(format!("{name} retries conflicting writes, which keeps {store} overloaded"));
+            .cause(clause!("{name} retries conflicting writes, which keeps {store} overloaded"));
         true
     }
 
@@ -286,12 +285,12 @@ impl<'a> Inquiry<'a> {
         let block = self.system.block_of(span.node);
         let (seen, store) =
             (self.window(block, span.end - Duration::secs(1), span.end), self.system.block(block));
-        let conflicts = errors(&seen, "write conflict");
-        let text = format!("writes to {store} conflict at {}", rate(conflicts, seen.span));
-        let since = self.onset(block, span.end, &|it| errors(it, "write conflict") > 0);
+        let conflicts = errors(&seen, Reason::Conflict);
+        let text = clause!("writes to {store} conflict at {}", rate(conflicts, seen.span));
+        let since = self.onset(block, span.end, &|it| errors(it, Reason::Conflict) > 0);
         self.find(Mechanism::Conflicts, since, block, text)
-            .detail("another request changes the row between the read and the write".to_string())
-            .cause(format!("concurrent writes to {store} conflict"))
+            .detail(clause!("another request changes the row between the read and the write"))
+            .cause(clause!("concurrent writes to {store} conflict"))
             .weight(5);
     }
 }

@@ -1,12 +1,14 @@
 //! Explains why an effect of a request has happened twice, or not at all.
 
 use kernel::time::Time;
+use pattern::telemetry::Reason;
 use pattern::tracing::{Activity, Effect};
 
 use super::Mechanism;
 use super::calls::is_timeout;
+use super::clause::{Clause, clause};
 use super::findings::Inquiry;
-use super::traces::{CRASHED, Kind, Mark, RESET, SpanRef, Trace};
+use super::traces::{Kind, Mark, SpanRef, Trace};
 use super::words::duration;
 
 /// The span of an effect.
@@ -24,20 +26,20 @@ pub fn facts<'a>(trace: &'a Trace, fact: &str, until: Time) -> Vec<(&'a Mark, i6
 }
 
 /// An effect as a clause: `pay states the fact charged`.
-fn done(inquiry: &Inquiry, trace: &Trace, mark: &Mark) -> String {
+fn done(inquiry: &Inquiry, trace: &Trace, mark: &Mark) -> Clause {
     let (name, request) = (inquiry.system.node(mark.node), trace.request.unwrap_or(0));
     match &mark.effect {
         Effect::Fact { name: fact, amount: ..0 } => {
-            format!("{name} takes {fact} back for request {request}")
+            clause!("{name} takes {fact} back for request {request}")
         }
-        Effect::Fact { name: fact, .. } => format!("request {request} is {fact} at {name}"),
+        Effect::Fact { name: fact, .. } => clause!("request {request} is {fact} at {name}"),
         Effect::Wrote { key, before, after, .. } if before == after => {
-            format!("request {request} writes key {key} at {name}")
+            clause!("request {request} writes key {key} at {name}")
         }
         Effect::Wrote { key, before, after, .. } => {
-            format!("request {request} changes key {key} at {name} from {before} to {after}")
+            clause!("request {request} changes key {key} at {name} from {before} to {after}")
         }
-        _ => format!("request {request} publishes its event to {name}"),
+        _ => clause!("request {request} publishes its event to {name}"),
     }
 }
 
@@ -57,7 +59,7 @@ impl<'a> Inquiry<'a> {
         match (a.kind, a.parent()) {
             _ if fork.is_none() => {
                 let block = self.system.block_of(first.node);
-                let text = format!(
+                let text = clause!(
                     "the steps of {} at {} have that effect twice",
                     a.operation,
                     self.system.block(block)
@@ -77,7 +79,7 @@ impl<'a> Inquiry<'a> {
                     }
                     [_, other, ..] => {
                         let block = self.system.block_of(other.node);
-                        let text = format!(
+                        let text = clause!(
                             "{} gets the event of this request twice",
                             self.system.block(block)
                         );
@@ -97,9 +99,9 @@ impl<'a> Inquiry<'a> {
                     .iter()
                     .any(|it| it.1 == Activity::BackingOff && (a.start..=b.start).contains(&it.0));
                 let text = match a.operation == b.operation {
-                    _ if between => format!("{name} repeats its transaction"),
-                    true => format!("{name} calls {} a second time", a.operation),
-                    false => format!("{name} calls both {} and {}", a.operation, b.operation),
+                    _ if between => clause!("{name} repeats its transaction"),
+                    true => clause!("{name} calls {} a second time", a.operation),
+                    false => clause!("{name} calls both {} and {}", a.operation, b.operation),
                 };
                 let key = self.idempotency(from, to).filter(|_| between);
                 self.find(Mechanism::Repetition, b.start, from, text).edge(from, to).detail(key);
@@ -118,27 +120,27 @@ impl<'a> Inquiry<'a> {
         let (from, to) = (system.block_of(call.node), system.block_of(a.node));
         let (caller, callee, again) =
             (system.block(from), system.block(to), call.attempts[first.max(second)]);
-        let has_stopped = matches!(a.error, Some(CRASHED | RESET));
+        let has_stopped = matches!(a.error, Some(Reason::Crashed | Reason::Reset));
         if first == second && has_stopped {
             let step =
                 b.children().next().and_then(|it| it.callee()).map(|it| system.block_of_role(it));
-            let text = format!(
+            let text = clause!(
                 "{} restarts, and its saga repeats the step that the crash interrupted",
                 system.node(b.node)
             );
             let key = step.and_then(|it| self.idempotency(to, it));
             let finding = self.find(Mechanism::Repetition, b.start, to, text).detail(key);
-            finding.cause(format!("the saga of {callee} repeats a step after a crash")).edge =
+            finding.cause(clause!("the saga of {callee} repeats a step after a crash")).edge =
                 step.map(|it| (to, it));
             return;
         }
         let (at, text) = match first == second {
-            true => (b.start, format!("the network duplicates the call from {caller} to {callee}")),
+            true => (b.start, clause!("the network duplicates the call from {caller} to {callee}")),
             false if again.is_hedged => (
                 again.start,
-                format!("{caller} sends a hedged request to a second replica of {callee}"),
+                clause!("{caller} sends a hedged request to a second replica of {callee}"),
             ),
-            false => (again.start, format!("{caller} retries the call to {callee}")),
+            false => (again.start, clause!("{caller} retries the call to {callee}")),
         };
         let key = self.idempotency(from, to);
         self.find(Mechanism::Repetition, at, from, text).edge(from, to).detail(key);
@@ -148,14 +150,13 @@ impl<'a> Inquiry<'a> {
     }
 
     /// What an edge does about repeated calls, as a clause.
-    fn idempotency(&self, from: usize, to: usize) -> Option<String> {
+    fn idempotency(&self, from: usize, to: usize) -> Option<Clause> {
         let edge = self.system.edge(from, to);
-        self.system.architecture.edge_between(from, to)?;
-        Some(match self.system.policy(from, to, "idempotent").filter(|it| !it.is_default) {
+        Some(match self.system.policy(from, to)?.key_ttl {
             Some(_) => {
-                format!("{edge} has idempotency keys, but no response is kept under this one")
+                clause!("{edge} has idempotency keys, but no response is kept under this one")
             }
-            None => format!("{edge} has no idempotency key"),
+            None => clause!("{edge} has no idempotency key"),
         })
     }
 
@@ -174,12 +175,12 @@ impl<'a> Inquiry<'a> {
         } else {
             "but takes effect later"
         };
-        let text = format!("attempt {} of {caller} at {callee} {how}, {order}", attempt.number);
+        let text = clause!("attempt {} of {caller} at {callee} {how}, {order}", attempt.number);
         let verb = if is_retried { "retries" } else { "gives up on" };
         let what = if is_timeout(attempt.error) { "timed out" } else { "failed" };
         self.find(Mechanism::LateTimeout, attempt.end, from, text)
             .edge(from, to)
-            .cause(format!("{caller} {verb} a call to {callee} that {what} and still took effect"));
+            .cause(clause!("{caller} {verb} a call to {callee} that {what} and still took effect"));
         self.failed_attempt(call, index);
     }
 
@@ -191,7 +192,8 @@ impl<'a> Inquiry<'a> {
             .take_while(|it| it.index > top.index);
         let attempts = below.filter_map(|it| Some((it.parent()?, it.attempt()?)));
         let failed = attempts.filter(|(call, nth)| {
-            is_timeout(call.attempts[*nth].error) || call.attempts[*nth].error == Some("error")
+            is_timeout(call.attempts[*nth].error)
+                || call.attempts[*nth].error == Some(Reason::Error)
         });
         let Some((call, nth)) = failed.last() else { return false };
         self.lost_response(call, nth, effect, false);
@@ -211,9 +213,11 @@ impl<'a> Inquiry<'a> {
             |it| self.consumptions(it).iter().any(|it| it.end <= at && it.error.is_none());
         let event = self.subscriptions(trace, at).into_iter().find(|it| !is_done(*it));
         let is_repaired = |span: &SpanRef| {
-            trace
-                .refs()
-                .any(|it| it.index > span.index && it.operation == span.operation && !is_bad(&it))
+            // The span that serves the call itself repairs nothing.
+            let later = trace.refs().skip(span.index + 1);
+            later
+                .filter(|other| !matches!(other.kind, Kind::Service { .. }))
+                .any(|other| other.operation == span.operation && !is_bad(&other))
         };
         let dropped =
             trace.refs().find(|it| it.callee().is_some() && is_bad(it) && !is_repaired(it));
@@ -235,7 +239,7 @@ impl<'a> Inquiry<'a> {
                 };
                 let outbox = first.filter(|_| trace.spans.iter().all(|it| it.end <= at));
                 if !outbox.is_some_and(|it| self.stuck_outbox(it, at)) {
-                    let text = format!(
+                    let text = clause!(
                         "all steps of the request succeed, and none of them leads to {missing}"
                     );
                     self.find(
@@ -263,7 +267,7 @@ impl<'a> Inquiry<'a> {
         let calls = self.traces.spans(&|it| {
             it.node == effect.node && it.callee().is_some() && it.end > effect.at && it.start < at
         });
-        let text = format!(
+        let text = clause!(
             "the event does not get from the outbox of {} to {}",
             system.node(effect.node),
             system.block(edge.to)
@@ -288,13 +292,13 @@ impl<'a> Inquiry<'a> {
         let (system, block) = (self.system, self.system.block_of(span.node));
         let (name, operation) = (system.block(block), &span.operation);
         let what = if span.kind == Kind::Request {
-            format!("the request of {name}")
+            clause!("the request of {name}")
         } else {
-            format!("the operation {operation} of {name}")
+            clause!("the operation {operation} of {name}")
         };
         if span.end > at {
             let text =
-                format!("{what} has not reached {missing} after {}", duration(span.length(at)));
+                clause!(what => " has not reached {missing} after {}", duration(span.length(at)));
             self.find(Mechanism::Interruption, first.map_or(span.start, |it| it.at), block, text)
                 .weight(2)
                 .lasting();
@@ -304,7 +308,8 @@ impl<'a> Inquiry<'a> {
             it.index > span.index
                 && (it.node, it.parent, it.kind) == (span.node, span.parent, span.kind)
         });
-        let has_stopped = span.error == Some(CRASHED) || self.has_stopped(span.node, span.end);
+        let has_stopped =
+            span.error == Some(Reason::Crashed) || self.has_stopped(span.node, span.end);
         if let Some(resumed) = resumed.filter(|it| has_stopped && it.start <= at) {
             return self.interruption(resumed, first, missing, at);
         }
@@ -314,38 +319,37 @@ impl<'a> Inquiry<'a> {
         });
         let (text, detail) = match failed {
             _ if has_stopped => (
-                format!(
+                clause!(
                     "{} goes down in the middle of the operation {operation}, before {missing}",
                     system.node(span.node)
                 ),
-                "nothing resumes the operation in time or undoes its earlier steps".to_string(),
+                clause!("nothing resumes the operation in time or undoes its earlier steps"),
             ),
             Some(call) => (
-                format!(
-                    "{what} fails, because its call “{}” ends with “{}”",
+                clause!(what => " fails, because its call “{}” ends with “{}”",
                     call.operation,
-                    call.error.unwrap_or_default()
+                    call.error.map_or("", Reason::word)
                 ),
                 if is_compensated {
                     "its compensations do not make up for that".into()
                 } else {
-                    format!("it never reaches {missing}, and nothing undoes its earlier steps")
+                    clause!("it never reaches {missing}, and nothing undoes its earlier steps")
                 },
             ),
             None => (
-                format!("{what} fails before {missing}"),
+                clause!(what => " fails before {missing}"),
                 "nothing undoes its earlier steps".into(),
             ),
         };
         let cause = match failed {
             _ if has_stopped => {
-                format!("{name} goes down halfway through the operation {operation}")
+                clause!("{name} goes down halfway through the operation {operation}")
             }
-            Some(call) => format!(
+            Some(call) => clause!(
                 "{name} stops halfway when “{}” fails, and nothing repairs that",
                 call.operation
             ),
-            None => format!("{what} fails halfway"),
+            None => clause!(what => " fails halfway"),
         };
         let finding = self
             .find(Mechanism::Interruption, span.end, block, text)
@@ -365,16 +369,16 @@ impl<'a> Inquiry<'a> {
         let (system, Kind::Call { callee, is_awaited }) = (self.system, call.kind) else { return };
         let (from, to) = (system.block_of(call.node), system.block_of_role(callee));
         if let Some(error) = call.error.filter(|_| call.end <= at) {
-            let text = format!(
+            let text = clause!(
                 "the call “{}” of {} ends with “{error}”, and is not retried",
                 call.operation,
                 system.block(from)
             );
-            let detail = (!is_awaited).then(|| "nobody waits for its result".to_string());
+            let detail = (!is_awaited).then(|| clause!("nobody waits for its result"));
             self.find(Mechanism::Abandonment, call.end, from, text)
                 .edge(from, to)
                 .detail(detail)
-                .cause(format!(
+                .cause(clause!(
                     "a call from {} to {} fails, and nothing retries it",
                     system.block(from),
                     system.block(to)

@@ -2,11 +2,14 @@
 
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
+use language::model::Arrivals;
+use pattern::telemetry::{OperationKind, Reason};
 use pattern::tracing::{Change, Effect};
 
 use super::Mechanism;
+use super::clause::clause;
 use super::findings::Inquiry;
-use super::traces::{CRASHED, Kind, Mark, RESET, Span, SpanRef, Trace};
+use super::traces::{Kind, Mark, Span, SpanRef, Trace};
 use super::waits::{self, Wait};
 use super::words::{self, count, duration, rate};
 
@@ -16,6 +19,8 @@ pub struct Subscription<'a> {
     pub trace: &'a Trace,
     pub published: &'a Mark,
     pub broker: usize,
+    /// The index of the event among the broker's.
+    pub event: u8,
     pub consumer: usize,
 }
 
@@ -26,12 +31,14 @@ impl<'a> Inquiry<'a> {
         for published in trace.marks.iter().filter(|it| it.at <= at) {
             let Effect::Published { topic, .. } = &published.effect else { continue };
             let broker = system.block_of(published.node);
+            let Some(event) = system.model.blocks[broker].operation(topic) else { continue };
             let consumers = system.architecture.edges.iter().filter(|it| it.from == broker);
-            let consumers = consumers.filter(|it| system.consumes(it.to, broker, topic));
+            let consumers = consumers.filter(|it| system.consumes(it.to, broker, event));
             all.extend(consumers.map(|it| Subscription {
                 trace,
                 published,
                 broker,
+                event,
                 consumer: it.to,
             }));
         }
@@ -40,9 +47,8 @@ impl<'a> Inquiry<'a> {
 
     /// The spans in which the consumers have processed an event.
     pub fn consumptions(&self, it: Subscription<'a>) -> Vec<SpanRef<'a>> {
-        let Effect::Published { topic, .. } = &it.published.effect else { return Vec::new() };
         let is_its = |span: &SpanRef| {
-            self.is_consumption(span, it) && span.operation.rsplit('.').next() == Some(topic)
+            self.is_consumption(span, it) && span.operation.kind() == OperationKind::Event(it.event)
         };
         it.trace.refs().filter(is_its).collect()
     }
@@ -75,23 +81,22 @@ impl<'a> Inquiry<'a> {
         let last = spans.last().copied();
         match self.commit(it).filter(|it| it.0 <= at) {
             Some((since, Some(_))) => {
-                let text = format!("{queue} gives up on the event, which becomes a dead letter");
+                let text = clause!("{queue} gives up on the event, which becomes a dead letter");
                 let deliveries = it.trace.marks.iter().filter(|mark| matches!(mark.effect, Effect::Delivered(to) if system.block_of(to) == consumer));
                 self.find(Mechanism::Abandonment, since, broker, text)
                     .edge(broker, consumer)
-                    .detail(format!(
+                    .detail(clause!(
                         "it was delivered to {name} {}",
                         words::times(deliveries.count())
                     ));
             }
             Some((since, None)) if last.is_none_or(|it| it.error.is_some() && it.start > since) => {
-                let text = format!("{queue} has committed the event before {name} processes it");
+                let text = clause!("{queue} has committed the event before {name} processes it");
                 self.find(Mechanism::Abandonment, since, broker, text)
                     .edge(broker, consumer)
-                    .detail(
+                    .detail(clause!(
                         "with commit=before, an event that fails is not delivered again"
-                            .to_string(),
-                    );
+                    ));
             }
             _ if self.poll_timeout((broker, consumer), None, it.published.at, at) => return,
             None if last.is_some_and(|it| it.error.is_some() && it.end <= at) => {
@@ -129,23 +134,23 @@ impl<'a> Inquiry<'a> {
             .filter(|it| failures(it) > 1 || failed.len() * 2 > others.len());
         let seen = self.window(broker, since, at);
         let done = others.iter().filter(|it| it.error.is_none() && it.end <= at).count() as u32;
-        let text = format!(
+        let text = clause!(
             "an event waits {} in {queue} for {name}, and the lag grows to {}",
             duration(at.since(since)),
             count(lag, "event")
         );
         let detail = match others.len() {
-            0 => format!("{name} processes none in that time"),
-            _ => format!(
+            0 => clause!("{name} processes none in that time"),
+            _ => clause!(
                 "new events arrive at {}, and {name} completes {}",
                 rate(seen.successes, seen.span),
                 rate(done, at.since(since))
             ),
         };
         let cause = if others.is_empty() {
-            format!("{name} takes no events from {queue}")
+            clause!("{name} takes no events from {queue}")
         } else {
-            format!("{name} falls behind the events in {queue}")
+            clause!("{name} falls behind the events in {queue}")
         };
         self.find(Mechanism::Backlog, since, broker, text)
             .edge(broker, consumer)
@@ -168,12 +173,12 @@ impl<'a> Inquiry<'a> {
                     let (callee, length) =
                         (system.role(role), duration(piece.span.length(self.run.horizon)));
                     let text =
-                        format!("{name} waits {length} for {callee} while it processes an event");
-                    let partitions = system.setting(broker, "partitions");
+                        clause!("{name} waits {length} for {callee} while it processes an event");
+                    let partitions = system.partitions(broker);
                     self.find(Mechanism::SlowWork, piece.from, consumer, text)
                         .edge(consumer, system.block_of_role(role))
-                        .detail(partitions.map(|it| format!("it takes one event at a time from each partition, of which {queue} has {it}")))
-                        .cause(format!("calls to {callee} slow down the consumers of {name}"))
+                        .detail(partitions.map(|it| clause!("it takes one event at a time from each partition, of which {queue} has {it}")))
+                        .cause(clause!("calls to {callee} slow down the consumers of {name}"))
                         .lasting();
                 }
                 self.wait(piece);
@@ -207,8 +212,7 @@ impl<'a> Inquiry<'a> {
         else {
             return false;
         };
-        let Some(timeout) = system.policy(broker, consumer, "timeout").and_then(|it| it.duration())
-        else {
+        let Some(timeout) = system.policy(broker, consumer).map(|policy| policy.timeout) else {
             return false;
         };
         let is_batch = |it: &&Mark| it.effect == Effect::Delivered(member) && it.at + timeout == at;
@@ -217,8 +221,8 @@ impl<'a> Inquiry<'a> {
         let (name, queue, member_name) =
             (system.block(consumer), system.block(broker), system.node(member));
         let text =
-            format!("{queue} rebalances, rejects the commit, and delivers the same events again");
-        let again = format!(
+            clause!("{queue} rebalances, rejects the commit, and delivers the same events again");
+        let again = clause!(
             "that happens {} until {}",
             words::times(evictions.len()),
             words::time(evictions[evictions.len() - 1].0)
@@ -235,7 +239,7 @@ impl<'a> Inquiry<'a> {
         };
         let spans: Vec<SpanRef> = batch.iter().filter_map(first).collect();
         let end = spans.iter().map(|it| it.end.min(self.run.horizon)).max().unwrap_or(at).max(at);
-        let text = format!(
+        let text = clause!(
             "{member_name} exceeds the poll timeout of {} with a batch of {}",
             duration(timeout),
             count(batch.len().max(1), "event")
@@ -244,9 +248,9 @@ impl<'a> Inquiry<'a> {
             .edge(broker, consumer)
             .detail(
                 (end > at)
-                    .then(|| format!("processing takes {}", duration(end.since(at - timeout)))),
+                    .then(|| clause!("processing takes {}", duration(end.since(at - timeout)))),
             )
-            .cause(format!(
+            .cause(clause!(
                 "batches of {name} outlast the poll timeout, so {queue} rejects their commits"
             ));
         if let [only] = spans[..] {
@@ -274,26 +278,26 @@ impl<'a> Inquiry<'a> {
         if self.poll_timeout((broker, consumer), Some(span.node), delivered, next) {
             return;
         }
-        let timeout = system.policy(broker, consumer, "timeout").and_then(|it| it.duration());
+        let timeout = system.policy(broker, consumer).map(|policy| policy.timeout);
         let is_gone = |it: &(Time, Change)| it.0 >= span.start && it.1 == Change::Down;
         let crashed = self.changes(span.node, next).find(is_gone).map(|it| it.0);
         let reason = match span.error.filter(|_| span.end <= next) {
             _ if crashed.is_some() => {
-                format!("{name} crashed before committing the event")
+                clause!("{name} crashed before committing the event")
             }
-            Some(CRASHED | RESET) if self.has_stopped(span.node, span.end) => {
-                format!("{name} stopped before committing the event")
+            Some(Reason::Crashed | Reason::Reset) if self.has_stopped(span.node, span.end) => {
+                clause!("{name} stopped before committing the event")
             }
-            Some(error) if system.setting(broker, "partitions").is_some() => {
-                format!("it ends with “{error}” at {name}, and holds up the rest of its partition")
+            Some(error) if system.partitions(broker).is_some() => {
+                clause!("it ends with “{error}” at {name}, and holds up the rest of its partition")
             }
-            Some(error) => format!("processing it at {name} has ended with “{error}”"),
+            Some(error) => clause!("processing it at {name} has ended with “{error}”"),
             None => match timeout.filter(|it| span.end > delivered + *it) {
-                Some(it) => format!(
+                Some(it) => clause!(
                     "{name} is still processing it when the visibility timeout of {} expires",
                     duration(it)
                 ),
-                None => format!("{queue} has not received the commit from {name}"),
+                None => clause!("{queue} has not received the commit from {name}"),
             },
         };
         if !later.is_empty() {
@@ -304,23 +308,26 @@ impl<'a> Inquiry<'a> {
                 "again".into()
             };
             let text =
-                format!("{queue} delivers the event of request {request} to {block} {again}");
+                clause!("{queue} delivers the event of request {request} to {block} {again}");
             self.find(Mechanism::Redelivery, next, broker, text)
                 .edge(broker, consumer)
                 .detail(reason)
                 .cause(match later.len() {
-                    1 => format!("{queue} delivers an event to {block} again"),
-                    _ => format!("{queue} keeps delivering an event on which {block} fails"),
+                    1 => clause!("{queue} delivers an event to {block} again"),
+                    _ => clause!("{queue} keeps delivering an event on which {block} fails"),
                 })
                 .weight(6);
         }
         if crashed.is_none() && (span.error.is_some() || span.end > next) {
             self.trouble(span, next);
         }
-        let is_one_off = |it: &SpanRef| system.setting(system.block_of(it.node), "once").is_some();
+        let is_one_off = |root: &SpanRef| {
+            let load = system.load(system.block_of(root.node));
+            load.is_some_and(|load| matches!(load.arrivals, Arrivals::Once(_)))
+        };
         if let Some(root) = span.trace.root().filter(is_one_off) {
             let (load, request) = (system.block_of(root.node), span.trace.request.unwrap_or(0));
-            let text = format!("{} sends request {request}", system.block(load));
+            let text = clause!("{} sends request {request}", system.block(load));
             self.find(Mechanism::Effect, root.start, load, text).weight(3).trigger = Some(load);
         }
     }

@@ -5,10 +5,13 @@ use std::rc::Rc;
 use kernel::ids::NodeId;
 use kernel::order::by_key;
 use kernel::time::{Duration, Time};
-use pattern::tracing::Change;
+use language::input::Input;
+use pattern::telemetry::Reason;
+use pattern::tracing::{Change, Pool};
 use run::monitor::{Sample, Window};
 
 use super::causes::Fault;
+use super::clause::Clause;
 use super::system::System;
 use super::traces::Traces;
 use super::{Mechanism, Step};
@@ -39,12 +42,12 @@ pub struct Inquiry<'a> {
     /// The last block that it has followed a call to.
     pub deepest: Option<usize>,
     /// What the last step of the chain adds to the violation, as a clause.
-    pub remark: Option<String>,
+    pub remark: Option<Clause>,
     /// How many calls it has followed.
     pub depth: usize,
 }
 
-/// A step that a chain may have. Its texts are clauses.
+/// A step that a chain may have.
 #[derive(Clone, Debug)]
 pub struct Finding {
     pub mechanism: Mechanism,
@@ -52,16 +55,27 @@ pub struct Finding {
     pub block: usize,
     /// The caller and the callee of its edge.
     pub edge: Option<(usize, usize)>,
-    pub text: String,
-    pub detail: String,
+    pub text: Clause,
+    pub detail: Clause,
     /// The clause for the banner, if not the text.
-    pub cause: Option<String>,
+    pub cause: Option<Clause>,
     /// How much it explains: the heaviest finding is the cause, and the lightest ones are left out first.
     pub weight: u8,
     /// Whether it is a state that lasts until the finding before it, and so also holds when its own cause begins.
     pub lasts: bool,
     /// The load whose request has set it off.
     pub trigger: Option<usize>,
+    /// What it finds exhausted at its block.
+    pub members: Option<Members>,
+}
+
+/// The workers, cores or connections of a pool, none of which is free.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Members {
+    pub pool: Pool,
+    pub count: usize,
+    /// Their node, unless they are those of all replicas.
+    pub node: Option<NodeId>,
 }
 
 impl Finding {
@@ -70,12 +84,12 @@ impl Finding {
         self
     }
 
-    pub fn detail(&mut self, detail: impl Into<Option<String>>) -> &mut Finding {
+    pub fn detail(&mut self, detail: impl Into<Option<Clause>>) -> &mut Finding {
         self.detail = detail.into().unwrap_or_default();
         self
     }
 
-    pub fn cause(&mut self, cause: String) -> &mut Finding {
+    pub fn cause(&mut self, cause: Clause) -> &mut Finding {
         self.cause = Some(cause);
         self
     }
@@ -95,8 +109,8 @@ impl Finding {
             at: self.at,
             block: self.block,
             edge: self.edge.and_then(|(from, to)| system.architecture.edge_between(from, to)),
-            text: system.sentence(&self.text),
-            detail: system.sentence(&self.detail),
+            text: self.text.sentence(),
+            detail: self.detail.sentence(),
         }
     }
 }
@@ -128,12 +142,23 @@ impl<'a> Inquiry<'a> {
         mechanism: Mechanism,
         at: Time,
         block: usize,
-        text: String,
+        text: Clause,
     ) -> &mut Finding {
-        let (edge, detail, cause, lasts, trigger) = Default::default();
+        let (edge, detail, cause, lasts, trigger, members) = Default::default();
         let (weight, index) = (mechanism.weight(), self.findings.len());
-        let finding =
-            Finding { mechanism, at, block, edge, text, detail, cause, weight, lasts, trigger };
+        let finding = Finding {
+            mechanism,
+            at,
+            block,
+            edge,
+            text,
+            detail,
+            cause,
+            weight,
+            lasts,
+            trigger,
+            members,
+        };
         self.findings.push(finding);
         &mut self.findings[index]
     }
@@ -149,9 +174,9 @@ impl<'a> Inquiry<'a> {
         self.findings.len() >= FINDINGS || self.depth > 40 * FINDINGS
     }
 
-    /// Whether one of the causes is this input to a block, and so says it already.
-    pub fn is_injected(&self, input: &str, block: usize) -> bool {
-        self.run.causes.iter().any(|it| it.is_input(input, block, self.system))
+    /// Whether one of the causes is such an input to a block, and so says it already.
+    pub fn is_injected(&self, block: usize, is_such: fn(&Input) -> bool) -> bool {
+        self.run.causes.iter().filter_map(|cause| cause.input_to(block, self.system)).any(is_such)
     }
 
     /// What a block or an edge did between two times, widened to whole samples.
@@ -188,6 +213,11 @@ impl<'a> Inquiry<'a> {
         let all = self.traces.changes.iter().rev();
         all.filter(move |it| it.1 == node && it.0 <= until).map(|it| (it.0, it.2))
     }
+}
+
+/// How many requests or calls have failed for a reason. Metrics have the reason's word as their key.
+pub fn errors(window: &Window, reason: Reason) -> u32 {
+    window.errors.iter().find(|(key, _)| *key == reason.word()).map_or(0, |(_, count)| *count)
 }
 
 /// The heaviest findings from cause to effect, at most so many, with their times between two bounds.

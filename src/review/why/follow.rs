@@ -5,16 +5,17 @@ use std::collections::BTreeMap;
 use kernel::ids::NodeId;
 use kernel::order::by_key;
 use kernel::time::{Duration, Time};
-use pattern::tracing::{Change, Effect, Event, Source, Subject};
+use pattern::telemetry::{Event, Reason, Witness};
+use pattern::tracing::{Change, Effect, Source, Subject};
 use run::Sim;
-use run::replay::Replay;
+use run::replay::TypedReplay;
 use scenario::Scenario;
 
 use super::symptoms::Symptom;
 use super::system::System;
 use super::traces::{Trace, Traces};
 use super::waterfall::Waterfall;
-use super::words::{self, numbers_after};
+use super::words;
 
 /// How far from a moment requests are looked for: at first, and at most. Each search goes four times as far.
 const REACH: (Duration, Duration) = (Duration::secs(1), Duration::secs(64));
@@ -62,7 +63,7 @@ pub struct Request {
     /// When it ended, or [`Time::NEVER`].
     pub end: Time,
     /// The reason for which it failed.
-    pub error: Option<&'static str>,
+    pub error: Option<Reason>,
 }
 
 /// Looks for a request, and then collects its spans.
@@ -72,7 +73,7 @@ pub struct Follower {
     symptom: Option<Symptom>,
     /// The moment around which it looks.
     at: Time,
-    replay: Replay,
+    replay: TypedReplay,
     stage: Stage,
 }
 
@@ -89,6 +90,8 @@ struct Survey {
     open: BTreeMap<(NodeId, u32), usize>,
     /// The request that the node of a violation has handled at that moment.
     violator: Option<u32>,
+    /// What the check of that promise has blamed.
+    witness: Witness,
 }
 
 impl Survey {
@@ -115,6 +118,11 @@ impl Survey {
             {
                 self.violator = Some(request);
             }
+            Event::Violated { property, witness }
+                if symptom.is_some_and(|symptom| symptom.property == property) =>
+            {
+                self.witness = witness
+            }
             _ => {}
         }
     }
@@ -127,8 +135,10 @@ impl Follower {
         let mut symptom = None;
         if choice == Choice::Culprit {
             let assessments = sim.assess();
-            let symptoms =
-                assessments.iter().zip(&system.subjects).filter_map(|it| Symptom::of(it.0, it.1));
+            let symptoms = assessments
+                .iter()
+                .enumerate()
+                .filter_map(|(property, assessment)| Symptom::of(property, assessment, &system));
             symptom = Some(symptoms.min_by_key(|it| it.at).ok_or("No promise is broken so far.")?);
         }
         let at = match choice {
@@ -261,12 +271,11 @@ impl Follower {
             }
             Choice::Culprit => {
                 let symptom = self.symptom.as_ref()?;
-                let named = |word| numbers_after(word, &symptom.message).first().copied();
+                let Witness { request, key, .. } = survey.witness;
                 match symptom.subject {
                     Subject::Objective { .. } | Subject::Recovery { .. } => {
-                        let load = symptom.load(&self.system);
                         let of_load =
-                            all().filter(|it| Some(self.system.block_of(it.node)) == load);
+                            all().filter(|it| Some(self.system.block_of(it.node)) == symptom.load);
                         let missed = of_load.filter_map(|it| {
                             Some((symptom.missed(it.start, it.end, it.error)?, it))
                         });
@@ -275,9 +284,9 @@ impl Follower {
                             .map(|it| it.1)
                     }
                     Subject::Projection { within, .. } => {
-                        all().rfind(|it| Some(it.key) == named("key") && it.start + within <= at)
+                        all().rfind(|it| Some(it.key) == key && it.start + within <= at)
                     }
-                    _ => numbered(named("request").or(survey.violator)?),
+                    _ => numbered(request.or(survey.violator)?),
                 }
             }
         }
@@ -293,8 +302,9 @@ impl Follower {
     }
 }
 
-fn replay(sim: &dyn Sim, before: Time) -> Result<Replay, String> {
-    sim.replay(before).ok_or_else(|| "The requests of this pattern cannot be followed.".into())
+fn replay(sim: &dyn Sim, before: Time) -> Result<TypedReplay, String> {
+    TypedReplay::of(sim, before)
+        .ok_or_else(|| "The requests of this pattern cannot be followed.".into())
 }
 
 /// Whether an event can belong to a request.
@@ -315,7 +325,7 @@ fn quiet_from(trace: &Trace) -> Time {
     // An attempt that has timed out may still be on its way, or wait at a node that is paused.
     let is_unanswered = |call: &super::traces::SpanRef| {
         let mut attempts = call.attempts.iter().enumerate();
-        attempts.any(|(nth, it)| it.error == Some("timeout") && call.served(nth).is_none())
+        attempts.any(|(nth, it)| it.error == Some(Reason::Timeout) && call.served(nth).is_none())
     };
     let last = trace.spans.iter().map(|it| it.end).chain(trace.marks.iter().map(|it| it.at)).max();
     match last.filter(|it| *it != Time::NEVER && !has_events) {

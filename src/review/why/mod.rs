@@ -5,11 +5,15 @@
 //! holders of full `pools`, up to the `demand` on them, to missing `replicas`, through `events`, and to the `effects`
 //! and `rows` that promises about data are about. `causes` runs the scenario again without its faults, to find those
 //! that are needed, and `actions` words them. `chain` puts all that together. `follow` chooses one request, and `waterfall` shows its calls.
+//!
+//! Decisions rest on typed spans and on the model of the design (`system`). Names only appear in a `clause`, which
+//! nothing reads back.
 
 mod actions;
 mod calls;
 mod causes;
 mod chain;
+mod clause;
 mod demand;
 mod effects;
 mod events;

@@ -3,13 +3,16 @@
 use kernel::ids::NodeId;
 use kernel::order::by_key;
 use kernel::time::{Duration, Time};
+use language::input::{Fault, Input};
 use pattern::architecture::Kind as Block;
 use pattern::statistics::Phase;
+use pattern::telemetry::Reason;
 use pattern::tracing::{Activity, Change, Pool};
 
 use super::Mechanism;
 use super::calls::is_timeout;
-use super::findings::Inquiry;
+use super::clause::{Clause, clause};
+use super::findings::{Finding, Inquiry, Members, errors};
 use super::traces::{Kind, Span, SpanRef};
 use super::waits::{self, Dominant, Piece, Wait};
 use super::words::{count, duration, percent, rate};
@@ -26,11 +29,24 @@ struct Saturation<'a> {
     since: Time,
     /// The end of the wait.
     at: Time,
+    /// What is busy then.
+    members: Members,
     /// How many wait then, and how many it has.
     waiting: usize,
     size: usize,
     /// What its holders do most.
     most: Dominant<'a>,
+}
+
+/// A span that has got a member of a pool.
+struct Holder<'a> {
+    slot: u16,
+    since: Time,
+    span: SpanRef<'a>,
+}
+
+fn is_latency(input: &Input) -> bool {
+    matches!(input, Input::Fault(Fault::Latency(_), _))
 }
 
 /// The median of some durations.
@@ -51,14 +67,13 @@ impl<'a> Inquiry<'a> {
     pub fn full_pool(&mut self, waiter: SpanRef<'a>, pool: Pool, from: Time, to: Time) {
         let Some(it) = self.saturation(waiter.node, pool, from, to) else { return };
         let (block, holder) = (it.block, waits::typical(&it.most.pieces));
-        let is_known = |finding: &super::findings::Finding| {
-            finding.block == block && finding.text.starts_with(&self.members(&it))
-        };
+        let is_known =
+            |finding: &Finding| finding.block == block && finding.members == Some(it.members);
         if let Some(known) = self.findings.iter().position(is_known) {
             let name = self.system.block(block);
             self.findings[known]
-                .detail(format!("these calls come back to {name}, and wait for the same pool"))
-                .cause(format!("the workers of {name} wait for calls that need another of them"))
+                .detail(clause!("these calls come back to {name}, and wait for the same pool"))
+                .cause(clause!("the workers of {name} wait for calls that need another of them"))
                 .weight(8)
                 .mechanism = Mechanism::Deadlock;
             return;
@@ -84,10 +99,10 @@ impl<'a> Inquiry<'a> {
             self.overloaded(&it, start);
             is_slow = holder.wait == Wait::Work && self.slower_work(holder.span);
             if is_slow {
-                let cause = format!("slow work keeps {} busy", self.members(&it));
+                let cause = clause!("slow work keeps {} busy", self.members(&it));
                 self.findings[index].cause(cause).weight(4);
             } else {
-                self.findings[index].cause(format!("{name} gets more requests than it can serve"));
+                self.findings[index].cause(clause!("{name} gets more requests than it can serve"));
             }
         }
         if !matches!(pool, Pool::Connections(_)) {
@@ -104,20 +119,19 @@ impl<'a> Inquiry<'a> {
         let waiting = queued.iter().filter(|it| it.1 >= at).count();
         let oldest = queued.iter().filter(|it| it.1 >= at).map(|it| it.0).min();
         let from = oldest.unwrap_or(from).min(from).min(at - Duration(1));
-        let taken = |span: &SpanRef<'a>| {
-            let (span, slots) = (*span, &span.trace.spans[span.index].slots);
-            slots
-                .iter()
-                .filter(move |it| it.1 == pool && it.0 <= at)
-                .map(move |it| (it.2, it.0, span))
-        };
-        let mut holders: Vec<(u16, Time, SpanRef)> = spans.iter().flat_map(taken).collect();
-        by_key(&mut holders, |it| u64::from(it.0) << 48 | it.1.0);
+
+        let mut holders = Vec::new();
+        for &span in &spans {
+            let taken = span.slots.iter().filter(|(since, of, _)| *of == pool && *since <= at);
+            holders.extend(taken.map(|&(since, _, slot)| Holder { slot, since, span }));
+        }
+        by_key(&mut holders, |holder| u64::from(holder.slot) << 48 | holder.since.0);
+
         let (mut pieces, mut size) = (Vec::new(), 0);
-        for (index, &(slot, since, span)) in holders.iter().enumerate() {
+        for (index, &Holder { slot, since, span }) in holders.iter().enumerate() {
             // While something waits, a member of the pool passes from one holder straight to the next.
-            let next = holders.get(index + 1).filter(|it| it.0 == slot).map(|it| it.1);
-            let (from, to) = (since.max(from), next.unwrap_or(at));
+            let next = holders.get(index + 1).filter(|next| next.slot == slot);
+            let (from, to) = (since.max(from), next.map_or(at, |next| next.since));
             size += usize::from(next.is_none());
             if from < to {
                 pieces.extend(self.holding(span, pool, from, to));
@@ -130,6 +144,7 @@ impl<'a> Inquiry<'a> {
             pool,
             since,
             at,
+            members: self.busy_members(node, pool, size, at),
             waiting,
             size,
             most: waits::dominant(pieces)?,
@@ -156,35 +171,48 @@ impl<'a> Inquiry<'a> {
         pieces
     }
 
-    /// `all 16 workers of pay`: of the whole block if none of its nodes has a free one.
-    fn members(&self, it: &Saturation) -> String {
+    /// The members of a node's full pool, or those of its whole block if no replica has a free one.
+    fn busy_members(&self, node: NodeId, pool: Pool, size: usize, at: Time) -> Members {
+        let block = self.system.block_of(node);
+        let part = match pool {
+            Pool::Connections(to) => self.part(block, self.system.block_of_role(to)),
+            _ => (pool == self.main_pool(node)).then_some(block),
+        };
+        let levels = part.map(|part| self.window(part, at - Duration(1), at).gauges);
+        let is_single = self.system.model.blocks[block].node_count() == 1;
+
+        match levels.filter(|levels| levels.capacity > 0 && levels.busy >= levels.capacity) {
+            Some(levels) => {
+                Members { pool, count: levels.capacity as usize, node: is_single.then_some(node) }
+            }
+            None => Members { pool, count: size, node: Some(node) },
+        }
+    }
+
+    /// `all 16 workers of pay`.
+    fn members(&self, it: &Saturation) -> Clause {
         let system = self.system;
-        let (noun, part) = match it.pool {
-            Pool::Connections(to) => ("connection", self.part(it.block, system.block_of_role(to))),
-            _ if system.kind(it.block) == Block::Store => ("connection", Some(it.block)),
-            pool if pool == self.main_pool(it.node) => ("worker", Some(it.block)),
-            _ => ("core", None),
+        let noun = match it.pool {
+            Pool::Connections(_) => "connection",
+            _ if system.kind(it.block) == Block::Store => "connection",
+            pool if pool == self.main_pool(it.node) => "worker",
+            _ => "core",
         };
-        let levels = part.map(|part| self.window(part, it.at - Duration(1), it.at).gauges);
-        let (size, owner) = match levels.filter(|it| it.capacity > 0 && it.busy >= it.capacity) {
-            Some(levels) => (levels.capacity as usize, system.block(it.block)),
-            None => (it.size, system.node(it.node)),
-        };
+        let owner = it.members.node.map_or(system.block(it.block), |node| system.node(node));
         let owner = match it.pool {
             Pool::Connections(to) => format!("from {owner} to {}", system.role(to)),
             _ => format!("of {owner}"),
         };
-        match size {
-            1 => format!("the only {noun} {owner}"),
-            2 => format!("both {noun}s {owner}"),
-            _ => format!("all {size} {noun}s {owner}"),
+        match it.members.count {
+            1 => clause!("the only {noun} {owner}"),
+            2 => clause!("both {noun}s {owner}"),
+            size => clause!("all {size} {noun}s {owner}"),
         }
     }
 
     /// The same with a verb, given in the plural and in the singular.
-    fn members_that(&self, it: &Saturation, [many, one]: [&str; 2]) -> String {
-        let members = self.members(it);
-        format!("{members} {}", if members.starts_with("the only") { one } else { many })
+    fn members_that(&self, it: &Saturation, [many, one]: [&str; 2]) -> Clause {
+        clause!(self.members(it) => " {}", if it.members.count == 1 { one } else { many })
     }
 
     /// Whether the calls that hold a pool take longer than usual, as far as that is known.
@@ -204,14 +232,16 @@ impl<'a> Inquiry<'a> {
             it,
             ["are held by requests that wait", "is held by a request that waits"],
         );
-        let timeout = self.system.policy(it.block, to, "pool-timeout");
-        self.find(Mechanism::Deadlock, it.since, it.block, format!("{text} for a second one"))
+        let timeout = self.system.policy(it.block, to).and_then(|policy| policy.pool);
+        let timeout = timeout.map(|(_, timeout)| duration(timeout));
+        self.find(Mechanism::Deadlock, it.since, it.block, clause!(text => " for a second one"))
             .edge(it.block, to)
             .detail(
-                timeout.map(|it| format!("the pool is deadlocked until they give up after {it}")),
+                timeout.map(|it| clause!("the pool is deadlocked until they give up after {it}")),
             )
-            .cause(format!("each request at {name} holds a connection and waits for a second one"))
-            .lasting();
+            .cause(clause!("each request at {name} holds a connection and waits for a second one"))
+            .lasting()
+            .members = Some(it.members);
     }
 
     /// The holders of a pool wait for something else.
@@ -233,13 +263,13 @@ impl<'a> Inquiry<'a> {
             _ if from != it.block => {
                 let held =
                     self.members_that(it, ["are held by transactions", "is held by a transaction"]);
-                format!("{held} in which {} waits for {what}", system.block(from))
+                clause!(held => " in which {} waits for {what}", system.block(from))
             }
-            90.. => format!("{} for {what}", self.members_that(it, ["wait", "waits"])),
-            share => format!(
-                "{} busy, {share}% of the time waiting for {what}",
-                self.members_that(it, ["are", "is"])
-            ),
+            90.. => clause!(self.members_that(it, ["wait", "waits"]) => " for {what}"),
+            share => {
+                let members = self.members_that(it, ["are", "is"]);
+                clause!(members => " busy, {share}% of the time waiting for {what}")
+            }
         };
         let detail = match callee.filter(|_| matches!(holder.wait, Wait::Call(_))) {
             Some(to) if !self.run.causes.is_empty() => self.timeout(from, to),
@@ -247,6 +277,7 @@ impl<'a> Inquiry<'a> {
         };
         let finding =
             self.find(Mechanism::FullPool, it.since, it.block, text).detail(detail).lasting();
+        finding.members = Some(it.members);
         finding.edge = callee.map(|to| (from, to));
     }
 
@@ -259,7 +290,7 @@ impl<'a> Inquiry<'a> {
         let (noun, last) = (if is_pool { "connection" } else { "worker" }, self.deepest);
         if self.findings[index].cause.is_none() {
             let last = last.map_or(system.role(role), |it| system.block(it));
-            self.findings[index].cause(format!("calls to {last} hold every {noun} of {name}"));
+            self.findings[index].cause(clause!("calls to {last} hold every {noun} of {name}"));
         }
         let is_alike = |other: &Span| {
             other.operation == waiter.operation
@@ -277,7 +308,7 @@ impl<'a> Inquiry<'a> {
             && !alike.iter().any(calls)
         {
             let (operation, callee) = (&waiter.operation, system.role(role));
-            self.remark = Some(format!(
+            self.remark = Some(clause!(
                 "their operation {operation} never calls {callee}, but shares the workers of {name}"
             ));
         }
@@ -285,33 +316,34 @@ impl<'a> Inquiry<'a> {
 
     /// A pool has more work than it can do.
     fn overloaded(&mut self, it: &Saturation<'a>, start: Time) {
-        let text = format!("{} busy, and {}", self.members_that(it, ["are", "is"]), self.queue(it));
+        let text = clause!(self.members_that(it, ["are", "is"]) => " busy, and {}", self.queue(it));
         let detail = self.wasted(it, start).or_else(|| self.rates(it, start));
-        self.find(Mechanism::Overload, it.since, it.block, text).detail(detail).lasting();
+        self.find(Mechanism::Overload, it.since, it.block, text).detail(detail).lasting().members =
+            Some(it.members);
     }
 
-    fn queue(&self, it: &Saturation) -> String {
-        let is_one = self.members(it).ends_with(self.system.node(it.node));
+    fn queue(&self, it: &Saturation) -> Clause {
+        let is_one = it.members.node.is_some() && !matches!(it.pool, Pool::Connections(_));
         let place =
             if is_one { String::new() } else { format!(" at {}", self.system.node(it.node)) };
         match it.waiting {
-            0 => format!("no request can wait{place}"),
-            waiting => format!("the queue{place} grows to {}", count(waiting, "request")),
+            0 => clause!("no request can wait{place}"),
+            waiting => clause!("the queue{place} grows to {}", count(waiting, "request")),
         }
     }
 
     /// How many requests arrive and how many are completed, if the first are more.
-    fn rates(&self, it: &Saturation, start: Time) -> Option<String> {
+    fn rates(&self, it: &Saturation, start: Time) -> Option<Clause> {
         let seen = self.window(it.block, start, it.at);
-        let refused = seen.errors.iter().filter(|it| matches!(it.0, "queue full" | "rate limited"));
-        let done = seen.ended() - refused.map(|it| it.1).sum::<u32>();
+        let done =
+            seen.ended() - errors(&seen, Reason::QueueFull) - errors(&seen, Reason::RateLimited);
         let (arrive, done_rate) = (rate(seen.requests, seen.span), rate(done, seen.span));
         (percent(done, seen.requests) < 95 && seen.requests > 0)
-            .then(|| format!("requests arrive at {arrive}, and it completes {done_rate}"))
+            .then(|| clause!("requests arrive at {arrive}, and it completes {done_rate}"))
     }
 
     /// The share of its work that a node finishes only after the caller's timeout, if that is most.
-    fn wasted(&self, it: &Saturation, start: Time) -> Option<String> {
+    fn wasted(&self, it: &Saturation, start: Time) -> Option<Clause> {
         let done = self.traces.spans(&|span| {
             span.node == it.node
                 && span.end >= start
@@ -323,22 +355,22 @@ impl<'a> Inquiry<'a> {
         };
         let share = percent(done.iter().filter(is_late).count() as u64, done.len() as u64);
         (share > 50).then(|| {
-            format!("{share}% of its work is for callers that time out before it responds")
+            clause!("{share}% of its work is for callers that time out before it responds")
         })
     }
 
     /// Explains a span whose own work is the reason of a delay.
     pub fn slow_work(&mut self, span: SpanRef<'a>) {
         let block = self.system.block_of(span.node);
-        if self.is_injected("latency", block) {
+        if self.is_injected(block, is_latency) {
             return self.critical_path(span);
         }
         let is_held_up = self.run.causes.iter().any(|it| it.delays(span.node));
         if !self.slower_work(span) && !is_held_up {
             let (name, length) = (self.system.block(block), duration(self.work(&span)));
-            let text = format!("{name} itself needs {length} for {}", span.operation);
+            let text = clause!("{name} itself needs {length} for {}", span.operation);
             let is_load = span.kind == Kind::Request;
-            let text = if is_load { format!("{name} itself needs {length}") } else { text };
+            let text = if is_load { clause!("{name} itself needs {length}") } else { text };
             self.find(Mechanism::SlowWork, span.start, block, text).weight(2).lasting();
         }
     }
@@ -350,7 +382,7 @@ impl<'a> Inquiry<'a> {
         let blocks: Vec<usize> = servers.map(|it| system.block_of(it.node)).collect();
         let [to, from, _, ..] = blocks[..] else { return };
         let path: Vec<&str> = blocks.iter().rev().map(|it| system.block(*it)).collect();
-        let text = format!("requests wait for {} along {}", system.block(to), path.join(" → "));
+        let text = clause!("requests wait for {} along {}", system.block(to), path.join(" → "));
         let (at, timeout) = (self.calm(span.start), self.timeout(from, to));
         self.find(Mechanism::SlowWork, at, from, text).edge(from, to).detail(timeout).weight(1);
     }
@@ -365,14 +397,15 @@ impl<'a> Inquiry<'a> {
     /// Returns whether the work of a node is known to be slower than usual, and finds out why.
     fn slower_work(&mut self, span: SpanRef<'a>) -> bool {
         let (system, block) = (self.system, self.system.block_of(span.node));
-        if self.is_injected("latency", block) {
+        if self.is_injected(block, is_latency) {
             return true;
         }
         let is_ready = |it: &(Time, Change)| it.1 == Change::Process(Phase::Ready);
         let ready = self.changes(span.node, span.end).find(is_ready).map(|it| it.0);
-        let warmup = system.setting(block, "warmup").and_then(|it| it.duration());
-        let cold = ready.zip(warmup).filter(|(since, length)| span.start < *since + *length);
-        let slowdown = system.setting(block, "slowdown").filter(|it| !it.is_default);
+        let Some(service) = system.service(block) else { return false };
+        let cold =
+            ready.zip(service.warmup).filter(|(since, length)| span.start < *since + *length);
+        let slowdown = Some(service.slowdown).filter(|share| share.0 > 0);
         let (name, calm) = (system.node(span.node), self.calm(Time(1_000_000)));
         let earlier = self.traces.spans(&|it| {
             (it.end < calm && it.error.is_none() && it.callee().is_none())
@@ -387,19 +420,19 @@ impl<'a> Inquiry<'a> {
         let (since, detail, cause) = match (cold, slowdown) {
             (Some((since, length)), _) => (
                 since,
-                format!("it has just started, and warms up for {}", duration(length)),
-                format!("{name} is slow while it warms up"),
+                clause!("it has just started, and warms up for {}", duration(length)),
+                clause!("{name} is slow while it warms up"),
             ),
             (_, Some(share)) => (
                 self.calm(span.start),
-                format!(
+                clause!(
                     "each request in the node slows it down by {share}, so a long queue sustains itself"
                 ),
-                format!("its own queue slows {name} down"),
+                clause!("its own queue slows {name} down"),
             ),
             _ => return false,
         };
-        let text = format!(
+        let text = clause!(
             "{name} needs {} for {} instead of {}",
             duration(now),
             span.operation,
@@ -444,20 +477,20 @@ impl<'a> Inquiry<'a> {
             (system.block(waiter), duration(end.min(self.run.horizon).since(since)));
         let mode = if is_exclusive { "an exclusive" } else { "a shared" };
         let first = locked.iter().map(|it| it.start).min().unwrap_or(since).max(statement.start);
-        let timeout = match system.setting(block, "lock-timeout") {
-            Some(it) => format!("{store} lets a statement wait {it} for a lock"),
-            None => format!("{store} has no lock timeout"),
+        let timeout = match system.store(block).and_then(|store| store.lock_timeout).map(duration) {
+            Some(it) => clause!("{store} lets a statement wait {it} for a lock"),
+            None => clause!("{store} has no lock timeout"),
         };
         if let Some((Activity::Locked { is_exclusive: true, .. }, asked, granted)) =
             is_waiting.filter(|_| !is_exclusive)
         {
-            let text = format!(
+            let text = clause!(
                 "statements of {waiter_name} queue behind the {scope} lock that {holder_name} waits for"
             );
             self.find(Mechanism::LockQueue, first, block, text)
                 .edge(waiter, block)
-                .detail(format!("{store} grants locks in order, and this one waits {waited}"))
-                .cause(format!("statements at {store} queue behind the {scope} lock that {holder_name} waits for"))
+                .detail(clause!("{store} grants locks in order, and this one waits {waited}"))
+                .cause(clause!("statements at {store} queue behind the {scope} lock that {holder_name} waits for"))
                 .lasting();
             return self.wait(Piece {
                 wait: Wait::Lock,
@@ -466,16 +499,16 @@ impl<'a> Inquiry<'a> {
                 to: granted.min(to),
             });
         }
-        let text = format!("{waiter_name} waits {waited} for {mode} {scope} lock on {store}");
+        let text = clause!("{waiter_name} waits {waited} for {mode} {scope} lock on {store}");
         let index = self.findings.len();
         self.find(Mechanism::LockQueue, since, block, text)
             .edge(waiter, block)
             .detail(timeout)
             .cause(match waiter == holder {
                 true => {
-                    format!("the requests of {waiter_name} queue for one {scope} lock on {store}")
+                    clause!("the requests of {waiter_name} queue for one {scope} lock on {store}")
                 }
-                false => format!(
+                false => clause!(
                     "{holder_name} holds a {scope} lock on {store} that {waiter_name} needs"
                 ),
             });
@@ -499,8 +532,8 @@ impl<'a> Inquiry<'a> {
             None if owner.end <= since => ("although its request is gone".into(), None),
             piece => ("meanwhile".into(), piece),
         };
-        let text = format!("a transaction of {holder_name} holds a lock on {store} {doing}");
-        if doing.starts_with("while") {
+        let text = clause!("a transaction of {holder_name} holds a lock on {store} {doing}");
+        if matches!(piece, Some(Piece { wait: Wait::Call(_), .. })) {
             self.findings[index].cause(text.clone());
         }
         self.find(Mechanism::LockQueue, granted, holder, text)

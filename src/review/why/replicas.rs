@@ -2,13 +2,15 @@
 
 use kernel::ids::NodeId;
 use kernel::time::Time;
+use language::model::{self, AllUnhealthy, Promote, Signal};
 use pattern::statistics::Phase;
 use pattern::tracing::{Change, Effect};
 
 use super::Mechanism;
+use super::clause::{Clause, clause};
 use super::findings::Inquiry;
 use super::traces::{Kind, SpanRef};
-use super::words::{self, count, duration};
+use super::words::{self, count, delay, duration};
 
 impl<'a> Inquiry<'a> {
     /// Whether the process of a node has stopped at a time.
@@ -29,14 +31,16 @@ impl<'a> Inquiry<'a> {
         // The process may have become ready while the refusal was on its way.
         let phases: Vec<(Time, Phase)> = phases.skip_while(|it| it.1 == Phase::Ready).collect();
         let down = phases.iter().take_while(|it| !matches!(it.1, Phase::Ready | Phase::Draining));
-        let (name, setting) = (system.node(node), |key| system.setting(block, key));
+        let name = system.node(node);
         let Some(&(since, phase)) = down.last() else {
             if system.kind(block) == pattern::architecture::Kind::Store {
-                let text = format!("{name} steps down as the primary, and resets its connections");
+                let text = clause!("{name} steps down as the primary, and resets its connections");
                 self.find(Mechanism::Failover, at, block, text);
             }
             return;
         };
+        let Some(model::Service { lifecycle, .. }) = system.service(block) else { return };
+        let drain = delay(lifecycle.drain);
         let is_late = phases.iter().any(|it| it.1 == Phase::Draining);
         let told = self
             .changes(node, at)
@@ -48,27 +52,31 @@ impl<'a> Inquiry<'a> {
             Some(from) => {
                 let caller = system.block(from);
                 let is_early = matches!(told, Some((_, Change::Announced(true)))) || !is_late;
-                let (state, detail) = match is_early {
-                    true => ("is not ready yet", setting("no-readiness").map(|_| "it has no readiness check".into())),
-                    false => ("has stopped", setting("drain").zip(setting("discovery")).map(|(drain, discovery)| {
-                        format!("it drains for {drain}, but callers learn of that only after {discovery}")
-                    })),
+                let discovery = delay(lifecycle.discovery);
+                let state = if is_early { "is not ready yet" } else { "has stopped" };
+                let detail = match is_early {
+                    true => {
+                        (!lifecycle.has_readiness).then(|| clause!("it has no readiness check"))
+                    }
+                    false => Some(clause!(
+                        "it drains for {drain}, but callers learn of that only after {discovery}"
+                    )),
                 };
-                let text = format!("{caller} still sends calls to {name}, which {state}");
+                let text = clause!("{caller} still sends calls to {name}, which {state}");
                 let since = if is_early { told.map_or(since, |it| it.0) } else { since };
                 let finding = self
                     .find(Mechanism::StaleEndpoint, since, block, text)
                     .edge(from, block)
                     .detail(detail);
                 if !is_early {
-                    finding.cause(format!("{name} stops before {caller} learns of it"));
+                    finding.cause(clause!("{name} stops before {caller} learns of it"));
                 }
             }
             None => {
-                let text = format!("{name} stops, and resets its in-flight requests");
+                let text = clause!("{name} stops, and resets its in-flight requests");
                 self.find(Mechanism::StaleEndpoint, since, block, text)
-                    .detail(setting("drain").map(|it| format!("it drains for only {it}")))
-                    .cause(format!("{name} stops before its in-flight requests finish"));
+                    .detail(clause!("it drains for only {drain}"))
+                    .cause(clause!("{name} stops before its in-flight requests finish"));
             }
         }
         self.scaled_in(block, at);
@@ -97,15 +105,15 @@ impl<'a> Inquiry<'a> {
         let load = span.trace.root().map(|it| system.block_of(it.node));
         let (what, again) = match span.kind {
             Kind::Consumption(broker) => {
-                ("an event", format!("at each redelivery from {}", system.role(broker)))
+                (clause!("an event"), format!("at each redelivery from {}", system.role(broker)))
             }
-            _ => ("a request", "at each retry".into()),
+            _ => (clause!("a request"), "at each retry".into()),
         };
         let (text, detail) = match crashes.len() {
-            1 => (format!("{what} crashes the process of {}", system.node(node)), None),
+            1 => (clause!(what => " crashes the process of {}", system.node(node)), None),
             _ => (
-                format!("{what} crashes the process of {name} {again}"),
-                Some(format!("that happens {times} until {}", words::time(until))),
+                clause!(what => " crashes the process of {name} {again}"),
+                Some(clause!("that happens {times} until {}", words::time(until))),
             ),
         };
         let finding = self.find(Mechanism::CrashLoop, crashes[0], block, text).detail(detail);
@@ -115,7 +123,7 @@ impl<'a> Inquiry<'a> {
         if let Some((root, load)) = span.trace.root().zip(load) {
             let (request, from) = (span.trace.request.unwrap_or(0), system.block(load));
             let text =
-                format!("{from} sends request {request}, on which {} crashes", span.operation);
+                clause!("{from} sends request {request}, on which {} crashes", span.operation);
             self.find(Mechanism::CrashLoop, root.start, load, text).weight(3).trigger = Some(load);
         }
     }
@@ -134,7 +142,7 @@ impl<'a> Inquiry<'a> {
                 .map(|it| (it.0, node))
         };
         let Some((since, node)) = nodes().filter_map(gone).max() else { return };
-        let text = format!(
+        let text = clause!(
             "no replica of {} is ready for calls from {}",
             system.block(to),
             system.block(from)
@@ -158,8 +166,8 @@ impl<'a> Inquiry<'a> {
         let (block, name) = (self.system.block_of(node), self.system.node(node));
         let how = if span.end == at && span.error.is_some() { "fails" } else { "takes long" };
         let text =
-            format!("{name} does not become ready, because its operation {} {how}", span.operation);
-        let cause = format!("the start of {name} {how}");
+            clause!("{name} does not become ready, because its operation {} {how}", span.operation);
+        let cause = clause!("the start of {name} {how}");
         self.find(Mechanism::CrashLoop, span.start, block, text).cause(cause);
         self.trouble(span, at);
     }
@@ -175,41 +183,40 @@ impl<'a> Inquiry<'a> {
             _ => None,
         });
         let Some((since, unhealthy @ 1.., ready)) = health else { return false };
-        let (name, callee, policy) =
-            (system.block(from), system.block(to), |key| system.policy(from, to, key));
+        let Some(policy) = system.policy(from, to) else { return false };
+        let (name, callee) = (system.block(from), system.block(to));
+        let operations = &system.model.blocks[to].operations;
+        let probe = policy.probe.map(|index| &operations[usize::from(index)].name);
         let which = match unhealthy {
             1 if ready == 1 => "the only replica".into(),
             _ if unhealthy >= ready => format!("all {ready} replicas"),
             _ => format!("{unhealthy} of {ready} replicas"),
         };
-        let (reason, detail) = match (policy("probe"), policy("check"), policy("eject")) {
+        let (reason, detail) = match (probe, policy.check, policy.eject) {
             (Some(probe), ..) => (
                 "failed health checks",
-                Some(format!("the health check runs the operation {probe}")),
+                Some(clause!("the health check runs the operation {probe}")),
             ),
             (_, Some(_), None) => ("failed health checks", None),
-            (_, None, Some(errors)) => (
+            (_, None, Some((errors, _))) => (
                 "errors",
-                Some(format!(
-                    "it ejects a replica after {} in a row",
-                    count(errors.value.parse().unwrap_or(0_u64), "error")
-                )),
+                Some(clause!("it ejects a replica after {} in a row", count(errors, "error"))),
             ),
             _ => ("errors or failed health checks", None),
         };
-        let fails = policy("all-unhealthy").filter(|it| it.value == "fail" && unhealthy >= ready);
+        let fails = policy.all_unhealthy == AllUnhealthy::Fail && unhealthy >= ready;
         let detail = match (detail, fails) {
-            (Some(detail), Some(_)) => {
-                Some(format!("{detail}, and with all-unhealthy=fail no call is made"))
+            (Some(detail), true) => {
+                Some(clause!(detail => ", and with all-unhealthy=fail no call is made"))
             }
-            (None, Some(_)) => Some("with all-unhealthy=fail, no call is made".into()),
-            (detail, None) => detail,
+            (None, true) => Some("with all-unhealthy=fail, no call is made".into()),
+            (detail, false) => detail,
         };
-        let text = format!("{name} ejects {which} of {callee} after {reason}");
+        let text = clause!("{name} ejects {which} of {callee} after {reason}");
         self.find(Mechanism::Ejection, since, to, text)
             .edge(from, to)
             .detail(detail)
-            .cause(format!("{reason} eject {which} of {callee}"))
+            .cause(clause!(Clause::from(reason) => " eject {which} of {callee}"))
             .weight(if unhealthy >= ready { 7 } else { 5 });
         true
     }
@@ -256,48 +263,52 @@ impl<'a> Inquiry<'a> {
             return;
         }
         let name = system.block(block);
-        let signal = system.setting(block, "signal").map(|it| it.value).unwrap_or_default();
+        let signal = system.model.blocks.iter().find_map(|other| match &other.kind {
+            model::Kind::Autoscaler(service, scaling) if usize::from(*service) == block => {
+                Some(scaling.signal)
+            }
+            _ => None,
+        });
+        let Some(signal) = signal else { return };
         let waits = self.findings.iter().any(|it| {
             it.block == block && it.mechanism == Mechanism::FullPool && it.edge.is_some()
         });
-        let detail = match signal.as_str() {
-            "cpu" if waits => {
-                format!("it sees only {load}% CPU utilisation, because waiting workers use none")
+        let detail = match signal {
+            Signal::Cpu if waits => {
+                clause!("it sees only {load}% CPU utilisation, because waiting workers use none")
             }
-            "cpu" => format!("it sees {load}% CPU utilisation"),
-            "workers" => format!("it sees {load}% of the workers busy"),
-            _ => format!("it sees a {signal} of {load} for each replica"),
+            Signal::Cpu => clause!("it sees {load}% CPU utilisation"),
+            Signal::Workers => clause!("it sees {load}% of the workers busy"),
+            Signal::Queue | Signal::Lag => {
+                clause!("it sees a {} of {load} for each replica", signal.word())
+            }
         };
         let text =
-            format!("the autoscaler scales {name} in from {from} to {}", count(to, "replica"));
+            clause!("the autoscaler scales {name} in from {from} to {}", count(to, "replica"));
         let finding = self.find(Mechanism::ScaleIn, since, block, text).detail(detail);
         if waits {
-            finding.cause(format!(
+            finding.cause(clause!(
                 "the autoscaler removes replicas of {name} while their workers wait"
             ));
         }
     }
 
     /// When a replica of a store takes over, as a clause.
-    pub fn takeover(&self, store: usize) -> Option<String> {
-        let setting = |key| self.system.setting(store, key);
+    pub fn takeover(&self, store: usize) -> Option<Clause> {
         let name = self.system.block(store);
-        match setting("promote").map(|it| it.value).as_deref() {
-            None if setting("replicas").is_none_or(|it| it.is_default) => {
-                Some(format!("{name} has no replica that could take over"))
-            }
-            None => None,
-            Some("manual") => {
-                Some(format!("{name} has promote=manual, so no replica takes over automatically"))
-            }
-            Some(_) => {
-                let silence = setting("failover").and_then(|it| it.duration());
-                let silence = silence.or_else(|| Some(setting("lag")?.duration()? * 5))?;
-                Some(format!(
-                    "a replica of {name} takes over after {} of silence at the earliest",
-                    duration(silence)
-                ))
-            }
+        if self.system.model.blocks[store].replicas() == 1 {
+            return Some(clause!("{name} has no replica that could take over"));
         }
+
+        let settings = self.system.store(store).filter(|store| !store.is_leaderless())?;
+        Some(match settings.promote {
+            Promote::Manual => {
+                clause!("{name} has promote=manual, so no replica takes over automatically")
+            }
+            Promote::Any | Promote::Region => clause!(
+                "a replica of {name} takes over after {} of silence at the earliest",
+                duration(settings.failover)
+            ),
+        })
     }
 }

@@ -2,14 +2,18 @@
 
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
+use language::input::Input;
+use language::model::Mode;
 use pattern::architecture::Kind as Block;
+use pattern::telemetry::OperationKind::{Acquire, Commit, Get, Lock, Put, Read};
 use pattern::tracing::{Change, Effect};
 
 use super::Mechanism;
+use super::clause::{Clause, clause};
 use super::effects::{facts, span_of};
 use super::findings::Inquiry;
 use super::traces::{Kind, Mark, SpanRef, Trace};
-use super::words::{count, duration};
+use super::words::{count, delay, duration};
 
 /// A committed write of a row.
 #[derive(Clone, Copy)]
@@ -72,19 +76,19 @@ impl<'a> Inquiry<'a> {
             (system.block(store), statement.parent().map_or(store, |it| system.block_of(it.node)));
         let is_read = |it: &SpanRef| {
             let block = system.block_of(it.node);
-            let reads = block == store && matches!(&*it.operation, "read" | "lock")
-                || system.kind(block) == Block::Cache && it.operation == "get" && !it.is_miss;
+            let reads = block == store && (it.serves(Read) || it.serves(Lock))
+                || it.serves(Get) && !it.is_miss;
             reads && key_of(it) == Some(key) && it.end <= statement.start
         };
         let Some(read) = own.trace.refs().rfind(is_read) else {
             if !self.repeated_write(&writes, own) {
-                let text = format!(
+                let text = clause!(
                     "{} writes key {key} of {name} without reading it first",
                     system.block(caller)
                 );
                 self.find(Mechanism::Race, statement.start, caller, text)
                     .edge(caller, store)
-                    .detail("nothing checks its value".to_string());
+                    .detail(clause!("nothing checks its value"));
             }
             return;
         };
@@ -98,26 +102,26 @@ impl<'a> Inquiry<'a> {
             _ = self.repeated_write(&writes, own);
             return;
         }
-        let guard = match statement.operation.as_str() {
-            "commit" => "a plain read takes no lock at this isolation level",
+        let guard = match statement.operation.kind() {
+            Commit => "a plain read takes no lock at this isolation level",
             _ => "no transaction, lock or conditional write joins the read and the write",
         };
         let gap = duration(own.mark.at.since(read.end));
         let text =
-            format!("request {request} writes key {key} based on what it read {gap} earlier");
+            clause!("request {request} writes key {key} based on what it read {gap} earlier");
         let cause = match is_between {
-            true => format!(
+            true => clause!(
                 "two requests at {} read and write the same row of {name} concurrently",
                 system.block(caller)
             ),
-            false => format!(
+            false => clause!(
                 "{} writes {name} based on a stale read from {source}",
                 system.block(caller)
             ),
         };
         self.find(Mechanism::Race, statement.start.max(other.mark.at), caller, text)
             .edge(caller, store)
-            .detail(guard.to_string())
+            .detail(Clause::from(guard))
             .cause(cause);
         self.effect(other.trace, other.mark);
         let stale = if is_between {
@@ -130,7 +134,7 @@ impl<'a> Inquiry<'a> {
             Mechanism::Effect,
             read.end,
             block,
-            format!("request {request} reads key {key} from {source}{stale}"),
+            clause!("request {request} reads key {key} from {source}{stale}"),
         )
         .edge(caller, block);
     }
@@ -159,24 +163,28 @@ impl<'a> Inquiry<'a> {
             Block::Cache => self.stale_entry(read.node, write, at),
             Block::Store if self.lost_writes(store, read.node, at) => {}
             Block::Store => {
-                let setting = |key| system.setting(store, key).map(|it| it.to_string());
-                let text = format!(
+                let settings = system
+                    .store(store)
+                    .filter(|store| store.replicas > 1 && !store.is_leaderless());
+                let text = clause!(
                     "the read goes to the replica {source}, which has not received that write after {age}"
                 );
-                let detail = setting("mode").zip(setting("lag")).map(|(mode, lag)| {
-                    format!("{name} has mode={mode}, and sends its writes every {lag}")
+                let detail = settings.map(|store| {
+                    let mode = store.mode.word();
+                    let lag = duration(store.lag);
+                    clause!("{name} has mode={mode}, and sends its writes every {lag}")
                 });
                 let caller = span_of(trace, read)
                     .and_then(SpanRef::parent)
                     .map(|it| (system.block_of(it.node), store));
                 self.find(Mechanism::StaleRead, at, store, text)
                     .detail(detail)
-                    .cause(format!("the read goes to {source}, a lagging replica"))
+                    .cause(clause!("the read goes to {source}, a lagging replica"))
                     .edge = caller;
             }
             _ => {
                 let text =
-                    format!("{source} falls back on an expired cache entry, because {name} fails");
+                    clause!("{source} falls back on an expired cache entry, because {name} fails");
                 self.find(Mechanism::StaleRead, at, block, text).edge(block, store);
             }
         }
@@ -189,50 +197,48 @@ impl<'a> Inquiry<'a> {
         let (name, key) = (system.block(cache), write.key);
         let is_update = |it: &SpanRef| {
             it.callee() == Some(cache as u8)
-                && !it.operation.ends_with(".get")
+                && it.operation.kind() != Get
                 && it.start >= span_of(write.trace, write.mark).map_or(write.mark.at, |it| it.start)
         };
         let update = write.trace.refs().find(is_update);
         let puts = self.traces.spans(&|it| {
-            it.node == node && it.operation == "put" && it.end <= at && it.end >= write.mark.at
+            it.node == node && it.serves(Put) && it.end <= at && it.end >= write.mark.at
         });
-        let is_fill = |it: &SpanRef| {
-            key_of(it) == Some(key)
-                && !std::ptr::eq(it.trace, write.trace)
-                && it.parent().is_some_and(|it| it.operation.ends_with(".put"))
-        };
+        let is_fill =
+            |it: &SpanRef| key_of(it) == Some(key) && !std::ptr::eq(it.trace, write.trace);
         let refill = puts.into_iter().filter(is_fill).max_by_key(|it| it.end);
-        let ttl = system.setting(cache, "ttl").map(|it| format!("its entries live for {it}"));
+        let ttl =
+            system.cache(cache).map(|cache| clause!("its entries live for {}", delay(cache.ttl)));
         let (since, text) = match (update, refill) {
             (_, Some(put)) => (
                 put.end,
-                format!(
+                clause!(
                     "request {} puts a stale value of key {key} into {name} after that write",
                     put.trace.request.unwrap_or(0)
                 ),
             ),
             (Some(call), _) if call.error.is_some() || call.end > at => {
-                (call.start, format!("the update of {name} after that write does not arrive"))
+                (call.start, clause!("the update of {name} after that write does not arrive"))
             }
             (Some(call), _) => (
                 call.start,
-                format!(
+                clause!(
                     "the update after that write does not reach the entry at {}",
                     system.node(node)
                 ),
             ),
             (None, None) => (
                 write.mark.at,
-                format!(
+                clause!(
                     "{name} keeps its entry for key {key}, because the write does not invalidate it"
                 ),
             ),
         };
         self.find(Mechanism::StaleRead, since, cache, text).detail(ttl).cause(
             match (update, refill) {
-                (None, None) => format!("nothing invalidates {name} after a write"),
-                (_, Some(_)) => format!("a concurrent request fills {name} with a stale value"),
-                _ => format!("an update of {name} is lost"),
+                (None, None) => clause!("nothing invalidates {name} after a write"),
+                (_, Some(_)) => clause!("a concurrent request fills {name} with a stale value"),
+                _ => clause!("an update of {name} is lost"),
             },
         );
         update
@@ -270,7 +276,7 @@ impl<'a> Inquiry<'a> {
         let takeover = self.takeover(store);
         if first.mark.node == primary {
             let text =
-                format!("{new} starts again without {}", count(lost.len(), "acknowledged write"));
+                clause!("{new} starts again without {}", count(lost.len(), "acknowledged write"));
             self.find(Mechanism::LostWrites, since, store, text).detail(takeover);
             return true;
         }
@@ -284,20 +290,20 @@ impl<'a> Inquiry<'a> {
             .filter(|it| Some(*it) != region(first.mark.node))
             .map(|it| format!(" in the region {it}"))
             .unwrap_or_default();
-        let text = format!("{new}{place} takes over as the primary");
-        let is_manual = self.is_injected("promote", store);
+        let text = clause!("{new}{place} takes over as the primary");
+        let is_manual = self.is_injected(store, |input| *input == Input::Promote);
         if !is_manual {
             self.find(Mechanism::Failover, since, store, text).detail(takeover);
         }
         let text =
-            format!("{old} acknowledges {} that {new} does not get", count(lost.len(), "write"));
-        let mode = system.setting(store, "mode").map(|it| match it.value.as_str() {
-            "async" => format!("{name} replicates asynchronously"),
-            mode => format!("{name} has mode={mode}"),
+            clause!("{old} acknowledges {} that {new} does not get", count(lost.len(), "write"));
+        let mode = system.store(store).map(|store| match store.mode {
+            Mode::Async => clause!("{name} replicates asynchronously"),
+            mode => clause!("{name} has mode={}", mode.word()),
         });
         self.find(Mechanism::LostWrites, first.mark.at, store, text)
             .detail(mode)
-            .cause(format!("the failover to {new}{place} drops writes that were not replicated"));
+            .cause(clause!("the failover to {new}{place} drops writes that were not replicated"));
         true
     }
 
@@ -316,16 +322,14 @@ impl<'a> Inquiry<'a> {
             };
             self.traces.changes.iter().rfind(is_rival).map(|it| (span, it.0, it.1))
         };
-        let fencing = Some(format!("{} does not check fencing tokens", system.block(store)))
-            .filter(|_| system.setting(store, "fencing").is_none_or(|it| it.is_default));
-        let lease = write
-            .trace
-            .refs()
-            .rfind(|it| it.operation == "acquire" && it.error.is_none() && it.end <= at);
+        let fencing = Some(clause!("{} does not check fencing tokens", system.block(store)))
+            .filter(|_| system.store(store).is_none_or(|store| !store.has_fencing));
+        let lease =
+            write.trace.refs().rfind(|it| it.serves(Acquire) && it.error.is_none() && it.end <= at);
         if let Some((lease, owner)) = lease.and_then(|it| Some((it, it.parent()?.parent()?))) {
             let (block, holder, locks) =
                 (system.block_of(owner.node), system.node(owner.node), system.block_of(lease.node));
-            let text = format!(
+            let text = clause!(
                 "{holder} writes to {} {} after it acquired its lease",
                 system.block(store),
                 duration(at.since(lease.end))
@@ -333,9 +337,9 @@ impl<'a> Inquiry<'a> {
             self.find(Mechanism::OldLeader, at, block, text)
                 .edge(block, store)
                 .detail(fencing)
-                .cause(format!("{holder} writes after its lease has expired"));
+                .cause(clause!("{holder} writes after its lease has expired"));
             let rivals = self.traces.spans(&|it| {
-                it.operation == "acquire"
+                it.operation == lease.operation
                     && it.error.is_none()
                     && it.end > lease.end
                     && it.end <= at
@@ -347,7 +351,7 @@ impl<'a> Inquiry<'a> {
                     Mechanism::Failover,
                     next,
                     locks,
-                    format!(
+                    clause!(
                         "the lease expires, and {} grants it to another request",
                         system.block(locks)
                     ),
@@ -361,21 +365,22 @@ impl<'a> Inquiry<'a> {
             return;
         };
         let (block, name) = (system.block_of(old.node), system.node(old.node));
-        let text = format!(
+        let text = clause!(
             "{name} still believes it is the leader, and its write arrives {} later",
             duration(at.since(since))
         );
         self.find(Mechanism::OldLeader, at, block, text).edge(block, store).detail(fencing).cause(
-            format!("{name} writes after {} has replaced it as the leader", system.node(new)),
+            clause!("{name} writes after {} has replaced it as the leader", system.node(new)),
         );
         let silence = system
-            .setting(block, "leader")
-            .map(|it| format!("it has not heard from {name} for {it}"));
+            .service(block)
+            .and_then(|service| service.leader)
+            .map(|silence| clause!("it has not heard from {name} for {}", duration(silence)));
         self.find(
             Mechanism::Failover,
             since,
             block,
-            format!("{} takes over as the leader", system.node(new)),
+            clause!("{} takes over as the leader", system.node(new)),
         )
         .detail(silence);
     }
@@ -395,10 +400,10 @@ impl<'a> Inquiry<'a> {
         } else {
             None
         };
-        let is_queue = |it: &usize| system.setting(*it, "partitions").is_none();
-        let text = format!("request {} overtakes request {} at {name}", numbers[1], numbers[0]);
+        let is_queue = |it: &usize| system.partitions(*it).is_none();
+        let text = clause!("request {} overtakes request {} at {name}", numbers[1], numbers[0]);
         let detail = match broker {
-            Some(it) if is_queue(&it) => Some(format!(
+            Some(it) if is_queue(&it) => Some(clause!(
                 "{} has no partitions, so it hands out events of one key concurrently",
                 system.block(it)
             )),
@@ -406,7 +411,7 @@ impl<'a> Inquiry<'a> {
             None => Some("nothing makes the requests of one key wait for each other".into()),
         };
         let finding = self.find(Mechanism::Reordering, fast.start, block, text).detail(detail);
-        finding.cause(format!("{name} does not process one key in order")).edge =
+        finding.cause(clause!("{name} does not process one key in order")).edge =
             broker.map(|it| (it, block));
         let earlier = late.refs().find(|it| {
             it.index < slow.index && (it.kind, &it.operation) == (slow.kind, &slow.operation)

@@ -3,18 +3,22 @@
 use kernel::ids::NodeId;
 use kernel::order::by_key;
 use kernel::time::{Duration, Time};
+use language::model::{Claim, Facts};
+use language::promises::PromiseId;
 use pattern::architecture::Kind as Block;
+use pattern::telemetry::{Reason, Witness};
 use pattern::tracing::{Activity, Effect, Subject};
 use run::assessment::Assessment;
 use run::frame::PropertyStatus;
 
 use super::Mechanism;
 use super::calls::is_timeout;
+use super::clause::{Clause, clause};
 use super::effects::facts;
 use super::findings::{Evidence, Finding, Inquiry};
 use super::system::System;
-use super::traces::{Kind, SpanRef, Trace};
-use super::words::{self, duration, numbers_after};
+use super::traces::{Kind, Mark, SpanRef, Trace};
+use super::words::{self, duration};
 
 /// How many of the last bad requests are followed, to find the most common cause.
 const FOLLOWED: usize = 7;
@@ -26,12 +30,18 @@ const OVERDUE: Duration = Duration::secs(1);
 /// A broken promise.
 #[derive(Clone, Debug)]
 pub struct Symptom {
+    /// The index of its property.
+    pub property: usize,
     /// When it was violated, or when its time for recovery was up.
     pub at: Time,
     /// The node at which that was found.
     pub node: Option<NodeId>,
     pub message: String,
     pub subject: Subject,
+    /// The load whose requests it is about, if any.
+    pub load: Option<usize>,
+    /// Empty until a replay has reported it.
+    pub witness: Witness,
 }
 
 /// What an inquiry has found.
@@ -41,14 +51,15 @@ pub struct Diagnosis {
     /// The block at which the promise is broken.
     pub block: usize,
     /// What the last step adds to the violation.
-    pub remark: Option<String>,
+    pub remark: Option<Clause>,
     /// The request that shows it.
     pub request: Option<u32>,
 }
 
 impl Symptom {
     /// That of a property that is broken.
-    pub fn of(assessment: &Assessment, subject: &Subject) -> Option<Symptom> {
+    pub fn of(property: usize, assessment: &Assessment, system: &System) -> Option<Symptom> {
+        let subject = system.subjects.get(property)?;
         let (at, node, message) = match (&assessment.property.status, subject) {
             (PropertyStatus::Violated(it), _) => (it.at, Some(it.node), it.why.clone()),
             (PropertyStatus::Stuck { awaited, since }, Subject::Recovery { within, .. }) => {
@@ -56,37 +67,44 @@ impl Symptom {
             }
             _ => return None,
         };
-        Some(Symptom { at, node, message, subject: subject.clone() })
-    }
 
-    /// The load whose requests it is about, if any.
-    pub fn load(&self, system: &System) -> Option<usize> {
-        let is_named = |load: &&usize| {
-            self.message.split(' ').any(|it| it == system.architecture.blocks[**load].name)
-        };
-        match &self.subject {
+        let blamed = assessment.violation.as_ref().and_then(|violation| violation.nodes.first());
+        let load = match subject {
             Subject::Objective { load, .. } => Some(*load),
             Subject::Recovery { loads, .. } => {
-                loads.iter().find(is_named).or(loads.first()).copied()
+                blamed.map(|node| system.block_of(*node)).or(loads.first().copied())
             }
             _ => None,
-        }
+        };
+        let witness = Witness::default();
+        Some(Symptom { property, at, node, message, subject: subject.clone(), load, witness })
+    }
+
+    /// Its message, which begins with a name if facts differ or a node has lost writes.
+    pub fn clause(&self, system: &System) -> Clause {
+        let promise = system.model.promise(PromiseId(self.property));
+        let begins_with_name = match promise.map(|promise| &promise.claim) {
+            Some(Claim::Facts(Facts::Equal(..)) | Claim::WritesStay(_)) => true,
+            Some(Claim::ConstantSum(..)) => self.witness.request.is_none(),
+            _ => false,
+        };
+        Clause::new(self.message.clone(), begins_with_name)
     }
 
     /// Whether a trace is needed to explain it, however old that is.
-    pub fn concerns(&self) -> impl Fn(&Trace) -> bool + use<> {
-        let (requests, keys) =
-            (numbers_after("request", &self.message), numbers_after("key", &self.message));
-        move |trace| {
-            let has_key = |effect: &Effect| matches!(effect, Effect::Wrote { key, .. } | Effect::Published { key, .. } if keys.contains(key));
-            trace.request.is_some_and(|it| requests.contains(&it))
-                || trace.marks.iter().any(|it| has_key(&it.effect))
-        }
+    pub fn concerns(&self, trace: &Trace) -> bool {
+        let Witness { request, rival, key: blamed } = self.witness;
+        let has_key = |mark: &Mark| match mark.effect {
+            Effect::Wrote { key, .. } | Effect::Published { key, .. } => Some(key) == blamed,
+            _ => false,
+        };
+        trace.request.is_some() && [request, rival].contains(&trace.request)
+            || trace.marks.iter().any(has_key)
     }
 
     /// When the request of a load has counted against the promise, if it has.
-    pub fn missed(&self, start: Time, end: Time, error: Option<&str>) -> Option<Time> {
-        let is_served = matches!(error, None | Some("rejected" | "duplicate key"));
+    pub fn missed(&self, start: Time, end: Time, error: Option<Reason>) -> Option<Time> {
+        let is_served = error.is_none_or(Reason::is_final);
         let (within, has_failed) = match self.subject {
             Subject::Objective { within, counts_errors, .. } => {
                 (within, is_timeout(error) || counts_errors && !is_served)
@@ -106,10 +124,11 @@ impl Symptom {
 pub fn diagnose(run: &Evidence, symptom: &Symptom) -> Diagnosis {
     let (system, at) = (&run.system, symptom.at);
     let mut block = symptom.node.map_or(0, |it| system.block_of(it));
-    let requests = numbers_after("request", &symptom.message);
-    let key = numbers_after("key", &symptom.message).first().copied();
-    let traces: Vec<&Trace> = requests.iter().filter_map(|it| run.traces.of(*it)).collect();
-    let (mut inquiry, mut request) = (Inquiry::new(run), requests.first().copied());
+    let Witness { mut request, rival, key } = symptom.witness;
+    let traces: Vec<&Trace> =
+        [request, rival].into_iter().filter_map(|number| run.traces.of(number?)).collect();
+    let mut inquiry = Inquiry::new(run);
+
     match (&symptom.subject, traces.first().copied()) {
         (Subject::Recovery { .. } | Subject::Objective { .. }, _) => {
             return bad_requests(run, symptom);
@@ -152,7 +171,7 @@ fn bad_requests<'a>(run: &'a Evidence, symptom: &Symptom) -> Diagnosis {
     let roots = run.traces.all().filter_map(Trace::root);
     let mut bad: Vec<(Time, SpanRef)> =
         roots.filter_map(|it| Some((symptom.missed(it.start, it.end, it.error)?, it))).collect();
-    let block = symptom.load(system).unwrap_or(0);
+    let block = symptom.load.unwrap_or(0);
     bad.retain(|it| system.block_of(it.1.node) == block);
     by_key(&mut bad, |it| u64::MAX - it.0.0);
     let calm = run.causes.first().map_or(Time::ZERO, |it| it.at);
@@ -269,10 +288,10 @@ impl<'a> Inquiry<'a> {
             (words::count(others.len(), "more request"), words::time(horizon - within));
         self.remark = match others.len() {
             0 => None,
-            2.. if others.iter().all(|it| key(it) == key(trace)) => Some(format!(
+            2.. if others.iter().all(|it| key(it) == key(trace)) => Some(clause!(
                 "the same key is {had} again by {count} until {until}, and none of them is {missing}"
             )),
-            _ => Some(format!("the same happens to {count} until {until}")),
+            _ => Some(clause!("the same happens to {count} until {until}")),
         };
     }
 
@@ -300,7 +319,7 @@ impl<'a> Inquiry<'a> {
             .filter(|it| std::ptr::eq(it.trace, trace) && it.mark.at > at)
             .min_by_key(|it| it.mark.at);
         if later.is_some() || writes.len() == 1 {
-            let text = format!(
+            let text = clause!(
                 "{} commits its write to {} on its own",
                 system.block(caller),
                 system.block(store)
@@ -308,7 +327,7 @@ impl<'a> Inquiry<'a> {
             let detail = later.map_or("no other write of the request balances it".into(), |it| {
                 let (other, gap) =
                     (system.block(system.block_of(it.mark.node)), duration(it.mark.at.since(at)));
-                format!("its write to {other} follows {gap} later, in another commit")
+                clause!("its write to {other} follows {gap} later, in another commit")
             });
             self.find(Mechanism::Race, statement.map_or(at, |it| it.start), caller, text)
                 .edge(caller, store)
@@ -366,11 +385,11 @@ impl<'a> Inquiry<'a> {
                 let (older, newer) = (last.trace.request?, newest.request?);
                 let (name, gap) =
                     (self.system.block(view), duration(last.mark.at.since(own.mark.at)));
-                let text = format!(
+                let text = clause!(
                     "the write of request {older} reaches {name} {gap} after the newer one of request {newer}"
                 );
                 self.find(Mechanism::Reordering, last.mark.at, view, text)
-                    .cause(format!("two updates of one key reach {name} out of order"));
+                    .cause(clause!("two updates of one key reach {name} out of order"));
             }
         }
         last.trace.request

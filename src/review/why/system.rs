@@ -1,16 +1,12 @@
 //! The design that is explained: its blocks and edges, what they are called, and their settings.
 
-use std::cell::RefCell;
-use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use kernel::ids::{Names, NodeId};
-use kernel::time::Duration;
+use language::model::{self, BlockId, Model, Policy};
 use pattern::architecture::{Architecture, Kind};
-use pattern::editor::{Editor, Form, Part};
 use pattern::tracing::Subject;
 use scenario::Scenario;
-
-use super::words;
 
 pub struct System {
     pub architecture: Architecture,
@@ -19,18 +15,15 @@ pub struct System {
     pub names: Names,
     /// The role of each node.
     roles: Vec<u8>,
-    statements: Vec<String>,
-    editor: Option<&'static Editor>,
-    /// The settings of the parts that were asked for, and the operations of the blocks.
-    forms: RefCell<Vec<(Part, Option<Form>)>>,
-    operations: RefCell<BTreeMap<usize, String>>,
+    pub model: Arc<Model>,
 }
 
 impl System {
     /// That of a scenario whose nodes have these roles. The error says that it is no design.
     pub fn of(scenario: &Scenario, roles: &[u8]) -> Result<System, String> {
         let known = scenario.architecture().zip(scenario.pattern.language());
-        let (architecture, language) = known.ok_or_else(|| {
+        let known = known.zip(language::model_of(scenario.pattern, &scenario.setup));
+        let ((architecture, language), model) = known.ok_or_else(|| {
             let pattern = scenario.pattern.info.id;
             format!(
                 "Only designs can be explained, and this is a scenario of the pattern {pattern}"
@@ -45,10 +38,7 @@ impl System {
             subjects: language.subjects(&statements.iter().map(String::as_str).collect::<Vec<_>>()),
             names: scenario.names()?,
             roles: roles.to_vec(),
-            statements,
-            editor: scenario.pattern.editor,
-            forms: RefCell::default(),
-            operations: RefCell::default(),
+            model,
         })
     }
 
@@ -95,85 +85,62 @@ impl System {
         format!("{} → {}", self.block(from), self.block(to))
     }
 
-    /// The value of a block's setting, unless it has none.
-    pub fn setting(&self, block: usize, key: &str) -> Option<Setting> {
-        self.read(&Part::Block(self.architecture.blocks[block].name.clone()), key)
+    /// The settings of a block, if it is a load.
+    pub fn load(&self, block: usize) -> Option<&model::Load> {
+        if let model::Kind::Load(load) = &self.model.blocks[block].kind { Some(load) } else { None }
     }
 
-    /// The same for an edge.
-    pub fn policy(&self, from: usize, to: usize, key: &str) -> Option<Setting> {
-        let [from, to] = [from, to].map(|it| self.architecture.blocks[it].name.clone());
-        self.read(&Part::Edge(from, to), key)
-    }
-
-    fn read(&self, part: &Part, key: &str) -> Option<Setting> {
-        let found = self.form(part)?.settings.into_iter().find(|it| it.spec.key == key)?;
-        let is_default = found.value == found.spec.default;
-        (!is_default || !found.value.is_empty())
-            .then_some(Setting { value: found.value, is_default })
-    }
-
-    /// Whether a block has an operation for the events of a topic.
-    pub fn consumes(&self, block: usize, broker: usize, topic: &str) -> bool {
-        let blocks = &self.architecture.blocks;
-        let (event, mut known) =
-            (format!("on {}.{topic}", blocks[broker].name), self.operations.borrow_mut());
-        let operations = known.entry(block).or_insert_with(|| {
-            self.form(&Part::Block(blocks[block].name.clone()))
-                .and_then(|it| it.operations)
-                .unwrap_or_default()
-        });
-        operations
-            .lines()
-            .any(|it| it.strip_prefix(&event).is_some_and(|it| it.starts_with([' ', ':'])))
-    }
-
-    fn form(&self, part: &Part) -> Option<Form> {
-        let mut forms = self.forms.borrow_mut();
-        if let Some((_, known)) = forms.iter().find(|it| it.0 == *part) {
-            return known.clone();
-        }
-        let lines: Vec<&str> = self.statements.iter().map(String::as_str).collect();
-        forms.push((part.clone(), self.editor.and_then(|it| (it.form)(&lines, part))));
-        forms.last()?.1.clone()
-    }
-
-    /// Makes a sentence of a clause. A name at its beginning stays as it is written.
-    pub fn sentence(&self, clause: &str) -> String {
-        let labels = self.architecture.blocks.iter().map(|it| it.label.as_str());
-        let nodes = self.names.0.iter().map(|it| &**it);
-        let facts = self.subjects.iter().filter_map(|it| match it {
-            Subject::Facts { first, .. } => first.as_deref(),
-            _ => None,
-        });
-        let is_first = |name: &str| {
-            clause.strip_prefix(name).is_some_and(|it| !it.starts_with(char::is_alphanumeric))
-        };
-        let mut letters = clause.chars();
-        match letters.next() {
-            None => String::new(),
-            _ if labels.chain(nodes).chain(facts).any(is_first) => {
-                format!("{clause}.")
-            }
-            Some(first) => format!("{}{}.", first.to_ascii_uppercase(), letters.as_str()),
+    /// The settings of a block, if it is a service or an external dependency.
+    pub fn service(&self, block: usize) -> Option<&model::Service> {
+        if let model::Kind::Service(service) = &self.model.blocks[block].kind {
+            Some(service)
+        } else {
+            None
         }
     }
-}
 
-/// The value of a setting, as it is written.
-pub struct Setting {
-    pub value: String,
-    pub is_default: bool,
-}
-
-impl std::fmt::Display for Setting {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str(&words::quantity(&self.value))
+    /// The settings of a block, if it is a store.
+    pub fn store(&self, block: usize) -> Option<&model::Store> {
+        if let model::Kind::Store(store) = &self.model.blocks[block].kind {
+            Some(store)
+        } else {
+            None
+        }
     }
-}
 
-impl Setting {
-    pub fn duration(&self) -> Option<Duration> {
-        self.value.parse().ok()
+    /// The settings of a block, if it is a cache.
+    pub fn cache(&self, block: usize) -> Option<&model::Cache> {
+        if let model::Kind::Cache(cache) = &self.model.blocks[block].kind {
+            Some(cache)
+        } else {
+            None
+        }
+    }
+
+    /// The settings of a block, if it is a broker.
+    pub fn broker(&self, block: usize) -> Option<&model::Broker> {
+        if let model::Kind::Broker(broker) = &self.model.blocks[block].kind {
+            Some(broker)
+        } else {
+            None
+        }
+    }
+
+    /// The number of a broker's partitions, unless it is a queue.
+    pub fn partitions(&self, broker: usize) -> Option<u16> {
+        self.broker(broker)?.partitions
+    }
+
+    /// How a block calls another, if it does.
+    pub fn policy(&self, from: usize, to: usize) -> Option<&Policy> {
+        let edge = self.model.edge_between(from as BlockId, to as BlockId)?;
+        Some(&self.model.edge(edge).policy)
+    }
+
+    /// Whether a block consumes a broker's event with this index.
+    pub fn consumes(&self, block: usize, broker: usize, event: u8) -> bool {
+        let groups = self.broker(broker).into_iter().flat_map(|broker| &broker.subscriptions);
+        let mut edges = groups.filter(|group| group.event == event).flat_map(|group| &group.edges);
+        edges.any(|edge| usize::from(self.model.edge(*edge).to) == block)
     }
 }

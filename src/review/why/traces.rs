@@ -6,14 +6,8 @@ use std::ops::Deref;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::statistics::Phase;
-use pattern::tracing::{Activity, Change, Effect, Event, Pool, Source};
-
-/// The error of a span whose machine has crashed.
-pub const CRASHED: &str = "machine crashed";
-/// The error of a span whose process has stopped.
-pub const RESET: &str = "connection reset";
-/// The error of an attempt that a replica has sent on to the primary.
-pub const REDIRECTED: &str = "redirected";
+use pattern::telemetry::{Event, Operation, OperationKind, Reason};
+use pattern::tracing::{Activity, Change, Effect, Pool, Source};
 
 /// The traces of health checks have numbers from this one on, after those of requests.
 const FIRST_CHECK: u64 = 1 << 32;
@@ -24,13 +18,13 @@ pub struct Span {
     pub node: NodeId,
     serial: u32,
     pub kind: Kind,
-    pub operation: String,
+    pub operation: Operation,
     pub parent: Option<usize>,
     pub children: Vec<usize>,
     pub start: Time,
     /// [`Time::NEVER`] while it is open.
     pub end: Time,
-    pub error: Option<&'static str>,
+    pub error: Option<Reason>,
     /// Whether a cache had no entry.
     pub is_miss: bool,
     /// What it has spent its time on, each from its time on.
@@ -61,7 +55,7 @@ pub struct Attempt {
     pub is_hedged: bool,
     pub start: Time,
     pub end: Time,
-    pub error: Option<&'static str>,
+    pub error: Option<Reason>,
 }
 
 /// An effect of a request, with the span in which it has happened.
@@ -116,19 +110,19 @@ impl Traces {
                 let (kind, parent) = self.trace(id, request).place(source, key);
                 self.begin(id, Span::new(at, (node, span), kind, operation, parent));
             }
-            Event::Called { span, request, parent, callee, operation } => {
+            Event::Called { span, request, parent, operation } => {
                 let owner = parent.and_then(|it| self.open.get(&(node, it))).copied();
                 let id = self.id(request, owner.map(|it| it.0));
                 let trace = self.trace(id, request);
                 owner.iter().for_each(|it| trace.spans[it.1].enter(at, Activity::Calling));
                 let parent = owner.map(|it| it.1).or_else(|| trace.active_at(node, at));
-                let kind = Kind::Call { callee, is_awaited: owner.is_some() };
+                let kind = Kind::Call { callee: operation.block(), is_awaited: owner.is_some() };
                 self.begin(id, Span::new(at, (node, span), kind, operation, parent));
             }
             Event::Sent { span, attempt: number, to, is_hedged } => {
                 let Some(call) = self.span(node, span) else { return };
                 if !is_hedged {
-                    call.settle(at, Some(REDIRECTED));
+                    call.settle(at, Some(Reason::Redirected));
                 }
                 let (to, start, end) = (Some(to), at, Time::NEVER);
                 call.attempts.push(Attempt { number, to, is_hedged, start, end, error: None });
@@ -157,6 +151,7 @@ impl Traces {
                 trace.marks.push(Mark { at, node, span, effect });
             }
             Event::Changed(change) => self.change(at, node, change),
+            Event::Violated { .. } => {}
         }
     }
 
@@ -185,7 +180,7 @@ impl Traces {
         self.size += 1;
     }
 
-    fn end(&mut self, id: (NodeId, u32), at: Time, error: Option<&'static str>, is_miss: bool) {
+    fn end(&mut self, id: (NodeId, u32), at: Time, error: Option<Reason>, is_miss: bool) {
         let Some(span) = self.span(id.0, id.1) else { return };
         (span.end, span.error, span.is_miss) = (at, error, is_miss);
         span.settle(at, error);
@@ -193,7 +188,7 @@ impl Traces {
     }
 
     /// Ends all spans of a node.
-    fn stop(&mut self, node: NodeId, at: Time, error: &'static str) {
+    fn stop(&mut self, node: NodeId, at: Time, error: Reason) {
         let lost = self.open.range((node, 0)..=(node, u32::MAX)).map(|it| *it.0);
         let lost: Vec<(NodeId, u32)> = lost.collect();
         lost.into_iter().for_each(|it| self.end(it, at, Some(error), false));
@@ -201,9 +196,9 @@ impl Traces {
 
     fn change(&mut self, at: Time, node: NodeId, change: Change) {
         match change {
-            Change::Down => self.stop(node, at, CRASHED),
+            Change::Down => self.stop(node, at, Reason::Crashed),
             Change::Process(Phase::Stopped | Phase::Starting | Phase::Crashed) => {
-                self.stop(node, at, RESET);
+                self.stop(node, at, Reason::Reset);
             }
             // Every health check reports, and most find nothing new.
             Change::Health { callee, unhealthy, .. } => {
@@ -287,7 +282,7 @@ impl Span {
         start: Time,
         (node, serial): (NodeId, u32),
         kind: Kind,
-        operation: String,
+        operation: Operation,
         parent: Option<usize>,
     ) -> Span {
         let (children, activities, slots, attempts, error, is_miss) = Default::default();
@@ -315,7 +310,7 @@ impl Span {
     }
 
     /// Ends the attempts that are open. Returns whether there are any.
-    fn settle(&mut self, at: Time, error: Option<&'static str>) -> bool {
+    fn settle(&mut self, at: Time, error: Option<Reason>) -> bool {
         let open = self.attempts.iter_mut().rev().take_while(|it| it.end == Time::NEVER);
         open.map(|it| (it.end, it.error) = (at, error)).count() > 0
     }
@@ -323,6 +318,11 @@ impl Span {
     /// The role of the block that it calls, if it is a call.
     pub fn callee(&self) -> Option<u8> {
         if let Kind::Call { callee, .. } = self.kind { Some(callee) } else { None }
+    }
+
+    /// Whether it serves a call with this kind of operation.
+    pub fn serves(&self, kind: OperationKind) -> bool {
+        matches!(self.kind, Kind::Service { .. }) && self.operation.kind() == kind
     }
 
     /// Whether it has begun and not ended at a time.

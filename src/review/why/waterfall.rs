@@ -3,11 +3,12 @@
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::architecture::Kind as Block;
+use pattern::telemetry::Reason;
 use pattern::tracing::{Activity, Effect, Pool};
 
 use super::follow::Request;
 use super::system::System;
-use super::traces::{CRASHED, Kind, SpanRef, Trace};
+use super::traces::{Kind, SpanRef, Trace};
 use super::words::duration;
 
 /// The most rows. A request can make thousands of calls.
@@ -160,11 +161,11 @@ impl Builder<'_> {
             block,
             node: Some(span.node),
             edge: None,
-            operation: span.operation.clone(),
+            operation: span.operation.to_string(),
             attempt: 1,
             start: span.start,
             end: Some(span.end).filter(|it| *it != Time::NEVER),
-            error: span.error,
+            error: span.error.map(Reason::word),
             waits: Vec::new(),
             overrun: None,
             is_unfinished: false,
@@ -207,7 +208,9 @@ impl Builder<'_> {
                 attempt: it.number,
                 start: waits.first().map_or(it.start, |it| it.1),
                 end: Some(it.end).filter(|it| *it != Time::NEVER),
-                error: it.error.map(|it| if it == CRASHED { "caller crashed" } else { it }),
+                error: it
+                    .error
+                    .map(|it| if it == Reason::Crashed { "caller crashed" } else { it.word() }),
                 overrun: served
                     .iter()
                     .map(|it| it.end.min(self.until))

@@ -1,6 +1,8 @@
 //! Figures as sentences have them.
 
+use kernel::dist::Latency;
 use kernel::time::{Duration, Time};
+use language::quantity::Delay;
 
 /// A duration with two or three digits: `80 ms`, `1.25 s`.
 pub fn duration(Duration(micros): Duration) -> String {
@@ -21,9 +23,12 @@ pub fn time(Time(micros): Time) -> String {
     format!("{}.{:02} s", hundredths / 100, hundredths % 100)
 }
 
-/// The value of a setting, with a space before its unit if it is a duration.
-pub fn quantity(text: &str) -> String {
-    text.parse().map_or_else(|_| text.into(), duration)
+/// A delay: like a duration if it is fixed, and otherwise as a design writes it.
+pub(super) fn delay(delay: Delay) -> String {
+    match delay {
+        Delay::Latency(Latency::Fixed(fixed)) => duration(fixed),
+        _ => delay.to_string(),
+    }
 }
 
 /// A number with its noun: `1 worker`, `16 workers`.
@@ -74,11 +79,4 @@ pub fn list(items: &[&str]) -> String {
         [a, b, rest @ ..] if rest.len() > 2 => format!("{a}, {b} and {} more", rest.len()),
         [most @ .., last] => format!("{} and {last}", most.join(", ")),
     }
-}
-
-/// The numbers that follow a word in a sentence: those of the requests or keys that a violation names.
-pub fn numbers_after(word: &str, sentence: &str) -> Vec<u32> {
-    let words: Vec<&str> = sentence.split([' ', ',', ':']).collect();
-    let named = words.windows(2).filter(|it| it[0] == word);
-    named.filter_map(|it| it[1].parse().ok()).collect()
 }

@@ -194,8 +194,9 @@ impl Broker {
                     .unwrap_or(declared.latency)
                     .draw(cx.rng());
                 let (origin, caller) = (request.origin, request.caller(from));
+                let kind = request.body.kind();
                 let handle = self.requests.insert(cx.next_serial(), (from, request, cx.now));
-                cx.trace_received(handle, (&origin, origin.key), "publish", caller);
+                cx.trace_received(handle, (&origin, origin.key), kind, "publish", caller);
                 cx.meters.own.requests += 1;
                 cx.add_timer(Timer::Work(handle), latency);
             }

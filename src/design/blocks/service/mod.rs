@@ -12,6 +12,7 @@ use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::declare::Tone;
 use pattern::statistics::NodeStatus;
+use pattern::telemetry::OperationKind;
 use pattern::tracing::{Activity, Change, Pool, Source};
 use pattern::view::NodeView;
 
@@ -256,12 +257,13 @@ impl Handler<'_, '_, '_> {
             (task.origin, cx.policy(edge).key_ttl.is_some() && !task.origin.is_probe());
         task.keyed_by = (is_keyed && admission.is_ok()).then_some(edge);
         cx.meters.own.requests += u64::from(!origin.is_health_check());
+        let kind = OperationKind::Declared(task.operation);
         let source = match task.client {
             Client::Caller(caller) => caller.into(),
             _ => Source::Broker(cx.model.edge(edge).from),
         };
         let handle = self.it.runner.tasks.insert(cx.next_serial(), task);
-        cx.trace_received(handle, (&origin, origin.key), &operation.name, source);
+        cx.trace_received(handle, (&origin, origin.key), kind, &operation.name, source);
         match (admission, self.declared.key_store) {
             (Err(reason), _) => self.it.ending.push((handle, Err(reason.into()))),
             _ if !is_keyed => self.enqueue(handle),

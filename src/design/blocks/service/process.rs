@@ -7,6 +7,7 @@ use kernel::dist::Latency;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::statistics::Phase;
+use pattern::telemetry::OperationKind;
 use pattern::tracing::Source;
 use pattern::view::NodeView;
 
@@ -136,7 +137,8 @@ impl Handler<'_, '_, '_> {
         let task = Task::new(operation, origin, Client::Nobody, cx);
         let handle = self.it.runner.tasks.insert(cx.next_serial(), task);
         let name = &cx.block.operations[usize::from(operation)].name;
-        cx.trace_received(handle, (&origin, origin.key), name, Source::Load);
+        let kind = OperationKind::Declared(operation);
+        cx.trace_received(handle, (&origin, origin.key), kind, name, Source::Load);
         self.it.process.since = cx.now;
         self.it.runner.start(handle, cx);
     }

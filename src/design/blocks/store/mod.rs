@@ -22,7 +22,8 @@ use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::declare::Tone;
 use pattern::statistics::NodeStatus;
-use pattern::tracing::{self, Activity, Pool};
+use pattern::telemetry;
+use pattern::tracing::{Activity, Pool};
 use pattern::view::NodeView;
 use pattern::widget::QueueView;
 
@@ -312,8 +313,9 @@ impl Handler<'_, '_, '_> {
         };
         let (operation, membership) = (session.operation(), session.statement.transaction);
         let (key, name) = (session.statement.key, session.statement.verb.name());
+        let kind = session.statement.verb.kind();
         let handle = self.it.sessions.insert(self.cx.next_serial(), session);
-        self.cx.trace_received(handle, (&origin, key), name, caller);
+        self.cx.trace_received(handle, (&origin, key), kind, name, caller);
         self.cx.meters.own.requests += 1;
         let Some(operation) = operation else { return self.begin_work(handle) };
         let needs_connection = match membership.map(|it| self.enlist(handle, it)) {
@@ -417,7 +419,7 @@ impl Handler<'_, '_, '_> {
         if until != Time::NEVER {
             self.cx.add_timer(Timer::Lock(handle), until.since(self.cx.now));
         }
-        self.cx.trace(|| tracing::Event::Entered {
+        self.cx.trace(|| telemetry::Event::Entered {
             span: handle.serial,
             activity: Activity::Locked {
                 behind: self.it.locks.blocker(denied).and_then(|it| self.request_of(it)),

@@ -3,7 +3,8 @@
 use common::window;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
-use pattern::tracing::{Activity, Event};
+use pattern::telemetry::Event;
+use pattern::tracing::Activity;
 
 use super::{Aim, Calls, Connection, Outgoing, Owner, Persistence, Phase};
 use crate::declaration::Metric;

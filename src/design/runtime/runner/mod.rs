@@ -16,6 +16,7 @@ use kernel::action::Ppm;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::declare::Tone;
+use pattern::telemetry::OperationKind;
 use pattern::tracing::{Activity, Effect, Pool, Source};
 use pattern::view::NodeView;
 use pattern::widget::{Row, TableView};
@@ -143,7 +144,8 @@ impl Runner {
             let source =
                 if let Client::Caller(it) = task.client { it.into() } else { Source::Load };
             let name = &task.declared(cx).name;
-            cx.trace_received(handle, (&task.origin, task.origin.key), name, source);
+            let kind = OperationKind::Declared(task.operation);
+            cx.trace_received(handle, (&task.origin, task.origin.key), kind, name, source);
             journal.sagas.insert(handle.serial, task);
             self.ready.push_back(handle);
         }

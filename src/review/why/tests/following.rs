@@ -1,7 +1,9 @@
 //! Following one request.
 
 use kernel::time::{Duration, Time};
+use pattern::tracing::Event;
 use run::Sim;
+use run::replay::TypedReplay;
 use scenario::Scenario;
 
 use super::{parse, stories};
@@ -116,11 +118,39 @@ fn the_spans_of_a_replay_are_the_requests_that_its_run_counts() {
         let scenario = &stories(id)[0];
         let (sim, mut ended) = (run(scenario, 9_000), 0);
         let mut traces = crate::why::traces::Traces::default();
-        let mut replay = sim.replay(Time::ZERO).unwrap();
+        let mut replay = TypedReplay::of(sim.as_ref(), Time::ZERO).unwrap();
         assert!(replay.advance(sim.now(), u32::MAX, &mut |at, node, it| traces.add(at, node, it)));
         let roots = traces.all().filter_map(|it| it.root()).filter(|it| it.end != Time::NEVER);
         let time: u64 = roots.inspect(|_| ended += 1).map(|it| it.length(sim.now()).0).sum();
         let load = &sim.statistics()[0];
         assert_eq!((ended, time), (load.latency.count(), load.latency.sum().0), "{id}");
     }
+}
+
+#[test]
+fn the_released_replay_has_operations_and_errors_as_text() {
+    let sim = run(&parse(PAYMENTS), 3_000);
+    let (mut operations, mut errors) = (Vec::new(), Vec::new());
+    let mut replay = sim.replay(Time::ZERO).unwrap();
+    replay.advance(sim.now(), u32::MAX, &mut |_, _, event| match event {
+        Event::Received { operation, .. } => operations.push(operation),
+        Event::Called { operation, callee, .. } => operations.push(format!("{callee}:{operation}")),
+        Event::Ended { error, .. } => errors.extend(error),
+        _ => {}
+    });
+
+    let first = "users 1:api.order order 2:pay.charge charge 3:events.placed publish events.placed";
+    assert_eq!(operations[..8].join(" "), first);
+    assert_eq!(errors[0], "timeout");
+}
+
+#[test]
+fn the_culprit_of_a_deadline_after_the_last_event_is_found() {
+    let scenario = parse(
+        "load user once at 1s
+  do fact ordered; fail if 100%; fact shipped
+promise ordered => shipped within 60s",
+    );
+    let culprit = follow(&scenario, run(&scenario, 62_000).as_ref(), Choice::Culprit).unwrap();
+    assert_eq!(culprit.request.start, Time(1_000_000));
 }

@@ -25,6 +25,7 @@ mod output;
 mod own_pattern;
 mod pipes;
 mod pull_requests;
+mod renaming;
 mod render;
 mod repository;
 mod review;

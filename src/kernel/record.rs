@@ -135,7 +135,7 @@ pub enum Loss {
 
 impl Record {
     /// The record as three words, for the digest. Different records have different words.
-    #[inline]
+    #[inline(always)] // Most callers know the kind, so the match disappears.
     pub fn words(&self) -> [u64; 3] {
         let (tag, small, wide) = match self.what {
             EventKind::Booted => (0, [0; 3], 0),

@@ -10,6 +10,7 @@
 
 use std::borrow::Cow;
 use std::hash::{Hash, Hasher};
+use std::ops::ControlFlow;
 
 use crate::action::LinkSettings;
 use crate::alarms::Alarms;
@@ -195,18 +196,40 @@ impl World {
         if self.limit(env.scribe.plan).is_some() {
             return false;
         }
-        let (action, steps) = (self.next_action(env.scribe.plan), self.steps);
+        let action = self.next_action(env.scribe.plan);
+        if !self.is_event_next(action)
+            && let ControlFlow::Break(has_stepped) = self.step_before_event(env, action)
+        {
+            return has_stepped;
+        }
+        self.pass_event(env);
+        true
+    }
+
+    /// Whether an event comes before the checker's timers, and before the next action, which is at this time.
+    #[inline]
+    fn is_event_next(&self, action: Option<Time>) -> bool {
+        self.queue.is_due(action.unwrap_or(Time::NEVER).min(self.alarms.next))
+    }
+
+    /// Passes the checker's timers until an event is next. If an action, a missed deadline or the end of the run
+    /// comes first, it breaks with the result of [`World::step`].
+    #[cold]
+    fn step_before_event(&mut self, env: &mut Env, action: Option<Time>) -> ControlFlow<bool> {
+        let steps = self.steps;
         let until = action.unwrap_or(Time::NEVER);
-        while self.steps == steps {
+        while !self.is_event_next(action) {
             let goes_on = action.is_some() || self.queue.count() > 0 || self.alarms.has_deadline();
             match action {
-                _ if self.queue.is_due(until.min(self.alarms.next)) => self.pass_event(env),
                 _ if goes_on && self.alarms.is_due(until) => self.pass_alarm(env),
                 Some(at) => self.pass_action(env, at),
-                None => return false,
+                None => return ControlFlow::Break(false),
+            }
+            if self.steps != steps {
+                return ControlFlow::Break(true);
             }
         }
-        true
+        ControlFlow::Continue(())
     }
 
     /// Moves past all events and actions up to a time; false if it has stopped before, at this number of

@@ -39,9 +39,14 @@ impl Run {
     /// Moves the window, so that the next records of the world are in it or continue it.
     #[inline]
     pub(super) fn slide_window(&mut self) {
-        if !self.here.world.has_window() {
-            return;
+        if self.here.world.has_window() {
+            self.move_window();
         }
+    }
+
+    /// Apart from its condition, so that a run without a window pays for no call.
+    #[inline(never)]
+    fn move_window(&mut self) {
         let (records, position) = (&mut self.trace.records, self.here.world.records as usize);
         if (records.start()..=records.len()).contains(&position) {
             records.discard_before(position.saturating_sub(WINDOW as usize), is_rare);

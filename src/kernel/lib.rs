@@ -54,6 +54,7 @@ pub mod protocol;
 pub mod quantity;
 pub mod queue;
 pub mod record;
+mod reports;
 pub mod rng;
 pub mod span;
 pub mod time;

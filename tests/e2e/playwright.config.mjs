@@ -15,8 +15,7 @@ const CHROMIUM_ALONE = ["exports", "frames", "long", "names", "offline", "script
 
 // The files that take longest for what they cover. Only their main flows run with every change.
 const SLOW = [
-  "architectures", "beside", "element", "gallery", "guide", "look", "metrics", "names", "offline",
-  "parts", "readable", "readers", "releases", "site", "sizes", "typical", "worker",
+  "beside", "element", "gallery", "guide", "look", "metrics", "parts", "readers", "sizes", "typical", "worker",
 ];
 
 // Which tests run in which browser. The main flows have the tag “@main”. axe has the same results
@@ -40,9 +39,8 @@ export default {
   testMatch: "*.spec.mjs",
   outputDir: "test-results",
   workers: Math.min(availableParallelism(), 4),
-  // A test that only passes sometimes is an error, in the test or in the page. The soak fails for it.
-  // Where changes are tested, it runs twice and is listed at the end, so that it holds up nobody's change.
-  retries: FAULTLINE_TIER === "test" ? 1 : 0,
+  // A test that only passes sometimes is an error, in the test or in the page.
+  retries: 0,
   forbidOnly: true,
   // Generous, so that a busy machine fails no test.
   timeout: 180_000,

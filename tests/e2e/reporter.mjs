@@ -10,8 +10,6 @@ export default class Reporter {
   skipped = 0;
   /** The names of the tests that failed. */
   failures = [];
-  /** The names of the tests that passed at the second attempt. */
-  unsteady = [];
 
   onBegin(_config, suite) {
     console.log(`\nrunning ${suite.allTests().length} tests`);
@@ -25,12 +23,10 @@ export default class Reporter {
       console.log(`test ${name} ... ignored`);
     } else if (result.status === test.expectedStatus) {
       this.passed += 1;
-      if (result.retry > 0) this.unsteady.push(name);
       console.log(`test ${name} ... ok (${seconds} s)`);
     } else {
-      const again = result.retry < test.retries;
-      if (!again) this.failures.push(name);
-      console.log(`test ${name} ... FAILED${again ? ", runs again" : ""} (${seconds} s)`);
+      this.failures.push(name);
+      console.log(`test ${name} ... FAILED (${seconds} s)`);
       for (const error of result.errors) console.log(indented(error));
       for (const { path } of result.attachments) if (path) console.log(`    see ${path}`);
     }
@@ -56,7 +52,6 @@ export default class Reporter {
 
   onEnd() {
     console.log();
-    for (const name of this.unsteady) console.log(`Passed at the second attempt only: ${name}`);
     for (const name of this.failures) console.log(`Failed: ${name}`);
     const failed = this.failures.length;
     const counts = `${this.passed} passed; ${failed} failed; ${this.skipped} ignored`;

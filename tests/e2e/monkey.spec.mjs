@@ -23,7 +23,15 @@ test("the page withstands everything that a seed does to it", { tag: "@soak" }, 
   const seconds = Number(MONKEY_SECONDS);
   test.setTimeout((seconds + 60) * 1_000);
   test.info().annotations.push({ type: "measured", description: `MONKEY_SEED=${MONKEY_SEED}` });
-  const drawn = numbers(Number(MONKEY_SEED));
+  const end = Date.now() + seconds * 1_000;
+  await withstands(page, Number(MONKEY_SEED), () => Date.now() < end);
+});
+
+test("the page withstands a hundred random gestures", ({ page }) => withstands(page, 1, (step) => step <= 100));
+
+/** Makes the gestures of a seed while `continues` holds for their number, then undoes them. */
+async function withstands(page, seed, continues) {
+  const drawn = numbers(seed);
   const draw = (below) => Math.floor(drawn.next().value * below);
   const pick = (list) => list[draw(list.length)];
 
@@ -56,8 +64,7 @@ test("the page withstands everything that a seed does to it", { tag: "@soak" }, 
     }, drawn.next().value),
   ];
   const most = { elements: 0, wasm: 0, heap: 0 };
-  const end = Date.now() + seconds * 1_000;
-  for (let step = 0; Date.now() < end; step += 1) {
+  for (let step = 0; continues(step); step += 1) {
     await pick(acts)();
     if (step % 50) continue;
     await expect(page.locator("#boot-message")).toBeHidden();
@@ -83,4 +90,4 @@ test("the page withstands everything that a seed does to it", { tag: "@soak" }, 
   const { now, digest: after } = await moment(page);
   expect(after).toBe(await digest(now));
   expect(before.digest).toBe(await digest(before.now));
-});
+}

@@ -41,19 +41,27 @@ function unreadable(smallest) {
   ].flat();
 }
 
+/** Opens each story at its last note, and checks its texts. */
+async function expectReadable(page, chosen) {
+  for (const [pattern, { text, at }] of chosen) {
+    await page.goto("about:blank");
+    await open(page, `${written(text)}&t=${at}`);
+    expect.soft(await page.evaluate(unreadable, SMALLEST), pattern).toEqual([]);
+  }
+}
+
 for (const [width, height] of [[1440, 900], [1024, 768]]) {
   test.describe(`${width} × ${height}`, () => {
     test.use({ viewport: { width, height } });
 
-    // With less space, more can go wrong.
-    const tag = width > 1024 ? ["@soak"] : [];
-    test("every text on the stage can be read, in a story of each pattern", { tag }, async ({ page }) => {
+    test("every text on the stage can be read, in a story of each pattern", { tag: "@soak" }, async ({ page }) => {
       test.slow();
-      for (const [pattern, { text, at }] of await firstStories()) {
-        await page.goto("about:blank");
-        await open(page, `${written(text)}&t=${at}`);
-        expect.soft(await page.evaluate(unreadable, SMALLEST), pattern).toEqual([]);
-      }
+      await expectReadable(page, await firstStories());
     });
   });
 }
+
+test("every text on a small stage can be read, in a story of every tenth pattern", async ({ page }) => {
+  await page.setViewportSize({ width: 1024, height: 768 });
+  await expectReadable(page, [...(await firstStories())].filter((_, index) => index % 10 === 0));
+});

@@ -137,7 +137,7 @@ for (const [scope, isThorough] of [
       }
     });
 
-    test("follow the JSON schema", async () => {
+    test("follow the JSON schema", { tag: "@main" }, async () => {
       const schema = JSON.parse(readFileSync(join(home, "../../docs/trace.schema.json"), "utf8"));
       // The schema allows new fields, but has to describe all that are written.
       for (const name of ["scenario", "record", "property", "end", "metrics"]) schema.$defs[name].additionalProperties = false;

@@ -24,7 +24,8 @@ for (const [name, [width, height]] of Object.entries(SIZES)) {
   test.describe(name, () => {
     test.use({ viewport: { width, height } });
 
-    test("shows the whole page, with a usable stage", async ({ page }) => {
+    const tag = name === "a phone" ? ["@main"] : [];
+    test("shows the whole page, with a usable stage", { tag }, async ({ page }) => {
       await open(page, `${written(FULL)}&b=1&t=1.2s`);
       await fits(page, [".bar", ".stage", ".time"]);
       const { height: tall } = await page.locator("#stage").boundingBox();

@@ -7,6 +7,9 @@
 //! Native programs contain all patterns. The page loads the code of each pattern when it is needed:
 //! [`loaded`] lists the patterns that are loaded, and there is a [`Card`] for each of the others.
 
+// It has no unit tests, and `common::entry!` declares nothing for them.
+#![cfg(not(test))]
+
 #[cfg_attr(target_arch = "wasm32", path = "parts.rs")]
 #[cfg_attr(not(target_arch = "wasm32"), path = "whole.rs")]
 mod loading;

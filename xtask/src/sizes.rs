@@ -177,10 +177,10 @@ mod tests {
 
     #[test]
     fn the_table_is_in_the_order_of_sizes() {
-        let functions = [("kernel::a::b".to_string(), 25), ("patterns::raft::c".to_string(), 75)];
+        let functions = [("kernel::a::b".to_string(), 25), ("consensus::raft::c".to_string(), 75)];
         let printed = table(&functions, &own());
         let (raft, kernel) =
-            (printed.find("patterns ").expect("it is in the table"), printed.find("kernel "));
+            (printed.find("consensus ").expect("it is in the table"), printed.find("kernel "));
         assert!(raft < kernel.expect("it is in the table"), "{printed}");
         assert!(printed.contains("75 bytes  75.0 %") && printed.contains("\nraft "), "{printed}");
     }

@@ -49,11 +49,11 @@ pub type Breach = crate::verdicts::ViolationEvent;
 pub mod plan {
     pub use crate::config::*;
 
-    /// The earlier name of [`Config`](crate::config::Config).
+    /// The earlier name of [`Config`].
     #[deprecated(note = "use `Config`")]
     pub type Plan = crate::config::Config;
 
-    /// The earlier name of [`PropertyInfo`](crate::config::PropertyInfo).
+    /// The earlier name of [`PropertyInfo`].
     #[deprecated(note = "use `PropertyInfo`")]
     pub type Heading = crate::config::PropertyInfo;
 }

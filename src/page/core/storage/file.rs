@@ -99,7 +99,7 @@ fn comment<'a>(text: &'a str, mark: &str) -> Option<&'a str> {
     comments.filter_map(|line| line.strip_prefix(mark)).next()
 }
 
-/// The text without the comments that [`write`] put at its end.
+/// The text without the comments that [`write()`] put at its end.
 fn without_comments(text: &str) -> &str {
     let mut rest = text;
     while let Some(line) = rest.lines().next_back()

@@ -28,7 +28,7 @@ pub struct Replica {
     replaying: bool,
     /// Answers to writes of sticky sessions, which wait until the writes can be read here.
     answers: Vec<Written>,
-    /// Without [`SessionGuarantees::stored_writes`]: the writes of sticky sessions, which only this
+    /// Without [`super::SessionGuarantees::stored_writes`]: the writes of sticky sessions, which only this
     /// process has.
     pub(super) unstored: Vec<Entry>,
 }

@@ -10,7 +10,7 @@
 //! dependency that hangs blocks one thread after the other, until none is left for anybody: its
 //! failure has become the caller's, and that of whoever calls the caller.
 //!
-//! The **breaker** ([`common::breaker`](common::breaker)) stands before the calls. *Closed*, it
+//! The **breaker** ([`common::breaker`]) stands before the calls. *Closed*, it
 //! lets them pass and counts how they end. When too many fail, or take too long, it *opens*: orders fail
 //! at once, or get a fallback, and no thread waits. After the reset timeout it is *half-open* and lets a
 //! few probes pass. If all succeed it closes; if one fails it opens again.

@@ -7,7 +7,7 @@
 //!
 //! A gateway asks a user service, which asks a cache and, where that knows nothing, a database; and
 //! then an authentication service, which notes in a Redis that the session is in use. Each of them
-//! is the same machine ([`service`]) that goes through the steps of its plan ([`service::steps`]).
+//! is the same machine ([`mod@service`]) that goes through the steps of its plan ([`service::steps`]).
 //!
 //! Whoever handles a request opens a **span**, and for each call that it makes another one below it.
 //! So that the spans of different machines become one tree, each call carries the **trace

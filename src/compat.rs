@@ -3,5 +3,5 @@
 /// Four of the [`patterns`], under their path in version 0.1.0.
 #[deprecated(note = "use the same modules of `faultline::patterns`")]
 pub mod compact {
-    pub use patterns::{outbox, session, sharding, two_phase_commit};
+    pub use crate::patterns::{outbox, session, sharding, two_phase_commit};
 }

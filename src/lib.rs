@@ -83,9 +83,8 @@
 //!
 //! # Internals
 //!
-//! The crates that Faultline consists of are re-exported under their names, such as `faultline::kernel`, and
-//! hidden from this documentation. What was released of them keeps working, but they are made for Faultline
-//! itself.
+//! Version 0.3.0 also exported the crates that Faultline consists of, such as `faultline::kernel`. Those paths
+//! keep working, but they are hidden from this documentation, and gain no new items.
 
 mod compat;
 mod facade;
@@ -148,7 +147,7 @@ pub mod testing {
 }
 
 #[doc(hidden)]
-pub use {
+pub use facade::released::{
     catalogue, check, cli, compare, explore, export, import, kernel, pattern, patterns, run,
     scenario, search, view,
 };

@@ -2,6 +2,7 @@
 
 pub mod error;
 pub mod fix;
+pub mod released;
 pub mod review;
 pub mod scenario;
 pub mod search;

@@ -44,7 +44,7 @@ fn files(places: &[&str], endings: &[&str]) -> Vec<File> {
 }
 
 fn rust() -> Vec<File> {
-    files(&["src", "xtask/src", "tests", "benches", "fuzz"], &[".rs"])
+    files(&["src", "xtask/src", "xtask/api", "tests", "benches", "fuzz"], &[".rs"])
 }
 
 /// All texts for people.
@@ -157,6 +157,14 @@ fn documentation_is_taken_in_by_its_macro() {
         complaints.extend(found.map(say));
     }
     none(complaints);
+}
+
+/// It doubles every declaration of a pattern, and exists only because it was released.
+#[test]
+fn the_extension_of_released_patterns_does_not_grow() {
+    let listings = files(&["tests/api"], &[".txt"]).into_iter();
+    let mentioning = listings.filter(|file| file.text.contains("pattern::extension"));
+    assert_eq!(mentioning.map(|file| file.path).collect::<Vec<_>>(), ["tests/api/0.3.0.txt"]);
 }
 
 #[test]

@@ -84,7 +84,7 @@
 //! # Internals
 //!
 //! Version 0.3.0 also exported the crates that Faultline consists of, such as `faultline::kernel`. Those paths
-//! keep working, but they are hidden from this documentation, and gain no new items.
+//! keep working, but they are hidden from this documentation, and none is added.
 
 mod compat;
 mod facade;

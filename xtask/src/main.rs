@@ -3,6 +3,7 @@
 //!
 //! It has few dependencies, because they are compiled before any command starts on a new machine.
 
+mod api;
 mod browser;
 mod deny;
 mod dist;
@@ -19,7 +20,7 @@ mod pattern;
 mod ratios;
 mod reencode;
 mod release;
-mod semver;
+mod rustup;
 mod sh;
 mod site;
 mod sizes;
@@ -67,6 +68,7 @@ fn main() -> ExitCode {
     let words: Vec<&str> = args.iter().map(String::as_str).collect();
     let outcome = match words.as_slice() {
         args if split::is_shim() => split::split(args),
+        args if api::is_shim() => api::rustdoc(args),
         [command @ ("serve" | "build"), "--pattern", file, rest @ ..] => {
             own_pattern::build_with(file.as_ref(), &[&[*command], rest].concat())
         }
@@ -93,7 +95,8 @@ fn main() -> ExitCode {
             Err(sentence) => Err(sentence),
         },
         ["javascript"] => javascript::lint().and_then(|()| javascript::check_types()),
-        ["semver"] => semver::check(),
+        ["api" | "semver"] => api::check(&[]),
+        ["api", "--record"] => api::check(&["--record"]),
         ["bench"] => return suites::bench(suites::Ratios::Compare),
         ["bench", "--record"] => return suites::bench(suites::Ratios::Record),
         ["help" | "--help" | "-h"] => {

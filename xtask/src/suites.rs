@@ -11,6 +11,7 @@ use std::path::PathBuf;
 use std::process::{Command, ExitCode};
 use std::time::{Duration, Instant};
 
+use crate::api;
 use crate::browser;
 use crate::deny;
 use crate::dist;
@@ -20,7 +21,7 @@ use crate::javascript;
 use crate::own_pattern;
 use crate::page;
 use crate::ratios::Measured;
-use crate::semver;
+use crate::rustup;
 use crate::sh::{self, Result};
 use crate::sizes;
 use crate::tools;
@@ -69,7 +70,7 @@ pub fn test(extent: Extent) -> ExitCode {
     for (name, args) in LINTS {
         report.check(name, || lint(args));
     }
-    report.check("Documentation", document);
+    report.documentation();
     report.check("Licences and sources", deny::check);
     report.tests("Tests", &mut native_tests());
     if let Some(page) = page {
@@ -85,7 +86,7 @@ pub fn test(extent: Extent) -> ExitCode {
 /// A part of the soak, with its name. None depends on another.
 type Part = (&'static str, fn(&mut Report));
 
-const SOAK: [Part; 14] = [
+const SOAK: [Part; 13] = [
     ("seeds", |it| {
         it.tests("Tests, more seeds", native_tests().env("FAULTLINE_SEEDS", SOAK_SEEDS))
     }),
@@ -109,7 +110,6 @@ const SOAK: [Part; 14] = [
     ("bench", |it| it.benchmarks(Ratios::Compare)),
     ("sizes", |it| _ = it.check("Sizes", sizes::print)),
     ("deny", |it| _ = it.check("cargo-deny, without advisories", deny::thorough)),
-    ("semver", |it| _ = it.check("Compatibility of the library", semver::check)),
     ("package", |it| {
         let package = ["package", "--workspace", "--exclude", "token-ring", "--allow-dirty"];
         it.check("Packages", || sh::run(sh::cargo().args(package)));
@@ -185,15 +185,6 @@ fn lint(args: &[&str]) -> Result<()> {
     sh::run(&mut clippy)
 }
 
-fn document() -> Result<()> {
-    let mut doc = sh::cargo();
-    doc.args(["doc", "--workspace", "--no-deps"]);
-    if is_pinned_rust() {
-        doc.env("RUSTDOCFLAGS", "--deny warnings");
-    }
-    sh::run(&mut doc)
-}
-
 /// Whether this is the Rust version in Cargo.toml.
 fn is_pinned_rust() -> bool {
     let manifest = sh::read(&sh::root().join("Cargo.toml")).unwrap_or_default();
@@ -237,6 +228,19 @@ impl Report {
             // as one.
             Err(sentence) if tally.failed > 0 => self.failures.push(format!("{name}: {sentence}")),
             Err(sentence) => self.fail(name, &sentence),
+        }
+    }
+
+    /// Checks the documentation, and with the same run of rustdoc the library's API.
+    fn documentation(&mut self) {
+        if rustup::is_pinned() {
+            self.check("Documentation and API", || api::check(&[]));
+        } else {
+            self.check("Documentation", || {
+                sh::run(sh::cargo().args(["doc", "--workspace", "--no-deps"]))
+            });
+            println!("{}", api::NEEDS_PINNED_RUST);
+            self.tally.skipped += 1;
         }
     }
 

@@ -134,6 +134,9 @@ pub struct Chain {
     pub why: String,
     /// A clause that can follow “because”.
     pub cause: String,
+    /// Whether that says no more than the name of the fault.
+    #[serde(skip)]
+    pub is_circular: bool,
     /// From the fault to the violation.
     pub steps: Vec<Step>,
     /// Opens both versions at the violation.
@@ -335,17 +338,6 @@ impl Design {
             (Level::Notice, Label::Improved, better),
         ];
         all.into_iter().filter_map(|(level, label, it)| Some((level, label, it?))).collect()
-    }
-}
-
-impl Chain {
-    /// Whether its cause says no more than the name of its fault, as “api is down” or “api crashes” for `api down`.
-    pub fn is_circular(&self) -> bool {
-        let Some(fault) = &self.fault else { return false };
-        let is_known =
-            |word| ["is", "are"].contains(&word) || fault.split(' ').any(|it| it == word);
-        let injected = self.steps.first().map(|it| it.text.to_lowercase()).unwrap_or_default();
-        self.cause.split(' ').all(is_known) || injected.contains(&self.cause.to_lowercase())
     }
 }
 

@@ -211,6 +211,7 @@ impl Lab<'_> {
             fault: fault.clone(),
             why: it.symptom,
             cause: it.chain.cause,
+            is_circular: fault.is_some() && it.restates_fault,
             steps: it.chain.steps.into_iter().map(step).collect(),
             link: self.link(before.as_ref(), after, Some(it.at)),
         }))

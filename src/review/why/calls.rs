@@ -436,6 +436,9 @@ impl<'a> Inquiry<'a> {
             Some(_) => clause!("{name} is down"),
             None => clause!("calls from {caller} do not reach {name}"),
         };
+        let is_plainly_down = down.is_some() && !(has_others && has_choice);
+        let restates_fault =
+            is_plainly_down && self.run.causes.iter().any(|fault| fault.crashes_only(to, system));
         let first = recent
             .iter()
             .filter(|it| it.to == Some(node) && it.error == error)
@@ -446,7 +449,8 @@ impl<'a> Inquiry<'a> {
             .edge(from, to)
             .detail(detail)
             .cause(cause)
-            .lasting();
+            .lasting()
+            .restates_fault = restates_fault;
     }
 
     /// How long a caller waits for a block, as a clause.

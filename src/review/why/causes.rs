@@ -102,6 +102,14 @@ impl Fault {
         self.input.as_ref().filter(|_| nodes.any(|node| system.block_of(node) == block))
     }
 
+    /// Whether it crashes nodes of this block, and does nothing else.
+    pub fn crashes_only(&self, block: usize, system: &System) -> bool {
+        self.actions.iter().all(|Timed { action, .. }| {
+            matches!(action, Action::Crash(_))
+                && nodes_of(action).iter().all(|node| system.block_of(*node) == block)
+        })
+    }
+
     /// Whether it delays the messages of a node.
     pub fn delays(&self, node: NodeId) -> bool {
         let delays = |it: &Action| {

@@ -84,8 +84,13 @@ pub fn explanation(scenario: &Scenario, property: usize) -> Result<Option<Explan
     let mut steps: Vec<Step> = findings.iter().map(|it| it.step(system)).collect();
     steps[0].detail = format!("{} {origin} {outcome}", steps[0].detail).trim().into();
     let written = causes.iter().flat_map(|it| scenario.write_actions(&it.actions));
+    let restates_fault = cause.as_ref().is_some_and(|finding| finding.restates_fault);
+    let cause = cause.map_or("the design allows it without any fault".into(), |finding| {
+        finding.cause.unwrap_or(finding.text).to_string()
+    });
     Ok(Some(Explanation {
         chain: Chain { property, steps, cause },
+        restates_fault,
         mechanisms: findings.iter().map(|it| it.mechanism).collect(),
         broken: assessment.property.name.into(),
         at: assessment.broken_at().unwrap_or(symptom.at),
@@ -96,13 +101,13 @@ pub fn explanation(scenario: &Scenario, property: usize) -> Result<Option<Explan
     }))
 }
 
-/// The steps from the first fault to the violation, and the cause as a clause.
+/// The steps from the first fault to the violation, and the finding that is the cause.
 fn join(
     evidence: &Evidence,
     scenario: &Scenario,
     symptom: &Symptom,
     diagnosis: &Diagnosis,
-) -> (Vec<Finding>, String) {
+) -> (Vec<Finding>, Option<Finding>) {
     let (causes, found) = (&evidence.causes, &diagnosis.findings);
     let mut inquiry = Inquiry { findings: found.clone(), ..Inquiry::new(evidence) };
     causes.iter().take(STEPS.1).for_each(|it| inquiry.fault(it, scenario));
@@ -117,10 +122,7 @@ fn join(
         };
     }
     let heaviest = found.iter().rev().max_by_key(|it| it.weight);
-    let cause = heaviest.filter(|it| it.weight > 2 || steps.is_empty()).or(steps.first());
-    let cause = cause.map_or("the design allows it without any fault".into(), |it| {
-        it.cause.as_ref().unwrap_or(&it.text).to_string()
-    });
+    let cause = heaviest.filter(|it| it.weight > 2 || steps.is_empty()).or(steps.first()).cloned();
     let first = causes.first().map_or(Time::ZERO, |it| it.at);
     steps.extend(findings::select(found.clone(), STEPS.0 - 1 - steps.len(), (first, symptom.at)));
     kernel::order::by_key(&mut steps, |it| it.at.0);

@@ -59,6 +59,8 @@ pub struct Finding {
     pub detail: Clause,
     /// The clause for the banner, if not the text.
     pub cause: Option<Clause>,
+    /// Whether that clause says no more than that the injected fault has happened.
+    pub restates_fault: bool,
     /// How much it explains: the heaviest finding is the cause, and the lightest ones are left out first.
     pub weight: u8,
     /// Whether it is a state that lasts until the finding before it, and so also holds when its own cause begins.
@@ -154,6 +156,7 @@ impl<'a> Inquiry<'a> {
             text,
             detail,
             cause,
+            restates_fault: mechanism == Mechanism::Fault,
             weight,
             lasts,
             trigger,

@@ -74,6 +74,8 @@ pub struct Step {
 pub struct Explanation {
     /// The chain.
     pub chain: Chain,
+    /// Whether its cause says no more than the injected fault, as “api is down” after a crash of api.
+    pub restates_fault: bool,
     /// What each of its steps is about.
     pub mechanisms: Vec<Mechanism>,
     /// The property, with its status.

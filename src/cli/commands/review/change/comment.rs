@@ -137,7 +137,7 @@ fn items(design: &Design, detail: Detail) -> Vec<String> {
     if let Some(chain) = design.chains.first() {
         let fault = chain.fault.as_ref().map(|it| format!("with {it}, ")).unwrap_or_default();
         let cause =
-            if chain.is_circular() { String::new() } else { format!(", because {}", chain.cause) };
+            if chain.is_circular { String::new() } else { format!(", because {}", chain.cause) };
         let why = labelled("Why", &format!("{fault}{}{cause}.", chain.why));
         let run = chain.link.iter().filter(|_| detail > Detail::Findings);
         causes.push(

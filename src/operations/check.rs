@@ -9,6 +9,7 @@ use crate::progress::Task;
 use crate::source::{Origin, Source};
 use crate::{crash, parallel, runs, verdicts};
 use export::rows::{IdleRow, PropertyRow, StateRow};
+use language::promises::PromiseId;
 use run::Sim;
 use run::assessment::{Assessment, PropertyResult};
 use scenario::{BranchId, End, Ending, Scenario};
@@ -235,14 +236,18 @@ impl FinishedRun<'_> {
 
     /// Whether a property that the scenario declares, and not its pattern, is not exercised.
     fn has_unexercised_promise(&self) -> bool {
-        let built_in = (self.scenario.pattern.properties)(&Default::default());
-        // The default statements of a pattern can have promises too.
-        let is_declared =
-            |id: &str| id.starts_with("promise-") || built_in.iter().all(|(known, _)| *known != id);
+        let Scenario { pattern, setup, .. } = &self.scenario;
+        let design = language::model_of(pattern, setup);
+        let built_in = (pattern.properties)(&Default::default());
+        let is_declared = |index: usize, id: &str| match &design {
+            Some(design) => design.promise(PromiseId(index)).is_some(),
+            None => built_in.iter().all(|(known, _)| *known != id),
+        };
 
-        let mut promises =
-            self.assessments.iter().filter(|assessment| is_declared(assessment.property.id));
-        promises.any(|promise| promise.result == PropertyResult::NotExercised)
+        self.assessments.iter().enumerate().any(|(index, assessment)| {
+            assessment.result == PropertyResult::NotExercised
+                && is_declared(index, assessment.property.id)
+        })
     }
 
     fn expects(&self, assessment: &Assessment) -> bool {

@@ -84,7 +84,7 @@ progress there.
 
 Exit status: 0 success; 1 something was found: a property is violated, two runs differ, a
 history is invalid; 2 an error in the command or its input, or a bug in Faultline,
-reported in one sentence.";
+reported in one sentence each.";
 
 impl Command {
     /// `definition` makes that of the whole command line, for completions and man pages.

@@ -11,7 +11,7 @@ import { DIST } from "./server.mjs";
 const FIRST = 450;
 
 /** All files that are fetched before the cluster can be dragged. */
-const INTERACTIVE = 1_350;
+const INTERACTIVE = 1_300;
 
 /**
  * The parts of the program, each fetched when it is needed. A pattern that is not listed has the

@@ -254,7 +254,7 @@
     // browsers compile at once, the module loads it in its own way.
     const compiled = WebAssembly.compileStreaming(fetch(binary)).catch(() => binary);
     const loaded = import(script);
-    preload(loaded).catch(() => {});
+    if (parts) preload(loaded).catch(() => {});
     const hung = Promise.resolve().then(findHung).catch(() => {});
     try {
       const module = await loaded;

@@ -6,7 +6,7 @@ self.onmessage = async ({ data: { js, module, parts } }) => {
   self.onmessage = null;
   try {
     const program = await import(js);
-    Object.assign(program.compiled, parts);
+    if (parts) Object.assign(program.compiled, parts);
     await program.default({ module_or_path: module });
   } catch {
     // The answer has no known form, so the page does without this worker.

@@ -27,9 +27,6 @@ jobs:
     timeout-minutes: 240
     steps:
       - uses: actions/checkout@v4
-        with:
-          # The soak compares the library with an earlier commit.
-          fetch-depth: 0
       - uses: ./.github/actions/rust
       - uses: actions/setup-node@v4
         with:
@@ -39,8 +36,9 @@ jobs:
           path: |
             ~/.cargo/registry/index
             ~/.cargo/registry/cache
+            ~/.cache/faultline/tools
             target
-          key: rust-${{ env.SOAK }}-${{ hashFiles('Cargo.lock', 'xtask/src/tools.rs') }}
+          key: rust-${{ env.SOAK }}-${{ hashFiles('Cargo.lock', 'xtask/src/tools/pinned.rs') }}
           restore-keys: rust-${{ env.SOAK }}-
       - if: env.SOAK == 'false'
         run: .ci/run
@@ -48,4 +46,4 @@ jobs:
         run: cargo xtask soak
       - name: Known vulnerabilities of dependencies
         if: env.SOAK == 'true' && !cancelled()
-        run: target/tools/bin/cargo-deny --workspace check advisories
+        run: cargo xtask advisories

@@ -13,10 +13,12 @@
 #[cfg_attr(target_arch = "wasm32", path = "parts.rs")]
 #[cfg_attr(not(target_arch = "wasm32"), path = "whole.rs")]
 mod loading;
+mod split;
 #[cfg(not(target_arch = "wasm32"))]
 mod value;
 
 pub use loading::{load, loaded};
+pub use split::LoadError;
 #[cfg(not(target_arch = "wasm32"))]
 pub use value::Catalogue;
 

@@ -1,6 +1,6 @@
 //! In the page, the code of each pattern is a separate file, which is fetched when it is needed.
 //!
-//! The macro [`wasm_split`](wasm_split_helpers::wasm_split) marks where the program is split, and
+//! The macro [`chunk!`](crate::chunk) marks where the program is split, and
 //! `cargo xtask` splits it after compilation.
 
 // The macro links the parts by functions that the compiler cannot check.
@@ -13,7 +13,7 @@ use crate::{CARDS, Card, LOADERS};
 use run::entry::Entry;
 
 /// The entries of a pattern and its variants.
-pub type Loaded = Result<&'static [&'static Entry], wasm_split_helpers::SplitLoaderError>;
+pub type Loaded = Result<&'static [&'static Entry], crate::LoadError>;
 pub type Loader = fn() -> Pin<Box<dyn Future<Output = Loaded>>>;
 
 /// Declares the code of the patterns that `patterns!` lists.
@@ -32,11 +32,12 @@ macro_rules! entries {
             use super::*;
             $(
                 $(#[$only])*
-                #[wasm_split_helpers::wasm_split($part, fallible)]
-                pub fn $part() -> loading::Loaded {
-                    static ENTRIES: &[&Entry] =
-                        &[&$family::$part::entry::ENTRY, $($(&Entry::of_variant::<$variant>(),)*)?];
-                    Ok(ENTRIES)
+                chunk! {
+                    pub fn $part() -> loading::Loaded {
+                        static ENTRIES: &[&Entry] =
+                            &[&$family::$part::entry::ENTRY, $($(&Entry::of_variant::<$variant>(),)*)?];
+                        Ok(ENTRIES)
+                    }
                 }
             )*
         }

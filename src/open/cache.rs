@@ -57,7 +57,7 @@ pub fn page_in(
     if page.is_dir() {
         return Ok(page);
     }
-    // A checkout in use has tools and compiled dependencies. Any other folder, such as Cargo's own
+    // A checkout in use has compiled dependencies. Any other folder, such as Cargo's own
     // clone of a repository, is left as it is.
     let scratch = cache.join("build");
     let _ = fs::remove_dir_all(&scratch);

@@ -12,14 +12,13 @@ use crate::view::panels::EditorView;
 use crate::view::props::{Share, Tools};
 use crate::view::share::dialog::dialog;
 use crate::view::tools::TOOLS;
-use catalogue::Card;
+use catalogue::{Card, LoadError, chunk};
 use page_core::importing::draft::{IMPORTER, Importer};
 use page_core::model::Model;
 use page_core::startup::update::StartupSources;
 use page_core::storage::file;
 use scenario::Scenario;
 use scenario::link::Link;
-use wasm_split_helpers::{SplitLoaderError, wasm_split};
 
 static INTERACTIVE: InteractiveChunk = InteractiveChunk {
     begin: App::begin,
@@ -51,32 +50,36 @@ fn read(text: &str) -> Result<Scenario, String> {
     Scenario::parse(text, catalogue::loaded()).map_err(|error| error.to_string())
 }
 
-/// Loads this chunk.
-#[wasm_split(rest, fallible)]
-pub fn rest() -> Result<&'static InteractiveChunk, SplitLoaderError> {
-    Ok(&INTERACTIVE)
+chunk! {
+    /// Loads this chunk.
+    pub fn rest() -> Result<&'static InteractiveChunk, LoadError> {
+        Ok(&INTERACTIVE)
+    }
 }
 
-/// Loads the chunk with the tools.
-#[wasm_split(tools, fallible)]
-pub fn tools() -> Result<&'static Tools, SplitLoaderError> {
-    Ok(&TOOLS)
+chunk! {
+    /// Loads the chunk with the tools.
+    pub fn tools() -> Result<&'static Tools, LoadError> {
+        Ok(&TOOLS)
+    }
 }
 
-/// Loads the chunk with the text editor for designs.
-#[wasm_split(editor, fallible)]
-pub fn editor() -> Result<&'static EditorView, SplitLoaderError> {
-    Ok(&EDITOR)
+chunk! {
+    /// Loads the chunk with the text editor for designs.
+    pub fn editor() -> Result<&'static EditorView, LoadError> {
+        Ok(&EDITOR)
+    }
 }
 
-/// Loads the chunk for sharing.
-#[wasm_split(share, fallible)]
-pub fn share() -> Result<&'static Share, SplitLoaderError> {
-    static SHARE: Share = Share {
-        dialog: |page| dialog(&page.model.sharing, &page.pane().session, &page.send.run),
-        formats: export::FORMATS,
-    };
-    Ok(&SHARE)
+chunk! {
+    /// Loads the chunk for sharing.
+    pub fn share() -> Result<&'static Share, LoadError> {
+        static SHARE: Share = Share {
+            dialog: |page| dialog(&page.model.sharing, &page.pane().session, &page.send.run),
+            formats: export::FORMATS,
+        };
+        Ok(&SHARE)
+    }
 }
 
 /// What opens links and saved scenarios. A first visit does not need it.
@@ -89,19 +92,21 @@ pub struct Opener {
     pub open: Open,
 }
 
-/// Loads the chunk that opens links and saved scenarios.
-#[wasm_split(opener, fallible)]
-pub fn opener() -> Result<&'static Opener, SplitLoaderError> {
-    static OPENER: Opener = Opener {
-        missing: StartupSources::missing,
-        file: |sources| sources.first_choice().ok().as_ref().map(file::write),
-        open: Model::open,
-    };
-    Ok(&OPENER)
+chunk! {
+    /// Loads the chunk that opens links and saved scenarios.
+    pub fn opener() -> Result<&'static Opener, LoadError> {
+        static OPENER: Opener = Opener {
+            missing: StartupSources::missing,
+            file: |sources| sources.first_choice().ok().as_ref().map(file::write),
+            open: Model::open,
+        };
+        Ok(&OPENER)
+    }
 }
 
-/// Loads the chunk that makes designs of other tools' files.
-#[wasm_split(import, fallible)]
-pub fn import() -> Result<&'static Importer, SplitLoaderError> {
-    Ok(&IMPORTER)
+chunk! {
+    /// Loads the chunk that makes designs of other tools' files.
+    pub fn import() -> Result<&'static Importer, LoadError> {
+        Ok(&IMPORTER)
+    }
 }

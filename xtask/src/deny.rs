@@ -24,8 +24,13 @@ pub fn check() -> Result<()> {
 
 /// Runs cargo-deny, which is fetched if it is missing.
 pub fn thorough() -> Result<()> {
-    let program = tools::cargo_deny()?;
+    let program = tools::CARGO_DENY.ensure()?;
     sh::run(sh::command(program).args(["--workspace", "check", "licenses", "sources", "bans"]))
+}
+
+/// Fails if a dependency has a known vulnerability.
+pub fn advisories() -> Result<()> {
+    sh::run(sh::command(tools::CARGO_DENY.ensure()?).args(["--workspace", "check", "advisories"]))
 }
 
 /// The violations of the rules in the lock file. Each line of `tree` has a package and its licence.

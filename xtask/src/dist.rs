@@ -1,15 +1,14 @@
 //! `cargo xtask dist`: packs the program, with the page inside, into an archive for this machine.
 
 use std::collections::BTreeMap;
-use std::env::{self, consts::EXE_SUFFIX};
+use std::env::consts::EXE_SUFFIX;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
-use crate::page;
+use crate::page::{self, Build};
 use crate::sh::{self, Result};
 
 /// The project's files that go into the archive.
@@ -49,7 +48,7 @@ impl Options {
 
 /// Makes the archive and its checksum in `target/dist`, and returns the archive's path.
 pub fn build(options: &Options) -> Result<PathBuf> {
-    let page = options.page.clone().map_or_else(page::build, Ok)?;
+    let page = options.page.clone().map_or_else(|| page::build(Build::Published), Ok)?;
     sh::say("Building the program with the page inside");
     let (profile, folder) = if options.dev { ("dev", "debug") } else { ("release", "release") };
     let mut cargo = sh::cargo();
@@ -140,23 +139,13 @@ fn licence_files(folder: &Path) -> Vec<String> {
 /// Packs the folder `name` in `out`, and writes the checksum in the format of `sha256sum`.
 fn pack(out: &Path, name: &str) -> Result<PathBuf> {
     let file = format!("{name}.{}", if cfg!(windows) { "zip" } else { "tar.gz" });
-    sh::run(tar().current_dir(out).args(["-a", "-cf", &file, name]))?;
+    sh::run(sh::tar().current_dir(out).args(["-a", "-cf", &file, name]))?;
     let archive = out.join(&file);
     let bytes = fs::read(&archive).map_err(|error| format!("{}: {error}.", archive.display()))?;
     let checksum = out.join(format!("{file}.sha256"));
     fs::write(&checksum, format!("{:x}  {file}\n", Sha256::digest(bytes)))
         .map_err(|error| format!("{}: {error}.", checksum.display()))?;
     Ok(archive)
-}
-
-/// The system's tar. That of Windows handles zip, unlike Git's, which may be first on the path.
-pub fn tar() -> Command {
-    let windows = env::var_os("SystemRoot").filter(|_| cfg!(windows));
-    let mut tar =
-        sh::command(windows.map_or("tar".into(), |it| Path::new(&it).join("System32/tar.exe")));
-    // Otherwise macOS adds a file with the extended attributes of each file.
-    tar.env("COPYFILE_DISABLE", "1");
-    tar
 }
 
 #[cfg(test)]
@@ -177,7 +166,7 @@ mod tests {
         fs::create_dir(out.path().join("a-1.0")).unwrap();
         fs::write(out.path().join("a-1.0/file"), "text").unwrap();
         let archive = pack(out.path(), "a-1.0").unwrap();
-        sh::run(tar().current_dir(unpacked.path()).arg("-xf").arg(&archive)).unwrap();
+        sh::run(sh::tar().current_dir(unpacked.path()).arg("-xf").arg(&archive)).unwrap();
         assert_eq!(sh::read(&unpacked.path().join("a-1.0/file")), Ok("text".into()));
         let name = archive.file_name().unwrap().to_string_lossy();
         let expected = format!("{:x}  {name}\n", Sha256::digest(fs::read(&archive).unwrap()));

@@ -29,7 +29,7 @@ pub fn run(target: &str) -> Result<()> {
     let lock = sh::root().join("fuzz/Cargo.lock");
     fs::copy(sh::root().join("Cargo.lock"), &lock)
         .map_err(|error| format!("{}: {error}.", lock.display()))?;
-    let mut fuzz = sh::command(tools::cargo_fuzz()?);
+    let mut fuzz = sh::command(tools::CARGO_FUZZ.ensure()?);
     // With a sanitizer it would need a nightly Rust; without unsafe code there is little to find.
     fuzz.args(["run", "--sanitizer", "none", "--target-dir"]).arg(&home).arg(target);
     fuzz.arg(learned).arg(sh::root().join("fuzz/corpus").join(target));

@@ -1,29 +1,27 @@
 //! `cargo xtask check-install`: installs the program outside the checkout, as users do, and runs the
 //! browser tests of `faultline open` with it.
 
-use std::fs;
 use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use tempfile::TempDir;
-
 use crate::browser;
 use crate::dist::{self, Options};
 use crate::sh::{self, Result};
+use crate::tools;
 
 /// Tests the program of the release archive.
 pub fn archive(options: &Options) -> Result<()> {
     let archive = dist::build(options)?;
-    let home = temporary_folder()?;
-    let mut tar = dist::tar();
+    let home = sh::temporary_folder()?;
+    let mut tar = sh::tar();
     sh::run(tar.current_dir(home.path()).args(["--strip-components", "1", "-xf"]).arg(archive))?;
     browser_tests(&home.path().join(dist::program_name()), home.path())
 }
 
 /// Tests the program that `cargo install --git` makes of the last commit.
 pub fn git() -> Result<()> {
-    let home = temporary_folder()?;
+    let home = sh::temporary_folder()?;
     let commit = sh::answer(sh::command("git").args(["rev-parse", "HEAD"]));
     let commit = commit.ok_or("The project is not in a git repository.")?;
     sh::say(&format!("Installing commit {commit} from a git URL"));
@@ -41,10 +39,8 @@ pub fn git() -> Result<()> {
 fn first_use(program: &Path, home: &Path) -> Result<()> {
     let mut open = sh::command(program);
     open.args(["open", "--no-browser", "--port", "0"]).current_dir(home).stdout(Stdio::piped());
-    // With the checkout's tools on the path, they are not compiled again.
-    let path = std::env::var_os("PATH").unwrap_or_default();
-    let path = [sh::target().join("tools/bin")].into_iter().chain(std::env::split_paths(&path));
-    open.env("PATH", std::env::join_paths(path).map_err(|error| format!("PATH: {error}."))?);
+    // The cache is a new one, but the tools need not be fetched again.
+    open.env(tools::HOME_VARIABLE, tools::home()?);
     let child = isolated(&mut open, home).spawn();
     let mut child = child.map_err(|error| format!("{}: {error}.", program.display()))?;
     let address = child.stdout.take().and_then(|out| BufReader::new(out).lines().next()?.ok());
@@ -67,10 +63,4 @@ fn browser_tests(program: &Path, home: &Path) -> Result<()> {
 fn isolated<'a>(command: &'a mut Command, home: &Path) -> &'a mut Command {
     command.env_remove("FAULTLINE_PAGE").env_remove("CARGO_TARGET_DIR");
     command.env("XDG_CACHE_HOME", home.join("cache")).env("LOCALAPPDATA", home.join("cache"))
-}
-
-fn temporary_folder() -> Result<TempDir> {
-    let folder = TempDir::with_prefix("faultline-install-");
-    let folder = folder.and_then(|it| fs::create_dir(it.path().join("cache")).map(|()| it));
-    folder.map_err(|error| format!("No temporary folder could be created: {error}."))
 }

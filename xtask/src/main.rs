@@ -35,15 +35,17 @@ use std::process::ExitCode;
 const USAGE: &str = "\
 Usage: cargo xtask <command>
 
-  serve [--dev] [...]  build the page, serve it on this machine, rebuild it on every change;
-                       --dev rebuilds faster and runs slower; the rest goes to `trunk serve`
+  serve [...]          build the page, serve it on this machine, rebuild it on every change;
+                       --release builds it as for publishing; the rest goes to `trunk serve`
   test [--quick]       run what every change must pass; --quick leaves the browser out
   soak [PART...]       run what takes longer, or only some of the parts that are listed below
   javascript           lint the JavaScript files and check their types; part of `test`
-  semver               compare the library's API with its first release; part of `soak`
+  api [--record]       compare the library's API with tests/api, or list its additions there;
+                       part of `test`
+  advisories           look up known vulnerabilities of the dependencies; needs the network
   bench [--record]     run the benchmarks, and compare them with benches/ratios.toml, or record
                        them there
-  build                build the page for publishing into dist/
+  build [--quick]      build the page for publishing into dist/, or as `serve` builds it
   serve --pattern FILE [...] | build --pattern FILE
                        the same with one more pattern, from outside the project
   check-own-pattern    build the page with examples/own-pattern, and test it; part of `soak`
@@ -57,7 +59,7 @@ Usage: cargo xtask <command>
                        install the program outside the checkout, and test it in a browser
   site DIR [CHECKOUT]  add the built page of this or another checkout to the site in DIR
 
-What is missing is fetched into target/tools the first time.";
+What is missing is fetched the first time, into the user's cache or FAULTLINE_TOOLS.";
 
 fn usage() -> String {
     format!("{USAGE}\n\nThe parts of the soak:\n  {}", suites::part_names())
@@ -74,7 +76,9 @@ fn main() -> ExitCode {
         }
         ["check-own-pattern"] => own_pattern::check_page(),
         ["serve", rest @ ..] => page::serve(rest),
-        ["build"] => page::build().map(|dist| {
+        ["build", "--quick"] => page::build(page::Build::Quick)
+            .map(|dist| println!("The page is in {}.", dist.display())),
+        ["build"] => page::build(page::Build::Published).map(|dist| {
             println!("The page is in {}: copy it to any web server.", dist.display());
         }),
         ["new-pattern", name, "--family", family] => pattern::create(name, family),
@@ -97,6 +101,7 @@ fn main() -> ExitCode {
         ["javascript"] => javascript::lint().and_then(|()| javascript::check_types()),
         ["api" | "semver"] => api::check(&[]),
         ["api", "--record"] => api::check(&["--record"]),
+        ["advisories"] => deny::advisories(),
         ["bench"] => return suites::bench(suites::Ratios::Compare),
         ["bench", "--record"] => return suites::bench(suites::Ratios::Record),
         ["help" | "--help" | "-h"] => {

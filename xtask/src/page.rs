@@ -14,25 +14,48 @@ use std::time::Duration;
 use crate::browser;
 use crate::docs;
 use crate::headers;
+use crate::rustup;
 use crate::sh::{self, Result};
 use crate::split;
 use crate::styles;
-use crate::tools::Tools;
+use crate::tools;
 
 /// The content security policy of the published page: it may only run its own code.
 const POLICY: &str = include_str!("../policy.txt");
 
-/// Builds the page for publishing and returns its folder.
-pub fn build() -> Result<PathBuf> {
-    let tools = Tools::ensure()?;
-    sh::say("Building the page for publishing (about 2 minutes the first time)");
-    sh::run(trunk(&tools).args(["build", "--release"]))?;
+/// How the page is compiled.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Build {
+    /// For this machine: incrementally and in one piece, with the profile `preview`.
+    Quick,
+    /// For a small download: optimised as a whole and split into chunks, with the profile `web`.
+    Published,
+}
+
+impl Build {
+    fn announcement(self) -> &'static str {
+        match self {
+            Build::Quick => {
+                "Building the page (on two cores about 4 minutes at first, and half a minute after an edit)"
+            }
+            Build::Published => "Building the page for publishing (on two cores about 6 minutes)",
+        }
+    }
+}
+
+/// Builds the page and returns its folder.
+pub fn build(build: Build) -> Result<PathBuf> {
+    let mut trunk = trunk("build", build)?;
+    sh::timed(build.announcement(), || sh::run(&mut trunk))?;
+
     let dist = sh::root().join("dist");
     let index = dist.join("index.html");
     let html = with_policy(&styles::bundle(&dist, &sh::read(&index)?)?)?;
     sh::write(&index, html)?;
     headers::write(&dist, POLICY)?;
-    compress(&dist)?;
+    if build == Build::Published {
+        compress(&dist)?;
+    }
     Ok(dist)
 }
 
@@ -81,36 +104,45 @@ pub fn add_assets() -> Result<()> {
 
 /// Serves the page on this machine, and rebuilds it on every change until the program is stopped.
 pub fn serve(args: &[&str]) -> Result<()> {
-    let tools = Tools::ensure()?;
+    let build = if args.contains(&"--release") { Build::Published } else { Build::Quick };
+    let mut trunk = trunk("serve", build)?;
+    // `--dev` asks for what is the default.
+    trunk.args(args.iter().filter(|arg| !["--dev", "--release"].contains(arg)));
+
     let port = free_port(8080)?;
     let dist = sh::target().join("served");
     std::fs::create_dir_all(&dist).map_err(|error| format!("{}: {error}.", dist.display()))?;
-    sh::say("Building the page (about 2 minutes the first time)");
-    let mut trunk = trunk(&tools);
-    trunk.arg("serve").arg("--port").arg(port.to_string()).arg("--dist").arg(dist);
-    if !args.contains(&"--dev") {
-        trunk.arg("--release");
-    }
-    trunk.args(args.iter().filter(|arg| **arg != "--dev"));
+    trunk.arg("--port").arg(port.to_string()).arg("--dist").arg(dist);
+
+    sh::say(build.announcement());
     thread::spawn(move || announce(port));
     sh::run(&mut trunk)
 }
 
-/// Trunk, which only prints errors here; Cargo prints its own messages.
-fn trunk(tools: &Tools) -> Command {
-    let mut trunk = sh::command("trunk");
-    trunk
-        .arg("--quiet")
-        .env("PATH", &tools.path)
-        .envs(tools.variables.clone())
-        .env("TRUNK_SKIP_VERSION_CHECK", "true");
+/// A command of Trunk, with the tools that it needs. It only prints errors; Cargo prints its own messages.
+fn trunk(command: &str, build: Build) -> Result<Command> {
+    rustup::ensure_target(rustup::WASM)?;
+    let mut trunk = sh::command(tools::TRUNK.ensure()?);
+    trunk.args(["--quiet", command]).env("TRUNK_SKIP_VERSION_CHECK", "true");
+
+    let bindgen = tools::WASM_BINDGEN.ensure()?;
+    let bindgen_folder = match build {
+        Build::Quick => bindgen.with_file_name(""),
+        Build::Published => {
+            let shim = split::install_shim(bindgen)?;
+            trunk.args(["--release", "--features", "split"]).envs(shim.variables);
+            shim.folder
+        }
+    };
+    trunk.env("PATH", sh::path_with(&bindgen_folder)?);
+
     // When a build fails, Trunk's own backtrace is no help.
     trunk.env("RUST_BACKTRACE", "0");
     if env::var_os("NO_COLOR").is_some() {
         // Trunk reads this variable too, and refuses its usual value `1`.
         trunk.env("NO_COLOR", "true");
     }
-    trunk
+    Ok(trunk)
 }
 
 /// Adds the policy to the page. It is not in `index.html` itself, because it would forbid the
@@ -133,9 +165,11 @@ fn free_port(first: u16) -> Result<u16> {
 
 /// Waits until the page can be opened, then prints its address.
 fn announce(port: u16) {
+    let watch = sh::Stopwatch::start();
     while !is_ready(port) {
         thread::sleep(Duration::from_millis(100));
     }
+    println!("    Done in {watch}.");
     println!("\n    Faultline is running at http://127.0.0.1:{port}/  (Ctrl+C stops it)\n");
 }
 

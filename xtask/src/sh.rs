@@ -2,9 +2,12 @@
 
 use std::env;
 use std::ffi::OsString;
+use std::fmt;
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus, Stdio};
+
+use tempfile::TempDir;
 
 /// A result whose error is a message for the user.
 pub type Result<T> = std::result::Result<T, String>;
@@ -35,6 +38,31 @@ pub fn say(sentence: &str) {
     println!("==> {sentence}");
 }
 
+/// Announces a step, carries it out, and says how long it took.
+pub fn timed<T>(sentence: &str, work: impl FnOnce() -> Result<T>) -> Result<T> {
+    say(sentence);
+    let watch = Stopwatch::start();
+    work().inspect(|_| println!("    Done in {watch}."))
+}
+
+/// Shows the time since its start.
+#[allow(clippy::disallowed_types, reason = "the durations of steps are real time")]
+pub struct Stopwatch(std::time::Instant);
+
+impl Stopwatch {
+    #[allow(clippy::disallowed_types)]
+    pub fn start() -> Stopwatch {
+        Stopwatch(std::time::Instant::now())
+    }
+}
+
+impl fmt::Display for Stopwatch {
+    fn fmt(&self, f: &mut fmt::Formatter) -> fmt::Result {
+        let seconds = self.0.elapsed().as_secs();
+        write!(f, "{}:{:02} min", seconds / 60, seconds % 60)
+    }
+}
+
 /// A program that runs in the project's folder. It has no input, so that it cannot wait for the
 /// keyboard.
 pub fn command(program: impl Into<OsString>) -> Command {
@@ -46,6 +74,16 @@ pub fn command(program: impl Into<OsString>) -> Command {
 /// The Cargo that runs this tool.
 pub fn cargo() -> Command {
     command(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()))
+}
+
+/// The system's tar. That of Windows handles zip, unlike Git's, which may be first on the path.
+pub fn tar() -> Command {
+    let windows = env::var_os("SystemRoot").filter(|_| cfg!(windows));
+    let mut tar =
+        command(windows.map_or("tar".into(), |it| Path::new(&it).join("System32/tar.exe")));
+    // Otherwise macOS adds a file with the extended attributes of each file.
+    tar.env("COPYFILE_DISABLE", "1");
+    tar
 }
 
 /// Runs a program to completion; the error says how it failed.
@@ -90,6 +128,20 @@ pub fn answer(command: &mut Command) -> Option<String> {
 pub fn on_path(program: &str) -> Option<PathBuf> {
     let name = format!("{program}{}", env::consts::EXE_SUFFIX);
     env::split_paths(&env::var_os("PATH")?).map(|dir| dir.join(&name)).find(|file| file.is_file())
+}
+
+/// The search path with one more folder in front.
+pub fn path_with(first: &Path) -> Result<OsString> {
+    let old = env::var_os("PATH").unwrap_or_default();
+    let folders = [first.into()].into_iter().chain(env::split_paths(&old));
+    env::join_paths(folders)
+        .map_err(|error| format!("The search path cannot be extended: {error}."))
+}
+
+/// A folder that is removed when it is dropped.
+pub fn temporary_folder() -> Result<TempDir> {
+    TempDir::with_prefix("faultline-")
+        .map_err(|error| format!("No temporary folder could be created: {error}."))
 }
 
 /// Reads a file as bytes.

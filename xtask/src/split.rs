@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 use crate::hashed::hash;
 use crate::reencode::reencode;
 use crate::sh::{self, Result};
-use crate::tools;
+use crate::tools::{Folder, compile};
 use crate::tree::{self, SHARED};
 
 /// The version of the splitter. It must be compatible with the macro's version in Cargo.toml.
@@ -48,8 +48,8 @@ struct Chunk {
 }
 
 /// Installs this program as the shim, and fetches the splitter if it is missing.
-pub fn install_shim(home: &Path, bindgen: PathBuf) -> Result<Shim> {
-    let folder = home.join("shim");
+pub fn install_shim(bindgen: PathBuf) -> Result<Shim> {
+    let folder = sh::target().join("shim");
     let program = folder.join(format!("{BINDGEN}{}", env::consts::EXE_SUFFIX));
     let own = sh::xtask()?;
     // It is copied under another name first, because the existing file may be running.
@@ -58,7 +58,7 @@ pub fn install_shim(home: &Path, bindgen: PathBuf) -> Result<Shim> {
         .and_then(|()| fs::copy(own, &copy))
         .and_then(|_| fs::rename(&copy, &program))
         .map_err(|error| format!("{}: {error}.", program.display()))?;
-    let variables = [(BINDGEN_VARIABLE, bindgen), (SPLITTER_VARIABLE, splitter(home)?)];
+    let variables = [(BINDGEN_VARIABLE, bindgen), (SPLITTER_VARIABLE, splitter()?)];
     Ok(Shim { folder, variables })
 }
 
@@ -79,8 +79,7 @@ pub fn split(args: &[&str]) -> Result<()> {
     let out = Path::new(value("--out-dir=").ok_or("wasm-bindgen was called without --out-dir.")?);
     let name = value("--out-name=").ok_or("wasm-bindgen was called without --out-name.")?;
     // Debuggers and profilers need the names of functions.
-    let keeps_names =
-        out.ends_with("debug") || env::var("CARGO_PROFILE_WEB_STRIP").is_ok_and(|it| it == "none");
+    let keeps_names = env::var("CARGO_PROFILE_WEB_STRIP").is_ok_and(|it| it == "none");
     let folder = chunks_folder();
     let _ = fs::remove_dir_all(&folder);
     let mut splitter = sh::command(variable(SPLITTER_VARIABLE)?);
@@ -112,6 +111,11 @@ fn chunks_folder() -> PathBuf {
 /// Copies the chunks into the page that Trunk is building, and lists them in its `index.html`, so
 /// that the page can preload them and the service worker can cache them.
 pub fn collect(page: &Path) -> Result<()> {
+    // Without the shim, the page is one file.
+    if env::var_os(SPLITTER_VARIABLE).is_none() {
+        return Ok(());
+    }
+
     let to = page.join("parts");
     sh::copy(&chunks_folder(), &to).map_err(|error| format!("{}: {error}.", to.display()))?;
     let mut urls: Vec<String> = fs::read_dir(&to)
@@ -185,16 +189,22 @@ const PATCH: &str = r#"
         }"#;
 
 /// The path of the patched splitter, which is compiled if it is missing.
-fn splitter(home: &Path) -> Result<PathBuf> {
+fn splitter() -> Result<PathBuf> {
     let tree = include_str!("tree.rs");
     let version = format!("{SPLITTER_VERSION}-{}", hash([PATCH, tree].concat().as_bytes()));
-    let root = home.join(format!("wasm-split-{version}"));
-    let program = root.join("bin").join(format!("wasm-split-cli{}", env::consts::EXE_SUFFIX));
-    if program.is_file() {
-        return Ok(program);
+    let folder = Folder::lock(&format!("wasm-split-{version}"))?;
+    let program = folder.program("wasm-split-cli");
+    if !program.is_file() {
+        let step = format!(
+            "Compiling wasm-split {SPLITTER_VERSION} (once; about 30 seconds on two cores)"
+        );
+        sh::timed(&step, || compile_splitter(&folder.path, tree))?;
     }
-    sh::say(&format!("Fetching wasm-split {SPLITTER_VERSION} (first time only, about 1 minute)"));
-    let source = tools::source(&root, "wasm_split_cli_support", SPLITTER_VERSION)?;
+    Ok(program)
+}
+
+fn compile_splitter(home: &Path, tree: &str) -> Result<()> {
+    let source = compile::source(home, "wasm_split_cli_support", SPLITTER_VERSION)?;
     let file = source.join("src/split_point.rs");
     let original = sh::read(&file)?;
     if original.matches(PATCH_AFTER).count() != 1 {
@@ -202,9 +212,7 @@ fn splitter(home: &Path) -> Result<PathBuf> {
     }
     sh::write(&file, original.replace(PATCH_AFTER, &format!("{PATCH_AFTER}{PATCH}")))?;
     sh::write(&source.join("src/tree.rs"), tree)?;
-    tools::install(&root, &["--path", &source.to_string_lossy(), "--features", "build-binary"])?;
-    tools::drop_build(&root);
-    Ok(program)
+    compile::install(home, &["--path", &source.to_string_lossy(), "--features", "build-binary"])
 }
 
 #[cfg(test)]

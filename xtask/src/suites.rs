@@ -4,12 +4,10 @@
 //! other browser tests, and the benchmarks. If a suite fails, the others run all the same, so that
 //! one run shows all errors. Formatting, lints, documentation and the build of the page count as
 //! one check each.
-#![allow(clippy::disallowed_types, reason = "the durations of the steps are real time")]
 
 use std::env::consts::EXE_SUFFIX;
 use std::path::PathBuf;
 use std::process::{Command, ExitCode};
-use std::time::{Duration, Instant};
 
 use crate::api;
 use crate::browser;
@@ -57,9 +55,12 @@ const POSTGRES_TESTS: &str = "postgres::";
 /// The ignored test that runs mdBook.
 const MDBOOK_TEST: &str = "real_mdbook";
 
+/// The ignored test that takes minutes.
+const REPAIRS_TEST: &str = "most_of_twenty_broken_designs";
+
 /// Runs what every change must pass; the exit code says whether everything passed.
 pub fn test(extent: Extent) -> ExitCode {
-    if let Err(sentence) = tools::ensure_for_checks() {
+    if let Err(sentence) = rustup::ensure_for_checks() {
         // The checks that need it will fail below, and are counted there.
         println!("{sentence}");
     }
@@ -86,9 +87,13 @@ pub fn test(extent: Extent) -> ExitCode {
 /// A part of the soak, with its name. None depends on another.
 type Part = (&'static str, fn(&mut Report));
 
-const SOAK: [Part; 13] = [
+const SOAK: [Part; 14] = [
     ("seeds", |it| {
         it.tests("Tests, more seeds", native_tests().env("FAULTLINE_SEEDS", SOAK_SEEDS))
+    }),
+    ("repairs", |report| {
+        let ignored = ["test", "--workspace", "--lib", "--", "--ignored", REPAIRS_TEST];
+        report.tests("Repairs of twenty designs", sh::cargo().args(ignored));
     }),
     ("arm", Report::runs_on_arm),
     ("postgres", Report::postgres),
@@ -156,7 +161,10 @@ fn native_tests() -> Command {
     let mut cargo = sh::cargo();
     cargo.args(["test", "--workspace", "--no-fail-fast"]);
     if std::env::var_os("FAULTLINE_CORPORA").is_some() {
-        cargo.args(["--", "--include-ignored", "--skip", POSTGRES_TESTS, "--skip", MDBOOK_TEST]);
+        cargo.args(["--", "--include-ignored"]);
+        for own_part in [POSTGRES_TESTS, MDBOOK_TEST, REPAIRS_TEST] {
+            cargo.args(["--skip", own_part]);
+        }
     }
     cargo
 }
@@ -169,7 +177,10 @@ fn program(profile: &str) -> PathBuf {
 /// Lints for this machine, and for the page in the browser.
 const LINTS: &[(&str, &[&str])] = &[
     ("Lints", &["--workspace", "--all-targets"]),
-    ("Lints, for the browser", &["--package", PAGE, "--target", "wasm32-unknown-unknown"]),
+    (
+        "Lints, for the browser",
+        &["--package", PAGE, "--features", "split", "--target", rustup::WASM],
+    ),
 ];
 
 const PAGE: &str = "faultline-page";
@@ -179,20 +190,10 @@ const PAGE: &str = "faultline-page";
 fn lint(args: &[&str]) -> Result<()> {
     let mut clippy = sh::cargo();
     clippy.arg("clippy").args(args);
-    if is_pinned_rust() {
+    if rustup::is_pinned() {
         clippy.args(["--", "--deny", "warnings"]);
     }
     sh::run(&mut clippy)
-}
-
-/// Whether this is the Rust version in Cargo.toml.
-fn is_pinned_rust() -> bool {
-    let manifest = sh::read(&sh::root().join("Cargo.toml")).unwrap_or_default();
-    let pinned = manifest.lines().find_map(|line| line.strip_prefix("rust-version = "));
-    let pinned = pinned.map(|version| version.trim_matches('"').to_string());
-    let rustc = sh::answer(sh::command("rustc").arg("--version")).unwrap_or_default();
-    let running = rustc.split_whitespace().nth(1).unwrap_or_default();
-    pinned.is_some_and(|it| running == it || running.starts_with(&format!("{it}.")))
 }
 
 /// What has passed so far, and what has failed.
@@ -200,7 +201,7 @@ fn is_pinned_rust() -> bool {
 struct Report {
     tally: Tally,
     /// How long each step took, in order.
-    durations: Vec<(Duration, String)>,
+    durations: Vec<String>,
     failures: Vec<String>,
 }
 
@@ -252,7 +253,7 @@ impl Report {
             println!("{name}: left out, because {EMULATOR} (of QEMU) is not on the search path.");
             return;
         }
-        if let Err(sentence) = tools::ensure_target(ARM) {
+        if let Err(sentence) = rustup::ensure_target(ARM) {
             return self.fail(name, &sentence);
         }
         let mut cargo = sh::cargo();
@@ -295,7 +296,7 @@ impl Report {
         let name = "The preprocessor in mdBook";
         let mut cargo = sh::cargo();
         cargo.args(["test", "--workspace", "--test", "golden", "--", "--ignored", MDBOOK_TEST]);
-        match tools::mdbook() {
+        match tools::MDBOOK.ensure() {
             Ok(mdbook) => self.tests(name, cargo.env("MDBOOK", mdbook)),
             Err(sentence) => self.fail(name, &sentence),
         }
@@ -345,7 +346,9 @@ impl Report {
 
     /// Builds the page; returns whether that worked.
     fn page(&mut self) -> bool {
-        self.check("The page, built for publishing", || page::build().map(drop))
+        self.check("The page, built for publishing", || {
+            page::build(page::Build::Published).map(drop)
+        })
     }
 
     /// Runs the browser tests of a tier on the page that was just built.
@@ -364,9 +367,9 @@ impl Report {
     /// Announces a step, carries it out, and remembers how long it took.
     fn step<T>(&mut self, name: &str, work: impl FnOnce() -> T) -> T {
         sh::say(name);
-        let start = Instant::now();
+        let watch = sh::Stopwatch::start();
         let result = work();
-        self.durations.push((start.elapsed(), name.into()));
+        self.durations.push(format!("{:>10}  {name}", watch.to_string()));
         result
     }
 
@@ -380,9 +383,8 @@ impl Report {
     fn close(self) -> ExitCode {
         let Tally { passed, failed, skipped } = self.tally;
         println!();
-        for (duration, name) in &self.durations {
-            let seconds = duration.as_secs();
-            println!("{:>3}:{:02} min  {name}", seconds / 60, seconds % 60);
+        for line in &self.durations {
+            println!("{line}");
         }
         for failure in &self.failures {
             println!("Failed: {failure}");
@@ -444,7 +446,9 @@ mod tests {
         let names = |given| parts(given).map(|it| it.iter().map(|it| it.0).collect::<Vec<_>>());
         assert_eq!(names(&["git", "fuzz"]), Ok(vec!["git", "fuzz"]));
         assert_eq!(names(&[]).unwrap().len(), SOAK.len());
-        assert!(names(&["git", "fuz"]).unwrap_err().contains("no part `fuz`, only seeds, arm,"));
+        assert!(
+            names(&["git", "fuz"]).unwrap_err().contains("no part `fuz`, only seeds, repairs,")
+        );
     }
 
     #[test]

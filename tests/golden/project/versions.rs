@@ -16,6 +16,11 @@ fn quoted<'a>(text: &'a str, before: &str) -> &'a str {
     rest.split('"').next().unwrap_or(rest)
 }
 
+/// The version of a tool that xtask fetches.
+fn pinned(tool: &str) -> String {
+    quoted(&read("xtask/src/tools/pinned.rs"), &format!("Tool::new(\"{tool}\", \"")).into()
+}
+
 /// Each engine, and the first version of the program that has it. Rows are only ever added.
 const ENGINES: [(u32, [u32; 3]); 3] = [(2, [0, 1, 0]), (3, [0, 2, 0]), (4, [0, 3, 0])];
 
@@ -38,6 +43,7 @@ fn the_version_changes_when_the_engine_does() {
 #[test]
 fn wasm_bindgen_is_one_version() {
     let wanted = quoted(&read("Cargo.toml"), "\nwasm-bindgen = \"=").to_string();
+    assert_eq!(pinned("wasm-bindgen"), wanted, "xtask fetches another");
     let locked = read("Cargo.lock");
     assert_eq!(quoted(&locked, "name = \"wasm-bindgen\"\nversion = \""), wanted, "Cargo.lock");
     let manual = read("CONTRIBUTING.md");
@@ -46,9 +52,8 @@ fn wasm_bindgen_is_one_version() {
 
 #[test]
 fn trunk_is_one_version() {
-    let fetched = quoted(&read("xtask/src/tools.rs"), "pub const TRUNK: &str = \"").to_string();
+    let fetched = pinned("trunk");
     assert_eq!(quoted(&read("Trunk.toml"), "trunk-version = \"^"), fetched, "Trunk.toml");
-    assert!(read(".ci/run").contains(&format!("trunk={fetched} ")), ".ci/run names another");
     let manual = read("CONTRIBUTING.md");
     assert!(manual.contains(&format!("Trunk {fetched}")), "CONTRIBUTING.md names another");
 }

@@ -5,11 +5,11 @@
 #![allow(unsafe_code)]
 
 use crate::dom::browser::lasting;
+use catalogue::{LoadError, chunk};
 use page_core::workers::messages::{Reply, Request, Response, decode, encode};
 use page_core::workers::task::Task;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::spawn_local;
-use wasm_split_helpers::{SplitLoaderError, wasm_split};
 use web_sys::DedicatedWorkerGlobalScope;
 
 /// How long a worker works before it reports its progress, in milliseconds.
@@ -32,10 +32,11 @@ pub async fn load() -> Result<&'static Tasks, String> {
     search().await.map_err(|_| catalogue::not_loaded("The search"))
 }
 
-#[wasm_split(search, fallible)]
-fn search() -> Result<&'static Tasks, SplitLoaderError> {
-    static TASKS: Tasks = Tasks { reply, serve, answers };
-    Ok(&TASKS)
+chunk! {
+    fn search() -> Result<&'static Tasks, LoadError> {
+        static TASKS: Tasks = Tasks { reply, serve, answers };
+        Ok(&TASKS)
+    }
 }
 
 /// In a worker: posts a value to the page.

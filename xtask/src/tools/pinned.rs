@@ -1,0 +1,85 @@
+//! The tools, each with its version and the places where it can be had.
+
+use super::prebuilt::{Archive, Release};
+use super::{Tool, compile};
+
+/// The bundler. Its version is also in Trunk.toml.
+pub const TRUNK: Tool = Tool {
+    is_on_conda_forge: true,
+    release: Some(Release {
+        url: "https://github.com/trunk-rs/trunk/releases/download/v0.21.14",
+        archives: &[
+            Archive {
+                host: "linux-x86_64",
+                file: "trunk-x86_64-unknown-linux-gnu.tar.gz",
+                sha256: "f2b4680cd239693a646a2795e4633c625328d7b2a044fbe749fa3a2fe9e7036b",
+            },
+            Archive {
+                host: "linux-aarch64",
+                file: "trunk-aarch64-unknown-linux-gnu.tar.gz",
+                sha256: "b1d8e60e454f7fc182d9a4d95d1506ffbae947d8ba90f8f6f02da93b60f980f9",
+            },
+            Archive {
+                host: "macos-x86_64",
+                file: "trunk-x86_64-apple-darwin.tar.gz",
+                sha256: "f1ba0e3bbe24e0ae219c6d22c33e24e2825c1608dd27c2556e323495110f1a95",
+            },
+            Archive {
+                host: "macos-aarch64",
+                file: "trunk-aarch64-apple-darwin.tar.gz",
+                sha256: "764e299dd50d89442a4e96a236349f57961984b701e74d3dbdb39cd1c9f5101e",
+            },
+            Archive {
+                host: "windows-x86_64",
+                file: "trunk-x86_64-pc-windows-msvc.zip",
+                sha256: "cd6ac15b9daff0365e5695036791ef2ce3c63f61c014f5a8c532363266e4569c",
+            },
+        ],
+    }),
+    compile_time: "about 4 minutes",
+    ..Tool::new("trunk", "0.21.14")
+};
+
+/// Generates the page's JavaScript. It must have the version of the library in Cargo.toml.
+pub const WASM_BINDGEN: Tool = Tool {
+    release: Some(Release {
+        url: "https://github.com/wasm-bindgen/wasm-bindgen/releases/download/0.2.130",
+        archives: &[
+            Archive {
+                host: "linux-x86_64",
+                file: "wasm-bindgen-0.2.130-x86_64-unknown-linux-musl.tar.gz",
+                sha256: "9687f3bb551b9f66f37ed32a40d7913a00f7962db653054e56857bc306c3227f",
+            },
+            Archive {
+                host: "linux-aarch64",
+                file: "wasm-bindgen-0.2.130-aarch64-unknown-linux-musl.tar.gz",
+                sha256: "99ffc93ce80081b91632e2b539b782821a8f3439ab0fddc645287462b2f55d3d",
+            },
+            Archive {
+                host: "macos-x86_64",
+                file: "wasm-bindgen-0.2.130-x86_64-apple-darwin.tar.gz",
+                sha256: "eb209c115b7cb95832423c1aa3f4d06d6c53f63ef74fc4b6fb79ef0b2eea5f10",
+            },
+            Archive {
+                host: "macos-aarch64",
+                file: "wasm-bindgen-0.2.130-aarch64-apple-darwin.tar.gz",
+                sha256: "b90ddb9357f584b1af897d58ad77e4cce2b48fc17e2a967bc249a87f72809444",
+            },
+            Archive {
+                host: "windows-x86_64",
+                file: "wasm-bindgen-0.2.130-x86_64-pc-windows-msvc.tar.gz",
+                sha256: "844d23f1b56097549b936dd2e0d561fadebc1e8c9e985d5068b6b919654104ad",
+            },
+        ],
+    }),
+    compile: compile::wasm_bindgen,
+    compile_time: "about 1 minute",
+    ..Tool::new("wasm-bindgen", "0.2.130")
+};
+
+pub const CARGO_DENY: Tool = Tool::new("cargo-deny", "0.20.2");
+
+pub const CARGO_FUZZ: Tool = Tool::new("cargo-fuzz", "0.13.2");
+
+/// The program for which `faultline mdbook` is a preprocessor.
+pub const MDBOOK: Tool = Tool { is_on_conda_forge: true, ..Tool::new("mdbook", "0.5.2") };

@@ -25,7 +25,7 @@ use std::time::Duration;
 use std::{fmt, thread};
 
 use http::Server;
-use page::Page;
+pub use page::Page;
 use watch::Watcher;
 
 /// Browsers keep saved work per port, so the default is always the same one.

@@ -50,8 +50,13 @@ impl Page {
         self.0.get(name).cloned()
     }
 
+    /// The names of all files, sorted, with `/` between folders.
+    pub fn names(&self) -> impl Iterator<Item = &str> {
+        self.0.keys().map(String::as_str)
+    }
+
     /// The security headers that the page asks its hosts to send with every file.
-    pub fn headers(&self) -> Result<HeaderMap, Error> {
+    pub(crate) fn headers(&self) -> Result<HeaderMap, Error> {
         let file = self.file("_headers").unwrap_or_default();
         let rules = String::from_utf8_lossy(&file);
         let for_all = rules.lines().skip_while(|line| *line != "/*").skip(1);

@@ -4,7 +4,8 @@
 //! They follow the hash of the text as `&k=3-0.2s-1f0c9a77…z`: the engine, the interval, four
 //! hexadecimal digits for each multiple of the interval, and a `z` that shows that nothing is cut
 //! off. `&wk=` has the same for the second scenario of a comparison. They reach to the link's time or
-//! to the last note, whichever is later. Versions that do not know these parameters ignore them.
+//! to the last note, whichever is later; without either, to the end of the run. Versions that do not
+//! know these parameters ignore them.
 
 use crate::link::{self, ComparedScenario, LINK_CHARS, Link, Stamp};
 use crate::{BranchId, Scenario, limits};
@@ -22,29 +23,53 @@ const RECORDS_MAX: u32 = 100_000;
 const LATEST: Time = limits::UNTIL;
 
 /// Adds the checkpoint digests of its runs to the fragment of a link. The fragment stays as it is if
-/// it has neither a time nor notes, or if it would become too long.
+/// it would become too long.
 pub fn add(fragment: &str, patterns: &'static [&'static Entry]) -> String {
     let Ok(Link { text, moment }) = Link::decode(fragment) else { return fragment.into() };
     let (at, branch) = moment.map(|it| (it.at, it.branch)).unwrap_or_default();
-    let parameter = |key: &str, text: &str, branch: Option<&str>| {
+    let run = |text: &str, branch: Option<&str>| {
         let document = Scenario::parse(text, patterns).ok()?;
         let branch = branch.map_or(Ok(BranchId::Trunk), |word| document.find(word)).ok()?;
-        Some(format!("&{key}={}", encode(document.branch(branch)?, at)?))
+        document.branch(branch).cloned()
     };
-    let first = parameter("k", &text, branch.as_deref()).unwrap_or_default();
+    let first = run(&text, branch.as_deref());
     let second = ComparedScenario::read(fragment).ok().flatten();
-    let second = second.and_then(|it| parameter("wk", &it.text, it.branch.as_deref()));
+    let second = second.and_then(|it| run(&it.text, it.branch.as_deref()));
+    add_of(fragment, at, first.as_ref(), second.as_ref())
+}
+
+/// The same as [`add`], for a caller that has the link's time and scenarios.
+pub fn add_of(
+    fragment: &str,
+    at: Time,
+    first: Option<&Scenario>,
+    second: Option<&Scenario>,
+) -> String {
+    let parameter = |key: &str, scenario: Option<&Scenario>| {
+        let value = scenario.and_then(|scenario| encode(scenario, at));
+        value.map(|value| format!("&{key}={value}")).unwrap_or_default()
+    };
     // The moment stays at the end, where programs may look for its digest.
     let after_hash =
         fragment.find("&c=").and_then(|at| Some(at + 1 + fragment[at + 1..].find('&')?));
     let (head, tail) = fragment.split_at(after_hash.unwrap_or(fragment.len()));
-    let whole = format!("{head}{first}{}{tail}", second.unwrap_or_default());
+    let whole = format!("{head}{}{}{tail}", parameter("k", first), parameter("wk", second));
     if whole.len() <= LINK_CHARS { whole } else { fragment.into() }
 }
 
 /// The value of the parameter for a run that is shared at a time.
 fn encode(scenario: &Scenario, at: Time) -> Option<String> {
-    let end = scenario.notes.iter().map(|note| note.at).fold(at, Time::max).min(LATEST).0;
+    let told = scenario.notes.iter().map(|note| note.at).fold(at, Time::max);
+    let end = if told == Time::ZERO { scenario.until } else { told };
+
+    // A busy run can pass `RECORDS_MAX` before its first checkpoint. Then a shorter part of it is covered.
+    let shorter = |end: &u64| (*end >= 1_000).then_some(end / 100);
+    let mut ends = std::iter::successors(Some(end.0.clamp(1, LATEST.0)), shorter);
+    ends.find_map(|end| encode_until(scenario, end))
+}
+
+/// The value of the parameter with checkpoints up to `end`, in microseconds.
+fn encode_until(scenario: &Scenario, end: u64) -> Option<String> {
     let mut round = (3..9).flat_map(|power| [1, 2, 5].map(|digit| digit * 10_u64.pow(power)));
     let interval = round.find(|interval| interval * COUNT_MAX >= end)?;
     let times = (1..=end.div_ceil(interval)).map(|nth| Time(nth * interval));

@@ -71,13 +71,19 @@ fn each_side_of_a_comparison_has_its_own_checkpoints() {
 #[test]
 fn checkpoints_are_short_and_change_nothing_else() {
     let plain = "faultline 1\npattern raft\nuntil 4s\n";
-    assert_eq!(add(&bare(plain, None), catalogue::ALL), bare(plain, None));
-    for at_ms in [1, 1_600, 3_200, 59_000] {
+    for at_ms in [0, 1, 1_600, 3_200, 59_000] {
         let before = bare(plain, Some(at_ms));
         let after = add(&before, catalogue::ALL);
         assert!((10..=80).contains(&(after.len() - before.len())), "{after}");
         assert_eq!(Link::decode(&after), Link::decode(&before));
     }
+}
+
+#[test]
+fn a_link_without_a_time_or_notes_covers_the_whole_run() {
+    let plain = "faultline 1\npattern raft\nseed 1\nuntil 4s\n";
+    let recorded = Fingerprint::of_first(&of_previous_engine(&bare(plain, None))).expect("digests");
+    assert_eq!(recorded.compare(&crashed_at("3.7s"), None), agreement(Some(3_500), Some(4_000)));
 }
 
 #[test]

@@ -1,4 +1,23 @@
 //! The address of the page, for the links in reports.
+//!
+//! A team that hosts the page names it once, in a file `faultline.toml` at the top of its project:
+//!
+//! ```toml
+//! page = "https://example.org/faultline/"
+//! ```
+
+use std::io;
+use std::path::{self, Path, PathBuf};
+
+use toml::de::DeTable;
+
+use crate::files;
+
+/// The name of the project file.
+pub const PROJECT_FILE: &str = "faultline.toml";
+
+/// The maximum size of the project file.
+const PROJECT_BYTES: u64 = 64 * 1024;
 
 /// The address on which `faultline open` serves the page by default.
 pub const LOCAL_PAGE: &str = "http://127.0.0.1:8357/";
@@ -16,6 +35,67 @@ pub fn page_address(given: Option<&str>) -> Result<String, String> {
         return Err(format!("“{address}” is not the address of a page: start it with https://"));
     }
     Ok(percent_encoded(address, "/:?&=%+,;@"))
+}
+
+/// The address in the nearest project file at or above `near`, or else at or above the working folder. `near` need not
+/// exist.
+pub fn project_page(near: &Path) -> Result<Option<String>, String> {
+    let Some(file) = project_file(near).or_else(|| project_file(Path::new("."))) else {
+        return Ok(None);
+    };
+    let name = file.to_string_lossy();
+    let limit = format!("{} kB", PROJECT_BYTES / 1024);
+    let text = files::read_text(&name, &mut io::empty(), PROJECT_BYTES, &limit)?;
+
+    page_in(&text).map_err(|Mistake { offset, sentence }| {
+        let line = 1 + text.bytes().take(offset).filter(|byte| *byte == b'\n').count();
+        format!("{name}:{line}: {sentence}")
+    })
+}
+
+fn project_file(near: &Path) -> Option<PathBuf> {
+    // The folders above `../other/shop.md` are only known once `..` is resolved.
+    let near = path::absolute(near).ok()?;
+    let folder = near.ancestors().find(|path| path.is_dir())?.canonicalize().ok()?;
+    folder.ancestors().map(|folder| folder.join(PROJECT_FILE)).find(|file| file.is_file())
+}
+
+/// What is wrong in a project file, and at which byte.
+struct Mistake {
+    offset: usize,
+    sentence: String,
+}
+
+/// The address in the text of a project file.
+fn page_in(text: &str) -> Result<Option<String>, Mistake> {
+    const EXPECTED: &str = "write page = \"https://example.org/faultline/\"";
+    let settings = DeTable::parse(text).map_err(|error| Mistake {
+        offset: error.span().map_or(0, |span| span.start),
+        sentence: format!("This is not TOML ({}): {EXPECTED}", error.message()),
+    })?;
+
+    let mut page = None;
+    for (key, value) in settings.get_ref() {
+        let mistake = |sentence| Mistake { offset: key.span().start, sentence };
+        let name: &str = key.get_ref();
+        if name != "page" {
+            let name = name.escape_debug();
+            return Err(mistake(format!("There is no setting “{name}”: {EXPECTED}")));
+        }
+        let address = value.get_ref().as_str().filter(|address| is_whole_address(address));
+        let address = address.ok_or_else(|| {
+            mistake(format!("The page needs a whole address without a fragment: {EXPECTED}"))
+        })?;
+        page = Some(page_address(Some(address)).map_err(mistake)?);
+    }
+    Ok(page)
+}
+
+/// Whether links that begin with this text lead to the same page from anywhere.
+fn is_whole_address(text: &str) -> bool {
+    let host = text.split_once("://").and_then(|(_, rest)| rest.split(['/', '?']).next());
+    host.is_some_and(|host| !host.is_empty() && !host.contains(' '))
+        && !text.contains(|c: char| c == '#' || c.is_control())
 }
 
 /// A text in which all bytes but letters, digits, `-._~` and those in `kept` are percent-encoded.

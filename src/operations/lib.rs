@@ -40,6 +40,7 @@ pub mod runs;
 
 // Parts of reports.
 pub mod address;
+pub mod link;
 pub mod markdown;
 pub mod picture;
 pub mod verdicts;

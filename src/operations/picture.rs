@@ -1,10 +1,9 @@
-//! A run for readers of documents, comments and conversations: its picture, its verdict and its link.
+//! A run for readers of documents, comments and conversations: its picture and its verdict.
 
 use export::{Excerpt, FORMATS, animated, svg};
 use kernel::time::{Duration, Time};
 use run::Sim;
 use run::assessment::Assessment;
-use scenario::link::{Link, LinkTarget};
 use scenario::{End, Ending, Scenario, stories};
 use view::image::svg::{DARK, LIGHT};
 use view::text::capital;
@@ -112,12 +111,4 @@ pub fn verdict(scenario: &Scenario) -> Result<Verdict, String> {
     let broken = broken.into_iter().map(line).chain(missed.as_deref().map(capital)).collect();
     let sentence = capital(&verdicts::summary(&assessments, sim.now())) + ".";
     Ok(Verdict { sentence, broken, assessments })
-}
-
-/// The link that opens a scenario on the page at `base`, at a time or else at its start. It records no digest, so it
-/// changes only with the scenario.
-pub fn link(scenario: &Scenario, base: &str, at: Option<Time>) -> Result<String, String> {
-    let moment = at.map(|at| LinkTarget { at, branch: None, selected: None, stamp: None });
-    let fragment = Link { text: scenario.to_text(), moment }.encode();
-    Ok(format!("{base}{}", fragment.map_err(|error| error.to_string())?))
 }

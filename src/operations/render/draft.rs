@@ -132,7 +132,7 @@ impl Exhibit {
         let shot = Shot { at: block.attributes.at, animated: block.attributes.animated };
         let draw = |theme| picture::draw(scenario, theme, shot, patterns).map_err(located);
         let verdict = picture::verdict(scenario).map_err(located)?;
-        let address = picture::link(scenario, base, shot.at).map_err(located)?;
+        let address = crate::link::to(scenario, base, shot.at).map_err(located)?;
         let mut details: Vec<String> = verdict.broken.iter().map(|it| escape(it)).collect();
         for id in scenario.branch_ids().filter(|it| *it != BranchId::Trunk) {
             let Some(branch) = scenario.branch(id) else { continue };

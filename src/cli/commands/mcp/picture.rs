@@ -12,7 +12,7 @@ use crate::flags;
 use kernel::host::Status;
 use kernel::time::Time;
 use operations::address::LOCAL_PAGE;
-use operations::picture::{Shot, Theme, draw, link, verdict};
+use operations::picture::{Shot, Theme, draw, verdict};
 use pattern::architecture::{Architecture, Kind};
 use scenario::{End, Scenario};
 
@@ -24,7 +24,7 @@ pub fn picture(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
     let broken = verdict.assessments.iter().filter(|it| it.result.is_broken());
     let at = given.or(at).or(broken.filter_map(|it| it.broken_at()).min());
     let mut answer = Answer::new(&verdict.sentence).line(verdict.broken.join("\n"));
-    answer = match link(&scenario, call.base, at) {
+    answer = match operations::link::to(&scenario, call.base, at) {
         Ok(link) if call.base == LOCAL_PAGE => {
             answer.line(format!("\nLink, which works while `faultline open` runs: {link}"))
         }

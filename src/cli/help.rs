@@ -6,7 +6,7 @@ use clap::builder::StyledStr;
 
 /// The commands in the overview, grouped by purpose. Clap has no groups of subcommands.
 const GROUPS: &[(&str, &[&str])] = &[
-    ("The page", &["open"]),
+    ("The page", &["open", "site"]),
     ("Patterns", &["list", "show", "measure"]),
     ("Runs", &["run", "check", "compare", "map", "digest"]),
     ("Searching for violations", &["search", "explore", "shrink", "when"]),

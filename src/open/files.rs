@@ -30,7 +30,7 @@ pub fn list(folder: &Path, skip: fn(&str) -> bool) -> io::Result<Vec<Listed>> {
     Ok(files)
 }
 
-/// The files of a built page, without hidden files and compressed copies.
+/// The files of a built page, without compressed copies, and without hidden files but Apache's configuration.
 pub fn of_page(folder: &Path) -> Result<Vec<Listed>, String> {
     let shown = folder.display();
     if let Some(name) = ["index.html", "_headers"].iter().find(|it| !folder.join(it).is_file()) {
@@ -38,6 +38,10 @@ pub fn of_page(folder: &Path) -> Result<Vec<Listed>, String> {
             "{shown} has no {name}, so it is not a page that `cargo xtask build` has built"
         ));
     }
-    list(folder, |name| name.starts_with('.') || name.ends_with(".br") || name.ends_with(".gz"))
-        .map_err(|error| format!("{shown} cannot be read: {error}"))
+    list(folder, |name| {
+        (name.starts_with('.') && name != ".htaccess")
+            || name.ends_with(".br")
+            || name.ends_with(".gz")
+    })
+    .map_err(|error| format!("{shown} cannot be read: {error}"))
 }

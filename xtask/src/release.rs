@@ -105,22 +105,14 @@ fn git(root: &Path, args: &[&str]) -> Result<String> {
     }
 }
 
-/// The three numbers of a version.
-pub fn numbers(version: &str) -> Option<[u32; 3]> {
-    let plain = |it: &str| it == "0" || !it.starts_with(['0', '+']);
-    let parts: Option<Vec<u32>> =
-        version.split('.').map(|it| it.parse().ok().filter(|_| plain(it))).collect();
-    parts?.try_into().ok()
-}
-
 /// The manifest of the workspace with the new version. It may have that version already, because
 /// a change of the engine raises the version before the release.
 fn bumped(manifest: &str, version: &str) -> Result<String> {
-    let wanted = numbers(version)
+    let wanted = site::version_numbers(version)
         .ok_or_else(|| format!("“{version}” is no version: write three numbers, like 0.2.0."))?;
     let span = version_span(manifest)?;
     let current = &manifest[span.clone()];
-    if numbers(current) > Some(wanted) {
+    if site::version_numbers(current) > Some(wanted) {
         return Err(format!("{version} is earlier than {current}, the version in {MANIFEST}."));
     }
     let manifest = format!("{}{version}{}", &manifest[..span.start], &manifest[span.end..]);

@@ -25,6 +25,7 @@ mod search;
 mod setup;
 mod show;
 mod shrink;
+mod site;
 mod when;
 mod why;
 
@@ -35,6 +36,7 @@ use crate::context::{Context, Exit, Failure};
 #[command(name = "faultline", after_help = NOTES)]
 pub enum Command {
     Open(open::Args),
+    Site(site::Args),
     List(show::ListArgs),
     Show(show::ShowArgs),
     Measure(measure::Args),
@@ -95,6 +97,7 @@ impl Command {
     ) -> Result<Exit, Failure> {
         match self {
             Command::Open(args) => open::open(args, cx),
+            Command::Site(args) => site::site(args, cx),
             Command::List(args) => show::list(args, cx),
             Command::Show(args) => show::show(args, cx),
             Command::Measure(args) => measure::measure(args, cx),

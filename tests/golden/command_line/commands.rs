@@ -343,7 +343,8 @@ fn mistakes_are_one_sentence_with_their_place() {
         assert_eq!(refusal(args, input), sentence, "{args:?}");
     }
     let unknown = refusal(&["frob"], "");
-    let known = "There is no command “frob”; expected one of open, list, show, measure, run, ";
+    let known =
+        "There is no command “frob”; expected one of open, site, list, show, measure, run, ";
     assert!(unknown.starts_with(known), "{unknown}");
     let missing = refusal(&["run", "no/such/file"], "");
     assert!(missing.starts_with("no/such/file cannot be opened: "), "{missing}");

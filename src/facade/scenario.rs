@@ -33,9 +33,9 @@ impl Scenario {
         Scenario::parse(&Link::decode(fragment(link).unwrap_or(link))?.text, catalogue)
     }
 
-    /// The fragment, from `#` on, that opens the scenario on the page.
+    /// The fragment, from `#` on, that opens the scenario on the page. It records the engine and digests of the run.
     pub fn to_link(&self) -> Result<String, Error> {
-        Ok(Link { text: self.to_string(), moment: None }.encode()?)
+        Ok(operations::link::fragment(&self.inner, None, None)?)
     }
 
     /// The id of its pattern.

@@ -63,7 +63,8 @@ fn warning(
     ))
 }
 
-fn digest(scenario: &Scenario, at: Time) -> Option<u64> {
+/// The digest of a run at a time, if it gets there.
+pub(crate) fn digest(scenario: &Scenario, at: Time) -> Option<u64> {
     let mut sim = scenario.start().ok()?;
     sim.forget();
     sim.seek(at).ok()?;

@@ -9,13 +9,12 @@ use super::promises::{self, Edit, Match, Promise};
 use super::seeds::{self, Sample, reseeded, tally};
 use super::versions::Version;
 use crate::environment::Environment;
-use crate::fix;
 use crate::problems::Problems;
+use crate::{fix, link};
 use kernel::time::Time;
 use review::faults::workload;
 use review::why;
 use scenario::Scenario;
-use scenario::link::{ComparedScenario, Link, LinkTarget};
 
 /// The most promises of a design that are explained.
 const CHAINS: usize = 3;
@@ -257,20 +256,16 @@ impl Lab<'_> {
         after: &Scenario,
         at: Option<Time>,
     ) -> Option<String> {
-        let text = |scenario: &Scenario, title: &str| {
-            Scenario { title: title.into(), ..reseeded(scenario, scenario.setup.seed) }.to_text()
+        let titled = |scenario: &Scenario, title: &str| Scenario {
+            title: title.into(),
+            ..reseeded(scenario, scenario.setup.seed)
         };
         let at =
             at.map(|at| before.into_iter().chain([after]).map(|it| it.until).fold(at, Time::min));
-        let moment = at.map(|at| LinkTarget { at, branch: None, selected: None, stamp: None });
         let fragment = match before {
-            None => Link { text: text(after, &after.title), moment }.encode(),
+            None => link::fragment(&titled(after, &after.title), None, at),
             Some(before) => {
-                let with =
-                    ComparedScenario { text: text(after, "After"), branch: None, digest: None };
-                Link { text: text(before, "Before"), moment }
-                    .encode()
-                    .and_then(|it| with.add_to(&it))
+                link::fragment(&titled(before, "Before"), Some(&titled(after, "After")), at)
             }
         };
         Some(format!("{}{}", self.page, fragment.ok()?))

@@ -4,6 +4,7 @@ use std::ops::{Range, RangeInclusive};
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 
+use operations::address::project_page;
 use operations::parallel;
 pub use operations::runs::parse_time as time;
 
@@ -41,9 +42,15 @@ pub struct ShrinkDesign {
 /// The flag `--base`.
 #[derive(clap::Args)]
 pub struct BaseUrl {
-    /// The address of the page, for the link; without it, the link is only the fragment from # on
+    /// The address of the page, for the link; default: the one in faultline.toml, or else the link
+    /// is only the fragment from # on
     #[arg(long, value_name = "URL")]
     pub base: Option<String>,
+}
+
+/// The address that a flag gives, or else that of the project in which the argument `subject` lies.
+pub fn page(given: Option<&str>, subject: &str) -> Result<Option<String>, String> {
+    given.map_or_else(|| project_page(subject.as_ref()), |address| Ok(Some(address.into())))
 }
 
 /// Parses a whole number.

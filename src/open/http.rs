@@ -16,7 +16,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::{runtime, time};
 
 use crate::Error;
-use crate::page::Page;
+use crate::page::{Page, attribute, with_in_head};
 use crate::watch::FileState;
 
 /// The script that makes the page follow a watched file.
@@ -134,6 +134,7 @@ impl Server {
             }
             // A published site lists the releases that it keeps; this one keeps none.
             ("releases.json", _) => "[]".into(),
+            _ if name.starts_with('.') => return None,
             _ => self.page.file(name)?,
         })
     }
@@ -149,10 +150,8 @@ fn is_loopback(host: &[u8]) -> bool {
 
 /// Adds the reload script to the page. It is not deferred, so it runs before the page starts.
 fn with_script(html: &[u8], state: &FileState) -> Vec<u8> {
-    let link = state.link.as_deref().unwrap_or_default();
-    let link = link.replace('&', "&amp;").replace('"', "&quot;");
-    let script = format!("<script src=\"open/reload.js\" data-link=\"{link}\"></script></head>");
-    String::from_utf8_lossy(html).replacen("</head>", &script, 1).into_bytes()
+    let link = attribute(state.link.as_deref().unwrap_or_default());
+    with_in_head(html, &format!("<script src=\"open/reload.js\" data-link=\"{link}\"></script>"))
 }
 
 fn media_type(name: &str) -> &'static str {

@@ -38,12 +38,14 @@ const PORTS_TRIED: u16 = 100;
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// How the page is served.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub struct Options {
     /// The port; 0 is any free one. Without it, the first free port from 8357 on.
     pub port: Option<u16>,
     /// Whether the default browser is opened.
     pub browser: bool,
+    /// The address of the page that the team hosts, to which shared links lead.
+    pub hosted: Option<String>,
 }
 
 /// What the page shows.
@@ -93,7 +95,11 @@ pub fn serve(
     };
     // A port that is taken is reported before a build that takes minutes.
     let (listener, port) = listen(options.port, DEFAULT_PORT, err)?;
-    let server = Arc::new(Server::new(Page::find(err)?)?);
+    let mut page = Page::find(err)?;
+    if let Some(hosted) = &options.hosted {
+        page.share_at(hosted);
+    }
+    let server = Arc::new(Server::new(page)?);
     if let Some(watcher) = &mut watcher {
         server.publish(watcher.load(err));
     }
@@ -106,6 +112,9 @@ pub fn serve(
     let _ = writeln!(out, "{address}").and_then(|()| out.flush());
     let reloads = if watcher.is_some() { ", and reloads when the file changes" } else { "" };
     let _ = writeln!(err, "The page is served to this machine only{reloads}. Ctrl+C stops it.");
+    if let Some(hosted) = &options.hosted {
+        let _ = writeln!(err, "Shared links lead to {hosted}");
+    }
 
     // Some launchers only return when the browser is closed.
     let (sender, launched) = mpsc::channel();

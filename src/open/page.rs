@@ -55,6 +55,14 @@ impl Page {
         self.0.keys().map(String::as_str)
     }
 
+    /// Makes the links that the page shares lead to another address than its own.
+    pub(crate) fn share_at(&mut self, address: &str) {
+        let meta = format!("<meta name=\"faultline-page\" content=\"{}\">", attribute(address));
+        if let Some(html) = self.0.get_mut("index.html") {
+            *html = with_in_head(html, &meta).into();
+        }
+    }
+
     /// The security headers that the page asks its hosts to send with every file.
     pub(crate) fn headers(&self) -> Result<HeaderMap, Error> {
         let file = self.file("_headers").unwrap_or_default();
@@ -70,4 +78,14 @@ impl Page {
             |line| Error(format!("The page's file _headers has an invalid header: {line}"));
         lines.map(|line| parse(line).ok_or_else(|| invalid(line))).collect()
     }
+}
+
+/// A document with one more element at the end of its head.
+pub fn with_in_head(html: &[u8], element: &str) -> Vec<u8> {
+    String::from_utf8_lossy(html).replacen("</head>", &format!("{element}</head>"), 1).into_bytes()
+}
+
+/// A text as the value of an attribute in double quotes.
+pub fn attribute(text: &str) -> String {
+    text.replace('&', "&amp;").replace('"', "&quot;")
 }

@@ -32,9 +32,9 @@ pub struct LinkArgs {
 }
 
 const LINK_DESCRIPTION: &str = "
-The link contains the whole scenario; nothing is stored on a server. A link with a time records
-the digest of the run as this version computes it; if that differs from the digest in a given
-LINK, a warning says so.";
+The link contains the whole scenario; nothing is stored on a server. It records the engine, and
+digests of the run as this version computes it; if they differ from those in a given LINK, a
+warning says so.";
 
 /// Prints the scenario in a link
 #[derive(clap::Args)]
@@ -79,7 +79,7 @@ pub fn link(args: &LinkArgs, cx: &mut Context) -> Result<Exit, Failure> {
     };
     let fragment = fragment.map_err(|error| error.to_string())?;
     let fragment = operations::stamp::with_checkpoints(fragment, cx.catalogue.entries());
-    let base = args.base.base.as_deref().unwrap_or_default();
+    let base = flags::page(args.base.base.as_deref(), &args.scenario)?.unwrap_or_default();
     if base.contains('#') {
         return Err(format!("The address {base} already has a fragment").into());
     }

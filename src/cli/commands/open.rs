@@ -1,5 +1,6 @@
 //! The command `open`: shows a scenario on the page. The crate `open` serves it.
 
+use std::hash::{Hash, Hasher};
 use std::io;
 use std::path::Path;
 
@@ -9,7 +10,7 @@ use catalogue::Catalogue;
 use open::{Content, Options};
 use operations::contents;
 use operations::problems::Problems;
-use scenario::link::{Link, fragment};
+use scenario::link::fragment;
 
 /// Opens the page in the browser, with a scenario if you name one
 #[derive(clap::Args)]
@@ -30,13 +31,15 @@ const DESCRIPTION: &str = "
 Serves the page to this machine only, prints its address, and runs until Ctrl+C. With a FILE,
 the page reloads the scenario whenever the file changes; an error in it is printed and shown on
 the page, which keeps the last valid scenario. The page never writes the file.
+If a file faultline.toml names your team's page, the links that you share lead there.
 
 A program that was built without the page builds it at first use, which takes minutes and needs
 Cargo. The variable FAULTLINE_PAGE names the directory of a built page to serve instead.";
 
 pub fn open(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let port = args.port.and_then(|port| u16::try_from(port).ok());
-    let options = Options { port, browser: !args.no_browser };
+    let hosted = flags::page(None, args.scenario.as_deref().unwrap_or("."))?;
+    let options = Options { port, browser: !args.no_browser, hosted };
     let catalogue = cx.catalogue;
     let serve = |content: Content, cx: &mut Context| {
         let Err(error) = open::serve(content, &options, cx.out, cx.err);
@@ -54,8 +57,11 @@ pub fn open(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
             serve(Content::Link(&format!("#{story}")), cx)
         }
         Some(file) => {
-            let link =
-                &mut || link_of(file, &mut io::empty(), catalogue).map_err(|it| it.to_string());
+            let id = file_id(file);
+            let link = &mut || match link_of(file, &mut io::empty(), catalogue) {
+                Ok(fragment) => Ok(format!("{fragment}&file={id:016x}")),
+                Err(problems) => Err(problems.to_string()),
+            };
             serve(Content::File { path: Path::new(contents::split(file).0), link }, cx)
         }
     }
@@ -67,6 +73,16 @@ fn link_of(
     input: &mut dyn io::Read,
     catalogue: &Catalogue,
 ) -> Result<String, Problems> {
-    let text = source::read_file(name, input, catalogue)?.scenario.to_text();
-    Link { text, moment: None }.encode().map_err(|error| format!("{name}: {error}").into())
+    let scenario = source::read_file(name, input, catalogue)?.scenario;
+    operations::link::to(&scenario, "", None).map_err(|error| format!("{name}: {error}").into())
+}
+
+/// What all versions of a watched `FILE#NAME` have in common, so that the page keeps a draft from one to the next. It
+/// is a hash, because users copy the address.
+#[allow(clippy::disallowed_types, reason = "after another hash, the page still lists the draft")]
+fn file_id(argument: &str) -> u64 {
+    let (file, block) = contents::split(argument);
+    let mut hasher = std::hash::DefaultHasher::new();
+    (Path::new(file).canonicalize().ok(), block).hash(&mut hasher);
+    hasher.finish()
 }

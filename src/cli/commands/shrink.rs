@@ -5,9 +5,8 @@ use crate::context::{Context, Exit, Failure};
 use crate::flags::{self, BaseUrl, ShrinkDesign};
 use crate::source;
 use indicatif::HumanCount;
-use operations::crash;
+use operations::{crash, link};
 use scenario::Scenario;
-use scenario::link::Link;
 use search::shrink::{RECORDS, Shrink};
 use search::violation::{CheckReport, check_scenario};
 
@@ -85,7 +84,7 @@ impl Shrunk {
     pub fn print(
         &self,
         original: &Scenario,
-        base: &BaseUrl,
+        page: Option<&str>,
         cx: &mut Context,
     ) -> Result<(), Failure> {
         let (before, after) = (original.setup.actions.len(), self.scenario.setup.actions.len());
@@ -105,23 +104,23 @@ impl Shrunk {
         for part in &self.removed {
             writeln!(cx.out, "# Removed: {part}")?;
         }
-        print(&self.scenario, base, cx)
+        print(&self.scenario, page, cx)
     }
 }
 
 /// Prints a scenario and its link.
-pub fn print(scenario: &Scenario, base: &BaseUrl, cx: &mut Context) -> Result<(), Failure> {
-    let text = scenario.to_text();
-    write!(cx.out, "{text}")?;
-    let fragment = Link { text, moment: None }.encode().map_err(|error| error.to_string())?;
-    match &base.base {
+pub fn print(scenario: &Scenario, page: Option<&str>, cx: &mut Context) -> Result<(), Failure> {
+    write!(cx.out, "{scenario}")?;
+    let fragment = link::to(scenario, "", None)?;
+    match page {
         None => writeln!(cx.out, "{fragment}")?,
-        Some(base) => writeln!(cx.out, "# {base}{fragment}")?,
+        Some(page) => writeln!(cx.out, "# {page}{fragment}")?,
     }
     Ok(())
 }
 
 pub fn shrink(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
+    let page = flags::page(args.base.base.as_deref(), &args.scenario)?;
     let source = source::read(&args.scenario, cx)?;
     let (name, scenario) = source::selected(&source, args.branch.as_deref(), cx)?;
     let property = match &args.property {
@@ -143,6 +142,6 @@ pub fn shrink(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     };
     let shrunk = minimize(&scenario, &property, args.attempts, args.design, cx)?;
     writeln!(cx.out, "# {property} is violated.")?;
-    shrunk.print(&scenario, &args.base, cx)?;
+    shrunk.print(&scenario, page.as_deref(), cx)?;
     Ok(Exit::Passed)
 }

@@ -13,6 +13,7 @@ mod example;
 mod explore;
 mod fix;
 mod help;
+mod hosting;
 mod idle;
 mod import;
 mod linearizable;

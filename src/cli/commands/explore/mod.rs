@@ -90,6 +90,7 @@ JSON output:
     omitted: time, steps, timers, faults, choices, scenario"#;
 
 pub fn explore(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
+    let page = flags::page(args.base.base.as_deref(), &args.subject)?;
     let scenario = scenario(args, cx)?;
     let Some(explore) = cx.catalogue.explorer(scenario.pattern.info.id) else {
         return Err(format!("{} cannot be explored", scenario.pattern.info.id).into());
@@ -99,7 +100,7 @@ pub fn explore(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let (exploration, coverage) =
         explore(&scenario.setup, &options, &mut |progress| task.detail(|| level(progress)))?;
     let omitted = omissions::omissions(&scenario, options.budget, &exploration, &coverage);
-    report(&Explored { exploration, coverage, omitted }, &scenario, args, cx)
+    report(&Explored { exploration, coverage, omitted }, &scenario, args, page.as_deref(), cx)
 }
 
 /// The scenario to explore: a given one, or the smallest cluster of a pattern.
@@ -150,6 +151,7 @@ fn report(
     explored: &Explored,
     scenario: &Scenario,
     args: &Args,
+    page: Option<&str>,
     cx: &mut Context,
 ) -> Result<Exit, Failure> {
     let exploration = &explored.exploration;
@@ -169,7 +171,7 @@ fn report(
         if !confirmed {
             writeln!(cx.out, "# With real times, the run below does not violate the property.")?;
         }
-        shrink::print(counterexample, &args.base, cx)?;
+        shrink::print(counterexample, page, cx)?;
     } else {
         writeln!(cx.out, "{}", summary_without_violation(explored))?;
     }

@@ -35,7 +35,8 @@ pub struct Args {
     #[arg(long, value_name = "MIB", default_value_t = 2048)]
     #[arg(value_parser = flags::number_in(16..=1 << 20))]
     memory: u32,
-    /// The address of the page, for links; default: where `faultline open` serves it
+    /// The address of the page, for links; default: the one in faultline.toml, or else where
+    /// `faultline open` serves it
     #[arg(long, value_name = "URL")]
     base: Option<String>,
     /// Answers one call for the server that started this process
@@ -58,7 +59,7 @@ pub fn mcp(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     if !cx.is_process {
         return Err("mcp needs its own process: call cli::run from main".to_string().into());
     }
-    let base = page_address(args.base.as_deref())?;
+    let base = page_address(flags::page(args.base.as_deref(), ".")?.as_deref())?;
     if args.child {
         child::answer_call(&base, cx)?;
     } else {

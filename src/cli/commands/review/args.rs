@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::flags::{self, BaseUrl, Threads};
+use crate::flags::{self, Threads};
 use kernel::time::{Duration, Time};
 use operations::review::Options;
 use search::shard::Shard;
@@ -48,7 +48,8 @@ pub struct Args {
     /// Prints a JSON object per line
     #[arg(long)]
     pub json: bool,
-    /// The address of the page, for links; with --base REV, the default is that of `faultline open`
+    /// The address of the page, for links; default: the one in faultline.toml, or else, with
+    /// --base REV, that of `faultline open`
     #[arg(long, value_name = "URL")]
     pub page: Option<String>,
 }
@@ -122,9 +123,10 @@ impl Args {
         self.base.as_deref().filter(|it| !is_address(it))
     }
 
-    /// The address of the page, if `--base` is no revision.
-    pub fn address(&self) -> BaseUrl {
-        BaseUrl { base: self.page.clone().or(self.base.clone()) }
+    /// The address of the page: from `--page`, from a `--base` that is no revision, or from the project.
+    pub fn address(&self) -> Result<Option<String>, String> {
+        let base = self.base.as_deref().filter(|_| self.revision().is_none());
+        flags::page(self.page.as_deref().or(base), self.paths.first().map_or(".", String::as_str))
     }
 
     /// Fails if the arguments mix the review of a design with that of a change.

@@ -24,6 +24,7 @@ pub fn review(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
         return show(&name, &scenario, words, args, cx);
     }
 
+    let page = args.address()?;
     let shard = args.shard.unwrap_or(Shard::WHOLE);
     let request =
         Request { scenario: &scenario, options: args.options(), pairs: args.pairs, shard };
@@ -34,7 +35,7 @@ pub fn review(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     if args.json {
         report.experiments().try_for_each(|experiment| json::sorted_line(cx.out, &experiment))?;
     } else if args.markdown {
-        text::print_markdown(&report, args.address().base.as_deref(), cx.out)?;
+        text::print_markdown(&report, page.as_deref(), cx.out)?;
     } else {
         text::print(&report, cx.out)?;
     }
@@ -56,6 +57,6 @@ fn show(
         .map_err(|unknown| format!("--show: {}", unknown.message()))?;
     let reproduction = crash::guard(|| words.into(), || review::reproduce(&plan, &faults))?;
 
-    shrink::print(&reproduction.scenario, &args.address(), cx)?;
+    shrink::print(&reproduction.scenario, args.address()?.as_deref(), cx)?;
     Ok(Exit::failed_if(reproduction.breaks_a_promise))
 }

@@ -5,7 +5,6 @@ use std::io::{self, Write};
 use operations::markdown::{self, escape};
 use operations::review::Report;
 use review::faults::{Cell, Mode};
-use scenario::link::Link;
 
 /// What stands for a table without rows.
 const HELD: &str = "No single fault broke it.";
@@ -80,8 +79,8 @@ pub fn print(report: &Report, out: &mut dyn Write) -> io::Result<()> {
 pub fn print_markdown(report: &Report, base: Option<&str>, out: &mut dyn Write) -> io::Result<()> {
     let link = |cell: &Cell| {
         let base = base.filter(|_| !cell.holds())?;
-        let link = Link { text: report.table.example(cell)?.0.to_text(), moment: None };
-        Some(markdown::link(&cell.label(), &format!("{base}{}", link.encode().ok()?)))
+        let address = operations::link::to(&report.table.example(cell)?.0, base, None).ok()?;
+        Some(markdown::link(&cell.label(), &address))
     };
     let label = |cell: &Cell| link(cell).unwrap_or_else(|| cell.label());
     writeln!(out, "## What breaks it?")?;

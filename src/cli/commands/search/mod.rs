@@ -113,6 +113,7 @@ pub fn search(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
         );
     }
     let given = &args.subject;
+    let page = flags::page(args.base.base.as_deref(), given)?;
     let without = args.without.iter().map(String::as_str);
     let patterns = cx.catalogue.entries();
     let of_pattern = |it: &Entry| search::trial(it, without, patterns);
@@ -134,7 +135,7 @@ pub fn search(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
         |seed| (seed, crash::catch(|| search.trial(seed))),
         |(seed, trial)| {
             let trial = trial.or_else(|reason| {
-                print_crash(&search.scenario(seed), &reason, args, cx)?;
+                print_crash(&search.scenario(seed), &reason, args, page.as_deref(), cx)?;
                 let name = format!("{}, seed {seed}", source::name(given));
                 Err(Failure::from(crash::problem(&name, &reason)))
             })?;
@@ -167,7 +168,7 @@ pub fn search(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     )?;
     drop(task);
     if let Some(finding) = first {
-        report(&finding, &totals, args, cx)?;
+        report(&finding, &totals, args, page.as_deref(), cx)?;
     } else if !args.json {
         writeln!(cx.out, "{}", totals.summary(began))?;
     }
@@ -179,6 +180,7 @@ fn report(
     finding: &Counterexample,
     totals: &SearchTotals,
     args: &Args,
+    page: Option<&str>,
     cx: &mut Context,
 ) -> Result<(), Failure> {
     let Counterexample { seed, property, at, scenario, .. } = finding;
@@ -204,8 +206,8 @@ fn report(
     };
     match shrunk {
         _ if args.json => json_rows::finding(cx.out, finding, shrunk.as_ref()),
-        None => shrink::print(scenario, &args.base, cx),
-        Some(shrunk) => shrunk.print(scenario, &args.base, cx),
+        None => shrink::print(scenario, page, cx),
+        Some(shrunk) => shrunk.print(scenario, page, cx),
     }
 }
 
@@ -214,13 +216,14 @@ fn print_crash(
     scenario: &Scenario,
     reason: &str,
     args: &Args,
+    page: Option<&str>,
     cx: &mut Context,
 ) -> Result<(), Failure> {
     if args.json {
         return json_rows::crash(cx.out, scenario, reason);
     }
     writeln!(cx.out, "# Faultline stops on this scenario: {reason}.")?;
-    shrink::print(scenario, &args.base, cx)
+    shrink::print(scenario, page, cx)
 }
 
 /// The kinds of faults to use; empty for the pattern's own.

@@ -16,7 +16,8 @@ use run::syntax::quoted;
 const DEEPEN: &str = "run `git fetch --unshallow`, or give actions/checkout `fetch-depth: 0`";
 
 pub fn review(revision: &str, args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
-    let page = &page_address(args.page.as_deref())?;
+    let hosted = args.address()?;
+    let page = &page_address(hosted.as_deref())?;
     let repository = &Repository::open(revision).map_err(|error| sentence(error, revision))?;
     if args.paths.iter().any(|path| path == "-" || source::is_link(path)) {
         let sentence = "--base compares files with a revision, so it takes no link and no -; \
@@ -36,7 +37,7 @@ pub fn review(revision: &str, args: &Args, cx: &mut Context) -> Result<Exit, Fai
         });
         json::line(cx.out, &summary)?;
     } else {
-        write!(cx.out, "{}", comment::of(&report.designs, &report.base, args.page.is_none()))?;
+        write!(cx.out, "{}", comment::of(&report.designs, &report.base, hosted.is_none()))?;
     }
     if args.annotations {
         report.designs.iter().try_for_each(|design| annotations::print(design, cx.err))?;

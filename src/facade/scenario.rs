@@ -67,8 +67,8 @@ impl Scenario {
         self.inner.setup.seed = Seed(seed);
     }
 
-    /// Sets a parameter to a value as a scenario writes it, such as `150ms`. Returns how many actions and
-    /// notes were removed, because their nodes no longer exist.
+    /// Sets a parameter to a value as a scenario writes it, such as `150ms`. Returns how many actions
+    /// were removed, because their nodes no longer exist. A note on such a node stays, without a node.
     pub fn set_param(&mut self, key: &str, value: &str) -> Result<usize, Error> {
         lookup("parameter", key, (self.inner.pattern.params)().iter().map(|it| it.key))?;
         self.inner.set_param(key, value).map_err(Error::Invalid)

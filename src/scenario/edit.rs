@@ -80,7 +80,7 @@ impl Scenario {
     }
 
     /// Sets a parameter. If the nodes change, actions and notes keep the names of their nodes.
-    /// Returns how many were removed because their nodes no longer exist.
+    /// Returns how many actions were removed because their nodes no longer exist.
     pub fn set_param(&mut self, key: &str, value: &str) -> Result<usize, String> {
         let known = (self.pattern.params)();
         let param = known.iter().find(|param| param.key == key);
@@ -154,8 +154,7 @@ impl Scenario {
         Ok(())
     }
 
-    /// Replaces the scenario by one that may have other nodes. Returns how many actions and notes
-    /// were removed.
+    /// Replaces the scenario by one that may have other nodes. Returns how many actions were removed.
     fn replace(&mut self, mut changed: Scenario) -> Result<usize, String> {
         let (before, after) = (self.names()?, changed.names()?);
         let gone = changed.follow(&before, &after);
@@ -179,10 +178,10 @@ impl Scenario {
         Ok(())
     }
 
-    /// Updates the nodes of all actions and notes, and removes those without nodes.
+    /// Updates the nodes of all actions and notes. An action goes with its nodes; a note stays at its time.
     fn follow(&mut self, before: &Names, after: &Names) -> usize {
         let to = |id: NodeId| after.find(before.of(id));
-        let count = self.setup.actions.len() + self.notes.len();
+        let count = self.setup.actions.len();
         let setup = self.setup.clone();
         let takes = |action: &Action| match action {
             Action::Input(node, text) => {
@@ -197,19 +196,12 @@ impl Scenario {
             }
             _ => false,
         });
-        self.notes.retain_mut(|note| match note.node.map(to) {
-            // The node no longer exists.
-            Some(None) => false,
-            Some(node) => {
-                note.node = node;
-                true
-            }
-            // The note is not about a node.
-            None => true,
-        });
+        for note in &mut self.notes {
+            note.node = note.node.and_then(to);
+        }
         self.goal = self.goal.and_then(|goal| renamed_goal(goal, &to));
         self.given_names.retain(|(node, _)| after.find(node).is_some());
-        count - self.setup.actions.len() - self.notes.len()
+        count - self.setup.actions.len()
     }
 }
 

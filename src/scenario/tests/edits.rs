@@ -65,11 +65,11 @@ fn when_nodes_go_their_faults_go_and_the_others_keep_their_names() {
          at 4s note c0 Stays\nat 5s partition n0 n1 | n2 | n3 n4\nat 6s partition n0 | n3 n4\n\
          at 7s drop n0>n4#1\nat 8s heal n0-n4 n0-n1\nat 9s heal\n",
     );
-    assert_eq!(scenario.set_param("nodes", "3"), Ok(4));
+    assert_eq!(scenario.set_param("nodes", "3"), Ok(3));
     assert_eq!(
         scenario.to_text(),
         "faultline 1\npattern echo\nseed 0\nat 1s crash n0\nat 3s input c0 put x=1\n\
-         at 4s note c0 Stays\nat 5s partition n0 n1 | n2\nat 8s heal n0-n1\nat 9s heal\n\
+         at 4s note - Gone\nat 4s note c0 Stays\nat 5s partition n0 n1 | n2\nat 8s heal n0-n1\nat 9s heal\n\
          until 14s\n"
     );
     same(&scenario);

@@ -54,7 +54,7 @@ pub struct Shown {
     pub is_pending: bool,
     /// Why a text without errors cannot run.
     pub refusal: Option<String>,
-    /// How many faults and notes were removed, because the text lacks their nodes.
+    /// How many faults were removed, because the text lacks their nodes.
     pub removed: usize,
     /// The part that is selected on the stage.
     pub selected: Option<Part>,

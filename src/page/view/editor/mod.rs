@@ -170,9 +170,9 @@ fn status(state: &State, shown: &Shown, run: &Callback<Command>) -> Html {
             ("is-error", format!("{refusal}. The last valid design is still running."))
         }
         (0, None, 0) => ("", "Changes run as you type. Ctrl+Space completes.".into()),
-        (0, None, 1) => ("is-warning", "A fault or a note was removed with its node.".into()),
+        (0, None, 1) => ("is-warning", "A fault was removed with its node.".into()),
         (0, None, count) => {
-            ("is-warning", format!("{count} faults and notes were removed with their nodes."))
+            ("is-warning", format!("{count} faults were removed with their nodes."))
         }
         (1, ..) => ("is-error", "1 error. The last valid design is still running.".into()),
         _ => ("is-error", format!("{errors} errors. The last valid design is still running.")),

@@ -131,9 +131,8 @@ impl Scenario {
         Ok(self.branches.len() - 1)
     }
 
-    /// Updates the time at which each branch leaves the trunk to the first difference. The error
-    /// says which limit is exceeded.
-    pub(super) fn settle(&mut self) -> Result<(), String> {
+    /// Updates the time at which each branch leaves the trunk to the first difference.
+    pub(super) fn realign_branches(&mut self) {
         let mut branches = std::mem::take(&mut self.branches);
         for branch in &mut branches {
             branch.scenario.branches.clear();
@@ -143,6 +142,11 @@ impl Scenario {
             branch.from = branch.from.min(shared_until(self, &branch.scenario));
         }
         self.branches = branches;
+    }
+
+    /// Realigns the branches after a change. The error says which limit is exceeded.
+    pub(super) fn settle(&mut self) -> Result<(), String> {
+        self.realign_branches();
         let (actions, notes) = self.listed();
         for (count, limit, what) in
             [(actions, limits::ACTIONS, "actions"), (notes, limits::NOTES, "notes")]

@@ -323,10 +323,7 @@ fn missing_pattern(lines: &[Statement]) -> Diagnostic {
 
 type Params = Vec<(&'static str, Value)>;
 
-fn read_id(
-    words: &mut Tokens,
-    catalog: &'static [&'static Entry],
-) -> Result<&'static Entry, Mistake> {
+fn read_id(words: &mut Tokens, catalog: &[&'static Entry]) -> Result<&'static Entry, Mistake> {
     words.word("pattern")?;
     let id = words.word("the name of a pattern")?;
     let entry = catalog.iter().find(|entry| entry.info.id == id.text).copied();

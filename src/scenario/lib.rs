@@ -42,6 +42,7 @@
 pub mod address;
 mod blocks;
 mod branch;
+pub mod captions;
 #[doc(hidden)]
 pub mod checkpoints;
 mod comments;
@@ -60,6 +61,7 @@ mod line;
 pub mod link;
 mod naming;
 mod notes;
+pub mod opening;
 mod percent;
 mod print;
 mod script;

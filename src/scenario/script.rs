@@ -39,15 +39,15 @@ impl std::error::Error for ScriptError {}
 
 /// What holds for the whole text.
 #[derive(Clone, Copy)]
-pub struct Context {
+pub struct Context<'a> {
     /// Its version.
     pub version: u32,
     /// The patterns that it can name.
-    pub catalog: &'static [&'static Entry],
+    pub catalog: &'a [&'static Entry],
 }
 
 /// Parses a scenario whose pattern is one of `catalog`, or returns all its errors.
-pub fn parse(text: &str, catalog: &'static [&'static Entry]) -> Result<Scenario, Diagnostics> {
+pub fn parse(text: &str, catalog: &[&'static Entry]) -> Result<Scenario, Diagnostics> {
     // Some editors write a byte order mark.
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     let mut above = line::split(text)?;

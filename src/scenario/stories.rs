@@ -2,7 +2,7 @@
 //!
 //! The page offers stories, and the tests run them.
 
-use super::{Scenario, ScriptError, same_run_until};
+use super::{Scenario, ScriptError, captions, opening, script};
 use commonmark::Fence;
 use kernel::time::Time;
 use run::entry::Entry;
@@ -25,11 +25,23 @@ pub fn stories(
     })
 }
 
+/// The opening story if it is one of this pattern, and then those of its document whose text is wanted.
+pub fn selected(entry: &'static Entry, is_wanted: &dyn Fn(&str) -> bool) -> Vec<Scenario> {
+    let fences = story_fences(entry.info.doc).filter(|fence| is_wanted(&fence.text));
+    let documented = fences.filter_map(|fence| script::parse(&fence.text, &[entry]).ok());
+    opening_of(entry).into_iter().chain(documented).collect()
+}
+
+fn opening_of(entry: &'static Entry) -> Option<Scenario> {
+    (entry.info.id == opening::PATTERN).then(|| opening::scenario(entry))
+}
+
 /// Whether a scenario has the title of one of its pattern's stories, but another run.
 pub fn is_edited(scenario: &Scenario, catalog: &'static [&'static Entry]) -> bool {
-    let mut stories = stories(scenario.pattern.info.doc, catalog).flatten();
+    let documented = stories(scenario.pattern.info.doc, catalog).flatten();
+    let mut stories = documented.chain(opening_of(scenario.pattern));
     let story = stories.find(|it| it.title == scenario.title);
-    story.is_some_and(|it| same_run_until(&it, scenario) < Time::NEVER)
+    story.is_some_and(|story| captions::departure(&story, scenario) < Time::NEVER)
 }
 
 /// The lesson of a story: the quotation below its block.

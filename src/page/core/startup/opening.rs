@@ -2,48 +2,21 @@
 
 use crate::session::Session;
 use catalogue::Card;
-use kernel::ids::{NodeId, Seed};
 use kernel::time::Time;
-use run::entry::{Entry, Setup};
-use scenario::{Note, Scenario, stories};
-
+use run::entry::Entry;
+use scenario::opening::{CAPTIONS, PATTERN, scenario};
+use scenario::{Scenario, stories};
 use std::rc::Rc;
 
-/// The pattern of the opening scenario.
-const PATTERN: &str = "raft";
-
-/// Its title.
-pub const TITLE: &str = "Drag the cluster apart";
+pub use scenario::opening::TITLE;
 
 /// The time at which the page begins to play: just before the first messages are sent, so that
 /// something moves at once.
 const BEGINNING: Time = Time(149_000);
 
-/// Its captions. They stay true until the user changes the run.
-const CAPTIONS: [(Time, Option<NodeId>, &str); 2] = [
-    (Time::ZERO, None, "Five Raft servers elect a leader, which needs the votes of a majority"),
-    (
-        Time(450_000),
-        Some(NodeId(3)),
-        "n3 is the leader of term 1. Drag it away from the others, and see what they do without it",
-    ),
-];
-
 /// The pattern that has to be loaded before the page can begin; empty when it is there.
 pub fn missing() -> Vec<&'static Card> {
     catalogue::missing_pattern(PATTERN)
-}
-
-/// A small cluster at work. It is no text, so that a first visit needs no code that reads scenarios.
-fn scenario(pattern: &'static Entry) -> Scenario {
-    let notes = CAPTIONS.map(|(at, node, text)| Note { at, node, text: text.into() });
-    Scenario {
-        title: TITLE.into(),
-        setup: Setup { seed: Seed(937_557), ..Setup::default() },
-        notes: notes.into(),
-        until: Time(3_000_000),
-        ..Scenario::new(pattern)
-    }
 }
 
 /// The opening scenario, at the time at which the page begins to play.
@@ -69,8 +42,7 @@ pub fn caption(session: &Session) -> &'static str {
 /// The stories that the page offers for a pattern: the opening scenario, if it belongs to the
 /// pattern, then those of its documentation.
 pub fn stories(entry: &'static Entry) -> Vec<Rc<Scenario>> {
-    let opening = (entry.info.id == PATTERN).then(|| scenario(entry));
-    opening.into_iter().chain(stories_of(entry)).map(Rc::new).collect()
+    stories::selected(entry, &|_| true).into_iter().map(Rc::new).collect()
 }
 
 /// A story of a pattern, by its number in the gallery; the start of a search if there is none.

@@ -29,6 +29,7 @@ pub mod glyphs;
 pub mod icons;
 pub mod image;
 pub mod layout;
+pub mod narration;
 pub mod shape;
 pub mod spacetime;
 pub mod stage;

@@ -1,0 +1,310 @@
+//! Tells a run that no story tells: its actions in words, and a sentence about its state.
+//!
+//! The caption line, slides and exports share these sentences. They have the names of nodes, such as `p1 is cut off`,
+//! which callers replace by labels.
+
+use crate::text::mentions;
+use crate::timeline::is_fault;
+use kernel::action::{Action, Link, LinkChange, Order, Timed};
+use kernel::clock::ClockChange;
+use kernel::ids::{MessageId, Names, NodeId};
+use kernel::time::{Duration, Time};
+use pattern::language::Group;
+use run::Sim;
+use run::frame::Frame;
+use run::idle::idle;
+use scenario::Scenario;
+
+/// A longer list of nodes or links ends with the number of the rest.
+const LISTED_MAX: usize = 5;
+
+/// The figure's sentence about the state at the cursor, whose frame this is; `None` without a figure.
+pub fn state(sim: &dyn Sim, frame: &Frame) -> Option<String> {
+    let sentence = sim.figure().map(|figure| figure.sentence).filter(|text| !text.is_empty())?;
+
+    // A partition is named even if it has had no effect yet.
+    let smallest = frame.partition.iter().min_by_key(|side| side.len());
+    let cut: Vec<&str> = smallest.into_iter().flatten().map(|id| sim.names().of(*id)).collect();
+    Some(match cut[..] {
+        _ if cut.iter().any(|name| mentions(&sentence, name)) => sentence,
+        [one] => format!("{sentence}; {one} is cut off"),
+        [one, other] => format!("{sentence}; {one} and {other} are cut off"),
+        _ => sentence,
+    })
+}
+
+/// An action in words, or the same action on several nodes or links at once.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Narrated {
+    /// When it happens.
+    pub at: Time,
+    /// What happens.
+    pub text: String,
+    /// Whether it is a fault or the end of one, rather than a request.
+    pub is_fault: bool,
+}
+
+/// The actions of a scenario up to a time. Those that have had no effect in its run say so.
+pub fn actions(scenario: &Scenario, sim: &dyn Sim, to: Time) -> Vec<Narrated> {
+    let narrator = Narrator::of(scenario, sim.names());
+    let idle = idle(sim, Time::NEVER);
+    let past = &sim.actions()[..sim.actions().partition_point(|timed| timed.at <= to)];
+
+    let mut narrated = Vec::new();
+    let mut indexes = 0..0;
+    for batch in past.chunk_by(are_one_action) {
+        indexes = indexes.end..indexes.end + batch.len();
+        let mut text = narrator.batch(batch);
+        if let Some(missed) = idle.iter().find(|action| indexes.contains(&action.index)) {
+            text += &format!(" (no effect: {})", missed.why);
+        }
+        narrated.push(Narrated { at: batch[0].at, text, is_fault: is_fault(&batch[0].action) });
+    }
+    narrated
+}
+
+/// A line that names a group becomes an input for each node, or a change of each link.
+fn are_one_action(a: &Timed, b: &Timed) -> bool {
+    let is_alike = match (&a.action, &b.action) {
+        (Action::Input(one, text), Action::Input(next, same)) => one < next && text == same,
+        (Action::Shape(_, change), Action::Shape(_, same)) => change == same,
+        _ => false,
+    };
+    a.at == b.at && is_alike
+}
+
+/// Puts actions into words.
+pub struct Narrator<'a> {
+    names: &'a Names,
+    /// The blocks, zones and regions of a design.
+    groups: Vec<Group>,
+}
+
+impl<'a> Narrator<'a> {
+    /// The narrator of a scenario with these nodes.
+    pub fn of(scenario: &Scenario, names: &'a Names) -> Narrator<'a> {
+        let lines: Vec<&str> = scenario.setup.statements.iter().map(String::as_str).collect();
+        let groups = scenario.pattern.language().map(|language| language.groups(&lines));
+        Narrator { names, groups: groups.unwrap_or_default() }
+    }
+
+    /// An action as a clause: `n0 and n1 crash`.
+    pub fn action(&self, action: &Action) -> String {
+        match action {
+            Action::Crash(nodes) => self.clause(nodes, "crashes", "crash"),
+            Action::Restart(nodes) => self.clause(nodes, "restarts", "restart"),
+            Action::Pause(nodes) => self.clause(nodes, "pauses", "pause"),
+            Action::Resume(nodes) => self.clause(nodes, "resumes", "resume"),
+            Action::Wipe(nodes) => self.clause(nodes, "loses its", "lose their") + " data on disk",
+            Action::Slow(nodes, Duration(0)) => self.clause(nodes, "is", "are") + " no longer slow",
+            Action::Slow(nodes, by) => {
+                format!("{} down to {by} per event", self.clause(nodes, "slows", "slow"))
+            }
+            Action::Partition(sides) => self.partition(sides),
+            Action::Cut(links) => self.links(links, "is cut", "are cut"),
+            Action::Heal(links) if links.is_empty() => "the network heals".into(),
+            Action::Heal(links) => self.links(links, "is restored", "are restored"),
+            Action::Shape(link, change) => self.shape(&[*link], change),
+            Action::Drop(id) => format!("{} is dropped", self.message(id)),
+            Action::Delay(id, by) => format!("{} is delayed by {by}", self.message(id)),
+            Action::Duplicate(id) => format!("{} is duplicated", self.message(id)),
+            Action::Deliver(id) => format!("{} is delivered immediately", self.message(id)),
+            Action::Input(node, text) => self.input(&[*node], text),
+            Action::Clock(node, change) => self.clock(*node, change),
+            Action::Fire(node, timer) => {
+                format!("the {timer} timer of {} fires early", self.names.of(*node))
+            }
+            Action::Clog(nodes) => format!("messages to and from {} are held", self.list(nodes)),
+            Action::Unclog(nodes) => {
+                format!("messages to and from {} are released", self.list(nodes))
+            }
+            Action::Swizzle(nodes, over) => format!(
+                "messages to and from {} are held and released in random order over {over}",
+                self.list(nodes)
+            ),
+        }
+    }
+
+    /// Actions that [`are_one_action`].
+    fn batch(&self, batch: &[Timed]) -> String {
+        let mut nodes = Vec::new();
+        let mut links = Vec::new();
+        for timed in batch {
+            match timed.action {
+                Action::Input(node, _) => nodes.push(node),
+                Action::Shape(link, _) => links.push(link),
+                _ => {}
+            }
+        }
+
+        match &batch[0].action {
+            Action::Input(_, text) => self.input(&nodes, text),
+            Action::Shape(_, change) => self.shape(&links, change),
+            action => self.action(action),
+        }
+    }
+
+    fn partition(&self, sides: &[Vec<NodeId>]) -> String {
+        let [first, second] = sides else {
+            let lists: Vec<String> = sides.iter().map(|side| self.list(side)).collect();
+            return format!("the network splits into {} groups: {}", sides.len(), lists.join("; "));
+        };
+
+        let size = |side: &[NodeId]| (self.terms(side).len(), side.len());
+        let (few, many) =
+            if size(first) < size(second) { (first, second) } else { (second, first) };
+        let cut_off = self.clause(few, "is cut off", "are cut off");
+        if few.len() + many.len() < self.names.0.len() {
+            // A node on neither side reaches both.
+            format!("{cut_off} from {}", self.list(many))
+        } else if self.terms(few).len() > 1 {
+            format!("{cut_off} from the others")
+        } else {
+            cut_off
+        }
+    }
+
+    fn input(&self, nodes: &[NodeId], text: &str) -> String {
+        format!("{} the input “{text}”", self.clause(nodes, "gets", "get"))
+    }
+
+    fn clock(&self, node: NodeId, change: &ClockChange) -> String {
+        let offset = change.offset.map(|offset| format!("an offset of {offset}"));
+        let drift = change.drift.map(|drift| format!("a drift of {drift}"));
+        let settings = joined(offset.into_iter().chain(drift).collect());
+        format!("the clock of {} now has {settings}", self.names.of(node))
+    }
+
+    fn shape(&self, links: &[Link], change: &LinkChange) -> String {
+        let settings = [
+            change.latency.map(|latency| format!("a latency of {latency}")),
+            change.loss.map(|share| format!("{share} loss")),
+            change.duplication.map(|share| format!("{share} duplication")),
+            change.order.map(|order| match order {
+                Order::Any => "unordered delivery".into(),
+                Order::Fifo => "FIFO delivery".into(),
+            }),
+        ];
+        let settings = joined(settings.into_iter().flatten().collect());
+        format!("{} {settings}", self.links(links, "now has", "now have"))
+    }
+
+    fn message(&self, id: &MessageId) -> String {
+        format!("a message from {} to {}", self.names.of(id.from), self.names.of(id.to))
+    }
+
+    /// Links with the verb that agrees with them. Those from all of one group to all of another are named together.
+    fn links(&self, links: &[Link], singular: &str, plural: &str) -> String {
+        let way = |from: &str, to: &str, both: bool| match both {
+            true => format!("between {from} and {to}"),
+            false => format!("from {from} to {to}"),
+        };
+        let ends = |end: fn(&Link) -> NodeId| -> Vec<NodeId> {
+            self.names.ids().filter(|id| links.iter().any(|link| end(link) == *id)).collect()
+        };
+        let (senders, receivers) = (ends(|link| link.from), ends(|link| link.to));
+        let is_complete = senders.len() * receivers.len() == links.len()
+            && links.iter().all(|link| link.both == links[0].both);
+
+        let single = |link: &Link| way(self.names.of(link.from), self.names.of(link.to), link.both);
+        let ways = match (&self.terms(&senders)[..], &self.terms(&receivers)[..]) {
+            ([from], [to]) if is_complete => way(from, to, links[0].both),
+            _ => joined(links.iter().map(single).collect()),
+        };
+        match links {
+            [_] => format!("the link {ways} {singular}"),
+            _ => format!("the links {ways} {plural}"),
+        }
+    }
+
+    /// Nodes with the verb that agrees with them.
+    fn clause(&self, nodes: &[NodeId], singular: &str, plural: &str) -> String {
+        let terms = self.terms(nodes);
+        let verb = if terms.len() == 1 { singular } else { plural };
+        format!("{} {verb}", joined(terms))
+    }
+
+    fn list(&self, nodes: &[NodeId]) -> String {
+        joined(self.terms(nodes))
+    }
+
+    /// The names of nodes, or of the largest groups that they form.
+    fn terms(&self, mut nodes: &[NodeId]) -> Vec<String> {
+        let mut terms = Vec::new();
+        while let Some(first) = nodes.first() {
+            let leads = |group: &&Group| group.nodes.len() > 1 && nodes.starts_with(&group.nodes);
+            let largest =
+                self.groups.iter().rev().filter(leads).max_by_key(|group| group.nodes.len());
+            terms.push(match largest {
+                Some(Group { kind: "", name, .. }) => name.clone(),
+                Some(Group { kind, name, .. }) => format!("{kind} {name}"),
+                None => self.names.of(*first).into(),
+            });
+            nodes = &nodes[largest.map_or(1, |group| group.nodes.len())..];
+        }
+        terms
+    }
+}
+
+/// `a, b and c`.
+fn joined(mut items: Vec<String>) -> String {
+    if items.len() > LISTED_MAX {
+        let rest = items.split_off(LISTED_MAX - 1);
+        items.push(format!("{} more", rest.len()));
+    }
+    let last = items.pop().unwrap_or_default();
+    if items.is_empty() { last } else { format!("{} and {last}", items.join(", ")) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Each case is an action and its words, with `=>` between them.
+    fn check(header: &str, cases: &str) {
+        for case in cases.lines() {
+            let (action, expected) = case.trim().split_once(" => ").expect("a case");
+            let text = format!("faultline 2\n{header}\nat 1ms {action}\n");
+            let scenario = Scenario::parse(&text, catalogue::ALL).expect("a scenario");
+            let mut sim = scenario.start().expect("a run");
+            sim.seek(Time(2_000)).expect("in range");
+
+            let narrated = actions(&scenario, &*sim, sim.now());
+            let texts: Vec<&str> = narrated.iter().map(|action| &*action.text).collect();
+            assert_eq!(texts, [expected]);
+        }
+    }
+
+    #[test]
+    fn faults_are_told_in_words() {
+        check(
+            "pattern raft nodes=7",
+            "crash n0 => n0 crashes
+             pause n0 n1 n2 => n0, n1 and n2 pause
+             crash n0 n1 n2 n3 n4 n5 => n0, n1, n2, n3 and 2 more crash
+             restart n0 => n0 restarts (no effect: n0 is not down)
+             partition n1 | n0 n2 n3 n4 n5 n6 c0 => n1 is cut off
+             partition n2 n3 n4 n5 n6 c0 | n0 n1 => n0 and n1 are cut off from the others
+             partition n0 | n1 n2 => n0 is cut off from n1 and n2
+             partition n0 | n1 n2 | n3 => the network splits into 3 groups: n0; n1 and n2; n3
+             cut n0>n1 => the link from n0 to n1 is cut
+             cut n0-n1 n2>n3 => the links between n0 and n1 and from n2 to n3 are cut
+             link n0-n1 loss=5% => the link between n0 and n1 now has 5% loss
+             slow n0 by 10ms => n0 slows down to 10ms per event",
+        );
+    }
+
+    #[test]
+    fn the_faults_of_a_design_name_its_blocks() {
+        check(
+            "pattern design\nload users open 1/s\n  do api.get\n\
+             service api replicas=3\n  on get: pay.charge\n\
+             service pay replicas=2\n  on charge: work 1ms",
+            "crash api => api crashes
+             crash api1 pay => api1 and pay crash
+             isolate api => api is cut off
+             input pay latency 2s => pay gets the input “latency 2s”
+             link api>pay latency=1s => the links from api to pay now have a latency of 1s",
+        );
+    }
+}

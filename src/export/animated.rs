@@ -166,13 +166,7 @@ struct EventLine {
 /// The events: actions, state changes, violations and notes.
 fn event_lines(excerpt: &mut Excerpt) -> io::Result<Vec<EventLine>> {
     let mut lines = Vec::new();
-    let (from, to) = (excerpt.from, excerpt.to());
-    for note in excerpt.scenario.notes.iter().filter(|it| (from..=to).contains(&it.at)) {
-        let names = excerpt.sim.names();
-        let place = note.node.map_or("", |id| names.of(id)).into();
-        lines.push(EventLine { at: note.at, place, text: note.text.clone(), fault: false });
-    }
-    excerpt.for_each_line(|sim, record, line| {
+    excerpt.for_each_narrated_line(|sim, record, line| {
         let is_request = view::timeline::is_request(record, sim.actions());
         let fault =
             !is_request && matches!(record.what, EventKind::Acted(_) | EventKind::Violated(_));
@@ -188,7 +182,13 @@ fn event_lines(excerpt: &mut Excerpt) -> io::Result<Vec<EventLine>> {
         lines.retain(|it| it.fault);
         lines.truncate(LINES_MAX);
         let shown = lines.len();
-        excerpt.omit(format!("The captions show only faults: {shown} of {total} events"));
+        excerpt.omit(format!("The captions show only faults and notes: {shown} of {total} events"));
+    }
+
+    let range = excerpt.from..=excerpt.to();
+    for note in excerpt.notes().into_iter().filter(|note| range.contains(&note.at)) {
+        let place = note.node.map_or("", |id| excerpt.sim.names().of(id)).into();
+        lines.push(EventLine { at: note.at, place, text: note.text, fault: false });
     }
     by_key(&mut lines, |it| it.at.0);
     let labels = excerpt.sim.labels();

@@ -30,13 +30,14 @@ use std::ops::Range;
 
 use kernel::ids::{NodeId, RecordId};
 use kernel::narrate::Line;
-use kernel::record::{Record, Records};
+use kernel::record::{EventKind, Record, Records};
 use kernel::time::Time;
 use pattern::labels::Labels;
 use run::Sim;
 use run::syntax::refused;
-use scenario::{End, Ending, Scenario};
+use scenario::{End, Ending, Note, Scenario, captions};
 use view::image::svg::{LIGHT, Palette};
+use view::narration::Narrator;
 use view::text::count;
 
 /// An export format.
@@ -210,6 +211,27 @@ impl<'a> Excerpt<'a> {
             (title, true) => format!("{title} (edited)"),
             (title, false) => title.into(),
         }
+    }
+
+    /// The notes of users, and the captions that hold in this run. Formats never read those of the scenario.
+    fn notes(&self) -> Vec<Note> {
+        captions::current_notes(self.scenario)
+    }
+
+    /// Like [`Excerpt::for_each_line`], for formats that people read: faults are in words.
+    fn for_each_narrated_line(
+        &mut self,
+        mut take: impl FnMut(&dyn Sim, &Record, &Line) -> io::Result<()>,
+    ) -> io::Result<()> {
+        let names = self.sim.names().clone();
+        let narrator = Narrator::of(self.scenario, &names);
+        self.for_each_line(|sim, record, line| match record.what {
+            EventKind::Acted(index) if !view::timeline::is_request(record, sim.actions()) => {
+                let text = narrator.action(&sim.actions()[index as usize].action);
+                take(sim, record, &Line { text, ..line.clone() })
+            }
+            _ => take(sim, record, line),
+        })
     }
 
     /// Notes that the file lacks something, in a sentence without its full stop.

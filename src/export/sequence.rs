@@ -81,9 +81,10 @@ impl Sequence {
         let (from, to) = (excerpt.from, excerpt.to());
         let mut sequence =
             Sequence { steps: Vec::new(), left_out: 0, from, room: most, flying: BTreeMap::new() };
-        let notes = excerpt.scenario.notes.iter().filter(|note| (from..=to).contains(&note.at));
+        let notes = excerpt.notes();
+        let notes = notes.iter().filter(|note| (from..=to).contains(&note.at));
         let mut notes = notes.peekable();
-        excerpt.for_each_line(|sim, record, line| {
+        excerpt.for_each_narrated_line(|sim, record, line| {
             // A note comes after all events of its time.
             while let Some(note) = notes.next_if(|note| note.at < record.at) {
                 sequence.note(note);

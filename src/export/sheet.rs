@@ -6,7 +6,8 @@ use std::io::{self, Write};
 use super::Excerpt;
 use kernel::order::by_key;
 use kernel::time::Time;
-use run::{Sim, syntax};
+use run::Sim;
+use scenario::captions;
 use scenario::link::{Link, LinkTarget, Stamp};
 use view::drawing::svg::elements;
 use view::drawing::{Colour, Element, Font, Path, pill};
@@ -14,10 +15,10 @@ use view::figure;
 use view::geometry::{Point, Rect, point};
 use view::image::animation::keyframes::jumps;
 use view::image::svg::{Palette, escape};
+use view::narration;
 use view::shape::Anchor;
 use view::stage::verdict::{Severity, Verdict};
 use view::text::clock;
-use view::timeline::is_fault;
 
 pub(crate) const MARGIN: f64 = 24.0;
 /// The height of the title, and that of the verdict.
@@ -122,9 +123,9 @@ pub(crate) struct Beat {
     text: String,
 }
 
-/// The notes up to the cursor.
+/// The notes up to the cursor, with the captions that still hold.
 pub(crate) fn notes(excerpt: &Excerpt) -> Vec<Beat> {
-    let notes = excerpt.scenario.notes.iter().filter(|it| it.at <= excerpt.to());
+    let notes = excerpt.notes().into_iter().filter(|it| it.at <= excerpt.to());
     let labels = excerpt.sim.labels();
     let mut notes: Vec<Beat> = notes
         .map(|it| Beat { at: it.at, colour: Colour::Ink, text: labels.sentence(&it.text) })
@@ -134,33 +135,36 @@ pub(crate) fn notes(excerpt: &Excerpt) -> Vec<Beat> {
 
 /// Reports the notes that [`notes`] has no room for.
 pub(crate) fn omit_early_notes(excerpt: &mut Excerpt) {
-    let total = excerpt.scenario.notes.iter().filter(|it| it.at <= excerpt.to()).count();
+    let total = excerpt.notes().iter().filter(|it| it.at <= excerpt.to()).count();
     if total > BEATS_MAX {
         excerpt.omit(format!("The picture lists the last {BEATS_MAX} of {total} notes"));
     }
 }
 
 /// The notes, actions and a verdict up to the cursor, in order, and the number of actions that have no room. Requests
-/// are left out first, and then the earliest faults.
+/// are left out first, and then the earliest faults. A run that no story tells ends with the sentence about its state.
 pub(crate) fn beats(excerpt: &Excerpt, verdict: Option<&Verdict>) -> (Vec<Beat>, usize) {
     let (sim, notes) = (&*excerpt.sim, notes(excerpt));
-    let mut actions: Vec<_> = sim.actions().iter().filter(|it| it.at <= sim.now()).collect();
+    let mut actions = narration::actions(excerpt.scenario, sim, sim.now());
     let (count, room) = (actions.len(), BEATS_MAX.saturating_sub(notes.len()).max(4));
     if count > room {
-        actions.retain(|it| is_fault(&it.action));
+        actions.retain(|action| action.is_fault);
     }
     let actions = &actions[actions.len().saturating_sub(room)..];
     let mut beats: Vec<Beat> = Vec::new();
-    for timed in actions {
-        let colour = if is_fault(&timed.action) { Colour::Fault } else { Colour::Quiet };
-        let text = sim.labels().substitute(&syntax::write(&timed.action, sim.names()));
-        beats.push(Beat { at: timed.at, colour, text });
+    for action in actions {
+        let colour = if action.is_fault { Colour::Fault } else { Colour::Quiet };
+        beats.push(Beat { at: action.at, colour, text: sim.labels().substitute(&action.text) });
     }
     beats.extend(verdict.map(|it| {
         let text = format!("{} ({})", it.property, it.severity.name());
         Beat { at: it.at, colour: colour(it), text }
     }));
     beats.extend(notes);
+    if captions::own_run_from(excerpt.scenario) <= sim.now() {
+        let state = narration::state(sim, &sim.frame()).map(|text| sim.labels().sentence(&text));
+        beats.extend(state.map(|text| Beat { at: sim.now(), colour: Colour::Ink, text }));
+    }
     by_key(&mut beats, |it| it.at.0);
     (beats, count - actions.len())
 }

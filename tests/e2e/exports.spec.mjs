@@ -131,7 +131,7 @@ test("a moving picture is well-formed, and is where the run is at its times", as
   const late = await at(1 + 0.9 + 1.52);
   expect(late.clock).toEqual(["0.350 s"]);
   expect(late.faults).toBe(1);
-  expect((await at(1 + 0.9 + 0.1)).told).toContain("partition n0 | n1 n2 client");
+  expect((await at(1 + 0.9 + 0.1)).told).toContain("n0 is cut off");
   const flying = [early.flying];
   for (const seconds of [0.7, 1.2, 2.2, 2.6, 3, 3.4]) flying.push((await at(seconds)).flying);
   expect(Math.max(...flying)).toBeGreaterThan(1);

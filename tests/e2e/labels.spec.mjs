@@ -50,7 +50,7 @@ test("Escape keeps the name, and the menu opens the field too", async ({ page })
   await expect(label(page, "k0")).toHaveText("checkout");
 });
 
-test("a changed story marks its title and its later notes", async ({ page }) => {
+test("a changed story marks its title and loses its captions", async ({ page }) => {
   await open(page);
   await page.getByRole("button", { name: "Stories" }).click();
   await page.getByRole("menuitem", { name: "Leader election" }).click();
@@ -61,5 +61,6 @@ test("a changed story marks its title and its later notes", async ({ page }) => 
   await page.keyboard.press("Enter");
   await expect(page.locator(".bar .edited")).toHaveText("edited");
   await show(page, "Faults");
-  await expect(page.locator(".notes .outdated").first()).toContainText("From before a change");
+  await expect(page.getByText("Explain what happens")).toBeVisible();
+  await expect(page.locator("[data-note]")).toHaveCount(0);
 });

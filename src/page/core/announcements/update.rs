@@ -1,6 +1,7 @@
 //! Announces interesting moments to screen readers while the run plays.
 
 use crate::model::Model;
+use view::narration::Narrator;
 use view::summary::is_announced;
 use view::{text, timeline};
 
@@ -39,8 +40,14 @@ impl Model {
         let sentence = |moment: &&timeline::Moment| {
             let actions = &session.scenario().setup.actions;
             let (info, names) = (session.info(), &self.panes.active().names);
-            let sentence =
-                timeline::sentence(moment, info, &roles, names, actions, &frame.properties);
+            let acted = match moment.kind {
+                timeline::MomentKind::Acted(index) => actions.get(index as usize),
+                _ => None,
+            };
+            let sentence = match acted {
+                Some(timed) => Narrator::of(session.scenario(), names).action(&timed.action),
+                None => timeline::sentence(moment, info, &roles, names, actions, &frame.properties),
+            };
             frame.labels.substitute(&sentence)
         };
         let texts = worth.iter().skip(worth.len().saturating_sub(AT_ONCE)).map(sentence);

@@ -1,10 +1,10 @@
 //! The sentence that the caption line has while no caption of a story holds.
 
-use crate::design::write_actions;
 use crate::session::Session;
 use kernel::ids::Names;
 use kernel::time::Time;
-use run::frame::Frame;
+use std::rc::Rc;
+use view::narration::{self, Narrator};
 use view::text;
 
 /// While the run plays, a sentence stays for this wall time in milliseconds, so that it can be read.
@@ -46,26 +46,14 @@ impl Live {
 
 /// The figure's sentence. Without a figure, the latest action, or what the pattern is.
 fn describe(session: &mut Session, names: &Names) -> String {
-    let sentence = session.sim().figure().map(|it| it.sentence).filter(|it| !it.is_empty());
-    let sentence = sentence.map(|it| with_partition(it, session.frame(), names));
+    let frame = Rc::clone(session.frame());
+    let sentence = narration::state(session.sim(), &frame);
     let scenario = session.scenario();
     let actions = &scenario.setup.actions;
     let latest = || {
         let index = actions.partition_point(|it| it.at <= session.now()).checked_sub(1)?;
-        let words = write_actions(scenario, names, &actions[index..=index]).concat();
+        let words = Narrator::of(scenario, names).action(&actions[index].action);
         Some(format!("Latest action, at {}: {words}", text::clock(actions[index].at)))
     };
     sentence.or_else(latest).unwrap_or_else(|| session.info().summary.into())
-}
-
-/// Adds which one or two nodes are cut off, if a sentence names neither.
-fn with_partition(sentence: String, frame: &Frame, names: &Names) -> String {
-    let smallest = frame.partition.iter().min_by_key(|it| it.len());
-    let cut: Vec<&str> = smallest.into_iter().flatten().map(|id| names.of(*id)).collect();
-    match cut[..] {
-        _ if cut.iter().any(|name| text::mentions(&sentence, name)) => sentence,
-        [one] => format!("{sentence}; {one} is cut off"),
-        [one, other] => format!("{sentence}; {one} and {other} are cut off"),
-        _ => sentence,
-    }
 }

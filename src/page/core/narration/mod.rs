@@ -3,6 +3,8 @@
 //! It tells a story beat by beat, from the set-up to the lesson. A beat leaves when the next one comes, when the user
 //! changes the run, or when one of its facts stops holding. Then the line has the figure's sentence about the state.
 
+#[cfg(test)]
+mod edited_tests;
 mod live;
 pub mod race;
 pub mod reading;

@@ -21,7 +21,9 @@ impl Model {
 
 impl Pane {
     fn follow_race(&mut self, has_room: bool) -> bool {
-        if self.edited {
+        let script = self.narration.script.as_ref();
+        let current = script.filter(|script| script.inputs.edition == self.session.edition());
+        if self.edited || current.is_some_and(|script| script.changed_at < Time::NEVER) {
             // The diagram follows the cursor again.
             self.timeline_state.race = None;
         }

@@ -5,7 +5,7 @@ use crate::notes::outdated::Outdated;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use scenario::stories::{self, Attributes, StoryRole};
-use scenario::{Scenario, facts, same_run_until};
+use scenario::{Scenario, captions, facts};
 use std::rc::Rc;
 
 /// A caption of a story.
@@ -65,9 +65,9 @@ pub struct Story<'a> {
 }
 
 impl<'a> Story<'a> {
-    /// The story with this title.
-    pub fn titled(all: &'a [Rc<Scenario>], title: &str) -> Option<Story<'a>> {
-        all.iter().position(|it| it.title == title).map(|index| Story { all, index })
+    /// The story whose captions a scenario has.
+    pub fn told_by(all: &'a [Rc<Scenario>], scenario: &Scenario) -> Option<Story<'a>> {
+        captions::told_story(scenario, all).map(|index| Story { all, index })
     }
 
     /// Its scenario.
@@ -101,25 +101,24 @@ impl Script {
         Script { inputs, beats: Vec::new(), changed_at: Time::ZERO, remedy: None, next: None }
     }
 
-    /// The script of a story, of which `opened` and `shown` are versions.
+    /// The script of a story, of which `shown` is a version.
     ///
-    /// A note is no beat if the scenario came with another run, or if another note has its time. It stays a bubble
+    /// A caption is no beat if another engine computed the run differently, or if another has its time. It stays a bubble
     /// then, like those that the user has written.
     pub fn of(
         story: Story,
-        [opened, shown]: [&Scenario; 2],
+        shown: &Scenario,
         outdated: &[Option<Outdated>],
         inputs: Inputs,
     ) -> Script {
         let original = story.scenario();
         let (id, title) = (original.pattern.info.id, &original.title);
         let proofs = facts::proofs(inputs.docs.facts(id).unwrap_or_default());
-        let genuine_until = same_run_until(original, opened);
         let mut beats: Vec<Beat> = Vec::new();
         for (index, note) in shown.notes.iter().enumerate() {
             let is_verified = outdated.get(index) != Some(&Some(Outdated::Unverified));
             let is_free = beats.last().is_none_or(|it| it.at < note.at);
-            if original.notes.contains(note) && note.at < genuine_until && is_verified && is_free {
+            if captions::has_line(original, note) && is_verified && is_free {
                 let heading = format!("at {}", note.at);
                 let is_own = |it: &&facts::Proof| {
                     it.title == title && facts::find(it.note, &heading) == Some(0)
@@ -139,7 +138,7 @@ impl Script {
         Script {
             inputs,
             beats,
-            changed_at: same_run_until(original, shown),
+            changed_at: captions::departure(original, shown),
             remedy: attributes.and_then(|it| story.remedy(it)),
             next: story.all.get(story.index + 1).cloned(),
         }

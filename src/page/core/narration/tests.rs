@@ -52,7 +52,7 @@ fn telling(text: &str) -> Model {
 fn stories(is_wanted: impl Fn(&Scenario, Attributes) -> bool) -> Vec<Rc<Scenario>> {
     let of = |entry| {
         let all = opening::stories(entry);
-        let attributes = |it: &Scenario| Story::titled(&all, &it.title)?.attributes();
+        let attributes = |it: &Scenario| Story::told_by(&all, it)?.attributes();
         let wanted =
             all.iter().filter(|it| attributes(it).is_some_and(|found| is_wanted(it, found)));
         wanted.cloned().collect::<Vec<_>>()
@@ -127,15 +127,24 @@ fn the_users_note_is_a_bubble_beside_the_caption() {
 }
 
 #[test]
-fn the_notes_of_other_versions_and_other_scenarios_are_bubbles() {
-    for (from, to, bubble) in [
-        ("n3 has crashed", "n3 is down", "n3 is down"),
-        ("A test", "Another title", "n3 has crashed"),
-        ("seed k3f9", "seed 2", "From before a change: n3 has crashed"),
-    ] {
-        let mut model = telling(&STORY.replace(from, to));
-        assert_ne!(at(&mut model, 1_000).text, "n3 has crashed");
-        assert!(bubbles(&model).contains(&bubble.to_string()), "{to}: {:?}", bubbles(&model));
+fn a_reworded_caption_is_a_note_and_another_title_changes_nothing() {
+    let mut model = telling(&STORY.replace("n3 has crashed", "n3 is down"));
+    assert_eq!(at(&mut model, 1_000).source, Source::Live);
+    assert_eq!(bubbles(&model), ["n3 is down"]);
+
+    let mut model = telling(&STORY.replace("A test", "Another title"));
+    assert_eq!(at(&mut model, 1_000).text, "n3 has crashed");
+    assert!(bubbles(&model).is_empty());
+}
+
+#[test]
+fn every_story_is_known_by_its_captions() {
+    for entry in catalogue::loaded() {
+        let all = opening::stories(entry);
+        for story in &all {
+            let untitled = Scenario { title: String::new(), ..Scenario::clone(story) };
+            assert_eq!(Story::told_by(&all, &untitled).map(Story::scenario), Some(&**story));
+        }
     }
 }
 

@@ -54,9 +54,9 @@ impl Narration {
 }
 
 impl Pane {
-    /// The story whose title the scenario has.
+    /// The story that the shown branch tells, at least at its beginning.
     pub fn story(&self) -> Option<Story<'_>> {
-        Story::titled(&self.stories, &self.session.document().title)
+        Story::told_by(&self.stories, self.session.scenario())
     }
 
     /// Makes the script again if what it depends on has changed; true if it did.
@@ -71,9 +71,8 @@ impl Pane {
         }
         // Lessons and facts arrive while a caption is being read.
         let is_same_run = known.is_some();
-        let versions = [self.session.opened(), self.session.scenario()];
         self.narration.script = Some(match self.story() {
-            Some(story) => Script::of(story, versions, &self.outdated, inputs),
+            Some(story) => Script::of(story, self.session.scenario(), &self.outdated, inputs),
             None => Script::none(inputs),
         });
         let truth = self.narration.truth.take().filter(|_| is_same_run);
@@ -133,7 +132,7 @@ impl Pane {
             node: shown.and_then(|it| it.node),
             progress: Some(Progress {
                 begun,
-                count: script.beats.len(),
+                count: beats.len(),
                 previous: before.map(|it| it.at).find(|at| *at < now),
                 next: beats.get(begun).map(|it| it.at),
             }),

@@ -7,7 +7,7 @@
 use crate::notes::outdated::Outdated;
 use crate::pane::Pane;
 use kernel::time::Time;
-use scenario::{BranchId, Scenario, same_run_until};
+use scenario::{BranchId, Scenario, captions, same_run_until};
 
 impl Pane {
     /// Compares the shown scenario with those from which it has its notes and its title: the story with
@@ -16,15 +16,18 @@ impl Pane {
         let (shown, document) = (self.session.scenario(), self.session.document());
         let titled = |it: &&Scenario| !it.title.is_empty() && it.title == document.title;
         let story = self.stories.iter().map(|it| &**it).find(titled);
-        let originals = [story, Some(self.session.opened()), Some(document)];
-        let changed = outdated(shown, originals.into_iter().flatten());
-        self.edited = story.is_some_and(|it| same_run_until(it, shown) < Time::NEVER);
+        let originals = [self.session.opened(), document];
+        let changed = outdated(shown, originals.into_iter());
+        let told = self.story().map(|story| story.scenario().notes.clone()).unwrap_or_default();
+        self.edited = story.is_some_and(|story| captions::departure(story, shown) < Time::NEVER);
         let opened = self.session.opened();
         let branches =
             (0..opened.branches.len()).filter_map(|it| opened.branch(BranchId::Branch(it)));
         let reasons = shown.notes.iter().zip(changed).map(|(note, changed)| {
             let unverified = note.at >= self.session.unverified_from()
                 && branches.clone().chain([opened]).any(|it| it.notes.contains(note));
+            // A caption that is still there holds.
+            let changed = changed && !told.contains(note);
             changed.then_some(Outdated::Edited).or(unverified.then_some(Outdated::Unverified))
         });
         self.outdated = reasons.collect();
@@ -38,7 +41,7 @@ fn outdated<'a>(scenario: &Scenario, originals: impl Iterator<Item = &'a Scenari
     for original in originals {
         let same = same_run_until(original, scenario);
         for (note, outdated) in scenario.notes.iter().zip(&mut outdated) {
-            *outdated |= note.at > same && original.notes.contains(note);
+            *outdated |= note.at > same && captions::has_line(original, note);
         }
     }
     outdated

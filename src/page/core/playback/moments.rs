@@ -1,9 +1,9 @@
 //! Finds the interesting moments next to the cursor, for the buttons that go there and for
 //! automatic slow motion.
 
-use crate::design::write_actions;
 use crate::pane::Pane;
 use kernel::time::Time;
+use view::narration::Narrator;
 use view::timeline::{Moment, MomentKind};
 use view::{summary, timeline};
 
@@ -87,8 +87,7 @@ impl Pane {
             Reason::Note(index) => scenario.notes[index].text.clone(),
             Reason::Lesson => "the lesson of the story".into(),
             Reason::Action(index) => {
-                write_actions(scenario, &self.names, &scenario.setup.actions[index..=index])
-                    .concat()
+                Narrator::of(scenario, &self.names).action(&scenario.setup.actions[index].action)
             }
             Reason::Stuck(index) => format!("stuck: {}", frame.properties[index].name),
             Reason::Happened(moment) => {

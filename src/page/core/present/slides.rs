@@ -1,23 +1,20 @@
 //! Turns a scenario into slides: its title, then its notes in order of time. A scenario without
-//! notes is shown by its most important moments.
+//! notes is narrated by `own_run`, and so is a story from where the user has changed it.
 //!
 //! For a comparison, a note that both scenarios have becomes one slide. A note of only one of them
 //! names its pane. This module uses no browser.
 
 use crate::notes::outdated::{Outdated, words};
+use crate::present::own_run;
 use compare::Side;
-use kernel::ids::{Names, NodeId};
+use kernel::ids::NodeId;
 use kernel::order::by_key;
 use kernel::time::Time;
-use pattern::declare::{Info, Tone};
 use pattern::labels::Labels;
-use run::frame::Frame;
-use scenario::Scenario;
+use run::Sim;
+use scenario::{Scenario, captions};
 use view::text::{capital, mentions};
-use view::timeline::{Moment, MomentKind, Timeline, sentence};
-
-/// The maximum number of moments for a scenario without notes.
-const MOMENTS: usize = 16;
+use view::timeline::Timeline;
 
 /// A slide: a time of the run, and a text about it.
 #[derive(Clone, Debug, PartialEq)]
@@ -55,29 +52,24 @@ pub fn slides(
     scenario: &Scenario,
     outdated: &[Option<Outdated>],
     timeline: &Timeline,
-    frame: &Frame,
-    names: &Names,
+    sim: &dyn Sim,
 ) -> Vec<Slide> {
     let info = scenario.info();
     let title = if title.is_empty() { info.name } else { title };
-    let labels = &frame.labels;
+    let labels = sim.labels();
     let mut slides = vec![Slide::new(Time::ZERO, None, title, labels)];
     slides.extend(scenario.notes.iter().enumerate().map(|(index, it)| {
         let text = words(&it.text, outdated.get(index).copied().flatten());
         Slide::new(it.at, it.node, &text, labels)
     }));
-    if slides.len() > 1 {
-        return slides;
+
+    // Notes without a story are the user's own talk, and nothing is added to that.
+    let from = captions::own_run_from(scenario);
+    let is_talk = from == Time::ZERO && !scenario.notes.is_empty();
+    if from <= scenario.until && !is_talk {
+        slides.splice(1..1, own_run::slides(scenario, from, timeline, sim));
+        by_key(&mut slides, |slide| slide.at.0);
     }
-    let roles: Vec<u8> = frame.nodes.iter().map(|node| node.role).collect();
-    let moments = timeline.moments().iter().filter(|it| it.at <= scenario.until);
-    let important = moments.filter(|it| is_key_moment(it, info, &roles)).take(MOMENTS);
-    let actions = &scenario.setup.actions;
-    slides.extend(important.map(|it| {
-        let node = (!matches!(it.kind, MomentKind::Acted(_))).then_some(it.node);
-        let words = capitalized(&sentence(it, info, &roles, names, actions, &frame.properties));
-        Slide::new(it.at, node, &words, labels)
-    }));
     slides
 }
 
@@ -109,25 +101,6 @@ pub fn nearest(slides: &[Slide], at: Time) -> usize {
     slides.iter().rposition(|slide| slide.at <= at).unwrap_or(0)
 }
 
-/// Whether a moment is important enough for a slide: an action, a violation or a new leader.
-fn is_key_moment(moment: &Moment, info: &Info, roles: &[u8]) -> bool {
-    match moment.kind {
-        MomentKind::Acted(_) | MomentKind::Violated(_) => true,
-        MomentKind::Moved(_, to) => {
-            let role =
-                roles.get(moment.node.index()).and_then(|it| info.roles.get(usize::from(*it)));
-            let state = role.and_then(|it| it.diagram.states.get(usize::from(to)));
-            state.is_some_and(|it| matches!(it.tone, Tone::Leading | Tone::Bad))
-        }
-    }
-}
-
-/// Capitalises a sentence, unless it begins with the name of a node.
-fn capitalized(sentence: &str) -> String {
-    let named = sentence.chars().nth(1).is_some_and(|c| c.is_ascii_digit());
-    if named { sentence.into() } else { capital(sentence) }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -138,7 +111,7 @@ mod tests {
         sim.seek(scenario.until).expect("in range");
         let mut timeline = Timeline::of(sim.info(), sim.roles(), &[]);
         timeline.extend(sim.records());
-        slides(&scenario.title, &scenario, &[], &timeline, &sim.frame(), sim.names())
+        slides(&scenario.title, &scenario, &[], &timeline, &*sim)
     }
 
     fn slides_of(text: &str) -> Vec<(u64, String)> {
@@ -184,7 +157,7 @@ mod tests {
         let slides = slides_of("faultline 1\npattern raft\nseed k3f9\nat 1s crash n3\nuntil 3s\n");
         assert_eq!(slides[0], (0, "Raft".into()));
         let words: Vec<&str> = slides.iter().map(|(_, words)| words.as_str()).collect();
-        assert!(words.contains(&"Crash n3"), "{words:?}");
+        assert!(words.contains(&"n3 crashes"), "{words:?}");
         assert!(words.iter().any(|it| it.ends_with("becomes leader")), "{words:?}");
         assert!(slides.is_sorted_by_key(|(at, _)| *at));
     }

@@ -265,8 +265,8 @@ impl Model {
                 (title, true) => format!("{title} (edited)"),
                 (title, false) => title.clone(),
             };
-            let (outdated, timeline, names) = (&pane.outdated, &pane.timeline, &pane.names);
-            let mut slides = slides::slides(&title, scenario, outdated, timeline, frame, names);
+            let mut slides =
+                slides::slides(&title, scenario, &pane.outdated, &pane.timeline, session.run());
             let beats = pane.narration.script.as_ref().map_or(&[][..], |it| it.trusted());
             if let Some(lesson) = beats.last().filter(|it| it.note.is_none() && !it.text.is_empty())
             {

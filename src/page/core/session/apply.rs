@@ -28,6 +28,11 @@ impl Version {
             Edit::Note(edit) => {
                 let branch = next.branch;
                 next.change(|it| edit.make(it, branch))?;
+                if next.set_aside_captions() {
+                    return Err(
+                        "The story says exactly this about another run: use other words".into()
+                    );
+                }
             }
             Edit::Title(title) => next.change(|it| it.retitle(title.trim()))?,
             Edit::NameNode(id, name) => {
@@ -74,6 +79,11 @@ impl Version {
             })?,
             Edit::Design(change) => next.set(now, |it| it.change_design(&change))?,
             Edit::Safeguard(id, on) => next.set(now, |it| it.set_safeguard(id, on))?,
+        }
+
+        next.set_aside_captions();
+        if next.branch == self.branch {
+            next.restore_captions(self.shown());
         }
         Ok(next)
     }

@@ -13,6 +13,7 @@
 //! This module uses no browser, so its tests run natively.
 
 pub mod apply;
+mod captions;
 pub mod compared;
 pub mod future;
 pub mod journal;
@@ -30,6 +31,7 @@ use run::Sim;
 use run::assessment::Assessment;
 use run::frame::Frame;
 use run::idle::{IdleAction, idle};
+use scenario::captions::Caption;
 use scenario::{BranchId, Scenario};
 use std::rc::Rc;
 use std::sync::Arc;
@@ -101,6 +103,8 @@ pub struct Version {
     acted: Option<(BranchId, Time)>,
     /// The document as it was opened.
     opened: Rc<Scenario>,
+    /// The captions that were taken out of the document, because its run has changed.
+    overtaken: Vec<Caption>,
     /// The time from which its notes may be about another run, because another engine computed it.
     unverified_from: Time,
     /// The id of the document.
@@ -117,9 +121,15 @@ impl Session {
         Session::open_branch(scenario, BranchId::Trunk, at)
     }
 
-    /// Opens a branch of a scenario at a time.
-    pub fn open_branch(scenario: Scenario, branch: BranchId, at: Time) -> Result<Session, String> {
+    /// Opens a branch of a scenario at a time, without its overtaken captions.
+    pub fn open_branch(
+        mut scenario: Scenario,
+        branch: BranchId,
+        at: Time,
+    ) -> Result<Session, String> {
+        let overtaken = scenario::captions::remove_overtaken(&mut scenario);
         let mut session = Session::arrive(scenario, branch, at)?;
+        session.version.overtaken = overtaken;
         if session.goal.is_none() {
             session.look_ahead();
         }
@@ -205,6 +215,11 @@ impl Session {
     /// The simulation of the shown branch.
     pub fn sim(&mut self) -> &mut dyn Sim {
         &mut *self.sim
+    }
+
+    /// The same, for reading.
+    pub fn run(&self) -> &dyn Sim {
+        &*self.sim
     }
 
     /// Whether anything was traced.
@@ -558,6 +573,7 @@ impl Version {
             watched,
             acted: None,
             opened,
+            overtaken: Vec::new(),
             unverified_from: Time::NEVER,
             document_id,
             edits: 0,

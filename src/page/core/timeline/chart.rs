@@ -10,8 +10,8 @@ use kernel::ids::{Names, NodeId};
 use kernel::time::Time;
 use pattern::declare::{Info, Tone};
 use run::frame::{Frame, NodeFrame};
-use run::syntax::write;
 use view::geometry::{Point, Rect, clamp};
+use view::narration::Narrator;
 use view::stage::impairments::ImpairmentKind;
 use view::stage::verdict::Severity;
 use view::timeline::branches::BranchLane;
@@ -389,13 +389,14 @@ fn marks(session: &Session, timeline: &Timeline, scale: &Scale) -> Vec<(Marker, 
     let (scenario, frame) = (session.scenario(), session.frame());
     let names = Names(frame.nodes.iter().map(|node| node.name.clone()).collect());
     let idle = session.idle();
+    let narrator = Narrator::of(scenario, &names);
     let describe = |what: MarkedKind| match what {
         MarkedKind::Note(index) => {
             scenario.notes.get(index).map_or(String::new(), |it| it.text.clone())
         }
         MarkedKind::Action(index) => {
             let action = actions(session).get(index);
-            let text = action.map_or(String::new(), |it| write(&it.action, &names));
+            let text = action.map_or(String::new(), |timed| narrator.action(&timed.action));
             match idle.iter().find(|it| it.index == index) {
                 Some(idle) => format!("{text} (no effect: {})", idle.why),
                 None => text,

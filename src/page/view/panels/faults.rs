@@ -7,6 +7,7 @@ use page_core::command::{Command, Edit};
 use page_core::design::write_actions;
 use page_core::notes::form::time;
 use page_core::snapshot::Snapshot;
+use view::narration::Narrator;
 use view::{icons, text};
 use yew::prelude::*;
 
@@ -52,7 +53,12 @@ pub fn actions(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     if all.is_empty() {
         return html! { <p class="help">{ "Nothing yet." }</p> };
     }
-    html! { <ol class="faults">{ for all.into_iter().enumerate().map(|(at, words)| row(snapshot, at, words, run)) }</ol> }
+    let narrator = Narrator::of(&snapshot.scenario, &snapshot.names);
+    let rows = all
+        .into_iter()
+        .enumerate()
+        .map(|(index, words)| row(snapshot, &narrator, index, words, run));
+    html! { <ol class="faults">{ for rows }</ol> }
 }
 
 /// Actions that can be applied to several nodes at once: the verb, and further arguments.
@@ -120,9 +126,16 @@ fn several(snapshot: &Snapshot, run: &Callback<Command>) -> Html {
     }
 }
 
-fn row(snapshot: &Snapshot, index: usize, words: String, run: &Callback<Command>) -> Html {
+fn row(
+    snapshot: &Snapshot,
+    narrator: &Narrator,
+    index: usize,
+    words: String,
+    run: &Callback<Command>,
+) -> Html {
     let timed = &snapshot.scenario.setup.actions[index];
     let at = timed.at;
+    let told = snapshot.frame.labels.substitute(&narrator.action(&timed.action));
     let label = format!("Remove {words}");
     let retime = run.reform(move |event: Event| {
         time(&value_of(&event))
@@ -133,8 +146,8 @@ fn row(snapshot: &Snapshot, index: usize, words: String, run: &Callback<Command>
             <input class="quiet-field mono when" aria-label={format!("Time of {words}")} autocomplete="off"
                 spellcheck="false" title="When it happens: type another time, or drag its mark on the timeline"
                 value={text::clock(at)} onchange={retime} />
-            <button type="button" class="go" title="Go to this moment"
-                onclick={run.reform(move |_| Command::Seek(at))}><code>{ words }</code></button>
+            <button type="button" class="go narrated" title={format!("Go to this moment: {words}")}
+                onclick={run.reform(move |_| Command::Seek(at))}>{ told }</button>
             <button type="button" class="button plain" aria-label={label} title="Remove"
                 onclick={run.reform(move |_| Command::Edit(Edit::Remove(index)))}>
                 { icon(icons::CLOSE) }

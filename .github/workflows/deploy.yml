@@ -27,13 +27,13 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       - uses: ./.github/actions/rust
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 24
       - name: Build the page of the release
         env:
           REF: ${{ inputs.ref || github.sha }}
@@ -56,7 +56,7 @@ jobs:
           git add --all
           git diff --cached --quiet || git commit --message "site: add $(git -C "$RUNNER_TEMP/release" describe --always)"
           git push origin site
-      - uses: actions/upload-pages-artifact@v3
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: ${{ runner.temp }}/site
 
@@ -71,4 +71,4 @@ jobs:
       url: ${{ steps.pages.outputs.page_url }}
     steps:
       - id: pages
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

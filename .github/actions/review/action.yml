@@ -10,11 +10,14 @@ inputs:
     description: The files and folders to review, one per line. The default is everything that has changed.
     default: ""
   page:
-    description: The address of the page, for links. The default is the address of `faultline open`.
+    description: The address of the page, for links. The default is the one in faultline.toml, or else that of `faultline open`.
     default: ""
   comment:
     description: Whether to create or update a comment on the pull request, true or false.
     default: "true"
+  label:
+    description: Tells this comment from others of jobs with the same id. The default is the values of the job's matrix.
+    default: ""
   token:
     description: The token for the comment, which needs write access to pull requests.
     default: ${{ github.token }}
@@ -24,6 +27,9 @@ inputs:
   source:
     description: An https address or a local folder with the release's archives and their checksum files.
     default: ""
+  source-token:
+    description: A token that can read the private GitHub repository with the release. The default is the input token.
+    default: ""
   sha256:
     description: The archive's SHA-256 checksum. The default is the one in the checksum file beside it.
     default: ""
@@ -31,10 +37,10 @@ inputs:
 outputs:
   status:
     description: The exit status of the review. 1 means that the change breaks a promise, and 2 an error.
-    value: ${{ steps.review.outputs.status }}
+    value: ${{ steps.review.outputs.status || steps.install.outputs.status }}
   report:
     description: The path of the Markdown report.
-    value: ${{ steps.review.outputs.report }}
+    value: ${{ steps.review.outputs.report || steps.install.outputs.report }}
 
 runs:
   using: composite
@@ -47,6 +53,7 @@ runs:
         SOURCE: ${{ inputs.source }}
         SHA256: ${{ inputs.sha256 }}
         ACTION_REPOSITORY: ${{ github.action_repository }}
+        GH_TOKEN: ${{ inputs.source-token || inputs.token }}
       run: bash "$GITHUB_ACTION_PATH/install.sh"
     - name: Review the change
       id: review
@@ -58,10 +65,15 @@ runs:
         PAGE: ${{ inputs.page }}
       run: bash "$GITHUB_ACTION_PATH/review.sh"
     - name: Comment on the pull request
+      if: ${{ !cancelled() }}
       shell: bash
       env:
         COMMENT: ${{ inputs.comment }}
-        REPORT: ${{ steps.review.outputs.report }}
+        REPORT: ${{ steps.review.outputs.report || steps.install.outputs.report }}
+        HAS_DESIGNS: ${{ steps.review.outputs.has-designs }}
+        LABEL: ${{ inputs.label }}
+        MATRIX: ${{ toJSON(matrix) }}
+        COMMIT: ${{ github.event.pull_request.head.sha }}
         PULL_REQUEST: ${{ github.event.pull_request.number }}
         GH_TOKEN: ${{ inputs.token }}
       run: bash "$GITHUB_ACTION_PATH/comment.sh"

@@ -1,11 +1,14 @@
 #!/usr/bin/env bash
-# Runs the review, which prints the annotations, and writes the step summary. A later step fails the job.
+# Runs the review, which prints the annotations, and writes the step summary. A later step fails the job on its findings.
 set -euo pipefail
+# shellcheck source-path=SCRIPTDIR source=common.sh
+source "$GITHUB_ACTION_PATH/common.sh"
 
 base=${BASE:-${GITHUB_BASE_REF:+origin/$GITHUB_BASE_REF}}
-if [[ -z $base ]]; then
-  echo "::error title=Faultline::This event is not a pull request, so the input base must name a revision."
-  exit 2
+[[ -n $base ]] || fail "This event is not a pull request, so the input base must name a revision."
+
+if [[ $(git rev-parse --is-shallow-repository 2>/dev/null) == true ]] && ! git merge-base -- "$base" HEAD &>/dev/null; then
+  fail "This clone is shallow, and lacks the commit at which the change branched off $base. Give actions/checkout the input fetch-depth: 0."
 fi
 
 arguments=(review --annotations "--base=$base")
@@ -16,8 +19,14 @@ while read -r path; do
 done <<<"${PATHS//$'\r'/}"
 
 report=$(dirname "$PROGRAM")/report.md
+log=$(dirname "$PROGRAM")/review.log
 status=0
-"$PROGRAM" "${arguments[@]}" >"$report" || status=$?
+{ "$PROGRAM" "${arguments[@]}" >"$report"; } 2>&1 | tee "$log" || status=$?
+if [[ ! -s $report || $status -gt 2 ]]; then
+  fail "The review ended with status $status. $(sed '/^::/d' "$log" | tail -n 5)"
+fi
 
+has_designs=true
+[[ $(head -n 1 "$report") != "## Faultline: no design has changed" ]] || has_designs=false
 cat "$report" >>"$GITHUB_STEP_SUMMARY"
-printf 'status=%s\nreport=%s\n' "$status" "$report" >>"$GITHUB_OUTPUT"
+printf 'status=%s\nreport=%s\nhas-designs=%s\n' "$status" "$report" "$has_designs" >>"$GITHUB_OUTPUT"

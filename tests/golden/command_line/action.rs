@@ -13,11 +13,15 @@ use super::repository::{Repository, SHOP, command, printed};
 
 const ARCHIVE: &str = concat!("faultline-", env!("CARGO_PKG_VERSION"), "-x86_64-unknown-linux-gnu");
 
-/// Answers the four requests of the Action. The token `read` may not write, and none belongs to a user.
+/// Answers the requests of the Action. The token `read` may not write, only `release` may download, and none belongs to
+/// a user. A token `gh: …` is the error of every request. The file `lose` loses the response to the next write.
 const GH: &str = r#"#!/usr/bin/env bash
 set -eu
 store=$RUNNER_TEMP/comments.json
 case "$GH_TOKEN $2 $3 $4" in
+  "gh: "*) echo "$GH_TOKEN" >&2; exit 1 ;;
+  "release download --repo github.com/acme/"*) exec cp "$RUNNER_TEMP/$6" "$8" ;;
+  *" download "*) echo "release not found" >&2; exit 1 ;;
   *" repos/acme/shop/issues/7/comments --paginate --jq") exec jq -r "$5" "$store" ;;
   "write repos/acme/shop/issues/7/comments --method POST")
     edit='. + [{id: (length + 1), user: {type: "Bot"}, body: $body}]' ;;
@@ -26,7 +30,23 @@ case "$GH_TOKEN $2 $3 $4" in
 esac
 jq --rawfile body "${6#body=@}" "$edit" "$store" >"$store.new"
 mv "$store.new" "$store"
+if rm "$RUNNER_TEMP/lose" 2>/dev/null; then echo "gh: HTTP 502" >&2; exit 1; fi
 "#;
+
+/// No release is public.
+const CURL: &str =
+    "#!/bin/sh\necho 'curl: (22) The requested URL returned error: 404' >&2; exit 22\n";
+
+/// The value of `${{ a || b }}`, or a literal. Only the outputs of steps may be missing.
+fn evaluate(text: &str, context: &BTreeMap<String, String>) -> String {
+    let Some(names) = text.strip_prefix("${{ ").and_then(|rest| rest.strip_suffix(" }}")) else {
+        return text.into();
+    };
+    let names = names
+        .split(" || ")
+        .filter(|name| !name.starts_with("steps.") || context.contains_key(*name));
+    names.map(|name| context[name].clone()).find(|value| !value.is_empty()).unwrap_or_default()
+}
 
 fn action() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join(".github/actions/review")
@@ -42,6 +62,7 @@ fn entries(yaml: &str, indent: usize) -> BTreeMap<&str, &str> {
 struct Runner {
     repository: Repository,
     temporary: TempDir,
+    matrix: Value,
 }
 
 impl Runner {
@@ -50,12 +71,21 @@ impl Runner {
         repository.git(&["update-ref", "refs/remotes/origin/main", "main"]);
         repository.write("my shop.faultline", &SHOP.replace(" idempotent", ""));
         repository.commit();
-        let runner = Runner { repository, temporary: tempfile::tempdir().expect("a folder") };
+        let runner = Runner {
+            repository,
+            temporary: tempfile::tempdir().expect("a folder"),
+            matrix: Value::Null,
+        };
         // A debug build is too large to be packed for each test.
         let program = format!("#!/bin/sh\nexec '{}' \"$@\"\n", env!("CARGO_BIN_EXE_faultline"));
-        for (path, text) in [("bin/gh".into(), GH), (format!("{ARCHIVE}/faultline"), &program)] {
+        for (path, text) in [
+            ("bin/gh".into(), GH),
+            ("bin/curl".into(), CURL),
+            ("bin/sleep".into(), "#!/bin/sh\n"),
+            (format!("{ARCHIVE}/faultline"), &program),
+        ] {
             let path = runner.file(&path);
-            fs::create_dir(path.parent().expect("a folder")).expect("it is new");
+            fs::create_dir_all(path.parent().expect("a folder")).expect("it can be made");
             fs::write(&path, text).expect("a script");
             fs::set_permissions(path, fs::Permissions::from_mode(0o755)).expect("a mode");
         }
@@ -66,6 +96,13 @@ impl Runner {
         );
         let quoted = json!([{ "id": 1, "user": { "type": "User" }, "body": "<!-- faultline review: job --> Hi" }]);
         fs::write(runner.file("comments.json"), quoted.to_string()).expect("a file");
+        runner
+    }
+
+    /// A pull request that deletes the design, which is reviewed without a simulation.
+    fn deleting() -> Runner {
+        let runner = Runner::new();
+        runner.repository.git(&["rm", "my shop.faultline"]);
         runner
     }
 
@@ -82,18 +119,19 @@ impl Runner {
         comments.iter().map(|it| it["body"].as_str().expect("a body").into()).collect()
     }
 
-    /// Runs the steps until one fails, and returns its exit status and the log.
+    /// Runs the steps and returns the first failure's exit status and the log.
     fn run(&self, inputs: &[(&str, &str)]) -> (Option<i32>, String) {
         let text = fs::read_to_string(action().join("action.yml")).expect("the Action");
         let (head, steps) = text.split_once("  steps:").expect("steps");
-        let known =
-            [("token", "write"), ("action_repository", ""), ("event.pull_request.number", "7")];
+        let known = [
+            ("token", "write"),
+            ("action_repository", ""),
+            ("event.pull_request.number", "7"),
+            ("event.pull_request.head.sha", "c0ffee1"),
+        ];
         let mut context: BTreeMap<String, String> =
             known.iter().map(|(key, value)| (format!("github.{key}"), value.to_string())).collect();
-        let evaluate = |text: &str, context: &BTreeMap<String, String>| {
-            let name = text.strip_prefix("${{ ").and_then(|it| it.strip_suffix(" }}"));
-            name.map_or(text.to_string(), |it| context[it].clone())
-        };
+        context.insert("toJSON(matrix)".into(), format!("{:#}", self.matrix));
         let mut input = "";
         for line in head.lines().map(str::trim) {
             input = line.strip_suffix(':').unwrap_or(input);
@@ -107,11 +145,17 @@ impl Runner {
             context.insert(format!("inputs.{name}"), value.to_string()).expect("a known input");
         }
         let mut log = String::new();
+        let mut outcome = Some(0);
         fs::write(self.file("summary"), "").expect("a file");
         for step in steps.split("\n    - ").skip(1) {
             let keys = entries(step, 6);
             let script = keys["run"];
-            assert!(!script.contains("${{") && !keys.contains_key("if"), "{step}");
+            assert!(!script.contains("${{"), "{step}");
+            match keys.get("if") {
+                Some(condition) => assert_eq!(*condition, "${{ !cancelled() }}"),
+                None if outcome != Some(0) => continue,
+                None => {}
+            }
             fs::write(self.file("output"), "").expect("a file");
             let mut bash = command("bash", self.repository.path());
             bash.args(["--noprofile", "--norc", "-eo", "pipefail", "-c", script])
@@ -121,6 +165,8 @@ impl Runner {
                     ("GITHUB_REPOSITORY", "acme/shop"),
                     ("GITHUB_BASE_REF", "main"),
                     ("GITHUB_JOB", "job"),
+                    ("GITHUB_SERVER_URL", "https://example.org"),
+                    ("GITHUB_RUN_ID", "9"),
                 ])
                 .env("GITHUB_ACTION_PATH", action())
                 .env("GITHUB_OUTPUT", self.file("output"))
@@ -130,15 +176,15 @@ impl Runner {
             }
             let (status, out, err) = printed(&mut bash);
             log.extend([out, err]);
-            if status != Some(0) {
-                return (status, log);
+            if outcome == Some(0) {
+                outcome = status;
             }
             for (name, value) in self.read("output").lines().filter_map(|it| it.split_once('=')) {
                 let id = keys["id"];
                 context.insert(format!("steps.{id}.outputs.{name}"), value.into());
             }
         }
-        (Some(0), log)
+        (outcome, log)
     }
 }
 
@@ -150,7 +196,11 @@ fn one_comment_is_created_and_then_updated() {
     assert!(status == Some(1) && log.contains("::error file=my shop.faultline,line=13,"), "{log}");
     let summary = runner.read("summary");
     assert!(summary.contains("this change breaks") && summary.contains("https://example.org/#1"));
-    assert_eq!(runner.comments()[1..], [format!("<!-- faultline review: job -->\n{summary}")]);
+    let footer = "Commit c0ffee1 · [Log](https://example.org/acme/shop/actions/runs/9)";
+    assert_eq!(
+        runner.comments()[1..],
+        [format!("<!-- faultline review: job -->\n{summary}\n{footer}\n")]
+    );
 
     runner.repository.write("my shop.faultline", SHOP);
     assert_eq!(runner.run(&[]), (Some(0), String::new()));
@@ -189,10 +239,71 @@ fn wrong_inputs_stop_it_with_a_sentence() {
         ("paths", "--json", "--json does not exist"),
     ] {
         let (status, log) = runner.run(&[(input, value)]);
-        assert!(status == Some(2) && log.contains(part) && log.lines().count() == 1, "{log}");
+        let errors: Vec<_> = log.lines().filter(|line| line.starts_with("::error")).collect();
+        assert!(status == Some(2) && errors.len() == 1 && errors[0].contains(part), "{log}");
+        assert!(runner.read("summary").contains(part));
     }
     assert!(!runner.repository.path().join("x").exists());
     fs::write(runner.file(&format!("{ARCHIVE}.tar.gz")), "damaged").expect("a file");
     assert!(runner.run(&[]).1.contains("not the expected one"));
     assert_eq!(runner.comments().len(), 1);
+}
+
+#[test]
+fn each_leg_of_a_matrix_and_each_label_has_its_comment() {
+    let mut runner = Runner::deleting();
+    for (team, label) in [("a", ""), ("b", ""), ("a", ""), ("c", "`\n--> @x"), ("d", "`\n--> @x")] {
+        runner.matrix = json!({ "team": team });
+        assert_eq!(runner.run(&[("label", label)]).0, Some(0));
+    }
+    let comments = runner.comments();
+    let labels: Vec<_> =
+        comments[1..].iter().filter_map(|body| body.lines().last()?.split(" · ").next()).collect();
+    assert_eq!(labels, [r#"` { "team": "a" } `"#, r#"` { "team": "b" } `"#, "`   --> @x `"]);
+}
+
+#[test]
+fn a_failure_replaces_the_earlier_comment() {
+    let runner = Runner::deleting();
+    assert_eq!(runner.run(&[]).0, Some(0));
+    let fails_with = |inputs: &[(&str, &str)], reason: &str| {
+        assert_eq!(runner.run(inputs).0, Some(2));
+        let comments = runner.comments();
+        assert!(comments.len() == 2 && comments[1].contains("was not reviewed"), "{comments:?}");
+        assert!(comments[1].contains(reason), "{comments:?}");
+    };
+    fails_with(&[("version", "9.9.9")], "cannot be fetched");
+    fails_with(&[("base", "gone")], "git knows no branch");
+
+    runner.repository.git(&["fetch", "--depth=1", ".", "topic"]);
+    fails_with(&[], "Give actions/checkout the input fetch-depth: 0");
+    assert_eq!(runner.run(&[("base", "HEAD")]).0, Some(0), "this history is deep enough");
+}
+
+#[test]
+fn an_outage_is_retried_and_not_blamed_on_permissions() {
+    let runner = Runner::deleting();
+    for error in ["gh: HTTP 502", "gh: API rate limit exceeded (HTTP 403)"] {
+        let (status, log) = runner.run(&[("token", error)]);
+        assert!(status == Some(0) && log.contains(error) && !log.contains("permission"), "{log}");
+    }
+
+    fs::write(runner.file("lose"), "").expect("a file");
+    let (_, log) = runner.run(&[]);
+    assert!(!log.contains("could not be written") && runner.comments().len() == 2, "{log}");
+}
+
+#[test]
+fn a_private_release_is_downloaded_with_a_token() {
+    let runner = Runner::deleting();
+    for (source, token, status, part) in [
+        ("", "release", 0, ""),
+        ("https://github.com/acme/tools/releases/download/v1/", "release", 0, ""),
+        ("", "", 2, "set source-token"),
+        ("", "gh: HTTP 502", 2, "HTTP 502"),
+        ("https://example.org/acme/tools/releases/download/v1", "release", 2, "error: 404"),
+    ] {
+        let (actual, log) = runner.run(&[("source", source), ("source-token", token)]);
+        assert!(actual == Some(status) && log.contains(part), "{source}: {log}");
+    }
 }

@@ -229,6 +229,40 @@ fn the_breaker_is_drawn_after_its_caller_has_lost_the_disk() {
 }
 
 #[test]
+fn the_caller_is_out_of_threads_only_while_all_are_busy() {
+    for fault in ["", "at 1.5s crash a0", "at 1.5s input d0 recover"] {
+        let run = scenario(&format!(
+            "pattern circuit-breaker users=20 every=50ms threads=40 timeout=1s reset=3s slow_service=3s\n\
+             seed 3\nat 0.5s input d0 slow\n{fault}\nuntil 2.3s"
+        ));
+        let claims = |at: Time, end: &str| {
+            let words = shown(&run, at).words;
+            let band = words.lines().rfind(|line| line.starts_with("out of threads from"));
+            [words.contains("no thread left"), band.expect(&words).contains(end)]
+        };
+        assert_eq!(claims(Time(1_400_000), "to 1.400 s"), [true; 2], "{fault}");
+        assert_eq!(claims(run.until, "to 2.300 s"), [false; 2], "{fault}");
+    }
+}
+
+#[test]
+fn a_cache_serves_a_stale_value_only_if_a_client_can_read_it() {
+    for (fault, later, words) in [
+        ("partition k0 | d0 c0 c1", "", "but no client reaches it"),
+        ("partition k0 c1 | d0 c0", "", "serves stale v1"),
+        ("partition k0 c1 | d0 c0", "at 2s crash c1", "but no client reaches it"),
+        ("pause k0", "", "but it is paused"),
+    ] {
+        let run = scenario(&format!(
+            "pattern cache-invalidation clients=2 every=0ms\nat 0.2s input c1 read\n\
+             at 1s {fault}\nat 1.2s input c0 write\n{later}\nuntil 2.4s"
+        ));
+        let sentence = shown(&run, run.until).sentence;
+        assert!(sentence.contains(words), "{fault}: {sentence}");
+    }
+}
+
+#[test]
 fn the_label_of_a_threshold_avoids_an_outage() {
     for (burst, crash) in (1..=12).flat_map(|burst| [2_000, 2_700, 2_900].map(|at| (burst, at))) {
         let run = scenario(&format!(

@@ -145,6 +145,11 @@ impl Values {
     fn sentence(&self, it: &CacheInvalidation, cluster: &Nodes) -> String {
         let (latest, source) = (latest(cluster), it.source());
         if let Some(version) = stale(cluster) {
+            if let Some(obstacle) = why_unread(it, cluster) {
+                return format!(
+                    "The cache holds stale {version} although {latest} is committed, but {obstacle}"
+                );
+            }
             let end = match silence(cluster, source, THE_CACHE) {
                 _ if stays(it, cluster) => "only another write will remove it".into(),
                 _ if !is_invalidation_due(it, cluster) => "it stays until its TTL ends".into(),
@@ -208,6 +213,17 @@ impl Values {
             }
         }
     }
+}
+
+/// Why no client can read from the cache, if none can.
+fn why_unread(pattern: &CacheInvalidation, cluster: &Nodes) -> Option<String> {
+    if let Some(state) = silence(cluster, THE_CACHE, THE_CACHE) {
+        return Some(format!("it {state}"));
+    }
+    let mut clients = cluster.ids().filter(|id| *id > pattern.source());
+    clients
+        .all(|client| silence(cluster, client, THE_CACHE).is_some())
+        .then(|| "no client reaches it".into())
 }
 
 fn value(version: Version) -> Chip {

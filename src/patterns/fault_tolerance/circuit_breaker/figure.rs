@@ -33,8 +33,8 @@ pub(super) struct Circuit {
     calls: Arrivals,
     /// The orders and the pages that found no thread.
     rejected: Arrivals,
-    /// When a page was last rejected because of the dependency.
-    starved: Option<Time>,
+    /// Whether a page was rejected because of the dependency, and no thread has been free since.
+    is_starved: bool,
     /// The generation of the circuit, and the number of the last call before it.
     generation: (u32, u32),
     /// The open calls that should not have been made. They are counted already.
@@ -99,8 +99,8 @@ impl Illustrator<CircuitBreaker> for Circuit {
             Some(Node::User(_)) | None => return,
         };
         self.timeline.hold(node.into(), now, chip, due);
-        let is_starved = self.starved.is_some_and(|at| now < at + secs(1));
-        self.timeline.band(now, is_starved.then_some(("out of threads", Hue::Violation)));
+        self.is_starved &= caller(cluster).is_some_and(|caller| caller.pool.is_exhausted());
+        self.timeline.band(now, self.is_starved.then_some(("out of threads", Hue::Violation)));
     }
 
     fn figure(&self, it: &CircuitBreaker, cluster: &Cluster) -> Figure {
@@ -179,7 +179,7 @@ impl Circuit {
                     let is_page =
                         matches!(step.received(), Some((_, Message::Request { order: false, .. })));
                     self.rejected.count(now, is_page.into(), BIN);
-                    self.starved = fault(cluster).filter(|_| is_page).map(|_| now).or(self.starved);
+                    self.is_starved |= is_page && fault(cluster).is_some();
                 }
                 _ => {}
             }
@@ -245,12 +245,15 @@ impl Circuit {
                         format!("{stuck} stuck, no timeout|{stuck} stuck"),
                         Hue::Violation,
                     )),
-                    (_, 1.., _) if is_blocked => Some(solid(
+                    (_, 1.., _) if is_blocked && caller.pool.is_exhausted() => Some(solid(
                         format!("no thread left, pages rejected: {pages}|pages rejected"),
                         Hue::Violation,
                     )),
                     (_, 0, 0) => None,
-                    _ => Some(solid(format!("{} rejected", pages + orders), Hue::Bad)),
+                    _ => Some(solid(
+                        format!("{0} rejected recently|{0} rejected", pages + orders),
+                        Hue::Bad,
+                    )),
                 };
                 Row { notice, ..row(THE_CALLER, name, &caller.pool, &body) }
             },

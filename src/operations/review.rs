@@ -7,7 +7,7 @@ use crate::error::{Error, UnknownName};
 use crate::{crash, parallel};
 use language::promises::PromiseId;
 pub use review::faults::Options;
-use review::faults::{Fault, Plan, Table};
+use review::faults::{Fault, Forecast, Plan, Table};
 use scenario::Scenario;
 use search::shard::Shard;
 use serde::{Serialize, Serializer};
@@ -98,6 +98,11 @@ pub fn run(request: &Request, environment: &Environment) -> Result<Report, Error
         table.set(index as usize, None);
     }
     Ok(Report { table })
+}
+
+/// The work ahead, if the review of a design is long. Errors and panics are left to the review.
+pub fn forecast(scenario: &Scenario, options: &Options) -> Option<Forecast> {
+    crash::catch(|| Forecast::if_long(scenario, options)).ok()?
 }
 
 /// Runs a design without faults, and lists those that it can have.

@@ -6,11 +6,18 @@ use super::versions::Version;
 use super::{promises, renames, seeds};
 use crate::crash;
 use crate::problems::Problems;
+use crate::review::forecast;
+use review::faults::Forecast;
 use scenario::Scenario;
 
 impl Lab<'_> {
     /// The review of a scenario's trunk, and of each branch that has changed.
-    pub fn review(self, old: Option<&Version>, new: Option<&Version>) -> Vec<Design> {
+    pub fn review(
+        self,
+        old: Option<&Version>,
+        new: Option<&Version>,
+        announce: &mut dyn FnMut(&str, &Forecast),
+    ) -> Vec<Design> {
         let gone =
             if new.is_some_and(Version::is_ignored) { Status::Ignored } else { Status::Deleted };
         let new = new.filter(|it| !it.is_ignored());
@@ -62,6 +69,9 @@ impl Lab<'_> {
                 // Single faults replace a scenario's own, so a branch with the trunk's design has its results.
                 let tries_faults =
                     branch.is_none() || scenario.setup.statements != after.setup.statements;
+                if tries_faults && let Some(work) = forecast(scenario, self.options) {
+                    announce(name, &work);
+                }
                 let lab = Lab { name, ..self };
                 let compare =
                     || lab.compare(&mut design, version, (earlier, scenario), tries_faults);

@@ -25,7 +25,7 @@ use crate::problems::Problem;
 use findings::Design;
 use git::Repository;
 use lab::Lab;
-use review::faults::Options;
+use review::faults::{Forecast, Options};
 use serde::Serialize;
 
 /// A change to review.
@@ -49,8 +49,12 @@ pub struct Report {
     pub designs: Vec<Design>,
 }
 
-/// Reviews a change. The error says why its files cannot be listed.
-pub fn run(request: &Request, environment: &Environment) -> Result<Report, String> {
+/// Reviews a change, and announces each design that takes long by its name. The error says why its files cannot be listed.
+pub fn run(
+    request: &Request,
+    environment: &Environment,
+    announce: &mut dyn FnMut(&str, &Forecast),
+) -> Result<Report, String> {
     let pairs = versions::changed(request.repository, request.paths)?;
     let Environment { patterns, threads, .. } = *environment;
     let lab = Lab { name: "", patterns, options: &request.options, threads, page: request.page };
@@ -58,7 +62,7 @@ pub fn run(request: &Request, environment: &Environment) -> Result<Report, Strin
     let task = environment.progress.bar("reviewing", pairs.len() as u64, "designs");
     let mut designs = Vec::new();
     for (before, after) in &pairs {
-        designs.extend(lab.review(before.as_ref(), after.as_ref()));
+        designs.extend(lab.review(before.as_ref(), after.as_ref(), announce));
         task.advance();
     }
     Ok(Report { base: request.repository.commit.clone(), designs })

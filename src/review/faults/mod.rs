@@ -4,6 +4,7 @@
 //! seeds. A [`Table`] collects the results, in any order.
 
 mod fault;
+mod forecast;
 mod plan;
 mod survey;
 mod table;
@@ -11,6 +12,7 @@ mod table;
 mod tests;
 
 pub use fault::{Fault, Mode, Scope, Target};
+pub use forecast::{Forecast, Traffic};
 pub use plan::{PAIRS_MAX, Plan};
 pub use survey::{OUTAGE, Options, Run, Survey, workload};
 pub use table::{Cell, Outcome, Row, Table};

@@ -12,7 +12,7 @@ use scenario::{Scenario, limits};
 
 use super::fault::{Fault, Mode, Target, targets};
 use super::survey::{
-    self, AFTERMATH, DEADLINE_MAX, OUTAGE, Options, POLL, Run, Survey, backlog, longest, workload,
+    self, AFTERMATH, DEADLINE_MAX, Options, POLL, Run, Survey, backlog, longest, workload,
 };
 
 /// The most pairs that are tried.
@@ -24,7 +24,7 @@ const SETTLING: Duration = Duration::secs(2);
 /// The most seeds that are chosen.
 const SEEDS_MAX: u64 = 5;
 /// The records that all single faults may be expected to take: some ten seconds of one core.
-const BUDGET: u64 = 40_000_000;
+pub(super) const BUDGET: u64 = 40_000_000;
 /// The index of the property of recovery.
 const RECOVERY: usize = PromiseId::RECOVERY.0;
 
@@ -51,12 +51,9 @@ pub struct Plan {
 impl Plan {
     /// Runs a design without faults, and plans its review.
     pub fn new(scenario: &Scenario, options: &Options) -> Result<Plan, String> {
-        let outage = options.outage.unwrap_or(OUTAGE);
-        if outage == Duration::ZERO || outage > Duration::secs(600) {
-            return Err("A fault must last longer than 0s, and at most 10min".into());
-        }
+        let outage = survey::outage(options)?;
         let first = options.seeds.as_ref().map_or(0, |it| it.start);
-        let survey = Survey::begin(&workload(scenario), first, outage)?;
+        let survey = Survey::begin(&workload(scenario), first, outage, u32::MAX)?;
         let mut plan = Plan::from_survey(scenario, survey)?;
         let seeds = options.seeds.clone().unwrap_or_else(|| 0..plan.affordable_seeds());
         plan.survey.extend(&plan.base, seeds)?;
@@ -89,12 +86,16 @@ impl Plan {
     }
 
     /// How many seeds fit into the budget. This counts records and not seconds, so it is the same on all machines.
-    fn affordable_seeds(&self) -> u64 {
+    pub(super) fn affordable_seeds(&self) -> u64 {
+        (BUDGET / self.records_per_seed().max(1)).clamp(1, SEEDS_MAX)
+    }
+
+    /// The records that all single faults are expected to take under one seed.
+    pub(super) fn records_per_seed(&self) -> u64 {
         let counted = (0..self.properties.len()).filter(|it| self.counts(*it));
         let after = longest(counted.map(|it| self.deadlines[it])) + SETTLING * 3;
         let seconds = (self.survey.outage + after.0) / 1_000_000;
-        let records = self.faults.len() as u64 * seconds * self.survey.cost;
-        (BUDGET / records.max(1)).clamp(1, SEEDS_MAX)
+        self.faults.len() as u64 * seconds * self.survey.cost
     }
 
     /// The seeds under which each fault runs.

@@ -120,6 +120,15 @@ pub fn workload(scenario: &Scenario) -> Scenario {
     base
 }
 
+/// How long each fault lasts.
+pub(super) fn outage(options: &Options) -> Result<Duration, String> {
+    let outage = options.outage.unwrap_or(OUTAGE);
+    if outage == Duration::ZERO || outage > Duration::secs(600) {
+        return Err("A fault must last longer than 0s, and at most 10min".into());
+    }
+    Ok(outage)
+}
+
 /// The blocks and edges of a scenario; the error says that it is not a design.
 pub(super) fn design_of(scenario: &Scenario) -> Result<Architecture, String> {
     let id = scenario.pattern.info.id;
@@ -155,8 +164,14 @@ pub(super) fn start(scenario: &Scenario, seed: u64) -> Result<Box<dyn Sim>, Stri
 }
 
 impl Survey {
-    /// Runs a design under one seed, and returns a survey that has yet to run the other seeds.
-    pub(super) fn begin(base: &Scenario, seed: u64, outage: Duration) -> Result<Survey, String> {
+    /// Runs a design under one seed, and returns a survey that has yet to run the other seeds. It is cut short after
+    /// `records_max` records.
+    pub(super) fn begin(
+        base: &Scenario,
+        seed: u64,
+        outage: Duration,
+        records_max: u32,
+    ) -> Result<Survey, String> {
         let design = design_of(base)?;
         let parts = vec![Part::default(); design.blocks.len() + design.edges.len()];
         let (undecided, exercised, runs) = Default::default();
@@ -167,7 +182,7 @@ impl Survey {
         let mut requests = vec![0; survey.parts.len()];
         loop {
             let before = sim.now();
-            let is_cut_short = sim.seek(before + POLL).is_err();
+            let is_cut_short = sim.seek(before + POLL).is_err() || sim.position() > records_max;
             run.observe(sim.as_ref(), &|_| true);
             let statistics = sim.statistics();
             for (index, (part, now)) in survey.parts.iter_mut().zip(&statistics).enumerate() {

@@ -1,7 +1,11 @@
 //! The command `review`.
 
+use std::io::{BufRead, BufReader};
+use std::process::Stdio;
+
 use serde_json::Value;
 
+use super::repository::{Repository, command};
 use crate::common::program::{BROKEN, printed, refusal};
 
 /// Either provider is enough, but there is only one gateway.
@@ -70,4 +74,26 @@ fn mistakes_get_a_sentence() {
     assert!(refusal(&["review", "-"], BROKEN).starts_with("A review needs a design"));
     assert!(refusal(&["review", "-", "--for", "0s"], DESIGN).starts_with("A fault must last"));
     assert!(refusal(&["review", "-", "--show", "my_api dwon"], DESIGN).contains("my_api down"));
+}
+
+#[test]
+fn a_long_review_begins_with_the_work_ahead() {
+    let repository = Repository::with(&[("calm.faultline", DESIGN)]);
+    repository.write("busy.faultline", &DESIGN.replace("every 100ms", "closed 200"));
+    for (args, present, absent) in [
+        ("busy.faultline", ["under 1 seed,", "--shard", "think="], "--seeds"),
+        ("calm.faultline --seeds 5000", ["5,000 seeds", "--seeds 1", "a lower rate"], "think="),
+        ("--base main --annotations", ["::notice", "busy.faultline", "--for"], "--shard"),
+    ] {
+        let mut review = command(env!("CARGO_BIN_EXE_faultline"), repository.path());
+        review.arg("review").args(args.split(' ')).stdout(Stdio::null()).stderr(Stdio::piped());
+        let mut child = review.spawn().expect("it starts");
+        let first = BufReader::new(child.stderr.take().expect("a pipe")).lines().next();
+        child.kill().expect("it can be stopped");
+        child.wait().expect("it ends");
+
+        let notice = first.expect("a notice").expect("text");
+        assert!(present.iter().all(|part| notice.contains(part)), "{notice}");
+        assert!(!notice.contains(absent), "{notice}");
+    }
 }

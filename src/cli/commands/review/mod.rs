@@ -2,6 +2,7 @@
 
 mod args;
 mod change;
+mod forecast;
 mod text;
 
 use super::shrink;
@@ -25,6 +26,10 @@ pub fn review(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     }
 
     let page = args.address()?;
+    if let Some(work) = review::forecast(&scenario, &args.options()) {
+        writeln!(cx.err, "{}", forecast::notice(&name, &work, args)).ok();
+    }
+
     let shard = args.shard.unwrap_or(Shard::WHOLE);
     let request =
         Request { scenario: &scenario, options: args.options(), pairs: args.pairs, shard };

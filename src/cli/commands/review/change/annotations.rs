@@ -32,6 +32,11 @@ pub fn print(design: &Design, out: &mut dyn Write) -> io::Result<()> {
     Ok(())
 }
 
+/// The command for a notice that belongs to no line.
+pub fn notice(text: &str) -> String {
+    format!("::notice title=Faultline::{}", data(text))
+}
+
 /// The message of a command, which a line break would end.
 fn data(text: &str) -> String {
     text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A")

@@ -4,6 +4,7 @@ mod annotations;
 mod comment;
 
 use super::args::Args;
+use super::forecast;
 use crate::context::{Context, Exit, Failure};
 use crate::{json, source};
 use operations::address::page_address;
@@ -12,8 +13,9 @@ use operations::change::{self, Request};
 use operations::problems::Problems;
 use run::syntax::quoted;
 
-/// What to do about a shallow clone.
-const DEEPEN: &str = "run `git fetch --unshallow`, or give actions/checkout `fetch-depth: 0`";
+/// What to do about a shallow clone, which by default also fetches only one branch.
+const DEEPEN: &str = "run `git remote set-branches origin \"*\"` and `git fetch --unshallow`, \
+                      or give actions/checkout `fetch-depth: 0`";
 
 pub fn review(revision: &str, args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     let hosted = args.address()?;
@@ -26,7 +28,12 @@ pub fn review(revision: &str, args: &Args, cx: &mut Context) -> Result<Exit, Fai
     }
 
     let request = Request { repository, paths: &args.paths, options: args.options(), page };
-    let report = change::run(&request, &cx.environment(args.threads.count()))?;
+    let environment = cx.environment(args.threads.count());
+    let report = change::run(&request, &environment, &mut |name, work| {
+        let text = forecast::notice(name, work, args);
+        let line = if args.annotations { annotations::notice(&text) } else { text };
+        writeln!(cx.err, "{line}").ok();
+    })?;
     let errors = report.errors();
 
     if args.json {

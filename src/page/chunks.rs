@@ -37,7 +37,8 @@ static INTERACTIVE: InteractiveChunk = InteractiveChunk {
     },
     link: |text| {
         let link = Link { text: read(text)?.to_text(), moment: None };
-        link.encode().map_err(|error| error.to_string())
+        let fragment = link.encode().map_err(|error| error.to_string())?;
+        Ok(scenario::checkpoints::add(&fragment, catalogue::loaded()))
     },
     unlink: |fragment| match Link::decode(fragment) {
         Ok(link) => Ok(link.text),

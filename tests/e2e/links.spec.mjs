@@ -14,7 +14,7 @@ async function share(page) {
 
 /** Changes a character in the middle of a link. */
 const damage = (link) => {
-  const at = Math.floor(link.length / 2);
+  const at = Math.floor(link.indexOf("&") / 2);
   return link.slice(0, at) + (link[at] === "A" ? "B" : "A") + link.slice(at + 1);
 };
 

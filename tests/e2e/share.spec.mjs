@@ -78,7 +78,7 @@ test("the link is copied at once, opens this time or the start, and its length i
 
   await page.getByLabel("The start of the run").check();
   const start = await page.locator("#link").inputValue();
-  expect(start).toMatch(/z&c=[0-9a-f]{16}$/);
+  expect(start).toMatch(/z&c=[0-9a-f]{16}&k=[^&]+$/);
   expect(unpack(start)).toBe(unpack(here));
   await page.getByRole("button", { name: "Copy Link" }).click();
   await expect.poll(() => clipboard(page)).toBe(start);

@@ -10,7 +10,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test as base, expect } from "@playwright/test";
 import { running } from "./fixtures.mjs";
-import { moment, RAFT, write, written } from "./page.mjs";
+import { moment, RAFT, show, write, written } from "./page.mjs";
 import { DIST } from "./server.mjs";
 
 const { FAULTLINE = join(DIST, "../target/debug/faultline"), FAULTLINE_CACHE: CACHE } = process.env;
@@ -82,6 +82,39 @@ test("a link opens at its time", async ({ page, start }) => {
   const errors = await visit(page, address);
   await expect(title(page)).toHaveValue("A test");
   await expect.poll(async () => (await moment(page)).now).toBe(1_000_000);
+  expect(errors).toEqual([]);
+});
+
+test("a draft outlasts a change of the file, and stays out of other scenarios", async ({ page, folder, start }) => {
+  const design = (work) => `load users open 6/s\n  do web.show\nservice web\n  on show: work ${work}`;
+  const scenario = (name, work) => `faultline 2\ntitle ${name}\npattern design\n${design(work)}\nuntil 2s\n`;
+  const text = page.getByRole("textbox", { name: "Design", exact: true });
+  const file = join(folder, "a.faultline");
+  await writeFile(file, scenario("First", "3ms"));
+  const errors = await visit(page, (await start("--no-browser", "a.faultline")).address);
+
+  // An edit rewrites the address, from which a reload has to know the file.
+  const before = page.url();
+  await show(page, "Design");
+  await text.fill(design("4ms"));
+  await expect(page).not.toHaveURL(before);
+  await page.reload();
+  await running(page);
+  await show(page, "Design");
+  await text.fill(design("soon"));
+  await writeFile(file, scenario("Second", "5ms"));
+  await expect(page.locator("#design-status")).toContainText("another version of the file");
+  await expect(text).toHaveValue(design("soon"));
+
+  await page.evaluate((link) => location.assign(`#${link}`), written(scenario("Other", "6ms")));
+  await expect(text).toHaveValue(design("6ms"));
+  await page.getByText("Other drafts (1)").click();
+  await expect(page.locator(".drafts pre")).toHaveText(design("soon"));
+
+  await writeFile(file, scenario("Third", "7ms"));
+  await expect(text).toHaveValue(design("soon"));
+  await page.getByRole("button", { name: "Revert" }).click();
+  await expect(text).toHaveValue(design("7ms"));
   expect(errors).toEqual([]);
 });
 

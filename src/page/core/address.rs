@@ -48,6 +48,7 @@ impl Model {
             story => story.and_then(|it| short_address(left, it)),
         };
         let own = own.or_else(|| link::to_the_start(&left.session).ok())?;
+        let own = self.editor.with_file(left.session.document_id(), own);
         let Some(Pane { session, .. }) = right else { return Some(own) };
         let (text, branch) =
             (session.document().to_text(), stamp::branch_parameter(session.branch()));

@@ -209,7 +209,7 @@ impl Model {
         let auto = setting(settings::PACE) != Some("even");
         Model {
             snapshot: ByAddress::new(crate::snapshot::snapshot(&mut pane)),
-            editor: TextEditor::new(setting(settings::DRAFT), pane.session.document_id()),
+            editor: TextEditor::new(stored),
             panes: Panes::new(pane),
             history: History::default(),
             comparison: Comparison::default(),

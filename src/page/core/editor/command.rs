@@ -20,4 +20,6 @@ pub enum EditorCommand {
     Point(Option<Part>),
     /// Returns to the text of the design that runs.
     Revert,
+    /// Deletes the draft of another scenario, by its key.
+    Discard(String),
 }

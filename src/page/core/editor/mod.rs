@@ -1,9 +1,14 @@
 //! The state of the text editor for designs: texts as they were typed, beside the canonical ones that run.
 
 pub mod command;
+mod drafts;
+pub mod kept;
 pub mod typing;
 pub mod update;
 
+use crate::editor::kept::KeptDraft;
+use crate::storage::entry::Entry;
+use crate::storage::settings;
 use pattern::editor::Part;
 use scenario::Scenario;
 use std::rc::Rc;
@@ -11,25 +16,30 @@ use std::rc::Rc;
 /// The id of the text field.
 pub const FIELD: &str = "design";
 
-/// The first line of a stored draft, which is the number of its format.
-const FORMAT: &str = "1\n";
-
-/// What stands between the statements that ran and the text, in a stored draft. Statements cannot contain it.
-const SEPARATOR: char = '\u{c}';
+/// The parameter of a link with which `faultline open` identifies the file that it watches.
+const FILE_PARAMETER: &str = "&file=";
 
 /// The state of the text editor.
 #[derive(Default)]
 pub struct TextEditor {
-    /// The draft of the shown document, and those of others that would be lost otherwise.
-    drafts: Vec<Draft>,
-    /// The stored draft, and the id of the document that the page has opened with.
-    stored: Option<(String, u32)>,
-    /// Whether the browser stores a draft of this visit.
-    has_stored: bool,
+    /// The draft of the design that was shown last.
+    draft: Option<Draft>,
+    /// All drafts that do not run, the latest last.
+    kept: Vec<KeptDraft>,
+    /// Stored drafts that are not in `kept` yet, because the first picture does not need them.
+    unread: Vec<Entry>,
+    /// The documents that come from a watched file.
+    watched: Vec<Watched>,
     /// The latest [`Shown::revision`].
     revision: u32,
     /// Whether the field has to take the focus.
     wants_focus: bool,
+}
+
+/// A document that comes from the watched file with this id.
+struct Watched {
+    document: u32,
+    file: String,
 }
 
 /// The text of a document's design.
@@ -52,6 +62,10 @@ pub struct Shown {
     pub revision: u32,
     /// Whether the design that runs is another one.
     pub is_pending: bool,
+    /// Whether the text was typed for another version of the watched file.
+    pub is_outdated: bool,
+    /// The drafts of other scenarios, the latest first.
+    pub others: Vec<KeptDraft>,
     /// Why a text without errors cannot run.
     pub refusal: Option<String>,
     /// How many faults were removed, because the text lacks their nodes.
@@ -63,13 +77,30 @@ pub struct Shown {
 }
 
 impl TextEditor {
-    /// The state of a page that opens with a document, and may have a stored draft.
-    pub fn new(stored: Option<&str>, document: u32) -> TextEditor {
-        TextEditor { stored: stored.map(|it| (it.into(), document)), ..TextEditor::default() }
+    /// The state of a page that opens with these stored values.
+    pub fn new(stored: &[Entry]) -> TextEditor {
+        let drafts = stored.iter().filter(|entry| entry.key.starts_with(settings::DRAFT));
+        TextEditor { unread: drafts.cloned().collect(), ..TextEditor::default() }
     }
-}
 
-/// What a stored draft for a scenario begins with.
-fn stored_head(scenario: &Scenario) -> String {
-    format!("{FORMAT}{}{SEPARATOR}", scenario.setup.statements.join("\n"))
+    /// Notes the watched file, if any, in the link that has opened a document.
+    pub fn opened_by(&mut self, document: u32, fragment: &str) {
+        if let Some((_, rest)) = fragment.split_once(FILE_PARAMETER) {
+            let length = rest.bytes().take_while(u8::is_ascii_hexdigit).count();
+            self.watched.push(Watched { document, file: rest[..length].into() });
+        }
+    }
+
+    /// Adds a document's watched file to its address, so that it is still known after a reload.
+    pub fn with_file(&self, document: u32, fragment: String) -> String {
+        match self.file_of(document) {
+            Some(file) => fragment + FILE_PARAMETER + file,
+            None => fragment,
+        }
+    }
+
+    fn file_of(&self, document: u32) -> Option<&str> {
+        let watched = self.watched.iter().rfind(|watched| watched.document == document);
+        watched.map(|watched| watched.file.as_str()).filter(|file| !file.is_empty())
+    }
 }

@@ -2,16 +2,15 @@
 
 use crate::command::{Command, Edit, Selection};
 use crate::design::block;
+use crate::editor::Shown;
 use crate::editor::command::EditorCommand;
-use crate::editor::{Draft, Shown, stored_head};
 use crate::effect::Effect;
 use crate::model::Model;
 use crate::panels::layout::Panel;
 use crate::panels::tab::{MainTab, Tab};
-use crate::storage::settings;
 use kernel::ids::NodeId;
 use pattern::editor::Part;
-use scenario::{Scenario, limits};
+use scenario::Scenario;
 use std::rc::Rc;
 
 impl Model {
@@ -28,6 +27,7 @@ impl Model {
             EditorCommand::Typed(text) => {
                 let shown = &mut self.draft().shown;
                 (shown.text, shown.is_pending) = (text.into(), true);
+                self.store_draft();
                 return false;
             }
             EditorCommand::Paused { is_valid, part } => {
@@ -42,9 +42,13 @@ impl Model {
                 return self.point_at_part(part) || was_wanted;
             }
             EditorCommand::Revert => {
-                let document = self.panes.active().session.document_id();
-                self.editor.drafts.retain(|it| it.document != document);
+                self.editor.draft = Some(self.running_draft());
                 self.store_draft();
+                self.editor.wants_focus = true;
+            }
+            EditorCommand::Discard(key) => {
+                self.editor.kept.retain(|kept| kept.key != key);
+                self.emit(Effect::RemoveStored(key));
                 self.editor.wants_focus = true;
             }
         }
@@ -53,6 +57,12 @@ impl Model {
 
     /// What the editor shows, if it is visible.
     pub fn editor_shown(&mut self) -> Option<Shown> {
+        // A draft also follows the edits that are made while the editor is hidden.
+        let has_drafts = !self.editor.kept.is_empty() || !self.editor.unread.is_empty();
+        if has_drafts && self.has_tab(Tab::Design) {
+            self.store_draft();
+        }
+
         if !self.has_tab(Tab::Design) || !self.shows(Panel::Statements) {
             self.editor.wants_focus = false;
             return None;
@@ -65,74 +75,27 @@ impl Model {
             _ => None,
         };
         let wants_focus = self.editor.wants_focus;
-        Some(Shown { selected, wants_focus, ..self.draft().shown.clone() })
-    }
-
-    /// The draft of the shown document. It follows changes of the design, unless it has changes of its own.
-    fn draft(&mut self) -> &mut Draft {
-        let (session, editor) = (&self.panes.active().session, &mut self.editor);
-        let (document, scenario) = (session.document_id(), session.scenario());
-        let is_current = |it: &Draft| {
-            it.document == document && it.applied.setup.statements == scenario.setup.statements
-        };
-        editor.drafts.retain(|it| it.shown.is_pending || is_current(it));
-        let index = editor.drafts.iter().position(|it| it.document == document);
-        let index = index.unwrap_or_else(|| {
-            let stored = editor.stored.take().filter(|it| it.1 == document);
-            let restored = stored.as_ref().and_then(|it| it.0.strip_prefix(&stored_head(scenario)));
-            let text =
-                restored.map_or_else(|| scenario.setup.statements.join("\n").into(), Rc::from);
-            editor.has_stored |= restored.is_some();
-            editor.revision += 1;
-            let shown = Shown {
-                text,
-                revision: editor.revision,
-                is_pending: restored.is_some(),
-                ..Shown::default()
-            };
-            let (applied, base) = (Rc::clone(scenario), Rc::clone(scenario));
-            editor.drafts.push(Draft { document, shown, applied, base });
-            editor.drafts.len() - 1
-        });
-        let draft = &mut editor.drafts[index];
-        let contents =
-            |it: &Scenario| (it.setup.clone(), it.notes.clone(), it.given_names.clone(), it.goal);
-        if !Rc::ptr_eq(&draft.applied, scenario) && contents(&draft.applied) != contents(scenario) {
-            (draft.base, draft.shown.removed) = (Rc::clone(scenario), 0);
-        }
-        draft.applied = Rc::clone(scenario);
-        draft
+        let document = Some(pane.session.document_id());
+        let others = self.editor.kept.iter().rev().filter(|kept| kept.document != document);
+        let others = others.cloned().collect();
+        Some(Shown { selected, wants_focus, others, ..self.draft().shown.clone() })
     }
 
     /// Runs the draft.
     fn apply_draft(&mut self) {
         let draft = self.draft();
-        let (document, mut next) = (draft.document, Scenario::clone(&draft.base));
+        let mut next = Scenario::clone(&draft.base);
         let result = next.set_statements(&draft.shown.text);
         let result =
             result.and_then(|removed| self.change(Edit::Typed(Rc::new(next))).map(|()| removed));
         let scenario = Rc::clone(self.panes.active().session.scenario());
-        let Some(draft) = self.editor.drafts.iter_mut().find(|it| it.document == document) else {
-            return;
-        };
+        let Some(draft) = &mut self.editor.draft else { return };
+        draft.shown.is_outdated &= result.is_err();
         draft.shown.is_pending = result.is_err();
         draft.shown.removed = *result.as_ref().unwrap_or(&draft.shown.removed);
         draft.shown.refusal = result.err();
         if std::mem::replace(&mut draft.applied, Rc::clone(&scenario)).setup != scenario.setup {
             self.changed();
-        }
-    }
-
-    /// Keeps a text that does not run for the next visit. One that runs is saved with its scenario.
-    fn store_draft(&mut self) {
-        let Draft { shown, applied, .. } = self.draft();
-        let is_kept = shown.is_pending && shown.text.len() <= limits::TEXT_BYTES;
-        let text = is_kept.then(|| stored_head(applied) + &shown.text);
-        let had_stored = std::mem::replace(&mut self.editor.has_stored, is_kept);
-        match text {
-            Some(text) => self.emit(Effect::Store(settings::DRAFT, text)),
-            None if had_stored => self.emit(Effect::RemoveStored(settings::DRAFT.into())),
-            None => {}
         }
     }
 

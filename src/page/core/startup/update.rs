@@ -121,6 +121,11 @@ impl Model {
             tab,
         };
         let mut model = Model::new(startup, &stored, browser);
+        if let Some(fragment) =
+            sources.fragment.as_deref().filter(|_| !passes_over && !opening.has_bad_link)
+        {
+            model.editor.opened_by(model.documents().0, fragment);
+        }
         model.opening = opening;
         model.effects = effects;
         model.panes.active_mut().allow_all_figures();
@@ -180,6 +185,7 @@ impl Model {
         match link::open(fragment) {
             Ok(opened) => {
                 self.replace_scenario(Startup { linked: true, ..startup::from(opened) });
+                self.editor.opened_by(self.documents().0, fragment);
                 // The page may have written another address while the pattern was loaded.
                 self.emit(Effect::SetFragment(Some(fragment.into())));
                 self.start_linked(fragment);

@@ -8,7 +8,7 @@ pub const GUIDE: &str = "faultline.guide";
 pub const KEYS: &str = "faultline.keys";
 /// The layout of the side panel.
 pub const PANELS: &str = "faultline.panels";
-/// The text of a design that had errors, and so is not saved with its scenario.
+/// What the keys of drafts begin with: see [`crate::editor::kept`].
 pub const DRAFT: &str = "faultline.draft";
 /// Whether the space-time diagram is shown, and its height.
 pub const TIMELINE: &str = "faultline.strip";

@@ -11,6 +11,7 @@ use crate::view::editor::layer::{layer, severity};
 use crate::view::panels::EditorView;
 use page_core::command::Command;
 use page_core::editor::command::EditorCommand;
+use page_core::editor::kept::KeptDraft;
 use page_core::editor::{FIELD, Shown};
 use pattern::assist::{Completion, Diagnostic};
 use pattern::language::Language;
@@ -89,6 +90,7 @@ impl Component for TextEditor {
                 <ul class="problems" aria-label="Errors and warnings" hidden={state.diagnostics.is_empty()}>
                     { for state.diagnostics.iter().take(LISTED).map(|it| self.problem(&state, it)) }
                 </ul>
+                { other_drafts(&shown.others, &context.props().run) }
                 <p class="visually-hidden" id="design-keys">
                     { "Control Space lists completions, and Tab accepts one. Press Escape and then Tab to leave." }
                 </p>
@@ -174,6 +176,10 @@ fn status(state: &State, shown: &Shown, run: &Callback<Command>) -> Html {
         (0, None, count) => {
             ("is-warning", format!("{count} faults were removed with their nodes."))
         }
+        _ if shown.is_outdated => (
+            "is-error",
+            "You typed this for another version of the file. Revert discards it.".into(),
+        ),
         (1, ..) => ("is-error", "1 error. The last valid design is still running.".into()),
         _ => ("is-error", format!("{errors} errors. The last valid design is still running.")),
     };
@@ -185,6 +191,30 @@ fn status(state: &State, shown: &Shown, run: &Callback<Command>) -> Html {
                 <button type="button" class="button" title="Revert to the text of the running design" onclick={revert}>{ "Revert" }</button>
             }
         </div>
+    }
+}
+
+/// The drafts of other scenarios, to copy from or to discard.
+fn other_drafts(drafts: &[KeptDraft], run: &Callback<Command>) -> Html {
+    let item = |draft: &KeptDraft| {
+        let title = draft.title().unwrap_or("Untitled");
+        let key = draft.key.clone();
+        let discard = run.reform(move |_| Command::Editor(EditorCommand::Discard(key.clone())));
+        html! {
+            <div role="group" aria-label={title.to_string()}>
+                <div class="code-status">
+                    <p>{ title }</p>
+                    <button type="button" class="button" onclick={discard}>{ "Discard" }</button>
+                </div>
+                <pre>{ &*draft.text }</pre>
+            </div>
+        }
+    };
+    html! {
+        <details class="drafts" hidden={drafts.is_empty()}>
+            <summary>{ format!("Other drafts ({})", drafts.len()) }</summary>
+            { for drafts.iter().map(item) }
+        </details>
     }
 }
 

@@ -1,6 +1,8 @@
 //! Tests saved scenarios with several tabs of a simulated browser, which consists of its storage
 //! only.
 
+mod drafts;
+
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -313,7 +315,7 @@ fn one_error_is_shown_at_a_time() {
 #[test]
 fn values_of_earlier_pages_move_to_todays_keys_and_format_or_stay() {
     let old = format!("{RAFT}# at 1.5s\n");
-    let plain = include_str!("corpus/plain.faultline");
+    let plain = include_str!("../corpus/plain.faultline");
     for is_full in [true, false] {
         let storage = Storage::with(&[("faultline.work", &old), ("faultline.work.1-1", plain)]);
         storage.is_full.set(is_full);

@@ -39,7 +39,7 @@ const LINES_MAX: usize = 160;
 /// The number of visible events, and the height of a line.
 const LINES: (usize, f64) = (3, 20.0);
 /// The maximum length of an event in characters.
-const CHARS_MAX: usize = 118;
+const CHARS_MAX: usize = 84;
 /// A position outside of the picture.
 const AWAY: f64 = 400.0;
 
@@ -64,7 +64,7 @@ pub fn refusal(excerpt: &Excerpt) -> Option<String> {
 /// Writes the animation.
 pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     if let Some(architecture) = excerpt.scenario.architecture() {
-        return super::design::write(excerpt, architecture, true, out);
+        return super::design::write_animation(excerpt, architecture, out);
     }
     let (from, to, palette) = (excerpt.from, excerpt.to(), excerpt.palette);
     excerpt.illustrate()?;
@@ -78,9 +78,13 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     let records = excerpt.sim.records().range(range.start as usize..range.end as usize);
     let row = (point(sheet::MARGIN, bottom + 4.0), width - 2.0 * sheet::MARGIN);
     let (legend, height) = legend(records, info, row, &palette);
-    let size = (width, bottom + height + 12.0);
-    sheet::begin(excerpt, size, &format!("from {} to {}", clock(from), clock(to)), out)?;
-    let [title, _] = sheet::heading(excerpt, size.0);
+    sheet::begin(
+        excerpt,
+        bottom + height + 12.0,
+        &format!("from {} to {}", clock(from), clock(to)),
+        out,
+    )?;
+    let title = sheet::title_line(&excerpt.title(), 150.0);
     out.write_all(elements(&[title], &palette).as_bytes())?;
     let mut moving = String::new();
     ticks(&mut moving, &animation.clock, (from, to));
@@ -268,7 +272,7 @@ fn words(out: &mut String, line: &EventLine, palette: &Palette) {
     let (at, place, text) = (clock(line.at), escape(&line.place), escape(&text));
     let _ = write!(
         out,
-        r#"<text x="24" fill-opacity=".65">{at}</text><text x="104">{place}</text><text x="224" fill="{ink}">{text}</text>"#
+        r#"<text x="16" fill-opacity=".65">{at}</text><text x="104">{place}</text><text x="224" fill="{ink}">{text}</text>"#
     );
 }
 

@@ -1,9 +1,13 @@
-//! The picture of a design for a document: its diagram, the chain of causes beside it, its charts and its notes.
+//! The picture of a design for a document: its diagram at one moment, and below it the charts of the whole run, the
+//! chain of causes and the notes.
 
 use std::io::{self, Write};
 
-use super::Excerpt;
-use super::sheet::{self, BANNER, HEAD, LEADING, MARGIN};
+use super::column::Column;
+use super::sheet::{self, Beat, LEADING, MARGIN, WIDTH};
+use super::svg::{Still, write_still};
+use super::verdict::WholeRun;
+use super::{Excerpt, moment, totals};
 use kernel::time::{Duration, Time};
 use pattern::architecture::Architecture;
 use review::why::{self, Chain};
@@ -17,63 +21,145 @@ use view::drawing::{Colour, Element, Font, Path};
 use view::geometry::{Rect, clamp, point};
 use view::image::shapes;
 use view::stage::verdict::{Verdict, verdicts_of};
-use view::text::{clock, fitting};
-use view::timeline::metrics;
+use view::text::clock;
+use view::timeline::metrics::{self, Quantity};
 
-/// The width and height of the diagram.
-const STAGE: (f64, f64) = (1_096.0, 560.0);
-/// The width of the column with the chain.
-const CHAIN: f64 = 344.0;
+/// The heights that a diagram is laid out for. A greater one is taken only if it folds fewer blocks.
+const STAGE_HEIGHTS: [f64; 3] = [480.0, 680.0, 900.0];
+/// The room above and below the cards of a diagram, for their badges.
+const STAGE_PADDING: f64 = 20.0;
 /// The height of the charts with their axis.
 const CHARTS: f64 = metrics::HEIGHT + 30.0;
 /// The number of moments in an animation, and the milliseconds for which it shows the last one.
 const MOMENTS: u64 = 24;
 const REST_MS: f64 = 2_500.0;
 
+/// The extent of the charts.
+pub(crate) struct Axes {
+    until: Time,
+    /// The least top of the scale of each quantity.
+    scales: Vec<(Quantity, f64)>,
+}
+
+impl Axes {
+    /// Those of a single run.
+    pub fn of(whole: &WholeRun) -> Axes {
+        Axes { until: whole.until.max(Time(1)), scales: Vec::new() }
+    }
+
+    /// Those that have room for each of several runs.
+    pub fn shared(runs: &[(&Scenario, &WholeRun)]) -> Axes {
+        let until = runs.iter().map(|(_, whole)| whole.until).fold(Time(1), Time::max);
+        let mut scales = Vec::new();
+        for (scenario, whole) in runs {
+            let Some(architecture) = scenario.architecture() else { continue };
+            let (charts, _) =
+                metrics::picture(&architecture, &whole.samples, (until, until), chart_area(0.0));
+            scales.extend(charts.scales());
+        }
+        Axes { until, scales }
+    }
+}
+
+fn chart_area(top: f64) -> Rect {
+    Rect { left: MARGIN - 4.0, top, right: WIDTH - 8.0, bottom: top + CHARTS - 10.0 }
+}
+
+/// Draws the notes up to the cursor, and the diagram at an earlier `moment` or else at the cursor.
+pub(crate) fn still(
+    excerpt: &mut Excerpt,
+    architecture: Architecture,
+    title: &str,
+    whole: &WholeRun,
+    axes: &Axes,
+    moment: Option<Time>,
+) -> Result<Still, String> {
+    let document = Document::of(excerpt, architecture, title, whole, axes)?;
+    let notes = sheet::notes(excerpt);
+    if let Some(moment) = moment {
+        excerpt.sim.seek(moment)?;
+    }
+    Ok(document.still(excerpt, &notes))
+}
+
+/// Writes a picture that plays an excerpt from its first moment to its last.
+pub(crate) fn write_animation(
+    excerpt: &mut Excerpt,
+    architecture: Architecture,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let whole = WholeRun::of(excerpt)?;
+    let axes = Axes::of(&whole);
+    let title = excerpt.title();
+    let document =
+        Document::of(excerpt, architecture, &title, &whole, &axes).map_err(io::Error::other)?;
+
+    let last = document.still(excerpt, &sheet::notes(excerpt));
+    let film = document.film(excerpt).map_err(io::Error::other)?;
+    let svg = super::animated::film_or_still(&film, &last.svg);
+    write_still(excerpt, &Still { svg, ..last }, out)
+}
+
+/// The layout that folds the fewest blocks, and of those the lowest.
+fn plan(architecture: &Architecture) -> Plan {
+    let [lowest, others @ ..] = STAGE_HEIGHTS;
+    let lay_out = |height| Plan::of(architecture, &Folding::default(), (WIDTH, height));
+    let plans = others.into_iter().map(lay_out);
+    plans.fold(
+        lay_out(lowest),
+        |best, plan| if plan.cards.len() > best.cards.len() { plan } else { best },
+    )
+}
+
+/// The part of its stage that a plan uses.
+fn used_area(plan: &Plan) -> Rect {
+    let cards = plan.cards.iter().map(|card| card.area);
+    let frames = plan.frames.iter().map(|frame| frame.area);
+    let labels = plan.routes.iter().filter_map(|route| route.label);
+    let bends = plan.routes.iter().flat_map(|route| &route.points);
+    let all = cards.chain(frames).chain(labels).chain(bends.map(|at| Rect::around(*at, 0.0, 0.0)));
+    all.reduce(Rect::union).unwrap_or_default().grown(STAGE_PADDING)
+}
+
 /// What all moments of a picture share.
-struct Document {
+struct Document<'a> {
+    title: &'a str,
+    whole: &'a WholeRun,
+    axes: &'a Axes,
     architecture: Architecture,
     plan: Plan,
     chain: Option<Chain>,
-    /// Where the diagram begins.
-    top: f64,
-    width: f64,
+    /// The height of the plan's origin.
+    stage_top: f64,
+    charts_top: f64,
 }
 
-/// Writes the picture of an excerpt's last moment. With `is_animated`, it plays from its first one.
-pub(crate) fn write(
-    excerpt: &mut Excerpt,
-    architecture: Architecture,
-    is_animated: bool,
-    out: &mut dyn Write,
-) -> io::Result<()> {
-    let document = Document::of(excerpt, architecture).map_err(io::Error::other)?;
-    let size = (document.width, document.notes(excerpt).1 + MARGIN / 2.0);
-    sheet::omit_early_notes(excerpt);
-    sheet::begin(excerpt, size, &format!("at {}", clock(excerpt.to())), out)?;
-    let still = document.layers(excerpt).concat();
-    if is_animated {
-        let film = document.film(excerpt).map_err(io::Error::other)?;
-        out.write_all(super::animated::film_or_still(&film, &still).as_bytes())?;
-    } else {
-        out.write_all(still.as_bytes())?;
-    }
-    writeln!(out, "</svg>")
-}
-
-impl Document {
-    fn of(excerpt: &mut Excerpt, architecture: Architecture) -> Result<Document, String> {
-        excerpt.sim.monitor()?;
-        let is_broken = !verdicts_of(&excerpt.sim.assess(), excerpt.sim.labels()).is_empty();
+impl<'a> Document<'a> {
+    fn of(
+        excerpt: &mut Excerpt,
+        architecture: Architecture,
+        title: &'a str,
+        whole: &'a WholeRun,
+        axes: &'a Axes,
+    ) -> Result<Document<'a>, String> {
+        sheet::omit_early_notes(excerpt);
+        let sim = &*excerpt.sim;
+        let mut verdicts = verdicts_of(&totals::assess(excerpt.scenario, sim), sim.labels());
         let so_far = Scenario { until: excerpt.to(), ..excerpt.scenario.clone() };
-        let chain = if is_broken { why::explain(&so_far, None)? } else { None };
-        Ok(Document {
-            plan: Plan::of(&architecture, &Folding::default(), STAGE),
-            architecture,
-            top: HEAD + if is_broken { BANNER } else { 0.0 },
-            width: STAGE.0 + if chain.is_some() { CHAIN } else { 0.0 },
-            chain,
-        })
+        let chain = if verdicts.is_empty() { None } else { why::explain(&so_far, None)? };
+
+        // The diagram leaves room for the longest form of the verdict, so that it stays still in an animation.
+        chain.iter().for_each(|chain| add_cause(&mut verdicts, chain, &sim.frame()));
+        let top = sheet::banner(verdicts.first(), sheet::head(excerpt, title, whole).bottom).bottom;
+        let plan = plan(&architecture);
+        let used = used_area(&plan);
+        let (stage_top, charts_top) = (top - used.top, top + used.height());
+        Ok(Document { title, whole, axes, architecture, plan, chain, stage_top, charts_top })
+    }
+
+    fn still(&self, excerpt: &Excerpt, notes: &[Beat]) -> Still {
+        let height = self.foot(excerpt.to(), notes).bottom + MARGIN;
+        Still { svg: self.layers(excerpt, notes).concat(), height }
     }
 
     /// Moments of an excerpt, shown one after the other.
@@ -83,97 +169,94 @@ impl Document {
         let mut moments = Vec::new();
         for moment in 0..=MOMENTS {
             excerpt.sim.seek(from + Duration(span.0 * moment / MOMENTS))?;
-            moments.push((moment as f64 * step_ms, self.layers(excerpt)));
+            moments.push((moment as f64 * step_ms, self.layers(excerpt, &sheet::notes(excerpt))));
         }
         Ok(sheet::flipbook(&moments, MOMENTS as f64 * step_ms + REST_MS))
     }
 
     /// The parts of the picture at the cursor, from the bottom one up.
-    fn layers(&self, excerpt: &Excerpt) -> Vec<String> {
-        let (sim, scenario, palette) = (&*excerpt.sim, excerpt.scenario, &excerpt.palette);
+    fn layers(&self, excerpt: &Excerpt, notes: &[Beat]) -> Vec<String> {
+        let (sim, palette) = (&*excerpt.sim, &excerpt.palette);
         let frame = sim.frame();
-        let mut verdicts = verdicts_of(&sim.assess(), &frame.labels);
-        self.chain.iter().for_each(|it| add_cause(&mut verdicts, it, &frame));
+        let verdicts = self.verdicts(excerpt, &frame);
         let steps = self.chain.as_ref().map_or(Vec::new(), steps);
         let write = |drawn: &[Element]| elements(drawn, palette);
-        let on_stage = |drawn: &[Element]| {
-            format!("<g transform=\"translate({})\">{}</g>\n", point(0.0, self.top), write(drawn))
-        };
-        let area = Rect {
-            left: MARGIN - 4.0,
-            top: self.top + STAGE.1,
-            right: self.width - 8.0,
-            bottom: self.top + STAGE.1 + CHARTS - 10.0,
-        };
-        let until = sim
-            .samples()
-            .last()
-            .map_or(frame.now, |it| it.to)
-            .clamp(frame.now, scenario.until.max(frame.now));
-        let (metrics, charts) = metrics::picture(
+
+        let head = sheet::head(excerpt, self.title, self.whole);
+        let banner = sheet::banner(verdicts.first(), head.bottom);
+        let texts = [head, banner, self.foot(frame.now, notes)];
+        let mut layers: Vec<String> = texts.iter().map(|column| write(&column.drawn)).collect();
+
+        let (metrics, charts) = metrics::picture_to_scale(
             &self.architecture,
-            sim.samples(),
-            (frame.now, until.max(Time(1))),
-            area,
+            &self.whole.samples,
+            (frame.now, self.axes.until),
+            chart_area(self.charts_top),
+            &self.axes.scales,
         );
-        let times: Vec<Time> = steps.iter().map(|it| it.at).collect();
+        layers.extend(charts.chunks(1).map(|shape| shapes::write(shape, palette)));
+
+        let times: Vec<Time> = steps.iter().map(|step| step.at).collect();
         let marks = metrics.steps(&times).into_iter().flat_map(|mark| {
             let line = Path::new(mark.path).stroked(Colour::Fault, 1.0).dashed(Some("2 3"));
-            [line.into()].into_iter().chain(step_number(
-                mark.index + 1,
-                mark.index + 1 == steps.len(),
-                mark.badge,
-            ))
+            let number = mark.index + 1;
+            [line.into()].into_iter().chain(step_number(number, number == steps.len(), mark.badge))
         });
-        let settings = Font::plain(11.0).write(
-            &fitting(&scenario.settings(), 165),
-            point(MARGIN, 14.0),
-            Colour::Quiet,
-        );
-        let mut layers =
-            vec![write(&sheet::heading(excerpt, self.width)), on_stage(&[settings.into()])];
-        layers.extend(charts.chunks(1).map(|it| shapes::write(it, palette)));
         layers.push(write(&marks.collect::<Vec<_>>()));
-        layers
-            .push(write(&verdicts.first().map_or(Vec::new(), |it| sheet::banner(it, self.width))));
-        layers.push(write(&self.explanation(frame.now)));
-        layers.push(write(&self.notes(excerpt).0));
+
         let overlay = Overlay { verdicts: &verdicts, steps: &steps, ..Overlay::default() };
         let items = scene(&self.plan, &Readings::of(&self.architecture, sim, &frame), &overlay);
-        layers.extend(items.iter().map(|it| on_stage(&it.elements)));
+        let origin = point(0.0, self.stage_top);
+        for item in items {
+            layers.push(format!(
+                "<g transform=\"translate({origin})\">{}</g>\n",
+                write(&item.elements)
+            ));
+        }
         layers
     }
 
-    /// The steps of the chain that have begun, in words.
-    fn explanation(&self, now: Time) -> Vec<Element> {
-        let Some(chain) = &self.chain else { return Vec::new() };
-        let (left, right, mut y) = (STAGE.0 + 8.0, self.width - MARGIN, self.top + 26.0);
-        let mut drawn = vec![Font::bold(14.0).write("Why", point(left, y), Colour::Ink).into()];
-        for (number, step) in (1..).zip(&chain.steps).filter(|it| it.1.at <= now) {
-            y += 10.0;
-            drawn.extend(step_number(
-                number,
-                number == chain.steps.len(),
-                point(left + 10.0, y + LEADING - 4.5),
-            ));
-            let detail = format!("At {}. {}", clock(step.at), step.detail);
-            for (text, font, colour) in [
-                (&step.text, Font::plain(13.0), Colour::Ink),
-                (&detail, Font::plain(11.5), Colour::Quiet),
-            ] {
-                for line in font.wrap(text, right - left - 28.0) {
-                    y += font.size + 4.0;
-                    drawn.push(font.write(&line, point(left + 28.0, y), colour).into());
-                }
-            }
+    /// The verdicts at the cursor. A cause is in the present tense, as in “payments is down”, so it is left to the
+    /// chain once an action that is none of its steps may have repaired it.
+    fn verdicts(&self, excerpt: &Excerpt, frame: &Frame) -> Vec<Verdict> {
+        let sim = &*excerpt.sim;
+        let mut verdicts = verdicts_of(&totals::assess(excerpt.scenario, sim), &frame.labels);
+        let Some(chain) = &self.chain else { return verdicts };
+
+        let began = chain.steps.first().map_or(Time::ZERO, |step| step.at);
+        let is_step = |at| chain.steps.iter().any(|step| step.at == at);
+        if moment::fault_times(sim).all(|at| at < began || is_step(at)) {
+            add_cause(&mut verdicts, chain, frame);
         }
-        drawn
+        verdicts
     }
 
-    /// The notes up to the cursor, below the charts, and where they end.
-    fn notes(&self, excerpt: &Excerpt) -> (Vec<Element>, f64) {
-        let corner = point(MARGIN, self.top + STAGE.1 + CHARTS - 4.0);
-        sheet::list(&sheet::notes(excerpt), false, corner, self.width)
+    /// What is below the charts: their key, the steps of the chain that have begun, and the notes.
+    fn foot(&self, now: Time, notes: &[Beat]) -> Column {
+        let mut foot = Column::below(self.charts_top + CHARTS - 10.0);
+        let key = format!(
+            "The diagram and the values at the left are those at {}, the solid line in the charts.",
+            clock(now)
+        );
+        foot.write(&key, Font::plain(11.5), Colour::Quiet);
+
+        if let Some(chain) = &self.chain {
+            foot.bottom += 10.0;
+            foot.write("Why", Font::bold(14.0), Colour::Ink);
+            foot.left += 28.0;
+            for (number, step) in (1..).zip(&chain.steps).filter(|(_, step)| step.at <= now) {
+                foot.bottom += 5.0;
+                let badge = point(MARGIN + 10.0, foot.bottom + LEADING - 4.5);
+                foot.drawn.extend(step_number(number, number == chain.steps.len(), badge));
+                foot.write(&step.text, Font::plain(13.0), Colour::Ink);
+                let detail = format!("At {}. {}", clock(step.at), step.detail);
+                foot.write(&detail, Font::plain(11.5), Colour::Quiet);
+            }
+        }
+
+        let (list, bottom) = sheet::list(notes, false, point(MARGIN, foot.bottom + 4.0));
+        foot.drawn.extend(list);
+        Column { bottom, ..foot }
     }
 }
 

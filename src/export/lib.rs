@@ -7,6 +7,8 @@
 
 pub mod animated;
 pub mod clocks;
+mod column;
+pub mod comparison;
 #[doc(hidden)]
 pub mod design;
 pub mod jepsen;
@@ -14,6 +16,7 @@ pub mod json;
 pub mod jsonl;
 pub mod mermaid;
 pub mod metrics;
+mod moment;
 pub mod otlp;
 pub mod perfetto;
 pub mod plantuml;
@@ -23,6 +26,8 @@ mod sheet;
 pub mod shiviz;
 pub mod spacetime;
 pub mod svg;
+mod totals;
+pub mod verdict;
 
 use std::collections::BTreeSet;
 use std::io::{self, Write};

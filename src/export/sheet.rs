@@ -4,6 +4,8 @@
 use std::io::{self, Write};
 
 use super::Excerpt;
+use super::column::Column;
+use super::verdict::WholeRun;
 use kernel::order::by_key;
 use kernel::time::Time;
 use run::Sim;
@@ -18,12 +20,15 @@ use view::image::svg::{Palette, escape};
 use view::narration;
 use view::shape::Anchor;
 use view::stage::verdict::{Severity, Verdict};
-use view::text::clock;
+use view::text::{clock, fitting};
 
-pub(crate) const MARGIN: f64 = 24.0;
-/// The height of the title, and that of the verdict.
+/// The width of every picture: that of a document's column on GitHub, so that the smallest text keeps its 11 px there.
+pub(crate) const WIDTH: f64 = 830.0;
+pub(crate) const MARGIN: f64 = 16.0;
+/// The height of the title.
 pub(crate) const HEAD: f64 = 48.0;
-pub(crate) const BANNER: f64 = 50.0;
+/// The number of characters of the settings that fit into a line.
+const SETTINGS_MAX: usize = 115;
 /// The distance between two lines of text.
 pub(crate) const LEADING: f64 = 18.0;
 /// The most entries in the list of what has happened.
@@ -33,22 +38,39 @@ const BEATS_MAX: usize = 12;
 /// equivalent of the figure.
 pub(crate) fn begin(
     excerpt: &Excerpt,
-    (width, height): (f64, f64),
+    height: f64,
     when: &str,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let title = escape(&excerpt.title());
-    let (width, height, Palette { paper, ink, .. }) =
-        (width as u32, height as u32, excerpt.palette);
-    writeln!(
-        out,
-        r#"<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{height}" viewBox="0 0 {width} {height}" role="img" aria-label="{title}, {when}" font-family="Inter, system-ui, sans-serif" fill="{ink}">"#
-    )?;
-    writeln!(out, "<title>{title}</title>\n<desc>{}</desc>", escape(&description(excerpt, when)))?;
+    open(&excerpt.title(), when, height, &excerpt.palette, out)?;
+    writeln!(out, "<desc>{}</desc>", escape(&description(excerpt, when)))?;
     if let Some(link) = link(excerpt) {
         writeln!(out, "<metadata>{}</metadata>", escape(&link))?;
     }
-    writeln!(out, r#"<rect width="{width}" height="{height}" fill="{paper}"/>"#)
+    background(height, &excerpt.palette, out)
+}
+
+/// Opens the root element, and gives it its title.
+pub(crate) fn open(
+    title: &str,
+    when: &str,
+    height: f64,
+    palette: &Palette,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let title = escape(title);
+    let (width, height) = (WIDTH as u32, height as u32);
+    writeln!(
+        out,
+        r#"<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{height}" viewBox="0 0 {width} {height}" role="img" aria-label="{title}, {when}" font-family="Inter, system-ui, sans-serif" fill="{}">"#,
+        palette.ink
+    )?;
+    writeln!(out, "<title>{title}</title>")
+}
+
+pub(crate) fn background(height: f64, palette: &Palette, out: &mut dyn Write) -> io::Result<()> {
+    let (width, height) = (WIDTH as u32, height as u32);
+    writeln!(out, r#"<rect width="{width}" height="{height}" fill="{}"/>"#, palette.paper)
 }
 
 /// The text equivalent of a document.
@@ -71,31 +93,44 @@ pub(crate) fn link(excerpt: &Excerpt) -> Option<String> {
     Link { text: excerpt.scenario.to_text(), moment: Some(moment) }.encode().ok()
 }
 
-/// The title, and the time.
-pub(crate) fn heading(excerpt: &Excerpt, width: f64) -> [Element; 2] {
-    let font = Font::bold(18.0);
-    let title = font.write(
-        &font.shorten(&excerpt.title(), width - 200.0),
-        point(MARGIN, 32.0),
-        Colour::Ink,
-    );
-    let now =
-        Font::plain(15.0).write(&clock(excerpt.to()), point(width - MARGIN, 32.0), Colour::Ink);
-    [title.into(), now.anchored(Anchor::End).into()]
+/// The title in one line, which leaves so much room at its right. A long one gets smaller before it is cut.
+pub(crate) fn title_line(title: &str, reserved: f64) -> Element {
+    let room = WIDTH - 2.0 * MARGIN - reserved;
+    let [large, small] = [18.0, 14.0].map(Font::bold);
+    let font = if large.shorten(title, room) == title { large } else { small };
+    font.write(&font.shorten(title, room), point(MARGIN, 32.0), Colour::Ink).into()
 }
 
-/// A verdict, below the heading.
-pub(crate) fn banner(verdict: &Verdict, width: f64) -> Vec<Element> {
-    let area = Rect { left: MARGIN, top: HEAD, right: width - MARGIN, bottom: HEAD + BANNER - 4.0 };
-    let (font, room, colour) = (Font::plain(13.5), area.width() - 24.0, colour(verdict));
+/// The top of a picture: the title, the time, the settings, and the result of the whole run.
+pub(crate) fn head(excerpt: &Excerpt, title: &str, whole: &WholeRun) -> Column {
+    let now =
+        Font::plain(15.0).write(&clock(excerpt.to()), point(WIDTH - MARGIN, 32.0), Colour::Ink);
+    let mut head = Column { right: WIDTH - MARGIN - 96.0, ..Column::below(9.0) };
+    head.write(title, Font::bold(18.0), Colour::Ink);
+    head.drawn.push(now.anchored(Anchor::End).into());
+
+    head.right = WIDTH - MARGIN;
+    head.bottom += 4.0;
+    let settings = fitting(&excerpt.scenario.settings(), SETTINGS_MAX);
+    head.write(&settings, Font::plain(11.5), Colour::Quiet);
+    head.write(&whole.result, Font::plain(13.0), Colour::Ink);
+    head.bottom += 12.0;
+    head
+}
+
+/// A verdict on a plate below a height. Without one, the column is empty.
+pub(crate) fn banner(verdict: Option<&Verdict>, top: f64) -> Column {
+    let Some(verdict) = verdict else { return Column::below(top) };
+    let (left, right) = (MARGIN, WIDTH - MARGIN);
+    let mut banner = Column { left: left + 12.0, right: right - 12.0, ..Column::below(top + 3.0) };
     let sentence = format!("{}: {}", verdict.heading(), verdict.why);
-    let lines = font.wrap(&font.shorten(&sentence, 1.9 * room), room);
-    let first = area.centre().y + 4.5 - (lines.len() as f64 - 1.0) * LEADING / 2.0;
-    let line = |(row, it): (usize, &String)| {
-        font.write(it, point(area.left + 12.0, first + row as f64 * LEADING), colour).into()
-    };
-    let plate = Path::rounded(area, 6.0).filled(Colour::Card).stroked(colour, 1.0);
-    [plate.into()].into_iter().chain(lines.iter().enumerate().map(line)).collect()
+    banner.write(&sentence, Font::plain(13.5), colour(verdict));
+
+    let area = Rect { left, top, right, bottom: banner.bottom + 12.0 };
+    let plate = Path::rounded(area, 6.0).filled(Colour::Card).stroked(colour(verdict), 1.0);
+    banner.drawn.insert(0, plate.into());
+    banner.bottom = area.bottom + 8.0;
+    banner
 }
 
 fn colour(verdict: &Verdict) -> Colour {
@@ -109,7 +144,7 @@ fn colour(verdict: &Verdict) -> Colour {
 /// The card with the figure at the cursor, as layers: the card, and then each item. None if there is no figure.
 pub(crate) fn figure_layers(sim: &dyn Sim, area: Rect, palette: &Palette) -> Vec<String> {
     let Some(data) = sim.figure() else { return Vec::new() };
-    let (card, inner) = (Path::rounded(area, 10.0).filled(Colour::Card), area.grown(-14.0));
+    let (card, inner) = (Path::rounded(area, 10.0).filled(Colour::Card), area.grown(-12.0));
     let mut items = figure::draw(&data, &sim.frame(), (inner.width(), inner.height()));
     items.iter_mut().for_each(|it| it.at = it.at + point(inner.left, inner.top));
     let card = elements(&[card.stroked(Colour::Line, 1.0).into()], palette);
@@ -170,15 +205,10 @@ pub(crate) fn beats(excerpt: &Excerpt, verdict: Option<&Verdict>) -> (Vec<Beat>,
 }
 
 /// A list of beats below a point, and where it ends. With `is_numbered`, each has a number.
-pub(crate) fn list(
-    beats: &[Beat],
-    is_numbered: bool,
-    corner: Point,
-    width: f64,
-) -> (Vec<Element>, f64) {
+pub(crate) fn list(beats: &[Beat], is_numbered: bool, corner: Point) -> (Vec<Element>, f64) {
     let (mut drawn, mut y, font) = (Vec::new(), corner.y, Font::plain(13.0));
     let left = corner.x + if is_numbered { 92.0 } else { 62.0 };
-    let room = width - MARGIN - left - 12.0;
+    let room = WIDTH - MARGIN - left - 12.0;
     for (beat, number) in beats.iter().zip(1..) {
         y += 4.0;
         if is_numbered {
@@ -191,7 +221,7 @@ pub(crate) fn list(
         let time =
             Font::plain(12.0).write(&clock(beat.at), point(left, y + LEADING), Colour::Quiet);
         drawn.push(time.anchored(Anchor::End).into());
-        for line in font.wrap(&font.shorten(&beat.text, 3.0 * room), room) {
+        for line in font.wrap(&font.shorten(&beat.text, 4.0 * room), room) {
             y += LEADING;
             drawn.push(font.write(&line, point(left + 12.0, y), beat.colour).into());
         }

@@ -6,11 +6,12 @@
 
 use std::io::{self, Write};
 
-use super::Excerpt;
+use super::{Excerpt, sheet};
 use kernel::host::Status;
 use kernel::ids::NodeId;
 use kernel::time::{Duration, Time};
 use pattern::declare::Tone;
+use view::drawing::svg::elements;
 use view::geometry::{clamp, point};
 use view::image::svg::{LIGHT, escape};
 use view::layout::node_group::grouped_roles;
@@ -21,7 +22,7 @@ use view::timeline::window::Window;
 use view::timeline::{Timeline, link_faults};
 
 /// The width of the picture, and of the names in it.
-const WIDTH: (f64, f64) = (1_096.0, 124.0);
+const WIDTH: (f64, f64) = (sheet::WIDTH, 124.0);
 /// The height of a lane, and the minimum and maximum total height.
 const HEIGHT: (f64, f64, f64) = (44.0, 160.0, 900.0);
 /// The height of the title.
@@ -60,7 +61,8 @@ pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     )?;
     writeln!(
         out,
-        r#"<g font-family="Inter, system-ui, sans-serif" fill="{ink}"><text x="16" y="31" font-size="18" font-weight="600">{title}</text><text x="{}" y="31" font-size="13" text-anchor="end">{when}</text></g>"#,
+        r#"<g font-family="Inter, system-ui, sans-serif" fill="{ink}">{}<text x="{}" y="32" font-size="13" text-anchor="end">{when}</text></g>"#,
+        elements(&[sheet::title_line(&excerpt.title(), 160.0)], &LIGHT),
         WIDTH.0 - 24.0
     )?;
     writeln!(out, r#"<g transform="translate({} {HEAD})" fill="none">"#, WIDTH.1)?;

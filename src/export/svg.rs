@@ -5,10 +5,13 @@
 
 use std::io::{self, Write};
 
-use super::Excerpt;
-use super::sheet::{self, BANNER, HEAD, LEADING, MARGIN};
+use super::column::Column;
+use super::design::{self, Axes};
+use super::sheet::{self, MARGIN, WIDTH};
+use super::verdict::WholeRun;
+use super::{Excerpt, moment};
 use kernel::record::EventKind;
-use kernel::time::Duration;
+use kernel::time::{Duration, Time};
 use run::Sim;
 use view::drawing::svg::elements;
 use view::drawing::{Colour, Font};
@@ -19,55 +22,98 @@ use view::layout::Layout;
 use view::layout::node_group;
 use view::stage::flight::MessagePath;
 use view::stage::verdict::{Verdict, verdicts_of};
-use view::text::{clock, fitting};
+use view::text::clock;
 use view::timeline;
 
 /// The width and height of the stage, in proportions that suit documents.
-pub(crate) const STAGE: (f64, f64) = (1_096.0, 460.0);
-/// The height of the line with the settings, and the number of characters that fit into it.
-const SETTINGS: (f64, usize) = (22.0, 165);
+pub(crate) const STAGE: (f64, f64) = (WIDTH, 480.0);
+/// The width of the cluster beside a figure.
+const CLUSTER: f64 = 410.0;
 /// Messages that were lost within this time are marked.
 const LATELY: Duration = Duration::millis(40);
 
+/// The elements of a picture, without the document around them.
+pub(crate) struct Still {
+    pub svg: String,
+    pub height: f64,
+}
+
 /// Writes a picture of the excerpt's last moment.
 pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
+    let whole = WholeRun::of(excerpt)?;
+    let still = still(excerpt, &excerpt.title(), &whole, &Axes::of(&whole), None)?;
+    write_still(excerpt, &still, out)
+}
+
+/// Writes a picture of the excerpt's telling moment, such as its violation, and moves the cursor there. The timeline
+/// and the notes are those of the whole excerpt.
+pub fn write_summary(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
+    let whole = WholeRun::of(excerpt)?;
+    let moment = moment::telling(excerpt.scenario, excerpt.sim);
+    let still = still(excerpt, &excerpt.title(), &whole, &Axes::of(&whole), moment)?;
+    write_still(excerpt, &still, out)
+}
+
+pub(crate) fn write_still(excerpt: &Excerpt, still: &Still, out: &mut dyn Write) -> io::Result<()> {
+    sheet::begin(excerpt, still.height, &format!("at {}", clock(excerpt.to())), out)?;
+    writeln!(out, "{}</svg>", still.svg)
+}
+
+/// Draws what has happened up to the cursor, below the stage at an earlier `moment` or else at the cursor.
+pub(crate) fn still(
+    excerpt: &mut Excerpt,
+    title: &str,
+    whole: &WholeRun,
+    axes: &Axes,
+    moment: Option<Time>,
+) -> io::Result<Still> {
     if let Some(architecture) = excerpt.scenario.architecture() {
-        return super::design::write(excerpt, architecture, false, out);
+        return design::still(excerpt, architecture, title, whole, axes, moment)
+            .map_err(io::Error::other);
     }
     excerpt.illustrate()?;
+    let history = history(excerpt);
+    if let Some(moment) = moment {
+        excerpt.sim.seek(moment).map_err(io::Error::other)?;
+    }
+
+    let (sim, palette) = (&*excerpt.sim, &excerpt.palette);
+    let verdicts = verdicts_of(&sim.assess(), sim.labels());
+    let head = sheet::head(excerpt, title, whole);
+    let banner = sheet::banner(verdicts.first(), head.bottom);
+    let stage = stage(sim, &verdicts, banner.bottom, palette);
+
+    let records = sim.records().range(0..sim.position() as usize);
+    let row = point(MARGIN, banner.bottom + STAGE.1 + 6.0);
+    let (legend, height) = legend(records, sim.info(), (row, WIDTH - 2.0 * MARGIN), palette);
+    let below = point(0.0, row.y + height + 6.0);
+
+    let svg = format!(
+        "{}{stage}{legend}<g transform=\"translate({below})\">\n{}</g>\n",
+        elements(&[head.drawn, banner.drawn].concat(), palette),
+        elements(&history.drawn, palette)
+    );
+    Ok(Still { svg, height: below.y + history.bottom + MARGIN })
+}
+
+/// The timeline up to the cursor, and the numbered list of what has happened.
+fn history(excerpt: &mut Excerpt) -> Column {
     let verdicts = verdicts_of(&excerpt.sim.assess(), excerpt.sim.labels());
     let (beats, omitted) = sheet::beats(excerpt, verdicts.first());
     sheet::omit_early_notes(excerpt);
     if omitted > 0 {
         excerpt.omit(format!("Actions that are not listed: {omitted}"));
     }
-    let (sim, palette, width) = (&*excerpt.sim, &excerpt.palette, STAGE.0);
-    let mut drawn = sheet::heading(excerpt, width).to_vec();
-    drawn.extend(verdicts.first().iter().flat_map(|it| sheet::banner(it, width)));
-    let top = HEAD + if verdicts.is_empty() { 0.0 } else { BANNER } + SETTINGS.0;
-    let settings = fitting(&excerpt.scenario.settings(), SETTINGS.1);
-    drawn.push(Font::plain(11.5).write(&settings, point(MARGIN, top - 8.0), Colour::Quiet).into());
-    let (records, row) =
-        (sim.records().range(0..sim.position() as usize), point(MARGIN, top + STAGE.1 + 6.0));
-    let (legend, height) = legend(records, sim.info(), (row, width - 2.0 * MARGIN), palette);
-    let below = row.y + height + 6.0;
-    let bottom = below + timeline::picture::height(sim);
-    let moments: Vec<_> = beats.iter().map(|it| (it.at, it.colour)).collect();
-    let area = Rect { left: MARGIN, top: below, right: width - MARGIN, bottom };
-    drawn.extend(timeline::picture::draw(sim, &moments, area));
-    let (list, mut end) = sheet::list(&beats, true, point(MARGIN, bottom + 4.0), width);
-    drawn.extend(list);
-    if let Some(more) = excerpt.omitted() {
-        end += LEADING + 4.0;
-        drawn.push(Font::plain(12.0).write(&more, point(MARGIN, end), Colour::Quiet).into());
-    }
-    sheet::begin(excerpt, (width, end + MARGIN), &format!("at {}", clock(sim.now())), out)?;
-    writeln!(
-        out,
-        "{}{legend}{}</svg>",
-        stage(sim, &verdicts, top, palette),
-        elements(&drawn, palette)
-    )
+
+    let bottom = timeline::picture::height(excerpt.sim);
+    let moments: Vec<_> = beats.iter().map(|beat| (beat.at, beat.colour)).collect();
+    let area = Rect { left: MARGIN, top: 0.0, right: WIDTH - MARGIN, bottom };
+    let lanes = timeline::picture::draw(excerpt.sim, &moments, area);
+    let (list, end) = sheet::list(&beats, true, point(MARGIN, bottom + 4.0));
+
+    let mut history = Column { drawn: [lanes, list].concat(), ..Column::below(end + 4.0) };
+    history.write(&excerpt.omitted().unwrap_or_default(), Font::plain(12.0), Colour::Quiet);
+    history
 }
 
 /// The text equivalent of the picture that [`write()`] has made of an excerpt.
@@ -77,7 +123,7 @@ pub fn description(excerpt: &Excerpt) -> String {
 
 /// The size of the cluster on a stage that begins at a height, and the area of the figure beside it.
 pub(crate) fn halves(sim: &dyn Sim, top: f64) -> ((f64, f64), Rect) {
-    let left = if sim.figure().is_some() { STAGE.0 / 2.0 } else { STAGE.0 };
+    let left = if sim.figure().is_some() { CLUSTER } else { STAGE.0 };
     ((left, STAGE.1), Rect { left, top, right: STAGE.0 - MARGIN, bottom: top + STAGE.1 })
 }
 

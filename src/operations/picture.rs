@@ -1,15 +1,15 @@
 //! A run for readers of documents, comments and conversations: its picture and its verdict.
 
+use export::verdict::run_to;
 use export::{Excerpt, FORMATS, animated, svg};
 use kernel::time::{Duration, Time};
 use run::Sim;
-use run::assessment::Assessment;
-use scenario::{End, Ending, Scenario, stories};
+use scenario::{End, Scenario, stories};
 use view::image::svg::{DARK, LIGHT};
-use view::text::capital;
 
 use crate::environment::Patterns;
-use crate::{runs, verdicts};
+
+pub use export::verdict::{Verdict, of as verdict};
 
 /// The colours of a picture.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -20,7 +20,7 @@ pub enum Theme {
     Dark,
 }
 
-/// What a picture shows. The default is a still of the end of the run.
+/// What a picture shows. The default is a still of the run's telling moment.
 #[derive(Clone, Copy, Default)]
 pub struct Shot {
     /// The time of a still, or the time at which an animation ends.
@@ -51,21 +51,14 @@ pub fn draw(
         .edited(stories::is_edited(scenario, patterns))
         .ending(&end, Some(&ending))
         .in_colours(if theme == Theme::Dark { DARK } else { LIGHT });
-    let write = if from.is_some() { animated::write } else { svg::write };
+    let write = match (from, shot.at) {
+        (Some(_), _) => animated::write,
+        (None, Some(_)) => svg::write,
+        (None, None) => svg::write_summary,
+    };
     let mut picture = Vec::new();
     write(&mut excerpt, &mut picture).map_err(|error| error.to_string())?;
     Ok(Picture { svg: picture, description: svg::description(&excerpt) })
-}
-
-fn run_to(scenario: &Scenario, end: &End) -> Result<(Box<dyn Sim>, Ending), String> {
-    let mut sim = scenario.start()?;
-    if scenario.architecture().is_some() {
-        // The picture of a design needs only metrics, so its run may be longer than its records allow.
-        sim.keep_window();
-    }
-    runs::refuse_if_too_long(end, sim.as_ref())?;
-    let ending = end.reach(sim.as_mut())?;
-    Ok((sim, ending))
 }
 
 /// When the animation of a run starts; `None` if there is nothing to animate. Of a run with too many messages, it
@@ -87,28 +80,4 @@ fn film_start(sim: &mut dyn Sim, scenario: &Scenario, shot: Shot) -> Result<Opti
     let length = sim.now().since(Time::ZERO).0;
     let spans = std::iter::successors(Some(length), |span| (*span > 0).then(|| span * 3 / 4));
     Ok(spans.map(|span| Time::ZERO + Duration(length - span)).find(|from| fits(sim, *from)))
-}
-
-/// The result of a whole run. Its texts are plain, and contain the user's names.
-pub struct Verdict {
-    /// The results of all properties in one sentence, with its full stop.
-    pub sentence: String,
-    /// A line for each broken property, the gravest first, and for an expected ending that the run has missed.
-    pub broken: Vec<String>,
-    /// The result of each property.
-    pub assessments: Vec<Assessment>,
-}
-
-/// Runs a scenario to its end.
-pub fn verdict(scenario: &Scenario) -> Result<Verdict, String> {
-    let (sim, ending) = run_to(scenario, &scenario.end())?;
-    let assessments = sim.assess();
-    let mut broken: Vec<_> = assessments.iter().filter(|it| it.result.is_broken()).collect();
-    broken.sort_by_key(|it| (std::cmp::Reverse(it.result), it.broken_at()));
-    let line = |it| capital(&verdicts::named_result(it, sim.as_ref(), scenario));
-    let missed =
-        verdicts::ending(scenario, &scenario.end(), &ending).filter(|_| ending == Ending::Missed);
-    let broken = broken.into_iter().map(line).chain(missed.as_deref().map(capital)).collect();
-    let sentence = capital(&verdicts::summary(&assessments, sim.now())) + ".";
-    Ok(Verdict { sentence, broken, assessments })
 }

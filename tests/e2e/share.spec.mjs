@@ -148,7 +148,7 @@ test("a picture is copied and saved, as PNG and as SVG", { tag: "@chromium" }, a
   expect(png.name).toBe("split-b-brain.png");
   expect(png.bytes.subarray(1, 4).toString()).toBe("PNG");
   // Twice the size of the document.
-  expect(png.bytes.readUInt32BE(16)).toBe(2 * 1096);
+  expect(png.bytes.readUInt32BE(16)).toBe(2 * 830);
   // The picture is not empty.
   expect(png.bytes.length).toBeGreaterThan(30_000);
 

@@ -7,7 +7,7 @@ use crate::context::{Context, Exit, Failure};
 use crate::flags::{self, RecordLimit};
 use crate::output::OutputFile;
 use crate::{pipe, runs, source};
-use export::{BYTES_MAX, Counted, Excerpt, FORMATS, Format, Subject};
+use export::{BYTES_MAX, Counted, Excerpt, FORMATS, Format, Subject, svg};
 use kernel::time::Time;
 use operations::runs::reach;
 use operations::source::Source;
@@ -30,7 +30,8 @@ pub struct Args {
     /// --until`
     #[arg(long, value_name = "END")]
     to: Option<String>,
-    /// For svg, the time of the picture; default: the time in the link, or else the end of the run
+    /// For svg, the time of the picture; default: the time in the link, or else the violation,
+    /// the worst moment of an outage, or the end
     #[arg(long, value_name = "TIME", value_parser = flags::time)]
     at: Option<Time>,
     /// Exports this branch instead of the trunk
@@ -89,8 +90,9 @@ pub fn export(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
         ),
         _ => Ok(()),
     };
+    let write_format = if window.is_summary { svg::write_summary } else { format.write };
     let write = |out: &mut dyn Write| {
-        (format.write)(&mut excerpt, &mut Counted { out, left: BYTES_MAX, full: &mut warn })
+        write_format(&mut excerpt, &mut Counted { out, left: BYTES_MAX, full: &mut warn })
     };
     match file {
         None => pipe::until_closed(*out, write)?,
@@ -106,6 +108,8 @@ pub fn export(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
 struct Window {
     from: Time,
     end: End,
+    /// Whether it is a picture for which the user has named no time.
+    is_summary: bool,
 }
 
 impl Window {
@@ -118,7 +122,11 @@ impl Window {
             }
             let at = at.or(source.moment.as_ref().map(|moment| moment.at));
             let end = at.map_or(scenario.end(), |until| End { until, goal: None });
-            return Ok(Window { from: Time::ZERO, end });
+            return Ok(Window {
+                from: Time::ZERO,
+                end,
+                is_summary: at.is_none() && format.id == "svg",
+            });
         }
         if at.is_some() {
             return Err(
@@ -130,6 +138,6 @@ impl Window {
         if from > end.until {
             return Err(format!("{from} is after the end of the run at {}", end.until).into());
         }
-        Ok(Window { from, end })
+        Ok(Window { from, end, is_summary: false })
     }
 }

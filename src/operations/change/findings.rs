@@ -137,6 +137,9 @@ pub struct Chain {
     /// Whether that says no more than the name of the fault.
     #[serde(skip)]
     pub is_circular: bool,
+    /// For a promise about a share of requests: their outcomes over the whole run, as a sentence.
+    #[serde(skip)]
+    pub totals: Option<String>,
     /// From the fault to the violation.
     pub steps: Vec<Step>,
     /// Opens both versions at the violation.

@@ -211,6 +211,7 @@ impl Lab<'_> {
             why: it.symptom,
             cause: it.chain.cause,
             is_circular: fault.is_some() && it.restates_fault,
+            totals: export::verdict::harm(after, promise.index),
             steps: it.chain.steps.into_iter().map(step).collect(),
             link: self.link(before.as_ref(), after, Some(it.at)),
         }))

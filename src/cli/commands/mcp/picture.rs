@@ -21,9 +21,10 @@ pub fn picture(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
     let Subject { scenario, at } = Subject::read(call, cx)?;
     let format = call.arguments.text("format").unwrap_or("text");
     let verdict = verdict(&scenario)?;
-    let broken = verdict.assessments.iter().filter(|it| it.result.is_broken());
-    let at = given.or(at).or(broken.filter_map(|it| it.broken_at()).min());
-    let mut answer = Answer::new(&verdict.sentence).line(verdict.broken.join("\n"));
+    let shot = Shot { at: given.or(at), animated: false };
+    let at = shot.at.or(verdict.moment);
+    let details: Vec<String> = verdict.broken.into_iter().chain(verdict.totals).collect();
+    let mut answer = Answer::new(&verdict.sentence).line(details.join("\n"));
     answer = match operations::link::to(&scenario, call.base, at) {
         Ok(link) if call.base == LOCAL_PAGE => {
             answer.line(format!("\nLink, which works while `faultline open` runs: {link}"))
@@ -32,7 +33,7 @@ pub fn picture(call: Call, cx: &mut Context) -> Result<Answer, Failure> {
         Err(reason) => answer.line(format!("\nNo link: {reason}")),
     };
     let theme = if call.arguments.is_on("dark") { Theme::Dark } else { Theme::Light };
-    let picture = || draw(&scenario, theme, Shot { at, animated: false }, cx.catalogue.entries());
+    let picture = || draw(&scenario, theme, shot, cx.catalogue.entries());
     Ok(match (format, scenario.architecture()) {
         ("text", Some(design)) => answer
             .next("show the user the link, and the flowchart below in a mermaid block.")

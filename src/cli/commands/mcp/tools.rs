@@ -172,7 +172,7 @@ pub const TOOLS: &[Tool] = &[
             optional(
                 "at",
                 Text,
-                "The time to show, such as 2.5s; default: the link's time, the first violation, or the end.",
+                "The time to show, such as 2.5s; default: the link's time, the violation, the worst of an outage, or the end.",
             ),
             optional("dark", Switch, "Draws the SVG in dark colours."),
         ],

@@ -1,10 +1,13 @@
 //! Creates the file of an export.
 
+use crate::comparison::names;
 use crate::session::Session;
 use crate::shared::AttrValue;
+use export::comparison::{self, Side};
 use export::{BYTES_MAX, Counted, Excerpt, Format, Subject};
 use kernel::time::{Duration, Time};
 use run::Sim;
+use scenario::Scenario;
 use std::borrow::Cow;
 use std::io;
 use std::rc::Rc;
@@ -35,6 +38,17 @@ const TOO_MANY: &str = "This time range has too many events for the page: choose
 const NAME_MAX: usize = 48;
 
 impl ExportFile {
+    fn new(bytes: Vec<u8>, scenario: &Scenario, format: &Format, omitted: Option<String>) -> Self {
+        ExportFile {
+            bytes: Rc::new(bytes),
+            mime: mime(format.extension),
+            url: AttrValue::default(),
+            name: file_name(&scenario.title, scenario.pattern.info.id) + &ending(format),
+            pixels: None,
+            omitted,
+        }
+    }
+
     /// The content as text.
     pub fn text(&self) -> Cow<'_, str> {
         String::from_utf8_lossy(&self.bytes)
@@ -78,18 +92,7 @@ pub fn create(
     });
     // The export has moved the cursor.
     session.sim().seek(now)?;
-    let omitted = written?;
-    let mime = mime(format.extension);
-    let title = file_name(&scenario.title, scenario.pattern.info.id);
-    let name = format!("{title}{}", ending(format));
-    Ok(ExportFile {
-        bytes: Rc::new(bytes),
-        mime,
-        url: AttrValue::default(),
-        name,
-        pixels: None,
-        omitted,
-    })
+    Ok(ExportFile::new(bytes, &scenario, format, written?))
 }
 
 /// Moves a run to the end of a time range, in a way that leaves the records of that range in memory.
@@ -111,30 +114,33 @@ fn recall(sim: &mut dyn Sim, format: &Format, [from, to]: [Time; 2]) -> Result<(
     }
 }
 
-/// The pictures of two sessions side by side, the left one first.
+/// The picture that compares two sessions, the left one first.
 pub fn create_pair(
     sessions: [(&mut Session, bool); 2],
     format: &Format,
-    time_range: &[String; 2],
     dark: bool,
 ) -> Result<ExportFile, String> {
-    let [left, right] = sessions.map(|session| create(session, format, time_range, dark));
-    let (left, right) = (left?, right?);
-    let [one, two] = [&left, &right].map(ExportFile::text);
-    let size = |text: &str, name: &str| {
-        let after = text.split_once(&format!("{name}=\""))?.1;
-        after.split('"').next()?.parse::<u32>().ok()
-    };
-    let width = size(&one, "width").unwrap_or_default();
-    let height = [&one, &two].into_iter().filter_map(|it| size(it, "height")).max();
-    let (whole, height) = (2 * width, height.unwrap_or_default());
-    let two = two.replacen("<svg ", &format!("<svg x=\"{width}\" "), 1);
-    let text = format!(
-        "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{whole}\" height=\"{height}\" \
-         viewBox=\"0 0 {whole} {height}\">\n{one}{two}</svg>\n"
-    );
-    let omitted = left.omitted.or(right.omitted);
-    Ok(ExportFile { bytes: Rc::new(text.into_bytes()), omitted, ..left })
+    let scenarios = sessions.each_ref().map(|(session, _)| Rc::clone(session.scenario()));
+    let [left, right] = sessions;
+    let mut sides = [side(left, &scenarios[0], dark)?, side(right, &scenarios[1], dark)?];
+
+    let mut bytes = Vec::new();
+    comparison::write(&mut sides, &mut bytes).map_err(|error| error.to_string())?;
+    let omitted = sides.iter().find_map(|side| side.excerpt.omitted());
+    Ok(ExportFile::new(bytes, &scenarios[0], format, omitted))
+}
+
+fn side<'a>(
+    (session, edited): (&'a mut Session, bool),
+    scenario: &'a Scenario,
+    dark: bool,
+) -> Result<Side<'a>, String> {
+    let name = names::name(session) + if edited { " (edited)" } else { "" };
+    let now = session.now();
+    session.sim().seek(now)?;
+
+    let excerpt = Excerpt::new(session.sim(), scenario, Time::ZERO).edited(edited);
+    Ok(Side { name, excerpt: excerpt.in_colours(if dark { DARK } else { LIGHT }) })
 }
 
 /// Parses the typed start and end of a time range.
@@ -194,7 +200,6 @@ mod tests {
     use super::*;
 
     use export::FORMATS;
-    use scenario::Scenario;
 
     #[test]
     fn a_file_is_named_for_its_title() {
@@ -211,26 +216,43 @@ mod tests {
         assert!(endings.contains(&"-otlp.json".into()) && endings.contains(&".svg".into()));
     }
 
+    /// The picture that compares two scenarios at one second. The second one is an edited story.
+    fn compared(texts: [&str; 2]) -> String {
+        let [mut left, mut right] = texts.map(|text| {
+            let scenario = Scenario::parse(&format!("faultline 2\n{text}"), catalogue::loaded());
+            Session::open(scenario.expect("a scenario"), Time(1_000_000)).expect("a run")
+        });
+        let file = create_pair([(&mut left, false), (&mut right, true)], &FORMATS[0], false);
+        file.expect("a picture").text().into_owned()
+    }
+
     #[test]
-    fn a_comparison_becomes_one_picture() {
-        let open = |title: &str| {
-            let text = format!("faultline 1\ntitle {title}\npattern raft\nseed 1\nuntil 3s\n");
-            let scenario = Scenario::parse(&text, catalogue::loaded()).expect("a scenario");
-            Session::open(scenario, Time(1_000_000)).expect("a run")
+    fn a_comparison_names_both_sides_and_what_differs() {
+        let picture = compared([
+            "title One\npattern raft\nseed 1\nat 0.5s crash n0\nuntil 3s\n",
+            "title Two\npattern raft nodes=3\nseed 1\nat 0.5s crash n0\nat 2s crash n1\nuntil 3s\n",
+        ]);
+        assert!(picture.lines().next().is_some_and(|root| root.contains("width=\"830\"")));
+        for text in [">1. One<", ">2. Two (edited)<", ">nodes: 5<", ">nodes: 3<", ">at 2.000 s: "] {
+            assert!(picture.contains(text), "{text}");
+        }
+        assert!(!picture.contains(">seed: ") && !picture.contains(">at 0.500 s: "));
+    }
+
+    #[test]
+    fn the_charts_of_a_comparison_have_one_scale() {
+        let design = |work, until| {
+            format!(
+                "pattern design\nload users open 20/s\n  do api.get\nservice api\n  on get: work {work}\nuntil {until}\n"
+            )
         };
-        let (mut left, mut right) = (open("One"), open("Two"));
-        let export_file = create_pair(
-            [(&mut left, false), (&mut right, true)],
-            &FORMATS[0],
-            &Default::default(),
-            false,
-        );
-        let text = export_file.expect("a picture").text().into_owned();
-        assert!(text.starts_with("<svg") && text.contains("width=\"2192\""), "{}", &text[..200]);
+        let picture = compared([&design("2ms", "8s"), &design("350ms", "2s")]);
+        for label in [">max 400 ms<", ">8 s<"] {
+            assert_eq!(picture.matches(label).count(), 2, "{label}");
+        }
         assert!(
-            text.contains("<title>One</title>") && text.contains("<title>Two (edited)</title>")
+            picture.contains(">service api; on get: work 350ms<") && !picture.contains(">load ")
         );
-        assert_eq!(text.matches("<svg x=\"1096\" ").count(), 1);
     }
 
     #[test]

@@ -164,7 +164,7 @@ impl Model {
         let export_file = match self.panes.both_mut() {
             Some(both) if page == ShareTab::Picture => {
                 let sessions = both.map(|pane| (&mut pane.session, pane.edited));
-                export_file::create_pair(sessions, format, &shared.time_range, shared.dark)
+                export_file::create_pair(sessions, format, shared.dark)
             }
             _ => {
                 let pane = self.panes.active_mut();

@@ -6,8 +6,7 @@ mod quantity;
 #[cfg(test)]
 mod tests;
 
-pub use quantity::{Quantity, Subject};
-pub(crate) use quantity::{RESPONSES, loads};
+pub use quantity::{Quantity, RESPONSES, Subject, loads};
 
 use std::fmt::Write;
 use std::rc::Rc;
@@ -88,10 +87,22 @@ pub fn picture(
     (now, until): (Time, Time),
     area: Rect,
 ) -> (Metrics, Vec<Shape>) {
+    picture_to_scale(architecture, samples, (now, until), area, &[])
+}
+
+/// The same with scales that are at least as high as these, for a comparison.
+pub fn picture_to_scale(
+    architecture: &Architecture,
+    samples: &[Rc<Sample>],
+    (now, until): (Time, Time),
+    area: Rect,
+    scales: &[(Quantity, f64)],
+) -> (Metrics, Vec<Shape>) {
     let (left, right, bottom) = (area.left + LABELS, area.right - 16.0, area.bottom - 18.0);
     let scale = Scale { from: Time::ZERO, to: until, left, right };
-    let metrics =
+    let mut metrics =
         Metrics::of(architecture, samples, Subject::System, scale, Rect { bottom, ..area });
+    metrics.match_scales(scales);
     let mut shapes =
         [metrics.ground(), metrics.curves(), metrics.readings(&metrics.values(samples, now))]
             .concat();

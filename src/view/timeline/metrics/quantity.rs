@@ -9,7 +9,7 @@ use pattern::declare::Tone;
 use run::monitor::{Sample, Window};
 
 /// The reasons of failures that are responses of a system that works, like a status 4xx. Promises count them as served.
-pub(crate) const RESPONSES: [&str; 2] = ["rejected", "duplicate key"];
+pub const RESPONSES: [&str; 2] = ["rejected", "duplicate key"];
 
 /// Whose metrics are shown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -107,7 +107,7 @@ pub(super) fn windows(samples: &[Rc<Sample>], part: usize) -> impl Iterator<Item
 }
 
 /// The indexes of the loads.
-pub(crate) fn loads(architecture: &Architecture) -> Vec<usize> {
+pub fn loads(architecture: &Architecture) -> Vec<usize> {
     let blocks = architecture.blocks.iter().enumerate();
     blocks.filter(|(_, it)| it.kind == Kind::Load).map(|(index, _)| index).collect()
 }

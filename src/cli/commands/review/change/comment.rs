@@ -138,7 +138,11 @@ fn items(design: &Design, detail: Detail) -> Vec<String> {
         let fault = chain.fault.as_ref().map(|it| format!("with {it}, ")).unwrap_or_default();
         let cause =
             if chain.is_circular { String::new() } else { format!(", because {}", chain.cause) };
-        let why = labelled("Why", &format!("{fault}{}{cause}.", chain.why));
+        let sentences = match &chain.totals {
+            Some(totals) => format!("{fault}{} up to the violation{cause}. {totals}", chain.why),
+            None => format!("{fault}{}{cause}.", chain.why),
+        };
+        let why = labelled("Why", &sentences);
         let run = chain.link.iter().filter(|_| detail > Detail::Findings);
         causes.push(
             why + &run.map(|it| format!(" {}", link("See this run", it))).collect::<String>(),

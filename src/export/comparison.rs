@@ -1,0 +1,146 @@
+//! The picture of two runs: a table with their names, their results and what differs, and then the still of each.
+//!
+//! The stills are stacked, because side by side their text would be half as large. Their charts share the time axis and
+//! the scale of each quantity, so the same moment is at the same place in both.
+
+use std::io::{self, Write};
+
+use super::column::Column;
+use super::design::Axes;
+use super::sheet::{self, MARGIN, WIDTH};
+use super::verdict::WholeRun;
+use super::{Excerpt, svg};
+use scenario::{Difference, Scenario, differences};
+use view::drawing::svg::elements;
+use view::drawing::{Colour, Element, Font, Path};
+use view::geometry::{point, polyline};
+use view::text::clock;
+
+/// The most differences that are listed for a side.
+const DIFFERENCES_MAX: usize = 8;
+/// The space between the columns of the table.
+const GUTTER: f64 = 24.0;
+
+/// One of the two runs.
+pub struct Side<'a> {
+    /// What the user knows it as: its title, with its branch.
+    pub name: String,
+    /// The run, with its cursor at the moment to show.
+    pub excerpt: Excerpt<'a>,
+}
+
+/// Writes the picture of two runs at their cursors.
+pub fn write(sides: &mut [Side; 2], out: &mut dyn Write) -> io::Result<()> {
+    let [first, second] = sides;
+    let wholes = [WholeRun::of(&mut first.excerpt)?, WholeRun::of(&mut second.excerpt)?];
+    let (one, two) = (first.excerpt.scenario, second.excerpt.scenario);
+    let axes = Axes::shared(&[(one, &wholes[0]), (two, &wholes[1])]);
+    let names = [format!("1. {}", first.name), format!("2. {}", second.name)];
+    let title = format!("{} compared with {}", first.name, second.name);
+    let palette = first.excerpt.palette;
+    let when = format!("at {}", clock(first.excerpt.to()));
+
+    let (mut drawn, mut bottom) = table(&names, &wholes, [only_in(one, two), only_in(two, one)]);
+    let mut stills = String::new();
+    for ((side, name), whole) in sides.iter_mut().zip(&names).zip(&wholes) {
+        let still = svg::still(&mut side.excerpt, name, whole, &axes, None)?;
+        let mut document = Vec::new();
+        svg::write_still(&side.excerpt, &still, &mut document)?;
+        let document = String::from_utf8_lossy(&document);
+        stills += &format!("<g transform=\"translate({})\">\n{document}</g>\n", point(0.0, bottom));
+
+        let rule = polyline(&[point(0.0, bottom), point(WIDTH, bottom)]);
+        drawn.push(Path::new(rule).stroked(Colour::Quiet, 1.0).into());
+        bottom += still.height;
+    }
+
+    sheet::open(&title, &when, bottom, &palette, out)?;
+    sheet::background(bottom, &palette, out)?;
+    writeln!(out, "{stills}{}</svg>", elements(&drawn, &palette))
+}
+
+/// The table with a column for each side, and its height.
+fn table(
+    names: &[String; 2],
+    wholes: &[WholeRun; 2],
+    differences: [Vec<String>; 2],
+) -> (Vec<Element>, f64) {
+    let mut columns = [
+        Column { right: (WIDTH - GUTTER) / 2.0, ..Column::below(12.0) },
+        Column { left: (WIDTH + GUTTER) / 2.0, ..Column::below(12.0) },
+    ];
+    let mut row = |gap: f64, fill: &dyn Fn(usize, &mut Column)| {
+        let top = columns[0].bottom.max(columns[1].bottom) + gap;
+        for (side, column) in columns.iter_mut().enumerate() {
+            column.bottom = top;
+            fill(side, column);
+        }
+    };
+
+    row(0.0, &|side, column| column.write(&names[side], Font::bold(15.0), Colour::Ink));
+    row(4.0, &|side, column| {
+        column.write(&wholes[side].result, Font::plain(13.0), Colour::Ink);
+    });
+    row(10.0, &|side, column| {
+        let own = &differences[side];
+        column.write(&format!("Only in run {}", side + 1), Font::bold(13.0), Colour::Ink);
+        for difference in own.iter().take(DIFFERENCES_MAX) {
+            column.bottom += 3.0;
+            column.write(difference, Font::plain(12.0), Colour::Busy);
+        }
+        let remark = match own.len() {
+            0 => "nothing".into(),
+            1..=DIFFERENCES_MAX => String::new(),
+            all => format!("and {} more", all - DIFFERENCES_MAX),
+        };
+        column.bottom += 3.0;
+        column.write(&remark, Font::plain(12.0), Colour::Quiet);
+    });
+
+    let [left, right] = columns;
+    ([left.drawn, right.drawn].concat(), left.bottom.max(right.bottom) + MARGIN)
+}
+
+/// The settings, statements and actions of a scenario that another one lacks.
+fn only_in(scenario: &Scenario, other: &Scenario) -> Vec<String> {
+    let settings = differences(scenario, other).into_iter().filter(|found| found.what != "design");
+    let setting = |Difference { what, sides: [value, _] }| {
+        let is_off = scenario.switches_off(&format!("{what}={value}"));
+        format!("{what}: {}", if is_off { "off" } else { &value })
+    };
+    let mut own: Vec<String> = settings.map(setting).collect();
+
+    let mut unmatched = contents(other);
+    for entry in contents(scenario) {
+        match unmatched.iter().position(|theirs| *theirs == entry) {
+            Some(index) => drop(unmatched.remove(index)),
+            None => own.push(entry),
+        }
+    }
+    own
+}
+
+/// Each statement of a design with its indented lines, whose order matters; then each action, and the end.
+fn contents(scenario: &Scenario) -> Vec<String> {
+    let lines = match &scenario.setup.statements[..] {
+        [] => (scenario.pattern.read)(&[]).unwrap_or_default(),
+        stated => stated.to_vec(),
+    };
+    let lines = lines.iter().filter(|line| !matches!(line.trim().chars().next(), None | Some('#')));
+
+    let mut entries: Vec<String> = Vec::new();
+    for line in lines {
+        match entries.last_mut().filter(|_| line.starts_with(' ')) {
+            Some(statement) => {
+                statement.push_str(if statement.ends_with(':') { " " } else { "; " });
+                statement.push_str(line.trim());
+            }
+            None => entries.push(line.clone()),
+        }
+    }
+
+    let actions = scenario.write_actions(&scenario.setup.actions);
+    entries.extend(actions.iter().map(|(at, action)| format!("at {}: {action}", clock(*at))));
+    entries.push(format!("until {}", scenario.end_in_words(&scenario.end())));
+    entries
+}

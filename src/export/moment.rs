@@ -1,0 +1,102 @@
+//! The telling moment of a run: the time that a still shows unless the user names one.
+//!
+//! At the end of a run its faults are usually repaired, and everything looks healthy. So the moment is:
+//!
+//! | if the gravest result is | the moment |
+//! |---|---|
+//! | a violated promise about a share of requests | the worst one between the violation and the next fault or repair |
+//! | any other violation | that of the violation |
+//! | a stuck property | the end, at which it still waits |
+//! | none, in a design with faults | the worst one after the first fault |
+//! | none otherwise | the end |
+
+use std::ops::Range;
+
+use super::totals::missed_objectives;
+use kernel::time::{Duration, Time};
+use language::model::Objective;
+use pattern::architecture::Architecture;
+use run::Sim;
+use run::monitor::{Sample, Window};
+use scenario::Scenario;
+use view::stage::verdict::Severity;
+use view::timeline::is_fault;
+use view::timeline::metrics::{RESPONSES, loads};
+
+/// The time over which the cards of a diagram take their rates.
+const TRAILING: Duration = Duration::secs(1);
+
+/// How badly a design does at a moment. Earlier fields matter more.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Strain {
+    /// The share of requests that fail, in tenths, so that noise decides nothing.
+    failing: u32,
+    /// Whether the p99 latency is above the promised one.
+    is_late: bool,
+    /// Whether the last action, which is usually the repair, is still to come.
+    is_before_repair: bool,
+    /// The requests and events that wait anywhere.
+    backlog: u32,
+}
+
+/// The telling moment of the run up to the cursor; `None` if that is the cursor. A design's run must be monitored.
+pub(crate) fn telling(scenario: &Scenario, sim: &dyn Sim) -> Option<Time> {
+    let assessments = sim.assess();
+    let broken = assessments.iter().enumerate().filter_map(|(index, assessment)| {
+        Some((std::cmp::Reverse(Severity::of(assessment)?), assessment.broken_at()?, index))
+    });
+    let Some((_, violated_at, property)) = broken.min() else {
+        let period = fault_times(sim).next()?..Time::NEVER;
+        return worst(&scenario.architecture()?, sim, period, None);
+    };
+    if assessments[property].is_stuck() {
+        return None;
+    }
+
+    let missed = missed_objectives(scenario, &assessments);
+    let peak = missed.iter().find(|(index, _)| *index == property).and_then(|(_, objective)| {
+        let next_change = fault_times(sim).find(|at| *at > violated_at).unwrap_or(Time::NEVER);
+        worst(&scenario.architecture()?, sim, violated_at..next_change, Some(objective))
+    });
+    peak.or(Some(violated_at))
+}
+
+/// The times of the faults and repairs up to the cursor.
+pub(crate) fn fault_times(sim: &dyn Sim) -> impl Iterator<Item = Time> {
+    let actions = sim.actions().iter().take_while(|timed| timed.at <= sim.now());
+    actions.filter(|timed| is_fault(&timed.action)).map(|timed| timed.at)
+}
+
+/// The time of the greatest strain in a period: on the load of a missed objective, or else on all loads.
+fn worst(
+    architecture: &Architecture,
+    sim: &dyn Sim,
+    period: Range<Time>,
+    missed: Option<&Objective>,
+) -> Option<Time> {
+    let loads = missed.map_or(loads(architecture), |objective| vec![objective.load.into()]);
+    let deadline = missed.and_then(|objective| objective.within);
+    let last_action = fault_times(sim).last().unwrap_or(Time::ZERO);
+
+    let strain = |sample: &Sample| {
+        let mut recent = Window::default();
+        for load in &loads {
+            recent.merge(&Window::of(sim.samples(), *load, sample.to - TRAILING, sample.to));
+        }
+        let failures = recent.errors.iter().filter(|(reason, _)| !RESPONSES.contains(reason));
+        let tenths = 10 * failures.map(|(_, requests)| requests).sum::<u32>();
+        let ended = recent.ended().max(1);
+        let levels = sample.parts.iter().map(|part| part.gauges);
+        Strain {
+            // Under a broken promise, a single failure is no noise.
+            failing: if missed.is_some() { tenths.div_ceil(ended) } else { tenths / ended },
+            is_late: deadline.is_some() && recent.quantile(990) > deadline,
+            is_before_repair: sample.to < last_action,
+            backlog: levels.map(|level| level.queue + level.lag + level.in_flight).sum(),
+        }
+    };
+
+    let samples = sim.samples().iter().take_while(|sample| sample.to <= sim.now());
+    let candidates = samples.filter(|sample| period.contains(&sample.to));
+    candidates.max_by_key(|sample| strain(sample)).map(|sample| sample.to)
+}

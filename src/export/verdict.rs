@@ -1,0 +1,172 @@
+//! The result of a whole run in words, for the readers of pictures, documents and comments.
+
+use std::io;
+use std::rc::Rc;
+
+use super::{Excerpt, moment, totals};
+use kernel::time::Time;
+use pattern::labels::Labels;
+use run::Sim;
+use run::assessment::{Assessment, PropertyResult, count};
+use run::monitor::Sample;
+use scenario::{End, Ending, Scenario};
+use view::text::capital;
+
+/// The most records that a picture computes beyond its moment, because the page is blocked meanwhile.
+const AHEAD_MAX: u32 = 2_000_000;
+
+/// The result of a whole run. Its texts are plain, and contain the user's names.
+pub struct Verdict {
+    /// The results of all properties in one sentence, with its full stop.
+    pub sentence: String,
+    /// A line for each broken property, the gravest first, and for an expected ending that the run has missed.
+    pub broken: Vec<String>,
+    /// For a design, how many requests failed over the whole run, as a sentence.
+    pub totals: Option<String>,
+    /// The result of each property.
+    pub assessments: Vec<Assessment>,
+    /// The time that shows the result best; `None` for the end.
+    pub moment: Option<Time>,
+}
+
+/// Runs a scenario to its end.
+pub fn of(scenario: &Scenario) -> Result<Verdict, String> {
+    let (sim, reached) = run_to(scenario, &scenario.end())?;
+    let sim = sim.as_ref();
+    let assessments = totals::assess(scenario, sim);
+
+    let mut broken: Vec<_> = assessments.iter().filter(|found| found.result.is_broken()).collect();
+    broken.sort_by_key(|found| (std::cmp::Reverse(found.result), found.broken_at()));
+    let lines = broken.into_iter().map(|found| named_result(found, sim, scenario));
+    let missed = ending(scenario, &scenario.end(), &reached).filter(|_| reached == Ending::Missed);
+
+    Ok(Verdict {
+        sentence: sentence(sim),
+        broken: lines.chain(missed).map(|line| capital(&line)).collect(),
+        totals: totals::sentence(scenario, sim, true),
+        moment: moment::telling(scenario, sim),
+        assessments,
+    })
+}
+
+/// The totals of a whole run, if it breaks this property and that is a promise about a share of requests.
+pub fn harm(scenario: &Scenario, property: usize) -> Option<String> {
+    let verdict = of(scenario).ok()?;
+    let missed = totals::missed_objectives(scenario, &verdict.assessments);
+    verdict.totals.filter(|_| missed.iter().any(|(index, _)| *index == property))
+}
+
+/// Runs a scenario up to an end, with what its picture and its verdict need.
+pub fn run_to(scenario: &Scenario, end: &End) -> Result<(Box<dyn Sim>, Ending), String> {
+    let mut sim = scenario.start()?;
+    if scenario.architecture().is_some() {
+        // A design needs only metrics, so its run may be longer than its records allow.
+        sim.keep_window();
+        sim.monitor()?;
+    }
+    let ending = end.reach(sim.as_mut())?;
+    Ok((sim, ending))
+}
+
+/// What a picture of one moment says about all of its run.
+pub(crate) struct WholeRun {
+    /// The end of the run, or of its part that could be computed.
+    pub until: Time,
+    /// The results of the properties and the totals, in sentences that say which time they cover.
+    pub result: String,
+    /// The metrics of a design.
+    pub samples: Vec<Rc<Sample>>,
+}
+
+impl WholeRun {
+    /// Continues a copy of an excerpt's run to the end of its scenario.
+    pub fn of(excerpt: &mut Excerpt) -> io::Result<WholeRun> {
+        let scenario = excerpt.scenario;
+        if scenario.architecture().is_some() {
+            excerpt.sim.monitor().map_err(io::Error::other)?;
+        }
+        let at_goal = scenario.goal.and_then(|_| run_to(scenario, &scenario.end()).ok());
+        let end = at_goal.map_or(scenario.until, |(sim, _)| sim.now()).max(excerpt.to());
+
+        // A run that reaches a limit later still has a picture now.
+        let mut sim = excerpt.sim.fork();
+        let is_complete = sim.seek_bounded(end, AHEAD_MAX) == Ok(true);
+
+        let mut result = sentence(sim.as_ref());
+        let totals = totals::sentence(scenario, sim.as_ref(), is_complete);
+        result.extend(totals.map(|totals| format!(" {totals}")));
+        let samples = sim.samples().iter().take_while(|sample| sample.to <= sim.now());
+        Ok(WholeRun { until: sim.now(), result, samples: samples.cloned().collect() })
+    }
+}
+
+fn sentence(sim: &dyn Sim) -> String {
+    capital(&summary(&sim.assess(), sim.now())) + "."
+}
+
+/// A property and its result, in one line, with the names that the scenario gives to nodes.
+pub fn named_result(assessment: &Assessment, sim: &dyn Sim, scenario: &Scenario) -> String {
+    Labels::given(sim.names(), &scenario.given_names).substitute(&result(assessment))
+}
+
+/// A property and its result, in one line.
+pub fn result(assessment: &Assessment) -> String {
+    let Assessment { property, result, violation, reason, .. } = assessment;
+    let (name, word) = (property.name, result.name());
+    let when = match (assessment.broken_at(), result) {
+        (None, _) => String::new(),
+        (Some(since), PropertyResult::Stuck) => format!(" since {since}"),
+        (Some(since), _) if assessment.is_stuck() => format!(", stuck since {since}"),
+        (Some(at), PropertyResult::OutsideFaultModel) => format!(", at {at}"),
+        (Some(at), _) => format!(" at {at}"),
+    };
+    match (violation.as_ref().map(|it| &it.message), reason) {
+        (None, None) => format!("{word}: {name} ({})", property.source),
+        (Some(text), None) | (None, Some(text)) => format!("{word}{when}: {name}: {text}"),
+        (Some(message), Some(reason)) => format!("{word}{when}: {name}: {message} ({reason})"),
+    }
+}
+
+/// The results of all properties in one line. It says “no violation” only if nothing that the pattern
+/// guarantees is broken, and counts only the properties that were exercised.
+pub fn summary(assessments: &[Assessment], now: Time) -> String {
+    let count = |result| count(assessments, result);
+    let properties =
+        |count| format!("{count} {}", if count == 1 { "property" } else { "properties" });
+    let holding = count(PropertyResult::Holds);
+    let failures = [
+        (PropertyResult::Violated, "violated"),
+        (PropertyResult::Stuck, "stuck"),
+        (PropertyResult::OutsideFaultModel, "broken outside the fault model"),
+    ];
+    let failures = failures.into_iter().filter(|(result, _)| count(*result) > 0);
+    let failures: Vec<String> =
+        failures.map(|(result, words)| format!("{} {words}", properties(count(result)))).collect();
+    let mut parts = match (failures.is_empty(), holding) {
+        (true, 0) => vec![format!("no property is shown to hold up to {now}")],
+        (true, _) => vec![format!("no violation of {} up to {now}", properties(holding))],
+        (false, 1) => vec![format!("{} up to {now}", failures.join(", ")), "1 holds".into()],
+        (false, _) => {
+            vec![format!("{} up to {now}", failures.join(", ")), format!("{holding} hold")]
+        }
+    };
+    let others = [
+        (PropertyResult::Limitation, "broken by design"),
+        (PropertyResult::Pending, "pending"),
+        (PropertyResult::NotExercised, "not exercised"),
+        (PropertyResult::NotApplicable, "not applicable"),
+    ];
+    let others = others.into_iter().filter(|(result, _)| count(*result) > 0);
+    parts.extend(others.map(|(result, words)| format!("{} {words}", count(result))));
+    parts.join("; ")
+}
+
+/// The ending of a run, if its scenario expects one.
+pub fn ending(scenario: &Scenario, end: &End, ending: &Ending) -> Option<String> {
+    let goal = scenario.condition_in_words(&end.goal?);
+    match ending {
+        Ending::InTime => None,
+        Ending::Reached(_) => Some(format!("ended: {goal}")),
+        Ending::Missed => Some(format!("ended before: {goal}")),
+    }
+}

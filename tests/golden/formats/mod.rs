@@ -7,5 +7,6 @@ mod files;
 mod hostile;
 mod omissions;
 mod played;
+mod readers;
 mod round_trip;
 mod traces;

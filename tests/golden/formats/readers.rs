@@ -1,0 +1,107 @@
+//! Pictures as the reader of a document sees them: their moment, their totals and the size of their text.
+
+use faultline::catalogue::ALL;
+use faultline::kernel::time::Time;
+
+use super::played::Played;
+use crate::common::program::out;
+use crate::common::{is_soak, stories};
+
+/// The width of a document's column, and the smallest text that is legible in it, in pixels.
+const COLUMN: f64 = 830.0;
+const LEGIBLE: f64 = 11.0;
+
+const OUTAGE: &str = "\
+faultline 2
+pattern design
+load guests open 20/s
+  do desk.ask
+service desk
+  on ask: work 2ms
+promise 99% of guests succeed
+edge guests -> desk timeout=500ms
+at 3s crash desk
+at 9s restart desk
+until 20s
+";
+
+/// All texts of a scenario's picture, with spaces between them.
+fn words(scenario: &str, flags: &[&str]) -> String {
+    let picture = out(&[&["export", "-", "--as", "svg"], flags].concat(), scenario);
+    let texts = picture.split("</text>").filter_map(|before| before.rsplit('>').next());
+    texts.collect::<Vec<_>>().join(" ")
+}
+
+/// The values of a numeric attribute.
+fn numbers(picture: &str, attribute: &str) -> Vec<f64> {
+    let value = |rest: &str| rest.split('"').next().unwrap().parse().expect("a number");
+    picture.split(&format!(" {attribute}=\"")).skip(1).map(value).collect()
+}
+
+#[test]
+fn a_still_shows_the_outage_with_the_totals_of_the_whole_run() {
+    let shown = words(OUTAGE, &[]);
+    assert!(shown.contains(" 0% succeed") && shown.contains("because desk is down"), "{shown}");
+    assert!(shown.contains("126 of 386 requests from guests failed"), "{shown}");
+    assert!(out(&["run", "-", "--metrics"], &without_promise()).contains("timeout 126"));
+}
+
+fn without_promise() -> String {
+    OUTAGE.replace("promise 99% of guests succeed\n", "")
+}
+
+#[test]
+fn an_outage_that_breaks_no_promise_is_shown_too() {
+    let shown = words(&without_promise(), &[]);
+    assert!(shown.contains(" 0% succeed") && shown.contains(" down "), "{shown}");
+}
+
+#[test]
+fn a_given_time_keeps_the_totals_and_calls_no_healthy_block_down() {
+    for at in ["1s", "20s"] {
+        let shown = words(OUTAGE, &["--at", at]);
+        assert!(shown.contains("100% succeed") && shown.contains("126 of 386"), "{shown}");
+        assert!(!shown.contains("desk is down"), "{shown}");
+    }
+}
+
+#[test]
+fn the_totals_count_requests_that_are_late_or_hang() {
+    let patient = OUTAGE.replace("timeout=500ms", "timeout=60s").replace("crash", "pause");
+    let late = patient.replace("restart", "resume").replace("succeed", "succeed within 1s");
+    assert!(words(&late, &[]).contains("took longer than 1 s."));
+
+    let hanging = patient.replace("at 9s restart desk\n", "");
+    assert!(words(&hanging, &[]).contains("were still waiting at the end."));
+}
+
+#[test]
+fn a_still_of_a_pattern_shows_its_violation_and_keeps_later_notes() {
+    let scenario = "faultline 1\npattern split-brain\nseed 1\nat 1.2s partition n0 n1 | n2 n3 n4\n\
+                    at 3.5s heal\nat 3.8s note - Ask the network team\nuntil 4s\n";
+    let shown = words(scenario, &[]);
+    assert!(shown.contains("by design, at 1.557 s"), "{shown}");
+    assert!(shown.contains("Ask the network team"), "{shown}");
+}
+
+#[test]
+fn the_text_of_every_pattern_and_design_is_legible_in_a_column() {
+    for entry in ALL {
+        for story in stories(entry).iter().take(if is_soak() { usize::MAX } else { 1 }) {
+            let mut played = Played::of(&story.to_text());
+            let still = played.export("svg", Time::ZERO);
+            let mut pictures = vec![still];
+            played.scenario.until = Time(20_000);
+            played.sim.seek(played.scenario.until).expect("it is short");
+            pictures
+                .extend(["animated-svg", "spacetime-svg"].map(|id| played.export(id, Time::ZERO)));
+
+            for picture in pictures {
+                let root = picture.lines().next().expect("a root element");
+                let smallest = numbers(&picture, "font-size").into_iter().reduce(f64::min);
+                let shown = smallest.expect("text") * (COLUMN / numbers(root, "width")[0]).min(1.0);
+                assert!(shown >= LEGIBLE, "{}, {}: {shown} px", entry.info.id, story.title);
+            }
+        }
+    }
+}

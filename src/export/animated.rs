@@ -39,7 +39,9 @@ const LINES_MAX: usize = 160;
 /// The number of visible events, and the height of a line.
 const LINES: (usize, f64) = (3, 20.0);
 /// The maximum length of an event in characters.
-const CHARS_MAX: usize = 84;
+const CHARS_MAX: usize = 104;
+/// A longer event has smaller letters.
+const CHARS_LARGE: usize = 84;
 /// A position outside of the picture.
 const AWAY: f64 = 400.0;
 
@@ -269,10 +271,11 @@ fn words(out: &mut String, line: &EventLine, palette: &Palette) {
     if text.len() < line.text.len() {
         text.push('…');
     }
+    let size = if text.chars().count() > CHARS_LARGE { r#" font-size="11""# } else { "" };
     let (at, place, text) = (clock(line.at), escape(&line.place), escape(&text));
     let _ = write!(
         out,
-        r#"<text x="16" fill-opacity=".65">{at}</text><text x="104">{place}</text><text x="224" fill="{ink}">{text}</text>"#
+        r#"<text x="16" fill-opacity=".65">{at}</text><text x="104">{place}</text><text x="224" fill="{ink}"{size}>{text}</text>"#
     );
 }
 

@@ -14,6 +14,7 @@ use scenario::{Difference, Scenario, differences};
 use view::drawing::svg::elements;
 use view::drawing::{Colour, Element, Font, Path};
 use view::geometry::{point, polyline};
+use view::narration;
 use view::text::clock;
 
 /// The most differences that are listed for a side.
@@ -33,8 +34,9 @@ pub struct Side<'a> {
 pub fn write(sides: &mut [Side; 2], out: &mut dyn Write) -> io::Result<()> {
     let [first, second] = sides;
     let wholes = [WholeRun::of(&mut first.excerpt)?, WholeRun::of(&mut second.excerpt)?];
-    let (one, two) = (first.excerpt.scenario, second.excerpt.scenario);
-    let axes = Axes::shared(&[(one, &wholes[0]), (two, &wholes[1])]);
+    let one = (first.excerpt.scenario, &wholes[0]);
+    let two = (second.excerpt.scenario, &wholes[1]);
+    let axes = Axes::shared(&[one, two]);
     let names = [format!("1. {}", first.name), format!("2. {}", second.name)];
     let title = format!("{} compared with {}", first.name, second.name);
     let palette = first.excerpt.palette;
@@ -102,7 +104,10 @@ fn table(
 }
 
 /// The settings, statements and actions of a scenario that another one lacks.
-fn only_in(scenario: &Scenario, other: &Scenario) -> Vec<String> {
+fn only_in(
+    (scenario, run): (&Scenario, &WholeRun),
+    (other, other_run): (&Scenario, &WholeRun),
+) -> Vec<String> {
     let settings = differences(scenario, other).into_iter().filter(|found| found.what != "design");
     let setting = |Difference { what, sides: [value, _] }| {
         let is_off = scenario.switches_off(&format!("{what}={value}"));
@@ -110,8 +115,8 @@ fn only_in(scenario: &Scenario, other: &Scenario) -> Vec<String> {
     };
     let mut own: Vec<String> = settings.map(setting).collect();
 
-    let mut unmatched = contents(other);
-    for entry in contents(scenario) {
+    let mut unmatched = contents(other, other_run);
+    for entry in contents(scenario, run) {
         match unmatched.iter().position(|theirs| *theirs == entry) {
             Some(index) => drop(unmatched.remove(index)),
             None => own.push(entry),
@@ -121,7 +126,7 @@ fn only_in(scenario: &Scenario, other: &Scenario) -> Vec<String> {
 }
 
 /// Each statement of a design with its indented lines, whose order matters; then each action, and the end.
-fn contents(scenario: &Scenario) -> Vec<String> {
+fn contents(scenario: &Scenario, run: &WholeRun) -> Vec<String> {
     let lines = match &scenario.setup.statements[..] {
         [] => (scenario.pattern.read)(&[]).unwrap_or_default(),
         stated => stated.to_vec(),
@@ -139,8 +144,13 @@ fn contents(scenario: &Scenario) -> Vec<String> {
         }
     }
 
-    let actions = scenario.write_actions(&scenario.setup.actions);
-    entries.extend(actions.iter().map(|(at, action)| format!("at {}: {action}", clock(*at))));
+    for action in narration::actions(scenario, run.sim.as_ref(), scenario.until) {
+        entries.push(format!(
+            "at {}: {}",
+            clock(action.at),
+            run.sim.labels().substitute(&action.text)
+        ));
+    }
     entries.push(format!("until {}", scenario.end_in_words(&scenario.end())));
     entries
 }

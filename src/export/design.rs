@@ -225,7 +225,7 @@ impl<'a> Document<'a> {
 
         let began = chain.steps.first().map_or(Time::ZERO, |step| step.at);
         let is_step = |at| chain.steps.iter().any(|step| step.at == at);
-        if moment::fault_times(sim).all(|at| at < began || is_step(at)) {
+        if moment::fault_times(excerpt.scenario, sim).all(|at| at < began || is_step(at)) {
             add_cause(&mut verdicts, chain, frame);
         }
         verdicts

@@ -73,8 +73,9 @@ pub(crate) fn sentence(scenario: &Scenario, sim: &dyn Sim, is_complete: bool) ->
 
     let length = Duration(sim.now().0);
     let clauses: Vec<String> = loads.iter().map(|load| load.clause(length)).collect();
-    let period = if is_complete { "Over the whole run of" } else { "In the first" };
-    (!clauses.is_empty()).then(|| format!("{period} {}, {}.", span(length), clauses.join("; ")))
+    let period =
+        if is_complete { "Over the whole run" } else { &format!("In the first {}", span(length)) };
+    (!clauses.is_empty()).then(|| format!("{period}, {}.", clauses.join("; ")))
 }
 
 struct Load {

@@ -76,6 +76,8 @@ pub(crate) struct WholeRun {
     pub result: String,
     /// The metrics of a design.
     pub samples: Vec<Rc<Sample>>,
+    /// The run, with its cursor at `until`.
+    pub sim: Box<dyn Sim>,
 }
 
 impl WholeRun {
@@ -96,7 +98,7 @@ impl WholeRun {
         let totals = totals::sentence(scenario, sim.as_ref(), is_complete);
         result.extend(totals.map(|totals| format!(" {totals}")));
         let samples = sim.samples().iter().take_while(|sample| sample.to <= sim.now());
-        Ok(WholeRun { until: sim.now(), result, samples: samples.cloned().collect() })
+        Ok(WholeRun { until: sim.now(), result, samples: samples.cloned().collect(), sim })
     }
 }
 

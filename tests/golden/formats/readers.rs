@@ -5,7 +5,7 @@ use faultline::kernel::time::Time;
 
 use super::played::Played;
 use crate::common::program::out;
-use crate::common::{is_soak, stories};
+use crate::common::{is_soak, stories, story};
 
 /// The width of a document's column, and the smallest text that is legible in it, in pixels.
 const COLUMN: f64 = 830.0;
@@ -82,6 +82,13 @@ fn a_still_of_a_pattern_shows_its_violation_and_keeps_later_notes() {
     let shown = words(scenario, &[]);
     assert!(shown.contains("by design, at 1.557 s"), "{shown}");
     assert!(shown.contains("Ask the network team"), "{shown}");
+}
+
+#[test]
+fn a_story_without_a_violation_shows_its_conclusion() {
+    let shown =
+        words(&story("two-phase-commit", "One No vote aborts the transaction").to_text(), &[]);
+    assert!(shown.contains("decision on T1") && !shown.contains("Committed everywhere"), "{shown}");
 }
 
 #[test]

@@ -2,8 +2,9 @@
 
 use std::fs;
 use std::io::Read;
+use std::path::Path;
 
-use crate::document::{self, Block};
+use crate::document::{self, Block, Includes};
 use crate::environment::Patterns;
 use crate::files;
 use crate::problems::{Problem, Problems};
@@ -73,7 +74,7 @@ impl Contents {
         } else {
             (limits::TEXT_BYTES as u64, "256 KiB, the limit for scenarios")
         };
-        Contents::of(file, &files::decode(file, &bytes, limit, words)?, name)
+        Contents::of_file(file, &files::decode(file, &bytes, limit, words)?, name)
     }
 
     /// Reads several scenarios with lines `---` between them, or those of a document.
@@ -81,15 +82,32 @@ impl Contents {
         let (file, name) = split(argument);
         let text = files::read_text(file, input, BATCH_BYTES, "64 MiB, the limit for batches")?;
         let contents = if name.is_some() || document::is_document(file, &text) {
-            Contents::of(file, &text, name)?
+            Contents::of_file(file, &text, name)?
         } else {
             Contents { file: shown(file), parts: between_rules(&text) }
         };
         contents.absence().map_or_else(|| Ok(contents.sections().collect()), |it| Err(it.into()))
     }
 
-    /// The contents of a text with `\n` as line ends; with a `name`, only that block of it.
+    /// The contents of a text with `\n` as line ends; with a `name`, only that block of it. It opens no file.
     pub fn of(file: &str, text: &str, name: Option<&str>) -> Result<Contents, Problems> {
+        Contents::including(Includes::forbidden(), file, text, name)
+    }
+
+    /// Like [`Contents::of`], with the files that its blocks include.
+    fn of_file(file: &str, text: &str, name: Option<&str>) -> Result<Contents, Problems> {
+        if file == "-" {
+            return Contents::of(file, text, name);
+        }
+        Contents::including(Includes::beside(&files::followed(Path::new(file))), file, text, name)
+    }
+
+    fn including(
+        includes: Includes,
+        file: &str,
+        text: &str,
+        name: Option<&str>,
+    ) -> Result<Contents, Problems> {
         let (is_document, file) = (document::is_document(file, text), shown(file));
         if !is_document {
             if let Some(name) = name {
@@ -101,7 +119,7 @@ impl Contents {
         if text.len() as u64 > document::BYTES {
             return Err(format!("{file} is longer than {}", document::LIMIT).into());
         }
-        let mut blocks = document::blocks(text);
+        let mut blocks = document::blocks(text, includes);
         if let Some(name) = name.filter(|_| !blocks.is_empty()) {
             blocks = vec![select(&file, &blocks, name)?];
         }

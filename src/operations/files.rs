@@ -50,6 +50,11 @@ pub(crate) fn decode(
     encoding::decode(text).map_err(|cause| format!("{argument} {cause}"))
 }
 
+/// The file behind a symbolic link; any other path as it is.
+pub(crate) fn followed(path: &Path) -> PathBuf {
+    path.canonicalize().ok().filter(|_| path.is_symlink()).unwrap_or_else(|| path.into())
+}
+
 /// Writes a whole file. If that fails, or the process is killed, a regular file stays as it was.
 pub fn write(
     path: &Path,

@@ -5,10 +5,11 @@
 use std::path::Path;
 
 use crate::context::{Context, Exit, Failure};
-use operations::address::page_address;
 use operations::problems::Problems;
-use operations::render::chapter::render;
+use operations::render::chapter::{awaits_blocks, render};
+use operations::render::page;
 use operations::{files, parallel};
+use run::syntax::shown;
 use serde_json::Value;
 
 /// Adds pictures, verdicts and links to a book, as a preprocessor of mdBook
@@ -27,7 +28,7 @@ mdBook runs this command if book.toml has these lines, of which the last is opti
 
     [preprocessor.faultline]
     command = "faultline mdbook"
-    base = "https://example.org/faultline/"
+    page = "https://example.org/faultline/"
 
 Each faultline block gets what `faultline render` would write, with a picture that follows the
 book's theme. No file is written. An error in a block stops the build."#;
@@ -46,25 +47,37 @@ pub fn mdbook(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
         format!("The input is not a book from mdBook ({error}): see `faultline mdbook --help`")
     })?;
     let config = &context["config"];
-    let base = match &config["preprocessor"]["faultline"]["base"] {
+    let settings = &config["preprocessor"]["faultline"];
+    let key = if settings["page"].is_null() { "base" } else { "page" };
+    let base = match &settings[key] {
         Value::Null => None,
-        Value::String(base) => Some(page_address(Some(base))),
-        other => Some(Err(format!("base is {other}, but must be an address in quotation marks"))),
+        Value::String(base) => Some(page::checked(base)),
+        other => Some(Err(format!("{key} is {other}, but must be an address in quotation marks"))),
     };
     let base = base.transpose().map_err(|sentence| format!("book.toml: {sentence}"))?;
     let sources = Path::new(config["book"]["src"].as_str().unwrap_or("src"));
+    let root = Path::new(context["root"].as_str().unwrap_or_default());
     let environment = cx.environment(parallel::cores());
     let mut errors = Vec::new();
+    let mut incomplete = Vec::new();
     for_each_chapter(&mut book, &mut |chapter| {
         let file = ["source_path", "path", "name"].iter().find_map(|key| chapter[key].as_str());
         let name = sources.join(file.unwrap_or_default()).display().to_string();
         let Some(Value::String(content)) = chapter.get_mut("content") else { return };
-        match render(&name, content, base.as_deref(), &environment) {
+        let path = root.join(&name);
+        if awaits_blocks(&path, content) {
+            incomplete.push(shown(&name));
+        }
+        match render(&name, &path, content, base.as_deref(), &environment) {
             Ok(Some(rendered)) => *content = rendered,
             Ok(None) => {}
             Err(Problems(found)) => errors.extend(found),
         }
     });
+    for name in incomplete {
+        let advice = "add after = [\"links\"] to [preprocessor.faultline] in book.toml";
+        writeln!(cx.err, "{name}: The blocks of an included document get no pictures: {advice}")?;
+    }
     if !errors.is_empty() {
         return Err(Problems(errors).into());
     }

@@ -1,9 +1,8 @@
 //! The command `render`: writes a picture, the verdict and a link below each block of a Markdown document.
 
 use crate::context::{Context, Exit, Failure};
-use operations::address::page_address;
 use operations::parallel;
-use operations::render::{self, Document, Request, Status};
+use operations::render::{self, Document, Request, Status, page};
 use run::syntax::shown;
 
 /// Writes a picture, the verdict and a link below each scenario in Markdown
@@ -16,17 +15,17 @@ pub struct Args {
     /// Writes nothing, lists what is out of date, and fails if anything is
     #[arg(long)]
     check: bool,
-    /// The address of the page, for the links; default: the one in the document's earlier links,
-    /// or else that of `faultline open`
-    #[arg(long, value_name = "URL")]
-    base: Option<String>,
+    /// The address of the page, for the links; default: the one in faultline.toml, else in the
+    /// document's earlier links, else that of `faultline open`
+    #[arg(long, value_name = "URL", visible_alias = "base")]
+    page: Option<String>,
 }
 
 const DESCRIPTION: &str = "
 The output of each faultline block stands between two comments, and no other byte of the
 document changes. The pictures of review.md are SVG files in the folder review-pictures, in
 light and in dark colours. Outputs and pictures of deleted blocks are removed. If any block has
-an error, nothing is written.";
+an error, nothing is written. A remark between the comments is moved below them.";
 
 const NOTES: &str = "
 Words after the block's language choose its picture:
@@ -38,12 +37,14 @@ A violation does not make this command fail: use `faultline check` for that. The
 1 if --check finds something out of date.";
 
 pub fn render(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
-    let page = args.base.as_deref().map(|base| page_address(Some(base))).transpose()?;
+    let page = args.page.as_deref().map(page::checked).transpose();
+    let page = page.map_err(|sentence| format!("--page (or --base): {sentence}"))?;
     let request =
         Request { documents: &args.documents, page: page.as_deref(), dry_run: args.check };
     let report = render::run(&request, &cx.environment(parallel::cores()))?;
 
-    for Document { path, status } in &report.documents {
+    for Document { path, status, notes } in &report.documents {
+        notes.iter().try_for_each(|note| writeln!(cx.err, "{}", shown(note)))?;
         let status = match status {
             Status::NoBlocks => "no faultline block to render",
             Status::UpToDate => "up to date",

@@ -14,6 +14,7 @@ mod noise;
 mod promises;
 mod renames;
 mod seeds;
+mod tree;
 mod versions;
 
 pub use noise::{Shift, Tally, Trend};

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::io;
+use std::path::Path;
 
 use super::git::Repository;
-use crate::document::{self, Block};
+use super::tree::Tree;
+use crate::document::{self, Block, Includes};
 use crate::environment::Patterns;
 use crate::problems::Problems;
 use crate::{contents, files};
@@ -37,25 +38,21 @@ struct Selection<'a> {
 pub fn changed(repository: &Repository, paths: &[String]) -> Result<Vec<Pair>, String> {
     let selections = paths.iter().map(|it| Selection::of(it, repository));
     let selections = selections.collect::<Result<Vec<_>, _>>()?;
-    let mut files = repository.changed()?;
+    let changed = repository.changed()?;
+    let mut files = changed.clone();
     files.retain(|it| it.ends_with(".faultline") || document::has_extension(it));
     // A file that is named can have any extension, and can be one that git ignores.
     files.extend(selections.iter().map(|it| it.path.clone()));
     let (mut before, mut after) = (Vec::new(), Vec::new());
     for path in &files {
-        if let Some(blob) = repository.files.get(path) {
-            let bytes = match blob.size > document::BYTES {
-                true => Err(format!("{path} is longer than {}", document::LIMIT)),
-                false => Ok(repository.read(blob)?),
-            };
-            before.extend(Version::all(path, bytes));
-        }
-        // A symbolic link could lead out of the repository, and errors quote what they read.
-        let file = repository.root.join(path);
-        if fs::symlink_metadata(&file).is_ok_and(|it| it.is_file()) && !is_behind_link(&file) {
-            let bytes =
-                files::read_bytes(&file.to_string_lossy(), &mut io::empty(), document::BYTES);
-            after.extend(Version::all(path, bytes));
+        let is_named = selections.iter().any(|selection| selection.path == *path);
+        for (tree, versions) in [(Tree::Base, &mut before), (Tree::Working, &mut after)] {
+            let Some(bytes) = tree.read(repository, path)? else { continue };
+            if is_named || !is_unrelated(path, &bytes) {
+                let read = &|file: &Path| tree.included(repository, &changed, file);
+                let includes = Includes { document: Path::new(path), read };
+                versions.extend(Version::all(path, bytes, includes));
+            }
         }
     }
     let [(ignored_before, before), (mut ignored, after)]: [(Vec<_>, Vec<_>); 2] =
@@ -81,8 +78,13 @@ pub fn changed(repository: &Repository, paths: &[String]) -> Result<Vec<Pair>, S
     Ok(pairs)
 }
 
-fn is_behind_link(file: &std::path::Path) -> bool {
-    file.canonicalize().is_ok_and(|it| it.parent() != file.parent())
+/// Whether a file is Markdown that cannot be read, and shows no sign of a block: it is too long, say, or in Shift JIS.
+fn is_unrelated(path: &str, bytes: &Result<Vec<u8>, String>) -> bool {
+    let is_foreign = |bytes: &Vec<u8>| {
+        files::decode(path, bytes, document::BYTES, document::LIMIT).is_err()
+            && !document::has_blocks(&String::from_utf8_lossy(bytes))
+    };
+    document::has_extension(path) && bytes.as_ref().map_or(true, is_foreign)
 }
 
 impl<'a> Selection<'a> {
@@ -110,7 +112,7 @@ impl<'a> Selection<'a> {
 
 impl Version {
     /// The scenarios in a file.
-    fn all(path: &str, bytes: Result<Vec<u8>, String>) -> Vec<Version> {
+    fn all(path: &str, bytes: Result<Vec<u8>, String>, includes: Includes) -> Vec<Version> {
         let text = bytes.and_then(|it| files::decode(path, &it, document::BYTES, document::LIMIT));
         match text {
             Ok(text) if document::is_document(path, &text) => {
@@ -119,7 +121,7 @@ impl Version {
                     text: Ok(it.text.clone()),
                     block: Some(it),
                 };
-                document::blocks(&text).into_iter().map(version).collect()
+                document::blocks(&text, includes).into_iter().map(version).collect()
             }
             text => vec![Version { path: path.into(), block: None, text }],
         }
@@ -148,8 +150,11 @@ impl Version {
         self.block.as_ref().map_or(1, |it| it.line)
     }
 
-    /// The line in its file of each promise.
+    /// The line in its file of each promise; none for a block with includes.
     pub fn lines_of_promises(&self) -> Vec<u32> {
+        if self.block.as_ref().is_some_and(Block::has_includes) {
+            return Vec::new();
+        }
         let first = self.block.as_ref().map_or(1, |block| block.line + 1);
         let lines: Vec<&str> = self.lines().collect();
         language::promises::lines(&lines).into_iter().map(|index| first + index as u32).collect()

@@ -42,6 +42,8 @@ impl Attributes {
     pub(super) fn read(text: &str, column: u32) -> (Attributes, Option<(u32, String)>) {
         let (mut attributes, mut error, mut seen) = (Attributes::default(), None, Vec::new());
         for (column, word) in words(text, column) {
+            // MkDocs and Pandoc write `#retries`.
+            let word = word.strip_prefix('#').map(|id| format!("id={id}")).unwrap_or(word);
             let (key, value) = word.split_once('=').map_or((&*word, None), |(k, v)| (k, Some(v)));
             let value = value.map(|it| it.trim_matches(['"', '\'']));
             let result = if seen.iter().any(|it| it == key) {

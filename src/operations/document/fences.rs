@@ -4,15 +4,36 @@ use commonmark::Fence;
 
 use super::attributes::Attributes;
 use super::block::Block;
-
-const LANGUAGE: &str = "faultline";
+use super::syntax::after_language;
+use super::{dialects, strays};
 
 /// The first `limit` blocks, still without names.
 pub fn find(document: &str, limit: usize) -> Vec<Block> {
-    commonmark::fences(document).into_iter().filter_map(read).take(limit).collect()
+    let conflicts = dialects::conflicts(commonmark::lines(document));
+    let document = dialects::as_commonmark(document);
+    let fences = commonmark::fences(&document);
+    let mut blocks = strays::misplaced(&document, &fences, limit);
+    blocks.extend(fences.into_iter().filter_map(read).take(limit));
+
+    blocks.sort_by_key(|block| block.line);
+    blocks.dedup_by_key(|block| block.line);
+    blocks.truncate(limit);
+
+    for block in blocks.iter_mut().filter(|block| !block.attributes.ignore) {
+        let opening = block.line as usize - 1;
+        let closing = opening + block.text.lines().count() + 1;
+        if conflicts
+            .iter()
+            .any(|conflict| conflict.lines.start <= closing && opening < conflict.lines.end)
+        {
+            block.error =
+                Some((block.column, "This block has a merge conflict: resolve it first".into()));
+        }
+    }
+    blocks
 }
 
-/// The block for a fence, if its language is ours or if it has swallowed such a block.
+/// The block for a fence, if its language is ours or nearly so, or if it has swallowed such a block.
 fn read(fence: Fence) -> Option<Block> {
     let Fence { before, marker, info, .. } = fence;
 
@@ -21,19 +42,23 @@ fn read(fence: Fence) -> Option<Block> {
     let (attributes, is_closed) = match after_language(info) {
         Some(attributes) => (attributes, fence.is_closed && inner_fences.next().is_none()),
         None if inner_fences.any(|info| after_language(info).is_some()) => ("", false),
-        None => return None,
+        None => return strays::misspelt(&fence),
     };
 
     let width = |text: &str| text.chars().count() as u32;
     let column = width(before) + 1;
     let offset = width(marker) + width(info) - width(attributes);
-    let (mut attributes, mut error) = Attributes::read(attributes, column + offset);
+    let words = attributes.replace(['{', '}'], " ");
+    let is_bare = !words.trim().is_empty() && !info.trim_start().starts_with('{');
+    let (mut attributes, mut error) = Attributes::read(&words, column + offset);
     if !is_closed {
         attributes.ignore = false;
         error = Some((column, format!("This block is not closed: end it with a line {marker}")));
     }
 
     Some(Block {
+        bare_attributes: is_bare.then(|| words.trim_matches([' ', '\t', ',']).into()),
+        sources: Vec::new(),
         shifts: fence.shifts(),
         text: fence.text,
         line: fence.line,
@@ -44,13 +69,6 @@ fn read(fence: Fence) -> Option<Block> {
         column,
         error,
     })
-}
-
-/// What follows the language on an opening fence, if the language is ours.
-fn after_language(info: &str) -> Option<&str> {
-    let (language, rest) = info.trim_start().split_at_checked(LANGUAGE.len())?;
-    let ends = rest.chars().next().is_none_or(|c| c.is_whitespace() || c == ',');
-    (language.eq_ignore_ascii_case(LANGUAGE) && ends).then_some(rest)
 }
 
 /// The prefix of the lines that continue a container, from that of its first: list markers become spaces.

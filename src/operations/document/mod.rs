@@ -2,34 +2,37 @@
 
 mod attributes;
 mod block;
+mod dialects;
 mod expected;
 mod fences;
+mod includes;
+mod strays;
+mod syntax;
 
 use std::collections::BTreeMap;
 use std::path::Path;
 
 use attributes::NAME_CHARS;
-use block::first_statement;
+use syntax::{first_statement, is_version};
 
 pub use attributes::Attributes;
 pub use block::Block;
+pub(crate) use dialects::{as_commonmark, conflicts};
 pub use expected::Expected;
-
-/// The size of the longest document that is read.
-pub const BYTES: u64 = 8 << 20;
-
-/// That limit, in errors.
-pub const LIMIT: &str = "8 MiB, the limit for documents";
+pub(crate) use includes::Includes;
+pub(crate) use syntax::MARGIN;
+pub use syntax::{BYTES, LIMIT};
 
 /// The most blocks in a document.
 const BLOCKS: usize = 1_000;
 
 /// The blocks of a document in their order, including those with `ignore`. The text may have a byte order mark
 /// and any line ends. A block's errors are reported by [`Block::parse`].
-pub fn blocks(text: &str) -> Vec<Block> {
+pub(crate) fn blocks(text: &str, includes: Includes) -> Vec<Block> {
     let mut blocks = fences::find(text, BLOCKS + 1);
     let mut lines_by_name = BTreeMap::new();
     for (block, number) in blocks.iter_mut().zip(1..) {
+        block.include(includes);
         let name = block.attributes.id.clone().or_else(|| name_from_title(&block.text));
         block.name = name.unwrap_or_else(|| number.to_string());
         if number > BLOCKS {
@@ -55,12 +58,12 @@ pub fn blocks(text: &str) -> Vec<Block> {
 /// Whether a text is a document. One that begins like a scenario never is; any other is if its file has an
 /// extension of Markdown, or if it has a block.
 pub fn is_document(file: &str, text: &str) -> bool {
-    let is_version = |line: &str| {
-        let words: Vec<_> = line.split_whitespace().take(3).collect();
-        matches!(words[..], ["faultline", version] if version.parse::<u32>().is_ok())
-    };
-    !first_statement(text).is_some_and(is_version)
-        && (has_extension(file) || !fences::find(text, 1).is_empty())
+    !first_statement(text).is_some_and(is_version) && (has_extension(file) || has_blocks(text))
+}
+
+/// Whether a text has a block, even one with an error.
+pub(crate) fn has_blocks(text: &str) -> bool {
+    !fences::find(text, 1).is_empty()
 }
 
 /// Whether a file's name ends like that of a Markdown document.

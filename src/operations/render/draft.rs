@@ -2,22 +2,32 @@
 
 use std::convert::Infallible;
 use std::ops::{ControlFlow, Range};
+use std::path::Path;
 
-use super::markers::{self, BEGIN, END, LineIndex};
+use super::markers::{self, BEGIN, Damage, END, LineIndex};
+use super::mkdocs::{self, escape};
+use super::output::{LABEL, Output, sealed};
+use super::page;
 use super::splice::Edit;
-use crate::address::page_address;
-use crate::document::{self, Block, Expected};
+use crate::document::{self, Block, Expected, Includes};
 use crate::environment::{Environment, Patterns};
-use crate::markdown::escape;
 use crate::picture::{self, Shot, Theme};
 use crate::problems::Problems;
 use crate::{crash, parallel};
 use run::assessment::{Assessment, PropertyResult};
 use scenario::BranchId;
-use view::image::svg;
 
-/// The label of the link, by which the address of the page is found again.
-const LABEL: &str = "Open in Faultline";
+/// A document to render.
+pub struct Manuscript<'a> {
+    /// Its name in messages.
+    pub name: &'a str,
+    /// Its file, near which included files and the project file are.
+    pub path: &'a Path,
+    /// Its text, with `\n` as line ends.
+    pub text: &'a str,
+    /// Whether MkDocs publishes it.
+    pub is_mkdocs: bool,
+}
 
 /// What readers see of a block.
 pub struct Exhibit {
@@ -26,7 +36,7 @@ pub struct Exhibit {
     pub line: usize,
     /// In light and in dark colours.
     pub pictures: [Vec<u8>; 2],
-    /// The text alternative, as the value of an attribute.
+    /// The text alternative, as plain text.
     pub alt: String,
     /// The verdict and the link, as one line of Markdown.
     verdict: String,
@@ -39,37 +49,67 @@ pub struct Exhibit {
 }
 
 /// The new outputs of a document.
-pub struct Draft {
+pub struct Draft<'a> {
+    manuscript: &'a Manuscript<'a>,
     pub exhibits: Vec<Exhibit>,
     /// The lines of outputs that follow no block.
     pub orphans: Vec<Range<usize>>,
-    /// The text of all earlier outputs.
-    pub earlier: String,
+    /// All earlier outputs.
+    outputs: Vec<Output>,
+    /// What the author should change, although the document can be rendered.
+    pub warnings: Vec<String>,
 }
 
-impl Draft {
-    /// Runs and draws all blocks of a text with `\n` as line ends. Without a `base`, links keep their address.
+/// How a document becomes up to date.
+#[derive(Default)]
+pub struct Revision {
+    /// In the order of the document.
+    pub edits: Vec<Edit>,
+    /// What the edits do to text that is, or may be, the author's.
+    pub notes: Vec<String>,
+}
+
+impl Manuscript<'_> {
+    /// A message about the line with an index.
+    fn at(&self, line: usize, sentence: &str) -> String {
+        format!("{}:{}: {sentence}", self.name, line + 1)
+    }
+
+    fn damaged(&self, damage: Damage) -> String {
+        self.at(damage.line, damage.sentence)
+    }
+}
+
+impl<'a> Draft<'a> {
+    /// Runs and draws all blocks. `page` is the address that the user has given.
     pub fn of(
-        name: &str,
-        text: &str,
-        base: Option<&str>,
+        manuscript: &'a Manuscript<'a>,
+        page: Option<&str>,
         environment: &Environment,
-    ) -> Result<Draft, Problems> {
-        let mut orphans = markers::outputs(text)
-            .map_err(|(line, sentence)| format!("{name}:{}: {sentence}", line + 1))?;
+    ) -> Result<Draft<'a>, Problems> {
+        let Manuscript { name, path, text, is_mkdocs } = *manuscript;
         let (index, lines) = (LineIndex::of(text), text.split('\n').collect::<Vec<_>>());
-        let earlier: String = orphans.iter().map(|it| lines[it.clone()].join("\n")).collect();
-        let base = page_address(base.or_else(|| linked_page(&earlier))).map_err(|_| {
-            format!("{name}: The first link to Faultline is damaged: delete its line")
-        })?;
+        let found = document::blocks(text, Includes::beside(path));
+        let warnings = found.iter().filter(|_| is_mkdocs).filter_map(|block| {
+            Some(format!("{name}:{}: {}", block.line, mkdocs::warning(block)?))
+        });
+        let warnings = warnings.collect();
+
+        let damaged = |damage| manuscript.damaged(damage);
+        let mut orphans = markers::outputs(text, &found).map_err(damaged)?;
+        let outputs = orphans.iter().map(|place| Output::read(&lines, place.clone()));
+        let outputs = outputs.collect::<Result<Vec<_>, _>>().map_err(damaged)?;
+        let base = page::choose(page, path, &outputs)?;
+
         let mut blocks = Vec::new();
-        for block in document::blocks(text).into_iter().filter(|it| !it.attributes.ignore) {
-            let below = index.line(block.range.end - 1) + 1;
+        for block in found.into_iter().filter(|it| !it.attributes.ignore) {
+            let below = index.line(block.range.end) + 1;
             let next = (below..lines.len()).find(|it| !markers::is_blank(lines[*it]));
             let own = orphans.iter().position(|it| Some(it.start) == next);
             let place = own.map_or(below..below, |it| orphans.remove(it));
             blocks.push((block, place));
         }
+
         let task = environment.progress.bar("drawing", blocks.len() as u64, "blocks");
         let draw = |index: u64| {
             let (block, place) = &blocks[index as usize];
@@ -90,27 +130,64 @@ impl Draft {
         };
         let Ok(()) = parallel::for_each(0..blocks.len() as u64, environment.threads, draw, collect);
         if errors.is_empty() {
-            Ok(Draft { exhibits, orphans, earlier })
+            Ok(Draft { manuscript, exhibits, orphans, outputs, warnings })
         } else {
             Err(Problems(errors))
         }
     }
 
-    /// The edits in the order of the document. `show` makes one line of HTML for the pictures of a block.
-    pub fn edits(&self, mut show: impl FnMut(&Exhibit) -> String) -> Vec<Edit> {
-        let write = |it: &Exhibit| Edit { old: it.place.clone(), new: it.lines(&show(it)) };
-        let remove = |it: &Range<usize>| Edit { old: it.clone(), new: Vec::new() };
-        let mut edits: Vec<Edit> = self.exhibits.iter().map(write).collect();
-        edits.extend(self.orphans.iter().map(remove));
-        edits.sort_by_key(|it| (it.old.start, it.old.end));
-        edits
+    /// Whether an earlier output shows the picture with this address.
+    pub fn showed(&self, address: &str) -> bool {
+        let mut pieces = self.outputs.iter().flat_map(|output| &output.pieces);
+        pieces.any(|piece| piece.markup.contains(address))
     }
-}
 
-/// The address of the page in the first link of earlier outputs.
-fn linked_page(outputs: &str) -> Option<&str> {
-    let (_, address) = outputs.split_once(&format!(" [{LABEL}]("))?;
-    Some(address.lines().next()?.split_once('#')?.0)
+    /// The edits for all outputs that are out of date. `show` makes one line for the pictures of a block.
+    pub fn revise(&self, mut show: impl FnMut(&Exhibit) -> String) -> Result<Revision, String> {
+        let manuscript = self.manuscript;
+        let write = |exhibit: &Exhibit| Edit {
+            old: exhibit.place.clone(),
+            new: exhibit.lines(&show(exhibit), manuscript.is_mkdocs),
+        };
+        let mut edits: Vec<Edit> = self.exhibits.iter().map(write).collect();
+        edits.extend(self.orphans.iter().map(|place| Edit { old: place.clone(), new: Vec::new() }));
+        edits.sort_by_key(|edit| (edit.old.start, edit.old.end));
+
+        let lines: Vec<&str> = manuscript.text.split('\n').collect();
+        let mut revision = Revision::default();
+        for mut edit in edits {
+            if let Some(old) = self.outputs.iter().find(|output| output.place == edit.old) {
+                let new = Output::generated(&edit.new);
+                if !edit.new.is_empty() && old.reads_like(&new) {
+                    continue;
+                }
+                revision.notes.extend(self.notes(old, &new)?);
+                edit.new.extend(old.remark_lines(&lines));
+            }
+            revision.edits.push(edit);
+        }
+        Ok(revision)
+    }
+
+    /// What the author has to know when an output is replaced. It fails if that would lose words.
+    fn notes(&self, old: &Output, new: &Output) -> Result<Vec<String>, String> {
+        let sentences =
+            || new.pieces.iter().map(|piece| &piece.text).filter(|text| !text.is_empty());
+        let mut notes = Vec::new();
+        for (&line, item) in &old.unsealed {
+            if sentences().any(|sentence| sentence == item) {
+                continue;
+            }
+            if sentences().any(|sentence| item.starts_with(sentence)) {
+                return Err(self.manuscript.damaged(Damage::edited(line)));
+            }
+            notes.push(self.manuscript.at(line, &format!("removed the earlier result “{item}”")));
+        }
+
+        let moved = "kept the text that was typed between the markers, and moved it out of them";
+        notes.extend(old.remarks.keys().next().map(|line| self.manuscript.at(*line, moved)));
+        Ok(notes)
+    }
 }
 
 /// Whether a run has the expected violations, and no others.
@@ -157,7 +234,7 @@ impl Exhibit {
             name: block.name.clone(),
             line: block.line as usize,
             pictures: [draw(Theme::Light)?.svg, draw(Theme::Dark)?.svg],
-            alt: svg::escape(&alt),
+            alt,
             // The address needs no angle brackets, and formatters would remove them.
             verdict: format!("**{}**{expectation} [{LABEL}]({address})", escape(&verdict.sentence)),
             details,
@@ -167,18 +244,18 @@ impl Exhibit {
     }
 
     /// The output with its markers. Inside a list or a quotation it has no blank lines, which would change the
-    /// spacing of the whole list.
-    fn lines(&self, pictures: &str) -> Vec<String> {
-        let is_tight = !self.prefix.is_empty();
+    /// spacing of the whole list; but MkDocs needs them.
+    fn lines(&self, pictures: &str, is_mkdocs: bool) -> Vec<String> {
+        let is_tight = !self.prefix.is_empty() && !is_mkdocs;
         let parts = [
             vec![BEGIN.into()],
             vec![format!("{pictures}{}", if is_tight { "<br>" } else { "" })],
-            vec![self.verdict.clone()],
-            self.details.iter().map(|it| format!("- {it}")).collect(),
+            vec![sealed(&self.verdict)],
+            self.details.iter().map(|detail| sealed(&format!("- {detail}"))).collect(),
             vec![END.into()],
         ];
         let parts: Vec<_> = parts.into_iter().filter(|it| !it.is_empty()).collect();
         let lines = if is_tight { parts.concat() } else { parts.join(&String::new()) };
-        lines.iter().map(|it| format!("{}{it}", self.prefix)).collect()
+        lines.iter().map(|line| format!("{}{line}", self.prefix).trim_end().into()).collect()
     }
 }

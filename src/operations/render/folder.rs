@@ -64,7 +64,9 @@ impl Folder {
     /// Whether `render` has written a file.
     pub fn owns(&self, file: &str) -> bool {
         let signature = signature(file);
-        self.read(file).is_some_and(|it| it.trim_ascii_end().ends_with(signature.trim().as_bytes()))
+        // After a merge conflict, the signature may not be the last line.
+        self.read(file)
+            .is_some_and(|content| String::from_utf8_lossy(&content).contains(signature.trim()))
     }
 
     /// The pictures that `render` has written and the document no longer needs.

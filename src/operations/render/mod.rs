@@ -2,12 +2,15 @@
 //!
 //! A `draft` runs and draws the blocks, and finds their earlier outputs by their `markers`. A `plan` compares it with
 //! the document and its `folder` of pictures. Only when all documents have a plan does `splice` replace their lines.
-//! A [`chapter`] of a book gets the same edits in memory.
+//! `output` separates remarks from generated text. A [`chapter`] of a book gets the same edits in memory.
 
 pub mod chapter;
 mod draft;
 mod folder;
 mod markers;
+mod mkdocs;
+mod output;
+pub mod page;
 mod plan;
 mod splice;
 
@@ -23,7 +26,7 @@ use serde::Serialize;
 pub struct Request<'a> {
     /// Their paths.
     pub documents: &'a [String],
-    /// The address of the page; by default, links keep theirs.
+    /// The address of the page; by default that of the project, or else of the document's links.
     pub page: Option<&'a str>,
     /// Writes nothing.
     pub dry_run: bool,
@@ -45,6 +48,8 @@ pub struct Document {
     pub path: String,
     /// Its state now.
     pub status: Status,
+    /// Warnings, and what has become of text between the markers.
+    pub notes: Vec<String>,
 }
 
 /// The state of a document.
@@ -65,6 +70,7 @@ pub enum Status {
 pub fn run(request: &Request, environment: &Environment) -> Result<Report, Problems> {
     let mut report = Report::default();
     for plan in plans(request, environment)? {
+        let mut notes = plan.warnings.clone();
         let status = if plan.outdated.is_empty() {
             if plan.folder.pictures.is_empty() { Status::NoBlocks } else { Status::UpToDate }
         } else if request.dry_run {
@@ -73,9 +79,10 @@ pub fn run(request: &Request, environment: &Environment) -> Result<Report, Probl
             report.write_error = Some(reason);
             break;
         } else {
+            notes.extend(plan.notes);
             Status::Updated
         };
-        report.documents.push(Document { path: plan.name.into(), status });
+        report.documents.push(Document { path: plan.name.into(), status, notes });
     }
     Ok(report)
 }

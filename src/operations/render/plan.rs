@@ -4,12 +4,14 @@ use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use super::draft::Draft;
+use super::draft::{Draft, Manuscript, Revision};
 use super::folder::Folder;
+use super::mkdocs;
 use super::splice::Lines;
 use crate::environment::Environment;
 use crate::problems::Problems;
 use crate::{document, files};
+use view::image::svg;
 
 /// All that has to change for one document.
 pub struct Plan<'a> {
@@ -22,6 +24,9 @@ pub struct Plan<'a> {
     stale: Vec<PathBuf>,
     /// A message for each place that is out of date.
     pub outdated: Vec<String>,
+    pub warnings: Vec<String>,
+    /// What writing does to the author's text.
+    pub notes: Vec<String>,
 }
 
 impl<'a> Plan<'a> {
@@ -31,19 +36,26 @@ impl<'a> Plan<'a> {
         environment: &Environment,
     ) -> Result<Plan<'a>, Problems> {
         let (old, text) = read(name)?;
-        let draft = Draft::of(name, &text, base, environment)?;
+        let path = &files::followed(Path::new(name));
+        let is_mkdocs = mkdocs::has_page(path);
+        let manuscript = Manuscript { name, path, text: &text, is_mkdocs };
+        let draft = Draft::of(&manuscript, base, environment)?;
         if name.to_lowercase().ends_with(".mdx") && !draft.exhibits.is_empty() {
             return Err(format!("{name} cannot be rendered: MDX allows no HTML comments").into());
         }
-        let mut folder = Folder::beside(Path::new(name));
-        let mut edits = draft.edits(|exhibit| {
+        let mut folder = Folder::beside(path);
+        let Revision { mut edits, notes } = draft.revise(|exhibit| {
             let [light, dark] = folder.add(&exhibit.name, &exhibit.pictures);
+            if is_mkdocs {
+                // MkDocs moves each page into a folder of its own, and adjusts no address in HTML.
+                return format!("![{}]({light})", mkdocs::escape(&exhibit.alt));
+            }
             format!(
                 "<picture><source media=\"(prefers-color-scheme: dark)\" srcset=\"{dark}\">\
                  <img src=\"{light}\" alt=\"{}\"></picture>",
-                exhibit.alt
+                svg::escape(&exhibit.alt)
             )
-        });
+        })?;
         let lines = Lines::of(&old);
         edits.retain(|it| lines.is_changed_by(it));
         let (mut outdated, mut changed) = (Vec::new(), Vec::new());
@@ -60,9 +72,7 @@ impl<'a> Plan<'a> {
                 let state = match folder.read(file) {
                     Some(content) if content == *picture => continue,
                     _ if path.symlink_metadata().is_err() => "missing",
-                    Some(_)
-                        if folder.owns(file) || draft.earlier.contains(&folder.address(file)) =>
-                    {
+                    Some(_) if folder.owns(file) || draft.showed(&folder.address(file)) => {
                         "out of date"
                     }
                     _ => {
@@ -84,7 +94,17 @@ impl<'a> Plan<'a> {
         outdated
             .extend(stale.iter().map(|it| format!("{}: no block has this picture", it.display())));
         let new = lines.edited(&edits);
-        Ok(Plan { name, old, new, folder, changed, stale, outdated })
+        Ok(Plan {
+            name,
+            old,
+            new,
+            folder,
+            changed,
+            stale,
+            outdated,
+            warnings: draft.warnings,
+            notes,
+        })
     }
 
     /// Fails if the document is write-protected, or was saved while its blocks were running.

@@ -78,10 +78,7 @@ fn real_mdbook_builds_a_book_and_its_sources_stay_untouched() {
     };
     fs::create_dir_all(root.join("src/part")).expect("a folder");
     let command = json!(format!("'{program}' mdbook"));
-    write(
-        "book.toml",
-        &format!("[preprocessor.faultline]\ncommand = {command}\nafter = [\"links\"]\n"),
-    );
+    write("book.toml", &format!("[preprocessor.faultline]\ncommand = {command}\n"));
     write("src/SUMMARY.md", "- [A](a.md)\n  - [B](part/b.md)\n- [Draft]()\n");
     write("src/a.md", &Document::new(block("", BROKEN)).render());
     write("src/part/quiet.faultline", QUIET);

@@ -30,6 +30,7 @@ mod renaming;
 mod render;
 mod repository;
 mod review;
+mod shared_documents;
 mod stamps;
 mod tutorial;
 mod why;

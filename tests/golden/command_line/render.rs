@@ -17,7 +17,7 @@ pub fn block(attributes: &str, scenario: &str) -> String {
 
 /// A document in a folder of its own.
 pub struct Document {
-    folder: TempDir,
+    pub folder: TempDir,
     pub path: String,
 }
 
@@ -39,7 +39,7 @@ impl Document {
     }
 
     /// The exit status and the output of `--check`, which must write nothing.
-    fn check(&self) -> (Option<i32>, String) {
+    pub fn check(&self) -> (Option<i32>, String) {
         let before = files(self.folder.path());
         let (status, out, _) = printed(&["render", "--check", &self.path], "");
         assert!(files(self.folder.path()) == before);
@@ -47,7 +47,7 @@ impl Document {
     }
 
     /// The error of a run that must write nothing.
-    fn refusal(&self) -> String {
+    pub fn refusal(&self) -> String {
         let before = files(self.folder.path());
         let sentence = refusal(&["render", &self.path], "");
         assert!(files(self.folder.path()) == before);
@@ -60,11 +60,11 @@ impl Document {
             .replace("/doc", "doc")
     }
 
-    fn text(&self) -> String {
+    pub fn text(&self) -> String {
         String::from_utf8_lossy(&fs::read(&self.path).expect("the document")).into()
     }
 
-    fn replace(&self, old: &str, new: &str) {
+    pub fn replace(&self, old: &str, new: &str) {
         assert!(self.text().contains(old), "{old}");
         fs::write(&self.path, self.text().replacen(old, new, 1)).expect("the document");
     }
@@ -185,7 +185,7 @@ fn check_names_each_place_that_is_out_of_date() {
     assert!(document.check().1.starts_with("doc.md:1: the output of this block is missing\n"));
     document.render();
     fs::write(document.picture("a-dark.svg"), "<svg").expect("a picture");
-    document.replace("**No", "**Not one");
+    document.replace("**No", "**One");
     document.replace("id=b", "id=b ignore");
     let expected = "\
 doc.md:1: the output of this block is out of date

@@ -1,13 +1,11 @@
-//! Slides for the part of a run that no story tells: the actions in words, the key moments, and the live sentence about
+//! Narrates the part of a run that no story tells: the actions in words, the key moments, and the live sentence about
 //! the state that each action has led to.
 
-use crate::present::slides::Slide;
 use kernel::ids::Names;
-use kernel::order::by_key;
 use kernel::time::{Duration, Time};
 use pattern::declare::{Info, Tone};
 use run::Sim;
-use scenario::Scenario;
+use scenario::{Note, Scenario};
 use view::narration;
 use view::text::capital;
 use view::timeline::{Moment, MomentKind, Timeline, sentence};
@@ -18,11 +16,9 @@ const MOMENTS: usize = 16;
 /// The maximum number of records that are computed for one live sentence, because that blocks the page.
 const RECORDS: u32 = 32_768;
 
-/// The slides from a time on, in order.
-pub fn slides(scenario: &Scenario, from: Time, timeline: &Timeline, sim: &dyn Sim) -> Vec<Slide> {
-    let slide = |at, node, words: &str| {
-        Slide::new(at, node, &capitalized(words, sim.names()), sim.labels())
-    };
+/// What the slides say from a time on.
+pub fn sentences(scenario: &Scenario, from: Time, timeline: &Timeline, sim: &dyn Sim) -> Vec<Note> {
+    let slide = |at, node, words: &str| Note { at, node, text: capitalized(words, sim.names()) };
 
     let mut actions = narration::actions(scenario, sim, scenario.until);
     actions.retain(|action| action.at >= from);
@@ -30,7 +26,7 @@ pub fn slides(scenario: &Scenario, from: Time, timeline: &Timeline, sim: &dyn Si
         actions.retain(|action| action.is_fault);
         actions.truncate(MOMENTS);
     }
-    let mut slides: Vec<Slide> =
+    let mut slides: Vec<Note> =
         actions.iter().map(|action| slide(action.at, None, &action.text)).collect();
 
     let properties = sim.properties();
@@ -49,13 +45,11 @@ pub fn slides(scenario: &Scenario, from: Time, timeline: &Timeline, sim: &dyn Si
     }
     bounds.push(scenario.until);
     slides.extend(outcomes(&bounds, sim));
-
-    by_key(&mut slides, |slide| slide.at.0);
     slides
 }
 
 /// The live sentence just before the end of each interval, unless it repeats the previous one.
-fn outcomes(bounds: &[Time], sim: &dyn Sim) -> Vec<Slide> {
+fn outcomes(bounds: &[Time], sim: &dyn Sim) -> Vec<Note> {
     let mut slides = Vec::new();
     let Some(mut copy) = sim.figure().map(|_| sim.fork()) else { return slides };
     for interval in bounds.windows(2) {
@@ -67,9 +61,9 @@ fn outcomes(bounds: &[Time], sim: &dyn Sim) -> Vec<Slide> {
             break;
         }
         let words = narration::state(&*copy, &copy.frame());
-        slides.extend(words.map(|words| Slide::new(at, None, &words, sim.labels())));
+        slides.extend(words.map(|text| Note { at, node: None, text }));
     }
-    slides.dedup_by(|next, previous| next.words == previous.words);
+    slides.dedup_by(|next, previous| next.text == previous.text);
     slides
 }
 

@@ -67,7 +67,11 @@ pub fn slides(
     let from = captions::own_run_from(scenario);
     let is_talk = from == Time::ZERO && !scenario.notes.is_empty();
     if from <= scenario.until && !is_talk {
-        slides.splice(1..1, own_run::slides(scenario, from, timeline, sim));
+        let narrated = own_run::sentences(scenario, from, timeline, sim);
+        slides.splice(
+            1..1,
+            narrated.iter().map(|line| Slide::new(line.at, line.node, &line.text, labels)),
+        );
         by_key(&mut slides, |slide| slide.at.0);
     }
     slides

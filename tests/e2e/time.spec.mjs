@@ -163,14 +163,14 @@ test("lanes show a part of the run, and describe the element under the pointer",
 
 test("a fault is dragged to another time, which can be undone; a note is moved by keys", { tag: "@main" }, async ({ page }) => {
   await open(page, `${written(SPLIT)}&t=1.1s`);
-  const fault = page.getByRole("button", { name: /^1\.200 s: partition/ });
+  const fault = page.getByRole("button", { name: /^1\.200 s: n0 and n1 are cut off/ });
   const { x, y } = await middle(fault);
   await page.mouse.move(x, y);
   await page.mouse.down();
   await page.mouse.move(x - 60, y, { steps: 3 });
   await page.mouse.move(x - 120, y, { steps: 3 });
   await page.mouse.up();
-  const moved = page.getByRole("button", { name: /^0\.\d{3} s: partition/ });
+  const moved = page.getByRole("button", { name: /^0\.\d{3} s: n0 and n1 are cut off/ });
   await expect(moved).toHaveCount(1);
   await expect(page.locator(".fault-line")).toHaveCount(1);
   await page.keyboard.press("Control+z");
@@ -186,7 +186,7 @@ test("a fault is dragged to another time, which can be undone; a note is moved b
 
 test("marks are opened by a click and by keys", async ({ page }) => {
   await open(page, `${written(SPLIT)}&t=0.5s`);
-  await page.getByRole("button", { name: /^2\.000 s: heal/ }).click();
+  await page.getByRole("button", { name: /^2\.000 s: the network heals/ }).click();
   await expect.poll(() => at(page)).toBe(2);
   const first = page.getByRole("toolbar", { name: "Notes, faults and violations" }).getByRole("button").first();
   await first.focus();

@@ -48,8 +48,8 @@ fn a_sample_of_traces_says_its_size() {
 fn every_format_reports_what_it_leaves_out() {
     let notes: String = (1..=13).map(|it| format!("at {it}ms note - note {it}\n")).collect();
     let noted = format!("faultline 1\npattern raft\n{notes}until 1s\n");
-    let moves: String = (0..170).map(|it| format!("at {it}ms note - note {it}\n")).collect();
-    let captioned = format!("faultline 1\npattern raft\n{moves}until 0.2s\n");
+    let moves: String = (0..170).map(|ms| format!("at {ms}ms heal\n")).collect();
+    let captioned = format!("faultline 1\npattern raft\n{moves}at 0.1s note - Mine\nuntil 0.2s\n");
     let clients = "faultline 1\npattern retry clients=20\nuntil 2s\n";
     for (scenario, format, remark, in_file) in [
         (SMALL, "mermaid", "is truncated after", "more messages are not shown"),
@@ -61,6 +61,7 @@ fn every_format_reports_what_it_leaves_out() {
         (clients, "perfetto", "records spans for", "records spans for"),
         (&noted, "svg", "the last 12 of 13 notes", "the last 12 of 13 notes"),
         (&captioned, "animated-svg", "show only faults", "show only faults"),
+        (&captioned, "animated-svg", "faults and notes", "Mine"),
     ] {
         let (file, said) = export(scenario, format);
         assert!(said.contains(remark) && file.contains(in_file), "{format}: {said}");

@@ -68,7 +68,7 @@ fn a_given_time_keeps_the_totals_and_calls_no_healthy_block_down() {
 #[test]
 fn the_totals_count_requests_that_are_late_or_hang() {
     let patient = OUTAGE.replace("timeout=500ms", "timeout=60s").replace("crash", "pause");
-    let late = patient.replace("restart", "resume").replace("succeed", "succeed within 1s");
+    let late = patient.replace("restart", "resume").replace("succeed", "answered within 1s");
     assert!(words(&late, &[]).contains("took longer than 1 s."));
 
     let hanging = patient.replace("at 9s restart desk\n", "");

@@ -224,9 +224,10 @@ fn a_block_that_is_looked_for_comes_out_of_its_group() {
 fn no_story_has_a_small_text_or_a_note_over_a_card() {
     let designs = catalogue::ALL.iter().filter(|it| it.editor.is_some());
     for story in designs.filter_map(|it| opening::stories(it).into_iter().next()) {
-        // Under another title, notes are bubbles and no captions.
-        let story =
-            Rc::new(Scenario { title: format!("My {}", story.title), ..Scenario::clone(&story) });
+        // Reworded captions are notes, and so bubbles.
+        let mut story = Scenario::clone(&story);
+        story.notes.iter_mut().for_each(|note| note.text.push('!'));
+        let story = Rc::new(story);
         let model = page(Rc::clone(&story), story.notes[1].at);
         let diagram = diagram(&model);
         for element in diagram.items.iter().flat_map(|it| &it.elements) {

@@ -474,7 +474,7 @@ mod tests {
             Subject::System,
         );
         let told: Vec<&str> = view.marks.iter().map(|(_, it)| it.words.as_str()).collect();
-        let idle = "1.000 s: crash n1 (no effect: n1 is already down)";
-        assert_eq!(told, ["0.500 s: crash n1", idle]);
+        let idle = "1.000 s: n1 crashes (no effect: n1 is already down)";
+        assert_eq!(told, ["0.500 s: n1 crashes", idle]);
     }
 }

@@ -117,8 +117,10 @@ fn figures(excerpt: &mut Excerpt, playback: &PlaybackTime) -> Result<String, Str
     for step in 0..=FIGURES {
         let at = from + Duration(span.0 * step / FIGURES);
         excerpt.sim.seek(at)?;
-        moments
-            .push((playback.before(at), sheet::figure_layers(excerpt.sim, area, &excerpt.palette)));
+        moments.push((
+            playback.before(at),
+            sheet::figure_layers(excerpt.sim, area, &[], &excerpt.palette),
+        ));
     }
     Ok(sheet::flipbook(&moments, playback.end()))
 }
@@ -296,7 +298,8 @@ fn bar(out: &mut String, playback: &PlaybackTime, palette: &Palette) {
 /// The last moment, for users who prefer reduced motion.
 fn last_moment(excerpt: &Excerpt, lines: &[EventLine]) -> String {
     let (sim, palette) = (&*excerpt.sim, &excerpt.palette);
-    let mut out = svg::stage(sim, &verdicts_of(&sim.assess(), sim.labels()), sheet::HEAD, palette);
+    let mut out =
+        svg::stage(sim, &verdicts_of(&sim.assess(), sim.labels()), sheet::HEAD, &[], palette);
     let (x, now) = (STAGE.0 - 24, clock(excerpt.to()));
     let _ = writeln!(out, r#"<text x="{x}" y="32" font-size="15" text-anchor="end">{now}</text>"#);
     let latest = lines.len().saturating_sub(LINES.0);

@@ -13,6 +13,7 @@ use super::{Excerpt, svg};
 use scenario::{Difference, Scenario, differences};
 use view::drawing::svg::elements;
 use view::drawing::{Colour, Element, Font, Path};
+use view::figure::scales;
 use view::geometry::{point, polyline};
 use view::narration;
 use view::text::clock;
@@ -32,11 +33,19 @@ pub struct Side<'a> {
 
 /// Writes the picture of two runs at their cursors.
 pub fn write(sides: &mut [Side; 2], out: &mut dyn Write) -> io::Result<()> {
+    let mut figure_tops = Vec::new();
+    for Side { excerpt, .. } in sides.iter_mut() {
+        excerpt.illustrate()?;
+        if let Some(figure) = excerpt.sim.figure() {
+            figure_tops.extend(scales::tops(&figure, excerpt.to()));
+        }
+    }
+
     let [first, second] = sides;
     let wholes = [WholeRun::of(&mut first.excerpt)?, WholeRun::of(&mut second.excerpt)?];
     let one = (first.excerpt.scenario, &wholes[0]);
     let two = (second.excerpt.scenario, &wholes[1]);
-    let axes = Axes::shared(&[one, two]);
+    let axes = Axes::shared(&[one, two], figure_tops);
     let names = [format!("1. {}", first.name), format!("2. {}", second.name)];
     let title = format!("{} compared with {}", first.name, second.name);
     let palette = first.excerpt.palette;
@@ -47,7 +56,7 @@ pub fn write(sides: &mut [Side; 2], out: &mut dyn Write) -> io::Result<()> {
     for ((side, name), whole) in sides.iter_mut().zip(&names).zip(&wholes) {
         let still = svg::still(&mut side.excerpt, name, whole, &axes, None)?;
         let mut document = Vec::new();
-        svg::write_still(&side.excerpt, &still, &mut document)?;
+        sheet::write_still(&side.excerpt, &still, &mut document)?;
         let document = String::from_utf8_lossy(&document);
         stills += &format!("<g transform=\"translate({})\">\n{document}</g>\n", point(0.0, bottom));
 

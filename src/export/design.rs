@@ -4,8 +4,7 @@
 use std::io::{self, Write};
 
 use super::column::Column;
-use super::sheet::{self, Beat, LEADING, MARGIN, WIDTH};
-use super::svg::{Still, write_still};
+use super::sheet::{self, Beat, LEADING, MARGIN, Still, WIDTH, write_still};
 use super::verdict::WholeRun;
 use super::{Excerpt, moment, totals};
 use kernel::time::{Duration, Time};
@@ -18,6 +17,7 @@ use view::architecture::readings::Readings;
 use view::architecture::scene::{Overlay, Step, scene, step_number};
 use view::drawing::svg::elements;
 use view::drawing::{Colour, Element, Font, Path};
+use view::figure::scales::ChartTop;
 use view::geometry::{Rect, clamp, point};
 use view::image::shapes;
 use view::stage::verdict::{Verdict, verdicts_of};
@@ -39,16 +39,18 @@ pub(crate) struct Axes {
     until: Time,
     /// The least top of the scale of each quantity.
     scales: Vec<(Quantity, f64)>,
+    /// The same for the charts in a pattern's figure.
+    pub figure_tops: Vec<ChartTop>,
 }
 
 impl Axes {
     /// Those of a single run.
     pub fn of(whole: &WholeRun) -> Axes {
-        Axes { until: whole.until.max(Time(1)), scales: Vec::new() }
+        Axes { until: whole.until.max(Time(1)), scales: Vec::new(), figure_tops: Vec::new() }
     }
 
     /// Those that have room for each of several runs.
-    pub fn shared(runs: &[(&Scenario, &WholeRun)]) -> Axes {
+    pub fn shared(runs: &[(&Scenario, &WholeRun)], figure_tops: Vec<ChartTop>) -> Axes {
         let until = runs.iter().map(|(_, whole)| whole.until).fold(Time(1), Time::max);
         let mut scales = Vec::new();
         for (scenario, whole) in runs {
@@ -57,7 +59,7 @@ impl Axes {
                 metrics::picture(&architecture, &whole.samples, (until, until), chart_area(0.0));
             scales.extend(charts.scales());
         }
-        Axes { until, scales }
+        Axes { until, scales, figure_tops }
     }
 }
 

@@ -14,6 +14,7 @@ use scenario::link::{Link, LinkTarget, Stamp};
 use view::drawing::svg::elements;
 use view::drawing::{Colour, Element, Font, Path, pill};
 use view::figure;
+use view::figure::scales::{self, ChartTop};
 use view::geometry::{Point, Rect, point};
 use view::image::animation::keyframes::jumps;
 use view::image::svg::{Palette, escape};
@@ -33,6 +34,18 @@ const SETTINGS_MAX: usize = 115;
 pub(crate) const LEADING: f64 = 18.0;
 /// The most entries in the list of what has happened.
 const BEATS_MAX: usize = 12;
+
+/// The elements of a picture, without the document around them.
+pub(crate) struct Still {
+    pub svg: String,
+    pub height: f64,
+}
+
+/// Writes a still as a document.
+pub(crate) fn write_still(excerpt: &Excerpt, still: &Still, out: &mut dyn Write) -> io::Result<()> {
+    begin(excerpt, still.height, &format!("at {}", clock(excerpt.to())), out)?;
+    writeln!(out, "{}</svg>", still.svg)
+}
 
 /// Begins a document. `when` is its time or time range, such as `at 1.200 s`. Its description has the text
 /// equivalent of the figure.
@@ -142,8 +155,14 @@ fn colour(verdict: &Verdict) -> Colour {
 }
 
 /// The card with the figure at the cursor, as layers: the card, and then each item. None if there is no figure.
-pub(crate) fn figure_layers(sim: &dyn Sim, area: Rect, palette: &Palette) -> Vec<String> {
-    let Some(data) = sim.figure() else { return Vec::new() };
+pub(crate) fn figure_layers(
+    sim: &dyn Sim,
+    area: Rect,
+    chart_tops: &[ChartTop],
+    palette: &Palette,
+) -> Vec<String> {
+    let Some(mut data) = sim.figure() else { return Vec::new() };
+    scales::raise(&mut data, chart_tops);
     let (card, inner) = (Path::rounded(area, 10.0).filled(Colour::Card), area.grown(-12.0));
     let mut items = figure::draw(&data, &sim.frame(), (inner.width(), inner.height()));
     items.iter_mut().for_each(|it| it.at = it.at + point(inner.left, inner.top));

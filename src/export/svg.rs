@@ -7,7 +7,7 @@ use std::io::{self, Write};
 
 use super::column::Column;
 use super::design::{self, Axes};
-use super::sheet::{self, MARGIN, WIDTH};
+use super::sheet::{self, MARGIN, Still, WIDTH, write_still};
 use super::verdict::WholeRun;
 use super::{Excerpt, moment};
 use kernel::record::EventKind;
@@ -15,6 +15,7 @@ use kernel::time::{Duration, Time};
 use run::Sim;
 use view::drawing::svg::elements;
 use view::drawing::{Colour, Font};
+use view::figure::scales::ChartTop;
 use view::geometry::{Rect, point};
 use view::image::legend::legend;
 use view::image::svg::{Palette, picture};
@@ -32,12 +33,6 @@ const CLUSTER: f64 = 410.0;
 /// Messages that were lost within this time are marked.
 const LATELY: Duration = Duration::millis(40);
 
-/// The elements of a picture, without the document around them.
-pub(crate) struct Still {
-    pub svg: String,
-    pub height: f64,
-}
-
 /// Writes a picture of the excerpt's last moment.
 pub fn write(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<()> {
     let whole = WholeRun::of(excerpt)?;
@@ -52,11 +47,6 @@ pub fn write_summary(excerpt: &mut Excerpt, out: &mut dyn Write) -> io::Result<(
     let moment = moment::telling(excerpt.scenario, excerpt.sim);
     let still = still(excerpt, &excerpt.title(), &whole, &Axes::of(&whole), moment)?;
     write_still(excerpt, &still, out)
-}
-
-pub(crate) fn write_still(excerpt: &Excerpt, still: &Still, out: &mut dyn Write) -> io::Result<()> {
-    sheet::begin(excerpt, still.height, &format!("at {}", clock(excerpt.to())), out)?;
-    writeln!(out, "{}</svg>", still.svg)
 }
 
 /// Draws what has happened up to the cursor, below the stage at an earlier `moment` or else at the cursor.
@@ -81,7 +71,7 @@ pub(crate) fn still(
     let verdicts = verdicts_of(&sim.assess(), sim.labels());
     let head = sheet::head(excerpt, title, whole);
     let banner = sheet::banner(verdicts.first(), head.bottom);
-    let stage = stage(sim, &verdicts, banner.bottom, palette);
+    let stage = stage(sim, &verdicts, banner.bottom, &axes.figure_tops, palette);
 
     let records = sim.records().range(0..sim.position() as usize);
     let row = point(MARGIN, banner.bottom + STAGE.1 + 6.0);
@@ -128,7 +118,13 @@ pub(crate) fn halves(sim: &dyn Sim, top: f64) -> ((f64, f64), Rect) {
 }
 
 /// The cluster and the figure at the cursor.
-pub(crate) fn stage(sim: &dyn Sim, verdicts: &[Verdict], top: f64, palette: &Palette) -> String {
+pub(crate) fn stage(
+    sim: &dyn Sim,
+    verdicts: &[Verdict],
+    top: f64,
+    chart_tops: &[ChartTop],
+    palette: &Palette,
+) -> String {
     let (mut frame, (size, beside)) = (sim.frame(), halves(sim, top));
     let grouped_roles = node_group::grouped_roles(sim.info(), sim.roles(), size);
     let preferred = node_group::examples(&frame, &grouped_roles, None);
@@ -149,6 +145,6 @@ pub(crate) fn stage(sim: &dyn Sim, verdicts: &[Verdict], top: f64, palette: &Pal
     });
     let cluster =
         picture(&layout, (&frame, verdicts), &lost.collect::<Vec<_>>(), sim.info(), palette);
-    let figure = sheet::figure_layers(sim, beside, palette).concat();
+    let figure = sheet::figure_layers(sim, beside, chart_tops, palette).concat();
     format!("<g transform=\"translate({})\">\n{cluster}</g>\n{figure}", point(0.0, top))
 }

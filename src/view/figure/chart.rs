@@ -21,6 +21,11 @@ struct Plane<'a> {
     top: u32,
 }
 
+/// The highest value that needs room: the peak, or a little more than the threshold.
+pub(super) fn highest(chart: &Chart, peak: u32) -> u32 {
+    peak.max(chart.threshold.as_ref().map_or(0, |(value, _)| value + value / 5))
+}
+
 /// The elements of a chart in its lane, and what it shows in words.
 pub(super) fn draw(
     chart: &Chart,
@@ -71,7 +76,7 @@ pub(super) fn draw(
     let margin = clamp(lane.height() / 14.0, 2.0, 8.0);
     let top = lane.top + margin + if has_legend { LEGEND } else { 0.0 };
     let area = Rect { top, bottom: lane.bottom - margin, ..lane };
-    let highest = peak.max(chart.threshold.as_ref().map_or(0, |it| it.0 + it.0 / 5));
+    let highest = highest(chart, peak);
     let mut plane = Plane { scale, area, top: chart.top.unwrap_or(round_up(highest)).max(1) };
     let base = [point(area.left, area.bottom), point(area.right, area.bottom)];
     let mut elements = vec![line(&base, Colour::Line, 1.5).into()];
@@ -142,7 +147,7 @@ pub(super) fn draw(
 }
 
 /// The next round number, so that a scale seldom changes.
-fn round_up(value: u32) -> u32 {
+pub(super) fn round_up(value: u32) -> u32 {
     let power = 10_u32.pow(value.max(1).ilog10());
     let steps = [10, 15, 20, 30, 40, 50, 60, 80, 100].map(|it| u64::from(power) * it / 10);
     steps

@@ -18,6 +18,7 @@ mod plot;
 mod pools;
 mod quorums;
 mod ring;
+pub mod scales;
 mod steps;
 mod timeline;
 mod tree;

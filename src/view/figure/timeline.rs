@@ -59,7 +59,7 @@ pub(super) fn draw(timeline: &Timeline, outages: &[Outage], canvas: &mut Canvas)
 }
 
 /// The times at the ends of the axis. It stays where the last thing happened.
-fn window(timeline: &Timeline, outages: &[Outage], now: Time) -> (Time, Time) {
+pub(super) fn window(timeline: &Timeline, outages: &[Outage], now: Time) -> (Time, Time) {
     let ended = timeline.ended.iter().map(|it| it.to);
     let faults = outages.iter().map(|it| if it.to == Time::NEVER { it.from } else { it.to });
     let charts = || timeline.lanes.iter().flat_map(|it| &it.chart).flat_map(|it| it.ends());

@@ -256,6 +256,18 @@ mod tests {
     }
 
     #[test]
+    fn a_figure_takes_the_scale_of_a_busier_one_beside_it() {
+        let retry = |clients| format!("pattern retry clients={clients} start=0ms\nuntil 1s\n");
+        let first_still = |own, other| {
+            let picture = compared([&retry(own), &retry(other)]);
+            let still = picture.split("<title>").nth(2).expect("a still");
+            still.rsplit_once("</svg>").expect("its end").0.to_string()
+        };
+        assert!(first_still(20, 20) != first_still(20, 100));
+        assert!(first_still(100, 20) == first_still(100, 100));
+    }
+
+    #[test]
     fn a_stretch_is_read_as_people_write_it() {
         let text = "faultline 1\npattern raft\nseed 1\nuntil 3s\n";
         let scenario = Scenario::parse(text, catalogue::loaded()).expect("a scenario");

@@ -8,7 +8,10 @@ import { drag, middle, show, write, written } from "./page.mjs";
 /** The text of the first story of a coordination pattern whose fence and text match. */
 async function story(folder, wanted) {
 	const doc = await readFile(
-		new URL(`../../src/patterns/coordination/${folder}/doc.md`, import.meta.url),
+		new URL(
+			`../../src/patterns/coordination/${folder}/doc.md`,
+			import.meta.url,
+		),
 		"utf8",
 	);
 	const block = doc

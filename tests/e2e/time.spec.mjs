@@ -204,7 +204,7 @@ test("marks are opened by a click and by keys", async ({ page }) => {
 
 test("the next and the previous key moment are described", async ({ page }) => {
   await open(page, `${written(SPLIT)}&t=1.1s`);
-  const next = page.getByRole("button", { name: /^Next moment: n0 and n1 are cut off from the others, at 1\.200 s/ });
+  const next = page.getByRole("button", { name: /^Next moment: n0 and n1 are cut off from n2, n3 and n4, at 1\.200 s/ });
   await next.click();
   await expect.poll(() => at(page)).toBe(1.2);
   const back = page.getByRole("button", { name: /^Previous moment: n\d becomes (leader|follower), at 0/ });

@@ -7,6 +7,9 @@
   const { js, wasm, parts, styles } = document.currentScript.dataset;
   const message = document.getElementById("boot-message");
 
+  // A standalone file brings the program, and keeps no crash marks: it has no other scenario to open.
+  const standalone = window.faultlineFile;
+
   // An embedded page has another layout, in which the empty stage has to be measured.
   const embedded = /[&]embed=1/.test(location.hash);
   document.getElementById("starting").classList.toggle("embed", embedded);
@@ -40,7 +43,7 @@
   // Stores a value, or removes it; false if the browser refuses. Embedded pages store nothing.
   const store = (key, value) => {
     try {
-      if (embedded) return false;
+      if (embedded || standalone) return false;
       if (value) localStorage.setItem(key, value);
       else localStorage.removeItem(key);
       return true;
@@ -181,7 +184,7 @@
   // Stores the page, so that it works offline.
   // Embedded pages cache nothing. If the browser refuses, the next visit tries again.
   const keepForLater = async () => {
-    if (!navigator.serviceWorker || window.top !== window || embedded) return;
+    if (!navigator.serviceWorker || window.top !== window || embedded || standalone) return;
     try {
       await navigator.serviceWorker.register(new URL("sw.js", document.baseURI));
       await navigator.serviceWorker.ready;
@@ -249,11 +252,11 @@
       say("Faultline needs WebAssembly, which this browser does not have or does not allow.");
       return;
     }
-    const [script, binary] = [js, wasm].map((file) => new URL(file, document.baseURI));
+    const [script, binary] = [js, wasm].map((file) => file && new URL(file, document.baseURI));
     // The program is compiled while it and the module arrive. If a host gives it another type than
     // browsers compile at once, the module loads it in its own way.
-    const compiled = WebAssembly.compileStreaming(fetch(binary)).catch(() => binary);
-    const loaded = import(script);
+    const compiled = standalone?.binary ?? WebAssembly.compileStreaming(fetch(binary)).catch(() => binary);
+    const loaded = standalone?.program ?? import(script);
     if (parts) preload(loaded).catch(() => {});
     const hung = Promise.resolve().then(findHung).catch(() => {});
     try {

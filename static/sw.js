@@ -13,7 +13,7 @@ const CACHE = PREFIX + self.registration.scope;
 /** How long to wait for the network if the file is cached, in milliseconds. */
 const PATIENCE = 3_000;
 /** Files that the page fetches while it runs. */
-const LATER = ["docs.md", "static/worker.js"];
+const LATER = ["docs.md", "standalone.json", "static/worker.js"];
 const HASHED = /-[0-9a-f]{8,}(_bg)?\.\w+$/;
 
 const inScope = (path) => new URL(path, self.registration.scope).href;

@@ -10,7 +10,7 @@ use crate::own_pattern;
 use crate::sh::{self, Result};
 
 /// The name of the file, which is next to the page.
-const FILE: &str = "docs.md";
+pub const FILE: &str = "docs.md";
 
 /// Writes the file to the folder in which Trunk builds the page.
 pub fn collect(folder: &Path) -> Result<()> {

@@ -25,6 +25,7 @@ mod sh;
 mod site;
 mod sizes;
 mod split;
+mod standalone;
 mod styles;
 mod suites;
 mod tools;

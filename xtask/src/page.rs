@@ -17,6 +17,7 @@ use crate::headers;
 use crate::rustup;
 use crate::sh::{self, Result};
 use crate::split;
+use crate::standalone;
 use crate::styles;
 use crate::tools;
 
@@ -99,7 +100,8 @@ pub fn add_assets() -> Result<()> {
         "`cargo xtask assets` is for Trunk to run while it builds the page: use `cargo xtask build`.",
     )?;
     docs::collect(&folder)?;
-    split::collect(&folder)
+    split::collect(&folder)?;
+    standalone::collect(&folder)
 }
 
 /// Serves the page on this machine, and rebuilds it on every change until the program is stopped.

@@ -32,7 +32,6 @@ const LATER: [&str; 16] = [
 /// link to the first bundle instead, and with the URL of the second one for `static/boot.js`.
 pub fn bundle(dist: &Path, html: &str) -> Result<String> {
     let (page, names) = without_links(html)?;
-    let is_later = |name: &&&str| LATER.iter().any(|it| name.starts_with(&format!("{it}-")));
     let (later, first): (Vec<&str>, Vec<&str>) = names.iter().partition(|name| is_later(name));
     let concatenate = |names: &[&str], stem: &str| -> Result<String> {
         let css: String =
@@ -49,6 +48,17 @@ pub fn bundle(dist: &Path, html: &str) -> Result<String> {
     let link = format!("<link rel=\"stylesheet\" href=\"./{first}\"/>");
     let script = format!(" data-styles=\"./{later}\" data-wasm=");
     Ok(page.replacen(PLACEHOLDER, &link, 1).replacen(" data-wasm=", &script, 1))
+}
+
+/// The style sheets that a built page links to, in the order that they have in the bundles.
+pub fn in_order(html: &str) -> Result<Vec<&str>> {
+    let (_, mut names) = without_links(html)?;
+    names.sort_by_key(|name| is_later(name));
+    Ok(names)
+}
+
+fn is_later(name: &str) -> bool {
+    LATER.iter().any(|stem| name.starts_with(&format!("{stem}-")))
 }
 
 /// Marks where the first link was.

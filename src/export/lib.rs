@@ -11,6 +11,7 @@ mod column;
 pub mod comparison;
 #[doc(hidden)]
 pub mod design;
+pub mod html;
 pub mod jepsen;
 pub mod json;
 pub mod jsonl;
@@ -183,6 +184,15 @@ pub struct Goal {
 /// memory.
 const PORTION: u32 = 4_096;
 
+/// The title of a scenario, or else the name of its pattern. It says if a story was edited.
+fn title(scenario: &Scenario, edited: bool) -> String {
+    match (scenario.title.as_str(), edited) {
+        ("", _) => scenario.pattern.info.name.into(),
+        (title, true) => format!("{title} (edited)"),
+        (title, false) => title.into(),
+    }
+}
+
 impl<'a> Excerpt<'a> {
     /// An excerpt from `from` to the cursor of the run.
     pub fn new(sim: &'a mut dyn Sim, scenario: &'a Scenario, from: Time) -> Excerpt<'a> {
@@ -209,13 +219,8 @@ impl<'a> Excerpt<'a> {
         self
     }
 
-    /// The title of the scenario, or else the name of its pattern. It says if a story was edited.
     fn title(&self) -> String {
-        match (self.scenario.title.as_str(), self.edited) {
-            ("", _) => self.scenario.pattern.info.name.into(),
-            (title, true) => format!("{title} (edited)"),
-            (title, false) => title.into(),
-        }
+        title(self.scenario, self.edited)
     }
 
     /// The notes of users, and the captions that hold in this run. Formats never read those of the scenario.

@@ -8,7 +8,7 @@ use catalogue::Catalogue;
 use operations::contents::{self, Contents};
 use operations::problems::Problems;
 use operations::source::{Source, parse};
-use operations::{files, stamp};
+use operations::{files, html_file, stamp};
 use run::entry::Entry;
 use run::syntax::shown;
 use scenario::address::{self, Address};
@@ -102,10 +102,13 @@ pub fn read_each(
     Ok(sources)
 }
 
-/// Opens the argument if it is a link or names a story.
+/// Opens the argument if it is a link, a standalone HTML file, or names a story.
 fn read_address(argument: &str, cx: &mut Context) -> Result<Option<Source>, Failure> {
     if is_link(argument) {
         return open(argument, cx).map(Some);
+    }
+    if let Some(link) = html_file::link(argument)? {
+        return open_named(&shown(argument), &link, cx).map(Some);
     }
     if is_story(argument, cx.catalogue) {
         let name = shown(argument);
@@ -145,16 +148,28 @@ pub fn subject(
 
 /// Opens a link, and warns of each of its runs that differs from the one that it was made with.
 pub fn open(address: &str, cx: &mut Context) -> Result<Source, Failure> {
+    open_named("link", address, cx)
+}
+
+fn open_named(name: &str, address: &str, cx: &mut Context) -> Result<Source, Failure> {
     let fragment = &*address::expand(fragment(address).unwrap_or(address), cx.catalogue.entries())?;
     let Link { text, moment } = Link::decode(fragment).map_err(|error| error.to_string())?;
-    let scenario = parse(&text, "link", 0, cx.catalogue.entries())?;
+    let scenario = parse(&text, name, 0, cx.catalogue.entries())?;
     let _task = cx.progress.spinner("verifying the link");
     let first = stamp::check_main_run(fragment, &scenario, moment.as_ref());
     for warning in first.iter().chain(&stamp::check_compared_run(fragment, cx.catalogue.entries()))
     {
-        writeln!(cx.err, "link: warning: {warning}")?;
+        writeln!(cx.err, "{name}: warning: {warning}")?;
     }
-    Ok(Source { moment, differs: first.is_some(), ..Source::named("link", scenario) })
+    Ok(Source { moment, differs: first.is_some(), ..Source::named(name, scenario) })
+}
+
+/// The fragment in an argument that is a link or a standalone HTML file.
+pub fn link_in(argument: &str) -> Result<Option<String>, String> {
+    if is_link(argument) {
+        return Ok(Some(fragment(argument).unwrap_or(argument).into()));
+    }
+    html_file::link(argument)
 }
 
 /// The longest history that is read: some millions of events.

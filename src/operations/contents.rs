@@ -7,6 +7,7 @@ use std::path::Path;
 use crate::document::{self, Block, Includes};
 use crate::environment::Patterns;
 use crate::files;
+use crate::html_file;
 use crate::problems::{Problem, Problems};
 use crate::source::{self, Source};
 use run::syntax::shown;
@@ -68,6 +69,9 @@ impl Contents {
     pub fn read(argument: &str, input: &mut dyn Read) -> Result<Contents, Problems> {
         let (file, name) = split(argument);
         let bytes = files::read_bytes(file, input, document::BYTES)?;
+        if let Some(text) = html_file::scenario_in(file, &bytes)? {
+            return Contents::of(file, &text, name);
+        }
         let text = encoding::decode(&bytes).unwrap_or_default();
         let (limit, words) = if document::is_document(file, &text) {
             (document::BYTES, document::LIMIT)

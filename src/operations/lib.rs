@@ -40,6 +40,7 @@ pub mod runs;
 
 // Parts of reports.
 pub mod address;
+pub mod html_file;
 pub mod link;
 pub mod markdown;
 pub mod picture;

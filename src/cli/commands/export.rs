@@ -3,10 +3,12 @@
 
 use std::io::Write;
 
+use super::standalone;
 use crate::context::{Context, Exit, Failure};
 use crate::flags::{self, RecordLimit};
 use crate::output::OutputFile;
 use crate::{pipe, runs, source};
+use clap::builder::PossibleValuesParser;
 use export::{BYTES_MAX, Counted, Excerpt, FORMATS, Format, Subject, svg};
 use kernel::time::Time;
 use operations::runs::reach;
@@ -21,8 +23,8 @@ pub struct Args {
     #[arg(value_name = "FILE|LINK|-")]
     scenario: String,
     /// One of the formats above
-    #[arg(long = "as", value_name = "FORMAT", hide_possible_values = true, value_parser = flags::one_of(FORMATS, |format| format.id))]
-    format: &'static Format,
+    #[arg(long = "as", value_name = "FORMAT", hide_possible_values = true, value_parser = format_ids())]
+    format: String,
     /// Starts at this time instead of at the start of the run, for example 1.2s
     #[arg(long, value_name = "TIME", value_parser = flags::time)]
     from: Option<Time>,
@@ -46,6 +48,8 @@ pub struct Args {
 }
 
 const NOTES: &str = "
+An HTML file contains the page, which comes from where `faultline open` finds it.
+
 Sequence diagrams are readable with up to a few dozen messages, so select a part of the run:
 
     faultline export split-brain.faultline --as mermaid --from 1.2s --to 1.6s
@@ -55,21 +59,33 @@ In a history, keys that were never written have the value :absent:
     faultline export split-brain.faultline --as jepsen |
         faultline linearizable - --model kv --format edn --initial absent";
 
+/// This format needs the built page as well as a run, so it is not among [`FORMATS`].
+const HTML: &str = "html";
+const HTML_SUMMARY: &str =
+    "one file that plays the run in a browser, offline, from --at or from the start";
+
+fn format_ids() -> PossibleValuesParser {
+    PossibleValuesParser::new(FORMATS.iter().map(|format| format.id).chain([HTML]))
+}
+
 fn description() -> String {
     let rows =
-        FORMATS.iter().map(|Format { id, summary, .. }| format!("\n    {id:<13}  {summary}"));
-    let rows: String = rows.collect();
+        FORMATS.iter().map(|format| (format.id, format.summary)).chain([(HTML, HTML_SUMMARY)]);
+    let rows: String = rows.map(|(id, summary)| format!("\n    {id:<13}  {summary}")).collect();
     format!(
         "The output depends only on the scenario: it always has the same bytes. Formats:\n{rows}"
     )
 }
 
 pub fn export(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
-    let (argument, format) = (&args.scenario, args.format);
+    let argument = &args.scenario;
     let file = args.output.as_deref().map(|path| OutputFile::new(path, argument)).transpose()?;
+    let Some(format) = FORMATS.iter().find(|format| format.id == args.format) else {
+        return export_html(args, file, cx);
+    };
     let source = source::read(argument, cx)?;
     let (name, scenario) = source.scenario(source::branch(&source, args.branch.as_deref(), cx)?);
-    let window = Window::of(args, &source, scenario)?;
+    let window = Window::of(args, format, &source, scenario)?;
     let mut sim = runs::start(args.limit, scenario, &name, false)?;
     let task = cx.progress.spinner("exporting");
     let ending = reach(&window.end, sim.as_mut(), &task);
@@ -104,6 +120,22 @@ pub fn export(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     Ok(Exit::Passed)
 }
 
+fn export_html(args: &Args, file: Option<OutputFile>, cx: &mut Context) -> Result<Exit, Failure> {
+    if args.from.is_some() || args.to.is_some() {
+        return Err(
+            format!("{HTML} has the whole run: use --at for the time at which it opens").into()
+        );
+    }
+
+    let html = standalone::html(&args.scenario, args.branch.as_deref(), args.at, cx)?;
+    let write = |out: &mut dyn Write| out.write_all(html.as_bytes());
+    match file {
+        None => pipe::until_closed(cx.out, write)?,
+        Some(file) => file.write(write)?,
+    }
+    Ok(Exit::Passed)
+}
+
 /// The part of a run that is exported.
 struct Window {
     from: Time,
@@ -114,8 +146,13 @@ struct Window {
 
 impl Window {
     /// The part that the flags select. If the link has a time, the run ends there.
-    fn of(args: &Args, source: &Source, scenario: &Scenario) -> Result<Window, Failure> {
-        let Args { format, from, at, .. } = *args;
+    fn of(
+        args: &Args,
+        format: &Format,
+        source: &Source,
+        scenario: &Scenario,
+    ) -> Result<Window, Failure> {
+        let Args { from, at, .. } = *args;
         if format.subject == Subject::Moment {
             if from.is_some() || args.to.is_some() {
                 return Err(format!("{} shows a single time: use --at", format.id).into());

@@ -40,7 +40,7 @@ warning says so.";
 #[derive(clap::Args)]
 #[command(long_about = UNLINK_DESCRIPTION)]
 pub struct UnlinkArgs {
-    /// A link
+    /// A link, or an HTML file that Faultline has saved
     link: String,
     /// Prints the second scenario instead
     #[arg(long)]
@@ -60,16 +60,9 @@ const RESTAMPED: &str =
 
 pub fn link(args: &LinkArgs, cx: &mut Context) -> Result<Exit, Failure> {
     let source = source::read(&args.scenario, cx)?;
-    let branch = source::branch(&source, args.branch.as_deref(), cx)?;
+    let link = own_link(&source, args.branch.as_deref(), args.at, cx)?;
     let at = args.at.or(source.moment.as_ref().map(|moment| moment.at));
-    let moment = match (at, branch) {
-        (None, BranchId::Trunk) => None,
-        (at, branch) => Some(link_target(&source, branch, at.unwrap_or_default(), cx)?),
-    };
-    if source.differs {
-        writeln!(cx.err, "{RESTAMPED}")?;
-    }
-    let fragment = Link { text: source.scenario.to_text(), moment }.encode();
+    let fragment = link.encode();
     let fragment = match &args.with {
         None => fragment,
         Some(other) => {
@@ -92,6 +85,25 @@ pub fn link(args: &LinkArgs, cx: &mut Context) -> Result<Exit, Failure> {
     }
     writeln!(cx.out, "{base}{fragment}")?;
     Ok(Exit::Passed)
+}
+
+/// The link to a scenario, in the branch and at the time that flags give, or else its source.
+pub(super) fn own_link(
+    source: &Source,
+    branch: Option<&str>,
+    at: Option<Time>,
+    cx: &mut Context,
+) -> Result<Link, Failure> {
+    let branch = source::branch(source, branch, cx)?;
+    let at = at.or(source.moment.as_ref().map(|moment| moment.at));
+    let moment = match (at, branch) {
+        (None, BranchId::Trunk) => None,
+        (at, branch) => Some(link_target(source, branch, at.unwrap_or_default(), cx)?),
+    };
+    if source.differs {
+        writeln!(cx.err, "{RESTAMPED}")?;
+    }
+    Ok(Link { text: source.scenario.to_text(), moment })
 }
 
 /// A time in a branch, with the digest of the run at that time.
@@ -130,7 +142,7 @@ fn compared_scenario(
 }
 
 pub fn unlink(args: &UnlinkArgs, cx: &mut Context) -> Result<Exit, Failure> {
-    let address = &args.link;
+    let address = &source::link_in(&args.link)?.unwrap_or_else(|| args.link.clone());
     let Source { scenario, moment, .. } = source::open(address, cx)?;
     let with = ComparedScenario::read(fragment(address).unwrap_or(address));
     let with = with.map_err(|error| format!("The scenario for comparison: {error}"))?;

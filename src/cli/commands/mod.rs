@@ -26,6 +26,7 @@ mod setup;
 mod show;
 mod shrink;
 mod site;
+mod standalone;
 mod when;
 mod why;
 

@@ -10,7 +10,6 @@ use catalogue::Catalogue;
 use open::{Content, Options};
 use operations::contents;
 use operations::problems::Problems;
-use scenario::link::fragment;
 
 /// Opens the page in the browser, with a scenario if you name one
 #[derive(clap::Args)]
@@ -48,9 +47,9 @@ pub fn open(args: &Args, cx: &mut Context) -> Result<Exit, Failure> {
     match args.scenario.as_deref() {
         None => serve(Content::Start, cx),
         Some("-") => serve(Content::Link(&link_of("-", cx.input, catalogue)?), cx),
-        Some(link) if source::is_link(link) => {
-            source::open(link, cx)?;
-            serve(Content::Link(fragment(link).unwrap_or(link)), cx)
+        Some(argument) if let Some(link) = source::link_in(argument)? => {
+            source::open(&link, cx)?;
+            serve(Content::Link(&link), cx)
         }
         Some(story) if source::is_story(story, catalogue) => {
             source::open(story, cx)?;

@@ -32,5 +32,6 @@ mod repository;
 mod review;
 mod shared_documents;
 mod stamps;
+mod standalone;
 mod tutorial;
 mod why;

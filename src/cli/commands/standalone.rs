@@ -1,0 +1,45 @@
+//! The standalone HTML file of `export`: a link, packed with the built page.
+
+use super::link::own_link;
+use crate::context::{Context, Failure};
+use crate::{flags, source};
+use export::html::{Cover, Packer, SHELL};
+use kernel::time::Time;
+use open::Page;
+use scenario::link::{self, ComparedScenario, Link, LinkError};
+
+/// The file for the scenario in an argument, which opens a branch at a time.
+pub fn html(
+    argument: &str,
+    branch: Option<&str>,
+    at: Option<Time>,
+    cx: &mut Context,
+) -> Result<String, Failure> {
+    let patterns = cx.catalogue.entries();
+    let own = own_link(&source::read(argument, cx)?, branch, at, cx)?;
+    let given = source::link_in(argument)?.unwrap_or_default();
+    let fragment = like_given(&own, &given, at).map_err(|error| error.to_string())?;
+    let fragment = operations::stamp::with_checkpoints(fragment, patterns);
+
+    let page = Page::find(cx.err).map_err(|error| error.to_string())?;
+    let read =
+        |path: &str| page.file(path).ok_or(format!("The built page has no {path}: build it again"));
+
+    let _task = cx.progress.spinner("exporting");
+    let cover = Cover::of_link(&fragment, flags::page(None, argument)?.as_deref(), None, patterns)?;
+    let mut packer = Packer::new(&cover, &read(SHELL)?)?;
+    for path in packer.paths() {
+        packer.add(&path, &read(&path)?);
+    }
+    Ok(packer.finish())
+}
+
+/// The fragment of a link, with the comparison and the presentation of a given one. `at` replaces its time.
+fn like_given(own: &Link, given: &str, at: Option<Time>) -> Result<String, LinkError> {
+    let mut fragment = own.encode()?;
+    if let Some(compared) = ComparedScenario::read(given)? {
+        let digest = compared.digest.filter(|_| at.is_none());
+        fragment = ComparedScenario { digest, ..compared }.add_to(&fragment)?;
+    }
+    Ok(if link::is_presented(given) { link::presented(&fragment) } else { fragment })
+}

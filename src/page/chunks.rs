@@ -7,6 +7,7 @@
 #![allow(unsafe_code)]
 
 use crate::app::{App, InteractiveChunk, Open};
+use crate::dom::html_file;
 use crate::view::editor::EDITOR;
 use crate::view::panels::EditorView;
 use crate::view::props::{Share, Tools};
@@ -78,6 +79,7 @@ chunk! {
         static SHARE: Share = Share {
             dialog: |page| dialog(&page.model.sharing, &page.pane().session, &page.send.run),
             formats: export::FORMATS,
+            save_html: html_file::save,
         };
         Ok(&SHARE)
     }

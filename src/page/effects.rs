@@ -8,8 +8,8 @@ use crate::app::App;
 use crate::dom::focus::FocusKeeper;
 use crate::dom::workers::web_workers::WebWorkers;
 use crate::dom::{
-    browser, crash_guard, docs, embed, focus, hint, history, listen, perfetto, storage, table,
-    theme, transfer,
+    browser, crash_guard, docs, embed, files, focus, hint, history, listen, perfetto, standalone,
+    storage, table, theme, transfer,
 };
 use crate::view::panels::edge;
 use page_core::charts::command::ChartsCommand;
@@ -34,6 +34,7 @@ impl App {
         journal::install(|scenario, branch, at| {
             crash_guard::trying(&file::write(&convert::unrun(scenario, branch, at)));
         });
+        self.model.sharing.hosting = standalone::hosting();
         let run = &self.send.run;
         self.services.keeper = Some(FocusKeeper::new());
         self.services.listeners.extend(listen::listeners(run));
@@ -187,7 +188,15 @@ impl App {
                 self.services.asking = on.then(transfer::ask_before_leaving).flatten();
             }
             Effect::ChooseFile => transfer::ask(),
-            Effect::Download(name, text) => transfer::download(&name, &text),
+            Effect::Download(name, text) => {
+                files::download(&name, text.as_bytes(), "text/plain;charset=utf-8")
+            }
+            Effect::SaveHtml(request) => {
+                let done = |status| Command::Sharing(ShareCommand::HtmlDone(status));
+                if let Some(share) = self.chunks.share {
+                    (share.save_html)(*request, self.send.run.reform(done));
+                }
+            }
             Effect::StartWorkers(job, most) => {
                 // Stops the previous workers first, to free the processors.
                 self.services.web_workers[job as usize] = None;

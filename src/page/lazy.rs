@@ -5,6 +5,7 @@ use wasm_bindgen_futures::spawn_local;
 
 use crate::app::{App, Loaded, Msg};
 use crate::chunks;
+use crate::dom::standalone;
 use crate::view::props::LazyChunks;
 use page_core::command::Command;
 use page_core::importing::command::{ImportCommand, Origin};
@@ -45,11 +46,21 @@ impl App {
         if self.awaited.extract_if(.., |it| loading::replaces(&command, it)).count() > 0 {
             self.inbox.emit(Msg::Changed);
         }
+        if let Command::Import(import) = &command
+            && standalone::is_on()
+        {
+            // The editor keeps what is pasted into it; the import would only have made an offer.
+            let is_offer = matches!(import, ImportCommand::Add(_, Origin::Editor));
+            return (!is_offer).then(|| Command::ReportError(standalone::lacks("The import")));
+        }
         if let Command::Import(ImportCommand::Add(sources, origin)) = &command {
             self.wait(command.clone(), with_importer(sources.clone(), *origin));
             return None;
         }
         let missing = loading::missing(&command);
+        if let Some(card) = missing.iter().find(|card| !standalone::has_pattern(card.id)) {
+            return Some(Command::ReportError(standalone::lacks(card.name)));
+        }
         if !missing.is_empty() {
             self.wait(command.clone(), async { catalogue::load(missing).await.map(|()| command) });
             return None;

@@ -23,13 +23,13 @@ const SLOW = [
 //
 // * `FAULTLINE_TIER=test`, as `cargo xtask test` sets it: all tests in Chromium except most of
 //   axe's, most of the slow files and those with the tag “@soak”. Firefox only has to start the
-//   page and show a story.
+//   page, show a story and run a standalone file.
 // * `FAULTLINE_TIER=soak`, as `cargo xtask soak` sets it: the others in Chromium, all in Firefox.
 // * Without it: everything.
 const ONLY_IN_CHROMIUM = /@chromium|axe finds/;
 const LONG = new RegExp(`^(?!.*@main).*(axe finds| (${SLOW.join("|")})\\.spec)|@soak`);
 const TIERS = {
-  test: { chromium: { grepInvert: LONG }, firefox: { grep: / (boot|story)\.spec.*@main/ } },
+  test: { chromium: { grepInvert: LONG }, firefox: { grep: / (boot|standalone|story)\.spec.*@main/ } },
   soak: { chromium: { grep: LONG }, firefox: {} },
 };
 const tier = TIERS[FAULTLINE_TIER] ?? { chromium: {}, firefox: {} };

@@ -304,7 +304,7 @@ test("the keyboard reaches everything, and the focus returns", async ({ page }) 
 
 test("a click outside the dialog closes it, one inside does not", async ({ page }) => {
   await share(page);
-  await dialog(page).getByText("Everyone who opens it").click();
+  await dialog(page).getByText("This link works only").click();
   await expect(dialog(page)).toBeVisible();
   await page.mouse.click(20, 450);
   await expect(dialog(page)).toHaveCount(0);

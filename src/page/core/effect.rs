@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use crate::panels::layout::Panel;
-use crate::share::command::Copied;
+use crate::share::command::{Copied, HtmlRequest};
 use crate::shared::AttrValue;
 use crate::storage::command::StorageCommand;
 use crate::storage::entry::Saving;
@@ -68,6 +68,8 @@ pub enum Effect {
     ChooseFile,
     /// Download a text as a file with this name.
     Download(String, String),
+    /// Write and download a standalone HTML file.
+    SaveHtml(Box<HtmlRequest>),
     /// Start workers for a job, at most so many. Those that it had are stopped.
     StartWorkers(Job, usize),
     /// Send a request to a worker of a job.

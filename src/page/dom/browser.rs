@@ -232,14 +232,18 @@ pub fn set_title(title: &str) {
     }
 }
 
+/// Requests a file from the page's own host; `None` on failure.
+pub async fn response(address: &str) -> Option<Response> {
+    let response = JsFuture::from(window()?.fetch_with_str(address)).await.ok()?;
+    response.dyn_into().ok().filter(Response::ok)
+}
+
 /// Loads a text file from the page's own host; `None` on failure.
 pub fn fetch(address: &str, done: Callback<Option<String>>) {
     let address = address.to_string();
     spawn_local(async move {
         let text = async {
-            let response = JsFuture::from(window()?.fetch_with_str(&address)).await.ok()?;
-            let response: Response = response.dyn_into().ok().filter(Response::ok)?;
-            JsFuture::from(response.text().ok()?).await.ok()?.as_string()
+            JsFuture::from(response(&address).await?.text().ok()?).await.ok()?.as_string()
         };
         done.emit(text.await);
     });

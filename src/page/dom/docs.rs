@@ -1,7 +1,7 @@
 //! Loads what the page may need later, when it has nothing else to do: the documentation, and the
 //! patterns that are not loaded yet.
 
-use crate::dom::browser;
+use crate::dom::{browser, standalone};
 use gloo_timers::callback::Timeout;
 use page_core::docs::Docs;
 use wasm_bindgen_futures::spawn_local;
@@ -40,7 +40,9 @@ pub fn load_patterns(loaded: Callback<()>) {
         let loaded = loaded.clone();
         spawn_local(async move {
             let cards = catalogue::CARDS.iter().skip(lane).step_by(LANES);
-            for card in cards.filter(|card| card.entry().is_none()) {
+            for card in
+                cards.filter(|card| card.entry().is_none() && standalone::has_pattern(card.id))
+            {
                 let _ = catalogue::load(vec![card]).await;
                 loaded.emit(());
             }

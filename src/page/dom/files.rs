@@ -4,13 +4,15 @@
 //! Nothing is sent to a server: the addresses are only valid in this tab.
 
 use crate::dom::browser;
+use gloo_timers::callback::Timeout;
 use js_sys::{Array, Function, Object, Promise, Reflect, Uint8Array};
 use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{
-    Blob, BlobPropertyBag, CanvasRenderingContext2d, HtmlCanvasElement, HtmlImageElement, Url,
+    Blob, BlobPropertyBag, CanvasRenderingContext2d, HtmlCanvasElement, HtmlElement,
+    HtmlImageElement, Url,
 };
 use yew::Callback;
 
@@ -19,6 +21,9 @@ const SCALE: f64 = 2.0;
 
 /// The media type of converted pictures.
 const PNG: &str = "image/png";
+
+/// How long the address of a download stays valid. Browsers do not say when they have read it.
+const DOWNLOAD_MS: u32 = 60_000;
 
 /// Creates an address for a file.
 fn hold(bytes: &[u8], kind: &str) -> Option<String> {
@@ -32,6 +37,19 @@ fn hold(bytes: &[u8], kind: &str) -> Option<String> {
 /// Releases an address.
 fn forget(url: &str) {
     let _ = Url::revoke_object_url(url);
+}
+
+/// Downloads a file.
+pub fn download(name: &str, bytes: &[u8], kind: &str) {
+    let Some(url) = hold(bytes, kind) else { return };
+    let link = || {
+        let link = browser::window()?.document()?.create_element("a").ok()?;
+        link.set_attribute("href", &url).ok()?;
+        link.set_attribute("download", name).ok()?;
+        link.dyn_into::<HtmlElement>().ok()
+    };
+    link().iter().for_each(HtmlElement::click);
+    Timeout::new(DOWNLOAD_MS, move || forget(&url)).forget();
 }
 
 /// Converts the picture at an address to pixels. Passes the result and its address to `done`, or

@@ -4,7 +4,7 @@
 //! A browser can refuse, for example in private windows, in embedded pages or if the disk is full.
 //! Then nothing is stored and the page works as usual. Embedded pages store nothing.
 
-use crate::dom::embed;
+use crate::dom::{embed, standalone};
 use page_core::storage::entry::Entry;
 use web_sys::Storage;
 
@@ -18,43 +18,49 @@ const TAB: &str = "faultline.tab";
 pub fn all() -> Vec<Entry> {
     let Some(store) = store() else { return Vec::new() };
     let keys = (0..store.length().unwrap_or(0)).filter_map(|at| store.key(at).ok()?);
+    let scope = standalone::storage_scope();
+    let keys = keys.filter_map(|key| key.strip_prefix(&scope).map(String::from));
     let keys = keys.filter(|key| key.starts_with(OURS));
     keys.filter_map(|key| Some(Entry { value: read(&key)?, key })).collect()
 }
 
 /// The value under a key.
 pub fn read(key: &str) -> Option<String> {
-    store()?.get_item(key).ok()?
+    store()?.get_item(&scoped(key)).ok()?
 }
 
 /// Stores a text under a key; false if the browser refuses.
 pub fn write(key: &str, text: &str) -> bool {
-    store().is_some_and(|store| store.set_item(key, text).is_ok())
+    store().is_some_and(|store| store.set_item(&scoped(key), text).is_ok())
 }
 
 /// Deletes the value under a key.
 pub fn forget(key: &str) {
     if let Some(store) = store() {
-        let _ = store.remove_item(key);
+        let _ = store.remove_item(&scoped(key));
     }
 }
 
 /// What this tab showed before it was reloaded.
 pub fn of_tab() -> Option<String> {
-    tab()?.get_item(TAB).ok()?
+    tab()?.get_item(&scoped(TAB)).ok()?
 }
 
 /// Stores what this tab shows, for a reload.
 pub fn set_of_tab(text: &str) {
     if let Some(tab) = tab() {
         // If this fails, only a reload is affected, and no work is lost.
-        let _ = tab.set_item(TAB, text);
+        let _ = tab.set_item(&scoped(TAB), text);
     }
 }
 
 /// Whether single-key shortcuts are switched on.
 pub fn single_keys() -> bool {
     read(page_core::storage::settings::KEYS).as_deref() != Some("off")
+}
+
+fn scoped(key: &str) -> String {
+    standalone::storage_scope() + key
 }
 
 fn store() -> Option<Storage> {

@@ -1,8 +1,8 @@
-//! How text gets to and from the page: the file dialog, dropped files, pasted text, and downloads.
+//! How text gets to the page: the file dialog, dropped files and pasted text.
 //! The core decides what the text is; here only its size is limited.
 
 use import::limits::TRACE_BYTES;
-use js_sys::{Reflect, Uint8Array, encode_uri_component};
+use js_sys::{Reflect, Uint8Array};
 use scenario::encoding;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
@@ -23,20 +23,6 @@ pub const FIELD: &str = "open-file";
 pub fn ask() {
     if let Some(field) = browser::element::<HtmlElement>(FIELD) {
         field.click();
-    }
-}
-
-/// Downloads a text as a file.
-pub fn download(name: &str, text: &str) {
-    let make = || {
-        let link = browser::window()?.document()?.create_element("a").ok()?;
-        let text = String::from(encode_uri_component(text));
-        link.set_attribute("href", &format!("data:text/plain;charset=utf-8,{text}")).ok()?;
-        link.set_attribute("download", name).ok()?;
-        link.dyn_into::<HtmlElement>().ok()
-    };
-    if let Some(link) = make() {
-        link.click();
     }
 }
 

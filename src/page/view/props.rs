@@ -9,6 +9,7 @@ use export::Format;
 use page_core::command::Command;
 use page_core::model::{Model, Reviewer};
 use page_core::pane::Pane;
+use page_core::share::command::{HtmlRequest, HtmlStatus};
 use page_core::stage::pointer::PointerInput;
 
 #[derive(Clone, Copy)]
@@ -52,6 +53,7 @@ pub type CardsInSight = (Vec<&'static str>, f64);
 pub struct Share {
     pub dialog: View,
     pub formats: &'static [Format],
+    pub save_html: fn(HtmlRequest, Callback<HtmlStatus>),
 }
 
 impl Page<'_> {

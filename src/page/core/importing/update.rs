@@ -9,16 +9,21 @@ use crate::model::Model;
 use crate::panels::tab::Tab;
 use crate::storage::command::StorageCommand;
 use crate::storage::import::{is_meant, open};
+use export::html;
 use scenario::encoding;
 
 /// The command for files that were chosen or dropped together.
 pub fn for_files(files: Vec<Source>) -> Command {
+    let open = |name: &str, text: Result<&str, String>| {
+        let text = text.map(String::from).map_err(|cause| format!("it {cause}"));
+        Command::Storage(StorageCommand::OpenFile(name.chars().take(80).collect(), text))
+    };
     match &files[..] {
+        [Source { name, text: Ok(text) }] if html::is_html(text) => open(name, html::link_in(text)),
         [Source { name, text }]
             if name.ends_with(".faultline") || text.as_deref().is_ok_and(is_meant) =>
         {
-            let text = text.as_deref().map(String::from).map_err(|cause| format!("it {cause}"));
-            Command::Storage(StorageCommand::OpenFile(name.chars().take(80).collect(), text))
+            open(name, text.as_deref().map_err(String::clone))
         }
         _ => Command::Import(ImportCommand::Add(files, Origin::Files)),
     }

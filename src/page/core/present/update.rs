@@ -373,7 +373,7 @@ impl Model {
             crate::share::link::fragment(&mut self.panes.active_mut().session, Selection::Nothing);
         match fragment.and_then(|it| self.complete_link(it, true)) {
             Ok(fragment) => {
-                let address = format!("{}{}", self.browser.address, link::presented(&fragment));
+                let address = format!("{}{}", self.link_base(), link::presented(&fragment));
                 self.emit(Effect::Copy(address, Copied::Slides));
             }
             Err(error) => self.notify(Notice::alert(error.to_string())),

@@ -64,7 +64,7 @@ impl Model {
                 match (Link { text, moment: None }).encode() {
                     Ok(fragment) => {
                         let fragment = scenario::checkpoints::add(&fragment, catalogue::loaded());
-                        let address = format!("{}{fragment}", self.browser.address);
+                        let address = format!("{}{fragment}", self.link_base());
                         self.emit(Effect::Copy(address, Copied::CounterExample));
                     }
                     Err(_) => return self.execute_search(SearchCommand::Copied(false)),

@@ -62,10 +62,41 @@ pub enum ShareCommand {
     OpenPerfetto,
     /// Perfetto did not answer.
     NoPerfetto,
+    /// Downloads the scenario and the page as one HTML file.
+    SaveHtml,
+    /// That has ended.
+    HtmlDone(HtmlStatus),
     /// Downloads the scenario.
     Scenario,
     /// Opens the full page from an embedded one, in another tab.
     OpenWhole,
+}
+
+/// What a standalone HTML file is made from.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct HtmlRequest {
+    /// The name of the file.
+    pub name: String,
+    /// The fragment of the link that it opens.
+    pub link: String,
+    /// The address of a page that everyone can reach.
+    pub site: Option<String>,
+}
+
+/// What became of a standalone HTML file.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum HtmlStatus {
+    /// It is being written.
+    Packing,
+    /// The browser has it.
+    Ready {
+        /// The name of the file.
+        name: String,
+        /// Its size.
+        bytes: usize,
+    },
+    /// Why it cannot be written.
+    Failed(String),
 }
 
 /// A predefined time range.

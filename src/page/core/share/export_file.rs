@@ -179,7 +179,7 @@ fn ending(Format { id, extension, .. }: &Format) -> String {
 }
 
 /// Turns a title into a file name that all systems accept.
-fn file_name(title: &str, otherwise: &str) -> String {
+pub(super) fn file_name(title: &str, otherwise: &str) -> String {
     let mut name = String::new();
     for c in title.chars() {
         if name.len() >= NAME_MAX {

@@ -2,6 +2,7 @@
 
 pub mod command;
 pub mod export_file;
+pub mod hosting;
 pub mod link;
 pub mod releases;
 pub mod stamp;
@@ -11,8 +12,9 @@ pub mod time_range;
 pub mod update;
 
 use crate::session::Session;
-use crate::share::command::{CopyTarget, ShareTab};
+use crate::share::command::{CopyTarget, HtmlStatus, ShareTab};
 use crate::share::export_file::ExportFile;
+use crate::share::hosting::{Audience, Hosting};
 use export::Format;
 use kernel::time::Time;
 
@@ -21,6 +23,9 @@ pub const SHARE_DIALOG: &str = "share-dialog";
 
 /// The id of the field with the link.
 pub const SHARE_LINK: &str = "link";
+
+/// The id of the button that saves the HTML file.
+pub const SAVE_HTML: &str = "save-html";
 
 /// The title of the scenario, or a default.
 pub fn title(session: &Session) -> String {
@@ -33,6 +38,8 @@ pub fn title(session: &Session) -> String {
 pub struct Sharing {
     /// The formats of exports. Their code is loaded with the dialog.
     pub formats: &'static [Format],
+    /// Where the page runs.
+    pub hosting: Hosting,
     /// What is being shared, while the dialog is open.
     pub shared: Option<ShareContent>,
     /// The tab that was open last.
@@ -47,6 +54,10 @@ pub struct Sharing {
 pub struct ShareContent {
     /// The address of the current moment, and the address of the start.
     pub addresses: [String; 2],
+    /// Who can open them.
+    pub audience: Audience,
+    /// What became of the HTML file, if the user has asked for it.
+    pub html: Option<HtmlStatus>,
     /// Whether the link opens the start of the run.
     pub from_start: bool,
     /// Whether the link opens a presentation.
@@ -76,7 +87,8 @@ pub const TABS: [(ShareTab, &str); 4] = [
 impl Sharing {
     /// Closes the dialog, and forgets what was chosen in it.
     pub fn reset(&mut self) {
-        *self = Sharing { formats: self.formats, ..Sharing::default() };
+        let hosting = std::mem::take(&mut self.hosting);
+        *self = Sharing { formats: self.formats, hosting, ..Sharing::default() };
     }
 
     /// Whether the dialog is open.

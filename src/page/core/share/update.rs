@@ -9,9 +9,12 @@ use crate::command::Command;
 use crate::effect::Effect;
 use crate::model::Model;
 use crate::notices::Notice;
-use crate::share::command::{Copied, CopyTarget, ShareCommand, ShareTab};
+use crate::share::command::{Copied, CopyTarget, HtmlRequest, HtmlStatus, ShareCommand, ShareTab};
+use crate::share::hosting::Audience;
 use crate::share::releases::{self, ReleaseOffer};
-use crate::share::{SHARE_LINK, ShareContent, export_file, link, stamp, time_range, title};
+use crate::share::{
+    SAVE_HTML, SHARE_LINK, ShareContent, export_file, link, stamp, time_range, title,
+};
 use crate::shared::AttrValue;
 use crate::storage::command::StorageCommand;
 use compare::Side;
@@ -74,12 +77,15 @@ impl Model {
         };
         self.emit(Effect::SetFragment(Some(here.clone())));
         self.linked = true;
-        let addresses = [here, start].map(|it| format!("{}{it}", self.browser.address));
+        let addresses = [here, start].map(|it| format!("{}{it}", self.link_base()));
+        let audience = self.audience();
         let noted = self.panes.iter().any(|pane| !pane.session.scenario().notes.is_empty());
         let pane = self.panes.active_mut();
         let time_range = time_range::around(&mut pane.session, pane.timeline.moments());
         self.sharing.shared = Some(ShareContent {
             addresses,
+            audience,
+            html: None,
             from_start: false,
             slides: false,
             noted,
@@ -91,6 +97,9 @@ impl Model {
         });
         self.sharing.page = ShareTab::Link;
         self.sharing.copied = None;
+        if audience == Audience::ThisFile {
+            return self.emit(Effect::Focus(SAVE_HTML.into()));
+        }
         self.copy(CopyTarget::Link);
         self.emit(Effect::Focus(SHARE_LINK.into()));
     }
@@ -103,6 +112,12 @@ impl Model {
         if command == ShareCommand::Scenario {
             return self.execute(Command::Storage(StorageCommand::Download));
         }
+        if let ShareCommand::HtmlDone(HtmlStatus::Failed(sentence)) = &command
+            && !self.sharing.is_open()
+        {
+            self.notify(Notice::alert(sentence.clone()));
+            return true;
+        }
         let sharing = &mut self.sharing;
         let Some(shared) = &mut sharing.shared else { return false };
         let mut stale = false;
@@ -114,6 +129,8 @@ impl Model {
             ShareCommand::Turn(page) => (sharing.page, stale) = (page, true),
             ShareCommand::FromStart(from_start) => shared.from_start = from_start,
             ShareCommand::Slides(slides) => shared.slides = slides,
+            ShareCommand::SaveHtml => self.save_html(),
+            ShareCommand::HtmlDone(status) => shared.html = Some(status),
             ShareCommand::Copy(what) => self.copy(what),
             ShareCommand::Copied(what, taken) => sharing.copied = Some((what, taken)),
             ShareCommand::TimeRange(end, text) => {
@@ -151,6 +168,20 @@ impl Model {
             self.create_export_file();
         }
         true
+    }
+
+    /// Asks for a standalone file that opens what the link opens.
+    fn save_html(&mut self) {
+        let Some(shared) = &mut self.sharing.shared else { return };
+        if shared.html.replace(HtmlStatus::Packing) == Some(HtmlStatus::Packing) {
+            return;
+        }
+
+        let link = scenario::link::fragment(&shared.address()).unwrap_or_default().to_string();
+        let site = (shared.audience == Audience::Everyone).then(|| self.link_base().to_string());
+        let scenario = self.panes.active().session.document();
+        let name = export_file::file_name(&scenario.title, scenario.pattern.info.id) + ".html";
+        self.emit(Effect::SaveHtml(Box::new(HtmlRequest { name, link, site })));
     }
 
     /// Creates the file of the open tab.

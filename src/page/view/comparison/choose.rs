@@ -1,5 +1,6 @@
 //! The dialog that chooses the scenario for the second pane.
 
+use crate::dom::standalone;
 use crate::view::controls::{field_of, icon};
 use catalogue::CARDS;
 use page_core::command::Command;
@@ -129,6 +130,9 @@ fn branch_ids(shown: &ChooserProps) -> Html {
 
 /// Other patterns.
 fn patterns(shown: &ChooserProps) -> Html {
+    if standalone::is_on() {
+        return html! {};
+    }
     let options = CARDS.iter().map(|card| {
         html! { <option key={card.id} value={card.id}>{ card.name }</option> }
     });

@@ -8,7 +8,7 @@ mod guides;
 mod keys;
 mod listings;
 
-use crate::dom::theme;
+use crate::dom::{standalone, theme};
 use crate::view::controls::{icon, typed, value_of};
 use crate::view::gallery::card::PatternCard;
 use crate::view::memo::{fresh, keyed, memo_of};
@@ -46,6 +46,9 @@ pub fn gallery(shown: &GalleryProps) -> Html {
     let table = shown.gallery.and_then(|it| shown.tables.get(it.table?));
     let guide = shown.gallery.and_then(|it| GUIDES.get(it.table?.checked_sub(TABLES.len())?));
     let open = shown.gallery.map(|gallery| {
+        if standalone::is_on() {
+            return of_file(shown);
+        }
         if let Some(table) = table {
             return tables::page(table, run);
         }
@@ -82,15 +85,37 @@ pub fn gallery(shown: &GalleryProps) -> Html {
     }
 }
 
+/// The gallery of a standalone file.
+fn of_file(shown: &GalleryProps) -> Html {
+    let own = CARDS.iter().filter(|card| standalone::has_pattern(card.id));
+    html! {
+        <>
+            <header>{ heading(shown.run) }</header>
+            <div class="families">
+                <p class="status">{ "This file has only the patterns of its scenario. The full Faultline page has all, and opens this file too." }</p>
+                <ul class="cards">{ for own.map(|pattern| card(SearchHit::of(pattern), shown)) }</ul>
+            </div>
+        </>
+    }
+}
+
+fn heading(run: &Callback<Command>) -> Html {
+    html! {
+        <>
+            <button type="button" class="button" onclick={run.reform(|_: MouseEvent| Command::Gallery(false))}>
+                { icon(icons::BACK) }<span>{ "Back" }<span class="long">{ " to the run" }</span></span>
+            </button>
+            <h2 id="gallery-title">{ "Patterns" }</h2>
+        </>
+    }
+}
+
 fn header(query: &str, run: &Callback<Command>) -> Html {
     let query = AttrValue::from(query.to_string());
     let oninput = run.reform(|event: InputEvent| Command::FindPattern(value_of(&event)));
     html! {
         <header>
-            <button type="button" class="button" onclick={run.reform(|_: MouseEvent| Command::Gallery(false))}>
-                { icon(icons::BACK) }<span>{ "Back" }<span class="long">{ " to the run" }</span></span>
-            </button>
-            <h2 id="gallery-title">{ "Patterns" }</h2>
+            { heading(run) }
             // On a touch screen, the keyboard would cover half of the gallery.
             { fresh(move || html! {
                 <input id={keys::FIELD} class="field" type="text" spellcheck="false" aria-label="Search patterns" title="Search patterns, stories and guides"

@@ -1,12 +1,13 @@
-//! The dialog for sharing: its frame, its tabs, and the tab for links.
+//! The dialog for sharing: its frame and its tabs.
 
-use crate::view::controls::{checked_of, icon};
-use crate::view::share::pages;
+use crate::view::controls::icon;
+use crate::view::share::{link, pages};
 use page_core::command::Command;
 use page_core::session::Session;
 use page_core::share::command::{CopyTarget, ShareCommand, ShareTab};
-use page_core::share::{SHARE_DIALOG, SHARE_LINK, ShareContent, Sharing, TABS, link, title};
-use view::{icons, text};
+use page_core::share::hosting::Audience;
+use page_core::share::{SHARE_DIALOG, ShareContent, Sharing, TABS};
+use view::icons;
 use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
 
@@ -47,16 +48,17 @@ fn body(
     let page = sharing.page;
     let tabs = TABS.iter().map(|(it, name)| {
         let (it, selected) = (*it, *it == page);
+        let is_file = it == ShareTab::Link && shared.audience == Audience::ThisFile;
         html! {
             <button key={*name} type="button" role="tab" id={format!("share-{name}")}
                 aria-selected={selected.to_string()} aria-controls="share-page"
                 tabindex={if selected { "0" } else { "-1" }}
-                onclick={act.reform(move |_| ShareCommand::Turn(it))}>{ *name }</button>
+                onclick={act.reform(move |_| ShareCommand::Turn(it))}>{ if is_file { "File" } else { *name } }</button>
         }
     });
     let name = TABS.iter().find(|it| it.0 == page).map_or("", |it| it.1);
     let shown = match page {
-        ShareTab::Link => links(sharing, shared, session, act),
+        ShareTab::Link => link::tab(sharing, shared, session, act),
         ShareTab::Picture => pages::picture(sharing, shared, act),
         ShareTab::Animation => pages::animation(shared, act),
         ShareTab::Export => pages::export(sharing, shared, act),
@@ -108,83 +110,5 @@ fn result(sharing: &Sharing) -> &'static str {
         Some((CopyTarget::Picture, true)) => "Picture copied",
         Some((CopyTarget::Markdown | CopyTarget::Frame | CopyTarget::Text, true)) => "Copied",
         Some((CopyTarget::Trace, true)) | None => "",
-    }
-}
-
-fn links(
-    sharing: &Sharing,
-    shared: &ShareContent,
-    session: &Session,
-    act: &Callback<ShareCommand>,
-) -> Html {
-    let title = title(session);
-    let address = shared.address();
-    let choice = |from_start: bool, name: String| {
-        html! {
-            <label><input type="radio" name="link-to" checked={shared.from_start == from_start}
-                onchange={act.reform(move |_| ShareCommand::FromStart(from_start))} />{ name }</label>
-        }
-    };
-    let slides = act.reform(|event: Event| ShareCommand::Slides(checked_of(&event)));
-    let stamp = format!(
-        "It contains the simulator’s version, {}, and the digest {:016x}: the page warns if it computes another run.",
-        kernel::REVISION,
-        shared.digest
-    );
-    html! {
-        <>
-            <div class="choice" role="radiogroup" aria-label="The link opens at">
-                { choice(false, format!("This moment, {}", text::clock(shared.at))) }
-                { choice(true, "The start of the run".into()) }
-            </div>
-            if shared.noted {
-                <label class="switch slides" title="The link shows the notes one by one">
-                    <input type="checkbox" role="switch" checked={shared.slides} onchange={slides} />
-                    { "Opens as slides" }
-                </label>
-            }
-            { copied(sharing, CopyTarget::Link, "Link", &address, act) }
-            <p class="quiet">{ link::reach(&address) }</p>
-            <p>{ "Everyone who opens it sees this run. The scenario is in the link itself: browsers do not send it to a server. " }
-                if !shared.from_start { { stamp } }
-            </p>
-            <h3>{ "For documents" }</h3>
-            { copied(sharing, CopyTarget::Markdown, "Markdown", &link::markdown(&title, &address), act) }
-            { copied(sharing, CopyTarget::Frame, "Embed (iframe)", &link::frame(&title, &address), act) }
-            <div class="row">
-                <button type="button" class="button" onclick={act.reform(|_| ShareCommand::Scenario)}>
-                    { icon(icons::DOWNLOAD) }{ "Save .faultline" }
-                </button>
-                <span class="quiet">{ "The scenario as text, for a repository." }</span>
-            </div>
-        </>
-    }
-}
-
-/// A text with a button that copies it.
-fn copied(
-    sharing: &Sharing,
-    what: CopyTarget,
-    name: &'static str,
-    text: &str,
-    act: &Callback<ShareCommand>,
-) -> Html {
-    let (id, primary) = match what {
-        CopyTarget::Link => (SHARE_LINK, Some("primary")),
-        CopyTarget::Markdown => ("link-markdown", None),
-        CopyTarget::Frame | CopyTarget::Picture | CopyTarget::Text | CopyTarget::Trace => {
-            ("link-frame", None)
-        }
-    };
-    let done = sharing.copied == Some((what, true));
-    html! {
-        <div class="copied">
-            <label for={id}>{ name }</label>
-            <input {id} class="field mono" readonly=true value={text.to_string()} />
-            <button type="button" class={classes!("button", primary)} aria-label={format!("Copy {name}")}
-                onclick={act.reform(move |_| ShareCommand::Copy(what))}>
-                { icon(if done { icons::CHECK } else { icons::COPY }) }{ "Copy" }
-            </button>
-        </div>
     }
 }

@@ -1,4 +1,5 @@
 //! The dialog for sharing.
 
 pub mod dialog;
+mod link;
 pub mod pages;

@@ -75,7 +75,7 @@ pub fn export(sharing: &Sharing, shared: &ShareContent, act: &Callback<ShareComm
                 { "Open in Perfetto" }</button>
         }
     });
-    let schema = format.filter(|it| it.id == "jsonl").map(|_| {
+    let schema = format.filter(|it| it.id == "jsonl" && !sharing.hosting.standalone).map(|_| {
         html! { <a href="trace.schema.json" target="_blank" rel="noopener">{ "JSON schema" }</a> }
     });
     let done = sharing.copied == Some((CopyTarget::Text, true));
@@ -202,10 +202,13 @@ fn saved(shared: &ShareContent, name: &'static str) -> Option<Html> {
 }
 
 fn size(shared: &ShareContent) -> String {
-    match export_file(shared).map(|export_file| export_file.bytes.len()) {
-        None => String::new(),
-        Some(bytes @ 0..1_000) => format!("{bytes} bytes"),
-        Some(bytes @ 1_000..1_000_000) => format!("{} kB", short(bytes as f64 / 1e3, 1)),
-        Some(bytes) => format!("{} MB", text::short(bytes as f64 / 1e6, 1)),
+    export_file(shared).map(|file| file_size(file.bytes.len())).unwrap_or_default()
+}
+
+pub fn file_size(bytes: usize) -> String {
+    match bytes {
+        0..1_000 => format!("{bytes} bytes"),
+        1_000..1_000_000 => format!("{} kB", short(bytes as f64 / 1e3, 1)),
+        _ => format!("{} MB", short(bytes as f64 / 1e6, 1)),
     }
 }
